@@ -145,14 +145,19 @@ static bool is_under_way(const struct trial *trial)
 	return !trial->ended && proc_state(&trial->proc) == PROC_ALIVE;
 }
 
+static bool is_asked(const struct context *ctx)
+{
+	_cleanup_(trial_clear) struct trial trial;
+	return trial_read(ctx->trial_file, &trial) && is_under_way(&trial);
+}
+
 void disk_ask(struct context *ctx, bool anew)
 {
-	_cleanup_(trial_clear) struct trial before;
 	struct error err;
 	struct sql_rows rows = {0};
 	struct errand errand = {.ctx = ctx, .directories = {ctx->config.datadir}};
 	_cleanup_free_ char *binlogs = NULL;
-	if (trial_read(ctx->trial_file, &before) && is_under_way(&before))
+	if (is_asked(ctx))
 		return;
 	if (account_ids(ctx->config.user, ctx->config.group, &errand.uid, &errand.gid, &err) || dir_make(ctx->run_dir, 0755, 0, 0, &err) ||
 	    (anew && file_remove(ctx->disk_file, &err)))
@@ -245,23 +250,45 @@ void disk_observe(const struct context *ctx, struct disk_facts *ret)
 	}
 }
 
-/* A write that has not ended by then is an answer. */
+/* By then a write that has not ended is an answer. */
 #define ANSWERS_MS 1700
+/* A second one that has not ended by then confirms that the disk is slow. */
+#define CONFIRMS_MS 550
 /* One that is so far behind may have a disk that is slow. */
 #define BEHIND_S 1
 /* One that is behind for hours has it tried no more often. */
 #define TOLD_MS 1500
 
-static void disk_await(struct context *ctx, struct disk_facts *disk)
+static void disk_look(const struct context *ctx, struct facts *facts)
+{
+	str_set(&facts->disk.directory, NULL);
+	facts->disk = (struct disk_facts){0};
+	disk_observe(ctx, &facts->disk);
+}
+
+static bool has_ended(const struct disk_facts *disk)
+{
+	return disk->state != DISK_UNKNOWN && disk->state != DISK_WAITS;
+}
+
+static void disk_await(struct context *ctx, struct facts *facts)
 {
 	disk_ask(ctx, true);
 	for (uint64_t end_ms = clock_now_ms() + ANSWERS_MS; clock_now_ms() < end_ms; clock_pause_ms(20)) {
-		str_set(&disk->directory, NULL);
-		*disk = (struct disk_facts){0};
-		disk_observe(ctx, disk);
-		if (disk->state != DISK_UNKNOWN && disk->state != DISK_WAITS)
+		disk_look(ctx, facts);
+		if (has_ended(&facts->disk) || facts_disk_ill(facts))
 			return;
 	}
+}
+
+/* For a moment every disk may be slow. The answer before stands until there is another. */
+static void disk_confirm(struct context *ctx, struct facts *facts)
+{
+	uint64_t end_ms = clock_now_ms() + CONFIRMS_MS;
+	disk_ask(ctx, false);
+	while (is_asked(ctx) && clock_now_ms() < end_ms)
+		clock_pause_ms(20);
+	disk_look(ctx, facts);
 }
 
 bool disk_is_due(const struct context *ctx, const struct facts *facts)
@@ -281,12 +308,11 @@ void disk_suspect(struct context *ctx, struct facts *facts, bool held_up)
 	/* One that was ill may be well by now. */
 	ctx->disk_asked = held_up || ill || (!told && (late || room_check(ctx->config.datadir, &full) || disk_awaited()));
 	if (ctx->disk_asked && !ill)
-		disk_await(ctx, &facts->disk);
+		disk_await(ctx, facts);
 	else if (ctx->disk_asked)
 		disk_ask(ctx, false);
-	/* For a moment every disk may be. */
 	if (ctx->disk_asked && !ill && decide_disk_slow(facts, OCF_DEGRADED).step != STEP_NONE)
-		disk_await(ctx, &facts->disk);
+		disk_confirm(ctx, facts);
 }
 
 char *disk_trouble(struct context *ctx)
@@ -296,10 +322,8 @@ char *disk_trouble(struct context *ctx)
 	disk_ask(ctx, true);
 	do {
 		clock_pause_ms(5);
-		free(facts.disk.directory);
-		facts.disk = (struct disk_facts){0};
-		disk_observe(ctx, &facts.disk);
-	} while ((facts.disk.state == DISK_UNKNOWN || facts.disk.state == DISK_WAITS) && clock_now_ms() < deadline_ms);
+		disk_look(ctx, &facts);
+	} while (!has_ended(&facts.disk) && clock_now_ms() < deadline_ms);
 	struct verdict verdict = decide_disk(&facts, OCF_ERR_GENERIC);
 	facts_clear(&facts);
 	return verdict.step == STEP_DONE ? str_dup(verdict.reason) : NULL;

@@ -469,7 +469,7 @@ static bool look_once(struct context *ctx, struct facts *facts)
 }
 
 /* A replica that waits for its disk holds up what it is asked: whether it does is known sooner than the answer. */
-#define PROMPT_MS 500
+#define PROMPT_MS 200
 #define HELD_UP_MS 100
 
 void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
