@@ -27,17 +27,17 @@ groups:
         annotations:
           summary: "{{ $labels.node }}: {{ $labels.state }}. There: systole"
       - alert: ReplicaIsNone
-        expr: max by (database, node, state) (systole_state{state=~"not connected|broken|diverged|not filled"}) == 1
+        expr: max by (database, node, state) (systole_state{state=~"not connected|broken|diverged|not filled|its disk .*|it ends no commit"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is no second copy of {{ $labels.database }}: {{ $labels.state }}. There: systole why {{ $labels.node }}"
       - alert: ReplicaIsLate
-        expr: max by (database, node, state) (systole_state{state=~"catching up|provisioning"}) == 1
+        expr: max by (database, node, state) (systole_state{state=~"catching up|provisioning|a client holds a lock"}) == 1
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has been {{ $labels.state }} for an hour"
+          summary: "{{ $labels.node }}, for an hour: {{ $labels.state }}"
       - alert: NodeRunsNoDatabase
         expr: max by (database, node, state) (systole_state{state=~"offline|recovering|not running"}) == 1
         for: 5m

@@ -136,6 +136,10 @@ bool facts_disk_ill(const struct facts *facts);
 /* It has waited for seconds while the disk has done nothing at all: what waits for that cannot be killed. */
 bool facts_disk_hangs(const struct facts *facts);
 bool facts_engine_hangs(const struct facts *facts); /* no commit has ended for a while, and nothing else is the cause */
+/* A replica that has had something to apply for so long, and has applied nothing, is asked why. */
+#define APPLIER_STANDS_MS 1500
+bool facts_replica_ill(const struct facts *facts);    /* its disk is, or its engine hangs */
+bool facts_replica_locked(const struct facts *facts); /* nothing but a client's lock keeps it from applying */
 
 /* Promotion scores. None is above the primary's, so that a role never moves by itself; all good nodes have the same, unless one is to be
  * preferred: only then does a promotion cost a change of scores. */
@@ -292,6 +296,9 @@ struct verdict decide_broken(const struct config *config, const struct facts *fa
 /* On a primary: why clients wait for their commits. STEP_NONE: they do not, or that may be the load's. */
 struct verdict decide_grey(const struct config *config, const struct facts *facts);
 const char *grey_word(const struct facts *facts); /* the same for state_word() */
+/* On a replica: why it applies nothing, or hardly anything. STEP_NONE, NULL: it does, or that may be the load's. */
+struct verdict decide_grey_replica(const struct facts *facts);
+const char *grey_replica_word(const struct facts *facts);
 /* Why this node's disk takes no writes, with this code. STEP_NONE: it does, or nobody has asked. */
 struct verdict decide_disk(const struct facts *facts, enum ocf_code code);
 struct verdict decide_disk_slow(const struct facts *facts, enum ocf_code code); /* the same of one that takes hardly any */

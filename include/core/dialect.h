@@ -110,6 +110,9 @@ enum statement {
 	STATEMENT_COUNT
 };
 
+/* Of STATEMENT_HOLDERS, where the server does not say who has that row: it may be another applier. */
+#define AWAITS_A_ROW "Waiting for a row lock"
+
 struct dialect {
 	const char *name;
 	struct server_version from; /* the lowest version of this row */

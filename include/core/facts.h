@@ -129,7 +129,7 @@ struct peer_facts {
 	enum tri reads;	      /* it may serve reads */
 	enum tri diverged;    /* so it says, and keeps what it has */
 	enum tri worker;      /* its server is being brought back, or its data copied */
-	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; a replica whose disk takes no writes */
+	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
 	char *source;	      /* see struct facts */
 	struct record record; /* the newest that it has stored */
 	enum tri clean;	      /* no member of the cluster, and fenced or properly left: runs nothing */
@@ -183,7 +183,7 @@ struct disk_facts {
 	uint64_t delayed_ms;	  /* the process that tries it had no processor for so long */
 };
 
-/* Clients whose writes do not end, on a server that answers. Only such as have waited for a while count. */
+/* Clients whose writes do not end, on a server that answers. Only such as have waited for a while count. On a replica: its appliers. */
 struct grey_facts {
 	uint64_t ms;	    /* since a monitor first saw one, and so did all monitors after it; 0: there is none */
 	uint64_t ill_ms;    /* and since one first saw the disk to be ill besides */

@@ -1,4 +1,4 @@
-/* Half dead: a primary that answers, and ends no commit; a disk that takes no write. Busy is not dead: what a load can look like moves nothing. */
+/* Half dead: a server that answers, and ends no commit; a disk that takes no write. Busy is not dead: what a load can look like moves nothing. */
 #include "core/decide.h"
 
 #include <stdio.h>
@@ -34,21 +34,23 @@ enum cause {
 	CAUSE_COUNT
 };
 
+#define WORDS(text) STATE_PRIMARY ", " text, text
+
 static const struct {
-	const char *word; /* of the node attribute, see state_word() */
+	const char *word, *replica_word; /* of the node attribute, see state_word() */
 	/* Another node takes over when there are so many voters: it need not have that, and it is none of a load's. 0: never. A server that lives may hand
 	 * over nothing of what it holds, and of two each waits for the other's. */
 	uint64_t voters;
 	uint64_t ill_ms; /* once it has lasted for so long */
 } causes[] = {
-    [CAUSE_NONE] = {STATE_PRIMARY, 0, 0},
-    [CAUSE_LOCK] = {"primary, a client holds a lock", 0, 0},
-    [CAUSE_HANGS] = {"primary, its disk does not answer", 2, 0}, /* see DEAD_MS */
-    [CAUSE_SLOW] = {"primary, its disk is slow", 2, 5000},
-    [CAUSE_FULL] = {"primary, its disk is full", 3, 2000},
-    [CAUSE_READ_ONLY] = {"primary, its disk is read-only", 3, 2000},
-    [CAUSE_BROKEN] = {"primary, its disk gives errors", 3, 2000},
-    [CAUSE_ENGINE] = {"primary, it ends no commit", 3, 0}, /* see WEDGED_MS */
+    [CAUSE_NONE] = {STATE_PRIMARY, NULL, 0, 0},
+    [CAUSE_LOCK] = {WORDS("a client holds a lock"), 0, 0},
+    [CAUSE_HANGS] = {WORDS("its disk does not answer"), 2, 0}, /* see DEAD_MS */
+    [CAUSE_SLOW] = {WORDS("its disk is slow"), 2, 5000},
+    [CAUSE_FULL] = {WORDS("its disk is full"), 3, 2000},
+    [CAUSE_READ_ONLY] = {WORDS("its disk is read-only"), 3, 2000},
+    [CAUSE_BROKEN] = {WORDS("its disk gives errors"), 3, 2000},
+    [CAUSE_ENGINE] = {WORDS("it ends no commit"), 3, 0}, /* see WEDGED_MS */
 };
 _Static_assert(ARRAY_LENGTH(causes) == CAUSE_COUNT, "every cause has a word");
 
@@ -111,6 +113,30 @@ static enum cause cause_now(const struct facts *facts)
 	return wedged ? CAUSE_ENGINE : CAUSE_NONE;
 }
 
+/* Of a replica's falling behind. */
+static enum cause cause_on_replica(const struct facts *facts)
+{
+	const struct grey_facts *grey = &facts->grey;
+	if (facts->local_role != ROLE_REPLICA)
+		return CAUSE_NONE;
+	enum cause cause = cause_of_disk(&facts->disk);
+	if (cause != CAUSE_NONE || grey->still_ms < APPLIER_STANDS_MS)
+		return cause;
+	if (grey->lock_ms)
+		return CAUSE_LOCK;
+	return grey->idle == TRI_YES && facts->disk.state == DISK_WRITES ? CAUSE_ENGINE : CAUSE_NONE;
+}
+
+bool facts_replica_locked(const struct facts *facts)
+{
+	return cause_on_replica(facts) == CAUSE_LOCK;
+}
+
+bool facts_replica_ill(const struct facts *facts)
+{
+	return cause_on_replica(facts) != CAUSE_NONE && !facts_replica_locked(facts);
+}
+
 bool facts_disk_ill(const struct facts *facts)
 {
 	return cause_of_disk(&facts->disk) != CAUSE_NONE;
@@ -146,6 +172,12 @@ bool grey_hands_over(const struct config *config, const struct facts *facts)
 const char *grey_word(const struct facts *facts)
 {
 	return causes[cause_now(facts)].word;
+}
+
+const char *grey_replica_word(const struct facts *facts)
+{
+	/* Alarms know a replica that a backup has made late by the word for that. */
+	return facts_replica_locked(facts) && facts->server.lagging == TRI_YES ? NULL : causes[cause_on_replica(facts)].replica_word;
 }
 
 static struct verdict say_full(const struct facts *facts, const char *where, enum ocf_code code)
@@ -191,22 +223,36 @@ struct verdict decide_disk_slow(const struct facts *facts, enum ocf_code code)
 	return say_disk(facts, cause_of_disk(&facts->disk) == CAUSE_SLOW ? CAUSE_SLOW : CAUSE_NONE, code);
 }
 
-static struct verdict say_lock(const struct config *config, const struct grey_facts *grey)
+static struct verdict say_lock(const struct grey_facts *grey, const char *who_waits, enum ocf_code code)
 {
 	unsigned long long lock_s = grey->lock_ms / 1000;
-	if (config->lock_limit_ms && grey->lock_ms >= config->lock_limit_ms)
-		return verdict_step(STEP_CUT_HOLDERS, "writes wait for a lock of a client, for longer than lock_limit: %llu s", lock_s);
 	if (grey->holder)
-		return verdict_done(OCF_DEGRADED_PROMOTED, "writes wait for a lock: session %.64s has it, for %llu s. End that, or KILL it",
-				    grey->holder, lock_s);
-	return verdict_done(OCF_DEGRADED_PROMOTED, "writes wait for a lock that a client has, for %llu s: end its backup, or its session",
-			    lock_s);
+		return verdict_done(code, "%s for a lock: session %.64s has it, for %llu s. End that, or KILL it", who_waits, grey->holder,
+				    lock_s);
+	return verdict_done(code, "%s for a lock that a client has, for %llu s: end its backup, or its session", who_waits, lock_s);
+}
+
+struct verdict decide_grey_replica(const struct facts *facts)
+{
+	enum cause cause = cause_on_replica(facts);
+	if (cause == CAUSE_LOCK) {
+		_cleanup_free_ char *late = str_printf("catching up: %llu s behind, waits", (unsigned long long)facts->server.lag_s);
+		return say_lock(&facts->grey, facts->server.lagging == TRI_YES ? late : "replication waits", OCF_DEGRADED);
+	}
+	if (cause == CAUSE_ENGINE)
+		return verdict_done(OCF_DEGRADED,
+				    "nothing was applied for %llu s: the server does nothing, and its disk is well. If that lasts, restart it",
+				    (unsigned long long)facts->grey.still_ms / 1000);
+	return say_disk(facts, cause, OCF_DEGRADED);
 }
 
 static struct verdict say(const struct config *config, const struct facts *facts, enum cause cause)
 {
+	if (cause == CAUSE_LOCK && config->lock_limit_ms && facts->grey.lock_ms >= config->lock_limit_ms)
+		return verdict_step(STEP_CUT_HOLDERS, "writes wait for a lock of a client, for longer than lock_limit: %llu s",
+				    (unsigned long long)facts->grey.lock_ms / 1000);
 	if (cause == CAUSE_LOCK)
-		return say_lock(config, &facts->grey);
+		return say_lock(&facts->grey, "writes wait", OCF_DEGRADED_PROMOTED);
 	if (cause == CAUSE_ENGINE)
 		return verdict_done(OCF_DEGRADED_PROMOTED, "no commit has ended for %llu s: the server does nothing, and its disk is well",
 				    (unsigned long long)facts->grey.still_ms / 1000);

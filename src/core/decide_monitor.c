@@ -356,9 +356,9 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	/* The copy has proved itself. */
 	if (follows && server->lagging == TRI_NO && facts->aside == TRI_YES && facts->filling == TRI_NO && !config->keep_old_data)
 		return verdict_step(STEP_DROP_ASIDE, "the node is in sync without it");
-	struct verdict slow = decide_disk_slow(facts, OCF_DEGRADED);
-	if (follows && slow.step != STEP_NONE)
-		return slow;
+	struct verdict grey = decide_grey_replica(facts);
+	if (follows && grey.step != STEP_NONE)
+		return grey;
 	if (follows && server->lagging == TRI_YES)
 		return verdict_done(OCF_DEGRADED, "catching up: %llu s behind", (unsigned long long)server->lag_s);
 	if (follows && server->filter)

@@ -41,6 +41,8 @@ static enum tri replica_reads(const struct config *config, const struct facts *f
 		return TRI_NO;
 	if (config->max_lag_ms == 0)
 		return TRI_YES;
+	if (facts_replica_locked(facts))
+		return TRI_NO;
 	if (server->receiver != THREAD_RUNNING)
 		return unconnected_reads(config, facts);
 	return server->lagging == TRI_UNKNOWN ? facts->reads_before : within(config, facts, server_lag_ms(server));
@@ -48,6 +50,8 @@ static enum tri replica_reads(const struct config *config, const struct facts *f
 
 enum tri decide_reads(const struct config *config, const struct facts *facts)
 {
+	if (facts_replica_ill(facts))
+		return TRI_NO;
 	switch (facts->server.state) {
 	case SERVER_UP:
 		break;

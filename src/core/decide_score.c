@@ -162,6 +162,10 @@ enum score decide_score(const struct config *config, const struct facts *facts, 
 		return score;
 	if (grey_hands_over(config, facts))
 		return SCORE_AVOID;
+	if (facts_replica_ill(facts) && score > avoided(facts))
+		score = avoided(facts);
+	if (facts_replica_locked(facts) && score > SCORE_BEHIND)
+		score = SCORE_BEHIND;
 	if (facts->source)
 		return facts->local_role == ROLE_PRIMARY ? SCORE_AVOID : none(reason, LEAF_DOES_NOT_VOTE);
 	switch (facts->preference) {

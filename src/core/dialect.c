@@ -18,7 +18,7 @@
 /* Who holds a lock this server does not say: any client may. */
 #define HOLDERS                                                                                                                   \
 	SESSIONS_WITH(", user AS user, host AS host, awaited AS awaited",                                                         \
-		      "JOIN (SELECT IF(trx_state = 'LOCK WAIT', 'Waiting for a row lock', state) AS awaited FROM "                \
+		      "JOIN (SELECT IF(trx_state = 'LOCK WAIT', '" AWAITS_A_ROW "', state) AS awaited FROM "                      \
 		      "information_schema.processlist LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = id WHERE " \
 		      "user = 'system user' AND (trx_state = 'LOCK WAIT' OR state LIKE 'Waiting for% lock' OR "                   \
 		      "state = 'Waiting for table flush') LIMIT 1) AS applier ")                                                  \

@@ -22,11 +22,10 @@ static enum role role_now(const struct facts *facts, bool leaves_known)
 	return facts_leaf(facts) ? ROLE_LEAF : ROLE_REPLICA;
 }
 
-/* Of a replica whose disk takes no writes nobody gets an acknowledgement, or a report. */
+/* Nobody can count on such a replica for an acknowledgement, or a report. */
 static bool is_ill(const struct config *config, const struct facts *facts)
 {
-	bool replica = facts->local_role == ROLE_REPLICA;
-	return replica ? decide_disk(facts, OCF_DEGRADED).step != STEP_NONE : grey_hands_over(config, facts);
+	return facts_replica_ill(facts) || grey_hands_over(config, facts);
 }
 
 static enum tri data_now(const struct facts *facts)

@@ -191,6 +191,8 @@ const char *state_word(const struct facts *facts, const struct verdict *verdict)
 		return STATE_NOT_FILLED;
 	if (facts->server.applier_error)
 		return "broken: replication stopped";
+	if (grey_replica_word(facts))
+		return grey_replica_word(facts);
 	if (facts->disconnected_before == TRI_YES && !facts_receives(facts))
 		return "not connected";
 	return facts->server.lagging == TRI_YES ? "catching up" : facts_leaf(facts) ? "leaf" : "replica";

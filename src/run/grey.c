@@ -1,4 +1,5 @@
-/* From monitor to monitor: whether clients that wait for their writes get on. Nothing is asked for, and nothing kept, while nobody waits. */
+/* From monitor to monitor: whether clients that wait for their writes get on, or a replica's appliers.
+ * Nothing is asked for, and nothing kept, while nobody waits. */
 #include <stddef.h>
 #include <string.h>
 
@@ -21,7 +22,7 @@ enum {
 #define IDLE_BYTES_PER_MS 1024 /* a disk that does no more is slow, and not this */
 #define TICK_MS 10 /* of /proc, on every machine */
 
-/* What stands in ctx->grey_file: when they were first seen to wait, and the disk to be ill besides; when a transaction was last seen to have ended,
+/* What stands in ctx->grey_file, and in ctx->appliers_file: when they were first seen to wait, and the disk to be ill besides; when a transaction was last seen to have ended,
  * and when the server was last seen to work; what it had done at the last look. */
 struct seen {
 	uint64_t pid, since_ms, last_ms, looks, ill_ms, ill_looks, still_ms, busy_ms, written, ticks, bytes, starved_ms;
@@ -37,13 +38,13 @@ static const struct {
     {"ticks", offsetof(struct seen, ticks)},	{"bytes", offsetof(struct seen, bytes)},    {"starved", offsetof(struct seen, starved_ms)},
 };
 
-static struct seen seen_read(const struct context *ctx)
+static struct seen seen_read(const char *path)
 {
 	_cleanup_free_ char *text = NULL;
 	struct fields fields = {0};
 	struct error ignored;
 	struct seen seen = {0};
-	if (file_read(ctx->grey_file, 1024, &text, &ignored) || !text || !fields_parse(text, &fields))
+	if (file_read(path, 1024, &text, &ignored) || !text || !fields_parse(text, &fields))
 		return seen;
 	for (size_t i = 0; i < ARRAY_LENGTH(seen_fields); i++) {
 		const char *value = fields_get(&fields, seen_fields[i].key);
@@ -54,7 +55,7 @@ static struct seen seen_read(const struct context *ctx)
 	return seen;
 }
 
-static void seen_write(const struct context *ctx, const struct seen *seen)
+static void seen_write(const struct context *ctx, const char *path, const struct seen *seen)
 {
 	struct error ignored;
 	struct strbuf out = {0};
@@ -63,7 +64,7 @@ static void seen_write(const struct context *ctx, const struct seen *seen)
 			    (unsigned long long)*(const uint64_t *)(const void *)((const char *)seen + seen_fields[i].offset));
 	_cleanup_free_ char *text = strbuf_take(&out);
 	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(ctx->grey_file, text, 0600, &ignored);
+		(void)file_write(path, text, 0600, &ignored);
 }
 
 /* Rows of STATEMENT_WATCH: clients that wait, and whether that is for a lock. */
@@ -85,21 +86,27 @@ static enum sql_outcome lockers(struct context *ctx, const struct grey_facts *gr
 }
 
 /* One that may be several is none. */
+static void holder_name(const struct context *ctx, const struct sql_rows *rows, struct grey_facts *grey)
+{
+	size_t found = 0;
+	for (size_t i = 0; i < rows->rows; i++) {
+		const char *host = sql_value(rows, i, "host");
+		if (!session_may_hold(ctx, rows, i))
+			continue;
+		_cleanup_free_ char *from = str_ndup(host ? host : "", strcspn(host ? host : "", ":")),
+				    *who = str_printf("%.20s (%.20s@%.20s)", sql_value(rows, i, "id"), sql_value(rows, i, "user"), from);
+		str_plain(who, '?');
+		if (!str_equal(who, grey->holder))
+			str_set(&grey->holder, found++ ? NULL : who);
+	}
+}
+
 static void holder_observe(struct context *ctx, struct grey_facts *grey)
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
-	size_t found = 0;
 	(void)lockers(ctx, grey, &rows, &ignored);
-	for (size_t i = 0; i < rows.rows; i++) {
-		const char *host = sql_value(&rows, i, "host");
-		if (!session_may_hold(ctx, &rows, i))
-			continue;
-		_cleanup_free_ char *from = str_ndup(host ? host : "", strcspn(host ? host : "", ":")),
-				    *who = str_printf("%.20s (%.20s@%.20s)", sql_value(&rows, i, "id"), sql_value(&rows, i, "user"), from);
-		str_plain(who, '?');
-		str_set(&grey->holder, found++ ? NULL : who);
-	}
+	holder_name(ctx, &rows, grey);
 	sql_rows_clear(&rows);
 }
 
@@ -121,6 +128,35 @@ static bool has_worked(const struct context *ctx, struct seen *seen, uint64_t ms
 	/* The kernel may have a gigabyte of it to write, while the disk takes what is small. */
 	return by_disk || (usage.cpu_ticks - before.ticks) * TICK_MS * 100 >= ms * IDLE_PERCENT || starved * 100 >= ms * STARVED_PERCENT ||
 	       usage.moved_bytes - before.bytes >= ms * IDLE_BYTES_PER_MS;
+}
+
+static bool has_lapsed(const struct context *ctx, const struct seen *seen, uint64_t now)
+{
+	return seen->pid != (uint64_t)ctx->server.pid || seen->last_ms > now || now - seen->last_ms > LAPSE_MS;
+}
+
+/* Notes this look. False: another monitor has just had one. */
+static bool look_counts(const struct context *ctx, struct seen *seen, uint64_t now)
+{
+	if (seen->looks && now - seen->last_ms < LOOK_MS)
+		return false;
+	/* What it has done before the first look is not known. */
+	if (has_worked(ctx, seen, now - seen->last_ms) && seen->looks)
+		seen->busy_ms = now;
+	seen->last_ms = now;
+	seen->looks++;
+	return true;
+}
+
+static bool is_idle(const struct seen *seen, uint64_t now)
+{
+	return seen->looks > 1 && (seen->busy_ms <= seen->still_ms || now - seen->busy_ms >= QUIET_MS);
+}
+
+static uint64_t transactions(const struct context *ctx, const struct server_facts *server)
+{
+	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(ctx->dialect->from.flavour, "");
+	return gtid_set_missing_count(server->executed, none);
 }
 
 /* A server that does not answer in time, or has no room for the answer, may have clients that wait; one that refuses it for another reason does so
@@ -165,16 +201,15 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 	struct error ignored;
 	uint64_t now = clock_now_ms();
 	bool locked = false;
-	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(ctx->dialect->from.flavour, "");
-	uint64_t written = gtid_set_missing_count(facts->server.executed, none);
+	uint64_t written = transactions(ctx, &facts->server);
 	bool waits = may_wait(ctx, outcome) || waiting(rows, &locked);
 	/* One that is slow and not more lets everybody get on, some later than others. */
 	if (!waits && !fails(ctx, &facts->server, written) && !facts_disk_ill(facts)) {
 		(void)file_remove(ctx->grey_file, &ignored);
 		return;
 	}
-	struct seen seen = seen_read(ctx);
-	if (seen.pid != (uint64_t)ctx->server.pid || seen.last_ms > now || now - seen.last_ms > LAPSE_MS)
+	struct seen seen = seen_read(ctx->grey_file);
+	if (has_lapsed(ctx, &seen, now))
 		seen = (struct seen){.pid = (uint64_t)ctx->server.pid, .since_ms = now};
 	if (!seen.looks || written != seen.written) {
 		seen.still_ms = now;
@@ -185,14 +220,9 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 		seen.ill_looks = 0;
 	else if (!seen.ill_looks)
 		seen.ill_ms = now;
-	if (!seen.looks || now - seen.last_ms >= LOOK_MS) {
-		/* What it has done before the first look is not known. */
-		if (has_worked(ctx, &seen, now - seen.last_ms) && seen.looks)
-			seen.busy_ms = now;
-		seen.last_ms = now;
-		seen.looks++;
+	if (look_counts(ctx, &seen, now)) {
 		seen.ill_looks += ill;
-		seen_write(ctx, &seen);
+		seen_write(ctx, ctx->grey_file, &seen);
 		if (!locked && (ill || seen.looks <= EAGER || seen.looks % 5 == 0))
 			disk_ask(ctx, false);
 	}
@@ -200,10 +230,49 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 	grey->ill_ms = seen.ill_looks ? now - seen.ill_ms + 1 : 0;
 	grey->ill_looks = seen.ill_looks;
 	if (outcome == SQL_OK && waits)
-		grey->idle = tri_of(seen.looks > 1 && (seen.busy_ms <= seen.still_ms || now - seen.busy_ms >= QUIET_MS));
+		grey->idle = tri_of(is_idle(&seen, now));
 	grey->lock_ms = locked ? grey->ms : 0;
 	if (locked)
 		holder_observe(ctx, grey);
+}
+
+/* The row that an applier waits for: such a wait ends by the server's own timeout. */
+static bool client_may_hold(const struct context *ctx, const struct sql_rows *holders)
+{
+	for (size_t i = 0; i < holders->rows; i++)
+		if (session_may_hold(ctx, holders, i))
+			return true;
+	return false;
+}
+
+void appliers_observe(struct context *ctx, struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	struct grey_facts *grey = &facts->grey;
+	struct sql_rows rows = {0};
+	struct error ignored;
+	if (!server_left(server) || server->applier != THREAD_RUNNING || server->delay_s)
+		return;
+	uint64_t now = clock_now_ms(), applied = transactions(ctx, server);
+	struct seen seen = seen_read(ctx->appliers_file);
+	if (has_lapsed(ctx, &seen, now) || applied != seen.written)
+		seen = (struct seen){.pid = (uint64_t)ctx->server.pid, .still_ms = now, .written = applied};
+	if (look_counts(ctx, &seen, now))
+		seen_write(ctx, ctx->appliers_file, &seen);
+	if (now - seen.still_ms < APPLIER_STANDS_MS || facts_disk_ill(facts))
+		return;
+	grey->ms = grey->still_ms = now - seen.still_ms;
+	disk_suspect(ctx, facts, true);
+	if (facts_disk_ill(facts) || context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ignored, NULL) != SQL_OK)
+		return;
+	const char *awaited = rows.rows ? sql_value(&rows, 0, "awaited") : NULL;
+	if (awaited && str_starts(awaited, "Waiting for") && !str_equal(awaited, AWAITS_A_ROW)) {
+		grey->lock_ms = grey->ms;
+		holder_name(ctx, &rows, grey);
+	} else if (!client_may_hold(ctx, &rows)) {
+		grey->idle = tri_of(is_idle(&seen, now));
+	}
+	sql_rows_clear(&rows);
 }
 
 int lockers_cut(struct context *ctx, const struct facts *facts, const char *reason, struct error *err)

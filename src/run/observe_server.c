@@ -499,6 +499,8 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 	observe_semisync(ctx, server, facts->local_role == ROLE_PRIMARY);
 	if (facts->local_role == ROLE_PRIMARY)
 		stall_observe(ctx, facts);
+	if (facts->local_role == ROLE_REPLICA && ctx->config.instance.interval_ms)
+		appliers_observe(ctx, facts);
 	/* Also in a promotion, before it is the primary. */
 	if (facts->local_role == ROLE_PRIMARY || server->source_on == TRI_YES)
 		observe_dumps(ctx, facts);
