@@ -385,6 +385,7 @@ UNIT_TESTS = \
 	tests/unit/test_publish \
 	tests/unit/test_quorum \
 	tests/unit/test_record \
+	tests/unit/test_relay \
 	tests/unit/test_voters \
 	tests/unit/test_restore \
 	tests/unit/test_rules \

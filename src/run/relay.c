@@ -3,8 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog.h"
+#include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 
@@ -16,6 +18,7 @@ enum {
 struct scan {
 	char **names; /* as the list has them: "./relay-bin.000002" */
 	size_t count;
+	struct binlog binlog;			 /* how far they are read */
 	struct binlog_gtid origins[ORIGINS_MAX]; /* the last transaction of each */
 	size_t origin_count;
 	bool too_many, encrypted;
@@ -87,17 +90,95 @@ static int files_list(struct context *ctx, struct scan *scan, struct error *err)
 	return 0;
 }
 
-static int scan_files(struct scan *scan, struct error *err)
+/* A relay log may be more than one action can read. ctx->relay_file has the last file that was read to its end, as it was then; what is carried
+ * over to the next one; and the transactions so far. */
+static char *file_line(const char *path)
 {
-	struct binlog binlog = {0};
-	for (size_t i = 0; i < scan->count; i++) {
+	_cleanup_free_ char *state = file_state(path);
+	return str_printf("%s %s\n", path, state);
+}
+
+static void gtid_add(struct strbuf *out, const struct binlog_gtid *gtid)
+{
+	strbuf_addf(out, "%u %u %u %llu ", (unsigned int)gtid->flavour, gtid->domain, gtid->server, (unsigned long long)gtid->sequence);
+}
+
+static void progress_write(const struct context *ctx, const struct scan *scan, const char *file)
+{
+	_cleanup_strbuf_ struct strbuf out = {0};
+	const struct binlog *binlog = &scan->binlog;
+	struct error ignored;
+	strbuf_addf(&out, "%s%d %d %d %d ", file, binlog->checksums, binlog->open, binlog->begun, binlog->standalone);
+	gtid_add(&out, &binlog->gtid);
+	for (size_t i = 0; i < scan->origin_count; i++)
+		gtid_add(&out, &scan->origins[i]);
+	strbuf_add(&out, "\n");
+	(void)file_write(ctx->relay_file, out.text, 0600, &ignored);
+}
+
+static bool four_take(const char **at, uint64_t ret[static 4])
+{
+	for (size_t i = 0; i < 4; i++, ++*at)
+		if (!parse_digits(at, &ret[i]) || **at != ' ')
+			return false;
+	return true;
+}
+
+static bool gtid_take(const char **at, struct binlog_gtid *ret)
+{
+	uint64_t n[4];
+	if (!four_take(at, n))
+		return false;
+	*ret = (struct binlog_gtid){.flavour = n[0] == GTID_FLAVOUR_MARIADB ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_UNKNOWN,
+				    .domain = (uint32_t)n[1],
+				    .server = (uint32_t)n[2],
+				    .sequence = n[3]};
+	return true;
+}
+
+/* Of a note that is not whole nothing counts. */
+static void progress_take(const char *at, size_t next, struct scan *scan)
+{
+	struct binlog_gtid under_way;
+	uint64_t n[4];
+	size_t count = 0;
+	if (!four_take(&at, n) || !gtid_take(&at, &under_way))
+		return;
+	while (*at != '\n')
+		if (count == ORIGINS_MAX || !gtid_take(&at, &scan->origins[count++]))
+			return;
+	scan->origin_count = count;
+	scan->binlog = (struct binlog){.file = next, .checksums = n[0], .open = n[1], .begun = n[2], .standalone = n[3], .gtid = under_way};
+}
+
+static void progress_read(const struct context *ctx, struct scan *scan)
+{
+	_cleanup_free_ char *text = NULL;
+	struct error ignored;
+	(void)file_read(ctx->relay_file, LIST_MAX, &text, &ignored);
+	for (size_t i = 0; text && i < scan->count; i++) {
+		_cleanup_free_ char *line = file_line(scan->names[i]);
+		if (str_starts(text, line))
+			progress_take(text + strlen(line), i + 1, scan);
+	}
+}
+
+/* One file at least, and no more once end_ms is over. */
+static int scan_files(const struct context *ctx, struct scan *scan, uint64_t end_ms, struct error *err)
+{
+	for (size_t first = scan->binlog.file, i = first; i < scan->count && !scan->missing_found; i++) {
 		struct file_map map = {0};
+		if (i > first && clock_now_ms() >= end_ms)
+			return error_set(err, OCF_ERR_GENERIC, "its relay log is large: %zu of %zu files are read so far", i, scan->count);
 		if (path_exists(scan->names[i]) == PRESENCE_NO)
 			return 0;
+		_cleanup_free_ char *line = file_line(scan->names[i]);
 		if (file_map(scan->names[i], &map, err))
 			return -1;
-		enum binlog_end end = binlog_read(&binlog, map.bytes, map.size, transaction_found, scan);
+		enum binlog_end end = binlog_read(&scan->binlog, map.bytes, map.size, transaction_found, scan);
 		file_unmap(&map);
+		if (end == BINLOG_WHOLE && !scan->executed && !scan->too_many && i + 1 < scan->count)
+			progress_write(ctx, scan, line);
 		switch (end) {
 		case BINLOG_WHOLE:
 			continue;
@@ -117,8 +198,8 @@ static char *files_state(const struct scan *scan)
 {
 	struct strbuf text = {0};
 	for (size_t i = 0; i < scan->count; i++) {
-		_cleanup_free_ char *state = file_state(scan->names[i]);
-		strbuf_addf(&text, "%s %s\n", scan->names[i], state);
+		_cleanup_free_ char *line = file_line(scan->names[i]);
+		strbuf_add(&text, line);
 	}
 	return strbuf_take(&text);
 }
@@ -142,7 +223,8 @@ bool relay_received(struct context *ctx, struct gtid_set **ret_received)
 	int rc = files_list(ctx, &scan, &ctx->last);
 	_cleanup_free_ char *state = files_state(&scan);
 	if (rc == 0 && !str_equal(state, ctx->relay_state)) {
-		rc = scan_files(&scan, &ctx->last);
+		progress_read(ctx, &scan);
+		rc = scan_files(ctx, &scan, clock_now_ms() + clock_left_ms(ctx->deadline_ms) / 2, &ctx->last);
 		gtid_set_free(ctx->relay_received);
 		ctx->relay_received = rc == 0 ? origins_set(&scan) : NULL;
 		ctx->relay_encrypted = scan.encrypted;
@@ -172,7 +254,8 @@ int relay_apply(struct context *ctx, const struct gtid_set *executed, struct err
 	struct scan scan = {.executed = executed};
 	struct error why;
 	_cleanup_free_ char *file = NULL, *position = NULL;
-	if (files_list(ctx, &scan, &why) == 0 && scan_files(&scan, &why) == 0 && scan.missing_found) {
+	/* In the first file, as a rule: those that are applied are gone. */
+	if (files_list(ctx, &scan, &why) == 0 && scan_files(ctx, &scan, UINT64_MAX, &why) == 0 && scan.missing_found) {
 		file = str_dup(scan.names[scan.missing_in]);
 		position = str_printf("%llu", (unsigned long long)scan.missing_at);
 	}
