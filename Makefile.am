@@ -171,6 +171,7 @@ librun_a_SOURCES = \
 	src/run/initialise.c \
 	src/run/local.c \
 	src/run/loop.c \
+	src/run/monitor.c \
 	src/run/notify.c \
 	src/run/observe.c \
 	src/run/observe_server.c \

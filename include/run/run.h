@@ -135,6 +135,8 @@ int worker_run(struct context *ctx);
 /* The actions: OCF codes. The table is in actions.c. */
 struct verdict action_failed(const struct error *err);
 struct verdict action_notify(struct context *ctx);
+struct verdict action_monitor(struct context *ctx);
+void sessions_tell(const struct context *ctx); /* in the log, how many this action has cut */
 int action_run(const char *name, char *const *env);
 void action_usage(void);
 
