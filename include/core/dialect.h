@@ -110,6 +110,8 @@ enum statement {
 	STATEMENT_COUNT
 };
 
+/* Of STATEMENT_OBSERVE: the bind_address of a server with skip_networking. */
+#define NO_NETWORK "-"
 /* Of STATEMENT_HOLDERS, where the server does not say who has that row: it may be another applier. */
 #define AWAITS_A_ROW "Waiting for a row lock"
 

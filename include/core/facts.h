@@ -53,6 +53,7 @@ enum tail_state {
 /* What this server answers. */
 struct server_facts {
 	enum server_state state;
+	enum tri denied;	 /* YES: it lets in neither the administration account nor root */
 	enum tri writable;	 /* clients may write */
 	enum tri agent_writable; /* MySQL: the agent may, super_read_only is off */
 	uint64_t server_id;	 /* of a server that is to be launched: the one that it will get */

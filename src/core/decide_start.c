@@ -153,6 +153,10 @@ struct verdict decide_start(const struct config *config, const struct facts *fac
 		return verdict_done(OCF_SUCCESS, "the server is being brought back");
 	if (facts->worker == TRI_UNKNOWN && facts->detached != TRI_YES)
 		return verdict_step(STEP_WAIT, "whether a worker of this resource runs is not known");
+	/* A copy that is under way brings its accounts along. */
+	if (facts->server.denied == TRI_YES && facts->filling == TRI_NO)
+		return verdict_done(OCF_ERR_GENERIC,
+				    "access denied (1045) to [administration] and to root: see \"Root has a password\" in the guide");
 	switch (facts->server.state) {
 	case SERVER_DEAD:
 		return decide_start_dead(config, facts);

@@ -78,7 +78,7 @@
 #define LAWS                                                                                                               \
 	"@@GLOBAL.sync_binlog AS sync_binlog, @@GLOBAL.innodb_flush_log_at_trx_commit AS innodb_flush_log_at_trx_commit, " \
 	"@@GLOBAL.slave_exec_mode AS slave_exec_mode, @@GLOBAL.slave_skip_errors AS slave_skip_errors, "                   \
-	"@@GLOBAL.bind_address AS bind_address, "
+	"IF(@@GLOBAL.skip_networking, '" NO_NETWORK "', @@GLOBAL.bind_address) AS bind_address, "
 
 /* How many there are. And what has gone on for seconds and would be undone, or keeps others waiting: large transactions, schema changes, locks. */
 #define SESSION_STATEMENTS                                                                                                                 \

@@ -45,6 +45,8 @@ static bool shuts_out(const struct config *config, const char *address)
 
 char *address_contradiction(const struct config *config, const char *address)
 {
+	if (str_equal(address, NO_NETWORK) && config->instance.clone_max > 1)
+		return str_dup("no other node can replicate from here: remove skip_networking from the server's options");
 	return shuts_out(config, address)
 		   ? str_printf(
 			 "no other node can replicate from here: it listens on %s only. Add --bind-address=* to additional_parameters",

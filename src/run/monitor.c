@@ -34,6 +34,23 @@ static struct verdict settings_missed(const struct context *ctx, const struct ve
 	return credentials_missed(verdict, &why);
 }
 
+/* A replica stays connected whatever its credentials become, until the night in which it has to connect anew: it asks the primary now. */
+static void credentials_retry(const struct context *ctx)
+{
+	uint64_t edited_ms, asked_ms;
+	if (ctx->config.credentials && file_age_ms(ctx->config.credentials, &edited_ms) && file_age_ms(ctx->published_file, &asked_ms) &&
+	    edited_ms < asked_ms)
+		(void)file_remove(ctx->published_file, NULL);
+}
+
+static struct verdict login_missed(const struct context *ctx, const struct verdict *verdict)
+{
+	_cleanup_free_ char *denied = NULL;
+	if (!ctx->config.instance.interval_ms || verdict->code != OCF_SUCCESS || file_read(ctx->denied_file, 1024, &denied, NULL) || !denied)
+		return *verdict;
+	return verdict_done(OCF_DEGRADED, "cannot connect anew: correct %.64s: %.300s", ctx->config.credentials, denied);
+}
+
 /* All is well until the next election, which will not be held, or until an address is with a replica. `systole` finds that by itself. */
 static struct verdict notify_missed(const struct context *ctx, const struct verdict *verdict)
 {
@@ -192,6 +209,7 @@ struct verdict action_monitor(struct context *ctx)
 	 * score would be demoted as soon as maintenance is over. */
 	if (!ctx->config.instance.interval_ms)
 		tell_anew(ctx);
+	credentials_retry(ctx);
 	unsigned int look = LOOK_SERVER | (ctx->config.instance.interval_ms ? LOOK_BINLOGS : 0u);
 	struct verdict verdict = run_loop(ctx, decide_monitor, look, &facts);
 	sessions_tell(ctx);
@@ -240,6 +258,7 @@ struct verdict action_monitor(struct context *ctx)
 		verdict = verdict_done(verdict.code, "%.500s", progress);
 	if (ctx->config.instance.interval_ms && ctx->config.followers.count)
 		verdict = monitor_followers(ctx, facts.primary_epoch, verdict);
+	verdict = login_missed(ctx, &verdict);
 	verdict = settings_missed(ctx, &verdict);
 	if (!facts_disk_ill(&facts))
 		verdict = room_missed(ctx, &verdict);

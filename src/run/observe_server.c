@@ -463,6 +463,8 @@ static bool look_once(struct context *ctx, struct facts *facts)
 		observe_replication(ctx, server);
 		return server->has_source != TRI_UNKNOWN;
 	}
+	if (outcome == SQL_DENIED)
+		server->denied = TRI_YES;
 	log_trace("no answer: %s", ctx->last.sentence);
 	context_disconnect(ctx);
 	return false;

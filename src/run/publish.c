@@ -510,8 +510,13 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 	struct error err = {0};
 	struct sql *sql = NULL;
 	uint64_t limit = clock_now_ms() + connect_ms;
-	if (context_connect_peer(ctx, peer, limit < ctx->deadline_ms ? limit : ctx->deadline_ms, &sql, &err) == SQL_OK &&
-	    peer_ask(ctx, sql, look, peer, &err) == 0 && (!str_equal(peer->name, SITE_NAME) || site_ask(ctx, sql, peer, &err) == 0)) {
+	enum sql_outcome outcome = context_connect_peer(ctx, peer, limit < ctx->deadline_ms ? limit : ctx->deadline_ms, &sql, &err);
+	if (peer->role == ROLE_PRIMARY && outcome == SQL_DENIED)
+		(void)file_write(ctx->denied_file, err.sentence, 0600, NULL);
+	else if (outcome == SQL_OK)
+		(void)file_remove(ctx->denied_file, NULL);
+	if (outcome == SQL_OK && peer_ask(ctx, sql, look, peer, &err) == 0 &&
+	    (!str_equal(peer->name, SITE_NAME) || site_ask(ctx, sql, peer, &err) == 0)) {
 		peer->asked = TRI_YES;
 	} else {
 		peer->asked = TRI_NO;

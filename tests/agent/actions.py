@@ -6,6 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from agent import (ARGS, DATADIR, FAILED_PROMOTED, GENERIC, LOG, NOT_RUNNING, OK, PERM, PROMOTED, SETUP, SOCKET, TEMPLATE, process, check,
                    check_time, read_text)
+from labkit.paths import PROJECT
+from labkit.shell import read_text
 
 
 def first_start(agent):
@@ -348,6 +350,29 @@ def anonymous(agent):
     agent.expect(OK, "stop")
 
 
+def root_has_a_password(agent):
+    """A database from before Systole: the start says so, and with the guide's statements all is well."""
+    credentials = agent.write("/etc/systole/test", "[administration]\nuser=systole\npassword=choose-one\n"
+                                                   "[replication]\nuser=new_repl\npassword=choose-another\n", 0o600)
+    plugin = "WITH caching_sha2_password" if agent.mysql else ""
+    closed = f"ALTER USER root@localhost IDENTIFIED {plugin} BY 'rootsecret'"
+    guide = " ".join(line for line in read_text(PROJECT + "/doc/existing-data.md").splitlines() if line.startswith(("    CREATE USER", "    GRANT")))
+
+    def database(statements):
+        agent.started()
+        agent.sql(f"SET SESSION sql_log_bin = 0; SET GLOBAL read_only = 0; DROP USER systole@localhost; DROP DATABASE systole; {statements}")
+        agent.expect(OK, "stop", credentials=credentials)
+    database(closed)
+    agent.refuses(GENERIC, "start", ["1045", "Root has a password"], credentials=credentials)
+    agent.expect(OK, "stop", credentials=credentials)
+    database(f"{guide} {closed}")
+    agent.expect(OK, "start", credentials=credentials)
+    agent.expect(OK, "promote", credentials=credentials)
+    check(agent.write_row(), "the primary cannot be written to")
+    agent.expect(OK, "demote", credentials=credentials)
+    agent.expect(OK, "stop", credentials=credentials)
+
+
 TESTS = [
     ("the answers of a whole life, each action twice", a_life),
     ("a default time zone that new data does not know", default_time_zone),
@@ -366,5 +391,6 @@ TESTS = [
     ("no global setting reaches the agent's sessions", global_settings),
     ("the server's own logs hold no password", general_log),
     ("accounts are created under a password policy", password_policy),
+    ("a database whose root has a password", root_has_a_password),
     ("an anonymous account that would keep a node out is named", anonymous),
 ]
