@@ -123,11 +123,11 @@ SUITES = [
     Suite("load-mariadb", "the primary dies, or is moved, while replicas have much to apply, or are locked",
           suite("cluster/load", "--server", "mariadb"), 3, LOAD),
     *(Suite("grey-" + server, "primaries and replicas that are half dead: their disks hang, are full or slow, or a client locks everybody out",
-            suite("cluster/grey", "--server", server), 3, rare=True) for server in BOTH),
+            suite("cluster/grey", "--server", server), 25, rare=True) for server in BOTH),
     *(Suite("command-" + server, "what the command systole says of a cluster, and does with it",
             suite("cluster/command", "--server", server, "--switchovers", "100"), 3, COMMAND, rare=server == "mysql") for server in BOTH),
     Suite("setup", "three machines that are no cluster yet get one, with a database, by one command", program("cluster/setup"), 2, rare=True),
-    *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 3, rare=True)
+    *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
     *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 5,
             rare=True) for server in BOTH),
@@ -152,6 +152,8 @@ SUITES = [
             AGENT.get(server, AGENT11), rare=bool(flavour.forge)) for server, flavour in FLAVOURS.items()),
     *(Suite("files-" + server, "option files as people have them: each runs, or is refused by name", suite("agent/run", "--files", "--server", server),
             1, FILES[server]) for server in BOTH),
+    *(Suite("cnf-" + server, "a cluster starts and fails over with each of them", suite("cluster/files", "--server", server), 25, rare=True)
+      for server in BOTH),
     *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", program("packages/run", "--debian", debian), 8, rare=True)
       for debian in ("bookworm", "trixie", "sid")),
     Suite("lab", "the lab fences, partitions, measures, and leaves nothing behind", program("lab/selftest"), 1),

@@ -3,7 +3,7 @@ import re
 import time
 
 from suite import Trial, check
-from durabilitykit.look import others, wait_acknowledging, wait_for_sentence
+from durabilitykit.look import others, set_parameter, wait_acknowledging, wait_for_sentence
 from labkit import process
 from labkit.resources import CREDENTIALS
 from labkit.shell import read_text, write_text
@@ -140,7 +140,7 @@ NEWER = "11.3.1-MariaDB"      # what a MariaDB server can be told to say of itse
 
 
 def upgrade(lab, name):
-    """As the guide has it: standby, another server, unstandby."""
+    """As the guide has it: standby, another server, unstandby, mariadb-upgrade."""
     node = lab.node(name)
     lab.on_live_node(["crm_attribute", "--node", name, "--name", "standby", "--update", "on"])
     lab.wait_until(lambda: node.mysqld() is None, 60, f"the server of {name} to stop")
@@ -148,6 +148,7 @@ def upgrade(lab, name):
     write_text(path, re.sub(r"(?m)^version = .*\n", "", read_text(path)) + f"version = {NEWER}\n")
     lab.on_live_node(["crm_attribute", "--node", name, "--name", "standby", "--update", "off"])
     wait_acknowledging(lab)
+    node.run(["mariadb-upgrade", "--force", "--skip-version-check"], timeout=120, check=True)
 
 
 def rolling_upgrade(lab):
@@ -171,7 +172,21 @@ def rolling_upgrade(lab):
     return f"{said!r}; {trial.note}; then {moved.note}"
 
 
-TESTS = [("Pacemaker and the agent are replaced under running servers", upgraded),
+def reloaded(lab):
+    """Pacemaker compares with the parameters of a probe then, and not with those of a start."""
+    wait_acknowledging(lab)
+    before = servers(lab)
+    for days in range(2, 8):
+        lab.on_live_node(["crm_resource", "--refresh" if days % 2 else "--cleanup", "--resource", "db"], timeout=60)
+        lab.wait_settled(120, failures_ok=True)
+        set_parameter(lab, "binlog_keep", f"{days}d" if days < 7 else None)
+        time.sleep(1)
+        lab.wait_settled(120, failures_ok=True)
+        check(servers(lab) == before, f"a server was restarted for change {days - 1}: {before}, then {servers(lab)}")
+
+
+TESTS = [("a parameter that needs no restart needs none after a cleanup", reloaded),
+         ("Pacemaker and the agent are replaced under running servers", upgraded),
          ("in maintenance mode nothing is recovered", unattended),
          ("in maintenance mode replication that was stopped by hand stays so", left_alone(lambda lab: hands_off(lab, True), lambda lab: hands_off(lab, False))),
          ("the replication account gets another password", another_password),
