@@ -103,8 +103,9 @@ static enum cause cause_now(const struct facts *facts)
 		return grey->lock_ms >= LOCK_MS && grey->still_ms >= ENGINE_MS ? CAUSE_LOCK : CAUSE_NONE;
 	enum cause cause = cause_of_disk(&facts->disk);
 	/* For a moment every disk may be so, when all of them have much to do. */
+	bool surely = cause == CAUSE_HANGS && (waited_ms(&facts->disk) >= SURELY_MS || facts->stuck == TRI_YES);
 	if (cause == CAUSE_SLOW || cause == CAUSE_HANGS)
-		return grey->ill_looks > 1 || (cause == CAUSE_HANGS && waited_ms(&facts->disk) >= SURELY_MS) ? cause : CAUSE_NONE;
+		return grey->ill_looks > 1 || surely ? cause : CAUSE_NONE;
 	if (cause != CAUSE_NONE)
 		return cause;
 	/* A commit that waits for its acknowledgement does nothing, either. */

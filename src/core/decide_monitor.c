@@ -300,6 +300,15 @@ static bool follows_the_primary(const struct config *config, const struct facts 
 			    str_equal(facts->server.source_host, source->address) && facts->server.source_port == source->port);
 }
 
+/* Where packets are dropped the server has no error for a long time. */
+static struct verdict say_unconnected(const struct server_facts *server)
+{
+	if (!server->receiver_error && server->receiver == THREAD_CONNECTING && server->source_host)
+		return verdict_done(OCF_DEGRADED, "not connected to the primary: port %llu of %.128s does not answer. See to firewalls",
+				    (unsigned long long)server->source_port, server->source_host);
+	return verdict_done(OCF_DEGRADED, "not connected to the primary: %.400s", server->receiver_error ? server->receiver_error : "connecting");
+}
+
 static struct verdict decide_monitor_replica(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -395,8 +404,7 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		return verdict_with(follow.condition, verdict_done(OCF_DEGRADED, "%s", follow.reason));
 	/* A primary that has just died looks like this too, and every change of a result makes Pacemaker calculate anew: it must have lasted. */
 	if (facts_primary(facts) && facts->disconnected_before == TRI_YES)
-		return verdict_done(OCF_DEGRADED, "not connected to the primary: %.400s",
-				    server->receiver_error ? server->receiver_error : "connecting");
+		return say_unconnected(server);
 	return verdict_done(OCF_SUCCESS, "%s", "");
 }
 

@@ -91,7 +91,7 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 			break;
 		if (clock_now_ms() >= ctx->deadline_ms) {
 			/* The last look had no time left to see anything. */
-			verdict = before.step == STEP_WAIT ? timed_out(&before, &last) : timed_out(&verdict, &ctx->last);
+			verdict = before.step == STEP_WAIT || failures ? timed_out(&before, &last) : timed_out(&verdict, &ctx->last);
 			break;
 		}
 		divergence_note(ctx, &verdict);

@@ -276,7 +276,10 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 		}
 		if (proc_state(&ctx->server) == PROC_DEAD)
 			return ended_early(ctx, err);
-		if (context_connect(ctx, clock_now_ms() + 1000, &silent) == SQL_OK) {
+		enum sql_outcome outcome = context_connect(ctx, clock_now_ms() + 1000, &silent);
+		if (outcome == SQL_DENIED)
+			return error_set(err, OCF_ERR_GENERIC, "%s", silent.sentence);
+		if (outcome == SQL_OK) {
 			ctx->starts_failed = 0;
 			ctx->zone_missing = false;
 			parameters_keep_options(ctx);

@@ -7,7 +7,6 @@ from concurrent.futures import ThreadPoolExecutor
 from agent import (ARGS, DATADIR, FAILED_PROMOTED, GENERIC, LOG, NOT_RUNNING, OK, PERM, PROMOTED, SETUP, SOCKET, TEMPLATE, process, check,
                    check_time, read_text)
 from labkit.paths import PROJECT
-from labkit.shell import read_text
 
 
 def first_start(agent):
@@ -350,6 +349,15 @@ def anonymous(agent):
     agent.expect(OK, "stop")
 
 
+def late_start(agent):
+    """The look after the deadline sees nothing, and that is not the cause."""
+    agent.restore()
+    with ThreadPoolExecutor() as pool:
+        start = pool.submit(agent.refuses, GENERIC, "start", "does not listen yet", timeout=12)
+        process.send(agent.lab.wait_until(agent.launched, 10, "the server to be launched", interval=0.005)[0], signal.SIGSTOP)
+        return start.result().reason
+
+
 def root_has_a_password(agent):
     """A database from before Systole: the start says so, and with the guide's statements all is well."""
     credentials = agent.write("/etc/systole/test", "[administration]\nuser=systole\npassword=choose-one\n"
@@ -391,6 +399,7 @@ TESTS = [
     ("no global setting reaches the agent's sessions", global_settings),
     ("the server's own logs hold no password", general_log),
     ("accounts are created under a password policy", password_policy),
+    ("a time-out says the step's own failure", late_start),
     ("a database whose root has a password", root_has_a_password),
     ("an anonymous account that would keep a node out is named", anonymous),
 ]
