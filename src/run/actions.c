@@ -73,6 +73,9 @@ static struct verdict start_server(struct context *ctx)
 	if (in->remote)
 		return verdict_done(OCF_ERR_ARGS, "without Corosync a node has no vote here: pcs constraint location %s-clone avoids %s",
 				    in->resource, in->node);
+	struct verdict disk = disk_refusal(ctx);
+	if (disk.step != STEP_NONE)
+		return disk;
 	if (datadir_check(ctx, &err) || validate_patiently(ctx, &err) || datadir_judge(ctx, &err))
 		return action_failed(&err);
 	if (property_keep(ctx, &err))

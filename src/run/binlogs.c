@@ -14,8 +14,9 @@ enum {
 void binlogs_note(struct context *ctx, const struct user_options *options)
 {
 	struct error err;
-	_cleanup_free_ char *expiry = binlog_expiry(ctx->dialect, options);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->expiry_file, expiry ? expiry : "", 0600, &err))
+	_cleanup_free_ char *expiry = binlog_expiry(ctx->dialect, options), *list = binlog_index(&ctx->config, options);
+	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->expiry_file, expiry ? expiry : "", 0600, &err) ||
+	    file_write(ctx->binlog_list_file, list ? list : "", 0600, &err))
 		log_warning("%s", err.sentence);
 }
 

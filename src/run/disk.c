@@ -162,7 +162,9 @@ void disk_ask(struct context *ctx, bool anew)
 	if (account_ids(ctx->config.user, ctx->config.group, &errand.uid, &errand.gid, &err) || dir_make(ctx->run_dir, 0755, 0, 0, &err) ||
 	    (anew && file_remove(ctx->disk_file, &err)))
 		return;
-	if (ctx->sql && context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &err, NULL) == SQL_OK)
+	/* A server whose disk is ill may not say where they are. */
+	(void)file_read(ctx->binlog_list_file, 4096, &binlogs, &err);
+	if (!binlogs && ctx->sql && context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &err, NULL) == SQL_OK)
 		binlogs = str_dup(sql_value(&rows, 0, "list"));
 	sql_rows_clear(&rows);
 	char *slash = binlogs && *binlogs == '/' ? strrchr(binlogs, '/') : NULL;
@@ -259,7 +261,7 @@ void disk_observe(const struct context *ctx, struct disk_facts *ret)
 /* One that is behind for hours has it tried no more often. */
 #define TOLD_MS 1500
 
-static void disk_look(const struct context *ctx, struct facts *facts)
+void disk_look(const struct context *ctx, struct facts *facts)
 {
 	str_set(&facts->disk.directory, NULL);
 	facts->disk = (struct disk_facts){0};
@@ -315,16 +317,33 @@ void disk_suspect(struct context *ctx, struct facts *facts, bool held_up)
 		disk_confirm(ctx, facts);
 }
 
-char *disk_trouble(struct context *ctx)
+static struct verdict disk_try_now(struct context *ctx, enum disk_state *ret_state)
 {
 	struct facts facts = {0};
 	uint64_t deadline_ms = clock_now_ms() + MOMENT_MS;
+	bool asked;
 	disk_ask(ctx, true);
 	do {
 		clock_pause_ms(5);
+		asked = is_asked(ctx);
 		disk_look(ctx, &facts);
-	} while (!has_ended(&facts.disk) && clock_now_ms() < deadline_ms);
+	} while (!has_ended(&facts.disk) && asked && clock_now_ms() < deadline_ms);
 	struct verdict verdict = decide_disk(&facts, OCF_ERR_GENERIC);
+	*ret_state = facts.disk.state;
 	facts_clear(&facts);
+	return verdict;
+}
+
+char *disk_trouble(struct context *ctx)
+{
+	enum disk_state state;
+	struct verdict verdict = disk_try_now(ctx, &state);
 	return verdict.step == STEP_DONE ? str_dup(verdict.reason) : NULL;
+}
+
+struct verdict disk_refusal(struct context *ctx)
+{
+	enum disk_state state;
+	struct verdict verdict = disk_try_now(ctx, &state);
+	return state == DISK_BROKEN ? verdict : (struct verdict){0};
 }

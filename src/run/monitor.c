@@ -48,7 +48,7 @@ static struct verdict login_missed(const struct context *ctx, const struct verdi
 	_cleanup_free_ char *denied = NULL;
 	if (!ctx->config.instance.interval_ms || verdict->code != OCF_SUCCESS || file_read(ctx->denied_file, 1024, &denied, NULL) || !denied)
 		return *verdict;
-	return verdict_done(OCF_DEGRADED, "cannot connect anew: correct %.64s: %.300s", ctx->config.credentials, denied);
+	return verdict_done(OCF_DEGRADED, "Access denied to new connections: correct [replication] in %.64s (%.300s)", ctx->config.credentials, denied);
 }
 
 /* All is well until the next election, which will not be held, or until an address is with a replica. `systole` finds that by itself. */
@@ -192,6 +192,17 @@ static void hear_of_giving_up(struct context *ctx, const struct facts *facts)
 		log_warning("the cluster property that may give up what %s took alone: %s", facts->record.primary, err.sentence);
 }
 
+/* The controller that has the score's change and this result within milliseconds waits a whole second for its own writes. The pause is time
+ * enough to hear of a disk that the server may have died of. */
+static struct verdict primary_failed(struct context *ctx, struct facts *facts, const struct verdict *verdict)
+{
+	disk_ask(ctx, false);
+	clock_pause_ms(60);
+	disk_look(ctx, facts);
+	struct verdict disk = decide_disk(facts, verdict->code);
+	return disk.step == STEP_NONE ? *verdict : verdict_done(verdict->code, "%.200s (%.300s)", disk.reason, verdict->reason);
+}
+
 struct verdict action_monitor(struct context *ctx)
 {
 	if (let_address_start(ctx)) {
@@ -251,9 +262,8 @@ struct verdict action_monitor(struct context *ctx)
 		pace_tend(ctx, &facts);
 	if (facts.promotions_failed && facts_receives(&facts))
 		(void)file_remove(ctx->unpromoted_file, &err);
-	/* The controller that has the score's change and this result within milliseconds waits a whole second for its own writes. */
 	if (verdict.code == OCF_FAILED_PROMOTED)
-		clock_pause_ms(60);
+		verdict = primary_failed(ctx, &facts, &verdict);
 	if (progress)
 		verdict = verdict_done(verdict.code, "%.500s", progress);
 	if (ctx->config.instance.interval_ms && ctx->config.followers.count)
