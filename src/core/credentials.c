@@ -113,9 +113,9 @@ static int line_store(const char *path, unsigned int number, const char *line, s
 	const char *equals = strchr(line, '=');
 	_cleanup_free_ char *key = trimmed(line, equals ? (size_t)(equals - line) : 0, BLANKS);
 	char **field = NULL;
-	if (*section && strcmp(key, "user") == 0)
+	if (*section && strcasecmp(key, "user") == 0)
 		field = &(*section)->user;
-	else if (*section && strcmp(key, "password") == 0)
+	else if (*section && strcasecmp(key, "password") == 0)
 		field = &(*section)->password;
 	/* The line itself is never shown: it may hold a password. */
 	if (!field || *field)

@@ -57,13 +57,23 @@ static int program_foresee(struct context *ctx, const struct user_options *optio
 			 cause ? cause : "the server refuses its options", ctx->config.config);
 }
 
+/* The server takes such a file for one line, and starts without a word and without its options. */
+static int line_ends_foresee(const char *path, struct error *err)
+{
+	_cleanup_free_ char *text = NULL;
+	(void)file_read(path, 1 << 20, &text, NULL);
+	if (!text || !strchr(text, '\r') || strchr(text, '\n'))
+		return 0;
+	return error_set(err, OCF_ERR_ARGS, "the lines of %s end with CR alone, and the server reads none of them: save it with LF", path);
+}
+
 static int options_foresee(struct context *ctx, struct error *err)
 {
 	struct user_options options = {0};
 	if (ctx->config.additional_parameters && strpbrk(ctx->config.additional_parameters, "\"'"))
 		return error_set(err, OCF_ERR_ARGS, "parameter additional_parameters: quotes do not hold words together there: use %s",
 				 ctx->config.config);
-	if (server_options(ctx, &options, err))
+	if (line_ends_foresee(ctx->config.config, err) || server_options(ctx, &options, err))
 		return -1;
 	int rc = program_foresee(ctx, &options, err) || options_foresee_parameters(&ctx->config, &options, err) ||
 			 options_foresee_network(&ctx->config, &options, err)

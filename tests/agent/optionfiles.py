@@ -380,6 +380,7 @@ max_conections = 300
     File("a line before the first section", "test.cnf", "test.cnf", """max_connections = 300
 [mysqld]
 """),
+    File("lines that end with CR", "save it with LF", "save it with LF", "[mysqld]\rmax_connections = 300\r"),
     File("an include that is gone", RUNS, RUNS, """[mysqld]
 !include /etc/mysql/nowhere.cnf
 """),

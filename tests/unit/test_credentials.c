@@ -104,7 +104,7 @@ TEST(a_value_that_the_servers_programs_read_otherwise_is_read_as_ever_and_in_dou
 TEST(sections_are_found_as_editors_and_people_write_them)
 {
 	struct credentials c =
-	    parsed("\xef\xbb\xbf[Administration] # the agent's\r\nuser=root\r\n\t[REPLICATION ];x\r\nuser=repl\r\npassword=p");
+	    parsed("\xef\xbb\xbf[Administration] # the agent's\r\nuser=root\r\n\t[REPLICATION ];x\r\nUser=repl\r\nPASSWORD=p");
 
 	assert_string_equal(c.administration.user, "root");
 	assert_string_equal(c.replication.user, "repl");
