@@ -23,19 +23,21 @@ def transactions(lab, node) -> int:
 class Sysbench:
     """One load: start, then end."""
 
-    def __init__(self, lab, clients: int) -> None:
-        self.lab, self.process = lab, None
-        self.command = ["sysbench", "oltp_write_only", "--db-driver=mysql", f"--mysql-host={lab.vip}", "--mysql-user=sbtest",
+    def __init__(self, lab, clients: int, node=None) -> None:
+        """node: the one that is written to, where there is no virtual IP."""
+        self.lab, self.node, self.process = lab, node, None
+        self.host = node.address if node else lab.vip
+        self.command = ["sysbench", "oltp_write_only", "--db-driver=mysql", f"--mysql-host={self.host}", "--mysql-user=sbtest",
                         "--mysql-password=sbtest-password", f"--tables={TABLES}", f"--table-size={ROWS}", f"--threads={clients}", "--time=0", "--events=0",
                         "--mysql-ignore-errors=all"]
 
     def log_in(self) -> None:
         """sysbench speaks TLS only with certificates of its own: MySQL lets it in without when it has seen the password once, over TLS."""
-        self.lab.client(["mariadb", "--ssl", "--host", self.lab.vip, "--user=sbtest", "--password=sbtest-password", "--execute=DO 1"], check=True)
+        self.lab.client(["mariadb", "--ssl", "--host", self.host, "--user=sbtest", "--password=sbtest-password", "--execute=DO 1"], check=True)
 
     def prepare(self) -> None:
         install(["sysbench"])
-        self.lab.sql(self.lab.primary(), ACCOUNT)
+        self.lab.sql(self.node or self.lab.primary(), ACCOUNT)
         self.log_in()
         done = self.lab.client_popen([*self.command, "prepare"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         said, _ = done.communicate(timeout=120)
