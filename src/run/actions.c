@@ -151,6 +151,7 @@ static struct verdict stop(struct context *ctx)
 	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, NULL);
 	if (verdict.code == OCF_SUCCESS) {
 		(void)file_remove(ctx->server_marker, &ignored);
+		(void)file_remove(ctx->binlog_list_file, &ignored);
 		parameters_try_anew(ctx);
 		(void)file_remove(ctx->round_file, &ignored);
 		publish_stopped(ctx);

@@ -304,11 +304,13 @@ void disk_suspect(struct context *ctx, struct facts *facts, bool held_up)
 	struct error full;
 	uint64_t age_ms;
 	bool ill = facts_disk_ill(facts), late = server->lag_s >= server->delay_s + BEHIND_S;
+	/* Before that is taken for a fault of the data, and they are given up. */
+	bool stopped = server->applier_error || (server->receiver_error && server->receiver == THREAD_STOPPED);
 	bool told = file_age_ms(ctx->disk_file, &age_ms) && age_ms < TOLD_MS;
 	if (!disk_is_due(ctx, facts))
 		return;
 	/* One that was ill may be well by now. */
-	ctx->disk_asked = held_up || ill || (!told && (late || room_check(ctx->config.datadir, &full) || disk_awaited()));
+	ctx->disk_asked = held_up || ill || stopped || (!told && (late || room_check(ctx->config.datadir, &full) || disk_awaited()));
 	if (ctx->disk_asked && !ill)
 		disk_await(ctx, facts);
 	else if (ctx->disk_asked)
