@@ -36,8 +36,9 @@ def clean_root(options, kind):
     try:
         with Machine(options.debian, shared) as machine:
             machine.install(*TOOLS)
+            fencing = "fence-agents" if options.debian == "bookworm" else "fence-agents-ipmilan"
             began = time.monotonic()
-            machine.sh(f"apt-get -q -y --no-install-recommends install /mnt/package.deb {SERVER[kind]} pcs pacemaker resource-agents fence-agents")
+            machine.sh(f"apt-get -q -y --no-install-recommends install /mnt/package.deb {SERVER[kind]} pcs pacemaker resource-agents {fencing}")
             took = time.monotonic() - began
             machine.sh(NEXT + "\nrm /usr/sbin/policy-rc.d; tar -C / --one-file-system -c . | tar -C /mnt/root -x; mkdir -p /mnt/root/mnt")
         yield shared, took
