@@ -191,6 +191,7 @@ librun_a_SOURCES = \
 	src/run/scene.c \
 	src/run/server.c \
 	src/run/tail.c \
+	src/run/uncommitted.c \
 	src/run/tell.c \
 	src/run/whole.c
 nodist_librun_a_SOURCES = src/run/metadata_text.c

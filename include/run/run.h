@@ -21,6 +21,8 @@ uint64_t sessions_left(const struct context *ctx, uint64_t ago_ms);
 bool session_is_due(const struct context *ctx, const struct sql_rows *rows, size_t row, uint64_t left);
 /* What the server has executed by now; NULL: it does not say. The caller frees. */
 struct gtid_set *executed_now(struct context *ctx, struct error *err);
+/* Takes out of server->executed what a failed applier has left there and has not committed, and makes that its error. */
+void uncommitted_observe(struct context *ctx, struct server_facts *server);
 /* Of the server that the context is connected to, which need not be this node's. The caller clears. */
 enum sql_outcome follower_observe(struct context *ctx, struct server_facts *ret);
 

@@ -453,6 +453,8 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_STOP_REPLICATION] = "STOP SLAVE",
 	    [STATEMENT_FORGET_SOURCE] = "RESET SLAVE ALL",
 	    [STATEMENT_SET_POSITION] = "SET GLOBAL gtid_slave_pos = {set}",
+	    [STATEMENT_COMMITTED] = "SELECT CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, '')) "
+				    "AS counted, @@GLOBAL.gtid_current_pos AS committed",
 	    [STATEMENT_POSITION] = "SELECT @@GLOBAL.gtid_slave_pos AS position",
 	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(FILE_SIZE) AS bytes FROM information_schema.innodb_sys_tablespaces",

@@ -78,6 +78,7 @@ static const struct {
     {OWN(aside_file), OWN(state_dir), "aside"},		      /* there is data that a copy has replaced */
     {OWN(failures_file), OWN(state_dir), "copies-failed"},    /* how many copies have failed, and why the last one did */
     {OWN(replaced_file), OWN(state_dir), "replaced"},	      /* how often its data was given up since it was in sync */
+    {OWN(uncommitted_file), OWN(state_dir), "uncommitted"},   /* the server counts what it has not committed */
     {OWN(local_file), OWN(state_dir), "local"},		      /* struct local_state */
     {OWN(parameters_file), OWN(state_dir), "parameters"},     /* as they were when an action could last take them all */
     {OWN(options_file), OWN(state_dir), "options"},	      /* the option file, with all that it includes, as last taken */

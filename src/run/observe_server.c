@@ -497,6 +497,7 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 		return;
 	if (server->has_source == TRI_YES)
 		observe_relay(ctx, server);
+	uncommitted_observe(ctx, server);
 	drain_observe(ctx, look, server);
 	observe_semisync(ctx, server, facts->local_role == ROLE_PRIMARY);
 	if (facts->local_role == ROLE_PRIMARY)

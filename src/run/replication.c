@@ -99,10 +99,12 @@ static int position_set(struct context *ctx, struct error *err)
 {
 	if (!dialect_statement(ctx->dialect, STATEMENT_SET_POSITION))
 		return 0;
-	_cleanup_gtid_ struct gtid_set *executed = executed_now(ctx, err);
-	if (!executed)
+	_cleanup_(server_facts_clear) struct server_facts now = {0};
+	if (follower_observe(ctx, &now) == SQL_OK)
+		uncommitted_observe(ctx, &now);
+	if (!now.executed || now.has_source == TRI_UNKNOWN)
 		return error_set(err, OCF_ERR_GENERIC, "what this server has executed is not known");
-	_cleanup_free_ char *position = gtid_set_position(executed);
+	_cleanup_free_ char *position = gtid_set_position(now.executed);
 	return context_do(ctx, STATEMENT_SET_POSITION, err, "set", position ? position : "", NULL);
 }
 

@@ -89,6 +89,7 @@ SWITCHOVER = {
     "mysql": ("was degraded", "replication filter"),      # its root has the newer Pacemaker
     "mariadb": ("is open", "banned", "in the middle")}
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
+GREY = ("one write to a binary log", "locks a replica")
 LOAD = ("on every replica", "slow the primary", "a switchover under load")
 FAILOVER = {
     "mysql": ("kill -9", "a client waits", "standby", "behind the cluster's back", "SIGSTOP", "partition", "both replicas' servers",
@@ -123,7 +124,7 @@ SUITES = [
     Suite("load-mariadb", "the primary dies, or is moved, while replicas have much to apply, or are locked",
           suite("cluster/load", "--server", "mariadb"), 3, LOAD),
     *(Suite("grey-" + server, "primaries and replicas that are half dead: their disks hang, are full or slow, or a client locks everybody out",
-            suite("cluster/grey", "--server", server), 25, rare=True) for server in BOTH),
+            suite("cluster/grey", "--server", server), 10, GREY, rare=server == "mysql") for server in BOTH),
     *(Suite("command-" + server, "what the command systole says of a cluster, and does with it",
             suite("cluster/command", "--server", server, "--switchovers", "100"), 3, COMMAND, rare=server == "mysql") for server in BOTH),
     Suite("setup", "three machines that are no cluster yet get one, with a database, by one command", program("cluster/setup"), 2, rare=True),

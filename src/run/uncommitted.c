@@ -1,0 +1,41 @@
+/* MariaDB counts a transaction in gtid_binlog_state before it writes it to the binary log, and goes on counting it when that has failed and the
+ * transaction was undone; after a shutdown, too (seen with 10.11.19). A replica that went on from there would lack it for ever. */
+#include "base/str.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/run.h"
+
+/* As the server says it when its applier tries again: only a copy mends that. */
+#define UNCOMMITTED "error 1950: its binary log counts a transaction that could not be written"
+
+void uncommitted_observe(struct context *ctx, struct server_facts *server)
+{
+	struct sql_rows rows = {0};
+	struct error err;
+	if (!dialect_statement(ctx->dialect, STATEMENT_COMMITTED))
+		return;
+	enum presence noted = path_exists(ctx->uncommitted_file);
+	if (!server->applier_error && noted == PRESENCE_NO)
+		return;
+	(void)context_query(ctx, ctx->sql, STATEMENT_COMMITTED, &rows, &ctx->last, NULL);
+	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(GTID_FLAVOUR_MARIADB, ""),
+				       *counted = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "counted")),
+				       *committed = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "committed"));
+	sql_rows_clear(&rows);
+	if (!counted || !committed) {
+		gtid_set_freep(&server->executed);
+		return;
+	}
+	if (gtid_set_missing_count(counted, none) <= gtid_set_missing_count(committed, none)) {
+		(void)file_remove(ctx->uncommitted_file, NULL);
+		return;
+	}
+	gtid_set_free(server->executed);
+	server->executed = gtid_set_copy(committed);
+	/* Until then a commit that is under way looks the same. */
+	if (server->applier != THREAD_STOPPED)
+		return;
+	str_set(&server->applier_error, UNCOMMITTED);
+	if (noted != PRESENCE_YES && file_write_durably(ctx->uncommitted_file, "", 0600, &err))
+		log_warning("%s", err.sentence);
+}
