@@ -33,6 +33,7 @@ static const char prepare[] = "for service in mariadb mysql mysqld; do\n"
 			      "done\n"
 			      "if [ -e $conf ]; then pcs cluster destroy < /dev/null; fi\n"
 			      "echo \"hacluster:$secret\" | chpasswd\n"
+			      "chage --expiredate -1 hacluster\n" /* newer packages make it as expired, and pcsd refuses it */
 			      "systemctl enable --now pcsd < /dev/null\n";
 
 /* What is read from a file that has no name. */

@@ -618,6 +618,7 @@ static const char *const mysql_80_replication[] = {
 static const char *const mariadb_replication[] = {
     "CREATE USER IF NOT EXISTS {user}@'%' IDENTIFIED BY PASSWORD {hash} {require:raw}",
     "GRANT REPLICATION SLAVE, BINLOG MONITOR, PROCESS, RELOAD, SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.* TO {user}@'%'",
+    "GRANT SHOW DATABASES ON *.* TO {user}@'%'", /* for a dump under skip_show_database */
     NULL,
 };
 
