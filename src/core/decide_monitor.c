@@ -440,12 +440,10 @@ static struct verdict decide_monitor_state(const struct config *config, const st
 		return others;
 	}
 	/* A replica that waits for its disk goes on by itself; to end it is not possible. */
-	struct verdict disk = is_primary(facts) ? (struct verdict){0} : decide_disk(facts, running);
-	if (disk.step == STEP_NONE && !is_primary(facts))
-		disk = decide_disk_slow(facts, running);
-	if (disk.step != STEP_NONE && config->instance.interval_ms && facts->server.state != SERVER_DEAD &&
+	struct verdict grey = decide_grey_replica(facts);
+	if (grey.step != STEP_NONE && config->instance.interval_ms && facts->server.state != SERVER_DEAD &&
 	    facts->server.state != SERVER_UP)
-		return disk;
+		return grey;
 	switch (facts->server.state) {
 	case SERVER_DEAD:
 		return decide_monitor_dead(config, facts);

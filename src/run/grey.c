@@ -245,6 +245,28 @@ static bool client_may_hold(const struct context *ctx, const struct sql_rows *ho
 	return false;
 }
 
+/* Fills in for how long nothing was applied, once that is worth asking why. True: the server has done nothing meanwhile. */
+static bool standstill_note(const struct context *ctx, struct facts *facts)
+{
+	uint64_t now = clock_now_ms(), applied = transactions(ctx, &facts->server);
+	struct seen seen = seen_read(ctx->appliers_file);
+	if (has_lapsed(ctx, &seen, now) || applied != seen.written)
+		seen = (struct seen){.pid = (uint64_t)ctx->server.pid, .still_ms = now, .written = applied};
+	if (look_counts(ctx, &seen, now))
+		seen_write(ctx, ctx->appliers_file, &seen);
+	facts->grey.ms = facts->grey.still_ms = now - seen.still_ms >= APPLIER_STANDS_MS ? now - seen.still_ms : 0;
+	return is_idle(&seen, now);
+}
+
+bool appliers_hang(const struct context *ctx, struct facts *facts)
+{
+	facts->grey.idle = tri_of(standstill_note(ctx, facts));
+	if (facts_replica_ill(facts))
+		return true;
+	facts->grey = (struct grey_facts){0};
+	return false;
+}
+
 void appliers_observe(struct context *ctx, struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -253,15 +275,9 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 	struct error ignored;
 	if (!server_left(server) || server->applier != THREAD_RUNNING || server->delay_s)
 		return;
-	uint64_t now = clock_now_ms(), applied = transactions(ctx, server);
-	struct seen seen = seen_read(ctx->appliers_file);
-	if (has_lapsed(ctx, &seen, now) || applied != seen.written)
-		seen = (struct seen){.pid = (uint64_t)ctx->server.pid, .still_ms = now, .written = applied};
-	if (look_counts(ctx, &seen, now))
-		seen_write(ctx, ctx->appliers_file, &seen);
-	if (now - seen.still_ms < APPLIER_STANDS_MS || facts_disk_ill(facts))
+	bool idle = standstill_note(ctx, facts);
+	if (!grey->still_ms)
 		return;
-	grey->ms = grey->still_ms = now - seen.still_ms;
 	disk_suspect(ctx, facts, true);
 	if (facts_disk_ill(facts) || context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ignored, NULL) != SQL_OK)
 		return;
@@ -270,7 +286,7 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 		grey->lock_ms = grey->ms;
 		holder_name(ctx, &rows, grey);
 	} else if (!client_may_hold(ctx, &rows)) {
-		grey->idle = tri_of(is_idle(&seen, now));
+		grey->idle = tri_of(idle);
 	}
 	sql_rows_clear(&rows);
 }

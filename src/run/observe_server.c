@@ -473,6 +473,28 @@ static bool look_once(struct context *ctx, struct facts *facts)
 /* A replica that waits for its disk holds up what it is asked: whether it does is known sooner than the answer. */
 #define PROMPT_MS 200
 #define HELD_UP_MS 100
+#define DIES_MS 100
+
+/* An applier whose engine hangs may hold what the question about replication needs: that is known sooner than the answer, too. */
+static void look_patiently(struct context *ctx, struct facts *facts)
+{
+	uint64_t patient_ms = ctx->answer_ms;
+	for (bool first = true;; first = false) {
+		bool suspect = facts->server.state == SERVER_UP, hangs = suspect && appliers_hang(ctx, facts);
+		context_disconnect(ctx);
+		server_facts_clear(&facts->server);
+		if (hangs) {
+			facts->server.state = SERVER_BUSY;
+			return;
+		}
+		bool briefly = suspect && first && patient_ms > APPLIER_STANDS_MS;
+		ctx->answer_ms = briefly ? APPLIER_STANDS_MS : patient_ms;
+		bool answered = look_once(ctx, facts);
+		ctx->answer_ms = patient_ms;
+		if (answered || !briefly)
+			return;
+	}
+}
 
 void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 {
@@ -488,11 +510,11 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 	bool answered = look_once(ctx, facts);
 	ctx->answer_ms = patient_ms;
 	disk_suspect(ctx, facts, !answered || clock_now_ms() - since_ms >= HELD_UP_MS);
-	if (!answered && hurries && !facts_disk_ill(facts)) {
-		context_disconnect(ctx);
-		server_facts_clear(server);
-		(void)look_once(ctx, facts);
-	}
+	if (!answered && hurries && !facts_disk_ill(facts))
+		look_patiently(ctx, facts);
+	/* The connection of one that dies breaks a moment before its process is gone. */
+	if (server->state == SERVER_UNKNOWN && ctx->config.instance.interval_ms && proc_wait_dead(&ctx->server, clock_now_ms() + DIES_MS))
+		server->state = SERVER_DEAD;
 	if (server->state != SERVER_UP)
 		return;
 	if (server->has_source == TRI_YES)
