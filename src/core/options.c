@@ -506,6 +506,11 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	const char *format = user_options_get(options, "binlog_format");
 	if (format && (strcasecmp(format, "STATEMENT") == 0 || strcmp(format, "1") == 0))
 		argv_add(&argv, str_dup("--binlog-format=MIXED"));
+	/* CLONE refuses less, and sample files of long ago have 1M. */
+	const char *packet = user_options_get(options, "max_allowed_packet");
+	uint64_t bytes;
+	if (dialect->says_source && packet && parse_size(packet, &bytes) && bytes < 2 << 20)
+		argv_add(&argv, str_dup("--max-allowed-packet=2M"));
 	/* The server's default is 1: a replica, to which none is connected, would never purge its binary logs. */
 	if (dialect->purges_for_replicas && !user_options_get(options, "slave_connections_needed_for_purge"))
 		argv_add(&argv, str_dup("--slave-connections-needed-for-purge=0"));

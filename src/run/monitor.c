@@ -194,7 +194,7 @@ static void hear_of_giving_up(struct context *ctx, const struct facts *facts)
 
 /* The controller that has the score's change and this result within milliseconds waits a whole second for its own writes. The pause is time
  * enough to hear of a disk that the server may have died of. */
-static struct verdict primary_failed(struct context *ctx, struct facts *facts, const struct verdict *verdict)
+static struct verdict server_failed(struct context *ctx, struct facts *facts, const struct verdict *verdict)
 {
 	disk_ask(ctx, false);
 	clock_pause_ms(60);
@@ -262,8 +262,8 @@ struct verdict action_monitor(struct context *ctx)
 		pace_tend(ctx, &facts);
 	if (facts.promotions_failed && facts_receives(&facts))
 		(void)file_remove(ctx->unpromoted_file, &err);
-	if (verdict.code == OCF_FAILED_PROMOTED)
-		verdict = primary_failed(ctx, &facts, &verdict);
+	if (verdict.code == OCF_FAILED_PROMOTED || (verdict.code == OCF_NOT_RUNNING && *verdict.reason && !facts.killed_ms))
+		verdict = server_failed(ctx, &facts, &verdict);
 	if (progress)
 		verdict = verdict_done(verdict.code, "%.500s", progress);
 	if (ctx->config.instance.interval_ms && ctx->config.followers.count)
