@@ -9,7 +9,7 @@ EXTRA_DIST = autogen.sh .clang-format \
 	doc/messages.md doc/nodes.md doc/non-voting-replicas.md doc/operations.md doc/parameters.md doc/protocol-proof.md \
 	doc/protocol.md doc/provisioning.md doc/second-site.md doc/server-options.md doc/status.md doc/switchover.md \
 	doc/existing-data.md doc/protocol-changes.md doc/troubleshooting.md doc/upgrades.md \
-	src/packages/deb src/packages/debian src/packages/resource-agents-systole.spec.in src/packages/stamp \
+	src/packages/deb src/packages/debian src/packages/resource-agents-systole.spec.in src/packages/rpmlint.toml src/packages/stamp \
 	tests/fuzz/fuzz.h tests/fuzz/seeds tests/golden tests/layers tests/manual tests/README.md tests/unit/network.h \
 	tests/unit/unit.h
 
