@@ -38,6 +38,7 @@ static const struct {
     {OWN(grey_file), OWN(run_dir), "grey"},		      /* since when clients wait for a commit on a server that answers */
     {OWN(appliers_file), OWN(run_dir), "appliers"},	      /* the same of a replica's appliers */
     {OWN(relay_file), OWN(run_dir), "relay"},		      /* how far the relay log is read */
+    {OWN(loose_file), OWN(run_dir), "initialise.cnf"},	      /* the options with which a data directory is made */
     {OWN(binlog_list_file), OWN(run_dir), "binlog-list"},     /* where the server that was launched last has its binary logs */
     {OWN(denied_file), OWN(run_dir), "denied"},		      /* why the primary did not let this node in, the last time */
     {OWN(held_file), OWN(run_dir), "held"},		      /* new connections were held back when the primary was demoted */

@@ -129,6 +129,15 @@ static void argv_add_inside(const struct context *ctx, const struct user_options
 	argv[count] = NULL;
 }
 
+/* While MySQL initialises it loads no plugin, and refuses their variables: it gets the user's options as such that it need not know. */
+static int options_loosen(const struct context *ctx, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf text = {0};
+	for (const char *line = ctx->options_said; *line; line += strcspn(line, "\n") + 1)
+		strbuf_addf(&text, "%s%.*s\n", *line == '[' || str_starts(line, "loose") ? "" : "loose-", (int)strcspn(line, "\n"), line);
+	return file_write(ctx->loose_file, text.text, 0600, err);
+}
+
 /* dir: where. lock: whoever of it outlives us holds that, and no other begins meanwhile. */
 static int initialise_run(struct context *ctx, const char *dir, int lock, struct error *err)
 {
@@ -141,10 +150,15 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 		return error_set(err, OCF_ERR_INSTALLED, "mariadb-install-db is not installed: it initialises data directories");
 	if (server_options(ctx, &options, err))
 		return -1;
+	bool plugins = !mariadb && (user_options_get(&options, "plugin_load") || user_options_get(&options, "plugin_load_add"));
+	if (plugins && options_loosen(ctx, err)) {
+		user_options_clear(&options);
+		return -1;
+	}
 	char **argv = mem_alloc(ARGV_MAX * sizeof(*argv));
 	size_t count = 0;
 	argv[count++] = str_dup(program);
-	argv[count++] = str_printf("--defaults-file=%s", ctx->config.config);
+	argv[count++] = str_printf("--defaults-file=%s", plugins ? ctx->loose_file : ctx->config.config);
 	argv[count++] = str_printf("--datadir=%s", dir);
 	argv[count++] = str_printf("--user=%s", ctx->config.user);
 	argv[count++] = mariadb ? str_dup("--auth-root-authentication-method=socket") : str_dup("--initialize-insecure");

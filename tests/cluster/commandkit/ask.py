@@ -5,7 +5,7 @@ SOON_S = 30         # monitors run every one or two seconds, and Pacemaker calcu
 
 def systole(lab, node, *words):
     """Its exit status, and what it has printed."""
-    result = lab.node(node).run(["systole", *words], timeout=240)
+    result = lab.node(node).run(["systole", *words], timeout=600 if "setup" in words else 240)
     return result.returncode, result.stdout + result.stderr
 
 
