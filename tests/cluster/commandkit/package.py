@@ -14,7 +14,7 @@ sys.path.append(PROJECT + "/tests/packages")
 from machine import Machine     # noqa: E402
 
 # Of the lab, and no part of an installation.
-TOOLS = ("tini", "iproute2", "iputils-arping", "iputils-ping", "nftables", "procps", "psmisc", "python3", "openssh-server")
+TOOLS = ("tini", "iproute2", "iputils-arping", "iputils-ping", "nftables", "procps", "psmisc", "python3", "openssh-server", "openssh-client")
 SERVER = {"mariadb": "mariadb-server mariadb-client mariadb-backup", "mysql": "mysql-server-core mysql-client-core"}
 NAME = "resource-agents-systole"
 # The same with a higher version.
