@@ -237,9 +237,10 @@ def log_in(options, probe):
     connection = pymysql.Connection(
         host=options.host, port=options.port, user=options.user, password=options.password, autocommit=True,
         connect_timeout=TIMEOUT, read_timeout=TIMEOUT, write_timeout=TIMEOUT, defer_connect=True,
-        ssl=TLS if options.tls else None, init_command="SET autocommit = 1")      # MySQL's greeting says that it is, whatever its options say
+        ssl=TLS if options.tls else None)
     try:
         connection.connect(sock=probe)
+        connection.query("SET autocommit = 1")      # MySQL's greeting says that it is so, whatever its options say
     except BaseException:
         probe.close()
         raise
