@@ -241,9 +241,10 @@ struct verdict decide_grey_replica(const struct facts *facts)
 		return say_lock(&facts->grey, facts->server.lagging == TRI_YES ? late : "replication waits", OCF_DEGRADED);
 	}
 	if (cause == CAUSE_ENGINE)
-		return verdict_done(OCF_DEGRADED,
-				    "nothing was applied for %llu s: the server does nothing, and its disk is well. If that lasts, restart it",
-				    (unsigned long long)facts->grey.still_ms / 1000);
+		return verdict_done(
+		    OCF_DEGRADED,
+		    "nothing was applied for %llu s: the server does nothing, and its disk is well. If that lasts, restart it",
+		    (unsigned long long)facts->grey.still_ms / 1000);
 	return say_disk(facts, cause, OCF_DEGRADED);
 }
 

@@ -306,7 +306,8 @@ static struct verdict say_unconnected(const struct server_facts *server)
 	if (!server->receiver_error && server->receiver == THREAD_CONNECTING && server->source_host)
 		return verdict_done(OCF_DEGRADED, "not connected to the primary: port %llu of %.128s does not answer. See to firewalls",
 				    (unsigned long long)server->source_port, server->source_host);
-	return verdict_done(OCF_DEGRADED, "not connected to the primary: %.400s", server->receiver_error ? server->receiver_error : "connecting");
+	return verdict_done(OCF_DEGRADED, "not connected to the primary: %.400s",
+			    server->receiver_error ? server->receiver_error : "connecting");
 }
 
 static struct verdict decide_monitor_replica(const struct config *config, const struct facts *facts)

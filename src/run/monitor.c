@@ -46,9 +46,11 @@ static void credentials_retry(const struct context *ctx)
 static struct verdict login_missed(const struct context *ctx, const struct verdict *verdict)
 {
 	_cleanup_free_ char *denied = NULL;
-	if (!ctx->config.instance.interval_ms || verdict->code != OCF_SUCCESS || file_read(ctx->denied_file, 1024, &denied, NULL) || !denied)
+	if (!ctx->config.instance.interval_ms || verdict->code != OCF_SUCCESS || file_read(ctx->denied_file, 1024, &denied, NULL) ||
+	    !denied)
 		return *verdict;
-	return verdict_done(OCF_DEGRADED, "Access denied to new connections: correct [replication] in %.64s (%.300s)", ctx->config.credentials, denied);
+	return verdict_done(OCF_DEGRADED, "Access denied to new connections: correct [replication] in %.64s (%.300s)",
+			    ctx->config.credentials, denied);
 }
 
 /* All is well until the next election, which will not be held, or until an address is with a replica. `systole` finds that by itself. */
