@@ -273,8 +273,10 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 	struct grey_facts *grey = &facts->grey;
 	struct sql_rows rows = {0};
 	struct error ignored;
-	if (!server_left(server) || server->applier != THREAD_RUNNING || server->delay_s)
+	if (!server_left(server) || server->applier != THREAD_RUNNING || server->delay_s) {
+		(void)file_remove(ctx->appliers_file, &ignored);
 		return;
+	}
 	bool idle = standstill_note(ctx, facts);
 	if (!grey->still_ms)
 		return;
