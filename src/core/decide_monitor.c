@@ -301,9 +301,10 @@ static bool follows_the_primary(const struct config *config, const struct facts 
 }
 
 /* Where packets are dropped the server has no error for a long time. */
-static struct verdict say_unconnected(const struct server_facts *server)
+static struct verdict say_unconnected(const struct facts *facts)
 {
-	if (!server->receiver_error && server->receiver == THREAD_CONNECTING && server->source_host)
+	const struct server_facts *server = &facts->server;
+	if (facts->source_set != TRI_YES && !server->receiver_error && server->receiver == THREAD_CONNECTING && server->source_host)
 		return verdict_done(OCF_DEGRADED, "not connected to the primary: port %llu of %.128s does not answer. See to firewalls",
 				    (unsigned long long)server->source_port, server->source_host);
 	return verdict_done(OCF_DEGRADED, "not connected to the primary: %.400s",
@@ -405,7 +406,7 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		return verdict_with(follow.condition, verdict_done(OCF_DEGRADED, "%s", follow.reason));
 	/* A primary that has just died looks like this too, and every change of a result makes Pacemaker calculate anew: it must have lasted. */
 	if (facts_primary(facts) && facts->disconnected_before == TRI_YES)
-		return say_unconnected(server);
+		return say_unconnected(facts);
 	return verdict_done(OCF_SUCCESS, "%s", "");
 }
 
