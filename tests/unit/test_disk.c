@@ -58,6 +58,7 @@ static struct context context_make(void)
 	ctx.disk_file = str_printf("%s/disk", dir);
 	ctx.trial_file = str_printf("%s/disk-trial", dir);
 	ctx.standstill_file = str_printf("%s/disk-standstill", dir);
+	ctx.binlog_list_file = str_printf("%s/binlog-list", dir);
 	return ctx;
 }
 
@@ -72,6 +73,7 @@ static void context_end(struct context *ctx)
 	free(ctx->disk_file);
 	free(ctx->trial_file);
 	free(ctx->standstill_file);
+	free(ctx->binlog_list_file);
 }
 
 static void disk_put(const char *path, const char *text)
