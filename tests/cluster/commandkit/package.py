@@ -23,7 +23,9 @@ sed -i 's/^Version: .*/Version: 99/' /tmp/next/DEBIAN/control
 dpkg-deb -b /tmp/next /mnt/next.deb
 rm -r /tmp/next"""
 # By itself: without Pacemaker, and with no option of ours.
-BY_ITSELF = "setsid {daemon} --no-defaults --user=mysql --datadir=/var/lib/mysql --socket={socket} > /tmp/service 2>&1 < /dev/null &"
+BY_ITSELF = "setsid {daemon} --no-defaults --user=mysql --datadir=/var/lib/mysql --socket={socket} {more} > /tmp/service 2>&1 < /dev/null &"
+# What doc/operations.md asks for.
+FOR_ROOT = {"mariadb": "", "mysql": "--plugin-load-add=auth_socket.so"}
 
 
 @contextlib.contextmanager
@@ -70,7 +72,7 @@ def removed(lab):
     node = lab.node(last)
     check(not node.mysqld(), "a server runs on")
     socket = "/run/mysqld/mysqld.sock"
-    node.run(BY_ITSELF.format(daemon=lab.flavour.daemon, socket=socket), check=True)
+    node.run(BY_ITSELF.format(daemon=lab.flavour.daemon, socket=socket, more=FOR_ROOT[lab.flavour.name]), check=True)
     lab.wait_until(lambda: lab.sql(last, "SELECT 1", check=False).stderr or True, 60, "the server to start by itself")
     found = int(lab.sql(last, "SELECT COUNT(*) FROM lab.writes")[0][0])
     check(found == rows, f"{found} rows, and there were {rows}")

@@ -3,7 +3,7 @@ import configparser
 
 from .shell import LabError, Result
 
-NO_ENTRY = (1045, 1524, 1698)       # of root: its account is closed, or its plugin not loaded
+NO_ENTRY = (1045, 1698)     # of root: its account is closed
 
 
 def connect(node, socket, defaults, timeout):
