@@ -217,6 +217,11 @@ static const char *bound_elsewhere(const struct facts *facts, const struct peer_
 	return another && candidate->data_epoch <= newest->epoch ? newest->primary : NULL;
 }
 
+static bool lacks_some_of(const struct facts *facts, const struct peer_facts *candidate, const struct gtid_set *held)
+{
+	return candidate && reports_here(facts, candidate, candidate->name) && !gtid_set_contains(candidate->held, held);
+}
+
 static struct verdict decide_voter(const struct config *config, const struct facts *facts, const char *candidate,
 				   const struct gtid_set *held)
 {
@@ -232,6 +237,9 @@ static struct verdict decide_voter(const struct config *config, const struct fac
 		/* The candidate may have to know of what epoch all of it is. */
 		if (server_drained(server) == TRI_NO && server->applier == THREAD_STOPPED && !server->applier_error)
 			return verdict_step(STEP_START_APPLIER, "%s", "");
+		/* It hands over only what it has applied: a lock here holds up the promotion as one on the candidate does. */
+		if (server_drained(server) == TRI_NO && !server->applier_error && lacks_some_of(facts, peer, held))
+			return decide_drain(facts);
 		if ((server_drained(server) == TRI_YES || server->applier_error) && facts->reported != TRI_YES &&
 		    (server->has_source == TRI_NO || server->receiver == THREAD_STOPPED))
 			return report_to(candidate);
