@@ -151,6 +151,7 @@ def disk_full(lab, node):
         fallocate -l $(($(space) - 16777216)) {FILLER}
         for try in $(seq 50); do
             cat /dev/zero >> {FILLER} 2> /dev/null
+            fallocate -o $(stat -c %s {FILLER}) -l 16777216 {FILLER} 2> /dev/null
             test $(space) -lt 65536 && exit
             sleep 0.1
         done
