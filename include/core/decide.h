@@ -269,6 +269,8 @@ struct verdict verdict_target(enum step step, const char *target, const char *fm
 struct verdict decide_reach(const struct config *config, const struct facts *facts, const struct gtid_set *held, uint64_t *ret_reports);
 /* A candidate has yet to apply something that it has received, which goes on by itself: what holds that up is cut. */
 struct verdict decide_drain(const struct facts *facts);
+/* The cut alone. STEP_NONE: the applier waits for no client. */
+struct verdict decide_held_up(const struct server_facts *server);
 /* What it has received will not be applied within a round. */
 bool server_needs_long(const struct server_facts *server);
 /* Another node that holds all that this candidate holds, and will have applied it so much sooner that a second election pays; NULL: none. */

@@ -17,16 +17,24 @@ static uint64_t pause_ms(const struct server_facts *server)
 	return server->left_ms > 1000 || server->still_ms >= STILL_MS ? 100 : 0;
 }
 
+struct verdict decide_held_up(const struct server_facts *server)
+{
+	if (server->still_ms < STILL_MS || server->applier == THREAD_STOPPED)
+		return (struct verdict){0};
+	if (server->lock_known == TRI_UNKNOWN)
+		return verdict_look(LOOK_LOCK);
+	return server->lock ? verdict_step(STEP_CUT_HOLDERS, "the applier is held up: %.200s", server->lock) : (struct verdict){0};
+}
+
 struct verdict decide_drain(const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
 	unsigned long long left = server_left(server), left_s = (server->left_ms + 999) / 1000;
 	if (server->applier == THREAD_STOPPED)
 		return verdict_step(STEP_START_APPLIER, "%s", "");
-	if (server->still_ms >= STILL_MS && server->lock_known == TRI_UNKNOWN)
-		return verdict_look(LOOK_LOCK);
-	if (server->still_ms >= STILL_MS && server->lock)
-		return verdict_step(STEP_CUT_HOLDERS, "the applier is held up: %.200s", server->lock);
+	struct verdict cut = decide_held_up(server);
+	if (cut.step != STEP_NONE)
+		return cut;
 	struct verdict wait =
 	    left_s ? verdict_step(STEP_WAIT, "applies what it has received: %llu transactions left, about %llu s", left, left_s)
 		   : verdict_step(STEP_WAIT, "applies what it has received: %llu transactions left", left);

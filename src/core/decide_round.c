@@ -217,9 +217,27 @@ static const char *bound_elsewhere(const struct facts *facts, const struct peer_
 	return another && candidate->data_epoch <= newest->epoch ? newest->primary : NULL;
 }
 
-static bool lacks_some_of(const struct facts *facts, const struct peer_facts *candidate, const struct gtid_set *held)
+/* Others than this node and the candidate that have applied all, or may yet say so. */
+static uint64_t ready_beside(const struct config *config, const struct facts *facts, const struct peer_facts *candidate)
 {
-	return candidate && reports_here(facts, candidate, candidate->name) && !gtid_set_contains(candidate->held, held);
+	uint64_t count = 0;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer == candidate || peer->role != ROLE_REPLICA)
+			continue;
+		count += reports_here(facts, peer, candidate->name) ? gtid_set_contains(peer->applied, peer->held)
+								    : str_in_list(config->instance.notify_active, peer->name);
+	}
+	return count;
+}
+
+/* Until it has applied all, it hands over nothing that the candidate lacks, and acknowledges none of its commits. */
+static bool writes_wait_for_it(const struct config *config, const struct facts *facts, const struct peer_facts *candidate,
+			       const struct gtid_set *held)
+{
+	if (!candidate || !reports_here(facts, candidate, candidate->name) || bound_elsewhere(facts, candidate))
+		return false;
+	return !gtid_set_contains(candidate->held, held) || ready_beside(config, facts, candidate) < facts_acknowledgers(config, facts);
 }
 
 static struct verdict decide_voter(const struct config *config, const struct facts *facts, const char *candidate,
@@ -227,6 +245,9 @@ static struct verdict decide_voter(const struct config *config, const struct fac
 {
 	const struct server_facts *server = &facts->server;
 	const struct peer_facts *peer = facts_find(facts, candidate);
+	struct verdict cut = decide_held_up(server);
+	if (cut.step != STEP_NONE && facts->patience_over != TRI_YES && writes_wait_for_it(config, facts, peer, held))
+		return cut;
 	if (!peer || !reports_here(facts, peer, candidate) || !peer->applied || !gtid_set_contains(peer->applied, held)) {
 		/* An empty one is to be filled before clients may write, and that begins here: the moment is not enough for it. */
 		bool absent = facts->moment_over == TRI_YES && !(peer && takes_part(peer, candidate)) && !gtid_set_empty(held);
@@ -237,9 +258,6 @@ static struct verdict decide_voter(const struct config *config, const struct fac
 		/* The candidate may have to know of what epoch all of it is. */
 		if (server_drained(server) == TRI_NO && server->applier == THREAD_STOPPED && !server->applier_error)
 			return verdict_step(STEP_START_APPLIER, "%s", "");
-		/* It hands over only what it has applied: a lock here holds up the promotion as one on the candidate does. */
-		if (server_drained(server) == TRI_NO && !server->applier_error && lacks_some_of(facts, peer, held))
-			return decide_drain(facts);
 		if ((server_drained(server) == TRI_YES || server->applier_error) && facts->reported != TRI_YES &&
 		    (server->has_source == TRI_NO || server->receiver == THREAD_STOPPED))
 			return report_to(candidate);
