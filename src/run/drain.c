@@ -15,12 +15,17 @@ uint64_t drain_took(const struct drain *drain)
 	return drain->before_ms + (drain->first ? clock_now_ms() - drain->first_ms : 0);
 }
 
+static void speed_forget(struct drain *drain)
+{
+	drain->before_ms = drain_took(drain);
+	gtid_set_freep(&drain->first);
+}
+
 static void speed_observe(struct drain *drain, struct server_facts *server)
 {
 	uint64_t now = clock_now_ms(), left = server_left(server);
 	if (!left) {
-		drain->before_ms = drain_took(drain);
-		gtid_set_freep(&drain->first);
+		speed_forget(drain);
 		return;
 	}
 	if (!drain->first) {
@@ -96,7 +101,7 @@ int holders_cut(struct context *ctx, const char *reason, struct error *err)
 			session_cut(ctx, &rows, i);
 	sql_rows_clear(&rows);
 	ctx->holders_cut = true;
-	/* They end on their own time. */
-	ctx->drain.least_ms = clock_now_ms();
+	/* They end on their own time, and the time behind their lock says nothing of how fast it applies. */
+	speed_forget(&ctx->drain);
 	return 0;
 }
