@@ -23,6 +23,7 @@ enum sql_outcome sql_outcome_of_connect(unsigned int number, const char *message
 	case 1044: /* no access to the database */
 	case 1045: /* access denied */
 	case 1130: /* host not allowed */
+	case 1524: /* its plugin is not loaded. MySQL 8.4 says that at random of an account that does not exist */
 	case 1698: /* access denied, unix socket */
 	case 1862: /* password expired */
 	case 3118: /* account locked, MySQL */

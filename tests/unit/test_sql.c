@@ -133,6 +133,7 @@ static void a_full_server_is_busy_and_a_wrong_password_is_denied(void **state)
 	    {1203, SQL_BUSY, ""},
 	    {3032, SQL_BUSY, "The server is currently in offline mode"},
 	    {1045, SQL_DENIED, "Access denied for user 'x(111)'"},
+	    {1524, SQL_DENIED, "Plugin 'mysql_native_password' is not loaded"},
 	    {1698, SQL_DENIED, ""},
 	    {2002, SQL_UNREACHABLE, "Can't connect to local MySQL server through socket '/a(1)' (2)"},
 	    {2003, SQL_UNREACHABLE, "Can't connect to MySQL server on 'a:3306' (111)"},
