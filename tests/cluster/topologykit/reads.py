@@ -160,15 +160,18 @@ def pass_gates(lab, slow, primary):
         for number, gate in enumerate(gates):
             gate.begin()
             gate.cursor().execute(f"SELECT * FROM lab.gate WHERE id = {number} LOCK IN SHARE MODE")
+        # MariaDB's appliers count the lag from what they have committed last, MySQL's from what they are at.
+        ahead = 1 if lab.flavour.name == "mariadb" else 2
         write(0)
-        time.sleep(STEP_S)
-        write(1)
+        if ahead > 1:
+            time.sleep(STEP_S)
+            write(1)
         for number in range(STEPS - 1):
             time.sleep(STEP_S - SHOWN_S)
             before = lag(gates[number])
+            if number + ahead < STEPS:
+                write(number + ahead)
             gates[number].rollback()
-            if number + 2 < STEPS:
-                write(number + 2)
             time.sleep(SHOWN_S)
             lags.append((before, lag(gates[number])))
     return lags
