@@ -193,7 +193,9 @@ const char *state_word(const struct facts *facts, const struct verdict *verdict)
 		return "broken: replication stopped";
 	if (grey_replica_word(facts))
 		return grey_replica_word(facts);
-	if (facts->disconnected_before == TRI_YES && !facts_receives(facts))
+	const struct peer_facts *primary = facts_primary(facts);
+	bool never_began = primary && primary->asked == TRI_NO && facts->server.has_source == TRI_NO;
+	if ((facts->disconnected_before == TRI_YES || never_began) && !facts_receives(facts))
 		return "not connected";
 	return facts->server.lagging == TRI_YES ? "catching up" : facts_leaf(facts) ? "leaf" : "replica";
 }

@@ -83,6 +83,11 @@ static struct verdict start_server(struct context *ctx)
 	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);
 	if (verdict.code == OCF_SUCCESS)
 		publish_score(ctx, &facts);
+	/* At a first start no monitor begins before the copies are made: the promotion that waits for them passes this on. */
+	if (verdict.code == OCF_SUCCESS && ctx->shut_out) {
+		struct verdict said = verdict_done(OCF_DEGRADED, "%.500s", ctx->contradiction);
+		explain(ctx, &facts, &said);
+	}
 	/* The start that has launched it may have been killed before it came to this. */
 	if (verdict.code == OCF_SUCCESS && facts.server.state == SERVER_UP && server_secure(ctx, &err))
 		verdict = action_failed(&err);

@@ -40,6 +40,7 @@ static const struct {
     {OWN(relay_file), OWN(run_dir), "relay"},		      /* how far the relay log is read */
     {OWN(loose_file), OWN(run_dir), "initialise.cnf"},	      /* the options with which a data directory is made */
     {OWN(binlog_list_file), OWN(run_dir), "binlog-list"},     /* where the server that was launched last has its binary logs */
+    {OWN(unanswered_file), OWN(run_dir), "unanswered"},	      /* the primary that did not answer in time, and the sentence */
     {OWN(denied_file), OWN(run_dir), "denied"},		      /* why the primary did not let this node in, the last time */
     {OWN(held_file), OWN(run_dir), "held"},		      /* new connections were held back when the primary was demoted */
     {OWN(instances_file), OWN(run_dir), "instances"},	      /* how many there should be */

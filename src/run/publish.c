@@ -505,12 +505,37 @@ static int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *sit
 	return site->data_epoch_known == TRI_YES ? 0 : error_set(err, OCF_ERR_GENERIC, "nobody was ever promoted there");
 }
 
+/* A monitor looks several times, the other one waits for its end, and so does an election: they do not each wait for a primary that is silent. */
+#define SILENT_MS 1000
+
+static bool was_silent(const struct context *ctx, struct peer_facts *peer)
+{
+	_cleanup_free_ char *text = NULL, *head = str_printf("%s\n", peer->name);
+	uint64_t age_ms;
+	if (!ctx->config.instance.interval_ms || !file_age_ms(ctx->unanswered_file, &age_ms) || age_ms >= SILENT_MS ||
+	    file_read(ctx->unanswered_file, 2048, &text, NULL) || !text || !str_starts(text, head))
+		return false;
+	peer->asked = TRI_NO;
+	str_set(&peer->ask_error, text + strlen(head));
+	return true;
+}
+
+static void silence_note(const struct context *ctx, const struct peer_facts *peer, const struct error *why)
+{
+	_cleanup_free_ char *text = str_printf("%s\n%s", peer->name, why->sentence);
+	(void)file_write(ctx->unanswered_file, text, 0600, NULL);
+}
+
 static void peer_observe(struct context *ctx, unsigned int look, struct peer_facts *peer, uint64_t connect_ms)
 {
 	struct error err = {0};
 	struct sql *sql = NULL;
 	uint64_t limit = clock_now_ms() + connect_ms;
+	if (was_silent(ctx, peer))
+		return;
 	enum sql_outcome outcome = context_connect_peer(ctx, peer, limit < ctx->deadline_ms ? limit : ctx->deadline_ms, &sql, &err);
+	if (peer->role == ROLE_PRIMARY && outcome == SQL_UNKNOWN && clock_now_ms() >= limit)
+		silence_note(ctx, peer, &err);
 	if (peer->role == ROLE_PRIMARY && outcome == SQL_DENIED)
 		(void)file_write(ctx->denied_file, err.sentence, 0600, NULL);
 	else if (outcome == SQL_OK)
