@@ -368,7 +368,8 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	if (follows && server->lagging == TRI_NO && facts->aside == TRI_YES && facts->filling == TRI_NO && !config->keep_old_data)
 		return verdict_step(STEP_DROP_ASIDE, "the node is in sync without it");
 	struct verdict grey = decide_grey_replica(facts);
-	if (follows && grey.step != STEP_NONE)
+	/* Its lock has been named before: whoever has asked for a switchover waits for the answer. */
+	if (follows && grey.step != STEP_NONE && !(facts->switchover_refused && facts_replica_locked(facts)))
 		return grey;
 	if (follows && server->lagging == TRI_YES)
 		return verdict_done(OCF_DEGRADED, "catching up: %llu s behind", (unsigned long long)server->lag_s);
