@@ -63,7 +63,8 @@ def build(flavour, base, work, installed):
     if not os.path.isdir(work + "/install"):
         raise LabError(f"the project builds, but its `make install` installed nothing (see {log})")
     os.makedirs(os.path.dirname(installed), exist_ok=True)
-    os.rename(work + "/install", installed)
+    if not os.path.isdir(installed):        # another checkout may have built the same meanwhile
+        os.rename(work + "/install", installed)
 
 
 def git(*arguments):
