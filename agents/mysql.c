@@ -3,10 +3,24 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#ifdef __GLIBC__
+#include <nss.h>
+#endif
 
 #include "base/error.h"
 #include "core/metadata.h"
 #include "run/run.h"
+
+/* OpenSSL would take its tables apart first, once a second. A sanitizer looks for leaks then. */
+static _Noreturn void leave(int code)
+{
+#ifdef __SANITIZE_ADDRESS__
+	exit(code);
+#else
+	fflush(NULL);
+	_Exit(code);
+#endif
+}
 
 int main(int argc, char **argv)
 {
@@ -25,5 +39,9 @@ int main(int argc, char **argv)
 		action_usage();
 		exit(OCF_ERR_ARGS);
 	}
-	exit(action_run(action, environ));
+#ifdef __GLIBC__
+	/* The client library looks up a port that is never used: no daemon and no directory on the network is asked for it. */
+	__nss_configure_lookup("services", "files");
+#endif
+	leave(action_run(action, environ));
 }

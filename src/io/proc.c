@@ -343,7 +343,7 @@ int proc_marker_read(const char *path, struct proc *ret, struct error *err)
 	uint64_t pid, start_time;
 	char *rest, *words[3];
 
-	if (file_read(path, 256, &text, err) < 0 || read_boot_id(&boot_id, err) < 0)
+	if (file_read(path, 256, &text, err) < 0 || (text && read_boot_id(&boot_id, err) < 0))
 		return -1;
 	*ret = (struct proc){0};
 	rest = text ? text : (char[]){""};
