@@ -102,6 +102,7 @@ libio_a_SOURCES = \
 	include/io/cluster_module.h \
 	include/io/disk.h \
 	include/io/files.h \
+	include/io/knock.h \
 	include/io/log.h \
 	include/io/log_module.h \
 	include/io/module.h \
@@ -116,6 +117,8 @@ libio_a_SOURCES = \
 	src/io/cluster_wire.h \
 	src/io/disk.c \
 	src/io/files.c \
+	src/io/knock.c \
+	src/io/resolve.c \
 	src/io/log.c \
 	src/io/log_level.c \
 	src/io/log_load.c \
@@ -164,6 +167,7 @@ librun_a_SOURCES = \
 	src/run/dump.c \
 	src/run/explain.c \
 	src/run/files.c \
+	src/run/first.c \
 	src/run/foresee.c \
 	src/run/grey.c \
 	src/run/history.c \
@@ -275,7 +279,7 @@ src_cli_health_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS)
 # --- What carries a copy from node to node: a program of its own, so that no action loads a TLS library ---
 channeldir = $(libdir)/systole
 channel_PROGRAMS = src/channel/channel
-src_channel_channel_SOURCES = src/channel/archive.c src/channel/channel.h src/channel/main.c
+src_channel_channel_SOURCES = src/channel/archive.c src/channel/channel.h src/channel/main.c src/channel/seal.c
 src_channel_channel_CPPFLAGS = $(AM_CPPFLAGS) $(GNUTLS_CFLAGS)
 src_channel_channel_LDADD = libio.a libcore.a libbase.a $(GNUTLS_LIBS)
 

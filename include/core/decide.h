@@ -244,6 +244,7 @@ struct verdict decide_keep(const struct config *config, const struct facts *fact
 #define STATE_PRIMARY "primary"
 #define STATE_ALONE "primary, alone"
 #define STATE_PROMOTING "promoting" /* and what it waits for */
+#define STATE_STARTING "starting"   /* and what is wrong at a first start */
 #define STATE_SECOND "replica of the other site"
 #define STATE_DIVERGED "diverged"
 #define STATE_NOT_FILLED "not filled"

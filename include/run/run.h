@@ -126,6 +126,12 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 char *explain_others(struct context *ctx);
 void explain_no_more(struct context *ctx);
 
+/* Before a start, and after a stop. */
+void first_foresee(struct context *ctx);
+void first_forget(struct context *ctx);
+/* -1: an address for clients does not go with the primary. */
+int colocation_check(const struct context *ctx, struct error *err);
+
 /* Before a demotion, and when this node is promoted again. */
 void clients_hold(struct context *ctx);
 void clients_let_in(struct context *ctx);

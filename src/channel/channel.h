@@ -1,4 +1,4 @@
-/* channel.h - what the two files of this program share. */
+/* channel.h - what the files of this program share. */
 #ifndef SYSTOLE_CHANNEL_H
 #define SYSTOLE_CHANNEL_H
 
@@ -15,5 +15,8 @@ void rate_keep(uint64_t rate, uint64_t count, uint64_t since_ms);
 /* archive.c: the data of a backup between two programs; see core/backup.h. */
 int pack(char **args);
 int unpack(char **args);
+
+/* seal.c */
+int seal(char **args);
 
 #endif

@@ -8,6 +8,7 @@
  *   channel receive IDENTITY PEER SECONDS COUNT PORT        what the sender sends goes to standard output; COUNT: a file that has the bytes so far
  *   channel pack LINE SECONDS RATE COUNT                    standard input becomes the data of a backup, on standard output; LINE: its first one
  *   channel unpack LINE SECONDS COUNT                       the other way round; what follows LINE is read
+ *   channel seal KEY SECRET                                 prints four digits that are the same where both files are
  *
  * IDENTITY: a file with what the first one printed. PEER: the other's fingerprint. SECONDS: how long the other may take to be there, and what
  * is read from a backup or a backup program may be silent. */
@@ -509,8 +510,8 @@ static const struct {
 	int (*run)(char **args);
 	int count;
 } verbs[] = {
-    {"identity", identity, 0},	  {"port", port_print, 0}, {"send", send_copy, 6},
-    {"receive", receive_copy, 5}, {"pack", pack, 4},	   {"unpack", unpack, 3},
+    {"identity", identity, 0}, {"port", port_print, 0}, {"send", send_copy, 6}, {"receive", receive_copy, 5},
+    {"pack", pack, 4},	       {"unpack", unpack, 3},	{"seal", seal, 2},
 };
 
 int main(int argc, char **argv)

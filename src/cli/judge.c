@@ -60,10 +60,17 @@ char *node_state(const struct node_view *node)
 		return str_dup("standby");
 	if (str_empty(node->state) && (node->said.role == ROLE_UNKNOWN || node->said.role == ROLE_RECOVERING))
 		return str_dup(node->said.role == ROLE_RECOVERING ? "recovering" : "not running");
+	if (str_starts(node->state, STATE_STARTING))
+		return str_dup(STATE_STARTING);
 	/* The role says that. */
 	if (str_empty(node->state) || str_in_list("primary replica leaf", node->state))
 		return str_dup(is_ill(node) ? "degraded" : node->slowed ? "ok, commits are slowed" : "ok");
 	return str_dup(str_starts(node->state, "primary, ") ? node->state + strlen("primary, ") : node->state);
+}
+
+static bool has_started(const struct node_view *node)
+{
+	return !str_empty(node->state) && !str_starts(node->state, STATE_STARTING);
 }
 
 char *node_unfit(const struct node_view *node)
@@ -76,7 +83,7 @@ char *node_unfit(const struct node_view *node)
 		return str_dup("it does not vote");
 	if (!str_empty(node->unfit))
 		return str_dup(node->unfit);
-	if (node->said.role == ROLE_UNKNOWN && !str_empty(node->state))
+	if (node->said.role == ROLE_UNKNOWN && has_started(node))
 		return str_dup("it does not say what it is now");
 	return node->said.role == ROLE_REPLICA || node->said.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
 }
@@ -129,7 +136,7 @@ static char *safety(const struct overview *overview, const struct database *data
 /* An instance runs there, by the CIB, and the node says nothing of itself: its attribute manager was restarted, or did not answer. */
 static bool is_silent(const struct node_view *node)
 {
-	return node->online && node->said.role == ROLE_UNKNOWN && !str_empty(node->state);
+	return node->online && node->said.role == ROLE_UNKNOWN && has_started(node);
 }
 
 char *node_may_stop(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)

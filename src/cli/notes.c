@@ -74,6 +74,8 @@ static char *text_of(const struct node_view *node)
 		return str_dup(node->trouble + strlen(NOT_PROMOTED));
 	if (!str_empty(node->trouble))
 		return str_dup(node->trouble);
+	if (str_starts(node->state, STATE_STARTING ": "))
+		return str_dup(node->state + strlen(STATE_STARTING ": "));
 	if (!is_up(node) && !str_empty(node->result))
 		return str_printf("%s: %s%s", unfit ? unfit : "the server is not up", node->result,
 				  strlen(node->result) == PACEMAKER_CUTS ? "..." : "");

@@ -80,6 +80,7 @@ static struct verdict start_server(struct context *ctx)
 		return action_failed(&err);
 	if (property_keep(ctx, &err))
 		return action_failed(&err);
+	first_foresee(ctx);
 	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);
 	if (verdict.code == OCF_SUCCESS)
 		publish_score(ctx, &facts);

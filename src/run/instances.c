@@ -68,3 +68,11 @@ void instances_observe(struct context *ctx, bool ask, const struct facts *facts)
 	if (!without_epoch && parse_u64(text, 1, 64, &number))
 		ctx->config.instance.clone_max = number;
 }
+
+int colocation_check(const struct context *ctx, struct error *err)
+{
+	if (!ctx->loose_address)
+		return 0;
+	return error_set(err, OCF_ERR_CONFIGURED, "%s may be on a replica: pcs constraint colocation add %s with Promoted %s-clone",
+			 ctx->loose_address, ctx->loose_address, ctx->config.instance.resource);
+}

@@ -60,12 +60,8 @@ static struct verdict notify_missed(const struct context *ctx, const struct verd
 	bool well = verdict->code == OCF_SUCCESS || verdict->code == OCF_RUNNING_PROMOTED;
 	if (!ctx->config.instance.interval_ms || !well)
 		return *verdict;
-	if (config_check_notify(&ctx->config, &why) == 0) {
-		if (!ctx->loose_address || verdict->code != OCF_RUNNING_PROMOTED)
-			return *verdict;
-		error_set(&why, OCF_ERR_CONFIGURED, "%s may be on a replica: pcs constraint colocation add %s with Promoted %s-clone",
-			  ctx->loose_address, ctx->loose_address, ctx->config.instance.resource);
-	}
+	if (config_check_notify(&ctx->config, &why) == 0 && (verdict->code != OCF_RUNNING_PROMOTED || colocation_check(ctx, &why) == 0))
+		return *verdict;
 	return credentials_missed(verdict, &why);
 }
 

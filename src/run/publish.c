@@ -204,6 +204,7 @@ void publish_stopped(struct context *ctx)
 	sources_observe(ctx, false, &facts);
 	ctx->deadline_ms = deadline;
 	publish_no_report(ctx);
+	first_forget(ctx);
 	if (publish_state(ctx, &facts, &err))
 		log_warning("node attributes: %s", err.sentence);
 	facts_clear(&facts);

@@ -253,6 +253,31 @@ TEST(a_port_is_named_that_can_be_listened_on)
 	close(fd);
 }
 
+/* NULL: it is refused. The caller frees. */
+static char *seal_of(const char *key, const char *secret)
+{
+	_cleanup_free_ char *key_file = in_dir("key"), *secret_file = in_dir("secret"), *seal_file = in_dir("seal");
+	char *const argv[] = {(char *)PROGRAM, (char *)"seal", key_file, secret_file, NULL};
+	char *text = NULL;
+	assert_int_equal(file_write(key_file, key, 0600, NULL), 0);
+	assert_int_equal(file_write(secret_file, secret, 0600, NULL), 0);
+	if (status_of(start(NULL, seal_file, argv)) == 0)
+		assert_int_equal(file_read(seal_file, 64, &text, NULL), 0);
+	return text;
+}
+
+TEST(a_seal_depends_on_key_and_secret_and_needs_a_long_key)
+{
+	const char *key = "0123456789012345678901234567890123456789";
+	_cleanup_free_ char *one = seal_of(key, "right"), *same = seal_of(key, "right"), *mistyped = seal_of(key, "rihgt"),
+			    *foreign = seal_of(key + 1, "right"), *guessable = seal_of("short", "right");
+	assert_int_equal(strlen(one), 4);
+	assert_string_equal(one, same);
+	assert_string_not_equal(one, mistyped);
+	assert_string_not_equal(one, foreign);
+	assert_null(guessable);
+}
+
 TEST(other_words_are_refused)
 {
 	char *const none[] = {(char *)PROGRAM, NULL}, *const wrong[] = {(char *)PROGRAM, (char *)"send", (char *)"x", NULL};
@@ -287,6 +312,7 @@ int main(void)
 	    cmocka_unit_test(a_rate_is_kept),
 	    cmocka_unit_test(a_sender_that_does_not_come_is_not_waited_for_for_ever),
 	    cmocka_unit_test(a_port_is_named_that_can_be_listened_on),
+	    cmocka_unit_test(a_seal_depends_on_key_and_secret_and_needs_a_long_key),
 	    cmocka_unit_test(other_words_are_refused),
 	};
 

@@ -1,0 +1,12 @@
+/* knock.h - whether packets get to a port of another machine and back. Nothing is said there. */
+#ifndef SYSTOLE_IO_KNOCK_H
+#define SYSTOLE_IO_KNOCK_H
+
+#include <stdint.h>
+
+#include "base/error.h"
+
+/* 0: the machine has answered, be it that nobody listens there. */
+int knock(const char *host, const char *port, uint64_t deadline_ms, struct error *err);
+
+#endif
