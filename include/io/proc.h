@@ -128,6 +128,8 @@ unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, 
 uint64_t proc_sent(const struct proc *proc, unsigned int port);
 /* How many sockets it has open. */
 unsigned int proc_sockets(const struct proc *proc);
+/* Somebody waits to be accepted; or is connected to one of these addresses, has said little so far, and was heard within this time. */
+bool proc_has_newcomers(const struct proc *proc, const char *addresses, uint64_t heard_ms);
 
 /* What a server or program died of, for a sentence: the first line with "[ERROR]" since it began, for the others follow from that; else the last
  * line. The caller frees; NULL: nothing. */

@@ -1,5 +1,6 @@
 #include "io/proc.h"
 
+#include <arpa/inet.h>
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/tcp.h>
@@ -18,7 +19,8 @@
 
 enum { /* as the kernel numbers them */
 	STATE_CONNECTED = 1,
-	STATE_CONNECTING = 2
+	STATE_CONNECTING = 2,
+	STATE_LISTENS = 10
 };
 
 /* The inodes of sockets that are connected to this port, or are in another of the kernel's states, of the network that the process lives in. */
@@ -172,4 +174,58 @@ unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, 
 unsigned int proc_sockets(const struct proc *proc)
 {
 	return each_socket(proc, -1, NULL, 0, NULL, NULL);
+}
+
+/* A login with TLS and a few statements. */
+#define NEWCOMER_SEGMENTS 16
+
+struct newcomers {
+	const char *addresses;
+	uint64_t heard_ms;
+};
+
+static bool socket_is_at(int fd, const char *addresses)
+{
+	union {
+		struct sockaddr any;
+		struct sockaddr_in v4;
+		struct sockaddr_in6 v6;
+	} own = {.v6 = {0}};
+	socklen_t size = sizeof(own);
+	if (getsockname(fd, &own.any, &size))
+		return false;
+	bool mapped = own.any.sa_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&own.v6.sin6_addr), v4 = mapped || own.any.sa_family == AF_INET;
+	const void *bytes = v4 && !mapped ? (const void *)&own.v4.sin_addr : own.v6.sin6_addr.s6_addr + (mapped ? 12 : 0);
+	for (const char *at = addresses; *(at += strspn(at, " ")); at += strcspn(at, " ")) {
+		_cleanup_free_ char *word = str_ndup(at, strcspn(at, " "));
+		struct in6_addr named;
+		if (inet_pton(v4 ? AF_INET : AF_INET6, word, &named) == 1 && memcmp(bytes, &named, v4 ? 4 : sizeof(named)) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool socket_has_newcomer(int fd, void *with)
+{
+	const struct newcomers *wanted = with;
+	struct tcp_info info = {0};
+	socklen_t size = sizeof(info);
+	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size))
+		return false;
+	/* Of a socket that listens: connections that are made, and not yet accepted. */
+	if (info.tcpi_state == STATE_LISTENS)
+		return info.tcpi_unacked > 0;
+	return info.tcpi_state == STATE_CONNECTED && info.tcpi_data_segs_in < NEWCOMER_SEGMENTS &&
+	       info.tcpi_last_data_recv < wanted->heard_ms && socket_is_at(fd, wanted->addresses);
+}
+
+bool proc_has_newcomers(const struct proc *proc, const char *addresses, uint64_t heard_ms)
+{
+	struct newcomers wanted = {addresses, heard_ms};
+	int pidfd = pidfd_open(proc->pid, 0);
+	if (pidfd < 0)
+		return false;
+	bool has = proc_state(proc) == PROC_ALIVE && each_socket(proc, pidfd, NULL, 0, socket_has_newcomer, &wanted) > 0;
+	close(pidfd);
+	return has;
 }

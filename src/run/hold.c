@@ -32,6 +32,9 @@ void clients_hold(struct context *ctx)
 			quiet_ms = clock_now_ms() + QUIET_MS;
 		clock_pause_ms(LOOK_MS);
 	}
+	/* One that has only just come may be held up for longer, by its garbage collector or a packet that was lost. */
+	while (clock_now_ms() < end_ms && proc_has_newcomers(&ctx->server, addresses, ENDING_MS))
+		clock_pause_ms(LOOK_MS);
 }
 
 void clients_let_in(struct context *ctx)

@@ -5,7 +5,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/str.h"
 #include "io/clock.h"
+#include "io/knock.h"
 #include "io/proc.h"
 #include "unit.h"
 
@@ -123,6 +125,51 @@ TEST(as_many_sockets_are_counted_as_there_are)
 	assert_int_equal(proc_sockets(&self), before);
 }
 
+static void say(int from, int to, unsigned int times)
+{
+	char said;
+	while (times--) {
+		assert_int_equal(send(from, "x", 1, MSG_NOSIGNAL), 1);
+		assert_int_equal(recv(to, &said, 1, 0), 1);
+	}
+}
+
+TEST(a_client_is_new_until_it_has_said_much_or_nothing_for_long)
+{
+	const char *held = "fd00::1 127.0.0.2";
+	in_port_t port;
+	int server = listener(&port);
+	assert_false(proc_has_newcomers(&self, held, 60000));
+	int fd = attempt("127.0.0.2", port);
+	assert_int_equal(poll(&(struct pollfd){.fd = server, .events = POLLIN}, 1, RETRIED_MS), 1);
+	assert_true(proc_has_newcomers(&self, held, 60000));
+	int accepted = accept(server, NULL, NULL);
+	assert_true(proc_has_newcomers(&self, held, 60000));
+	say(fd, accepted, 3);
+	assert_true(proc_has_newcomers(&self, held, 60000));
+	assert_false(proc_has_newcomers(&self, "127.0.0.3 ::1", 60000));
+	clock_pause_ms(SOON_MS);
+	assert_false(proc_has_newcomers(&self, held, SOON_MS / 2));
+	say(fd, accepted, 20);
+	assert_false(proc_has_newcomers(&self, held, 60000));
+	close(accepted);
+	close(fd);
+	close(server);
+}
+
+TEST(a_knock_is_answered_whether_or_not_somebody_listens_unless_it_is_dropped)
+{
+	in_port_t port;
+	struct error err;
+	int server = listener(&port);
+	_cleanup_free_ char *number = str_printf("%u", ntohs(port));
+	assert_int_equal(knock("127.0.0.1", number, clock_now_ms() + RETRIED_MS, &err), 0);
+	bool held = hold("127.0.0.1", 60000);
+	assert_int_equal(knock("127.0.0.1", number, clock_now_ms() + SOON_MS, &err), held ? -1 : 0);
+	close(server);
+	assert_int_equal(knock("127.0.0.1", number, clock_now_ms() + RETRIED_MS, &err), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -130,6 +177,8 @@ int main(void)
 	    cmocka_unit_test(who_is_connected_stays_so),
 	    cmocka_unit_test(it_ends_by_itself_and_when_it_is_told_to),
 	    cmocka_unit_test(as_many_sockets_are_counted_as_there_are),
+	    cmocka_unit_test(a_client_is_new_until_it_has_said_much_or_nothing_for_long),
+	    cmocka_unit_test(a_knock_is_answered_whether_or_not_somebody_listens_unless_it_is_dropped),
 	};
 	assert_int_equal(proc_of_pid(getpid(), &self, NULL), 0);
 	return cmocka_run_group_tests(tests, NULL, NULL);

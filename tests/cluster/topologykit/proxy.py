@@ -116,11 +116,11 @@ UNAIDED_S = 7.0         # the same without it: the kernel tries after 1, 3 and 7
 class Visits:
     """An application that opens a connection for each request; afterwards, what became of them."""
 
-    def __init__(self, lab, host, port):
+    def __init__(self, lab, host, port, slow):
         install(["python3-cryptography"])       # a password without TLS
         self.lab = lab
         program = os.path.join(os.path.dirname(os.path.realpath(__file__)), "visitor.py")
-        self.process = lab.client_popen([PYTHON, "-B", program, host, str(port), str(RATE)], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+        self.process = lab.client_popen([PYTHON, "-B", program, host, str(port), str(RATE), str(slow)], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                         text=True, start_new_session=True)
         self.written, self.errors, self.times = set(), [], []
 
@@ -143,12 +143,12 @@ class Visits:
                 f"longest wait {max(self.times):.2f} s, median {1000 * statistics.median(self.times):.0f} ms")
 
 
-def switched(count, behind):
+def switched(count, behind, slow=0.0):
     """Whoever connects for each request waits for a moment while the primary changes, and has no error."""
     def test(lab):
         lab.sql(lab.wait_settled(120, failures_ok=True), "CREATE TABLE IF NOT EXISTS lab.visits (id BIGINT PRIMARY KEY) ENGINE=InnoDB")
         with haproxy(lab) if behind else contextlib.nullcontext(), Trial(lab, settle=180) as trial:
-            visits = Visits(lab, "127.0.0.1", WRITES) if behind else Visits(lab, lab.vip, 3306)
+            visits = Visits(lab, "127.0.0.1", WRITES, slow) if behind else Visits(lab, lab.vip, 3306, slow)
             try:
                 for _ in range(count):
                     before = lab.primary()
@@ -162,7 +162,7 @@ def switched(count, behind):
                 visits.end()
         check(not visits.errors, visits.note())
         check_law(not visits.lost(), f"lost: {len(visits.lost())} requests that were answered")
-        check_time(max(visits.times), LONGEST_S if behind else UNAIDED_S, "the longest request")
+        check_time(max(visits.times), (LONGEST_S if behind else UNAIDED_S) + 2 * slow, "the longest request")
         return f"{visits.note()}; {trial.note}"
     return test
 
