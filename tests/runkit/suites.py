@@ -97,7 +97,7 @@ FAILOVER = {
     "mariadb": ("kill -9", "a client waits", "both replicas' servers", "a replica's node", "clean shutdown", "SIGSTOP", "partition", "crm_resource", "standby",
                 "maintenance mode", "transaction of its own", "one server_id")}
 
-AGENT11 = ("start from nothing", "whole life", "global setting", "password policy", "contradicts the laws", "agent overrules",
+AGENT11 = ("start from nothing", "purges its", "whole life", "global setting", "password policy", "contradicts the laws", "agent overrules",
            "finds wrong", "in any process", "open at the demotion", "read_only that")
 AGENT = {
     "mariadb": (),

@@ -96,6 +96,32 @@ def harmless_on_both(lab):
     return f"both acknowledged again after {took:.1f} s; {trial.note}"
 
 
+def table_in_memory(lab):
+    """A server that has started again writes into its own binary log that such a table is empty now."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    lab.sql(primary, "CREATE TABLE lab.scratch (id INT PRIMARY KEY) ENGINE=MEMORY")
+    lab.wait_in_sync()
+    before = copies(lab, name)
+    with Trial(lab, expect_move=False, settle=COPY_S) as trial:
+        for _ in range(2):      # the second start compares what the first one has written
+            lab.fault("kill-mysqld", name)
+            lab.wait_until(lambda: lab.sql(name, "SELECT COUNT(*) FROM lab.scratch", check=False).ok, COPY_S, f"{name} to run again")
+            wait_acknowledging(lab, COPY_S)
+        lab.sql(primary, "DROP TABLE lab.scratch")
+    check(copies(lab, name) == before, f"{name} was filled again for an empty table: {worker_log(lab, name)[-500:]}")
+    return trial.note
+
+
+def own_files(lab):
+    name = others(lab, wait_whole(lab))[0]
+    lab.node(name).run(f"echo {name} > {DATADIR}/own-cert.pem && chown mysql: {DATADIR}/own-cert.pem", check=True)
+    note = divergence("1062")(lab)
+    found = lab.node(name).run(f"cat {DATADIR}/own-cert.pem && rm {DATADIR}/own-cert.pem")
+    check(found.stdout.strip() == name, f"the certificate of {name} is gone: {found.stderr}")
+    return note
+
+
 def own_on_both(lab):
     """Both replicas have a table of their own at the same moment. They are filled, and never both at once: with one of them and the crashed
     primary there must be an election."""
@@ -239,6 +265,8 @@ TESTS = [
     ("both replicas have diverged at once, and are filled one after the other", own_on_both),
     ("the primary dies while a replica has an errant transaction", own_in_an_election),
     ("both replicas hold half a copy when the primary dies", halves_beside_the_primary),
+    ("a table in memory and a restart need no copy", table_in_memory),
+    ("a node keeps its certificates when it is filled again", own_files),
     ("error 1062 on a replica is mended by a copy", divergence("1062")),
     ("error 1032 on a replica is mended by a copy", divergence("1032")),
     ("files that are damaged are replaced by a copy, and kept", damaged_files),

@@ -136,6 +136,10 @@ def manage(lab):
         lab.on_live_node(["crm_resource", "--meta", "--resource", resource, "--delete-parameter", "is-managed"])
 
 
+def managed_by_default(value):
+    return lambda lab: lab.on_live_node(["crm_attribute", "--type", "rsc_defaults", "--name", "is-managed", "--update", value])
+
+
 NEWER = "11.3.1-MariaDB"      # what a MariaDB server can be told to say of itself; to a later one the agent would speak in words that this one lacks
 
 
@@ -189,6 +193,8 @@ TESTS = [("a parameter that needs no restart needs none after a cleanup", reload
          ("Pacemaker and the agent are replaced under running servers", upgraded),
          ("in maintenance mode nothing is recovered", unattended),
          ("in maintenance mode replication that was stopped by hand stays so", left_alone(lambda lab: hands_off(lab, True), lambda lab: hands_off(lab, False))),
+         ("replication that was stopped by hand stays so when resources are unmanaged by default",
+          left_alone(managed_by_default("false"), managed_by_default("true"))),
          ("the replication account gets another password", another_password),
          ("replication that was stopped by hand stays so when the resource is unmanaged", left_alone(unmanage, manage))]
 MARIADB_TESTS = [("a rolling upgrade", rolling_upgrade)]          # MySQL's server cannot be told to be of another version

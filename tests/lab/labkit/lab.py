@@ -558,7 +558,7 @@ def prepare(server, agent=True):
     if flavour.forge:
         forge.ensure(f"{FORGE}/{server}", flavour.forge)
     base = "/" if flavour.base == "host" else flavour.base if flavour.base[0] == "/" else otherroot.ensure(flavour.base, flavour.inside)
-    return base, build.ensure(flavour, base, None if agent is True else agent) if agent else None
+    return base, build.ensure(flavour, base, os.environ.get("SYSTOLE_AGENT") if agent is True else agent) if agent else None
 
 
 def all_labs():

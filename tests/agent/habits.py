@@ -1,0 +1,93 @@
+"""One habit of administrators or of their machines to a test, seen from outside: what the server then has, or what the agent says."""
+import subprocess
+
+from agent import ARGS, CONFIGURED, DATADIR, GENERIC, OK, check, read_text
+
+THOROUGH = {"OCF_CHECK_LEVEL": "10"}
+NODE = {"CRM_meta_on_node": "node1", "CRM_meta_clone_max": "3", "CRM_meta_notify": "true"}
+SHOWN = 128     # bytes of a sentence, by Pacemaker before 2.1.12
+
+
+def has(variable, value, *lines, **params):
+    def test(agent):
+        agent.promoted(config=agent.write("/etc/mysql/test.cnf", "\n".join(["[mysqld]", *lines, ""])), **params)
+        found = agent.value(f"@@GLOBAL.{variable}")
+        check(found == value, f"{variable} is {found}, and not {value}")
+    return test
+
+
+def refused(code, words, *lines, **params):
+    def test(agent):
+        agent.restore()
+        return agent.refuses(code, "validate-all", words, env=THOROUGH, config=agent.config(*lines), **params).reason
+    return test
+
+
+def plugins(agent):
+    agent.started(config=agent.config("plugin_load_add=semisync_source.so"))
+    active = {row[0] for row in agent.sql("SELECT plugin_name FROM information_schema.plugins WHERE plugin_status = 'ACTIVE'")}
+    missing = {"rpl_semi_sync_source", "rpl_semi_sync_replica", "clone", "auth_socket"} - active
+    check(not missing, f"not loaded: {missing}")
+
+
+def few_files(agent):
+    """As Pacemaker's children have them, and the option file asks for more than the hard limit."""
+    agent.restore()
+    start = agent.command("start", config=agent.config("open_files_limit=1000000"))
+    answer = agent.heard("start", ["prlimit", "--nofile=1024:4096", *start], 35)
+    check(answer.code == OK, str(answer))
+    found = int(agent.value("@@open_files_limit"))
+    check(found == 4096, f"the server may open {found} files")
+
+
+def remedy_arrives(agent):
+    agent.restore()
+    path = agent.write("/etc/systole/credentials-of-the-shop", read_text(agent.node.path(agent.params["credentials"])), 0o640)
+    shown = agent.call("start", credentials=path).reason[:SHOWN]
+    check(f"chmod 600 {path}" in shown, f"crm_mon would show: {shown}")
+
+
+def holding(agent, *command):
+    """The command runs the shell that follows it, which ends with the block."""
+    holder = subprocess.Popen(agent.node.command([*command, "sh", "-c", "echo holds; read -r _"]), stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    check(holder.stdout.readline() == b"holds\n", f"{command} holds nothing")
+    return holder
+
+
+def locked_directory(agent):
+    agent.restore()
+    with holding(agent, "flock", DATADIR):
+        agent.expect(OK, "start")
+
+
+def program_being_written(agent):
+    """For "not installed" Pacemaker would keep the database off this node until somebody cleans up."""
+    agent.restore()
+    agent.sh("cp /bin/true /usr/sbin/half-written")
+    with holding(agent, "sh", "-c", 'exec "$@" 3>> /usr/sbin/half-written', "sh"):
+        agent.refuses(GENERIC, "start", "Text file busy", binary="/usr/sbin/half-written")
+
+
+# (the servers whose names begin so, title, test)
+HABITS = [
+    ("mariadb11", "a replica purges its binary logs", has("slave_connections_needed_for_purge", "0")),
+    ("mysql", "a plugin in the option file keeps no other from loading", plugins),
+    ("mysql", "performance_schema=OFF", has("performance_schema", "1", "performance_schema=OFF")),
+    ("mysql", "gtid_mode=1 is not ON", refused(ARGS, "gtid_mode", "gtid_mode=1")),
+    ("mariadb", "a binary log in InnoDB", refused(ARGS, "semi-synchronous", "loose-binlog_storage_engine=innodb")),
+    ("mariadb", "encrypted connections only, without tls", refused(ARGS, "set tls=true", "require_secure_transport=ON", tls="false", **NODE)),
+    ("", "checks of the port block no host", has("max_connect_errors", "4294967295")),
+    ("", "a variable with a unit", has("sort_buffer_size", "1048576", promoted_sysvars="sort_buffer_size=1M; max_connections=300")),
+    ("", "a value with a capital", has("read_only + 0", "0", durability="Majority")),
+    ("", "binlog_keep=7", refused(CONFIGURED, "write 7d", binlog_keep="7")),
+    ("", "a port in the option file only", refused(ARGS, "parameter port", "port=3307")),
+    ("", "a port in additional_parameters", refused(ARGS, "parameter port", additional_parameters="--port=3307")),
+    ("", "many open files", few_files),
+    ("", "the command to copy is not cut off", remedy_arrives),
+    ("", "somebody has locked the data directory", locked_directory),
+    ("", "the server's program is being written", program_being_written),
+]
+
+
+def tests(server):
+    return [("a habit: " + title, test) for prefix, title, test in HABITS if server.startswith(prefix)]
