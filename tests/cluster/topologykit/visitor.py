@@ -3,45 +3,93 @@
 
 Every fiftieth pauses for SLOW seconds between its login and its statement.
 Until its standard input ends. Then a line for each request: what became of it (the number of the row, or "failed"), the seconds that it took, an error.
+
+It speaks the protocol itself, in one thread: with a thread for each request that waits, it would take the processors from the cluster that it measures.
 """
+import asyncio
+import socket
+import struct
 import sys
-import threading
 import time
 
-import pymysql
+from pymysql import _auth
+from pymysql.constants import CLIENT
 
 LONGEST = 60        # seconds that a request waits at most
+USER, PASSWORD = b"app", b"app-password"
+SCRAMBLES = {b"mysql_native_password": _auth.scramble_native_password, b"caching_sha2_password": _auth.scramble_caching_sha2}
+LOGIN = struct.pack("<IIB23x", CLIENT.LONG_PASSWORD | CLIENT.PROTOCOL_41 | CLIENT.SECURE_CONNECTION | CLIENT.PLUGIN_AUTH, 1 << 24, 45)
+OK, ERROR = 0, 255
+KNOWN, UNKNOWN, KEY_WANTED = b"\1\3", b"\1\4", b"\2"        # MySQL has the password in its cache, or wants it encrypted
+QUIT, QUERY = b"\1", b"\3"
 
 
-def visit(number, host, port, slow, said):
+class Session:
+    def __init__(self, connection):
+        self.connection, self.heard, self.number = connection, b"", 0
+
+    def say(self, payload, first=False):
+        self.connection.sendall(len(payload).to_bytes(3, "little") + bytes([0 if first else self.number + 1]) + payload)
+
+    async def hear(self):
+        while len(self.heard) < (end := 4 + int.from_bytes(self.heard[:3], "little")):
+            more = await asyncio.get_running_loop().sock_recv(self.connection, 4096)
+            if not more:
+                raise ConnectionError("the connection was closed")
+            self.heard += more
+        self.number, payload, self.heard = self.heard[3], self.heard[4:end], self.heard[end:]
+        if payload[0] == ERROR:
+            raise ConnectionError(int.from_bytes(payload[1:3], "little"), payload[3:].decode())
+        return payload
+
+    async def log_in(self):
+        greeting = (await self.hear()).partition(b"\0")[2]
+        salt, plugin = greeting[4:12] + greeting[31:43], greeting[44:].rstrip(b"\0")
+        proof = SCRAMBLES[plugin](PASSWORD, salt)
+        self.say(LOGIN + USER + b"\0" + bytes([len(proof)]) + proof + plugin + b"\0")
+        while (answer := await self.hear())[0] != OK:
+            if answer == UNKNOWN:
+                self.say(KEY_WANTED)
+                self.say(_auth.sha2_rsa_encrypt(PASSWORD, salt, (await self.hear())[1:]))
+            elif answer != KNOWN:
+                raise ConnectionError(f"a login that is not understood: {answer!r}")
+
+
+async def request(number, place, slow):
+    with socket.socket() as connection:
+        connection.setblocking(False)
+        await asyncio.get_running_loop().sock_connect(connection, place)
+        session = Session(connection)
+        await session.log_in()
+        if slow and number % 50 == 0:
+            await asyncio.sleep(slow)
+        session.say(QUERY + b"INSERT INTO lab.visits VALUES (%d)" % number, first=True)
+        await session.hear()
+        session.say(QUIT, first=True)
+
+
+async def visit(number, place, slow, said):
     began = time.monotonic()
     try:
-        with pymysql.connect(host=host, port=port, user="app", password="app-password", autocommit=True, connect_timeout=LONGEST,
-                             read_timeout=LONGEST, write_timeout=LONGEST) as connection:
-            if slow and number % 50 == 0:
-                time.sleep(slow)
-            with connection.cursor() as cursor:
-                cursor.execute("INSERT INTO lab.visits VALUES (%s)", (number,))
+        async with asyncio.timeout(LONGEST):
+            await request(number, place, slow)
         said.append(f"{number} {time.monotonic() - began:.3f}")
     except Exception as failed:     # of whatever kind: the application has an error
-        said.append(f"failed {time.monotonic() - began:.3f} {failed}")
+        said.append(f"failed {time.monotonic() - began:.3f} {failed!r}")
 
 
-def main():
-    host, port, rate, slow = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), float(sys.argv[4])
-    said, visits, over = [], [], threading.Event()
-    threading.Thread(target=lambda: (sys.stdin.read(), over.set()), daemon=True).start()
-    first, due = time.time_ns(), time.monotonic()
-    while not over.is_set():
-        due += 1 / rate
-        time.sleep(max(0.0, due - time.monotonic()))
-        one = threading.Thread(target=visit, args=(first + len(visits), host, port, slow, said), daemon=True)
-        one.start()
-        visits.append(one)
-    for one in visits:
-        one.join()
+async def main():
+    place, rate, slow = (sys.argv[1], int(sys.argv[2])), int(sys.argv[3]), float(sys.argv[4])
+    said, number, due = [], time.time_ns(), time.monotonic()
+    async with asyncio.TaskGroup() as visits:
+        over = visits.create_task(asyncio.to_thread(sys.stdin.read))
+        while not over.done():
+            number, due = number + 1, due + 1 / rate
+            if due > time.monotonic():
+                await asyncio.sleep(due - time.monotonic())
+            visits.create_task(visit(number, place, slow, said))
     print("\n".join(said))
 
 
 if __name__ == "__main__":
-    main()
+    asyncio.run(main())
