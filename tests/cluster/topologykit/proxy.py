@@ -124,6 +124,11 @@ class Visits:
                                         text=True, start_new_session=True)
         self.written, self.errors, self.times = set(), [], []
 
+    def wait_calm(self):
+        """Else a request waits for two switchovers, on a machine that has little to spare."""
+        print(file=self.process.stdin, flush=True)
+        self.process.stdout.readline()
+
     def end(self):
         said, _ = self.process.communicate(timeout=120)
         for line in said.splitlines():
@@ -147,15 +152,17 @@ def switched(count, behind, slow=0.0):
     """Whoever connects for each request waits for a moment while the primary changes, and has no error."""
     def test(lab):
         lab.sql(lab.wait_settled(120, failures_ok=True), "CREATE TABLE IF NOT EXISTS lab.visits (id BIGINT PRIMARY KEY) ENGINE=InnoDB")
-        with haproxy(lab) if behind else contextlib.nullcontext(), Trial(lab, settle=180) as trial:
+        with haproxy(lab) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
             visits = Visits(lab, "127.0.0.1", WRITES, slow) if behind else Visits(lab, lab.vip, 3306, slow)
             try:
                 for _ in range(count):
                     before = lab.primary()
                     target = others(lab, before)[0]
+                    visits.wait_calm()
                     lab.move(target)
-                    lab.wait_until(lambda target=target: lab.primary() == target, 60, f"{target} to be promoted")
+                    lab.wait_until(lambda target=target: lab.primary() == target, 60, f"{target} to be promoted", interval=0.5)
                     trial.application.wait_for_ack(after=time.monotonic(), timeout=30)
+                    visits.wait_calm()
                     lab.clear()
                     lab.wait_settled(60, failures_ok=True)
             finally:

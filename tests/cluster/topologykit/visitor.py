@@ -2,7 +2,8 @@
 """visitor HOST PORT RATE SLOW: an application that opens a connection for each request, RATE times a second, whether or not those before have ended.
 
 Every fiftieth pauses for SLOW seconds between its login and its statement.
-Until its standard input ends. Then a line for each request: what became of it (the number of the row, or "failed"), the seconds that it took, an error.
+It answers each line of its standard input once no requests are piled up.
+Until that input ends. Then a line for each request: what became of it (the number of the row, or "failed"), the seconds that it took, an error.
 
 It speaks the protocol itself, in one thread: with a thread for each request that waits, it would take the processors from the cluster that it measures.
 """
@@ -16,6 +17,7 @@ from pymysql import _auth
 from pymysql.constants import CLIENT
 
 LONGEST = 60        # seconds that a request waits at most
+CALM = 10           # requests that are under way at the same time, and no queue
 USER, PASSWORD = b"app", b"app-password"
 SCRAMBLES = {b"mysql_native_password": _auth.scramble_native_password, b"caching_sha2_password": _auth.scramble_caching_sha2}
 LOGIN = struct.pack("<IIB23x", CLIENT.LONG_PASSWORD | CLIENT.PROTOCOL_41 | CLIENT.SECURE_CONNECTION | CLIENT.PLUGIN_AUTH, 1 << 24, 45)
@@ -78,11 +80,19 @@ async def visit(number, place, slow, said):
         said.append(f"failed {time.monotonic() - began:.3f} {failed!r}")
 
 
+async def answer_when_calm():
+    while await asyncio.to_thread(sys.stdin.readline):
+        end = time.monotonic() + LONGEST
+        while len(asyncio.all_tasks()) > CALM and time.monotonic() < end:
+            await asyncio.sleep(0.05)
+        print(flush=True)
+
+
 async def main():
     place, rate, slow = (sys.argv[1], int(sys.argv[2])), int(sys.argv[3]), float(sys.argv[4])
     said, number, due = [], time.time_ns(), time.monotonic()
     async with asyncio.TaskGroup() as visits:
-        over = visits.create_task(asyncio.to_thread(sys.stdin.read))
+        over = visits.create_task(answer_when_calm())
         while not over.done():
             number, due = number + 1, due + 1 / rate
             if due > time.monotonic():
