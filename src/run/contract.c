@@ -12,7 +12,7 @@
 char *tell_in_short(const char *reason)
 {
 	/* How a sentence begins that says what to do. */
-	static const char *const remedies[] = {". To ", ". Find ", ". If ", ". Save ", ". Switch "};
+	static const char *const remedies[] = {". To ", ". Find ", ". Give ", ". If ", ". Save ", ". Switch "};
 	const char *remedy = NULL;
 	for (size_t i = 0; i < ARRAY_LENGTH(remedies) && strlen(reason) > SHOWN; i++)
 		for (const char *at = strstr(reason, remedies[i]); at; at = strstr(at + 1, remedies[i]))

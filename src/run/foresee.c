@@ -67,13 +67,26 @@ static int line_ends_foresee(const char *path, struct error *err)
 	return error_set(err, OCF_ERR_ARGS, "the lines of %s end with CR alone, and the server reads none of them: save it with LF", path);
 }
 
+/* Among all options these would pass for the file's. */
+static int additional_foresee(const struct context *ctx, struct error *err)
+{
+	static char parameter[] = "parameter additional_parameters";
+	struct user_options own = {0};
+	struct config named = ctx->config;
+	named.config = parameter;
+	user_options_parse(named.additional_parameters ? named.additional_parameters : "", &own);
+	int rc = options_foresee_parameters(&named, &own, err) || options_foresee_network(&named, &own, err) ? -1 : 0;
+	user_options_clear(&own);
+	return rc;
+}
+
 static int options_foresee(struct context *ctx, struct error *err)
 {
 	struct user_options options = {0};
 	if (ctx->config.additional_parameters && strpbrk(ctx->config.additional_parameters, "\"'"))
 		return error_set(err, OCF_ERR_ARGS, "parameter additional_parameters: quotes do not hold words together there: use %s",
 				 ctx->config.config);
-	if (line_ends_foresee(ctx->config.config, err) || server_options(ctx, &options, err))
+	if (line_ends_foresee(ctx->config.config, err) || additional_foresee(ctx, err) || server_options(ctx, &options, err))
 		return -1;
 	int rc = program_foresee(ctx, &options, err) || options_foresee_parameters(&ctx->config, &options, err) ||
 			 options_foresee_network(&ctx->config, &options, err)

@@ -64,8 +64,8 @@ static int persisted_check(struct context *ctx, struct error *err)
 	if (!name)
 		return 0;
 	return error_set(err, OCF_ERR_ARGS,
-			 "%s holds %s, which the resource agent manages: start the server by hand, RESET PERSIST %s, stop it", path, name,
-			 name);
+			 "%s holds %s, which the resource agent manages. To remove it: start the server by hand, RESET PERSIST %s, stop it",
+			 path, name, name);
 }
 
 static int paths_check(const struct context *ctx, uid_t uid, struct error *err)

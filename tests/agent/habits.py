@@ -44,7 +44,7 @@ def remedy_arrives(agent):
     agent.restore()
     path = agent.write("/etc/systole/credentials-of-the-shop", read_text(agent.node.path(agent.params["credentials"])), 0o640)
     shown = agent.call("start", credentials=path).reason[:SHOWN]
-    check(f"chmod 600 {path}" in shown, f"crm_mon would show: {shown}")
+    check(f"chmod 600 '{path}' && chown root '{path}'" in shown, f"crm_mon would show: {shown}")
 
 
 def holding(agent, *command):
@@ -81,7 +81,7 @@ HABITS = [
     ("", "a value with a capital", has("read_only + 0", "0", durability="Majority")),
     ("", "binlog_keep=7", refused(CONFIGURED, "write 7d", binlog_keep="7")),
     ("", "a port in the option file only", refused(ARGS, "parameter port", "port=3307")),
-    ("", "a port in additional_parameters", refused(ARGS, "parameter port", additional_parameters="--port=3307")),
+    ("", "a port in additional_parameters", refused(ARGS, ["additional_parameters says", "parameter port"], additional_parameters="--port=3307")),
     ("", "many open files", few_files),
     ("", "the command to copy is not cut off", remedy_arrives),
     ("", "somebody has locked the data directory", locked_directory),
