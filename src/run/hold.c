@@ -10,6 +10,7 @@ enum {
 	HELD_MS = 10000,  /* longer than the address takes, also on a busy machine */
 	ENDING_MS = 1000, /* requests end meanwhile, and writes go on */
 	QUIET_MS = 100,	  /* nobody has left for so long, nor been let in: those that are still there stay */
+	NEWCOMERS_MS = 500, /* one of them may be a pool's, and stay */
 	LOOK_MS = 3,
 };
 
@@ -18,6 +19,7 @@ void clients_hold(struct context *ctx)
 	_cleanup_free_ char *addresses = NULL;
 	struct error err;
 	uint64_t end_ms = clock_now_ms() + ENDING_MS, quiet_ms = clock_now_ms() + QUIET_MS;
+	uint64_t newcomers_ms = clock_now_ms() + NEWCOMERS_MS;
 	if (file_read(ctx->led_file, 4096, &addresses, &err) || str_empty(addresses))
 		return;
 	if (file_write(ctx->held_file, "", 0600, &err)) {
@@ -33,7 +35,7 @@ void clients_hold(struct context *ctx)
 		clock_pause_ms(LOOK_MS);
 	}
 	/* One that has only just come may be held up for longer, by its garbage collector or a packet that was lost. */
-	while (clock_now_ms() < end_ms && proc_has_newcomers(&ctx->server, addresses, ENDING_MS))
+	while (clock_now_ms() < newcomers_ms && proc_has_newcomers(&ctx->server, addresses, ENDING_MS))
 		clock_pause_ms(LOOK_MS);
 }
 
