@@ -172,6 +172,9 @@ int files_read(struct context *ctx, const char *notes, const struct proc_helper 
 	/* As root it would follow a link in the data directory to any file. But as the database's root only root comes in. */
 	if (user && !str_equal(user, "root") && account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err))
 		return -1;
+	if (!user)
+		log_warning("%s runs as root, and follows links in %s: add an [administration] account to the credentials",
+			    programs->backup, ctx->config.datadir);
 	if (notes && dir_make(notes, 0700, uid, gid, err))
 		return -1;
 	char *secret = backup_secret(ctx);
