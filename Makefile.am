@@ -185,6 +185,7 @@ librun_a_SOURCES = \
 	src/run/sources.c \
 	src/run/stall.c \
 	src/run/followers.c \
+	src/run/origins.c \
 	src/run/own.c \
 	src/run/pace.c \
 	src/run/parameters.c \
@@ -385,6 +386,7 @@ UNIT_TESTS = \
 	tests/unit/test_log \
 	tests/unit/test_metadata \
 	tests/unit/test_options \
+	tests/unit/test_origins \
 	tests/unit/test_overview \
 	tests/unit/test_pace \
 	tests/unit/test_proc \

@@ -24,6 +24,7 @@ struct user_options {
 	struct user_option {
 		char *name;  /* underscores, lower case, without loose_, skip_ becoming value 0 */
 		char *value; /* "1" where only the name stands */
+		char *origin; /* where it stands; NULL: not known */
 	} * items;
 	size_t count;
 };
@@ -32,6 +33,8 @@ void user_options_parse(const char *printed, struct user_options *ret);
 char *option_file_of(const char *printed);
 void user_options_clear(struct user_options *options);
 const char *user_options_get(const struct user_options *options, const char *name); /* the last one counts; NULL: not set */
+/* For a sentence: the file or parameter that says it, else the option file. */
+const char *user_option_origin(const struct config *config, const struct user_options *options, const char *name);
 
 /* A sentence for the first option that contradicts the laws, as an error of this host's file. */
 int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options, struct error *err);

@@ -6,6 +6,9 @@
 #include "core/options.h"
 #include "run/context.h"
 
+/* origins.c: notes of each option where it stands. */
+void origins_find(const struct config *config, struct user_options *options);
+
 /* initialise.c: what is made, is made beside and moved into the data directory when it is whole. */
 int server_initialise(struct context *ctx, struct error *err);
 bool datadir_unfinished(const struct context *ctx); /* that was begun, and there is no other data */

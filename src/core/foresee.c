@@ -28,7 +28,7 @@ int options_foresee_parameters(const struct config *config, const struct user_op
 		const char *said = user_options_get(options, owned[i].name);
 		if (said && !value_same(said, owned[i].value))
 			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s: set the parameter %s to that, or remove it there",
-					 config->config, owned[i].name, said, owned[i].name);
+					 user_option_origin(config, options, owned[i].name), owned[i].name, said, owned[i].name);
 	}
 	return 0;
 }
@@ -63,11 +63,11 @@ int options_foresee_network(const struct config *config, const struct user_optio
 	if (skip && (!parse_bool(skip, &skips) || skips))
 		return error_set(err, OCF_ERR_ARGS,
 				 "%s says skip_networking: remove the line, for the other nodes replicate over the network",
-				 config->config);
+				 user_option_origin(config, options, "skip_networking"));
 	if (shuts_out(config, address))
 		return error_set(err, OCF_ERR_ARGS,
 				 "%s says bind_address=%s: add --bind-address=* to additional_parameters, or no other node can "
 				 "replicate",
-				 config->config, address);
+				 user_option_origin(config, options, "bind_address"), address);
 	return 0;
 }

@@ -241,6 +241,7 @@ void user_options_clear(struct user_options *options)
 	for (size_t i = 0; i < options->count; i++) {
 		free(options->items[i].name);
 		free(options->items[i].value);
+		free(options->items[i].origin);
 	}
 	free(options->items);
 	*options = (struct user_options){0};
@@ -252,6 +253,14 @@ const char *user_options_get(const struct user_options *options, const char *nam
 		if (strcmp(options->items[i - 1].name, name) == 0)
 			return options->items[i - 1].value;
 	return NULL;
+}
+
+const char *user_option_origin(const struct config *config, const struct user_options *options, const char *name)
+{
+	for (size_t i = options->count; i > 0; i--)
+		if (options->items[i - 1].origin && strcmp(options->items[i - 1].name, name) == 0)
+			return options->items[i - 1].origin;
+	return config->config;
 }
 
 /* The last one counts, by whichever of its names. */
@@ -282,7 +291,7 @@ static int tls_check(const struct config *config, const struct user_options *opt
 	    !required)
 		return 0;
 	return error_set(err, OCF_ERR_ARGS, "%s says require_secure_transport=%.64s, and the nodes replicate without TLS: set tls=true",
-			 config->config, value);
+			 user_option_origin(config, options, "require_secure_transport"), value);
 }
 
 int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options, struct error *err)
@@ -291,11 +300,12 @@ int user_options_check(const struct config *config, const struct dialect *dialec
 		const struct user_option *said = row_user_option(&rows[i], options);
 		if (!row_is_checked(&rows[i]) || !row_applies(&rows[i], dialect) || !said || value_allowed(&rows[i], said->value))
 			continue;
+		const char *origin = user_option_origin(config, options, said->name);
 		if (rows[i].kind == OPTION_BANNED)
-			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s, but %s: remove the line", config->config, said->name,
-					 said->value, rows[i].why);
-		return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s, but %s is needed, because %s: correct or remove the line",
-				 config->config, said->name, said->value, rows[i].value, rows[i].why);
+			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s, but %s: remove the line", origin, said->name, said->value,
+					 rows[i].why);
+		return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s, but %s is needed, because %s: correct or remove the line", origin,
+				 said->name, said->value, rows[i].value, rows[i].why);
 	}
 	return tls_check(config, options, err);
 }

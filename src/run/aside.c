@@ -372,7 +372,7 @@ int data_is_together(struct context *ctx, struct error *err)
 		rc = error_set(
 		    err, OCF_ERR_GENERIC,
 		    "%s says %s=%.100s, and a copy replaces only what is in %s. To fill it: put the node into standby and empty both",
-		    ctx->config.config, elsewhere->name, elsewhere->value, ctx->config.datadir);
+		    user_option_origin(&ctx->config, &options, elsewhere->name), elsewhere->name, elsewhere->value, ctx->config.datadir);
 	else if (mounted)
 		rc = error_set(err, OCF_ERR_GENERIC, "%s in %s is a disk of its own, and cannot be set aside: mount it elsewhere", mounted,
 			       ctx->config.datadir);

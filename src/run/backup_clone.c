@@ -46,7 +46,7 @@ static int options_judge(const struct context *ctx, const struct user_options *o
 		const char *value = user_options_get(options, names[i]);
 		if (value && *value == '/')
 			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.100s, and a second server cannot look at the copy with that",
-					 ctx->config.config, names[i], value);
+					 user_option_origin(&ctx->config, options, names[i]), names[i], value);
 	}
 	return 0;
 }

@@ -35,6 +35,21 @@ int supervisor_foresee(struct context *ctx, struct error *err)
 	return service ? error_set(err, OCF_ERR_ARGS, "%s: the system would start the server at the next boot, too", service) : 0;
 }
 
+/* Where the option stands that the server quotes. The caller frees. */
+static char *origin_of_cause(const struct config *config, const struct user_options *options, const char *cause)
+{
+	struct user_options quoted = {0};
+	const char *name = cause ? cause + strcspn(cause, "'") : "";
+	name += strspn(name, "'-");
+	_cleanup_free_ char *said = str_printf("--%.*s", (int)strcspn(name, "'="), name);
+	user_options_parse(said, &quoted);
+	char *origin = quoted.count && user_options_get(options, quoted.items[0].name)
+			   ? str_dup(user_option_origin(config, options, quoted.items[0].name))
+			   : str_printf("%s or the parameter additional_parameters", config->config);
+	user_options_clear(&quoted);
+	return origin;
+}
+
 /* The server reads its command line and the option file, and ends. MySQL's --help passes over what it does not know. */
 static int program_foresee(struct context *ctx, const struct user_options *options, struct error *err)
 {
@@ -52,9 +67,8 @@ static int program_foresee(struct context *ctx, const struct user_options *optio
 	argv_free(argv);
 	if (rc || status == 0)
 		return rc;
-	_cleanup_free_ char *cause = text_cause(errors);
-	return error_set(err, OCF_ERR_ARGS, "%.300s: correct %s or the parameter additional_parameters",
-			 cause ? cause : "the server refuses its options", ctx->config.config);
+	_cleanup_free_ char *cause = text_cause(errors), *origin = origin_of_cause(&ctx->config, options, cause);
+	return error_set(err, OCF_ERR_ARGS, "%.300s: correct %s", cause ? cause : "the server refuses its options", origin);
 }
 
 /* The server takes such a file for one line, and starts without a word and without its options. */
@@ -67,26 +81,13 @@ static int line_ends_foresee(const char *path, struct error *err)
 	return error_set(err, OCF_ERR_ARGS, "the lines of %s end with CR alone, and the server reads none of them: save it with LF", path);
 }
 
-/* Among all options these would pass for the file's. */
-static int additional_foresee(const struct context *ctx, struct error *err)
-{
-	static char parameter[] = "parameter additional_parameters";
-	struct user_options own = {0};
-	struct config named = ctx->config;
-	named.config = parameter;
-	user_options_parse(named.additional_parameters ? named.additional_parameters : "", &own);
-	int rc = options_foresee_parameters(&named, &own, err) || options_foresee_network(&named, &own, err) ? -1 : 0;
-	user_options_clear(&own);
-	return rc;
-}
-
 static int options_foresee(struct context *ctx, struct error *err)
 {
 	struct user_options options = {0};
 	if (ctx->config.additional_parameters && strpbrk(ctx->config.additional_parameters, "\"'"))
 		return error_set(err, OCF_ERR_ARGS, "parameter additional_parameters: quotes do not hold words together there: use %s",
 				 ctx->config.config);
-	if (line_ends_foresee(ctx->config.config, err) || additional_foresee(ctx, err) || server_options(ctx, &options, err))
+	if (line_ends_foresee(ctx->config.config, err) || server_options(ctx, &options, err))
 		return -1;
 	int rc = program_foresee(ctx, &options, err) || options_foresee_parameters(&ctx->config, &options, err) ||
 			 options_foresee_network(&ctx->config, &options, err)

@@ -36,6 +36,7 @@ int server_options(struct context *ctx, struct user_options *ret, struct error *
 	_cleanup_free_ char *all =
 	    str_printf("%s %s", out ? out : "", ctx->config.additional_parameters ? ctx->config.additional_parameters : "");
 	user_options_parse(all, ret);
+	origins_find(&ctx->config, ret);
 	return 0;
 }
 

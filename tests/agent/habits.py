@@ -30,6 +30,20 @@ def plugins(agent):
     check(not missing, f"not loaded: {missing}")
 
 
+def included(line, words):
+    def test(agent):
+        path = agent.write("/etc/mysql/test.d/60-tuning.cnf", f"[mysqld]\n{line}\n")
+        return refused(ARGS, [path, words], "!includedir /etc/mysql/test.d/")(agent)
+    return test
+
+
+def unreadable(agent):
+    agent.restore()
+    config = agent.write("/etc/mysql/test.cnf", "\n\nmax_connections=300\n[mysqld]\n")
+    reason = agent.refuses(ARGS, "start", "without preceding group", config=config).reason
+    check("line 3" in reason.replace(":", ""), f"the line is not named: {reason}")
+
+
 def few_files(agent):
     """As Pacemaker's children have them, and the option file asks for more than the hard limit."""
     agent.restore()
@@ -82,6 +96,9 @@ HABITS = [
     ("", "binlog_keep=7", refused(CONFIGURED, "write 7d", binlog_keep="7")),
     ("", "a port in the option file only", refused(ARGS, "parameter port", "port=3307")),
     ("", "a port in additional_parameters", refused(ARGS, ["additional_parameters says", "parameter port"], additional_parameters="--port=3307")),
+    ("", "a value in an included file", included("sync-binlog = 0", "sync_binlog=0")),
+    ("", "a typing error in an included file", included("max_conections = 300", "max_conections")),
+    ("", "a file that the server cannot read", unreadable),
     ("", "many open files", few_files),
     ("", "the command to copy is not cut off", remedy_arrives),
     ("", "somebody has locked the data directory", locked_directory),

@@ -1,0 +1,88 @@
+/* In which file an option stands, for sentences. What the options are only the server says: nothing but a name in a sentence rests on this. */
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/str.h"
+#include "io/files.h"
+#include "run/server.h"
+
+enum {
+	FILES_MAX = 100, /* they may include each other */
+	FILE_BYTES = 1 << 20,
+};
+#define BLANKS " \t\r"
+
+struct search {
+	struct user_options *options;
+	unsigned int files;
+};
+
+/* said: as on a command line. Who says it last counts. */
+static void origin_note(struct user_options *options, const char *said, const char *origin)
+{
+	struct user_options named = {0};
+	user_options_parse(said, &named);
+	for (size_t i = 0; i < options->count; i++)
+		if (user_options_get(&named, options->items[i].name))
+			str_set(&options->items[i].origin, origin);
+	user_options_clear(&named);
+}
+
+/* Of one version, like [mariadb-10.11], too; not [mariadb-dump]. */
+static bool group_is_served(const char *name)
+{
+	static const char *const groups[] = {"mysqld", "server", "mariadb", "mariadbd", "client-server", "galera"};
+	for (size_t i = 0; i < ARRAY_LENGTH(groups); i++) {
+		size_t n = strlen(groups[i]);
+		if (strncasecmp(name, groups[i], n) == 0 && name[n + strspn(name + n, "-.0123456789 ")] == ']')
+			return true;
+	}
+	return false;
+}
+
+static void file_search(struct search *search, const char *path);
+
+static void included_search(struct search *search, const char *line)
+{
+	const char *name = line + strcspn(line, BLANKS);
+	name += strspn(name, BLANKS);
+	size_t n = strlen(name);
+	while (n && strchr(BLANKS "/", name[n - 1]))
+		n--;
+	_cleanup_free_ char *pattern = str_printf("%.*s%s", (int)n, name, str_starts(line, "!includedir") ? "/*.cnf" : "");
+	glob_t paths = {0};
+	if (n && glob(pattern, 0, NULL, &paths) == 0)
+		for (size_t i = 0; i < paths.gl_pathc; i++)
+			file_search(search, paths.gl_pathv[i]);
+	globfree(&paths);
+}
+
+static void file_search(struct search *search, const char *path)
+{
+	_cleanup_free_ char *text = NULL;
+	char *rest = NULL;
+	bool served = false;
+	if (search->files++ >= FILES_MAX || file_read(path, FILE_BYTES, &text, NULL) || !text)
+		return;
+	for (const char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+		line += strspn(line, BLANKS);
+		if (*line == '[') {
+			served = group_is_served(line + 1);
+		} else if (str_starts(line, "!include")) {
+			included_search(search, line);
+		} else if (served) {
+			_cleanup_free_ char *said = str_printf("--%.*s", (int)strcspn(line, BLANKS "=#;"), line);
+			origin_note(search->options, said, path);
+		}
+	}
+}
+
+void origins_find(const struct config *config, struct user_options *options)
+{
+	struct search search = {.options = options};
+	file_search(&search, config->config);
+	if (config->additional_parameters)
+		origin_note(options, config->additional_parameters, "parameter additional_parameters");
+}
