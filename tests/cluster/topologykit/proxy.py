@@ -1,4 +1,4 @@
-"""HAProxy in the client's network, with the configuration of doc/haproxy.cfg: only ports and addresses are the lab's."""
+"""HAProxy in the client's network, with the configuration of doc/haproxy.cfg: only ports, addresses and the number of threads are the lab's."""
 import collections
 import contextlib
 import os
@@ -45,6 +45,7 @@ def configuration(lab):
     text = read_text(PROJECT + "/doc/haproxy.cfg")
     text = text.replace("bind :3306", f"bind 127.0.0.1:{WRITES}").replace("bind :3307", f"bind 127.0.0.1:{READS}")
     text = text.replace("bind :3308", f"bind 127.0.0.1:{PRIMARY}")
+    text = text.replace("global\n", "global\n    nbthread 1\n")       # its threads spin for each other, on processors that the nodes need
     for node in lab.nodes:
         text = text.replace(f"10.0.0.1{node.number}:", f"{node.address}:")
     return text.replace("10.0.0.50:", f"{lab.vip}:")
@@ -77,11 +78,11 @@ def dies(lab, victim):
 
 
 @contextlib.contextmanager
-def haproxy(lab):
+def haproxy(lab, health=True):
     install(["haproxy"])
     started = []
     try:
-        for node in lab.nodes:
+        for node in lab.nodes if health else ():
             started.append(subprocess.Popen(node.command(["python3", "-c", RESPONDER]), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                                             stderr=subprocess.DEVNULL, start_new_session=True))
         path = lab.directory + "/haproxy.cfg"
@@ -164,7 +165,7 @@ def switched(count, behind, slow=0.0):
     """Whoever connects for each request waits for a moment while the primary changes, and has no error."""
     def test(lab):
         lab.sql(lab.wait_settled(120, failures_ok=True), "CREATE TABLE IF NOT EXISTS lab.visits (id BIGINT PRIMARY KEY) ENGINE=InnoDB")
-        with unthrottled(lab), haproxy(lab) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
+        with unthrottled(lab), haproxy(lab, health=False) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
             visits = Visits(lab, "127.0.0.1", WRITES, slow) if behind else Visits(lab, lab.vip, 3306, slow)
             try:
                 for _ in range(count):
@@ -172,6 +173,7 @@ def switched(count, behind, slow=0.0):
                     target = others(lab, before)[0]
                     visits.wait_calm()
                     lab.move(target)
+                    time.sleep(LONGEST_S)       # each look at the cluster takes a processor from it
                     lab.wait_until(lambda target=target: lab.primary() == target, 60, f"{target} to be promoted", interval=0.5)
                     trial.application.wait_for_ack(after=time.monotonic(), timeout=30)
                     visits.wait_calm()

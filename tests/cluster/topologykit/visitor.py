@@ -7,7 +7,8 @@ Until that input ends. Then a line for each request: what became of it (the numb
 
 It speaks the protocol itself, in one thread: with a thread for each request that waits, it would take the processors from the cluster that it measures.
 """
-import asyncio
+import os
+import select
 import socket
 import struct
 import sys
@@ -33,9 +34,10 @@ class Session:
     def say(self, payload, first=False):
         self.connection.sendall(len(payload).to_bytes(3, "little") + bytes([0 if first else self.number + 1]) + payload)
 
-    async def hear(self):
+    def hear(self):
         while len(self.heard) < (end := 4 + int.from_bytes(self.heard[:3], "little")):
-            more = await asyncio.get_running_loop().sock_recv(self.connection, 4096)
+            yield
+            more = self.connection.recv(4096)
             if not more:
                 raise ConnectionError("the connection was closed")
             self.heard += more
@@ -44,62 +46,91 @@ class Session:
             raise ConnectionError(int.from_bytes(payload[1:3], "little"), payload[3:].decode())
         return payload
 
-    async def log_in(self):
-        greeting = (await self.hear()).partition(b"\0")[2]
+    def log_in(self):
+        greeting = (yield from self.hear()).partition(b"\0")[2]
         salt, plugin = greeting[4:12] + greeting[31:43], greeting[44:].rstrip(b"\0")
         proof = SCRAMBLES[plugin](PASSWORD, salt)
         self.say(LOGIN + USER + b"\0" + bytes([len(proof)]) + proof + plugin + b"\0")
-        while (answer := await self.hear())[0] != OK:
+        while (answer := (yield from self.hear()))[0] != OK:
             if answer == UNKNOWN:
                 self.say(KEY_WANTED)
-                self.say(_auth.sha2_rsa_encrypt(PASSWORD, salt, (await self.hear())[1:]))
+                self.say(_auth.sha2_rsa_encrypt(PASSWORD, salt, (yield from self.hear())[1:]))
             elif answer != KNOWN:
                 raise ConnectionError(f"a login that is not understood: {answer!r}")
 
 
-async def request(number, place, slow):
-    with socket.socket() as connection:
-        connection.setblocking(False)
-        await asyncio.get_running_loop().sock_connect(connection, place)
-        session = Session(connection)
-        await session.log_in()
-        if slow and number % 50 == 0:
-            await asyncio.sleep(slow)
-        session.say(QUERY + b"INSERT INTO lab.visits VALUES (%d)" % number, first=True)
-        await session.hear()
-        session.say(QUIT, first=True)
+def request(connection, number, place, slow):
+    """It yields None to wait for the server, and a number to pause for so many seconds."""
+    connection.connect_ex(place)
+    session = Session(connection)
+    yield from session.log_in()
+    if slow and number % 50 == 0:
+        yield slow
+    session.say(QUERY + b"INSERT INTO lab.visits VALUES (%d)" % number, first=True)
+    yield from session.hear()
+    session.say(QUIT, first=True)
 
 
-async def visit(number, place, slow, said):
-    began = time.monotonic()
-    try:
-        async with asyncio.timeout(LONGEST):
-            await request(number, place, slow)
-        said.append(f"{number} {time.monotonic() - began:.3f}")
-    except Exception as failed:     # of whatever kind: the application has an error
-        said.append(f"failed {time.monotonic() - began:.3f} {failed!r}")
+class Application:
+    def __init__(self, place, slow):
+        self.place, self.slow, self.number = place, slow, time.time_ns()
+        self.poll, self.said = select.epoll(), []
+        self.open, self.paused = {}, {}         # by descriptor, the oldest first
+
+    def begin(self, due):
+        connection = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+        self.number += 1
+        self.open[connection.fileno()] = (due, self.number, connection, request(connection, self.number, self.place, self.slow))
+        self.poll.register(connection, select.EPOLLIN)
+        self.go_on(connection.fileno())
+
+    def go_on(self, fd):
+        self.paused.pop(fd, None)
+        try:
+            if pause := next(self.open[fd][3]):
+                self.paused[fd] = time.monotonic() + pause
+        except StopIteration:
+            self.end(fd)
+        except Exception as failed:     # of whatever kind: the application has an error
+            self.end(fd, repr(failed))
+
+    def end(self, fd, error=None):
+        began, number, connection, _ = self.open.pop(fd)
+        self.paused.pop(fd, None)
+        connection.close()
+        took = time.monotonic() - began
+        self.said.append(f"failed {took:.3f} {error}" if error else f"{number} {took:.3f}")
+
+    def keep_times(self, now):
+        for fd in [fd for fd, until in self.paused.items() if until <= now]:
+            self.go_on(fd)
+        while self.open and self.open[oldest := next(iter(self.open))][0] + LONGEST < now:
+            self.end(oldest, "no answer")
 
 
-async def answer_when_calm():
-    while await asyncio.to_thread(sys.stdin.readline):
-        end = time.monotonic() + LONGEST
-        while len(asyncio.all_tasks()) > CALM and time.monotonic() < end:
-            await asyncio.sleep(0.05)
-        print(flush=True)
-
-
-async def main():
-    place, rate, slow = (sys.argv[1], int(sys.argv[2])), int(sys.argv[3]), float(sys.argv[4])
-    said, number, due = [], time.time_ns(), time.monotonic()
-    async with asyncio.TaskGroup() as visits:
-        over = visits.create_task(answer_when_calm())
-        while not over.done():
-            number, due = number + 1, due + 1 / rate
-            if due > time.monotonic():
-                await asyncio.sleep(due - time.monotonic())
-            visits.create_task(visit(number, place, slow, said))
-    print("\n".join(said))
+def main():
+    application, period = Application((sys.argv[1], int(sys.argv[2])), float(sys.argv[4])), 1 / int(sys.argv[3])
+    application.poll.register(0, select.EPOLLIN)
+    due, asked, over = time.monotonic(), None, False
+    while application.open or not over:
+        for fd, _ in application.poll.poll(period if over else max(0.0, due - time.monotonic())):
+            if fd:
+                application.go_on(fd)
+            elif os.read(0, 1):
+                asked = time.monotonic()
+            else:
+                application.poll.unregister(0)
+                over = True
+        now = time.monotonic()
+        while due <= now and not over:
+            application.begin(due)
+            due += period
+        application.keep_times(now)
+        if asked and (len(application.open) <= CALM or now > asked + LONGEST):
+            print(flush=True)
+            asked = None
+    print("\n".join(application.said))
 
 
 if __name__ == "__main__":
-    asyncio.run(main())
+    main()
