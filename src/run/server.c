@@ -27,10 +27,14 @@ int server_options(struct context *ctx, struct user_options *ret, struct error *
 	str_set(&ctx->options_said, NULL);
 	if (proc_help(&helper, clock_now_ms() + 10000, &status, &out, &errors, err))
 		return -1;
+	/* MariaDB names file and line, and then says that it gives up. */
+	char *gives_up = errors ? strstr(errors, "\nFatal error in defaults handling") : NULL;
+	if (gives_up)
+		*gives_up = '\0';
 	_cleanup_free_ char *cause = status ? text_cause(errors) : NULL;
 	if (status != 0)
-		return error_set(err, OCF_ERR_ARGS, "parameter config: the server cannot read %s: %.300s", ctx->config.config,
-				 cause ? cause : "no message");
+		return error_set(err, OCF_ERR_ARGS, "parameter config: %.300s: the server cannot read %s", cause ? cause : "no message",
+				 ctx->config.config);
 	_cleanup_free_ char *said = option_file_of(out ? out : "");
 	str_set(&ctx->options_said, said);
 	_cleanup_free_ char *all =
