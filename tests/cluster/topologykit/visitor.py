@@ -47,7 +47,8 @@ class Session:
         return payload
 
     def log_in(self):
-        greeting = (yield from self.hear()).partition(b"\0")[2]
+        packet = yield from self.hear()
+        greeting = packet.partition(b"\0")[2]
         salt, plugin = greeting[4:12] + greeting[31:43], greeting[44:].rstrip(b"\0")
         proof = SCRAMBLES[plugin](PASSWORD, salt)
         self.say(LOGIN + USER + b"\0" + bytes([len(proof)]) + proof + plugin + b"\0")
