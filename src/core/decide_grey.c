@@ -164,9 +164,23 @@ static bool lasts(const struct facts *facts, enum cause cause, uint64_t longer_m
 	return grey->ill_looks >= LOOKS && grey->ill_ms >= causes[cause].ill_ms + longer_ms;
 }
 
+/* Without this node's report nobody would be elected. The others are looked at before the role is offered, for that changes what is published. */
+static bool others_too_few(const struct config *config, const struct facts *facts)
+{
+	uint64_t reporters = 0, needed = facts_electors(config, facts) == 2 ? 1 : facts_reports_needed(config, facts);
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		reporters += peer->role == ROLE_REPLICA && peer->data != TRI_NO && peer->ill != TRI_YES;
+	}
+	return facts->peers_known == TRI_YES && reporters < needed;
+}
+
 bool grey_hands_over(const struct config *config, const struct facts *facts)
 {
 	enum cause cause = cause_now(facts);
+	/* A demotion may kill the server, which takes minutes to start from such a disk: slow writes are better than none. */
+	if (cause == CAUSE_SLOW && others_too_few(config, facts))
+		return false;
 	return !facts_lone(config) && facts_voters(config, facts) >= causes[cause].voters && lasts(facts, cause, 0);
 }
 

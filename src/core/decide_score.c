@@ -76,7 +76,9 @@ static enum score score_election(const struct config *config, const struct facts
 		return none(reason, FILLED_FROM_SITE);
 	if (known < needed) {
 		snprintf(reason, 256, "no primary: %llu of %llu nodes that must report are up%s", (unsigned long long)known,
-			 (unsigned long long)needed, empty ? ": the first start of all needs every node, or as many as clone-max says" : "");
+			 (unsigned long long)needed,
+			 empty && !facts_record(facts)->epoch ? ": the first start of all needs every node, or as many as clone-max says"
+							      : "");
 		return SCORE_NONE;
 	}
 	if (empty && with_data)
