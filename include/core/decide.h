@@ -117,7 +117,7 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 /* A replica follows the primary: after a start, a promotion elsewhere, a lost connection. */
 struct verdict decide_follow(const struct config *config, const struct facts *facts);
 
-/* Whether what a server has more than the primary can only be commits that wait there for an acknowledgement: they are sent before they are
+/* Whether what a server has more than the primary can only be commits that have not ended there: they are sent before they are
  * counted as executed. missing: as gtid_set_missing() says it. */
 bool missing_is_under_way(const char *missing, const struct peer_facts *primary);
 

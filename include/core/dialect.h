@@ -26,6 +26,8 @@ enum statement {
 	STATEMENT_SEMISYNC_STATUS, /* rows: Variable_name, Value */
 	/* One row: Variable_name, Value: bytes written to the binary log; NULL where a server ends that cannot write to it. */
 	STATEMENT_LOGGED,
+	/* One row: committing, 1 while transactions have their GTID and are not yet executed; NULL where no replica gets such a one. */
+	STATEMENT_COMMITTING,
 	STATEMENT_REPLICA_STATUS,  /* rows with the columns of struct dialect */
 	STATEMENT_USER_DATA,	   /* one row when there is a schema that is not the server's own */
 	STATEMENT_ACCOUNT_EXISTS,  /* {user}: one row when it does */

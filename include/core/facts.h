@@ -150,6 +150,7 @@ struct peer_facts {
 	struct gtid_set *purged; /* what its binary logs no longer have; NULL: it does not say */
 	char *uuid;
 	uint64_t waiting; /* its commits, for acknowledgements */
+	enum tri committing; /* replicas may have transactions of its own that are not yet in its position */
 	uint64_t clients; /* replicas that are connected to it and acknowledge */
 	char *obstacle;	  /* what a switchover would hold up, or lose; NULL: nothing, or not asked for */
 	char *ask_error;

@@ -34,7 +34,7 @@ static uint64_t error_number(const char *text)
 
 bool missing_is_under_way(const char *missing, const struct peer_facts *primary)
 {
-	return primary->waiting > 0 && missing_is_all_of(missing, primary->uuid);
+	return primary->committing == TRI_YES && missing_is_all_of(missing, primary->uuid);
 }
 
 /* The account's password is another one now, and the credentials file may have it already: that is tried once an action. */
@@ -370,7 +370,7 @@ static struct verdict decide_own(const struct config *config, const struct facts
 	const char *missing = executed && !*executed ? received : executed;
 	if (missing && !*missing)
 		return (struct verdict){0};
-	/* A commit that waits for an acknowledgement is not yet in the primary's executed set, but this replica may be the one that has it. */
+	/* A commit that waits, for an acknowledgement or a disk, is not yet in the primary's executed set, but this replica may have it. */
 	if (missing && missing_is_under_way(missing, primary))
 		return (struct verdict){0};
 	return decide_diverged(config, facts, primary, missing ? missing : "an unknown position");

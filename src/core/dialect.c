@@ -199,6 +199,7 @@ static const struct dialect mysql_57 = {
 		"@@GLOBAL.rpl_semi_sync_master_wait_for_slave_count AS wait_count, @@GLOBAL.rpl_semi_sync_master_wait_point AS wait_point, "
 		"@@GLOBAL.rpl_semi_sync_master_wait_no_slave AS wait_without, @@GLOBAL.rpl_semi_sync_master_timeout AS timeout",
 	    [STATEMENT_SEMISYNC_STATUS] = "SHOW GLOBAL STATUS LIKE 'Rpl\\_semi\\_sync\\_%'",
+	    [STATEMENT_COMMITTING] = "SELECT LENGTH(@@GLOBAL.gtid_owned) > 0 AS committing",
 	    [STATEMENT_REPLICA_STATUS] = "SHOW SLAVE STATUS",
 	    [STATEMENT_USER_DATA] =
 		"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS " LIMIT 1",

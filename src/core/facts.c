@@ -230,6 +230,7 @@ static const struct fact_row peer_rows[] = {
     {"purged", FACT_SET, PEER(purged), NULL},
     {"uuid", FACT_TEXT, PEER(uuid), NULL},
     {"waiting", FACT_NUMBER, PEER(waiting), NULL},
+    {"committing", FACT_NAMES, PEER(committing), tri_names},
     {"clients", FACT_NUMBER, PEER(clients), NULL},
     {"obstacle", FACT_TEXT, PEER(obstacle), NULL},
     {"ask_error", FACT_TEXT, PEER(ask_error), NULL},

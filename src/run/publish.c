@@ -471,7 +471,6 @@ int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct pee
 		str_set(&peer->obstacle, rows.rows ? sql_value(&rows, 0, "obstacle") : NULL);
 		sql_rows_clear(&rows);
 	}
-	/* First how many wait, then the set: what waits no longer when it is asked is in the set. */
 	if (context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &rows, err, NULL) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++) {
@@ -481,6 +480,12 @@ int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct pee
 		if (name && value && strstr(name, "_clients"))
 			(void)parse_u64(value, 0, UINT64_MAX, &peer->clients);
 	}
+	sql_rows_clear(&rows);
+	/* First this, then the set: what is under way no longer is in the set. */
+	if (dialect_statement(ctx->dialect, STATEMENT_COMMITTING) &&
+	    context_query(ctx, sql, STATEMENT_COMMITTING, &rows, err, NULL) != SQL_OK)
+		return -1;
+	peer->committing = tri_of(rows.rows && str_equal(sql_value(&rows, 0, "committing"), "1"));
 	sql_rows_clear(&rows);
 	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
 		return -1;

@@ -583,7 +583,7 @@ static const char *site_law(bool filled)
 	LAW(facts.peers_known == TRI_YES && facts.server.writable == TRI_NO && facts.local_role == ROLE_REPLICA);
 	LAW(site->asked == TRI_YES && site->position && site->data_epoch_known == TRI_YES && site->data_epoch > newest()->epoch);
 	LAW(!filled || !empty || facts.filling == TRI_YES || facts.server.user_data == TRI_NO);
-	LAW(lacks_nothing || asked || facts.filling == TRI_YES || (!filled && site->waiting > 0));
+	LAW(lacks_nothing || asked || facts.filling == TRI_YES || (!filled && site->committing == TRI_YES));
 	LAW(filled || (drained() && facts.filling != TRI_YES));
 	return NULL;
 }
@@ -657,7 +657,7 @@ static const char *follow_law(enum decision decision, const struct verdict *v)
 	LAW(!forgetful());
 	LAW(source->role == ROLE_PRIMARY && source->epoch >= facts.promised);
 	LAW(source->asked == TRI_YES);
-	LAW(gtid_set_contains(source->position, facts.server.executed) || source->waiting > 0);
+	LAW(gtid_set_contains(source->position, facts.server.executed) || source->committing == TRI_YES);
 	return NULL;
 }
 

@@ -162,6 +162,7 @@ static void observe_primary(const struct node *node, struct facts *facts)
 		return;
 	uint64_t lacked = node->logged & ~primary->executed, first = lacked & -lacked;
 	peer->waiting = count(primary->logged & ~primary->executed);
+	peer->committing = tri_of(peer->waiting > 0);
 	peer->position = gtids(primary->executed);
 	peer->purged = gtids(0);
 	peer->uuid = server_uuid(primary);

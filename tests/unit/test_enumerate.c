@@ -275,7 +275,7 @@ TEST(the_other_site_is_followed_only_without_a_primary_here_and_nothing_is_given
 			for (int p = NOT_KNOWN; p < POSITION_COUNT; p++) {
 				facts.site.asked = (enum tri)asked;
 				facts.site.position = positions[flavour][p];
-				facts.site.waiting = p == OTHER;
+				facts.site.committing = tri_of(p == OTHER);
 				for (uint64_t epoch = EPOCH - 2; epoch <= EPOCH; epoch++) {
 					facts.site.data_epoch = epoch;
 					facts.site.data_epoch_known = tri_of(epoch != EPOCH - 2);
