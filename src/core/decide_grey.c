@@ -21,6 +21,8 @@ enum {
 /* A second. Every disk that is only busy does more. */
 #define SLOW_REQUESTS 20
 #define SLOW_BYTES (1 << 20)
+/* InnoDB writes so much in one request, now and then: in a short look that would make a slow disk a busy one. */
+#define BATCH_BYTES (1 << 20)
 
 enum cause {
 	CAUSE_NONE = 0,
@@ -58,7 +60,7 @@ _Static_assert(ARRAY_LENGTH(causes) == CAUSE_COUNT, "every cause has a word");
 static bool is_slow(const struct disk_facts *disk)
 {
 	return disk->counted == TRI_YES && disk->ms >= SLOW_MS && disk->requests * 1000 < disk->ms * SLOW_REQUESTS &&
-	       disk->bytes < disk->ms * (SLOW_BYTES / 1000) && disk->delayed_ms <= disk->ms / 8;
+	       disk->bytes < disk->ms * (SLOW_BYTES / 1000) + BATCH_BYTES && disk->delayed_ms <= disk->ms / 8;
 }
 
 /* For the disk, and not for a processor. */
