@@ -115,14 +115,14 @@ UNAIDED_S = 7.0         # the same without it: the kernel tries after 1, 3 and 7
 
 
 class Visits:
-    """An application that opens a connection for each request; afterwards, what became of them."""
+    """An application that opens a connection for each request that finds none in its pool; afterwards, what became of them."""
 
-    def __init__(self, lab, host, port, slow):
+    def __init__(self, lab, host, port, slow, pool):
         install(["python3-cryptography"])       # a password without TLS
         self.lab = lab
         program = os.path.join(os.path.dirname(os.path.realpath(__file__)), "visitor.py")
-        self.process = lab.client_popen([PYTHON, "-B", program, host, str(port), str(RATE), str(slow)], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                        text=True, start_new_session=True)
+        self.process = lab.client_popen([PYTHON, "-B", program, host, str(port), str(RATE), str(slow), str(pool)], stdin=subprocess.PIPE,
+                                        stdout=subprocess.PIPE, text=True, start_new_session=True)
         self.written, self.errors, self.times = set(), [], []
 
     def wait_calm(self):
@@ -161,12 +161,12 @@ def unthrottled(lab):
         lab.on_live_node([*threshold, "--update", before])
 
 
-def switched(count, behind, slow=0.0):
-    """Whoever connects for each request waits for a moment while the primary changes, and has no error."""
+def switched(count, behind, slow=0.0, pool=0):
+    """Whoever connects for each request waits for a moment while the primary changes, and has no error. A connection that stays open has one."""
     def test(lab):
         lab.sql(lab.wait_settled(120, failures_ok=True), "CREATE TABLE IF NOT EXISTS lab.visits (id BIGINT PRIMARY KEY) ENGINE=InnoDB")
         with unthrottled(lab), haproxy(lab, health=False) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
-            visits = Visits(lab, "127.0.0.1", WRITES, slow) if behind else Visits(lab, lab.vip, 3306, slow)
+            visits = Visits(lab, "127.0.0.1", WRITES, slow, pool) if behind else Visits(lab, lab.vip, 3306, slow, pool)
             try:
                 for _ in range(count):
                     before = lab.primary()
@@ -181,7 +181,7 @@ def switched(count, behind, slow=0.0):
                     lab.wait_settled(60, failures_ok=True)
             finally:
                 visits.end()
-        check(not visits.errors, visits.note())
+        check(len(visits.errors) <= pool * count, visits.note())
         check_law(not visits.lost(), f"lost: {len(visits.lost())} requests that were answered")
         check_time(max(visits.times), (LONGEST_S if behind else UNAIDED_S) + 2 * slow, f"{visits.note()}: the longest request")
         return f"{visits.note()}; {trial.note}"

@@ -1,12 +1,14 @@
 #!/usr/bin/python3 -B
-"""visitor HOST PORT RATE SLOW: an application that opens a connection for each request, RATE times a second, whether or not those before have ended.
+"""visitor HOST PORT RATE SLOW POOL: an application that opens a connection for each request, RATE times a second, whether or not those before have ended.
 
 Every fiftieth pauses for SLOW seconds between its login and its statement.
+POOL connections stay open: a request takes the one that has been free for longest, if there is one. One that has had an error is closed.
 It answers each line of its standard input once no requests are piled up.
 Until that input ends. Then a line for each request: what became of it (the number of the row, or "failed"), the seconds that it took, an error.
 
 It speaks the protocol itself, in one thread: with a thread for each request that waits, it would take the processors from the cluster that it measures.
 """
+import collections
 import os
 import select
 import socket
@@ -28,8 +30,9 @@ QUIT, QUERY = b"\1", b"\3"
 
 
 class Session:
-    def __init__(self, connection):
-        self.connection, self.heard, self.number = connection, b"", 0
+    def __init__(self, stays):
+        self.connection = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+        self.heard, self.number, self.stays, self.new = b"", 0, stays, True
 
     def say(self, payload, first=False):
         self.connection.sendall(len(payload).to_bytes(3, "little") + bytes([0 if first else self.number + 1]) + payload)
@@ -60,30 +63,34 @@ class Session:
                 raise ConnectionError(f"a login that is not understood: {answer!r}")
 
 
-def request(connection, number, place, slow):
+def request(session, number, place, slow):
     """It yields None to wait for the server, and a number to pause for so many seconds."""
-    connection.connect_ex(place)
-    session = Session(connection)
-    yield from session.log_in()
+    if session.new:
+        session.new = False
+        session.connection.connect_ex(place)
+        yield from session.log_in()
     if slow and number % 50 == 0:
         yield slow
     session.say(QUERY + b"INSERT INTO lab.visits VALUES (%d)" % number, first=True)
     yield from session.hear()
-    session.say(QUIT, first=True)
+    if not session.stays:
+        session.say(QUIT, first=True)
 
 
 class Application:
-    def __init__(self, place, slow):
+    def __init__(self, place, slow, pool):
         self.place, self.slow, self.number = place, slow, time.time_ns()
         self.poll, self.said = select.epoll(), []
         self.open, self.paused = {}, {}         # by descriptor, the oldest first
+        self.free = collections.deque(Session(stays=True) for _ in range(pool))
 
     def begin(self, due):
-        connection = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+        session = self.free.popleft() if self.free else Session(stays=False)
+        fd = session.connection.fileno()
         self.number += 1
-        self.open[connection.fileno()] = (due, self.number, connection, request(connection, self.number, self.place, self.slow))
-        self.poll.register(connection, select.EPOLLIN)
-        self.go_on(connection.fileno())
+        self.open[fd] = (due, self.number, session, request(session, self.number, self.place, self.slow))
+        self.poll.register(fd, select.EPOLLIN)
+        self.go_on(fd)
 
     def go_on(self, fd):
         self.paused.pop(fd, None)
@@ -96,9 +103,13 @@ class Application:
             self.end(fd, repr(failed))
 
     def end(self, fd, error=None):
-        began, number, connection, _ = self.open.pop(fd)
+        began, number, session, _ = self.open.pop(fd)
         self.paused.pop(fd, None)
-        connection.close()
+        self.poll.unregister(fd)
+        if error or not session.stays:
+            session.connection.close()
+        if session.stays:
+            self.free.append(Session(stays=True) if error else session)
         took = time.monotonic() - began
         self.said.append(f"failed {took:.3f} {error}" if error else f"{number} {took:.3f}")
 
@@ -110,7 +121,7 @@ class Application:
 
 
 def main():
-    application, period = Application((sys.argv[1], int(sys.argv[2])), float(sys.argv[4])), 1 / int(sys.argv[3])
+    application, period = Application((sys.argv[1], int(sys.argv[2])), float(sys.argv[4]), int(sys.argv[5])), 1 / int(sys.argv[3])
     application.poll.register(0, select.EPOLLIN)
     due, asked, over = time.monotonic(), None, False
     while application.open or not over:
