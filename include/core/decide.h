@@ -29,6 +29,7 @@ enum step {
 	STEP_DONATE,	     /* a detached process hands out a copy to the node that asks for one */
 	STEP_HOLD_BINLOGS,   /* the server purges no binary log by itself */
 	STEP_EXPIRE_BINLOGS, /* it does, as its options say */
+	STEP_PURGE_BINLOGS,  /* the same, and it does not wait for the next rotation; destructive */
 	/* replication */
 	STEP_SEMISYNC_REPLICA, /* it acknowledges, or, as a leaf, does not */
 	STEP_STOP_RECEIVER,

@@ -103,6 +103,7 @@ enum statement {
 	STATEMENT_SLOW_COMMITS,	  /* {delay}: each group waits that many microseconds */
 	STATEMENT_BINLOG_EXPIRY, /* one row: expiry, 0 when it purges nothing by itself; list, directory: of the binary logs */
 	STATEMENT_SET_BINLOG_EXPIRY, /* {value} */
+	STATEMENT_PURGE_BINLOGS,     /* those that have expired, as at a rotation */
 	STATEMENT_DATA_EPOCH,	     /* one row: epoch, NULL without marks; refused when the table is not there yet */
 	STATEMENT_MARK,		     /* {epoch} {node} {reason} */
 	STATEMENT_MARK_SCHEMA,

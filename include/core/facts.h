@@ -217,6 +217,7 @@ struct facts {
 	enum tri copy_whole;	/* it stands beside, complete and checked, and is yet to be put in place */
 	enum tri copy_placed;	/* it is in place, and the server is yet to be told where it was taken, or to show that it is whole */
 	enum tri aside;		/* the data that a copy has replaced is still there */
+	enum tri crowded;	/* and its disk is nearly full */
 	uint64_t copies_failed; /* one after the other */
 	char *copy_error;	/* the last one's */
 	uint64_t replaced;	/* how often its data was given up since it was in sync */

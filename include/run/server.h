@@ -1,5 +1,6 @@
 /* server.h - the server's process as a whole: initialise, launch, end, fill. The destructive ones are server_kill, tail_cut,
- * datadir_tidy, datadir_set_aside, asides_drop and provision; nothing else of the project removes or ends anything of the user's. */
+ * datadir_tidy, datadir_set_aside, asides_drop, binlogs_purge and provision; nothing else of the project removes or ends anything of the
+ * user's. */
 #ifndef SYSTOLE_RUN_SERVER_H
 #define SYSTOLE_RUN_SERVER_H
 

@@ -27,6 +27,7 @@ static const char *const step_words[] = {
     [STEP_DONATE] = "it hands out a copy of its data",
     [STEP_HOLD_BINLOGS] = "it keeps the server from purging binary logs",
     [STEP_EXPIRE_BINLOGS] = "it lets the server purge binary logs again",
+    [STEP_PURGE_BINLOGS] = "it has the server purge the binary logs that have expired",
     [STEP_SEMISYNC_REPLICA] = "it sets whether this replica acknowledges commits",
     [STEP_STOP_RECEIVER] = "it stops receiving from the source",
     [STEP_START_APPLIER] = "it starts to apply what was received",

@@ -177,7 +177,8 @@ const struct param param_table[] = {
      .reloadable = true,
      .shortdesc = "Keep what a copy has replaced",
      .longdesc = "When a node with data is filled again, its old data stays in the data directory, as .systole-set-aside/TIME, until the "
-		 "node is in sync. true: it stays there for ever. What only this node has is kept as binary logs in any case."},
+		 "node is in sync, or replicates on a disk that is nearly full. true: it stays there for ever. What only this node has is "
+		 "kept as binary logs in any case."},
     {.name = "provision_rate",
      .type = PARAM_NUMBER,
      .fallback = "0",

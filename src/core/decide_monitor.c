@@ -365,8 +365,11 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 			return errant;
 	}
 	/* The copy has proved itself. */
-	if (follows && server->lagging == TRI_NO && facts->aside == TRI_YES && facts->filling == TRI_NO && !config->keep_old_data)
+	bool replaced = follows && facts->aside == TRI_YES && facts->filling == TRI_NO && !config->keep_old_data;
+	if (replaced && server->lagging == TRI_NO)
 		return verdict_step(STEP_DROP_ASIDE, "the node is in sync without it");
+	if (replaced && facts->crowded == TRI_YES)
+		return verdict_step(STEP_DROP_ASIDE, "the node replicates without it, and its disk is nearly full");
 	struct verdict grey = decide_grey_replica(facts);
 	/* Its lock has been named before: whoever has asked for a switchover waits for the answer. */
 	if (follows && grey.step != STEP_NONE && !(facts->switchover_refused && facts_replica_locked(facts)))

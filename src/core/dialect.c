@@ -109,12 +109,16 @@
 	[STATEMENT_MARKS] = "SELECT epoch AS epoch, node AS node, reason AS reason, UNIX_TIMESTAMP(at) AS at FROM systole.mark " \
 			    "ORDER BY id DESC LIMIT 5000"
 
-/* What keeps a server from purging its binary logs; the lists of their files, and of those of its relay log. */
-#define EXPIRY_STATEMENTS(variable)                                                                                              \
+/* What keeps a server from purging its binary logs; the lists of their files, and of those of its relay log. kept_s: 0 is for ever. */
+#define EXPIRY_STATEMENTS(variable, kept_s)                                                                                      \
 	[STATEMENT_BINLOG_EXPIRY] =                                                                                              \
 	    "SELECT @@GLOBAL." variable                                                                                          \
 	    " AS expiry, @@GLOBAL.log_bin_index AS list, @@GLOBAL.relay_log_index AS relay_list, @@GLOBAL.datadir AS directory", \
-	[STATEMENT_SET_BINLOG_EXPIRY] = "SET GLOBAL " variable " = {value:raw}"
+	[STATEMENT_SET_BINLOG_EXPIRY] = "SET GLOBAL " variable " = {value:raw}",                                                 \
+	[STATEMENT_PURGE_BINLOGS] =                                                                                              \
+	    "PURGE BINARY LOGS BEFORE IF(" kept_s " > 0, NOW() - INTERVAL (" kept_s ") SECOND, FROM_UNIXTIME(86400))"
+#define KEPT_DAYS "@@GLOBAL.expire_logs_days * 86400"
+#define KEPT_SECONDS "@@GLOBAL.binlog_expire_logs_seconds"
 
 /* How long a group of commits waits for others before it is written. unlimited: a count that does not end that sooner. */
 #define GROUP_STATEMENTS(delay, count, unlimited)                                                          \
@@ -247,7 +251,7 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
 	    /* MySQL 9.7 waits ten seconds for connected replicas when it shuts down, and they come back within one when they are cut. */
 	    [STATEMENT_TURN_AWAY] = "SET GLOBAL offline_mode = ON",
-	    EXPIRY_STATEMENTS("expire_logs_days"),
+	    EXPIRY_STATEMENTS("expire_logs_days", KEPT_DAYS),
 	    GROUP_STATEMENTS("binlog_group_commit_sync_delay", "binlog_group_commit_sync_no_delay_count", "0"),
 	    COPY_STATEMENTS,
 	    ROTATE_STATEMENT,
@@ -277,7 +281,7 @@ static const struct dialect mysql_8011 = {
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
 		"MASTER_AUTO_POSITION = 1, MASTER_SSL = {tls:raw}, GET_MASTER_PUBLIC_KEY = 1, MASTER_CONNECT_RETRY = 1, "
 		"MASTER_RETRY_COUNT = 0, MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}",
-	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds"),
+	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds", KEPT_SECONDS),
 	},
     MYSQL_57_COLUMNS,
     .expiry = "binlog_expire_logs_seconds",
@@ -369,7 +373,7 @@ static const struct dialect mysql_8029 = {
     .base = &mysql_80,
     .statements =
 	{
-	    EXPIRY_STATEMENTS("binlog_expire_logs_auto_purge"),
+	    EXPIRY_STATEMENTS("binlog_expire_logs_auto_purge", KEPT_SECONDS),
 	},
     MYSQL_80_COLUMNS,
     .expiry = "binlog_expire_logs_auto_purge",
@@ -466,7 +470,7 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_PASSWORD_HASH] = "SELECT PASSWORD({password}) AS hash",
 	    [STATEMENT_PASSWORD_POLICY] = "SELECT @@GLOBAL.strict_password_validation AS strict",
 	    [STATEMENT_SET_PASSWORD_POLICY] = "SET GLOBAL strict_password_validation = {strict:raw}",
-	    EXPIRY_STATEMENTS("expire_logs_days"),
+	    EXPIRY_STATEMENTS("expire_logs_days", KEPT_DAYS),
 	    GROUP_STATEMENTS("binlog_commit_wait_usec", "binlog_commit_wait_count", "1000000"),
 	    COPY_STATEMENTS,
 	    [STATEMENT_COPY_WAITERS] = "SELECT COUNT(*) AS waiters FROM information_schema.processlist "
@@ -490,7 +494,7 @@ static const struct dialect mariadb_106 = {
     .base = &mariadb_105,
     .statements =
 	{
-	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds"),
+	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds", KEPT_SECONDS),
 	},
     MARIADB_COLUMNS,
     .expiry = "binlog_expire_logs_seconds",

@@ -143,6 +143,7 @@ static const struct fact_row own_rows[] = {
     {"copy_whole", FACT_NAMES, OWN(copy_whole), tri_names},
     {"copy_placed", FACT_NAMES, OWN(copy_placed), tri_names},
     {"aside", FACT_NAMES, OWN(aside), tri_names},
+    {"crowded", FACT_NAMES, OWN(crowded), tri_names},
     {"copies_failed", FACT_NUMBER, OWN(copies_failed), NULL},
     {"copy_error", FACT_TEXT, OWN(copy_error), NULL},
     {"replaced", FACT_NUMBER, OWN(replaced), NULL},

@@ -30,6 +30,7 @@ static const struct {
     [STEP_DONATE] = {"donate", false},
     [STEP_HOLD_BINLOGS] = {"hold-binlogs", false},
     [STEP_EXPIRE_BINLOGS] = {"expire-binlogs", false},
+    [STEP_PURGE_BINLOGS] = {"purge-binlogs", true},
     [STEP_SEMISYNC_REPLICA] = {"semisync-replica", false},
     [STEP_STOP_RECEIVER] = {"stop-receiver", false},
     [STEP_START_APPLIER] = {"start-applier", false},

@@ -335,6 +335,9 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_EXPIRE_BINLOGS:
 		binlogs_expire(ctx, verdict->step == STEP_EXPIRE_BINLOGS, verdict->reason);
 		return 0;
+	case STEP_PURGE_BINLOGS:
+		binlogs_purge(ctx, verdict->reason);
+		return 0;
 	case STEP_SEMISYNC_REPLICA:
 		return replication_acknowledge(ctx, facts, err);
 	case STEP_STOP_RECEIVER:

@@ -3,12 +3,15 @@
 #include <string.h>
 
 #include "base/str.h"
+#include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
 #include "run/server.h"
 
 enum {
 	LIST_MAX = 4 << 20, /* bytes of the list of files */
+	PURGE_MS = 600000,
 };
 
 void binlogs_note(struct context *ctx, const struct user_options *options)
@@ -18,6 +21,14 @@ void binlogs_note(struct context *ctx, const struct user_options *options)
 	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->expiry_file, expiry ? expiry : "", 0600, &err) ||
 	    file_write(ctx->binlog_list_file, list ? list : "", 0600, &err))
 		log_warning("%s", err.sentence);
+}
+
+char *binlogs_directory(const struct context *ctx)
+{
+	_cleanup_free_ char *list = NULL;
+	(void)file_read(ctx->binlog_list_file, 4096, &list, NULL);
+	const char *slash = list && *list == '/' ? strrchr(list, '/') : NULL;
+	return slash && slash != list ? str_ndup(list, (size_t)(slash - list)) : NULL;
 }
 
 /* "": it never purges any. NULL: not known. A server that somebody else has started is taken to have the options that the file has now. */
@@ -95,4 +106,28 @@ void binlogs_expire(struct context *ctx, bool expire, const char *reason)
 		log_info("%s", reason);
 	else
 		log_warning("the expiry of binary logs cannot be set: %s", err.sentence);
+}
+
+/* To remove a hundred gigabytes takes longer than a monitor may. */
+static void purge(void *data)
+{
+	struct context *ctx = data;
+	struct error err = {0};
+	ctx->sql = NULL; /* the monitor's */
+	log_open(ctx->config.instance.resource, "purge", NULL, NULL);
+	ctx->answer_ms = PURGE_MS;
+	ctx->deadline_ms = clock_now_ms() + PURGE_MS;
+	if (context_connect(ctx, ctx->deadline_ms, &err) != SQL_OK || context_do(ctx, STATEMENT_PURGE_BINLOGS, &err, NULL))
+		log_warning("binary logs that have expired stay until the next rotation: %s", err.sentence);
+	else
+		log_info("binary logs that had expired are purged");
+	context_disconnect(ctx);
+}
+
+void binlogs_purge(struct context *ctx, const char *reason)
+{
+	struct error err;
+	binlogs_expire(ctx, true, reason);
+	if (proc_later(purge, ctx, &err))
+		log_warning("binary logs that have expired stay until the next rotation: %s", err.sentence);
 }

@@ -9,6 +9,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/binlogs.h"
 #include "run/server.h"
 
 /* A file that was lost, or opened to others, is no failure of the server and no reason to take it from its clients. */
@@ -65,6 +66,12 @@ static struct verdict notify_missed(const struct context *ctx, const struct verd
 	return credentials_missed(verdict, &why);
 }
 
+static bool room_is_scarce(const struct context *ctx, struct error *why)
+{
+	_cleanup_free_ char *binlogs = binlogs_directory(ctx);
+	return room_foresee(ctx->config.datadir, why) || (binlogs && room_foresee(binlogs, why));
+}
+
 /* A server whose disk is full waits, or ends, and says why in its log only. */
 static struct verdict room_missed(const struct context *ctx, const struct verdict *verdict)
 {
@@ -72,7 +79,7 @@ static struct verdict room_missed(const struct context *ctx, const struct verdic
 	if (!ctx->config.instance.interval_ms)
 		return *verdict;
 	if (room_check(ctx->config.datadir, &why) == 0)
-		return *verdict->reason || room_foresee(ctx->config.datadir, &why) == 0 ? *verdict : credentials_missed(verdict, &why);
+		return *verdict->reason || !room_is_scarce(ctx, &why) ? *verdict : credentials_missed(verdict, &why);
 	if (*verdict->reason)
 		error_set(&why, OCF_ERR_GENERIC, "%.200s (%.500s)", why.sentence, verdict->reason);
 	struct verdict full = credentials_missed(verdict, &why);

@@ -54,6 +54,8 @@ static void observe_copy(struct context *ctx, struct facts *facts)
 	facts->copy_whole = unreadable ? TRI_UNKNOWN : tri_of(str_equal(text, FILLING_WHOLE));
 	facts->copy_placed = unreadable ? TRI_UNKNOWN : tri_of(str_equal(text, FILLING_PLACED) || str_equal(text, FILLING_CLONED));
 	facts->aside = is_alive(ctx->dropping_marker) == TRI_YES ? TRI_NO : tri_presence(path_exists(ctx->aside_file));
+	if (facts->aside == TRI_YES)
+		facts->crowded = tri_of(room_foresee(ctx->config.datadir, &ignored) != 0);
 	facts->donating = is_alive(ctx->donor_marker);
 	if (file_read(ctx->replaced_file, 32, &replaced, &ignored) == 0 && replaced)
 		(void)parse_u64(replaced, 0, UINT32_MAX, &facts->replaced);

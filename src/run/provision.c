@@ -126,8 +126,8 @@ int room_foresee(const char *dir, struct error *err)
 	uint64_t free_bytes = (uint64_t)fs.f_bavail * fs.f_frsize, percent = (fs.f_blocks - fs.f_bavail) * 100 / fs.f_blocks;
 	if (percent < 90 || free_bytes >= ROOM_AMPLE)
 		return 0;
-	return error_set(err, OCF_ERR_GENERIC, "the disk of %s is %llu %% full: %llu MB are left", dir, (unsigned long long)percent,
-			 (unsigned long long)(free_bytes >> 20));
+	return error_set(err, OCF_ERR_GENERIC, "the disk of %s is %llu %% full: %llu MB are left. Free some space", dir,
+			 (unsigned long long)percent, (unsigned long long)(free_bytes >> 20));
 }
 
 static int clone_limit(struct context *ctx, struct error *err)

@@ -548,8 +548,9 @@ static const char *copy_law(enum decision decision, const struct verdict *v)
 	if (v->step == STEP_COPY_POSITION)
 		LAW(here && facts.copy_placed == TRI_YES);
 	if (v->step == STEP_DROP_ASIDE)
-		LAW(here && facts.aside == TRI_YES && facts.filling == TRI_NO && !config.keep_old_data && facts.server.lagging == TRI_NO &&
-		    facts.server.receiver == THREAD_RUNNING && facts.server.applier == THREAD_RUNNING);
+		LAW(here && facts.aside == TRI_YES && facts.filling == TRI_NO && !config.keep_old_data &&
+		    (facts.server.lagging == TRI_NO || facts.crowded == TRI_YES) && facts.server.receiver == THREAD_RUNNING &&
+		    facts.server.applier == THREAD_RUNNING);
 	return NULL;
 }
 
@@ -669,7 +670,7 @@ static bool step_is_of(enum decision decision, enum step step)
 			1ul << STEP_START_APPLIER | 1ul << STEP_FOLLOW | 1ul << STEP_PROVISION | 1ul << STEP_MARK | 1ul << STEP_RECORD |
 			1ul << STEP_RELEASE_COMMITS | 1ul << STEP_TELL | 1ul << STEP_PUBLISH | 1ul << STEP_CUT_OUTSIDERS | 1ul << STEP_COPY_POSITION |
 			1ul << STEP_DROP_ASIDE | 1ul << STEP_DONATE | 1ul << STEP_FORGET_SOURCE | 1ul << STEP_HOLD_BINLOGS |
-			1ul << STEP_EXPIRE_BINLOGS | 1ul << STEP_KILL_SESSIONS,
+			1ul << STEP_EXPIRE_BINLOGS | 1ul << STEP_PURGE_BINLOGS | 1ul << STEP_KILL_SESSIONS,
 	    [START] = 1ul << STEP_INITIALISE | 1ul << STEP_LAUNCH | 1ul << STEP_LAUNCH_BEHIND | 1ul << STEP_CUT_TAIL | 1ul << STEP_DEFER |
 		      1ul << STEP_CLOSE_WRITES | 1ul << STEP_FORGET_ROLE | 1ul << STEP_SYSVARS_REPLICA | 1ul << STEP_SEMISYNC_SOURCE_OFF |
 		      1ul << STEP_SEMISYNC_REPLICA | 1ul << STEP_PUBLISH | 1ul << STEP_STOP_RECEIVER | 1ul << STEP_START_APPLIER |
@@ -806,10 +807,13 @@ static const char *binlogs_law(enum step step)
 	bool all_here = facts.peers_known == TRI_YES && here == voters() &&
 			(facts.local_role == ROLE_REPLICA || (server->replicas_known == TRI_YES && server->ours + 1 >= voters()));
 	LAW(binlogs->wanted == TRI_YES && server->state == SERVER_UP && facts.worker == TRI_NO);
-	if (step == STEP_EXPIRE_BINLOGS)
+	if (step == STEP_PURGE_BINLOGS)
+		LAW(binlogs->expire == TRI_NO && binlogs->scarce == TRI_YES);
+	else if (step == STEP_EXPIRE_BINLOGS)
 		LAW(binlogs->expire == TRI_NO && (all_here || !within || config.binlog_keep_ms == 0));
 	else
-		LAW(binlogs->expire == TRI_YES && !all_here && within && facts.peers_known == TRI_YES && config.binlog_keep_ms > 0);
+		LAW(binlogs->expire == TRI_YES && !all_here && within && binlogs->scarce != TRI_YES && facts.peers_known == TRI_YES &&
+		    config.binlog_keep_ms > 0);
 	return NULL;
 }
 
@@ -862,6 +866,7 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		return copy_law(decision, v);
 	case STEP_HOLD_BINLOGS:
 	case STEP_EXPIRE_BINLOGS:
+	case STEP_PURGE_BINLOGS:
 		return binlogs_law(v->step);
 	case STEP_DONATE:
 		LAW(server->state == SERVER_UP && server->copy_wanted == TRI_YES && facts.donating == TRI_NO);

@@ -538,6 +538,7 @@ static void apply(struct node *node, struct action *action, const struct facts *
 	case STEP_DONATE:
 	case STEP_HOLD_BINLOGS:
 	case STEP_EXPIRE_BINLOGS:
+	case STEP_PURGE_BINLOGS:
 	case STEP_CUT_OUTSIDERS:
 	case STEP_KILL_SESSIONS:
 	case STEP_SYSVARS_PRIMARY:

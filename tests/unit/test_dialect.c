@@ -215,6 +215,7 @@ TEST(every_server_has_every_statement_that_a_decision_may_need)
 		    STATEMENT_SET_VARIABLE,
 		    STATEMENT_BINLOG_EXPIRY,
 		    STATEMENT_SET_BINLOG_EXPIRY,
+		    STATEMENT_PURGE_BINLOGS,
 		    STATEMENT_DATA_EPOCH,
 		    STATEMENT_MARK,
 		    STATEMENT_MARK_SCHEMA,

@@ -408,6 +408,7 @@ TEST(binary_logs_expire_only_where_nobody_needs_them_or_beyond_the_limits)
 	    TRI(binlogs.wanted),
 	    TRI(binlogs.expire),
 	    TRI(binlogs.known),
+	    TRI(binlogs.scarce),
 	    DIAL(binlogs.bytes, NUMBER, 0, 1000, 1001),
 	    DIAL(binlogs.age_ms, NUMBER, 0, 60000, 60001),
 	    TRI(peers_known),
@@ -438,6 +439,7 @@ TEST(binary_logs_expire_only_where_nobody_needs_them_or_beyond_the_limits)
 	}
 	counters_say("monitors", STEP_HOLD_BINLOGS);
 	counters_say("monitors", STEP_EXPIRE_BINLOGS);
+	counters_say("monitors", STEP_PURGE_BINLOGS);
 }
 
 static void round_turn(void)

@@ -132,7 +132,24 @@ def limit_reached(lab):
     return f"{primary} let them go {took:.0f} s after there were more than {LIMIT >> 10} KiB, with {len(stay)} of {len(lab.nodes)} nodes up"
 
 
+def give_way(lab):
+    """The next rotation may be a gigabyte away, and the disk full before."""
+    primary, name = begin(lab)
+    try:
+        away(lab, name)
+        rotate(lab, [primary], 2)
+        oldest = binary_logs(lab, primary)[0][0]
+        lab.fault("disk-scarce", primary)
+        lab.wait_until(lambda: binary_logs(lab, primary)[0][0] != oldest, LOOK_S, f"{oldest} to be purged on {primary}")
+    finally:
+        lab.fault("clear-disk-scarce", primary)
+        standby(lab, name, False)
+        set_parameters(lab, additional_parameters=None)
+    wait_whole(lab)
+
+
 TESTS = [
     ("a replica that was down while the primary wrote several binary logs returns without a copy", kept_for_a_missing_node),
     ("beyond the limit the logs go", limit_reached),
+    ("on a disk that is nearly full they go at once", give_way),
 ]

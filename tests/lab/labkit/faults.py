@@ -159,6 +159,12 @@ def disk_full(lab, node):
         exit 1""", check=True)
 
 
+def disk_scarce(lab, node):
+    """A twentieth of the disk is left."""
+    size, free = map(int, node.run(["df", "--output=size,avail", "-B1", node.faulty], check=True).stdout.split()[-2:])
+    node.run(["fallocate", "-l", str(free - size // 20), f"{node.faulty}/{FILLER}"], check=True)
+
+
 def clear_disk_full(lab, node):
     node.run(["rm", "-f", f"{node.faulty}/{FILLER}"], check=True)
 
@@ -267,6 +273,7 @@ FAULTS = {
     "loss": Fault(loss, clear_loss, "[PERCENT]", "incoming packets are lost (20 %)"),
     "slow-replication": Fault(slow_replication, clear_slow_replication, "[MB/S]", "replication from other nodes is slowed (8 MB per second)"),
     "disk-full": Fault(disk_full, clear_disk_full, "", "the data disk is filled up"),
+    "disk-scarce": Fault(disk_scarce, clear_disk_full, "", "the data disk is filled to 95 %"),
     "slow-disk": Fault(slow_disk, clear_slow_disk, "[WRITES/S]", "the data disk is slowed (20 writes per second)"),
     "hang-disk": Fault(hang_disk, clear_hang_disk, "", "writes to the data disk wait, until it is cleared or the node is switched off"),
     "hang-engine": Fault(hang_engine, clear_hang_engine, "", "no commit ends any more, and the disk is well; somebody has to write"),
