@@ -11,6 +11,11 @@ int parameters_open(struct context *ctx, char *const *env, struct error *err);
 void parameters_keep(const struct context *ctx);
 /* The same of the option file, which somebody may edit. */
 void parameters_keep_options(const struct context *ctx);
+/* ctx->server was launched just now. */
+void parameters_launched(const struct context *ctx);
+/* -1: it still runs with another value of one that takes a restart. Pacemaker forgets the restart of a primary when the transition is called
+ * off after its demotion, as it is by itself when it deletes what crm_mon shows of that node. */
+int parameters_check(const struct context *ctx, struct error *err);
 /* No server has started, for this reason: true if there are others with which one did, which are in force from now on. */
 bool parameters_go_back(struct context *ctx, const char *reason);
 /* The next start tries those that are given. */

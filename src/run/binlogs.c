@@ -108,26 +108,27 @@ void binlogs_expire(struct context *ctx, bool expire, const char *reason)
 		log_warning("the expiry of binary logs cannot be set: %s", err.sentence);
 }
 
+#define NOT_PURGED "binary logs that have expired stay until the next rotation: %s"
+
 /* To remove a hundred gigabytes takes longer than a monitor may. */
-static void purge(void *data)
+static int purge(void *data)
 {
 	struct context *ctx = data;
 	struct error err = {0};
-	ctx->sql = NULL; /* the monitor's */
 	log_open(ctx->config.instance.resource, "purge", NULL, NULL);
 	ctx->answer_ms = PURGE_MS;
 	ctx->deadline_ms = clock_now_ms() + PURGE_MS;
+	ctx->sql = NULL; /* the monitor's */
 	if (context_connect(ctx, ctx->deadline_ms, &err) != SQL_OK || context_do(ctx, STATEMENT_PURGE_BINLOGS, &err, NULL))
-		log_warning("binary logs that have expired stay until the next rotation: %s", err.sentence);
-	else
-		log_info("binary logs that had expired are purged");
+		log_warning(NOT_PURGED, err.sentence);
 	context_disconnect(ctx);
+	return 0;
 }
 
 void binlogs_purge(struct context *ctx, const char *reason)
 {
 	struct error err;
 	binlogs_expire(ctx, true, reason);
-	if (proc_later(purge, ctx, &err))
-		log_warning("binary logs that have expired stay until the next rotation: %s", err.sentence);
+	if (dir_make(ctx->state_dir, 0700, 0, 0, &err) || proc_detach(ctx->purging_marker, ctx->worker_log, purge, ctx, &err))
+		log_warning(NOT_PURGED, err.sentence);
 }

@@ -33,6 +33,8 @@ static const struct {
     {OWN(standstill_file), OWN(run_dir), "disk-standstill"},  /* what the disk had done by then, and since when it does no more */
     {OWN(donor_marker), OWN(run_dir), "donor"},		      /* the process that hands out a copy */
     {OWN(dropping_marker), OWN(run_dir), "dropping"},	      /* the process that removes old data */
+    {OWN(purging_marker), OWN(run_dir), "purging"},	      /* the process that has binary logs purged */
+    {OWN(launched_file), OWN(run_dir), "launched"},	      /* the server's process, and the parameters that it was launched with */
     {OWN(expiry_file), OWN(run_dir), "expiry"},		      /* how long the server was told to keep its binary logs */
     {OWN(failing_file), OWN(run_dir), "failing"},	      /* what the last monitor found of transactions, and of their binary log */
     {OWN(grey_file), OWN(run_dir), "grey"},		      /* since when clients wait for a commit on a server that answers */

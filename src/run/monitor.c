@@ -10,6 +10,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/binlogs.h"
+#include "run/parameters.h"
 #include "run/server.h"
 
 /* A file that was lost, or opened to others, is no failure of the server and no reason to take it from its clients. */
@@ -32,6 +33,15 @@ static struct verdict settings_missed(const struct context *ctx, const struct ve
 	if (!ctx->config.instance.interval_ms || !well || (!missed && (file_read(ctx->sysvars_file, 1024, &refused, &why) || !refused)))
 		return *verdict;
 	error_set(&why, OCF_ERR_GENERIC, "%s", missed ? missed : refused);
+	return credentials_missed(verdict, &why);
+}
+
+static struct verdict restart_missed(const struct context *ctx, const struct verdict *verdict)
+{
+	struct error why;
+	bool well = verdict->code == OCF_SUCCESS || verdict->code == OCF_RUNNING_PROMOTED;
+	if (!ctx->config.instance.interval_ms || !ctx->config.instance.clustered || !well || parameters_check(ctx, &why) == 0)
+		return *verdict;
 	return credentials_missed(verdict, &why);
 }
 
@@ -275,6 +285,7 @@ struct verdict action_monitor(struct context *ctx)
 		verdict = monitor_followers(ctx, facts.primary_epoch, verdict);
 	verdict = login_missed(ctx, &verdict);
 	verdict = settings_missed(ctx, &verdict);
+	verdict = restart_missed(ctx, &verdict);
 	if (!facts_disk_ill(&facts))
 		verdict = room_missed(ctx, &verdict);
 	if (ctx->config.instance.interval_ms)

@@ -87,6 +87,35 @@ void parameters_keep_options(const struct context *ctx)
 		log_warning("the options that the server has taken are not kept: %s", err.sentence);
 }
 
+/* The first line of ctx->launched_file: of a server that somebody else has started nothing is known. */
+#define LAUNCHED "%d\n"
+
+void parameters_launched(const struct context *ctx)
+{
+	_cleanup_free_ char *now = parameters_text(ctx->env), *text = str_printf(LAUNCHED "%s", (int)ctx->server.pid, now);
+	(void)file_write(ctx->launched_file, text, 0600, NULL);
+}
+
+int parameters_check(const struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *text = text_of(ctx->launched_file, PARAMETERS_MAX), *first = str_printf(LAUNCHED, (int)ctx->server.pid);
+	if (!text || !str_starts(text, first))
+		return 0;
+	for (size_t i = 0; i < param_count; i++) {
+		if (param_table[i].reloadable)
+			continue;
+		_cleanup_free_ char *name = str_printf("OCF_RESKEY_%s", param_table[i].name);
+		const char *value = env_get(ctx->env, name);
+		_cleanup_free_ char *key = str_printf("\n%s=", name), *line = str_printf("%s%s\n", key, value ? value : "");
+		/* An older agent had fewer. */
+		if (strstr(text, key) && !strstr(text, line))
+			return error_set(err, OCF_ERR_GENERIC,
+					 "the server runs with the old value of parameter %s: restart it on this node",
+					 param_table[i].name);
+	}
+	return 0;
+}
+
 /* The server reads it as its own user. */
 static int options_return(const struct context *ctx, const char *options, struct error *err)
 {

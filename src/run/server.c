@@ -266,6 +266,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	close(lock);
 	if (rc)
 		return rc;
+	parameters_launched(ctx);
 	log_info("%s was started as process %d", ctx->config.binary, (int)ctx->server.pid);
 	ctx->sysvars_set = ctx->shutdown_sent = false;
 	(void)file_remove(ctx->killed_file, NULL);

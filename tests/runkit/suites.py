@@ -86,7 +86,7 @@ REJOIN = {
 TOPOLOGY = ("Pacemaker and the agent", "when the resource is unmanaged", "another password", "two databases",
             "second site", "reads have an address", "replication is broken")
 SWITCHOVER = {
-    "mysql": ("was degraded", "replication filter"),      # its root has the newer Pacemaker
+    "mysql": ("was degraded", "replication filter", "Pacemaker forgets"),      # its root has the newer Pacemaker
     "mariadb": ("is open", "banned", "in the middle", "requests pause")}
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
 GREY = ("one write to a binary log", "locks a replica")
