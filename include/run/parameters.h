@@ -13,9 +13,9 @@ void parameters_keep(const struct context *ctx);
 void parameters_keep_options(const struct context *ctx);
 /* ctx->server was launched just now. */
 void parameters_launched(const struct context *ctx);
-/* -1: it still runs with another value of one that takes a restart. Pacemaker forgets the restart of a primary when the transition is called
- * off after its demotion, as it is by itself when it deletes what crm_mon shows of that node. */
-int parameters_check(const struct context *ctx, struct error *err);
+/* The name of one that takes a restart, and of which that server still has another value; NULL: none is known. Pacemaker forgets the restart
+ * of a primary when anything calls the transition off during its demotion. */
+const char *parameter_stale(const struct context *ctx);
 /* No server has started, for this reason: true if there are others with which one did, which are in force from now on. */
 bool parameters_go_back(struct context *ctx, const char *reason);
 /* The next start tries those that are given. */

@@ -182,6 +182,11 @@ static struct verdict promote(struct context *ctx)
 	context_hurry(ctx, true);
 	if (context_read_credentials(ctx, &err))
 		return action_failed(&err);
+	/* This failure brings the restart back. Clients have no primary now in any case; later it would cost them another pause. */
+	const char *stale = ctx->config.instance.clustered && context_find_server(ctx, &err) == 0 ? parameter_stale(ctx) : NULL;
+	if (stale)
+		return verdict_done(OCF_ERR_GENERIC, "the server had the old value of parameter %s, and is restarted first: nothing to do",
+				    stale);
 	ctx->reads_round = true;
 	/* The others attach in their notification after this, at the latest. */
 	ctx->patience_ms = clock_now_ms() + 1000;

@@ -38,11 +38,10 @@ static struct verdict settings_missed(const struct context *ctx, const struct ve
 
 static struct verdict restart_missed(const struct context *ctx, const struct verdict *verdict)
 {
-	struct error why;
-	bool well = verdict->code == OCF_SUCCESS || verdict->code == OCF_RUNNING_PROMOTED;
-	if (!ctx->config.instance.interval_ms || !ctx->config.instance.clustered || !well || parameters_check(ctx, &why) == 0)
-		return *verdict;
-	return credentials_missed(verdict, &why);
+	bool looks = ctx->config.instance.interval_ms && ctx->config.instance.clustered && verdict->code == OCF_SUCCESS;
+	const char *stale = looks ? parameter_stale(ctx) : NULL;
+	return stale ? verdict_done(OCF_DEGRADED, "the server has the old value of parameter %s: restart it on this node", stale)
+		     : *verdict;
 }
 
 /* A replica stays connected whatever its credentials become, until the night in which it has to connect anew: it asks the primary now. */

@@ -96,11 +96,11 @@ void parameters_launched(const struct context *ctx)
 	(void)file_write(ctx->launched_file, text, 0600, NULL);
 }
 
-int parameters_check(const struct context *ctx, struct error *err)
+const char *parameter_stale(const struct context *ctx)
 {
 	_cleanup_free_ char *text = text_of(ctx->launched_file, PARAMETERS_MAX), *first = str_printf(LAUNCHED, (int)ctx->server.pid);
 	if (!text || !str_starts(text, first))
-		return 0;
+		return NULL;
 	for (size_t i = 0; i < param_count; i++) {
 		if (param_table[i].reloadable)
 			continue;
@@ -109,11 +109,9 @@ int parameters_check(const struct context *ctx, struct error *err)
 		_cleanup_free_ char *key = str_printf("\n%s=", name), *line = str_printf("%s%s\n", key, value ? value : "");
 		/* An older agent had fewer. */
 		if (strstr(text, key) && !strstr(text, line))
-			return error_set(err, OCF_ERR_GENERIC,
-					 "the server runs with the old value of parameter %s: restart it on this node",
-					 param_table[i].name);
+			return param_table[i].name;
 	}
-	return 0;
+	return NULL;
 }
 
 /* The server reads it as its own user. */

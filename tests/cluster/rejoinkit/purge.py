@@ -67,7 +67,6 @@ def wait_for_purge(lab, name, log):
 
 def begin(lab, **parameters):
     """A short expiry, which is in force on all nodes once they have seen each other. Returns the primary, and a replica."""
-    lab.cleanup()                           # a sentence in crm_mon may make Pacemaker forget the primary's restart
     set_parameters(lab, **parameters)       # by itself: it would overtake the restarts of the next
     set_parameters(lab, additional_parameters=f"--binlog-expire-logs-seconds={EXPIRY_S}")
     primary = wait_whole(lab)
