@@ -42,6 +42,8 @@ int proc_usage(const struct proc *proc, struct proc_usage *ret, struct error *er
 int proc_of_pid(pid_t pid, struct proc *ret, struct error *err);
 /* True when the process's working directory is this directory (device and inode) : mysqld's is its data directory. */
 bool proc_works_in(const struct proc *proc, const char *dir);
+/* True when it is seen to be another one. */
+bool proc_works_elsewhere(const struct proc *proc, const char *dir);
 /* A database server that works in this directory, whoever has started it; ret->pid 0: none. */
 int proc_find_server(const char *dir, struct proc *ret, struct error *err);
 /* The value of an option that it was started with, "--read_only"; "" where it has none; NULL: it was not. The caller frees. */

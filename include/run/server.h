@@ -17,7 +17,11 @@ bool datadir_unfinished(const struct context *ctx); /* that was begun, and there
 int datadir_judge(const struct context *ctx, struct error *err);
 /* Destructive: removes what is not whole, or was not needed; never anything but directories of our own. */
 void datadir_tidy(const struct context *ctx);
-/* For whoever changes the data directory: no server works there, and none of ours is started until the descriptor is closed. */
+/* Before a look into the data directory. A disk that is late may be mounted on it at any moment, and what was decided for the empty directory
+ * below must not be done to the data on that disk. */
+void datadir_note(struct context *ctx);
+/* For whoever changes the data directory: it is the one that was noted, no server works there, and none of ours is started until the descriptor
+ * is closed. */
 int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err);
 int server_launch(struct context *ctx, enum launch_as as, struct error *err);
 /* Into a data directory that was just made, or copied, before its first server: what is this node's own, from what was set aside. */

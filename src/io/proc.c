@@ -202,13 +202,24 @@ int proc_of_pid(pid_t pid, struct proc *ret, struct error *err)
 	return 0;
 }
 
-bool proc_works_in(const struct proc *proc, const char *dir)
+static enum presence cwd_is(const struct proc *proc, const char *dir)
 {
 	char cwd[64];
-	enum proc_state state;
 
 	snprintf(cwd, sizeof(cwd), "/proc/%ld/cwd", (long)proc->pid);
-	if (proc->pid <= 0 || path_same(cwd, dir) != PRESENCE_YES)
+	return proc->pid > 0 ? path_same(cwd, dir) : PRESENCE_UNKNOWN;
+}
+
+bool proc_works_elsewhere(const struct proc *proc, const char *dir)
+{
+	return cwd_is(proc, dir) == PRESENCE_NO;
+}
+
+bool proc_works_in(const struct proc *proc, const char *dir)
+{
+	enum proc_state state;
+
+	if (cwd_is(proc, dir) != PRESENCE_YES)
 		return false;
 	/* Asked last, so that what was compared was this process and not the next one with its pid. */
 	state = proc_state(proc);

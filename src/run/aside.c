@@ -346,8 +346,7 @@ int errant_forget(struct context *ctx, const struct facts *facts, const struct e
 	return replicates ? replication_start_applier(ctx, facts, err) : 0;
 }
 
-/* Whatever it takes. */
-static int server_down(struct context *ctx, struct error *err)
+int server_down(struct context *ctx, struct error *err)
 {
 	if (context_find_server(ctx, err))
 		return -1;

@@ -214,8 +214,8 @@ int context_open_bare(struct context *ctx, char *const *env, struct error *err)
 
 void context_close(struct context *ctx)
 {
-	char **owned[] = {&ctx->run_dir,       &ctx->state_dir,	 &ctx->relay_state,  &ctx->reported,	 &ctx->stranger,
-			  &ctx->contradiction, &ctx->killed_for, &ctx->options_said, &ctx->loose_address};
+	char **owned[] = {&ctx->run_dir,       &ctx->state_dir,	 &ctx->relay_state,  &ctx->reported,	  &ctx->stranger,
+			  &ctx->contradiction, &ctx->killed_for, &ctx->options_said, &ctx->loose_address, &ctx->datadir_seen};
 	context_disconnect(ctx);
 	gtid_set_free(ctx->relay_received);
 	gtid_set_free(ctx->drain.first);

@@ -25,6 +25,8 @@ int errant_forget(struct context *ctx, const struct facts *facts, const struct e
 void stamp_unused(const char *before, char ret[static 17]);
 /* All of the data is in the data directory, and can be replaced there: a redo log elsewhere would be applied to the files of the copy. */
 int data_is_together(struct context *ctx, struct error *err);
+/* Whatever it takes: for a server whose data is of no more use. */
+int server_down(struct context *ctx, struct error *err);
 /* Destructive: the binary logs with it are copied into the state directory, the server goes down, whatever it takes, and its data aside. For
  * when nothing else is in the way of a copy: tries that fail before that are many, and would fill the disk with logs. */
 int data_give_up(struct context *ctx, const struct errant *errant, struct error *err);

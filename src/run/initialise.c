@@ -22,12 +22,26 @@ static bool is_there(const struct context *ctx, const char *name)
 	return path_exists(path) == PRESENCE_YES;
 }
 
+void datadir_note(struct context *ctx)
+{
+	_cleanup_free_ char *identity = path_identity(ctx->config.datadir);
+	str_set(&ctx->datadir_seen, identity);
+}
+
+static int datadir_is_as_noted(const struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *identity = path_identity(ctx->config.datadir);
+	if (!ctx->datadir_seen || str_equal(identity, ctx->datadir_seen))
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC, "a disk was mounted on %s meanwhile, or taken from there", ctx->config.datadir);
+}
+
 int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err)
 {
 	_cleanup_free_ char *identity = path_identity(ctx->config.datadir), *path = str_printf("%s/../.lock-%s", ctx->run_dir, identity);
 	struct proc server = {0};
 	int lock = -1;
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err))
+	if (datadir_is_as_noted(ctx, err) || dir_make(ctx->run_dir, 0755, 0, 0, err))
 		return -1;
 	if (proc_lock(path, &lock, err))
 		return error_wrap(err, "another server or another resource uses %s", ctx->config.datadir);
@@ -199,6 +213,8 @@ int old_binlogs_unlist(struct context *ctx, struct error *err)
 	_cleanup_free_ char *index = binlog_index(&ctx->config, &options), *state = binlog_state(&ctx->config, &options);
 	const char *const notes[] = {index, state};
 	user_options_clear(&options);
+	if (datadir_is_as_noted(ctx, err))
+		return -1;
 	clock_stamp(stamp);
 	for (size_t i = 0; i < ARRAY_LENGTH(notes); i++) {
 		_cleanup_free_ char *old = str_printf("%s.%s", notes[i], stamp),
@@ -253,7 +269,7 @@ static int initialised_place(struct context *ctx, struct error *err)
 	_cleanup_free_ char *marker = in_datadir(ctx, OWN_NEW);
 	int datadir = -1, from = -1;
 	/* The next launch closes the root account. */
-	if (file_write_durably(marker, "", 0600, err) || dir_open(ctx->config.datadir, &datadir, err))
+	if (datadir_is_as_noted(ctx, err) || file_write_durably(marker, "", 0600, err) || dir_open(ctx->config.datadir, &datadir, err))
 		return -1;
 	int rc = dir_enter(datadir, OWN_INITIALISED, &from, err);
 	if (rc == 0 && from >= 0) {

@@ -169,6 +169,7 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		facts.server.state = SERVER_DEAD;
 		facts.server.server_id = ctx->server_id;
 		str_set(&facts.stranger, ctx->stranger);
+		datadir_note(ctx);
 		facts.datadir_empty = datadir_unfinished(ctx) ? TRI_YES : tri_presence(dir_is_empty(ctx->config.datadir));
 	} else if (ctx->server.pid != 0 && (look & LOOK_SERVER)) {
 		server_observe(ctx, look, &facts);

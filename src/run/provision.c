@@ -317,6 +317,12 @@ int provision(struct context *ctx, const struct facts *facts, const char *node, 
 		return error_set(err, OCF_ERR_GENERIC, "the server or the address of %s is not there", node);
 	if (!context_account(ctx, primary)->user)
 		return error_set(err, OCF_ERR_ARGS, "there is no account in the credentials file to fill this node with");
+	datadir_note(ctx);
+	/* What it has said is about the directory below; a copy would replace the data on the disk, which nobody has looked at. */
+	if (proc_works_elsewhere(&ctx->server, ctx->config.datadir)) {
+		log_warning("a disk was mounted on %s while the server ran: it is started anew, with what is there", ctx->config.datadir);
+		return server_down(ctx, err);
+	}
 	bool half = filling_says(ctx, FILLING_HALF);
 	ctx->put_off = false;
 	int rc = primary->asked != TRI_YES

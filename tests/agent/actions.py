@@ -4,7 +4,7 @@ import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from agent import (ARGS, DATADIR, FAILED_PROMOTED, GENERIC, LOG, NOT_RUNNING, OK, PERM, PROMOTED, SETUP, SOCKET, TEMPLATE, process, check,
+from agent import (ARGS, DATADIR, DISK, FAILED_PROMOTED, GENERIC, LOG, NOT_RUNNING, OK, PERM, PROMOTED, SETUP, SOCKET, TEMPLATE, process, check,
                    check_time, read_text)
 from labkit.paths import PROJECT
 
@@ -194,6 +194,39 @@ def killed_in_initialise(agent):
     left = agent.sh(f"ls -A {DATADIR}").stdout
     check(".systole" not in left, f"marks of the initialisation were left: {left}")
     agent.expect(OK, "stop")
+
+
+def mounted_in_start(agent):
+    """The disk is late, and comes after the start has found the directory empty: at each of the moments at which the server's program is asked
+    something before new data are made. What is on the disk is started, as it is."""
+    program = agent.write("/usr/local/bin/mysqld-late", f"""#!/bin/sh
+echo >> /tmp/late/calls
+if [ "$(wc -l < /tmp/late/calls)" = "$(cat /tmp/late/moment)" ]; then
+    touch /tmp/late/now
+    until [ -e /tmp/late/mounted ]; do sleep 0.02; done
+fi
+exec {agent.lab.flavour.daemon} "$@"
+""", 0o755)
+    moment, early = 0, True
+    while early:
+        moment += 1
+        agent.restore()
+        agent.sh(f"rm -rf /tmp/late {DISK}/late && mv {DATADIR} {DISK}/late && install -d -o mysql -g mysql -m 750 {DATADIR} && "
+                 f"mkdir -m 777 /tmp/late && echo {moment} > /tmp/late/moment && install -m 666 /dev/null /tmp/late/calls")
+        with ThreadPoolExecutor() as pool:
+            start = pool.submit(agent.call, "start", timeout=90, binary=program)
+            agent.lab.wait_until(lambda: agent.sh("test -e /tmp/late/now", check=False).ok, 60, f"call {moment} of the program", interval=0.05)
+            early = not agent.sh(f"ls -A {DATADIR}").stdout
+            agent.sh(f"mount --bind {DISK}/late {DATADIR} && touch /tmp/late/mounted")
+        try:
+            check(start.result().code == OK, f"mounted at call {moment}: {start.result()}")
+            changed = [name for name in agent.sh(f"ls -A {DATADIR}").stdout.split() if name.startswith((".systole", "binlog.index."))]
+            check(not changed and "older data" not in start.result().stderr, f"mounted at call {moment}, the disk was taken for empty: {changed}")
+            check(agent.rows() == 0, "the application's table is not as it was")
+        finally:
+            agent.kill_servers()
+            agent.sh(f"umount --lazy {DATADIR} && rm -rf {DISK}/late")
+    return f"at {moment} moments"
 
 
 def stop_with_bad_configuration(agent):
@@ -390,6 +423,7 @@ TESTS = [
     ("an agent killed while its server starts or recovers", killed_in_start),
     ("an agent killed before it has closed root's account", killed_before_root_is_closed),
     ("an agent killed while it initialises", killed_in_initialise),
+    ("a disk that is mounted during the start is not taken for empty", mounted_in_start),
     ("stop with a configuration that is not valid any more", stop_with_bad_configuration),
     ("a promotion does not wait for a source that is gone", dead_source),
     ("the monitors after a promotion wait for the address", address_first),

@@ -9,6 +9,7 @@ from durabilitykit.look import DATADIR, others, set_parameters, wait_acknowledgi
 
 from .data import (COPY_S, STOP_RECEIVER, asides, copied_by, data_mb, diverge, expect_everything, fill, recipient_and_donor, said,
                    schema_is_there, state_word, wait_refilled, worker_is_there, worker_log, write_on)
+from .purge import standby
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 DATA_MB = 150
@@ -120,6 +121,27 @@ def own_files(lab):
     found = lab.node(name).run(f"cat {DATADIR}/own-cert.pem && rm {DATADIR}/own-cert.pem")
     check(found.stdout.strip() == name, f"the certificate of {name} is gone: {found.stderr}")
     return note
+
+
+def mounted_over(lab):
+    """The disk comes when a server runs in the directory below it, which needs a copy. The data on the disk need none."""
+    name = others(lab, wait_whole(lab))[0]
+    node, before = lab.node(name), copies(lab, name)
+    standby(lab, name, True)
+    node.run(f"cp -a --sparse=always {DATADIR} /mnt/late && touch /mnt/late/of-the-disk", timeout=COPY_S, check=True)
+    standby(lab, name, False)
+    wait_acknowledging(lab)
+    node.run(f"mount --bind /mnt/late {DATADIR}", check=True)
+    try:
+        wait_refilled(lab, name, diverge(lab, name))
+        check(copies(lab, name) == before and node.run(f"test -e {DATADIR}/of-the-disk").ok,
+              f"the data on the disk of {name} were replaced: {worker_log(lab, name)[-500:]}")
+    finally:
+        standby(lab, name, True)
+        node.run(f"umount {DATADIR} && rm -r /mnt/late", check=True)
+        standby(lab, name, False)
+    lab.wait_until(lambda: copies(lab, name) > before, COPY_S, f"what is below the disk of {name} to be filled again")
+    wait_acknowledging(lab, COPY_S)
 
 
 def own_on_both(lab):
@@ -267,6 +289,7 @@ TESTS = [
     ("both replicas hold half a copy when the primary dies", halves_beside_the_primary),
     ("a table in memory and a restart need no copy", table_in_memory),
     ("a node keeps its certificates when it is filled again", own_files),
+    ("a disk that is mounted over a running server is not replaced by a copy", mounted_over),
     ("error 1062 on a replica is mended by a copy", divergence("1062")),
     ("error 1032 on a replica is mended by a copy", divergence("1032")),
     ("files that are damaged are replaced by a copy, and kept", damaged_files),
