@@ -82,7 +82,7 @@ DURABILITY = {
 REJOIN = {
     "mysql": ("donor's server", "CLONE is refused"),
     "mariadb": ("beyond the binary logs", "errant transaction is mended", "diverged at once", "replicas are optimized",
-                "are damaged", "recipient's worker")}
+                "are damaged", "recipient's worker", "mounted over")}
 TOPOLOGY = ("Pacemaker and the agent", "when the resource is unmanaged", "another password", "two databases",
             "second site", "reads have an address", "replication is broken")
 SWITCHOVER = {
