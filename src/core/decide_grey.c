@@ -12,7 +12,7 @@ enum {
 	DEAD_MS = 4000,	    /* it will not end soon */
 	LONG_MS = 10000,    /* and on one of which nobody knows what it does */
 	SLOW_MS = 500,	    /* writes that take so long on a disk that does next to nothing */
-	LOCK_MS = 3000,	    /* the last step of most backups is shorter */
+	LOCK_MS = 2000,	    /* since it was first seen; the last step of most backups is shorter */
 	ENGINE_MS = 2000,   /* no commit ends on a server that does nothing, and waits for nobody */
 	WEDGED_MS = 8000,   /* and so none will */
 	LOOKS = 3,	    /* a machine that stood still for a while finds all this once */
