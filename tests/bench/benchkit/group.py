@@ -4,7 +4,8 @@ import time
 
 from labkit import Lab, application, resources
 
-from .sysbench import Sysbench, transactions
+from .loaded import Figures, Load, measure, under
+from .sysbench import Sysbench
 
 OPTIONS = """user = mysql
 datadir = /var/lib/mysql/data
@@ -47,22 +48,20 @@ def start(lab: Lab) -> None:
         lab.wait_until(lambda node=node: int(lab.sql(1, ONLINE)[0][0]) == node.number, PATIENCE_S, f"{node.name} to be in the group")
 
 
-def pause(name: str, in_memory: bool, clients: int, seconds: int) -> tuple[float, float]:
-    """Of a new group: from the death of the primary's node to the first write on another one, which no router delays; commits per second before it."""
-    with Lab(name).up(server="mysql", agent=False, in_cluster=False, in_memory=in_memory) as lab, contextlib.ExitStack() as running:
+def run(name: str, in_memory: bool, load: Load) -> Figures:
+    """Of a new group. Its pause: from the death of the primary's node to the first write on another one, which no router delays."""
+    with Lab(name).up(server="mysql", agent=False, in_cluster=False, in_memory=in_memory, disk_mib=4096) as lab, contextlib.ExitStack() as running:
         start(lab)
         primary, *others = lab.nodes
         lab.sql(primary, application.SETUP)
         Sysbench(lab, 1, primary).prepare()
         lab.wait_in_sync()
         running.enter_context(lab.start_writers(host=primary.address, writers=5, period_ms=50)).wait_for_ack()
-        load = Sysbench(lab, clients, primary)
-        running.callback(load.end)
-        counted, began = transactions(lab, primary), time.monotonic()
-        load.start()
-        time.sleep(seconds)
-        done, at = transactions(lab, primary), time.monotonic()
+        running.enter_context(under(lab, load, primary))
+        figures = measure(lab, primary.name, load.seconds)
+        at = time.monotonic()
         lab.fault("kill-node", primary)
         writers = [running.enter_context(lab.start_writers(host=node.address, writers=1, period_ms=20)) for node in others]
         written = lab.wait_until(lambda: [moment for one in writers for moment in one.log().times()], PATIENCE_S, "another member to take writes")
-        return min(written) - at, (done - counted) / (at - began)
+        figures.pause = min(written) - at
+        return figures
