@@ -46,7 +46,8 @@
 	"h.processlist_user NOT IN ('system user', 'event_scheduler', '') AND h.processlist_id <> CONNECTION_ID()"
 
 /* What no client's write waits for in vain on a server that is well: its commit, a lock that stands before all commits, room on the disk. A server
- * ends those who wait for a lock as soon as their clients have gone, and others come: each may wait for a moment only. */
+ * ends those who wait for a lock as soon as their clients have gone, and others come: each may wait for a moment only. `lasts` is less than
+ * one write of a slow disk, or monitors would often see nobody wait there. */
 #define AWAITS(command, lasts, state)                                                                   \
 	"(" command " IN ('Query', 'Execute') AND ((" state " LIKE '%commit%' AND " lasts ") OR " state \
 	" IN ('Waiting for global read lock', 'Waiting for backup lock', 'Waiting for someone to free space')))"
@@ -297,7 +298,7 @@ static const struct dialect mysql_8011 = {
 /* Milliseconds are in the statement's own row, where the administrator has not switched those off. */
 #define MYSQL_LASTS                                                                                                                \
 	"(t.processlist_time >= 1 OR EXISTS (SELECT 1 FROM performance_schema.events_statements_current AS s WHERE s.thread_id = " \
-	"t.thread_id AND s.end_event_id IS NULL AND s.timer_wait >= 300000000000))"
+	"t.thread_id AND s.end_event_id IS NULL AND s.timer_wait >= 150000000000))"
 #define MYSQL_IS_DUMP "t.processlist_command IN ('Binlog Dump', 'Binlog Dump GTID')"
 #define MYSQL_DUMPS(columns)                                                                                                 \
 	"SELECT t.processlist_id AS id, t.processlist_user AS user, t.processlist_host AS host, (SELECT COUNT(*) FROM "      \
@@ -424,7 +425,7 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_SESSIONS] = SESSIONS,
 	    [STATEMENT_HOLDERS] = HOLDERS,
 	    [STATEMENT_DUMPS] = "SELECT id AS id, user AS user, host AS host FROM information_schema.processlist WHERE " DUMPS,
-	    [STATEMENT_WATCH] = WATCH("time_ms >= 300"),
+	    [STATEMENT_WATCH] = WATCH("time_ms >= 150"),
 	    [STATEMENT_LOCKERS] = LOCKERS,
 	    /* HARD is MariaDB's default word for KILL; a session that waits for an acknowledgement would commit: never used on those. */
 	    [STATEMENT_KILL_SESSION] = "KILL {id:raw}",

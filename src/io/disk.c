@@ -15,7 +15,7 @@
 enum {
 	SECTOR = 512,	    /* bytes: the unit of the kernel's counters, on every disk */
 	ROOM_MIN = 1 << 20, /* bytes: a server that has no more than that has nothing */
-	TIMES = 3,	    /* one alone says little of how many a second there could be */
+	TIMES = 4,	    /* at five a second they take more than half a second, even when the first one is taken at once */
 	LONG_MS = 500,
 	LOOKS = 3, /* a disk that is well has ended by the second, mostly */
 	PAUSE_MS = 3,
