@@ -40,7 +40,10 @@ uint64_t pace_need_ms(const struct pace_replica *replica);
 const struct pace_replica *pace_first(const struct pace *pace);
 /* Whether the replicas are to be asked now. */
 bool pace_due(const struct pace *before, uint64_t now_ms, uint64_t written, uint64_t limit_ms);
-/* Completes `now`: the replicas' speeds, and the delay with which the first of them needs no longer than limit_ms. */
+/* Completes `now`: the replicas' speeds, and the delay with which the first of them needs no longer than limit_ms.
+ * 0: with which it has nothing left as soon as may be. */
 void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms);
+/* Whether commits are to be slowed for this one, which is to take over: it has more than a moment's worth, and can be rid of that in left_ms. */
+bool pace_awaits(const struct pace_replica *successor, uint64_t left_ms);
 
 #endif

@@ -138,6 +138,8 @@ void clients_let_in(struct context *ctx);
 
 /* Slows a primary's commits, or lets them go again, so that its replicas keep up. */
 void pace_tend(struct context *ctx, const struct facts *facts);
+/* Before a switchover: slows them until that node has next to nothing left to apply, or comes no nearer. */
+void pace_hand_over(struct context *ctx, const char *successor);
 /* As fast as configured: this server has no replicas to wait for any more. */
 void pace_end(struct context *ctx);
 

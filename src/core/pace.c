@@ -11,6 +11,7 @@ enum {
 	SETTLE_MS = 4000,  /* in which a backlog is to become what it may be */
 	NATURAL_US = 1000, /* a group of commits takes about that long by itself */
 	DELAY_MAX_US = 500000,
+	MOMENT_MS = 250, /* that a successor may have to apply while nobody can write */
 };
 
 void pace_clear(struct pace *pace)
@@ -153,7 +154,7 @@ static uint64_t commits_wanted(const struct pace_replica *first, uint64_t target
 	uint64_t need_ms = pace_need_ms(first), speed = first->speed;
 	if (need_ms <= target_ms)
 		return speed + speed * (target_ms - need_ms) / SETTLE_MS + 1;
-	uint64_t less = need_ms - target_ms < SETTLE_MS / 2 ? speed * (need_ms - target_ms) / SETTLE_MS : speed / 2;
+	uint64_t less = target_ms && need_ms - target_ms < SETTLE_MS / 2 ? speed * (need_ms - target_ms) / SETTLE_MS : speed / 2;
 	return speed - less + 1;
 }
 
@@ -181,4 +182,11 @@ void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 	if (next_us < takes_us / 2)
 		next_us = takes_us / 2;
 	now->delay_us = next_us > DELAY_MAX_US ? DELAY_MAX_US : next_us > NATURAL_US + NATURAL_US / 4 ? next_us - NATURAL_US : 0;
+}
+
+/* With commits at half its speed it takes twice as long as without any. */
+bool pace_awaits(const struct pace_replica *successor, uint64_t left_ms)
+{
+	uint64_t need_ms = pace_need_ms(successor);
+	return need_ms > MOMENT_MS && need_ms <= left_ms / 2;
 }

@@ -190,6 +190,8 @@ struct verdict action_notify(struct context *ctx)
 	}
 	if (in->notify_switchover && str_equal(in->notify_promote, in->node))
 		return context_read_credentials(ctx, &err) ? action_failed(&err) : notify_switchover(ctx);
+	if (in->notify_switchover && str_equal(in->notify_demote, in->node))
+		pace_hand_over(ctx, in->notify_promote);
 	/* The primary is to see soon who is there now, and may have to name it in its record. */
 	if (str_equal(in->notify_type, "post") && str_equal(in->notify_operation, "start"))
 		(void)file_remove(ctx->published_file, &err);

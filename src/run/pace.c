@@ -1,4 +1,5 @@
-/* The parameter max_backlog: commits of a primary wait a little longer for each other while all its replicas fall behind. */
+/* The parameter max_backlog: commits of a primary wait a little longer for each other while all its replicas fall behind, or the one
+ * that is to take over has yet to catch up. */
 #include "core/pace.h"
 
 #include "base/parse.h"
@@ -15,6 +16,8 @@ enum {
 	SHOWN_US = 2000,  /* what nobody feels is not worth a word */
 	SHOWN_MS = 30000, /* each change of the attribute makes Pacemaker calculate anew */
 	LOOK_MS = 2000,
+	SUCCESSOR_MS = 400, /* between two looks at it */
+	NO_NEARER_MS = 5000,
 	ALONE_MS = 30000, /* longer than a monitor takes on a machine that has much to do */
 };
 
@@ -52,20 +55,34 @@ static void replicas_list(struct context *ctx, const struct facts *facts, const 
 	facts_clear(&looked);
 }
 
+/* NULL: not known. The caller frees. */
+static struct gtid_set *executed_ask(struct context *ctx, struct sql *sql)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	struct gtid_set *executed = NULL;
+	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) == SQL_OK && rows.rows)
+		executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
+	sql_rows_clear(&rows);
+	return executed;
+}
+
+static uint64_t transactions(const struct context *ctx, const struct gtid_set *set)
+{
+	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(ctx->dialect->from.flavour, "");
+	return gtid_set_missing_count(set, none);
+}
+
 static void replica_ask(struct context *ctx, const struct gtid_set *written, struct pace_replica *replica)
 {
 	struct peer_facts peer = {.name = replica->name, .address = replica->address, .port = replica->port};
 	struct sql *sql = NULL;
-	struct sql_rows rows = {0};
 	struct error ignored;
-	if (context_connect_peer(ctx, &peer, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK &&
-	    context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) == SQL_OK) {
-		_cleanup_gtid_ struct gtid_set *applied =
-		    gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : NULL);
+	if (context_connect_peer(ctx, &peer, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK) {
+		_cleanup_gtid_ struct gtid_set *applied = executed_ask(ctx, sql);
 		replica->seen = applied != NULL;
 		replica->behind = applied ? gtid_set_missing_count(written, applied) : 0;
 	}
-	sql_rows_clear(&rows);
 	sql_close(sql);
 }
 
@@ -160,6 +177,14 @@ static void guard(void *data)
 	cluster_close();
 }
 
+static void pace_keep(struct context *ctx, const struct pace *before, const struct pace *now)
+{
+	struct error err;
+	pace_write(ctx, now);
+	if (now->delay_us && !before->delay_us && proc_later(guard, ctx, &err))
+		log_warning("the pace of commits: %s", err.sentence);
+}
+
 static bool leads(const struct config *config, const struct facts *facts)
 {
 	return facts->local_role == ROLE_PRIMARY && facts->server.writable == TRI_YES && config->max_backlog_ms &&
@@ -176,8 +201,7 @@ void pace_tend(struct context *ctx, const struct facts *facts)
 		pace_end(ctx);
 		return;
 	}
-	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(ctx->dialect->from.flavour, "");
-	now.written = gtid_set_missing_count(facts->server.executed, none);
+	now.written = transactions(ctx, facts->server.executed);
 	pace_read(ctx, &before);
 	if (pace_due(&before, now.at_ms, now.written, ctx->config.max_backlog_ms)) {
 		replicas_list(ctx, facts, &before, &now);
@@ -190,10 +214,64 @@ void pace_tend(struct context *ctx, const struct facts *facts)
 		if (delay_set(ctx, &before, &now, &err))
 			log_warning("the pace of commits: %s", err.sentence);
 		slowed_tell(ctx, &before, &now);
-		pace_write(ctx, &now);
-		if (now.delay_us && !before.delay_us && proc_later(guard, ctx, &err))
-			log_warning("the pace of commits: %s", err.sentence);
+		pace_keep(ctx, &before, &now);
 	}
 	pace_clear(&before);
 	pace_clear(&now);
+}
+
+/* One look at the successor alone, after which `pace` is the new one. False: there is nothing to slow commits for, and it is the old one. */
+static bool slow_for(struct context *ctx, const char *successor, struct pace *pace)
+{
+	struct pace now = {.at_ms = clock_now_ms(), .slowed_ms = pace->slowed_ms};
+	struct error err = {0};
+	_cleanup_gtid_ struct gtid_set *executed = executed_ask(ctx, ctx->sql);
+	if (!executed)
+		return false;
+	now.written = transactions(ctx, executed);
+	for (size_t i = 0; i < pace->count; i++) {
+		struct pace_replica *replica = pace_add(&now, pace->replicas[i].name, pace->replicas[i].address, pace->replicas[i].port);
+		if (str_equal(replica->name, successor))
+			replica_ask(ctx, executed, replica);
+	}
+	pace_next(pace, &now, 0);
+	const struct pace_replica *seen = pace_first(&now);
+	if (!seen || !pace_awaits(seen, clock_left_ms(ctx->near_ms))) {
+		pace_clear(&now);
+		return false;
+	}
+	if (delay_set(ctx, pace, &now, &err))
+		log_warning("the pace of commits: %s", err.sentence);
+	pace_keep(ctx, pace, &now);
+	pace_clear(pace);
+	*pace = now;
+	return true;
+}
+
+static void successor_await(struct context *ctx, const char *successor, struct pace *pace)
+{
+	uint64_t least = UINT64_MAX, nearer_ms = clock_now_ms();
+	for (; clock_now_ms() < nearer_ms + NO_NEARER_MS && slow_for(ctx, successor, pace); clock_pause_ms(SUCCESSOR_MS)) {
+		uint64_t behind = pace_find(pace, successor)->behind;
+		if (least == UINT64_MAX)
+			log_info("commits are slowed until %s, which is to take over, has caught up: %llu transactions left", successor,
+				 (unsigned long long)behind);
+		if (behind < least) {
+			least = behind;
+			nearer_ms = pace->at_ms;
+		}
+	}
+}
+
+void pace_hand_over(struct context *ctx, const char *successor)
+{
+	struct pace pace;
+	struct error ignored;
+	pace_read(ctx, &pace);
+	/* As the last monitor has seen it: a switchover with nothing to wait for asks nobody. */
+	const struct pace_replica *last = pace_find(&pace, successor);
+	if (last && pace_awaits(last, clock_left_ms(ctx->near_ms)) && context_read_credentials(ctx, &ignored) == 0 &&
+	    context_connect(ctx, clock_now_ms() + ANSWER_MS, &ignored) == SQL_OK)
+		successor_await(ctx, successor, &pace);
+	pace_clear(&pace);
 }

@@ -90,7 +90,7 @@ SWITCHOVER = {
     "mariadb": ("is open", "banned", "in the middle", "requests pause")}
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
 GREY = ("one write to a binary log", "locks a replica")
-LOAD = ("on every replica", "slow the primary", "a switchover under load")
+LOAD = ("on every replica", "slow the primary", "a switchover under load", "to the slower")
 FAILOVER = {
     "mysql": ("kill -9", "a client waits", "standby", "behind the cluster's back", "SIGSTOP", "partition", "both replicas' servers",
               "needs no restart", "large transaction", "one server_id"),

@@ -142,6 +142,47 @@ TEST(replicas_are_asked_when_something_was_written)
 	assert_false(pace_due(&before, 1001, 1001, LIMIT_MS));
 }
 
+/* The primary looks at the first replica alone. How long that took. */
+static uint64_t hand_over(struct world *world, uint64_t patience_ms)
+{
+	for (uint64_t began_ms = world->now_ms;; load_run(world)) {
+		struct pace next = {.at_ms = world->now_ms, .written = world->written};
+		struct pace_replica *successor = pace_add(&next, "db2", "10.0.0.2", 3306);
+		successor->seen = true;
+		successor->behind = world->written - world->applied[0];
+		pace_next(&world->pace, &next, 0);
+		pace_clear(&world->pace);
+		world->pace = next;
+		if (!pace_awaits(successor, began_ms + patience_ms - world->now_ms))
+			return world->now_ms - began_ms;
+	}
+}
+
+TEST(the_slower_replica_catches_up_when_it_is_to_take_over)
+{
+	static const uint64_t clients[] = {2, 16, 64};
+	for (size_t i = 0; i < ARRAY_LENGTH(clients); i++) {
+		struct world world = {.clients = clients[i], .natural = 2000, .speed = {680, 700}};
+		seconds_pass(&world, 300);
+		assert_true(world.written - world.applied[0] > 5 * world.speed[0]);
+		assert_true(hand_over(&world, 45000) > 0);
+		assert_true(world.written - world.applied[0] <= world.speed[0] / 4);
+		pace_clear(&world.pace);
+	}
+}
+
+TEST(nothing_is_slowed_for_one_that_is_ready_or_would_not_be_in_time)
+{
+	struct world ready = {.clients = 16, .natural = 2000, .speed = {2500, 2500}},
+		     far = {.clients = 16, .natural = 2000, .speed = {200, 2500}};
+	seconds_pass(&ready, 60);
+	seconds_pass(&far, 60);
+	assert_int_equal(hand_over(&ready, 45000), 0);
+	assert_int_equal(hand_over(&far, 45000), 0);
+	pace_clear(&ready.pace);
+	pace_clear(&far.pace);
+}
+
 static const char text[] =
     "at=5 written=6 delay=7 configured_delay=8 configured_count=9 slowed=10\n"
     "name=db2 address=fe80::1 port=3306 behind=11 speed=12\nname=db3 address=db3.example port=3307 behind=0 speed=0\n";
@@ -196,6 +237,8 @@ int main(void)
 	    cmocka_unit_test(nothing_is_slowed_any_more_once_the_load_has_gone),
 	    cmocka_unit_test(replicas_that_do_not_answer_change_nothing_and_without_any_none_is_waited_for),
 	    cmocka_unit_test(replicas_are_asked_when_something_was_written),
+	    cmocka_unit_test(the_slower_replica_catches_up_when_it_is_to_take_over),
+	    cmocka_unit_test(nothing_is_slowed_for_one_that_is_ready_or_would_not_be_in_time),
 	    cmocka_unit_test(what_a_monitor_leaves_comes_back_as_it_was),
 	    cmocka_unit_test(anything_else_is_no_pace_at_all),
 	};
