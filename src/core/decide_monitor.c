@@ -328,6 +328,9 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	if (cut.step != STEP_NONE)
 		return cut;
 	struct verdict disk = decide_disk(facts, OCF_DEGRADED);
+	/* The question about replication waits for a slow one, too: what was not seen is not to be mended. */
+	if (disk.step == STEP_NONE && server->has_source == TRI_UNKNOWN)
+		disk = decide_disk_slow(facts, OCF_DEGRADED);
 	if (disk.step != STEP_NONE)
 		return disk;
 	if (facts_lone(config) || !config->instance.clustered)

@@ -504,7 +504,9 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 		return;
 	}
 	uint64_t since_ms = clock_now_ms(), patient_ms = ctx->answer_ms;
-	bool hurries = disk_is_due(ctx, facts) && patient_ms > PROMPT_MS;
+	/* At every look of that monitor: what is known of the disk is said only after the last. */
+	bool known = ctx->disk_asked && facts->local_role == ROLE_REPLICA && facts_disk_ill(facts);
+	bool hurries = (known || disk_is_due(ctx, facts)) && patient_ms > PROMPT_MS;
 	if (hurries)
 		ctx->answer_ms = PROMPT_MS;
 	bool answered = look_once(ctx, facts);
