@@ -73,6 +73,15 @@ static uint64_t transactions(const struct context *ctx, const struct gtid_set *s
 	return gtid_set_missing_count(set, none);
 }
 
+/* The others are seen seldom, and hardly ever in a monitor that is due. */
+static bool replica_is_new(const struct facts *facts, const struct pace *before)
+{
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (facts->peers[i].role == ROLE_REPLICA && !pace_find(before, facts->peers[i].name))
+			return before->count > 0;
+	return false;
+}
+
 static void replica_ask(struct context *ctx, const struct gtid_set *written, struct pace_replica *replica)
 {
 	struct peer_facts peer = {.name = replica->name, .address = replica->address, .port = replica->port};
@@ -203,7 +212,7 @@ void pace_tend(struct context *ctx, const struct facts *facts)
 	}
 	now.written = transactions(ctx, facts->server.executed);
 	pace_read(ctx, &before);
-	if (pace_due(&before, now.at_ms, now.written, ctx->config.max_backlog_ms)) {
+	if (pace_due(&before, now.at_ms, now.written, ctx->config.max_backlog_ms) || replica_is_new(facts, &before)) {
 		replicas_list(ctx, facts, &before, &now);
 		for (size_t i = 0; i < now.count; i++)
 			replica_ask(ctx, facts->server.executed, &now.replicas[i]);
