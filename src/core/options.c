@@ -94,7 +94,7 @@ static const struct option_row rows[] = {
     {"bind_address", NULL, "*", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
     /* A promotion waits until all is applied: several appliers, which keep the order of commits. MySQL from 8.4 on
      * does what the last three say by itself, and no longer knows them all. */
-    {"slave_parallel_workers", "slave_parallel_threads", "16", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
+    {"slave_parallel_workers", "slave_parallel_threads", "64", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
     {"slave_parallel_mode", NULL, "conservative", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
     {"replica_parallel_workers", "slave_parallel_workers", "16", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
     {"replica_preserve_commit_order", "slave_preserve_commit_order", "ON", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},

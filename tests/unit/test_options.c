@@ -443,7 +443,7 @@ TEST(the_users_choice_stands_where_no_law_is_concerned_and_ours_comes_last)
 	assert_false(has(argv, "--log_bin=binlog"));
 	assert_false(has(argv, "--bind_address=*"));
 	char **replica = argv_of(MARIADB, "", NULL, LAUNCH_PLAIN), **slower = argv_of(MARIADB, "--slave-parallel-threads=2", NULL, LAUNCH_PLAIN);
-	assert_true(has(replica, "--slave_parallel_threads=16") && !has(slower, "--slave_parallel_threads=16"));
+	assert_true(has(replica, "--slave_parallel_threads=64") && !has(slower, "--slave_parallel_threads=64"));
 	argv_free(replica);
 	argv_free(slower);
 	assert_true(has(argv, "--loose-rpl_semi_sync_source_timeout=1000000000000"));
