@@ -169,6 +169,7 @@ librun_a_SOURCES = \
 	src/run/files.c \
 	src/run/first.c \
 	src/run/foresee.c \
+	src/run/gate.c \
 	src/run/grey.c \
 	src/run/history.c \
 	src/run/hold.c \

@@ -137,6 +137,8 @@ int credentials_certain(const struct credentials *credentials, struct error *err
 uint64_t config_acknowledgers(const struct config *config, uint64_t voters, bool only_one);
 uint64_t config_reports_needed(const struct config *config, uint64_t voters, bool only_one);
 
+/* Where this server's replicas find it. */
+const char *config_address(const struct config *config);
 /* Binary logs are kept for members that are missing. */
 bool config_keeps_binlogs(const struct config *config);
 

@@ -101,6 +101,12 @@ enum statement {
 	STATEMENT_GROUP_WAIT,	 /* one row: delay, count: how long a group of commits waits for more of them, and for how many */
 	STATEMENT_SET_GROUP_WAIT, /* {delay} {count} */
 	STATEMENT_SLOW_COMMITS,	  /* {delay}: each group waits that many microseconds */
+	/* The gate, see run/gate.c; NULL where nothing ends that wait early. */
+	STATEMENT_GATE_SESSION,
+	STATEMENT_WAITS_CUT, /* one row: waits, how many were ended so; none when another session works the gate */
+	STATEMENT_GATE_POST,
+	STATEMENT_GATE_SHUT, /* {seconds}: refused after that time */
+	STATEMENT_GATE_UNPOST,
 	STATEMENT_BINLOG_EXPIRY, /* one row: expiry, 0 when it purges nothing by itself; list, directory: of the binary logs */
 	STATEMENT_SET_BINLOG_EXPIRY, /* {value} */
 	STATEMENT_PURGE_BINLOGS,     /* those that have expired, as at a rotation */

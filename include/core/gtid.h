@@ -56,6 +56,8 @@ enum gtid_relation gtid_set_compare(const struct gtid_set *a, const struct gtid_
 char *gtid_set_missing(const struct gtid_set *a, const struct gtid_set *b);
 /* How many transactions that is; UINT64_MAX when unknown. MariaDB: by the numbers of each domain, of which some may have been left out. */
 uint64_t gtid_set_missing_count(const struct gtid_set *a, const struct gtid_set *b);
+/* The same of all that it holds. */
+uint64_t gtid_set_count(const struct gtid_set *set);
 
 /* The one canonical text, without blanks or newlines: equal sets have equal text, and it parses to an equal set (when not longer than
  * GTID_TEXT_MAX, which only a union can be). The caller frees. NULL for NULL. */

@@ -143,6 +143,16 @@ void pace_hand_over(struct context *ctx, const char *successor);
 /* As fast as configured: this server has no replicas to wait for any more. */
 void pace_end(struct context *ctx);
 
+/* Where a server does not let commits wait for long while their rows are wanted, writes wait before they begin. */
+struct gate {
+	struct sql *post; /* the session that keeps the lock from being granted; the one that asks for it is the context's */
+	uint64_t waits_cut, shut_ms;
+	unsigned int failures;
+};
+/* Keeps it shut for delay_us, less than a second, if that is needed now. Returns after how many milliseconds it is to be called again. */
+uint64_t gate_work(struct context *ctx, struct gate *gate, uint64_t delay_us);
+void gate_leave(struct context *ctx, struct gate *gate);
+
 /* The detached worker: brings the server back and fills it, then ends. Its data is the context. */
 int worker_run(struct context *ctx);
 

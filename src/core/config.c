@@ -471,6 +471,11 @@ int config_load(char *const *env, struct config *ret, struct error *err)
 	return config_load_over(env, NULL, NULL, ret, err);
 }
 
+const char *config_address(const struct config *config)
+{
+	return config->replication_address ? config->replication_address : config->instance.node;
+}
+
 bool config_keeps_binlogs(const struct config *config)
 {
 	return config->binlog_keep_ms && config->instance.clustered && config->instance.clone_max > 1;

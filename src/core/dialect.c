@@ -473,6 +473,13 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_SET_PASSWORD_POLICY] = "SET GLOBAL strict_password_validation = {strict:raw}",
 	    EXPIRY_STATEMENTS("expire_logs_days", KEPT_DAYS),
 	    GROUP_STATEMENTS("binlog_commit_wait_usec", "binlog_commit_wait_count", "1000000"),
+	    [STATEMENT_GATE_SESSION] = "SET SESSION wait_timeout = 2",
+	    [STATEMENT_WAITS_CUT] = "SELECT variable_value AS waits FROM information_schema.global_status WHERE variable_name = "
+				    "'BINLOG_GROUP_COMMIT_TRIGGER_LOCK_WAIT' AND GET_LOCK('systole-gate', 0)",
+	    [STATEMENT_GATE_POST] = "LOCK TABLES systole.mark WRITE CONCURRENT",
+	    [STATEMENT_GATE_SHUT] = "SET STATEMENT max_statement_time = {seconds:raw} FOR /* Systole slows writes: max_backlog */ "
+				    "FLUSH TABLES WITH READ LOCK",
+	    [STATEMENT_GATE_UNPOST] = "UNLOCK TABLES",
 	    COPY_STATEMENTS,
 	    [STATEMENT_COPY_WAITERS] = "SELECT COUNT(*) AS waiters FROM information_schema.processlist "
 				       "WHERE state = 'Waiting for backup lock' AND time_ms >= {ms:raw}",

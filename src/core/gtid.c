@@ -127,6 +127,11 @@ uint64_t gtid_set_missing_count(const struct gtid_set *a, const struct gtid_set 
 	return comparable(a, b) ? a->algebra->missing_count(a, b) : UINT64_MAX;
 }
 
+uint64_t gtid_set_count(const struct gtid_set *set)
+{
+	return set ? gtid_set_missing_count(set, &(struct gtid_set){.algebra = set->algebra}) : UINT64_MAX;
+}
+
 char *gtid_set_format(const struct gtid_set *set)
 {
 	struct strbuf text = {0};

@@ -532,8 +532,7 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	if (expiry && dialect->expiry_unit_s == 1 && user_options_get(options, "expire_logs_days"))
 		argv_add(&argv, str_dup("--expire_logs_days=0"));
 	if (config->instance.node)
-		argv_add(&argv,
-			 str_printf("--report-host=%s", config->replication_address ? config->replication_address : config->instance.node));
+		argv_add(&argv, str_printf("--report-host=%s", config_address(config)));
 	/* To MySQL 8.0 and later a directory is no schema. */
 	static const char *const own[] = {OWN_COPY, OWN_REPLACED, OWN_DAMAGED, OWN_UNFINISHED, OWN_INITIALISED};
 	const char *ignore = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "dirs" : dialect->from.major == 5 ? "dir" : NULL;

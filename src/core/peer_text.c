@@ -39,7 +39,7 @@ static enum tri data_now(const struct facts *facts)
 
 char *state_text(const struct config *config, const struct facts *facts, bool leaves_known)
 {
-	const char *address = config->replication_address ? config->replication_address : config->instance.node;
+	const char *address = config_address(config);
 	enum role role = role_now(facts, leaves_known);
 	/* Who has stored a record confirms it, which is for voters only, and for those that know what they have promised. */
 	bool confirms = facts->local_role == ROLE_PRIMARY || (leaves_known && !facts_leaf(facts) && facts->promised > 0);

@@ -71,7 +71,7 @@ static int lock_take(struct context *ctx, const struct peer_facts *donor, const 
 
 static int order_publish(struct context *ctx, const struct order *order, const struct peer_facts *donor, struct error *err)
 {
-	const char *address = ctx->config.replication_address ? ctx->config.replication_address : ctx->config.instance.node;
+	const char *address = config_address(&ctx->config);
 	_cleanup_free_ char *name = copy_attr_name(ctx, COPY_SIDE_RECIPIENT),
 			    *text = str_printf("attempt=%s donor=%s key=%s address=%s port=%llu%s", order->attempt, donor->name,
 					       order->fingerprint, address, (unsigned long long)order->port,

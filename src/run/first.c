@@ -66,9 +66,8 @@ static void greet(struct context *ctx, const char *seal, struct attr_values *ret
 	const struct config *config = &ctx->config;
 	struct error ignored;
 	_cleanup_free_ char *name = greeting_name(ctx);
-	_cleanup_free_ char *own =
-	    str_printf("address=%s port=%llu%s%s", config->replication_address ? config->replication_address : config->instance.node,
-		       (unsigned long long)config->port, seal ? " seal=" : "", seal ? seal : "");
+	_cleanup_free_ char *own = str_printf("address=%s port=%llu%s%s", config_address(config), (unsigned long long)config->port,
+					      seal ? " seal=" : "", seal ? seal : "");
 	uint64_t end_ms = clock_now_ms() + MEET_MS;
 	if (cluster_attr_set(name, own, ATTR_PRIVATE, ctx->deadline_ms, &ignored))
 		return;

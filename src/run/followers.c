@@ -31,12 +31,6 @@ static char *file_of(const struct context *ctx, const char *what, const struct f
 	return str_printf("%s/%s-%s:%llu", ctx->run_dir, what, follower->host, (unsigned long long)follower->port);
 }
 
-/* Where this server's replicas find it. */
-static const char *own_address(const struct context *ctx)
-{
-	return ctx->config.replication_address ? ctx->config.replication_address : ctx->config.instance.node;
-}
-
 /* This server, as any other is asked that is the primary; by a connection of its own. */
 static int self_ask(const struct context *ctx, struct peer_facts *ret, struct error *err)
 {
@@ -58,7 +52,7 @@ static struct verdict judge(const struct context *ctx, const struct server_facts
 		struct facts facts = {0};
 		struct peer_facts *primary = facts_peer(&facts, SOURCE_PRIMARY);
 		struct verdict verdict = {0};
-		str_set(&primary->address, own_address(ctx));
+		str_set(&primary->address, config_address(&ctx->config));
 		primary->port = ctx->config.port;
 		if (self_ask(ctx, primary, err) == 0)
 			verdict = decide_follower(follower, primary, twice);
@@ -98,7 +92,7 @@ static int point_here(const struct errand *errand, struct error *err)
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)ctx->config.port);
 	if (file_write(errand->stopped_file, "", 0600, err) || context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL))
 		return -1;
-	bool moved = context_do(ctx, STATEMENT_MOVE_SOURCE, err, "host", own_address(ctx), "port", port, NULL) == 0;
+	bool moved = context_do(ctx, STATEMENT_MOVE_SOURCE, err, "host", config_address(&ctx->config), "port", port, NULL) == 0;
 	return start_again(errand, moved ? err : &ignored) || !moved ? -1 : 0;
 }
 
@@ -112,7 +106,7 @@ static const char *serve(struct errand *errand, struct verdict *verdict, struct 
 		return err->sentence;
 	*verdict = look(ctx, err);
 	if (verdict->step == STEP_FOLLOW) {
-		log_info("follower %s: %s; it is pointed to %s", errand->follower->host, verdict->reason, own_address(ctx));
+		log_info("follower %s: %s; it is pointed to %s", errand->follower->host, verdict->reason, config_address(&ctx->config));
 		if (point_here(errand, err))
 			return err->sentence;
 		*verdict = look(ctx, err);

@@ -153,12 +153,6 @@ static bool is_idle(const struct seen *seen, uint64_t now)
 	return seen->looks > 1 && (seen->busy_ms <= seen->still_ms || now - seen->busy_ms >= QUIET_MS);
 }
 
-static uint64_t transactions(const struct context *ctx, const struct server_facts *server)
-{
-	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(ctx->dialect->from.flavour, "");
-	return gtid_set_missing_count(server->executed, none);
-}
-
 /* A server that does not answer in time, or has no room for the answer, may have clients that wait; one that refuses it for another reason does so
  * always, and says nothing. */
 static bool may_wait(const struct context *ctx, enum sql_outcome outcome)
@@ -201,7 +195,7 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 	struct error ignored;
 	uint64_t now = clock_now_ms();
 	bool locked = false;
-	uint64_t written = transactions(ctx, &facts->server);
+	uint64_t written = gtid_set_count(facts->server.executed);
 	bool waits = may_wait(ctx, outcome) || waiting(rows, &locked);
 	/* One that is slow and not more lets everybody get on, some later than others. */
 	if (!waits && !fails(ctx, &facts->server, written) && !facts_disk_ill(facts)) {
@@ -231,7 +225,8 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 	grey->ill_looks = seen.ill_looks;
 	if (outcome == SQL_OK && waits)
 		grey->idle = tri_of(is_idle(&seen, now));
-	grey->lock_ms = locked ? grey->ms : 0;
+	/* While others wrote on, they have waited for something else: commits that are slowed, for one. */
+	grey->lock_ms = locked ? grey->still_ms + 1 : 0;
 	if (locked)
 		holder_observe(ctx, grey);
 }
@@ -248,7 +243,7 @@ static bool client_may_hold(const struct context *ctx, const struct sql_rows *ho
 /* Fills in for how long nothing was applied, once that is worth asking why. True: the server has done nothing meanwhile. */
 static bool standstill_note(const struct context *ctx, struct facts *facts)
 {
-	uint64_t now = clock_now_ms(), applied = transactions(ctx, &facts->server);
+	uint64_t now = clock_now_ms(), applied = gtid_set_count(facts->server.executed);
 	struct seen seen = seen_read(ctx->appliers_file);
 	if (has_lapsed(ctx, &seen, now) || applied != seen.written)
 		seen = (struct seen){.pid = (uint64_t)ctx->server.pid, .still_ms = now, .written = applied};

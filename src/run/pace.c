@@ -15,7 +15,6 @@ enum {
 	ANSWER_MS = 1000, /* a replica under full load is slow to answer, too */
 	SHOWN_US = 2000,  /* what nobody feels is not worth a word */
 	SHOWN_MS = 30000, /* each change of the attribute makes Pacemaker calculate anew */
-	LOOK_MS = 2000,
 	SUCCESSOR_MS = 400, /* between two looks at it */
 	NO_NEARER_MS = 5000,
 	ALONE_MS = 30000, /* longer than a monitor takes on a machine that has much to do */
@@ -65,12 +64,6 @@ static struct gtid_set *executed_ask(struct context *ctx, struct sql *sql)
 		executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	sql_rows_clear(&rows);
 	return executed;
-}
-
-static uint64_t transactions(const struct context *ctx, const struct gtid_set *set)
-{
-	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(ctx->dialect->from.flavour, "");
-	return gtid_set_missing_count(set, none);
 }
 
 /* The others are seen seldom, and hardly ever in a monitor that is due. */
@@ -162,21 +155,25 @@ void pace_end(struct context *ctx)
 	pace_clear(&before);
 }
 
-/* In maintenance mode no monitor runs, nor while Pacemaker is stopped: nobody else would let the commits go. */
+/* Lives while commits are slowed, and works the gate. In maintenance mode no monitor runs, nor while Pacemaker is stopped: nobody else would
+ * let the commits go. */
 static void guard(void *data)
 {
 	struct context *ctx = data;
 	struct pace pace;
+	struct gate gate = {0};
 	bool slowed, alone;
 	ctx->sql = NULL; /* the monitor's */
 	log_open(ctx->config.instance.resource, "pace", NULL, NULL);
 	do {
-		clock_pause_ms(LOOK_MS);
 		pace_read(ctx, &pace);
 		slowed = pace.delay_us > 0;
 		alone = clock_now_ms() > pace.at_ms + ALONE_MS;
+		if (slowed && !alone)
+			clock_pause_ms(gate_work(ctx, &gate, pace.delay_us));
 		pace_clear(&pace);
 	} while (slowed && !alone);
+	gate_leave(ctx, &gate);
 	if (!slowed)
 		return;
 	log_info("no monitor has run for %d s: commits are no longer slowed", ALONE_MS / 1000);
@@ -210,7 +207,7 @@ void pace_tend(struct context *ctx, const struct facts *facts)
 		pace_end(ctx);
 		return;
 	}
-	now.written = transactions(ctx, facts->server.executed);
+	now.written = gtid_set_count(facts->server.executed);
 	pace_read(ctx, &before);
 	if (pace_due(&before, now.at_ms, now.written, ctx->config.max_backlog_ms) || replica_is_new(facts, &before)) {
 		replicas_list(ctx, facts, &before, &now);
@@ -237,7 +234,7 @@ static bool slow_for(struct context *ctx, const char *successor, struct pace *pa
 	_cleanup_gtid_ struct gtid_set *executed = executed_ask(ctx, ctx->sql);
 	if (!executed)
 		return false;
-	now.written = transactions(ctx, executed);
+	now.written = gtid_set_count(executed);
 	for (size_t i = 0; i < pace->count; i++) {
 		struct pace_replica *replica = pace_add(&now, pace->replicas[i].name, pace->replicas[i].address, pace->replicas[i].port);
 		if (str_equal(replica->name, successor))

@@ -18,15 +18,14 @@ void uncommitted_observe(struct context *ctx, struct server_facts *server)
 	if (!server->applier_error && noted == PRESENCE_NO)
 		return;
 	(void)context_query(ctx, ctx->sql, STATEMENT_COMMITTED, &rows, &ctx->last, NULL);
-	_cleanup_gtid_ struct gtid_set *none = gtid_set_parse(GTID_FLAVOUR_MARIADB, ""),
-				       *counted = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "counted")),
+	_cleanup_gtid_ struct gtid_set *counted = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "counted")),
 				       *committed = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "committed"));
 	sql_rows_clear(&rows);
 	if (!counted || !committed) {
 		gtid_set_freep(&server->executed);
 		return;
 	}
-	if (gtid_set_missing_count(counted, none) <= gtid_set_missing_count(committed, none)) {
+	if (gtid_set_count(counted) <= gtid_set_count(committed)) {
 		(void)file_remove(ctx->uncommitted_file, NULL);
 		return;
 	}

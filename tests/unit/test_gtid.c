@@ -282,6 +282,15 @@ TEST(mysql_counts_the_transactions_that_are_missing)
 	assert_int_equal(gtid_set_missing_count(NULL, NULL), UINT64_MAX);
 }
 
+TEST(a_set_is_counted)
+{
+	_cleanup_gtid_ struct gtid_set *mysql = set(MYSQL, A ":1-9," B ":2"), *mariadb = set(MARIADB, "0-1-7,0-2-16,1-1-4");
+
+	assert_int_equal(gtid_set_count(mysql), 10);
+	assert_int_equal(gtid_set_count(mariadb), 20);
+	assert_int_equal(gtid_set_count(NULL), UINT64_MAX);
+}
+
 TEST(mysql_received_and_executed_make_one_position)
 {
 	assert_union(MYSQL, A ":1-5", A ":6-9", A ":1-9");
@@ -675,6 +684,7 @@ int main(void)
 	    cmocka_unit_test(mysql_sets_are_compared_as_sets_not_as_numbers),
 	    cmocka_unit_test(mysql_says_exactly_which_transactions_are_missing),
 	    cmocka_unit_test(mysql_counts_the_transactions_that_are_missing),
+	    cmocka_unit_test(a_set_is_counted),
 	    cmocka_unit_test(mysql_received_and_executed_make_one_position),
 	    cmocka_unit_test(a_copy_and_a_union_do_not_touch_the_other_set),
 	    cmocka_unit_test(thousands_of_intervals_are_no_work),
