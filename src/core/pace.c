@@ -10,6 +10,8 @@ enum {
 	BUSY_MS = 700,	   /* and at others; two monitors may coincide */
 	SETTLE_MS = 4000,  /* in which a backlog is to become what it may be */
 	NATURAL_US = 1000, /* a group of commits takes about that long by itself */
+	PEAK_LEAST = 100,  /* transactions */
+	STEP_MOST = 16,	   /* times as long as before */
 	DELAY_MAX_US = 500000,
 	MOMENT_MS = 250, /* that a successor may have to apply while nobody can write */
 };
@@ -126,13 +128,18 @@ const struct pace_replica *pace_first(const struct pace *pace)
 
 bool pace_due(const struct pace *before, uint64_t now_ms, uint64_t written, uint64_t limit_ms)
 {
-	uint64_t least_ms = before->count ? UINT64_MAX : 0;
-	for (size_t i = 0; i < before->count; i++)
+	uint64_t least_ms = before->count ? UINT64_MAX : 0, fastest = 0, ms = now_ms > before->at_ms ? now_ms - before->at_ms : 0;
+	for (size_t i = 0; i < before->count; i++) {
 		if (pace_need_ms(&before->replicas[i]) < least_ms)
 			least_ms = pace_need_ms(&before->replicas[i]);
+		if (before->replicas[i].speed > fastest)
+			fastest = before->replicas[i].speed;
+	}
 	if (!before->delay_us && !before->slowed_ms && written == before->written)
 		return false;
-	return now_ms >= before->at_ms + (before->delay_us || least_ms > limit_ms / 8 ? BUSY_MS : QUIET_MS);
+	/* Half as much again as any of them was seen to apply. */
+	bool peak = written > before->written + PEAK_LEAST + fastest * ms * 3 / 2000;
+	return ms >= (before->delay_us || peak || least_ms > limit_ms / 8 ? BUSY_MS : QUIET_MS);
 }
 
 /* A transaction that takes long, or a lock, says nothing of the speed with which the next ones are applied. */
@@ -177,8 +184,8 @@ void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 		return;
 	/* As many clients as before, each waiting in proportion. */
 	uint64_t takes_us = before->delay_us + NATURAL_US, next_us = takes_us * (written * 1000 / ms) / commits_wanted(first, target_ms);
-	if (next_us > 4 * takes_us)
-		next_us = 4 * takes_us;
+	if (next_us > STEP_MOST * takes_us)
+		next_us = STEP_MOST * takes_us;
 	if (next_us < takes_us / 2)
 		next_us = takes_us / 2;
 	now->delay_us = next_us > DELAY_MAX_US ? DELAY_MAX_US : next_us > NATURAL_US + NATURAL_US / 4 ? next_us - NATURAL_US : 0;

@@ -80,6 +80,22 @@ TEST(the_backlog_is_bounded_and_commits_go_on_as_fast_as_the_replicas)
 	}
 }
 
+/* Ten times what the replicas apply, at any moment between two looks. */
+TEST(a_sudden_peak_leaves_a_few_seconds_of_its_writes)
+{
+	for (uint64_t calm = 20; calm < 26; calm++) {
+		struct world world = {.clients = 8, .natural = 20, .speed = {200, 200}};
+		seconds_pass(&world, calm);
+		world.natural = 2000;
+		for (unsigned int second = 0; second < 60; second++) {
+			seconds_pass(&world, 1);
+			assert_in_range(world.written - world.applied[0], 0, 2 * world.natural);
+		}
+		assert_true(backlog_ms(&world) <= LIMIT_MS);
+		pace_clear(&world.pace);
+	}
+}
+
 TEST(a_slow_replica_beside_a_fast_one_slows_nobody)
 {
 	struct world world = {.clients = 16, .natural = 2000, .speed = {200, 2500}};
@@ -232,6 +248,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_backlog_is_bounded_and_commits_go_on_as_fast_as_the_replicas),
+	    cmocka_unit_test(a_sudden_peak_leaves_a_few_seconds_of_its_writes),
 	    cmocka_unit_test(a_slow_replica_beside_a_fast_one_slows_nobody),
 	    cmocka_unit_test(commits_go_on_while_all_replicas_stand_still),
 	    cmocka_unit_test(nothing_is_slowed_any_more_once_the_load_has_gone),
