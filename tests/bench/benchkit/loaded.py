@@ -12,6 +12,7 @@ from .sysbench import Sysbench, transactions
 from .trial import place
 
 PATIENCE_S = 600
+MOVED_S = 60
 
 
 @dataclass(frozen=True)
@@ -76,12 +77,13 @@ def purge(lab: Lab, name: str) -> bool:
 
 
 def strike(lab: Lab, fault: str, primary: str) -> None:
-    """Returns when another node is the primary."""
+    """Returns when that node takes no writes any more. One that has died may be back before another is ready, and get the role again."""
     if fault == "move":
         lab.move(next(node.name for node in lab.nodes if node.name != primary))
+        lab.wait_until(lambda: lab.primary() not in (None, primary), MOVED_S, "another node to be promoted", interval=0.3)
     else:
         lab.fault(fault, primary)
-    lab.wait_until(lambda: lab.primary() not in (None, primary), PATIENCE_S, "another node to be promoted", interval=0.3)
+        time.sleep(1)       # an answer may be on its way
 
 
 def run(lab: Lab, load: Load, fault: str | None, on_dc: bool) -> Figures:
