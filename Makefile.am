@@ -170,6 +170,7 @@ librun_a_SOURCES = \
 	src/run/first.c \
 	src/run/foresee.c \
 	src/run/gate.c \
+	src/run/gather.c \
 	src/run/grey.c \
 	src/run/history.c \
 	src/run/hold.c \

@@ -32,10 +32,10 @@ struct context {
 	    *donor_marker, *dropping_marker, *change_file, *noticed_file, *disk_file, *trial_file, *standstill_file, *failing_file,
 	    *grey_file, *appliers_file, *relay_file, *loose_file, *binlog_list_file, *denied_file, *unanswered_file, *expiry_file,
 	    *purging_marker, *launched_file, *held_file, *instances_file, *killed_file, *led_file, *listener_file, *outsider_file,
-	    *pace_file, *preference_file, *progress_file, *promoted_file, *claimed_file, *unpromoted_file, *property_file, *published_file,
-	    *reads_file, *released_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file, *silent_file, *slowed_file,
-	    *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file, *waiting_file, *word_file,
-	    *worker_marker;
+	    *gathers_file, *pace_file, *preference_file, *progress_file, *promoted_file, *claimed_file, *unpromoted_file, *property_file,
+	    *published_file, *reads_file, *released_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file,
+	    *silent_file, *slowed_file, *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file,
+	    *waiting_file, *word_file, *worker_marker;
 	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
 	char *copy_dir, *filling_marker, *init_marker;				/* in the data directory */

@@ -136,6 +136,8 @@ int colocation_check(const struct context *ctx, struct error *err);
 void clients_hold(struct context *ctx);
 void clients_let_in(struct context *ctx);
 
+/* Has the appliers of a replica that is behind commit in larger groups, and those of any other server as configured. */
+void gather_tend(struct context *ctx, const struct facts *facts);
 /* Slows a primary's commits, or lets them go again, so that its replicas keep up. */
 void pace_tend(struct context *ctx, const struct facts *facts);
 /* Before a switchover: slows them until that node has next to nothing left to apply, or comes no nearer. */

@@ -277,6 +277,10 @@ static const struct dialect mysql_8011 = {
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_tablespaces",
 	    [STATEMENT_HOLDERS] = MYSQL_HOLDERS,
 	    [STATEMENT_LOCKERS] = MYSQL_LOCKERS,
+	    [STATEMENT_APPLYING] = "SELECT COUNT(*) AS applying FROM performance_schema.replication_applier_status_by_worker WHERE "
+				   "applying_transaction <> ''",
+	    [STATEMENT_SWAP_GROUP_WAIT] = "SET GLOBAL binlog_group_commit_sync_delay = IF(@@GLOBAL.binlog_group_commit_sync_delay = "
+					  "{value:raw}, {delay:raw}, @@GLOBAL.binlog_group_commit_sync_delay)",
 	    /* GET_MASTER_PUBLIC_KEY: accounts have caching_sha2_password, which without TLS asks for it. */
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "

@@ -96,7 +96,7 @@ static const struct option_row rows[] = {
      * does what the last three say by itself, and no longer knows them all. */
     {"slave_parallel_workers", "slave_parallel_threads", "64", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
     {"slave_parallel_mode", NULL, "conservative", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
-    {"replica_parallel_workers", "slave_parallel_workers", "16", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
+    {"replica_parallel_workers", "slave_parallel_workers", "64", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
     {"replica_preserve_commit_order", "slave_preserve_commit_order", "ON", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
     {"replica_parallel_type", "slave_parallel_type", "LOGICAL_CLOCK", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
     {"transaction_write_set_extraction", NULL, "XXHASH64", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},

@@ -165,6 +165,12 @@ static uint64_t commits_wanted(const struct pace_replica *first, uint64_t target
 	return speed - less + 1;
 }
 
+/* Its speed is known once it has had something to do for a while. */
+static bool falls_behind(const struct pace_replica *before, const struct pace_replica *now, uint64_t target_ms)
+{
+	return pace_need_ms(now) >= target_ms / 2 && (now->behind >= PEAK_LEAST || (before && pace_need_ms(before) >= target_ms / 4));
+}
+
 void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 {
 	uint64_t ms = now->at_ms > before->at_ms ? now->at_ms - before->at_ms : 1, target_ms = limit_ms / 2,
@@ -180,7 +186,7 @@ void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 	}
 	const struct pace_replica *first = pace_first(now);
 	now->delay_us = now->count ? before->delay_us : 0;
-	if (!first || !first->speed || (!before->delay_us && pace_need_ms(first) < target_ms / 2))
+	if (!first || !first->speed || (!before->delay_us && !falls_behind(pace_find(before, first->name), first, target_ms)))
 		return;
 	/* As many clients as before, each waiting in proportion. */
 	uint64_t takes_us = before->delay_us + NATURAL_US, next_us = takes_us * (written * 1000 / ms) / commits_wanted(first, target_ms);

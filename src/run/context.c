@@ -47,6 +47,7 @@ static const struct {
     {OWN(held_file), OWN(run_dir), "held"},		      /* new connections were held back when the primary was demoted */
     {OWN(instances_file), OWN(run_dir), "instances"},	      /* how many there should be */
     {OWN(killed_file), OWN(run_dir), "killed"},		      /* when a demotion left the server killed, and not ended */
+    {OWN(gathers_file), OWN(run_dir), "gathers"},	      /* the appliers wait for each other */
     {OWN(led_file), OWN(run_dir), "led"},		      /* the addresses that go with the primary */
     {OWN(listener_file), OWN(run_dir), "listener"},	      /* when the monitor last ran that tells nothing */
     {OWN(noticed_file), OWN(run_dir), "noticed"},	      /* touched when Pacemaker is about to take the role from the old primary */

@@ -270,10 +270,11 @@ struct verdict action_monitor(struct context *ctx)
 	if (facts.replaced && facts_in_sync(&facts, &verdict))
 		(void)file_remove(ctx->replaced_file, &err);
 	disconnected_note(ctx, &facts);
-	if (ctx->config.instance.interval_ms)
+	if (ctx->config.instance.interval_ms) {
 		connections_tend(ctx, &facts);
-	if (ctx->config.instance.interval_ms)
+		gather_tend(ctx, &facts); /* first: the pace takes the delay that it finds for the configured one */
 		pace_tend(ctx, &facts);
+	}
 	if (facts.promotions_failed && facts_receives(&facts))
 		(void)file_remove(ctx->unpromoted_file, &err);
 	if (verdict.code == OCF_FAILED_PROMOTED || (verdict.code == OCF_NOT_RUNNING && *verdict.reason && !facts.killed_ms))

@@ -418,7 +418,7 @@ TEST(a_crashed_mariadb_drops_what_is_undecided_only_behind_another_primary)
 TEST(appliers_work_in_parallel_unless_the_user_has_chosen_how)
 {
 	static const char *const given[] = {
-	    "--loose-slave_parallel_workers=16", "--loose-slave_preserve_commit_order=ON", "--loose-slave_parallel_type=LOGICAL_CLOCK",
+	    "--loose-slave_parallel_workers=64", "--loose-slave_preserve_commit_order=ON", "--loose-slave_parallel_type=LOGICAL_CLOCK",
 	    "--loose-transaction_write_set_extraction=XXHASH64", "--loose-binlog_transaction_dependency_tracking=WRITESET"};
 	static const char *const chosen[] = {"--replica-parallel-workers=2", "--slave_parallel_workers=2", "--slave-parallel-type=DATABASE",
 					     "--transaction_write_set_extraction=OFF"};

@@ -147,6 +147,23 @@ TEST(replicas_that_do_not_answer_change_nothing_and_without_any_none_is_waited_f
 	pace_clear(&before);
 }
 
+/* What it has applied while there was next to nothing says little of its speed. */
+TEST(a_few_transactions_on_their_way_slow_nobody_unless_they_stay_behind)
+{
+	struct pace looks[] = {{.at_ms = 1000, .written = 10}, {.at_ms = 6000, .written = 40}, {.at_ms = 7000, .written = 70}};
+	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++) {
+		struct pace_replica *replica = pace_add(&looks[i], "db2", "db2", 3306);
+		replica->seen = true;
+		replica->behind = 25 * i;
+		if (i)
+			pace_next(&looks[i - 1], &looks[i], LIMIT_MS);
+	}
+	assert_int_equal(looks[1].delay_us, 0);
+	assert_true(looks[2].delay_us > 0);
+	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++)
+		pace_clear(&looks[i]);
+}
+
 TEST(replicas_are_asked_when_something_was_written)
 {
 	struct pace before = {.at_ms = 1000, .written = 1000};
@@ -253,6 +270,7 @@ int main(void)
 	    cmocka_unit_test(commits_go_on_while_all_replicas_stand_still),
 	    cmocka_unit_test(nothing_is_slowed_any_more_once_the_load_has_gone),
 	    cmocka_unit_test(replicas_that_do_not_answer_change_nothing_and_without_any_none_is_waited_for),
+	    cmocka_unit_test(a_few_transactions_on_their_way_slow_nobody_unless_they_stay_behind),
 	    cmocka_unit_test(replicas_are_asked_when_something_was_written),
 	    cmocka_unit_test(the_slower_replica_catches_up_when_it_is_to_take_over),
 	    cmocka_unit_test(nothing_is_slowed_for_one_that_is_ready_or_would_not_be_in_time),

@@ -13,6 +13,8 @@ from .trial import place
 
 PATIENCE_S = 600
 MOVED_S = 60
+# As installed, MySQL takes its disk for one of 10000 writes a second, and its pages keep every commit from a slower one for seconds.
+FITTED = "SET GLOBAL innodb_io_capacity = {}, GLOBAL innodb_max_dirty_pages_pct_lwm = 0"
 
 
 @dataclass(frozen=True)
@@ -51,6 +53,7 @@ def under(lab: Lab, load: Load, primary: Node | None = None) -> Iterator[None]:
     """primary: where there is no virtual IP."""
     with contextlib.ExitStack() as running:
         for node in lab.nodes if load.disk_writes else []:
+            lab.sql(node, FITTED.format(max(100, load.disk_writes // 3)))
             lab.fault("slow-disk", node, load.disk_writes)
             running.callback(lambda node=node: node.alive() and lab.fault("clear-slow-disk", node))
         if load.clients:

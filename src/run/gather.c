@@ -1,0 +1,44 @@
+/* MySQL's appliers commit as each gets ready, in groups that are smaller than the primary's: with the same disk a replica does less. On one that
+ * is behind they wait a moment for each other. Not when they work one after the other: then that moment would be lost each time. */
+#include "base/parse.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/run.h"
+
+enum {
+	BEHIND_LEAST = 100, /* transactions */
+	APPLYING_LEAST = 4,
+};
+#define MOMENT_US "700"
+
+static bool is_of_use(struct context *ctx, const struct facts *facts)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	uint64_t applying = 0;
+	if (facts->local_role != ROLE_REPLICA || !ctx->config.max_backlog_ms || server_left(&facts->server) < BEHIND_LEAST)
+		return false;
+	if (context_query(ctx, ctx->sql, STATEMENT_APPLYING, &rows, &ignored, NULL) == SQL_OK && rows.rows == 1)
+		(void)parse_u64(sql_value(&rows, 0, "applying"), 0, UINT64_MAX, &applying);
+	sql_rows_clear(&rows);
+	return applying >= APPLYING_LEAST;
+}
+
+/* Any other delay is somebody's own, and stays. The file is there for as long as the server may have ours. */
+void gather_tend(struct context *ctx, const struct facts *facts)
+{
+	struct error err = {0};
+	uint64_t age_ms;
+	int rc = 0;
+	if (!ctx->sql || !dialect_statement(ctx->dialect, STATEMENT_APPLYING))
+		return;
+	bool wanted = is_of_use(ctx, facts), begun = file_age_ms(ctx->gathers_file, &age_ms);
+	if (wanted && (begun || managed_now(ctx) == TRI_YES))
+		rc = file_write(ctx->gathers_file, "", 0600, &err) ||
+		     context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", "0", "delay", MOMENT_US, NULL);
+	else if (begun)
+		rc = context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", MOMENT_US, "delay", "0", NULL) ||
+		     file_remove(ctx->gathers_file, &err);
+	if (rc)
+		log_warning("how long appliers wait for each other: %s", err.sentence);
+}
