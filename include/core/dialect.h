@@ -34,6 +34,7 @@ enum statement {
 	STATEMENT_ANONYMOUS,	   /* host: whoever comes from there has no name, whatever he says */
 	STATEMENT_SESSIONS,	   /* id of every session of a client; busy: it has a statement or a transaction under way */
 	STATEMENT_HOLDERS,	   /* id, user, host, busy, seconds, awaited: sessions that may hold the lock that an applier waits for */
+	STATEMENT_ROW_WAITERS, /* id, user, host, busy, seconds of clients that wait for a row; none while a commit waits for its acknowledgement */
 	STATEMENT_KILL_SESSION,	   /* {id} */
 	STATEMENT_SESSION_LIST,	   /* all of them, for people */
 	STATEMENT_ENGINE,	   /* one row: Status, for people */

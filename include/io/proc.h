@@ -116,6 +116,8 @@ int proc_signal_group(const struct proc *leader, int signal, struct error *err);
 /* Runs work(data) in a process that outlives this one by a moment: for what need not be waited for, and does no harm when it is not done. It has
  * a copy of all that is open. */
 int proc_later(void (*work)(void *data), void *data, struct error *err);
+/* The same beside something that this process waits for: after each every_ms, until the descriptor that is returned is closed. -1: it never runs. */
+int proc_meanwhile(void (*work)(void *data), void *data, int every_ms);
 
 /* Ends the TCP connections that this process tries to open to a port and that nobody has answered yet: they fail as if refused. Connections
  * that stand are not touched. Returns how many. Linux 5.6: pidfd_getfd. */

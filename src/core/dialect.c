@@ -15,6 +15,10 @@
 	"AND command NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Slave_worker', 'Slave_IO', 'Slave_SQL')"
 #define SESSIONS SESSIONS_WITH("", "")
 
+#define ROW_WAITERS                                       \
+	SESSIONS_WITH(", user AS user, host AS host", "") \
+	" AND trx_state = 'LOCK WAIT' AND NOT EXISTS (SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%')"
+
 /* Who holds a lock this server does not say: any client may. */
 #define HOLDERS                                                                                                                   \
 	SESSIONS_WITH(", user AS user, host AS host, awaited AS awaited",                                                         \
@@ -83,6 +87,7 @@
 
 /* How many there are. And what has gone on for seconds and would be undone, or keeps others waiting: large transactions, schema changes, locks. */
 #define SESSION_STATEMENTS                                                                                                                 \
+	[STATEMENT_ROW_WAITERS] = ROW_WAITERS,                                                                                             \
 	[STATEMENT_CONNECTIONS] = "SELECT @@GLOBAL.max_connections AS most, COUNT(*) AS taken FROM information_schema.processlist",        \
 	[STATEMENT_OBSTACLE] =                                                                                                             \
 	    "SELECT CONCAT('session ', id, what, ', for ', seconds, ' s') AS obstacle FROM (SELECT trx_mysql_thread_id AS id, "            \

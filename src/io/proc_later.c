@@ -1,5 +1,6 @@
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -19,4 +20,19 @@ int proc_later(void (*work)(void *data), void *data, struct error *err)
 	if (apart)
 		work(data);
 	_exit(apart ? 0 : 1);
+}
+
+int proc_meanwhile(void (*work)(void *data), void *data, int every_ms)
+{
+	int ends[2];
+	if (pipe2(ends, O_CLOEXEC))
+		return -1;
+	if (fork() != 0) {
+		close(ends[0]);
+		return ends[1];
+	}
+	close(ends[1]);
+	while (poll(&(struct pollfd){.fd = ends[0], .events = POLLIN}, 1, every_ms) == 0)
+		work(data);
+	_exit(0);
 }

@@ -2,6 +2,7 @@
 #include "run/run.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "base/parse.h"
 #include "base/str.h"
@@ -11,6 +12,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
 #include "run/binlogs.h"
 #include "run/history.h"
 #include "run/local.h"
@@ -22,10 +24,34 @@
 #define MARK_MS 2000
 #define MARK_UNHEARD_MS 150
 
-static int close_writes(struct context *ctx, struct error *err)
+/* InnoDB shows its transactions anew when nobody has asked for a tenth of a second. */
+#define ROW_AWAITED_MS 150
+
+/* Closing waits for statements that are under way, and keeps back all others: also those of the transaction for whose row one of them waits. No
+ * server sees that deadlock. They would be cut a moment later in any case. In a process of its own. */
+static void row_waiters_cut(void *data)
 {
+	struct context here = *(struct context *)data;
+	struct sql_rows rows = {0};
+	struct error ignored;
+	here.sql = NULL;
+	if (context_connect(&here, clock_now_ms() + 1000, &ignored) == SQL_OK)
+		(void)context_query(&here, here.sql, STATEMENT_ROW_WAITERS, &rows, &ignored, NULL);
+	for (size_t i = 0; i < rows.rows; i++)
+		if (session_may_hold(&here, &rows, i))
+			session_cut(&here, &rows, i);
+	sql_rows_clear(&rows);
+	context_disconnect(&here);
+}
+
+static int close_writes(struct context *ctx, const struct facts *facts, struct error *err)
+{
+	int cutting = facts->local_role == ROLE_PRIMARY ? proc_meanwhile(row_waiters_cut, ctx, ROW_AWAITED_MS) : -1;
 	/* It waits behind commits and locks, and already reads ON meanwhile; after the session's lock_wait_timeout it gives up and reverts. */
-	if (context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL) == 0)
+	int rc = context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL);
+	if (cutting >= 0)
+		close(cutting);
+	if (rc == 0)
 		return 0;
 	ctx->close_failures++;
 	ctx->cut_since_failure = false;
@@ -357,7 +383,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_SEMISYNC_SOURCE:
 		return semisync_source(ctx, verdict->number, err);
 	case STEP_CLOSE_WRITES:
-		return close_writes(ctx, err);
+		return close_writes(ctx, facts, err);
 	case STEP_KILL_SESSIONS:
 		return kill_sessions(ctx, verdict->number, err);
 	case STEP_SEMISYNC_SOURCE_OFF:

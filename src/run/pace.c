@@ -2,6 +2,8 @@
  * that is to take over has yet to catch up. */
 #include "core/pace.h"
 
+#include <stdlib.h>
+
 #include "base/parse.h"
 #include "base/str.h"
 #include "io/clock.h"
@@ -164,7 +166,7 @@ static void guard(void *data)
 	struct gate gate = {0};
 	bool slowed, alone;
 	ctx->sql = NULL; /* the monitor's */
-	log_open(ctx->config.instance.resource, "pace", NULL, NULL);
+	log_open(ctx->config.instance.resource, "pace", getenv("HA_LOGFACILITY"), NULL);
 	do {
 		pace_read(ctx, &pace);
 		slowed = pace.delay_us > 0;
