@@ -75,6 +75,7 @@ libcore_a_SOURCES = \
 	src/core/decide_start.c \
 	src/core/decision.c \
 	src/core/dialect.c \
+	src/core/dialect_grants.c \
 	src/core/facts.c \
 	src/core/foresee.c \
 	src/core/gtid.c \
