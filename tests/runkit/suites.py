@@ -87,10 +87,12 @@ TOPOLOGY = ("Pacemaker and the agent", "when the resource is unmanaged", "anothe
             "second site", "reads have an address", "replication is broken")
 SWITCHOVER = {
     "mysql": ("was degraded", "replication filter", "Pacemaker forgets"),      # its root has the newer Pacemaker
-    "mariadb": ("is open", "banned", "in the middle", "requests pause")}
+    "mariadb": ("is open", "banned", "in the middle", "requests pause", "another's row")}
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
 GREY = ("one write to a binary log", "locks a replica")
-LOAD = ("on every replica", "slow the primary", "a switchover under load", "to the slower")
+LOAD = {
+    "mysql": ("wait for each other",),
+    "mariadb": ("on every replica", "slow the primary", "want one row", "a switchover under load", "to the slower")}
 FAILOVER = {
     "mysql": ("kill -9", "a client waits", "standby", "behind the cluster's back", "SIGSTOP", "partition", "both replicas' servers",
               "needs no restart", "large transaction", "one server_id"),
@@ -121,8 +123,8 @@ SUITES = [
             suite("cluster/rejoin", "--server", server, "--moments", "4", "--seed", "1128"), 6, REJOIN[server]) for server in BOTH),
     *(Suite("switchover-" + server, "planned moves of the primary, and who may become one",
             suite("cluster/switchover", "--server", server), 4, SWITCHOVER[server]) for server in BOTH),
-    Suite("load-mariadb", "the primary dies, or is moved, while replicas have much to apply, or are locked",
-          suite("cluster/load", "--server", "mariadb"), 3, LOAD),
+    *(Suite("load-" + server, "the primary dies, or is moved, while replicas have much to apply, or are locked",
+            suite("cluster/load", "--server", server), 4, LOAD[server]) for server in BOTH),
     *(Suite("grey-" + server, "primaries and replicas that are half dead: their disks hang, are full or slow, or a client locks everybody out",
             suite("cluster/grey", "--server", server), 10, GREY, rare=server == "mysql") for server in BOTH),
     *(Suite("command-" + server, "what the command systole says of a cluster, and does with it",

@@ -89,7 +89,7 @@ TEST(a_sudden_peak_leaves_a_few_seconds_of_its_writes)
 		world.natural = 2000;
 		for (unsigned int second = 0; second < 60; second++) {
 			seconds_pass(&world, 1);
-			assert_in_range(world.written - world.applied[0], 0, 2 * world.natural);
+			assert_true(world.written - world.applied[0] <= 2 * world.natural);
 		}
 		assert_true(backlog_ms(&world) <= LIMIT_MS);
 		pace_clear(&world.pace);
