@@ -36,7 +36,7 @@ class Sysbench:
         self.lab.client(["mariadb", "--ssl", "--host", self.host, "--user=sbtest", "--password=sbtest-password", "--execute=DO 1"], check=True)
 
     def prepare(self) -> None:
-        install(["sysbench"])
+        install(["sysbench", "mariadb-client"])
         self.lab.sql(self.node or self.lab.primary(), ACCOUNT)
         self.log_in()
         done = self.lab.client_popen([*self.command, "prepare"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
