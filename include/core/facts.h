@@ -142,6 +142,7 @@ struct peer_facts {
 	struct gtid_set *applied; /* executed */
 	enum tri broken;	  /* YES: its applier has stopped with an error, so it hands over no more than it has applied */
 	enum tri reluctant;	  /* YES: others are to be promoted before it */
+	enum tri left;		  /* YES: its notification is over: it neither fetches nor attaches before the next action */
 	uint64_t data_epoch;	  /* as above, of applied */
 	enum tri data_epoch_known;
 	/* asked over SQL: the primary, and the node that a leaf is to replicate from; while there is no primary, the other site */

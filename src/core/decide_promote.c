@@ -103,12 +103,12 @@ static struct verdict check_quorum(const struct config *config, const struct fac
 	return verdict_done(OCF_ERR_GENERIC, "Corosync says that this node has no quorum");
 }
 
-/* Those that have taken part in the round attach by themselves: it is worth waiting for them, and for nobody else. */
+/* Those that have taken part in the round attach by themselves, unless they have left it: it is worth waiting for nobody else. */
 static uint64_t attaching(const struct facts *facts)
 {
 	uint64_t count = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
-		count += facts->peers[i].held && facts->peers[i].report_epoch == facts->promised;
+		count += facts->peers[i].held && facts->peers[i].report_epoch == facts->promised && facts->peers[i].left != TRI_YES;
 	return count;
 }
 

@@ -261,7 +261,11 @@ static struct verdict decide_voter(const struct config *config, const struct fac
 		if ((server_drained(server) == TRI_YES || server->applier_error) && facts->reported != TRI_YES &&
 		    (server->has_source == TRI_NO || server->receiver == THREAD_STOPPED))
 			return report_to(candidate);
-		return wait_for_others(facts, verdict_step(STEP_WAIT, "waits until %s has everything", candidate));
+		struct verdict wait = wait_for_others(facts, verdict_step(STEP_WAIT, "waits until %s has everything", candidate));
+		/* Not before its own report is final: the promotion may need that. */
+		if (wait.others && peer && reports_here(facts, peer, candidate) && peer->left == TRI_YES)
+			return verdict_done(OCF_SUCCESS, "%s has left the round: its promotion takes over what this node holds", candidate);
+		return wait;
 	}
 	/* Nothing will come of it, and what somebody has written to the candidate by hand would be here, too, and nowhere fit the other's data. */
 	const char *alone = bound_elsewhere(facts, peer);

@@ -224,6 +224,7 @@ static const struct fact_row peer_rows[] = {
     {"applied", FACT_SET, PEER(applied), NULL},
     {"broken", FACT_NAMES, PEER(broken), tri_names},
     {"reluctant", FACT_NAMES, PEER(reluctant), tri_names},
+    {"left", FACT_NAMES, PEER(left), tri_names},
     {"data_epoch", FACT_NUMBER, PEER(data_epoch), NULL},
     {"data_epoch_known", FACT_NAMES, PEER(data_epoch_known), tri_names},
     {"asked", FACT_NAMES, PEER(asked), tri_names},

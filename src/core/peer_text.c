@@ -119,6 +119,7 @@ void peer_report(struct peer_facts *peer, const struct fields *fields, enum gtid
 	str_set(&peer->report_candidate, fields_get(fields, "candidate"));
 	peer->broken = tri_of(str_equal(fields_get(fields, "broken"), "yes"));
 	peer->reluctant = tri_of(str_equal(fields_get(fields, "reluctant"), "yes"));
+	peer->left = tri_of(str_equal(fields_get(fields, "left"), "yes"));
 	peer->held = gtid_set_parse(flavour, fields_get(fields, "held"));
 	peer->applied = gtid_set_parse(flavour, fields_get(fields, "applied"));
 }

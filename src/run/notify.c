@@ -38,6 +38,8 @@ static struct verdict notify_round(struct context *ctx)
 	struct error ignored;
 	if (round_settled(&ctx->config, &facts))
 		(void)file_write(ctx->settled_file, ctx->config.instance.notify_promote, 0600, &ignored);
+	else if (!gives_way && facts.worker != TRI_YES)
+		publish_left(ctx);
 	facts_clear(&facts);
 	return verdict;
 }

@@ -228,6 +228,16 @@ void publish_report(struct context *ctx, const struct facts *facts, const char *
 		str_set(&ctx->reported, text);
 }
 
+void publish_left(struct context *ctx)
+{
+	struct error err;
+	if (str_empty(ctx->reported))
+		return;
+	_cleanup_free_ char *name = attr_name(ctx, "-report"), *text = str_printf("%s left=yes", ctx->reported);
+	if (cluster_attr_set(name, text, ATTR_PRIVATE, ctx->deadline_ms, &err))
+		log_warning("node attributes: %s", err.sentence);
+}
+
 void publish_no_report(struct context *ctx)
 {
 	struct error err;

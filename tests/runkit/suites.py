@@ -91,8 +91,8 @@ SWITCHOVER = {
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
 GREY = ("one write to a binary log", "locks a replica")
 LOAD = {
-    "mysql": ("wait for each other",),
-    "mariadb": ("on every replica", "slow the primary", "want one row", "a switchover under load", "to the slower")}
+    "mysql": ("wait for each other", "notification is over"),
+    "mariadb": ("on every replica", "slow the primary", "want one row", "cannot make them wait", "a switchover under load", "to the slower")}
 FAILOVER = {
     "mysql": ("kill -9", "a client waits", "standby", "behind the cluster's back", "SIGSTOP", "partition", "both replicas' servers",
               "needs no restart", "large transaction", "one server_id"),
