@@ -70,6 +70,8 @@ def recover(lab: Lab) -> None:
     for node in lab.nodes:
         lab.sql(node, "FLUSH LOCAL BINARY LOGS", timeout=PATIENCE_S)
     lab.wait_until(lambda: all(purge(lab, node.name) for node in lab.nodes), PATIENCE_S, "old binary logs to go")
+    for failure in lab.state().failures:
+        print(f"     Pacemaker saw an action fail in this trial: {failure}", flush=True)
     lab.cleanup()
 
 

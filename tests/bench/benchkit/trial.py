@@ -61,7 +61,7 @@ class VipProbe:
 
 def place(lab, on_dc):
     """Moves the role so that the primary's node is the DC, or is not; where that is not to be had, it stays."""
-    primary, dc = lab.primary(), lab.state().dc
+    primary, dc = lab.wait_settled(180, failures_ok=True), lab.state().dc      # after a cleanup nobody is known to be the primary for a moment
     if (primary == dc) == on_dc:
         return
     target = dc if on_dc else next(node.name for node in lab.nodes if node.name != dc)
