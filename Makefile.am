@@ -76,6 +76,7 @@ libcore_a_SOURCES = \
 	src/core/decision.c \
 	src/core/dialect.c \
 	src/core/dialect_grants.c \
+	src/core/dialect_text.c \
 	src/core/facts.c \
 	src/core/foresee.c \
 	src/core/gtid.c \
@@ -118,6 +119,8 @@ libio_a_SOURCES = \
 	src/io/cluster_wire.h \
 	src/io/disk.c \
 	src/io/files.c \
+	src/io/files_directories.c \
+	src/io/files_private.h \
 	src/io/knock.c \
 	src/io/resolve.c \
 	src/io/log.c \

@@ -1,10 +1,5 @@
 #include "core/dialect.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/parse.h"
 #include "base/str.h"
 
 /* Without those that are nobody's client: replication's own threads, the event scheduler, and we. */
@@ -562,65 +557,4 @@ const char *dialect_statement(const struct dialect *dialect, enum statement stat
 		if (dialect->statements[statement])
 			return dialect->statements[statement];
 	return NULL;
-}
-
-static bool number_read(const char **text, unsigned int *ret_number)
-{
-	uint64_t number;
-	if (!parse_digits(text, &number) || number > 9999)
-		return false;
-	*ret_number = (unsigned int)number;
-	return true;
-}
-
-bool server_version_parse(const char *text, struct server_version *ret)
-{
-	struct server_version v = {0};
-	const char *ver = strstr(text, "Ver ");
-	if (ver)
-		text = ver + 4;
-	/* MariaDB before 11 puts 5.5.5- in front on the wire, for old replicas. */
-	if (str_starts(text, "5.5.5-"))
-		text += 6;
-	if (!number_read(&text, &v.major) || *text++ != '.' || !number_read(&text, &v.minor) || *text++ != '.' ||
-	    !number_read(&text, &v.patch))
-		return false;
-	v.flavour = strstr(text, "MariaDB") ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
-	*ret = v;
-	return true;
-}
-
-static const char *arg_find(const struct statement_arg *args, size_t count, const char *name, size_t length)
-{
-	for (size_t i = 0; i < count; i++)
-		if (strlen(args[i].name) == length && strncmp(args[i].name, name, length) == 0)
-			return args[i].text;
-	return NULL;
-}
-
-char *statement_render(const char *text, const struct statement_arg *args, size_t count, char *(*quote)(void *context, const char *text),
-		       void *context)
-{
-	struct strbuf out = {0};
-	while (*text) {
-		size_t plain = strcspn(text, "{");
-		strbuf_addn(&out, text, plain);
-		text += plain;
-		if (!*text)
-			break;
-		size_t length = strcspn(text + 1, "}"), name_length = strcspn(text + 1, ":}");
-		const char *value = arg_find(args, count, text + 1, name_length);
-		if (!value || text[1 + length] != '}') {
-			strbuf_clear(&out);
-			return NULL;
-		}
-		if (name_length < length) {
-			strbuf_add(&out, value); /* {name:raw} */
-		} else {
-			_cleanup_free_ char *quoted = quote(context, value);
-			strbuf_add(&out, quoted);
-		}
-		text += length + 2;
-	}
-	return strbuf_take(&out);
 }

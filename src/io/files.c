@@ -1,6 +1,5 @@
 #include "io/files.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
@@ -13,31 +12,7 @@
 #include <unistd.h>
 
 #include "base/str.h"
-
-static void fd_closep(int *fd)
-{
-	if (*fd >= 0)
-		close(*fd);
-}
-#define _cleanup_close_ _cleanup_(fd_closep)
-
-static void dir_closep(DIR **dir)
-{
-	if (*dir)
-		closedir(*dir);
-}
-
-static enum ocf_code code_of_errno(int number)
-{
-	return number == EACCES || number == EPERM ? OCF_ERR_PERM : OCF_ERR_GENERIC;
-}
-
-static int fail_errno(struct error *err, const char *what, const char *path)
-{
-	int number = errno;
-
-	return error_set(err, code_of_errno(number), "cannot %s %s: %s", what, path, strerror(number));
-}
+#include "files_private.h"
 
 /* "/a/b" gives "/a"; "b" gives ".". */
 static char *parent_of(const char *path)
@@ -291,63 +266,6 @@ bool file_claim(const char *path, const char *claimed)
 	return rename(path, claimed) == 0;
 }
 
-/* Makes one directory below `parent` if it is missing. *ret_fd is open on what is there now. What we did not make ourselves may be a
- * symbolic link (/var/run); what we made is opened without following one and changed through its descriptor only. */
-static int make_one(int parent, const char *name, mode_t mode, uid_t uid, gid_t gid, int *ret_fd)
-{
-	_cleanup_close_ int fd = -1;
-	bool made = mkdirat(parent, name, 0700) == 0;
-
-	if (!made && errno != EEXIST)
-		return -1;
-	fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC | (made ? O_NOFOLLOW : 0));
-	if (fd < 0)
-		return -1;
-	if (made && (fchown(fd, uid, gid) < 0 || fchmod(fd, mode) < 0))
-		return -1;
-	*ret_fd = fd;
-	fd = -1;
-	return 0;
-}
-
-int dir_make(const char *path, mode_t mode, uid_t uid, gid_t gid, struct error *err)
-{
-	_cleanup_free_ char *names = str_dup(path);
-	_cleanup_close_ int at = open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	char *rest = NULL;
-
-	if (path[0] != '/')
-		return error_set(err, OCF_ERR_GENERIC, "cannot make the directory '%s': its path must begin with /", path);
-	for (char *name = strtok_r(names, "/", &rest); name; name = strtok_r(NULL, "/", &rest)) {
-		int next = -1;
-
-		if (make_one(at, name, mode, uid, gid, &next) < 0)
-			return error_set(err, code_of_errno(errno), "cannot make the directory %s (at '%s'): %s", path, name,
-					 strerror(errno));
-		close(at);
-		at = next;
-	}
-	return 0;
-}
-
-enum presence dir_is_empty(const char *path)
-{
-	_cleanup_(dir_closep) DIR *dir = opendir(path);
-
-	if (!dir)
-		return PRESENCE_UNKNOWN;
-	for (;;) {
-		struct dirent *entry;
-
-		errno = 0;
-		entry = readdir(dir);
-		if (!entry)
-			return errno ? PRESENCE_UNKNOWN : PRESENCE_YES;
-		if (entry->d_name[0] != '.' && !str_equal(entry->d_name, "lost+found"))
-			return PRESENCE_NO;
-	}
-}
-
 bool file_age_ms(const char *path, uint64_t *ret_age_ms)
 {
 	struct timespec now;
@@ -368,16 +286,6 @@ bool file_size(const char *path, uint64_t *ret_bytes)
 		return false;
 	*ret_bytes = (uint64_t)st.st_size;
 	return true;
-}
-
-int dir_sync_all(const char *path, struct error *err)
-{
-	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int rc = fd < 0 || syncfs(fd) < 0 ? fail_errno(err, "sync", path) : 0;
-
-	if (fd >= 0)
-		close(fd);
-	return rc;
 }
 
 enum presence path_exists(const char *path)
@@ -463,141 +371,4 @@ int account_ids(const char *user, const char *group, uid_t *ret_uid, gid_t *ret_
 	*ret_uid = pw->pw_uid;
 	*ret_gid = gr ? gr->gr_gid : pw->pw_gid;
 	return 0;
-}
-
-int dir_open(const char *path, int *ret_fd, struct error *err)
-{
-	*ret_fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	return *ret_fd < 0 ? fail_errno(err, "open the directory", path) : 0;
-}
-
-int dir_enter(int parent, const char *name, int *ret_fd, struct error *err)
-{
-	int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-
-	if (fd < 0 && (errno == ENOTDIR || errno == ELOOP))
-		return error_set(err, OCF_ERR_PERM, "%s is a link or a file and no directory: remove it", name);
-	if (fd < 0 && errno != ENOENT)
-		return fail_errno(err, "open the directory", name);
-	*ret_fd = fd;
-	return 0;
-}
-
-int dir_enter_made(int parent, const char *name, bool ours, int *ret_fd, struct error *err)
-{
-	_cleanup_close_ int fd = -1;
-	struct stat st;
-
-	if (mkdirat(parent, name, 0700) < 0 && errno != EEXIST)
-		return fail_errno(err, "make the directory", name);
-	if (dir_enter(parent, name, &fd, err) < 0)
-		return -1;
-	if (fd < 0 || fstat(fd, &st) < 0 || (ours && st.st_uid != geteuid()))
-		return error_set(err, OCF_ERR_PERM, "the directory %s was taken away or made by somebody else", name);
-	*ret_fd = fd;
-	fd = -1;
-	return 0;
-}
-
-char *entry_mounted(const char *path)
-{
-	_cleanup_(dir_closep) DIR *dir = opendir(path);
-	struct statx st;
-
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir))
-		if (entry->d_name[0] != '.' && statx(dirfd(dir), entry->d_name, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT, 0, &st) == 0 &&
-		    (st.stx_attributes & STATX_ATTR_MOUNT_ROOT))
-			return str_dup(entry->d_name);
-	return NULL;
-}
-
-/* Replaces nothing. Not every file system can promise that by itself (ZFS since 2.2); the caller holds the lock then. */
-static int entry_move(int from, int to, const char *name)
-{
-	struct stat st;
-
-	if (renameat2(from, name, to, name, RENAME_NOREPLACE) == 0)
-		return 0;
-	if (errno != EINVAL)
-		return -1;
-	if (fstatat(to, name, &st, AT_SYMLINK_NOFOLLOW) == 0)
-		errno = EEXIST;
-	return errno == ENOENT ? renameat(from, name, to, name) : -1;
-}
-
-static void names_free(char ***names)
-{
-	for (char **name = *names; name && *name; name++)
-		free(*name);
-	free(*names);
-}
-
-/* But those that begin with a dot, and lost+found. NULL: they cannot be read. */
-static char **entries_list(int from)
-{
-	int fd = openat(from, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	_cleanup_(dir_closep) DIR *dir = fd < 0 ? NULL : fdopendir(fd);
-	char **names = dir ? mem_alloc(sizeof(*names)) : NULL;
-	size_t count = 0;
-
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
-		if (entry->d_name[0] == '.' || str_equal(entry->d_name, "lost+found"))
-			continue;
-		names = mem_grow(names, count + 2, sizeof(*names));
-		names[count++] = str_dup(entry->d_name);
-	}
-	if (names)
-		names[count] = NULL;
-	/* It makes a data directory of the others: as long as it is missing, they are none. */
-	for (size_t i = 0; i + 1 < count; i++) {
-		char *name = names[i];
-
-		if (!str_equal(name, DATADIR_HEART))
-			continue;
-		names[i] = names[count - 1];
-		names[count - 1] = name;
-	}
-	return names;
-}
-
-int entries_move(int from, int to, struct error *err)
-{
-	_cleanup_(names_free) char **names = entries_list(from);
-	size_t moved = 0;
-
-	if (!names)
-		return fail_errno(err, "read", "what is to be moved");
-	while (names[moved] && entry_move(from, to, names[moved]) == 0)
-		moved++;
-	if (!names[moved])
-		return 0;
-	fail_errno(err, "move", names[moved]);
-	while (moved > 0 && entry_move(to, from, names[moved - 1]) == 0)
-		moved--;
-	return moved ? error_wrap(err, "%s cannot be moved back", names[moved - 1]) : -1;
-}
-
-static int remove_tree(int parent, const char *name, int depth)
-{
-	if (unlinkat(parent, name, 0) == 0)
-		return 0;
-	int fd = depth < 16 ? openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
-	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
-	if (!dir)
-		return -1;
-	int rc = 0;
-	for (struct dirent *entry = readdir(dir); entry && rc == 0; entry = readdir(dir))
-		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
-			rc = remove_tree(fd, entry->d_name, depth + 1);
-	closedir(dir);
-	return rc ? rc : unlinkat(parent, name, AT_REMOVEDIR);
-}
-
-int tree_remove(const char *dir, const char *name, struct error *err)
-{
-	_cleanup_close_ int parent = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-	if (parent < 0)
-		return fail_errno(err, "open", dir);
-	return remove_tree(parent, name, 0) ? fail_errno(err, "remove all of", name) : 0;
 }

@@ -1,0 +1,31 @@
+/* files_private.h - what files.c and files_directories.c share. */
+#ifndef SYSTOLE_IO_FILES_PRIVATE_H
+#define SYSTOLE_IO_FILES_PRIVATE_H
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "base/str.h"
+
+static inline void fd_closep(int *fd)
+{
+	if (*fd >= 0)
+		close(*fd);
+}
+#define _cleanup_close_ _cleanup_(fd_closep)
+
+static inline enum ocf_code code_of_errno(int number)
+{
+	return number == EACCES || number == EPERM ? OCF_ERR_PERM : OCF_ERR_GENERIC;
+}
+
+static inline int fail_errno(struct error *err, const char *what, const char *path)
+{
+	int number = errno;
+
+	return error_set(err, code_of_errno(number), "cannot %s %s: %s", what, path, strerror(number));
+}
+
+#endif
