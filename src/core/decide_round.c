@@ -85,6 +85,12 @@ static bool reports_here(const struct facts *facts, const struct peer_facts *pee
 	return peer->report_epoch == facts->promised && str_equal(peer->report_candidate, candidate) && peer->held;
 }
 
+/* Not with a report of the round before, as after a transition that was aborted: on a busy cluster its notification begins when this one is over. */
+static bool is_at_work(const struct facts *facts, const struct peer_facts *peer, const char *candidate)
+{
+	return takes_part(peer, candidate) && (!peer->held || peer->report_epoch >= facts->promised);
+}
+
 static bool worth_waiting(const struct config *config, const struct facts *facts, const char *candidate)
 {
 	for (size_t i = 0; i < facts->peer_count; i++) {
@@ -92,7 +98,7 @@ static bool worth_waiting(const struct config *config, const struct facts *facts
 		if (peer->role != ROLE_REPLICA || reports_here(facts, peer, candidate) ||
 		    !str_in_list(config->instance.notify_active, peer->name))
 			continue;
-		if (takes_part(peer, candidate) ? facts->patience_over != TRI_YES : facts->moment_over != TRI_YES)
+		if (is_at_work(facts, peer, candidate) ? facts->patience_over != TRI_YES : facts->moment_over != TRI_YES)
 			return true;
 	}
 	return false;
@@ -250,7 +256,7 @@ static struct verdict decide_voter(const struct config *config, const struct fac
 		return cut;
 	if (!peer || !reports_here(facts, peer, candidate) || !peer->applied || !gtid_set_contains(peer->applied, held)) {
 		/* An empty one is to be filled before clients may write, and that begins here: the moment is not enough for it. */
-		bool absent = facts->moment_over == TRI_YES && !(peer && takes_part(peer, candidate)) && !gtid_set_empty(held);
+		bool absent = facts->moment_over == TRI_YES && !(peer && is_at_work(facts, peer, candidate)) && !gtid_set_empty(held);
 		if (facts->patience_over == TRI_YES || absent)
 			return verdict_done(OCF_SUCCESS, "%s has not taken over what this node holds", candidate);
 		if (server->applier_error && facts->reported == TRI_YES)
