@@ -29,7 +29,7 @@
         ha_cluster_cluster_properties:
           - attrs:
               - {name: stonith-enabled, value: "true"}
-              - {name: load-threshold, value: "1000%"}
+              - {name: load-threshold, value: "10000%"}
               - {name: cluster-delay, value: "10s"}
               - {name: start-failure-is-fatal, value: "false"}
         ha_cluster_resource_defaults:

@@ -26,7 +26,7 @@ static const struct {
 	enum kind kind;
 	const char *text;
 } recommended[] = {
-    {KIND_PROPERTY, "load-threshold=1000%"},
+    {KIND_PROPERTY, "load-threshold=10000%"},
     {KIND_PROPERTY, "cluster-delay=10s"},
     {KIND_PROPERTY, "start-failure-is-fatal=false"},
     {KIND_DEFAULT, "resource-stickiness=1"},

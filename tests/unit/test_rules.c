@@ -86,7 +86,7 @@ static const struct {
     {"<cluster_property_set id=\"cib-bootstrap-options\">",
      "<cluster_property_set id=\"cib-bootstrap-options\">" PROPERTY("maintenance-mode", "true"),
      "maintenance-mode: true -> pcs property set maintenance-mode=false\n"},
-    {PROPERTY("load-threshold", "1000%"), "", "load-threshold: not set -> pcs property set load-threshold=1000%\n"},
+    {PROPERTY("load-threshold", "10000%"), "", "load-threshold: not set -> pcs property set load-threshold=10000%\n"},
     {PROPERTY("cluster-delay", "10s"), "", "cluster-delay: not set -> pcs property set cluster-delay=10s\n"},
     {"name=\"start-failure-is-fatal\" value=\"false\"", "name=\"start-failure-is-fatal\" value=\"true\"",
      "start-failure-is-fatal: true -> pcs property set start-failure-is-fatal=false\n"},
@@ -154,7 +154,7 @@ TEST(a_matter_of_taste_is_right)
 	static const struct {
 		const char *from, *to;
 	} tastes[] = {
-	    {PROPERTY("load-threshold", "1000%"), PROPERTY("load-threshold", "400%")},
+	    {PROPERTY("load-threshold", "10000%"), PROPERTY("load-threshold", "400%")},
 	    {PROPERTY("cluster-delay", "10s"), PROPERTY("cluster-delay", "60s")},
 	    {META("migration-threshold", "25"), META("migration-threshold", "3")},
 	    {OPERATION("stop", "0s", "120s", ""), OPERATION("stop", "0s", "900s", "")},
@@ -222,7 +222,7 @@ TEST(before_there_is_a_resource_the_cluster_is_looked_at)
 {
 	_cleanup_free_ char *found = findings("<cib><configuration><nodes/><resources/></configuration></cib>", NULL, true);
 	assert_string_equal(found, "fencing device: none -> pcs stonith create fence-NODE AGENT ... pcmk_host_list=NODE\n"
-				   "load-threshold: not set -> pcs property set load-threshold=1000%\n"
+				   "load-threshold: not set -> pcs property set load-threshold=10000%\n"
 				   "cluster-delay: not set -> pcs property set cluster-delay=10s\n"
 				   "start-failure-is-fatal: not set -> pcs property set start-failure-is-fatal=false\n");
 }

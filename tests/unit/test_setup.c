@@ -253,7 +253,7 @@ TEST(what_a_cluster_has_stays_as_it_is)
 	_cleanup_free_ char *commands = pcs_of(NODES, IPMI, "10.0.0.50/24",
 					       "<cib><nvpair id=\"a\" name=\"cluster-delay\" value=\"30s\"/>"
 					       "<nvpair id=\"b\" name=\"resource-stickiness\" value=\"100\"/></cib>");
-	has(commands, "load-threshold=1000%");
+	has(commands, "load-threshold=10000%");
 	lacks(commands, "cluster-delay");
 	lacks(commands, "resource-stickiness");
 }

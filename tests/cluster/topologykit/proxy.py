@@ -149,23 +149,11 @@ class Visits:
                 f"longest wait {max(self.times):.2f} s, median {1000 * statistics.median(self.times):.0f} ms")
 
 
-@contextlib.contextmanager
-def unthrottled(lab):
-    """Each node of the lab sees the load of all, and that of proxy and clients: for that Pacemaker would run one action at a time."""
-    threshold = ["crm_attribute", "--name", "load-threshold"]
-    before = lab.on_live_node([*threshold, "--query", "--quiet"]).stdout.strip()
-    lab.on_live_node([*threshold, "--update", f"{len(lab.nodes) * int(before.rstrip('%'))}%"])
-    try:
-        yield
-    finally:
-        lab.on_live_node([*threshold, "--update", before])
-
-
 def switched(count, behind, slow=0.0, pool=0):
     """Whoever connects for each request waits for a moment while the primary changes, and has no error. A connection that stays open has one."""
     def test(lab):
         lab.sql(lab.wait_settled(120, failures_ok=True), "CREATE TABLE IF NOT EXISTS lab.visits (id BIGINT PRIMARY KEY) ENGINE=InnoDB")
-        with unthrottled(lab), haproxy(lab, health=False) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
+        with haproxy(lab, health=False) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
             visits = Visits(lab, "127.0.0.1", WRITES, slow, pool) if behind else Visits(lab, lab.vip, 3306, slow, pool)
             try:
                 for _ in range(count):

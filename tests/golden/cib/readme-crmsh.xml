@@ -2,7 +2,7 @@
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair id="cib-bootstrap-options-load-threshold" name="load-threshold" value="1000%"/>
+        <nvpair id="cib-bootstrap-options-load-threshold" name="load-threshold" value="10000%"/>
         <nvpair id="cib-bootstrap-options-cluster-delay" name="cluster-delay" value="10s"/>
         <nvpair id="cib-bootstrap-options-start-failure-is-fat" name="start-failure-is-fatal" value="false"/>
       </cluster_property_set>
