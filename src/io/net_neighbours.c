@@ -97,10 +97,11 @@ static int say(int fd, enum saying saying, const struct net_link *link, const st
 	return sendto(fd, message.bytes, message.length, 0, &to.any, size) < 0 ? -1 : 0;
 }
 
-int net_announce(const struct net_link *link, const struct ip *ip, struct error *err)
+int net_announce(const struct net_link *link, const struct ip *ip, int *fd, struct error *err)
 {
-	_cleanup_close_ int fd = neighbours_open(link, ip, ip);
-	if (fd < 0 || say(fd, SAYING_ANNOUNCE, link, ip) || (ip->length == 4 && say(fd, SAYING_ANSWER, link, ip)))
+	if (*fd < 0)
+		*fd = neighbours_open(link, ip, ip);
+	if (*fd < 0 || say(*fd, SAYING_ANNOUNCE, link, ip) || (ip->length == 4 && say(*fd, SAYING_ANSWER, link, ip)))
 		return error_set(err, errno == EPERM ? OCF_ERR_PERM : OCF_ERR_GENERIC, "the neighbours of %s cannot be told: %s",
 				 link->name, strerror(errno));
 	return 0;

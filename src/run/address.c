@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/str.h"
 #include "core/address.h"
@@ -27,6 +28,7 @@ struct situation {
 	struct net_link link;
 	struct net_addresses addresses;
 	const struct net_address *held; /* NULL: it is not here */
+	int announce_fd;		/* open to the end: the process that goes on announcing is the last to close it */
 };
 
 /* An interface that is down has no routes that could name it, and keeps its addresses. */
@@ -56,7 +58,7 @@ static int look(struct situation *now, struct error *err)
 	struct net_routes routes = {0};
 	int rc = 0;
 	free(now->addresses.items);
-	*now = (struct situation){.config = config};
+	*now = (struct situation){.config = config, .announce_fd = now->announce_fd};
 	if (config->nic && net_link(config->nic, 0, &now->link, err))
 		return -1;
 	if (config->nic && !now->link.index)
@@ -122,7 +124,7 @@ static void announce_on(struct situation *now, uint64_t times)
 		now->addresses = (struct net_addresses){0};
 		if (net_addresses(&now->config->ip, &now->addresses, &ignored) || !address_find(now->config, now->place, &now->addresses))
 			return;
-		(void)net_announce(&now->link, &now->config->ip, &ignored);
+		(void)net_announce(&now->link, &now->config->ip, &now->announce_fd, &ignored);
 	}
 }
 
@@ -135,7 +137,7 @@ static void announce_rest(void *data)
 static void announce(struct situation *now)
 {
 	struct error err;
-	if (has_neighbours(now) && net_announce(&now->link, &now->config->ip, &err))
+	if (has_neighbours(now) && net_announce(&now->link, &now->config->ip, &now->announce_fd, &err))
 		log_warning("%s", err.sentence);
 }
 
@@ -261,7 +263,7 @@ void address_usage(void)
 int address_run(const char *name, char *const *env)
 {
 	struct address_config config = {0};
-	struct situation now = {.config = &config};
+	struct situation now = {.config = &config, .announce_fd = -1};
 	struct error err = {0};
 	size_t i = 0;
 	while (i < ARRAY_LENGTH(actions) && strcmp(actions[i].name, name) != 0)
@@ -277,6 +279,8 @@ int address_run(const char *name, char *const *env)
 	}
 	if (err.code != OCF_SUCCESS && err.code != OCF_NOT_RUNNING)
 		exit_reason_print(env, err.sentence);
+	if (now.announce_fd >= 0)
+		close(now.announce_fd);
 	free(now.addresses.items);
 	address_config_clear(&config);
 	log_close();
