@@ -337,7 +337,7 @@ uninstall-hook:
 	for module in $(module_LTLIBRARIES:.la=.so); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done
 
 # --- What the system does for it ---
-dist_pkgdata_DATA = src/packages/credentials
+dist_pkgdata_DATA = agents/metadata.dtd src/packages/credentials
 logrotatedir = $(sysconfdir)/logrotate.d
 dist_logrotate_DATA = src/packages/logrotate.d/systole
 tmpfilesdir = $(prefix)/lib/tmpfiles.d

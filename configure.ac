@@ -92,6 +92,7 @@ AC_DEFINE_UNQUOTED([SYSTOLE_DEFAULT_CONFIG], ["$with_default_config"], [Default 
 
 AC_DEFINE([SYSTOLE_RUNDIR], ["/run/systole"], [What need not survive a reboot: locks, sockets, start markers.])
 SYSTOLE_DEFINE_DIR([SYSTOLE_STATEDIR], [$localstatedir/lib/systole], [What must survive a reboot: the record.])
+SYSTOLE_DEFINE_DIR([SYSTOLE_DATADIR], [$datadir/systole], [Where the definition of the metadata is.])
 SYSTOLE_DEFINE_DIR([SYSTOLE_MODULEDIR], [$libdir/systole], [Where the modules (cluster.so and others) are loaded from.])
 
 # --- How it is compiled ---

@@ -8,13 +8,9 @@
 #include "base/str.h"
 #include "config.h"
 
-/* ocf-tester's DTD is older than OCF 1.1: the internal subset adds what it lacks. */
+/* Only ocf-tester reads that file. For each declaration that stood here instead, Pacemaker would log an error. */
 static const char prolog[] = "<?xml version=\"1.0\"?>\n"
-			     "<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\" [\n"
-			     "<!ATTLIST action name CDATA #REQUIRED>\n"
-			     "<!ATTLIST parameter unique-group CDATA #IMPLIED>\n"
-			     "<!ATTLIST parameter reloadable CDATA #IMPLIED>\n"
-			     "]>\n";
+			     "<!DOCTYPE resource-agent SYSTEM \"" SYSTOLE_DATADIR "/metadata.dtd\">\n";
 
 static const char *type_name(enum param_type type)
 {

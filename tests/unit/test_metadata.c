@@ -5,6 +5,7 @@
 #include <libxml/valid.h>
 #include <libxml/xpath.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "run/run.h"
@@ -19,13 +20,13 @@ static void quiet(void *context __attribute__((unused)), const char *fmt __attri
 
 static const struct agent_about *const agents[] = {&about_mysql, &about_address};
 
-static xmlDocPtr document(const struct agent_about *about, int flags)
+static xmlDocPtr document(const struct agent_about *about)
 {
 	_cleanup_free_ char *text = metadata_xml(about);
 	xmlDocPtr doc;
 
 	xmlSetGenericErrorFunc(NULL, quiet);
-	doc = xmlReadMemory(text, (int)strlen(text), DEFINITIONS "metadata.xml", NULL, flags | XML_PARSE_NONET);
+	doc = xmlReadMemory(text, (int)strlen(text), NULL, NULL, XML_PARSE_NONET);
 	assert_non_null(doc);
 	return doc;
 }
@@ -51,7 +52,7 @@ TEST(the_text_in_the_agent_is_what_the_tables_say)
 TEST(every_parameter_is_described_and_has_a_default)
 {
 	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
-		xmlDocPtr doc = document(agents[i], 0);
+		xmlDocPtr doc = document(agents[i]);
 		_cleanup_free_ char *named = str_printf("/resource-agent[@name='%s']/version[.='1.1']", agents[i]->name);
 		int n = (int)*agents[i]->param_count;
 
@@ -70,12 +71,23 @@ TEST(every_parameter_is_described_and_has_a_default)
 
 TEST(the_two_monitors_have_different_intervals)
 {
-	xmlDocPtr doc = document(&about_mysql, 0);
+	xmlDocPtr doc = document(&about_mysql);
 
 	assert_int_equal(count(doc, "//action[@name='monitor'][@role][@interval]"), 2);
 	assert_int_equal(count(doc, "//action[@name='monitor'][@interval = preceding::action[@name='monitor']/@interval]"), 0);
 	assert_int_equal(count(doc, "//action[@timeout]"), (int)about_mysql.action_count);
 	xmlFreeDoc(doc);
+}
+
+/* Pacemaker logs a "fatal assertion" for each, whenever it starts the resource. */
+TEST(the_metadata_declares_nothing_itself)
+{
+	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
+		xmlDocPtr doc = document(agents[i]);
+
+		assert_null(doc->intSubset->children);
+		xmlFreeDoc(doc);
+	}
 }
 
 /* As ocf-tester does it. A build host without resource-agents has no definitions to be valid for; tests/run, which installs them, counts
@@ -84,14 +96,20 @@ TEST(the_metadata_is_valid_for_the_installed_dtd)
 {
 	if (access(DEFINITIONS "ra-api-1.dtd", R_OK))
 		skip();
+	const char *source = getenv("srcdir");
+	_cleanup_free_ char *file = str_printf("%s/agents/metadata.dtd", source ? source : ".");
+	xmlDtdPtr dtd = xmlParseDTD(NULL, BAD_CAST file);
+
+	assert_non_null(dtd);
 	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
-		xmlDocPtr doc = document(agents[i], XML_PARSE_DTDLOAD);
+		xmlDocPtr doc = document(agents[i]);
 		xmlValidCtxtPtr context = xmlNewValidCtxt();
 
-		assert_int_equal(xmlValidateDocument(context, doc), 1);
+		assert_int_equal(xmlValidateDtd(context, doc, dtd), 1);
 		xmlFreeValidCtxt(context);
 		xmlFreeDoc(doc);
 	}
+	xmlFreeDtd(dtd);
 }
 
 static void attribute_remove(xmlNodePtr node, const char *name)
@@ -114,7 +132,7 @@ TEST(the_metadata_is_valid_for_the_installed_schema)
 	xmlRelaxNGPtr schema = xmlRelaxNGParse(parser);
 	assert_non_null(schema);
 	for (size_t i = 0; i < ARRAY_LENGTH(agents); i++) {
-		xmlDocPtr doc = document(agents[i], 0);
+		xmlDocPtr doc = document(agents[i]);
 		xmlRelaxNGValidCtxtPtr context = xmlRelaxNGNewValidCtxt(schema);
 
 		attribute_remove(xmlDocGetRootElement(doc), "reloadable");
@@ -199,6 +217,7 @@ int main(void)
 	    cmocka_unit_test(the_text_in_the_agent_is_what_the_tables_say),
 	    cmocka_unit_test(every_parameter_is_described_and_has_a_default),
 	    cmocka_unit_test(the_two_monitors_have_different_intervals),
+	    cmocka_unit_test(the_metadata_declares_nothing_itself),
 	    cmocka_unit_test(the_metadata_is_valid_for_the_installed_dtd),
 	    cmocka_unit_test(the_metadata_is_valid_for_the_installed_schema),
 	    cmocka_unit_test(the_metadata_has_the_actions_that_the_agent_has),
