@@ -175,9 +175,11 @@ void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 {
 	uint64_t ms = now->at_ms > before->at_ms ? now->at_ms - before->at_ms : 1, target_ms = limit_ms / 2,
 		 written = now->written > before->written ? now->written - before->written : 0;
+	bool newcomer = false; /* whether it keeps up, the next look says */
 	for (size_t i = 0; i < now->count; i++) {
 		struct pace_replica *one = &now->replicas[i];
 		const struct pace_replica *then = pace_find(before, one->name);
+		newcomer = newcomer || !then;
 		one->speed = then ? then->speed : 0;
 		if (then && one->seen)
 			one->speed = speed_now(then, one, written, ms);
@@ -186,7 +188,9 @@ void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 	}
 	const struct pace_replica *first = pace_first(now);
 	now->delay_us = now->count ? before->delay_us : 0;
-	if (!first || !first->speed || (!before->delay_us && !falls_behind(pace_find(before, first->name), first, target_ms)))
+	if (!first || !first->speed)
+		return;
+	if (!before->delay_us && (newcomer || !falls_behind(pace_find(before, first->name), first, target_ms)))
 		return;
 	/* As many clients as before, each waiting in proportion. */
 	uint64_t takes_us = before->delay_us + NATURAL_US, next_us = takes_us * (written * 1000 / ms) / commits_wanted(first, target_ms);

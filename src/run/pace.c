@@ -39,18 +39,18 @@ static void pace_write(const struct context *ctx, const struct pace *pace)
 		log_warning("%s", err.sentence);
 }
 
-/* Who votes, and where: as seen now, or by a monitor before this one. */
+/* Who votes, and where: as seen now, or by a monitor before this one. One that was missing then may be back, and keep up. */
 static void replicas_list(struct context *ctx, const struct facts *facts, const struct pace *before, struct pace *now)
 {
 	struct facts looked = {0};
-	if (facts->peers_known != TRI_YES && !before->count) {
+	if (facts->peers_known != TRI_YES && before->count + 1 < ctx->config.instance.clone_max) {
 		peers_observe(ctx, &looked);
 		facts = &looked;
 	}
 	if (facts->peers_known != TRI_YES)
 		for (size_t i = 0; i < before->count; i++)
 			(void)pace_add(now, before->replicas[i].name, before->replicas[i].address, before->replicas[i].port);
-	for (size_t i = 0; i < facts->peer_count; i++)
+	for (size_t i = 0; i < facts->peer_count && facts->peers_known == TRI_YES; i++)
 		if (facts->peers[i].role == ROLE_REPLICA)
 			(void)pace_add(now, facts->peers[i].name, facts->peers[i].address, facts->peers[i].port);
 	facts_clear(&looked);

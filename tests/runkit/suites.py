@@ -91,7 +91,7 @@ SWITCHOVER = {
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
 GREY = ("one write to a binary log", "locks a replica")
 LOAD = {
-    "mysql": ("wait for each other", "notification is over"),
+    "mysql": ("ten times slower", "wait for each other", "notification is over"),
     "mariadb": ("on every replica", "slow the primary", "want one row", "cannot make them wait", "a switchover under load", "to the slower")}
 FAILOVER = {
     "mysql": ("kill -9", "a client waits", "standby", "behind the cluster's back", "SIGSTOP", "partition", "both replicas' servers",

@@ -106,6 +106,24 @@ TEST(a_slow_replica_beside_a_fast_one_slows_nobody)
 	pace_clear(&world.pace);
 }
 
+TEST(a_replica_that_is_new_may_keep_up_until_the_next_look_says_otherwise)
+{
+	struct pace looks[] = {{.at_ms = 1000, .written = 1000}, {.at_ms = 2000, .written = 3000}, {.at_ms = 3000, .written = 5000}};
+	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++) {
+		for (size_t j = 0; j < (i ? REPLICAS : 1); j++) {
+			struct pace_replica *replica = pace_add(&looks[i], j ? "db3" : "db2", "10.0.0.2", 3306);
+			replica->seen = true;
+			replica->behind = 3 + 1800 * (i - j);
+		}
+		if (i)
+			pace_next(&looks[i - 1], &looks[i], LIMIT_MS);
+	}
+	assert_int_equal(looks[1].delay_us, 0);
+	assert_true(looks[2].delay_us > 0);
+	for (size_t i = 0; i < ARRAY_LENGTH(looks); i++)
+		pace_clear(&looks[i]);
+}
+
 TEST(commits_go_on_while_all_replicas_stand_still)
 {
 	struct world world = {.clients = 16, .natural = 2000, .speed = {500, 700}};
@@ -267,6 +285,7 @@ int main(void)
 	    cmocka_unit_test(the_backlog_is_bounded_and_commits_go_on_as_fast_as_the_replicas),
 	    cmocka_unit_test(a_sudden_peak_leaves_a_few_seconds_of_its_writes),
 	    cmocka_unit_test(a_slow_replica_beside_a_fast_one_slows_nobody),
+	    cmocka_unit_test(a_replica_that_is_new_may_keep_up_until_the_next_look_says_otherwise),
 	    cmocka_unit_test(commits_go_on_while_all_replicas_stand_still),
 	    cmocka_unit_test(nothing_is_slowed_any_more_once_the_load_has_gone),
 	    cmocka_unit_test(replicas_that_do_not_answer_change_nothing_and_without_any_none_is_waited_for),
