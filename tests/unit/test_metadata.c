@@ -121,7 +121,8 @@ static void attribute_remove(xmlNodePtr node, const char *name)
 	}
 }
 
-/* The schema that is installed is of OCF 1.0: what 1.1 added is taken out before. */
+/* The schema that is installed is of OCF 1.0: what 1.1 added is taken out before. Without resource-agents there is none, and tests/run
+ * counts that skip as a failure, too. */
 TEST(the_metadata_is_valid_for_the_installed_schema)
 {
 	static const char file[] = DEFINITIONS "metadata.rng";
