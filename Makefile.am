@@ -104,6 +104,7 @@ libio_a_SOURCES = \
 	include/io/cluster_module.h \
 	include/io/disk.h \
 	include/io/files.h \
+	include/io/kernel.h \
 	include/io/knock.h \
 	include/io/log.h \
 	include/io/log_module.h \
@@ -121,6 +122,7 @@ libio_a_SOURCES = \
 	src/io/files.c \
 	src/io/files_directories.c \
 	src/io/files_private.h \
+	src/io/kernel.c \
 	src/io/knock.c \
 	src/io/resolve.c \
 	src/io/log.c \
@@ -130,6 +132,8 @@ libio_a_SOURCES = \
 	src/io/proc.c \
 	src/io/proc_child.c \
 	src/io/proc_child.h \
+	src/io/proc_diag.c \
+	src/io/proc_diag.h \
 	src/io/proc_filter.c \
 	src/io/proc_filter.h \
 	src/io/proc_help.c \
@@ -295,9 +299,14 @@ moduledir = $(libdir)/systole
 module_LTLIBRARIES = cluster.la log.la
 MODULE_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(SANITIZE_CFLAGS) -fvisibility=hidden
 MODULE_LDFLAGS = $(HARDEN_LDFLAGS) $(SANITIZE_CFLAGS) -module -avoid-version -shared
+if HAVE_ATTRD_CALLS
+ATTRD_SOURCES = src/io/cluster_attrd.c src/io/cluster_attrd.h
+else
+ATTRD_SOURCES = src/io/cluster_attrd_xml.c src/io/cluster_attrd.h
+endif
 # Object files of its own, position independent: the layers' archives are not.
 cluster_la_SOURCES = src/io/cluster_cib.c src/io/cluster_cib.h src/io/cluster_instances.c src/io/cluster_instances.h \
-	src/io/cluster_pacemaker.c src/io/cluster_values.c $(BASE_SOURCES)
+	src/io/cluster_pacemaker.c src/io/cluster_values.c $(ATTRD_SOURCES) $(BASE_SOURCES)
 cluster_la_CPPFLAGS = $(AM_CPPFLAGS) $(CLUSTER_CFLAGS)
 cluster_la_CFLAGS = $(MODULE_CFLAGS)
 cluster_la_LDFLAGS = $(MODULE_LDFLAGS)
@@ -516,7 +525,7 @@ tests_unit_test_metadata_LDADD = $(LDADD) $(XML_LIBS)
 tests_unit_test_cib_SOURCES = src/io/cluster_cib.c src/io/cluster_values.c tests/unit/test_cib.c
 tests_unit_test_cib_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_cib_LDADD = libbase.a $(XML_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_quorum_SOURCES = src/io/cluster_cib.c src/io/cluster_instances.c src/io/cluster_values.c tests/unit/test_quorum.c
+tests_unit_test_quorum_SOURCES = $(ATTRD_SOURCES) src/io/cluster_cib.c src/io/cluster_instances.c src/io/cluster_values.c tests/unit/test_quorum.c
 tests_unit_test_quorum_CPPFLAGS = $(AM_CPPFLAGS) $(CLUSTER_CFLAGS)
 tests_unit_test_sql_SOURCES = $(SQL_SOURCES) tests/unit/test_sql.c
 tests_unit_test_sql_CPPFLAGS = $(AM_CPPFLAGS) $(CLIENT_CFLAGS)

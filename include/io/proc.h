@@ -55,9 +55,9 @@ char *proc_unit(const struct proc *proc);
 int proc_marker_write(const char *path, const struct proc *proc, struct error *err);
 int proc_marker_read(const char *path, struct proc *ret, struct error *err); /* ret->pid 0: no marker */
 
-/* Sends a signal through a pidfd after the start time was compared; dead already is success. */
+/* Sends a signal after the start time was compared; dead already is success. */
 int proc_signal(const struct proc *proc, int signal, struct error *err);
-/* Waits until it is dead (pidfd poll). False at the deadline. */
+/* Waits until it is dead. False at the deadline. */
 bool proc_wait_dead(const struct proc *proc, uint64_t deadline_ms);
 
 /* A bounded helper program: argv[0] is an absolute path, environment is only PATH, LANG=C and HOME (none that exists: no ~/.my.cnf), stdin is /dev/null or fd `input`,

@@ -14,11 +14,11 @@ uint64_t clock_now_ms(void)
 }
 
 /* An absolute end, so that signals cannot prolong a pause by rounding. */
-static struct timespec end_of(uint64_t ms)
+static struct timespec end_of(clockid_t clock, uint64_t ms)
 {
 	struct timespec end;
 
-	clock_gettime(CLOCK_MONOTONIC, &end);
+	clock_gettime(clock, &end);
 	end.tv_sec += (time_t)(ms / 1000);
 	end.tv_nsec += (long)(ms % 1000) * 1000000;
 	if (end.tv_nsec >= 1000000000) {
@@ -30,19 +30,26 @@ static struct timespec end_of(uint64_t ms)
 
 void clock_pause_ms(uint64_t ms)
 {
-	struct timespec end = end_of(ms);
+	struct timespec end = end_of(CLOCK_MONOTONIC, ms);
 
 	while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &end, NULL) == EINTR)
 		;
 }
 
+#if __GLIBC_PREREQ(2, 30)
+#define SEMAPHORE_CLOCK CLOCK_MONOTONIC
+#else /* a clock that is set back makes one wait longer, and a post still ends it */
+#define SEMAPHORE_CLOCK CLOCK_REALTIME
+#define sem_clockwait(sem, clock, end) sem_timedwait(sem, end)
+#endif
+
 bool clock_posted_within(sem_t *sem, uint64_t ms)
 {
-	struct timespec end = end_of(ms);
+	struct timespec end = end_of(SEMAPHORE_CLOCK, ms);
 	int rc;
 
 	do
-		rc = sem_clockwait(sem, CLOCK_MONOTONIC, &end);
+		rc = sem_clockwait(sem, SEMAPHORE_CLOCK, &end);
 	while (rc && errno == EINTR);
 	return rc == 0;
 }

@@ -1,5 +1,6 @@
 /* The speaker: the process in which the module works, see cluster.c. */
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
@@ -11,6 +12,7 @@
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/cluster_module.h"
+#include "io/kernel.h"
 #include "io/log.h"
 
 #define SPEAKER_FD 3
@@ -207,9 +209,7 @@ static void speaker_detach(int fd, pid_t agent)
 	null = open("/dev/null", O_RDWR);
 	for (int standard = 0; standard <= 2; standard++)
 		dup2(null, standard);
-	if (close_range(SPEAKER_FD + 1, ~0u, 0) < 0)
-		for (int other = SPEAKER_FD + 1; other < (int)sysconf(_SC_OPEN_MAX); other++)
-			close(other);
+	(void)kernel_close_range(SPEAKER_FD + 1, INT_MAX);
 	environment_reduce();
 }
 

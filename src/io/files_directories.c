@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -118,15 +119,28 @@ int dir_enter_made(int parent, const char *name, bool ours, int *ret_fd, struct 
 	return 0;
 }
 
+/* The number of the mount that an entry lies in; -1: not known. statx() has it from Linux 5.8 on only. */
+static int mount_of(int parent, const char *name)
+{
+	_cleanup_close_ int fd = openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	_cleanup_free_ char *path = str_printf("/proc/self/fdinfo/%d", fd), *text = NULL;
+	const char *line = file_read(path, 4096, &text, NULL) == 0 && text ? strstr(text, "mnt_id:") : NULL;
+	int number;
+
+	return line && sscanf(line, "mnt_id: %d", &number) == 1 ? number : -1;
+}
+
 char *entry_mounted(const char *path)
 {
 	_cleanup_(dir_closep) DIR *dir = opendir(path);
-	struct statx st;
+	int own = dir ? mount_of(dirfd(dir), ".") : -1;
 
-	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir))
-		if (entry->d_name[0] != '.' && statx(dirfd(dir), entry->d_name, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT, 0, &st) == 0 &&
-		    (st.stx_attributes & STATX_ATTR_MOUNT_ROOT))
+	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
+		int its = entry->d_name[0] == '.' ? -1 : mount_of(dirfd(dir), entry->d_name);
+
+		if (its >= 0 && its != own)
 			return str_dup(entry->d_name);
+	}
 	return NULL;
 }
 

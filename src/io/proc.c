@@ -4,19 +4,18 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/parse.h"
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/kernel.h"
 #include "proc_child.h"
 
 enum look {
@@ -28,6 +27,7 @@ enum look {
 struct look_stat {
 	char state;
 	pid_t session;
+	int threads;
 	uint64_t cpu_ticks;
 	uint64_t start_time;
 };
@@ -71,33 +71,13 @@ static enum look look_at(pid_t pid, struct look_stat *ret)
 		return look;
 	/* The name in parentheses is the program's choice and may contain anything, ") R 1" too. */
 	rest = strrchr(text, ')');
-	if (!rest || sscanf(rest, ") %c %*d %*d %d %*d %*d %*u %*u %*u %*u %*u %" SCNu64 " %" SCNu64 " %*d %*d %*d %*d %*d %*d %" SCNu64,
-			    &seen.state, &session, &user, &system_, &seen.start_time) != 5)
+	if (!rest || sscanf(rest, ") %c %*d %*d %d %*d %*d %*u %*u %*u %*u %*u %" SCNu64 " %" SCNu64 " %*d %*d %*d %*d %d %*d %" SCNu64,
+			    &seen.state, &session, &user, &system_, &seen.threads, &seen.start_time) != 6)
 		return LOOK_UNKNOWN;
 	seen.session = session;
 	seen.cpu_ticks = user + system_;
 	*ret = seen;
 	return LOOK_SEEN;
-}
-
-/* glibc has these since 2.36 only. */
-static int pidfd_of(pid_t pid)
-{
-	return (int)syscall(SYS_pidfd_open, pid, 0);
-}
-
-/* A pidfd becomes readable when the last thread is gone. The state Z alone says that the first one is: a server in an unfinished disk
- * write can be Z for minutes and still hold its files and its lock. */
-static bool all_threads_ended(pid_t pid)
-{
-	struct pollfd poll_fd = {.fd = pidfd_of(pid), .events = POLLIN};
-	bool ended;
-
-	if (poll_fd.fd < 0)
-		return errno == ESRCH || errno == EINVAL;
-	ended = poll(&poll_fd, 1, 0) == 1;
-	close(poll_fd.fd);
-	return ended;
 }
 
 enum proc_state proc_state(const struct proc *proc)
@@ -114,8 +94,10 @@ enum proc_state proc_state(const struct proc *proc)
 	}
 	if (seen.start_time != proc->start_time)
 		return PROC_DEAD;
+	/* The state alone says that the first thread is gone: a server in an unfinished disk write can be Z for minutes and still hold its
+	 * files and its lock. */
 	if (seen.state == 'Z' || seen.state == 'X')
-		return all_threads_ended(proc->pid) ? PROC_DEAD : PROC_ALIVE;
+		return seen.threads <= 1 ? PROC_DEAD : PROC_ALIVE;
 	return seen.state == 'T' ? PROC_STOPPED : PROC_ALIVE;
 }
 
@@ -369,45 +351,19 @@ int proc_marker_read(const char *path, struct proc *ret, struct error *err)
 
 /* --- Signals --- */
 
-/* *ret_fd -1: it is dead. The pidfd is opened first and the identity compared after: from then on no reused pid can be meant. */
-static int open_identified(const struct proc *proc, int *ret_fd, struct error *err)
-{
-	int fd;
-
-	*ret_fd = -1;
-	if (proc->pid <= 0)
-		return 0;
-	fd = pidfd_of(proc->pid);
-	if (fd < 0 && (errno == ESRCH || errno == EINVAL))
-		return 0;
-	if (fd < 0)
-		return error_set(err, OCF_ERR_GENERIC, "cannot get hold of the process %ld: %s%s", (long)proc->pid, strerror(errno),
-				 errno == ENOSYS ? " (Linux 5.3 or later is needed)" : "");
-	switch (proc_state(proc)) {
-	case PROC_UNKNOWN:
-		close(fd);
-		return error_set(err, OCF_ERR_GENERIC, "cannot tell which process %ld is: /proc cannot be read", (long)proc->pid);
-	case PROC_DEAD:
-		close(fd);
-		return 0;
-	case PROC_ALIVE:
-	case PROC_STOPPED:
-		break;
-	}
-	*ret_fd = fd;
-	return 0;
-}
-
+/* The pidfd is opened first and the identity compared after: from then on no reused pid can be meant. Where the kernel has no pidfd, all
+ * other numbers would have to be given away between the comparison and the signal. */
 int proc_signal(const struct proc *proc, int signal, struct error *err)
 {
-	int fd, number;
+	_cleanup_close_ int fd = kernel_pidfd_open(proc->pid);
+	enum proc_state state = proc_state(proc);
+	int number;
 
-	if (open_identified(proc, &fd, err) < 0)
-		return -1;
-	if (fd < 0)
+	if (state == PROC_UNKNOWN)
+		return error_set(err, OCF_ERR_GENERIC, "cannot tell which process %ld is: /proc cannot be read", (long)proc->pid);
+	if (state == PROC_DEAD)
 		return 0;
-	number = syscall(SYS_pidfd_send_signal, fd, signal, NULL, 0) < 0 ? errno : 0;
-	close(fd);
+	number = (fd >= 0 ? kernel_pidfd_signal(fd, signal) : kill(proc->pid, signal)) < 0 ? errno : 0;
 	if (number && number != ESRCH)
 		return error_set(err, number == EPERM ? OCF_ERR_PERM : OCF_ERR_GENERIC, "cannot send %s to the process %ld: %s",
 				 strsignal(signal), (long)proc->pid, strerror(number));
@@ -416,15 +372,11 @@ int proc_signal(const struct proc *proc, int signal, struct error *err)
 
 bool proc_wait_dead(const struct proc *proc, uint64_t deadline_ms)
 {
-	int fd;
+	_cleanup_close_ int fd = kernel_pidfd_open(proc->pid);
+	enum proc_state state = proc_state(proc);
 
-	if (open_identified(proc, &fd, NULL) == 0) {
-		bool dead = fd < 0 || child_wait_readable(fd, deadline_ms);
-
-		if (fd >= 0)
-			close(fd);
-		return dead;
-	}
+	if (fd >= 0 && (state == PROC_ALIVE || state == PROC_STOPPED))
+		return child_wait_readable(fd, deadline_ms);
 	while (proc_state(proc) != PROC_DEAD) {
 		if (clock_left_ms(deadline_ms) == 0)
 			return false;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <limits.h>
 #include <poll.h>
 #include <pwd.h>
 #include <sched.h>
@@ -11,11 +12,11 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "io/clock.h"
+#include "io/kernel.h"
 
 /* HOME is no real one: MySQL's and MariaDB's programs, the server too, read $HOME/.my.cnf. */
 #define ENVIRONMENT "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C", "HOME=/nonexistent"
@@ -112,7 +113,7 @@ static bool arrange_descriptors(const struct child *child)
 			return false;
 	if (raised[3] < 0)
 		close(3);
-	return dup3(raised[4], 4, O_CLOEXEC) == 4 && close_range(5, ~0U, 0) == 0;
+	return dup3(raised[4], 4, O_CLOEXEC) == 4 && kernel_close_range(5, INT_MAX);
 }
 
 static bool change_account(const struct child *child)
@@ -257,18 +258,24 @@ bool child_wait_readable(int fd, uint64_t deadline_ms)
 	}
 }
 
+bool child_has_ended(const struct child *child)
+{
+	siginfo_t info = {0};
+
+	return waitid(P_PID, (id_t)child->pid, &info, WEXITED | WNOHANG | WNOWAIT) < 0 ? errno == ECHILD : info.si_pid != 0;
+}
+
 void child_kill(struct child *child)
 {
-	int pidfd = (int)syscall(SYS_pidfd_open, child->pid, 0);
+	uint64_t deadline_ms = clock_now_ms() + 1000;
 
 	fd_closep(&child->gate_fd);
 	fd_closep(&child->status_fd);
 	/* Not reaped yet, so neither number can mean somebody else. A helper leads its group, a server its session's group. */
 	kill(-child->pid, SIGKILL);
 	kill(child->pid, SIGKILL);
-	if (pidfd < 0 || child_wait_readable(pidfd, clock_now_ms() + 1000))
-		waitpid(child->pid, NULL, pidfd < 0 ? WNOHANG : 0);
-	fd_closep(&pidfd);
+	while (waitpid(child->pid, NULL, WNOHANG) == 0 && clock_left_ms(deadline_ms) > 0)
+		clock_pause_ms(1);
 }
 
 /* The program is not there, or is none; anything else may be over in a moment: no memory or process is left, or a package is being installed. */

@@ -38,6 +38,8 @@ int child_start(struct child *child, struct error *err);
 void child_release(struct child *child);
 /* Returns when the program runs; -1: it does not, and the child is gone. */
 int child_confirm(struct child *child, uint64_t deadline_ms, struct error *err);
+/* It is not reaped by this. */
+bool child_has_ended(const struct child *child);
 /* Kills and reaps. Bounded: a process that cannot die is left to init. */
 void child_kill(struct child *child);
 

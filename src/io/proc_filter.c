@@ -8,6 +8,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#ifndef BPF_JMP32 /* Linux 5.1 */
+#define BPF_JMP32 0x06
+#endif
+
 enum {
 	ADDRESSES_MAX = 16,
 	CODE_MAX = 16 + ADDRESSES_MAX * 14,

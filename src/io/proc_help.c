@@ -6,12 +6,12 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/str.h"
 #include "io/clock.h"
+#include "io/kernel.h"
 #include "io/proc.h"
 #include "proc_child.h"
 
@@ -27,7 +27,7 @@ struct capture {
 struct run {
 	const char *name;
 	struct child child;
-	int pidfd;
+	int pidfd; /* -1: this kernel has none, and its end is looked for */
 	struct capture out, err;
 	bool ended;
 	int status;
@@ -136,9 +136,7 @@ static int run_start(struct run *run, const struct proc_helper *helper, int inpu
 		return -1;
 	}
 	run->child.argv = NULL;
-	run->pidfd = (int)syscall(SYS_pidfd_open, run->child.pid, 0);
-	if (run->pidfd < 0)
-		return error_set(err, OCF_ERR_GENERIC, "cannot watch %s: %s", run->name, strerror(errno));
+	run->pidfd = kernel_pidfd_open(run->child.pid);
 	return 0;
 }
 
@@ -178,6 +176,8 @@ static void run_reap(struct run *run)
 }
 
 enum {
+	ENDING_MS = 2, /* between two looks for the end of one that has closed its output */
+	RUNNING_MS = 100,
 	CONNECTS_MS = 500,
 	WATCH_MS = 5000,
 	REST_MS = 3600000,
@@ -206,6 +206,12 @@ static int runs_tend(struct run *runs, size_t count, uint64_t left_ms)
 		if (!runs[i].ended && runs[i].helper->watch) {
 			run_watch(&runs[i]);
 			rest_ms = rest_ms < WATCH_MS ? rest_ms : WATCH_MS;
+		}
+		if (!runs[i].ended && runs[i].pidfd < 0) {
+			uint64_t look_ms = runs[i].err.fd < 0 ? ENDING_MS : RUNNING_MS;
+
+			left_ms = left_ms < look_ms ? left_ms : look_ms;
+			continue;
 		}
 		if (runs[i].ended || !runs[i].remote_port)
 			continue;
@@ -257,7 +263,7 @@ static int runs_wait(struct run *runs, size_t count, uint64_t deadline_ms)
 				continue;
 			capture_read(&runs[i].out);
 			capture_read(&runs[i].err);
-			if (child_wait_readable(runs[i].pidfd, 0))
+			if (child_has_ended(&runs[i].child))
 				run_reap(&runs[i]);
 		}
 	}

@@ -8,11 +8,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/str.h"
+#include "io/kernel.h"
+#include "proc_diag.h"
 #include "proc_filter.h"
 
 #define INODES_MAX 16
@@ -101,7 +102,7 @@ static unsigned int each_socket(const struct proc *proc, int pidfd, const unsign
 			continue;
 		link[n] = '\0';
 		bool wanted = is_one_of(link, inodes, count);
-		int copy = wanted && what ? pidfd_getfd(pidfd, (int)strtol(entry->d_name, NULL, 10), 0) : -1;
+		int copy = wanted && what ? kernel_pidfd_getfd(pidfd, (int)strtol(entry->d_name, NULL, 10)) : -1;
 		done += wanted && !what;
 		if (copy >= 0) {
 			done += what(copy, with);
@@ -123,7 +124,7 @@ static unsigned int each_connection(const struct proc *proc, unsigned int port, 
 		count = connections(proc->pid, "tcp6", port, state, inodes);
 	if (count == 0)
 		return 0;
-	int pidfd = pidfd_open(proc->pid, 0);
+	int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd >= 0 && proc_state(proc) == PROC_ALIVE)
 		done = each_socket(proc, pidfd, inodes, count, what, with);
 	if (pidfd >= 0)
@@ -144,8 +145,7 @@ static bool socket_sent(int fd, void *bytes)
 uint64_t proc_sent(const struct proc *proc, unsigned int port)
 {
 	uint64_t bytes = 0;
-	(void)each_connection(proc, port, STATE_CONNECTED, socket_sent, &bytes);
-	return bytes;
+	return each_connection(proc, port, STATE_CONNECTED, socket_sent, &bytes) ? bytes : diag_sent(port);
 }
 
 unsigned int proc_end_connects(const struct proc *proc, unsigned int port)
@@ -161,7 +161,7 @@ unsigned int proc_watch_connections(const struct proc *proc, unsigned int port)
 unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, uint64_t until_ms)
 {
 	unsigned int done = 0;
-	int filter = filter_load(addresses, until_ms), pidfd = filter >= 0 ? pidfd_open(proc->pid, 0) : -1;
+	int filter = filter_load(addresses, until_ms), pidfd = filter >= 0 ? kernel_pidfd_open(proc->pid) : -1;
 	if (pidfd >= 0 && proc_state(proc) == PROC_ALIVE)
 		done = each_socket(proc, pidfd, NULL, 0, socket_filter, &filter);
 	if (pidfd >= 0)
@@ -222,7 +222,7 @@ static bool socket_has_newcomer(int fd, void *with)
 bool proc_has_newcomers(const struct proc *proc, const char *addresses, uint64_t heard_ms)
 {
 	struct newcomers wanted = {addresses, heard_ms};
-	int pidfd = pidfd_open(proc->pid, 0);
+	int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd < 0)
 		return false;
 	bool has = proc_state(proc) == PROC_ALIVE && each_socket(proc, pidfd, NULL, 0, socket_has_newcomer, &wanted) > 0;

@@ -102,7 +102,6 @@ __attribute__((noreturn)) static void run_worker(int gate, int null, int log, co
 	close(gate);
 	if (setsid() < 0 || dup2(null, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0)
 		_exit(127);
-	close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
 	result = work(data);
 	fflush(NULL);
 	remove_own_marker(marker);

@@ -3,6 +3,7 @@
 #include "io/disk.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,6 +11,7 @@
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/kernel.h"
 #include "io/proc.h"
 #include "run/run.h"
 #include "run/server.h"
@@ -132,7 +134,7 @@ static void try_all(void *data)
 {
 	const struct errand *errand = data;
 	/* Of the connections that the action has: they must end with it, however long this takes. */
-	(void)close_range(3, ~0U, 0);
+	(void)kernel_close_range(3, INT_MAX);
 	for (const char *const *directory = errand->directories; *directory; directory++) {
 		_cleanup_(trial_clear) struct trial trial = {.directory = str_dup(*directory)};
 		if (!try_one(errand, &trial, directory[1]))

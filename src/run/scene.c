@@ -2,6 +2,7 @@
  * well, on the same disk. No statement of a client's is in it, for that may have a password. */
 #include <dirent.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +13,7 @@
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/kernel.h"
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/run.h"
@@ -178,8 +180,8 @@ static void scene_write(void *data)
 	time_t now = time(NULL);
 	struct tm tm;
 	/* The action's connections are not this process's, and must end with the action. */
-	(void)close_range(3, (unsigned int)scene->end - 1, 0);
-	(void)close_range((unsigned int)scene->end + 1, ~0U, 0);
+	(void)kernel_close_range(3, scene->end - 1);
+	(void)kernel_close_range(scene->end + 1, INT_MAX);
 	ctx->sql = NULL;
 	older_move(ctx);
 	_cleanup_free_ char *path = path_of(ctx, 1);
