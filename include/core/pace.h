@@ -11,6 +11,7 @@ struct pace_replica {
 	char *name, *address;
 	uint64_t port;
 	bool seen;	 /* it has answered this time */
+	bool missed;	 /* it was asked, and has not */
 	uint64_t behind; /* transactions of the primary that it has not applied */
 	uint64_t speed;	 /* so many a second it applies; 0: not known yet */
 };

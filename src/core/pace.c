@@ -13,6 +13,7 @@ enum {
 	PEAK_LEAST = 100,  /* transactions */
 	STEP_MOST = 16,	   /* times as long as before */
 	DELAY_MAX_US = 500000,
+	DELAY_STEP_US = 10, /* MySQL 5.7.20 counts a delay down in tenths of it, and waits for ever when they do not come out even */
 	MOMENT_MS = 250, /* that a successor may have to apply while nobody can write */
 };
 
@@ -50,8 +51,9 @@ char *pace_format(const struct pace *pace)
 		    (unsigned long long)pace->slowed_ms);
 	for (size_t i = 0; i < pace->count; i++) {
 		const struct pace_replica *one = &pace->replicas[i];
-		strbuf_addf(&out, "name=%s address=%s port=%llu behind=%llu speed=%llu\n", one->name, one->address,
-			    (unsigned long long)one->port, (unsigned long long)one->behind, (unsigned long long)one->speed);
+		strbuf_addf(&out, "name=%s address=%s port=%llu behind=%llu speed=%llu%s\n", one->name, one->address,
+			    (unsigned long long)one->port, (unsigned long long)one->behind, (unsigned long long)one->speed,
+			    one->missed ? " missed=yes" : "");
 	}
 	return strbuf_take(&out);
 }
@@ -75,6 +77,7 @@ static bool replica_parse(const struct fields *fields, struct pace *pace)
 	struct pace_replica *one = pace_add(pace, name, address, port);
 	one->behind = behind;
 	one->speed = speed;
+	one->missed = fields_get(fields, "missed") != NULL;
 	return true;
 }
 
@@ -175,11 +178,12 @@ void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 {
 	uint64_t ms = now->at_ms > before->at_ms ? now->at_ms - before->at_ms : 1, target_ms = limit_ms / 2,
 		 written = now->written > before->written ? now->written - before->written : 0;
-	bool newcomer = false; /* whether it keeps up, the next look says */
+	bool newcomer = false; /* or one that is late with an answer for once: whether it keeps up, the next look says */
 	for (size_t i = 0; i < now->count; i++) {
 		struct pace_replica *one = &now->replicas[i];
 		const struct pace_replica *then = pace_find(before, one->name);
-		newcomer = newcomer || !then;
+		one->missed = limit_ms && !one->seen;
+		newcomer = newcomer || !then || (one->missed && !then->missed);
 		one->speed = then ? then->speed : 0;
 		if (then && one->seen)
 			one->speed = speed_now(then, one, written, ms);
@@ -199,6 +203,7 @@ void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 	if (next_us < takes_us / 2)
 		next_us = takes_us / 2;
 	now->delay_us = next_us > DELAY_MAX_US ? DELAY_MAX_US : next_us > NATURAL_US + NATURAL_US / 4 ? next_us - NATURAL_US : 0;
+	now->delay_us -= now->delay_us % DELAY_STEP_US;
 }
 
 /* With commits at half its speed it takes twice as long as without any. */

@@ -279,6 +279,39 @@ TEST(anything_else_is_no_pace_at_all)
 	assert_true(taken > 0 && taken < 20000);
 }
 
+TEST(every_delay_is_a_multiple_of_ten)
+{
+	struct world world = {.clients = 16, .natural = 2000, .speed = {500, 700}};
+	for (unsigned int second = 0; second < 60; second++) {
+		seconds_pass(&world, 1);
+		assert_int_equal(world.pace.delay_us % 10, 0);
+	}
+	assert_true(world.pace.delay_us > 0);
+	pace_clear(&world.pace);
+}
+
+/* On a busy machine a login takes longer than the monitor waits. */
+TEST(one_late_answer_of_the_fast_replica_slows_nobody_and_a_second_one_does)
+{
+	struct world world = {.clients = 16, .natural = 2000, .speed = {200, 2500}};
+	seconds_pass(&world, 30);
+	for (unsigned int missed = 1; missed <= 2; missed++) {
+		load_run(&world);
+		struct pace next = {.at_ms = world.now_ms, .written = world.written};
+		struct pace_replica *slow = pace_add(&next, "db2", "10.0.0.2", 3306);
+		slow->seen = true;
+		slow->behind = world.written - world.applied[0];
+		(void)pace_add(&next, "db3", "10.0.0.3", 3306);
+		pace_next(&world.pace, &next, LIMIT_MS);
+		assert_int_equal(next.delay_us > 0, missed == 2);
+		_cleanup_free_ char *kept = pace_format(&next);
+		pace_clear(&next);
+		pace_clear(&world.pace);
+		assert_true(pace_parse(kept, &world.pace));
+	}
+	pace_clear(&world.pace);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -295,6 +328,8 @@ int main(void)
 	    cmocka_unit_test(nothing_is_slowed_for_one_that_is_ready_or_would_not_be_in_time),
 	    cmocka_unit_test(what_a_monitor_leaves_comes_back_as_it_was),
 	    cmocka_unit_test(anything_else_is_no_pace_at_all),
+	    cmocka_unit_test(every_delay_is_a_multiple_of_ten),
+	    cmocka_unit_test(one_late_answer_of_the_fast_replica_slows_nobody_and_a_second_one_does),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
