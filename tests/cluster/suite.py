@@ -16,6 +16,7 @@ RECOVERY = 120      # seconds for the whole cluster to be healthy again after a 
 
 # tests/bench/times sets it: how many times as long as on the machine that the limits were made for everything takes here.
 PACE = float(os.environ.get("SYSTOLE_PACE", "inf"))
+BENCHMARK = "SYSTOLE_PACE" in os.environ        # then the tests run, too, whose verdict needs a machine with time to spare
 
 
 class Broken(Exception):
