@@ -8,7 +8,7 @@ EXTRA_DIST = autogen.sh .clang-format \
 	doc/faulty-disks.md doc/fencing-and-quorum.md doc/files.md doc/glossary.md doc/haproxy.cfg doc/systole-reads doc/install.md doc/load.md \
 	doc/messages.md doc/nodes.md doc/non-voting-replicas.md doc/operations.md doc/parameters.md doc/protocol-proof.md \
 	doc/protocol.md doc/provisioning.md doc/second-site.md doc/server-options.md doc/status.md doc/switchover.md \
-	doc/existing-data.md doc/protocol-changes.md doc/troubleshooting.md doc/upgrades.md \
+	doc/existing-data.md doc/protocol-changes.md doc/troubleshooting.md doc/upgrades.md doc/systems.md \
 	src/packages/deb src/packages/debian src/packages/resource-agents-systole.spec.in src/packages/rpmlint.toml src/packages/stamp \
 	tests/fuzz/fuzz.h tests/fuzz/seeds tests/golden tests/layers tests/manual tests/README.md tests/unit/network.h \
 	tests/unit/unit.h
@@ -93,6 +93,8 @@ libcore_a_SOURCES = \
 	src/core/record.c \
 	src/core/setup.c \
 	src/core/setup_answers.c \
+	src/core/setup_braces.c \
+	src/core/setup_braces.h \
 	src/core/setup_words.c \
 	src/core/setup_words.h \
 	src/core/tail.c \
@@ -139,6 +141,9 @@ libio_a_SOURCES = \
 	src/io/proc_help.c \
 	src/io/proc_later.c \
 	src/io/proc_net.c \
+	src/io/proc_relay.c \
+	src/io/proc_unit.c \
+	src/io/proc_unit.h \
 	src/io/proc_server.c \
 	src/io/sql.c \
 	src/io/sql_load.c \
@@ -157,6 +162,12 @@ librun_a_SOURCES = \
 	include/run/replication.h \
 	include/run/run.h \
 	include/run/server.h \
+	include/run/confinement.h \
+	include/run/units.h \
+	src/run/confinement.c \
+	src/run/units.c \
+	include/run/sandbox.h \
+	src/run/sandbox.c \
 	src/run/actions.c \
 	src/run/accounts.c \
 	src/run/apply.c \
@@ -173,6 +184,12 @@ librun_a_SOURCES = \
 	src/run/donate.c \
 	src/run/drain.c \
 	src/run/dump.c \
+	src/run/dump_mysql.c \
+	src/run/dump_mysql.h \
+	src/run/aside_binlogs.c \
+	src/run/aside_binlogs.h \
+	src/run/backup_place.c \
+	src/run/backup_place.h \
 	src/run/explain.c \
 	src/run/files.c \
 	src/run/first.c \
@@ -268,7 +285,7 @@ CLI_SOURCES = src/cli/backup.h src/cli/backup_source.c src/cli/decisions.c src/c
 RULES_SOURCES = src/cli/rules.c src/cli/rules.h
 if HAVE_SMARTCOLS
 sbin_PROGRAMS = src/cli/systole
-src_cli_systole_SOURCES = src/cli/backup.c src/cli/check.c src/cli/check.h src/cli/command.h src/cli/explain.c src/cli/explain.h src/cli/explain_words.c src/cli/help.c src/cli/gather.c src/cli/gather.h src/cli/give_up.c src/cli/history.c src/cli/main.c src/cli/offline.c src/cli/offline.h src/cli/person.c src/cli/rebuild.c src/cli/setup.c src/cli/setup.h src/cli/setup_nodes.c src/cli/setup_nodes.h src/cli/switchover.c src/cli/switchover.h $(CLI_SOURCES) $(RULES_SOURCES)
+src_cli_systole_SOURCES = src/cli/backup.c src/cli/check.c src/cli/check.h src/cli/command.h src/cli/explain.c src/cli/explain.h src/cli/explain_words.c src/cli/help.c src/cli/gather.c src/cli/gather.h src/cli/give_up.c src/cli/history.c src/cli/main.c src/cli/offline.c src/cli/offline.h src/cli/person.c src/cli/rebuild.c src/cli/setup.c src/cli/setup.h src/cli/setup_nodes.c src/cli/setup_nodes.h src/cli/setup_look.c src/cli/setup_look.h src/cli/setup_wait.c src/cli/setup_wait.h src/cli/switchover.c src/cli/switchover.h $(CLI_SOURCES) $(RULES_SOURCES)
 src_cli_systole_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
 src_cli_systole_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS)
 doc/systole.8: src/cli/systole$(EXEEXT)
@@ -346,7 +363,9 @@ uninstall-hook:
 	for module in $(module_LTLIBRARIES:.la=.so); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done
 
 # --- What the system does for it ---
-dist_pkgdata_DATA = agents/metadata.dtd src/packages/credentials
+dist_pkgdata_DATA = agents/metadata.dtd src/packages/apparmor src/packages/credentials
+needrestartdir = $(sysconfdir)/needrestart/conf.d
+dist_needrestart_DATA = src/packages/needrestart/systole.conf
 logrotatedir = $(sysconfdir)/logrotate.d
 dist_logrotate_DATA = src/packages/logrotate.d/systole
 tmpfilesdir = $(prefix)/lib/tmpfiles.d
@@ -416,6 +435,7 @@ UNIT_TESTS = \
 	tests/unit/test_setup \
 	tests/unit/test_simulation \
 	tests/unit/test_sql \
+	tests/unit/test_system \
 	tests/unit/test_tell
 
 # A parser's harness: in FUZZ_TESTS it runs over its seeds, in FUZZERS it looks for new ones (tests/fuzz/fuzz.h).

@@ -45,7 +45,7 @@ struct backup_end {
 char *backup_end_format(const char *sum, const char *position);
 bool backup_end_parse(const char *line, struct backup_end *ret);
 
-/* False for another kind of server, and for one that is older than the one it was taken from. */
+/* False for another kind of server, for one that is older than the one it was taken from, and for one that cannot read its redo log. */
 bool backup_fits(const struct backup *backup, const struct server_version *server);
 
 #endif

@@ -63,6 +63,7 @@ enum statement {
 	STATEMENT_START_RECEIVER,     /* {user} {password} */
 	STATEMENT_STOP_RECEIVER,
 	STATEMENT_START_APPLIER,
+	STATEMENT_CLOSE_GAPS, /* parallel appliers that were killed go on until none has left anything out, and stop */
 	STATEMENT_STOP_APPLIER,
 	STATEMENT_RELAY_LIST,	  /* one row: list, directory; NULL where the server knows after a restart what it had received */
 	STATEMENT_RELAY_POSITION, /* {file} {position}: where the applier starts, with the files kept; MariaDB */
@@ -95,6 +96,10 @@ enum statement {
 	STATEMENT_CLONE_LOSES,
 	STATEMENT_FILES_LOSE,
 	STATEMENT_DUMP_LOSES,	    /* {history}: 1 when the program dumps it */
+	STATEMENT_DUMP_DENIED,	    /* lost: the GRANT that this account needs for a dump */
+	STATEMENT_DUMP_LOCK,	    /* nothing commits until the next one */
+	STATEMENT_DUMP_UNLOCK,
+	STATEMENT_SCHEMAS_MADE,	    /* Value: how often CREATE DATABASE was run */
 	STATEMENT_PASSWORD_HASH,    /* {password}: one row, hash; NULL where CREATE USER is logged without the password */
 	STATEMENT_PASSWORD_POLICY, /* one row: strict, 1 when no hash is taken as soon as there is a policy; NULL where there are no hashes */
 	STATEMENT_SET_PASSWORD_POLICY, /* {strict} */

@@ -7,6 +7,7 @@
 #include <stddef.h>
 
 #include "base/error.h"
+#include "core/config.h"
 
 /* What nobody but the administrator knows, in the order in which it is asked for. */
 enum setup_question {
@@ -74,8 +75,20 @@ int setup_commands(const struct setup *setup, const struct setup_way *way, struc
 void command_lines_clear(struct command_lines *lines);
 /* As a shell reads it, folded. The caller frees. */
 char *command_text(const struct command_line *line);
+/* The same for people, with stars for the passwords that are hidden. The caller frees. */
+char *command_shown(const struct command_line *line);
 /* The text with the passwords that were hidden: the file of pcs, which is XML, or the input of crmsh. The caller wipes and frees. */
 char *setup_reveal(const struct setup *setup, const char *text, bool xml);
+
+/* Its option "ip=..."; NULL: it has none. */
+const char *setup_device_address(const struct words *device);
+/* A script for sh that asks a device on the network whether it works, and switches nothing. NULL: a device of another kind, which may need
+ * the cluster for that. The caller wipes and frees. */
+char *setup_device_trial(const struct words *device);
+/* The parameters as the agent would read them. The caller clears. */
+int setup_config(const struct setup *setup, struct config *ret, struct error *err);
+/* What prints, on any node, the command that masks the units of the system's own server; with " --apply" it runs that. The caller frees. */
+char *setup_mask_command(const struct setup *setup);
 
 /* The same configuration for programs: a kind and what is set in each line. The caller frees. */
 char *setup_recommended(void);

@@ -19,6 +19,8 @@ enum presence {
 int file_write_durably(const char *path, const char *text, mode_t mode, struct error *err);
 /* As above without the fsyncs: for /run. */
 int file_write(const char *path, const char *text, mode_t mode, struct error *err);
+/* As above, for all to read, below directories that may be another user's: what is missing is made, and only links of root's are followed. */
+int file_deliver(const char *path, const char *text, struct error *err);
 /* The whole file if it is a regular file of at most max bytes without NUL bytes; *ret NULL when it does not exist. */
 int file_read(const char *path, size_t max, char **ret_text, struct error *err);
 /* As file_read, but refuses (OCF_ERR_PERM, with the command that mends it) unless owned by root and closed to group and others. */

@@ -48,6 +48,8 @@ bool proc_works_elsewhere(const struct proc *proc, const char *dir);
 int proc_find_server(const char *dir, struct proc *ret, struct error *err);
 /* The value of an option that it was started with, "--read_only"; "" where it has none; NULL: it was not. The caller frees. */
 char *proc_option(const struct proc *proc, const char *option);
+/* The file of its program was replaced or removed since it began, as by an upgrade. */
+bool proc_is_replaced(const struct proc *proc);
 /* The service of systemd that it belongs to, "mariadb"; NULL: none. The caller frees. */
 char *proc_unit(const struct proc *proc);
 
@@ -104,6 +106,9 @@ struct proc_server {
 	const char *zone;      /* "TZ=..."; NULL: the system's */
 	int lock_fd;
 	const char *marker;
+	/* Where systemd runs. scope: how the name of a unit of its own begins; NULL: it stays in ours. */
+	const char *scope;
+	const char *const *read_only, *const *hidden; /* directories, for it alone; NULL at the end. NULL: none */
 };
 int proc_launch(const struct proc_server *server, struct proc *ret, struct error *err);
 
@@ -119,6 +124,10 @@ int proc_later(void (*work)(void *data), void *data, struct error *err);
 /* The same beside something that this process waits for: after each every_ms, until the descriptor that is returned is closed. -1: it never runs. */
 int proc_meanwhile(void (*work)(void *data), void *data, int every_ms);
 
+/* Lets this user speak to its own server's unix socket as we would, by a new socket at `path`, in a directory of ours; until the descriptor that is
+ * returned is closed. -1: the socket cannot be made. */
+int proc_relay(const char *path, const char *server, uid_t uid, struct error *err);
+
 /* Ends the TCP connections that this process tries to open to a port and that nobody has answered yet: they fail as if refused. Connections
  * that stand are not touched. Returns how many. Linux 5.6: pidfd_getfd. */
 unsigned int proc_end_connects(const struct proc *proc, unsigned int port);
@@ -126,7 +135,7 @@ unsigned int proc_end_connects(const struct proc *proc, unsigned int port);
 unsigned int proc_watch_connections(const struct proc *proc, unsigned int port);
 /* Until then the kernel leaves unanswered who wants a new TCP connection to one of these addresses, and has spaces between them, from this
  * process; it ends by itself, or with a time that has passed. The other end tries again after a second, or when it likes. Returns at how many
- * of its sockets; 0: there are none, or this kernel cannot do it. Linux 5.8. */
+ * of its sockets; 0: there are none, or this kernel refuses, and errno says why. Linux 5.8. */
 unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, uint64_t until_ms);
 /* Bytes that the machine at the other end has received on the connection from this port of it. */
 uint64_t proc_sent(const struct proc *proc, unsigned int port);

@@ -36,7 +36,8 @@ struct context {
 	    *published_file, *reads_file, *released_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file,
 	    *silent_file, *slowed_file, *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file,
 	    *waiting_file, *word_file, *worker_marker;
-	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file;
+	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file;
+	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
 	char *copy_dir, *filling_marker, *init_marker;				/* in the data directory */
 	uint64_t deadline_ms;							/* the action must have ended */

@@ -39,6 +39,7 @@ int detached_kill(struct context *ctx, const char *marker, struct error *err);
 int donate(struct context *ctx, struct error *err);
 /* Fills this node from a peer; runs in the detached worker only. Returns when the server has to be started, or followed up, again. */
 int provision(struct context *ctx, const struct facts *facts, const char *peer, struct error *err);
+int provision_foresee(const struct context *ctx, struct error *err); /* -1: the programs for that are missing */
 /* The paths in the list of binary logs, the newest first, at most so many; NULL at the end. The caller frees with argv_free. received: those of
  * the relay log of a server that runs. */
 char **binlogs_listed(struct context *ctx, size_t max, bool received, struct error *err);
@@ -56,8 +57,6 @@ int server_foresee(struct context *ctx, struct error *err);
 /* After a server has ended while it was starting: whether it was for its options. */
 bool options_refused(struct context *ctx, struct error *err);
 int supervisor_foresee(struct context *ctx, struct error *err); /* somebody else starts it, too */
-/* The command that ends the system's own service of the database, which would start it at the next boot; NULL: it is off. The caller frees. */
-char *service_enabled(const struct context *ctx);
 /* -1: this node is new, and the option file names a data directory with data that is not the parameter's. */
 int data_elsewhere(struct context *ctx, struct error *err);
 /* So much room is left in a directory's file system, and a little more; 0 bytes: nothing is asked for. what: of the sentence. */

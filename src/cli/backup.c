@@ -1,6 +1,7 @@
 #include "backup.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdio.h>
@@ -80,15 +81,39 @@ struct output {
 	char *unfinished; /* what it is called until it is whole */
 };
 
-static int output_open(const char *file, struct output *ret, struct error *err)
+/* Whose our files are in that directory: on NFS with root_squash they are nobody's. */
+static int owner_find(const char *place, uid_t *ret, struct error *err)
+{
+	_cleanup_free_ char *trial = str_printf("%s/.systole-XXXXXX", place);
+	struct stat st;
+	int fd = mkostemp(trial, O_CLOEXEC);
+	if (fd < 0 && errno == ENOENT)
+		return error_set(err, OCF_ERR_ARGS, "there is no directory %s: make it, or mount its disk", place);
+	if (fd < 0)
+		return error_set(err, OCF_ERR_PERM, "no file can be made in %s: %s", place, strerror(errno));
+	bool closed = fstat(fd, &st) == 0 && !(st.st_mode & 077);
+	close(fd);
+	unlink(trial);
+	if (!closed)
+		return error_set(err, OCF_ERR_PERM,
+				 "others can read every file in %s, and a backup has password hashes. If they may: systole backup - > FILE",
+				 place);
+	*ret = st.st_uid;
+	return 0;
+}
+
+static int output_open(const char *file, const char *place, struct output *ret, struct error *err)
 {
 	struct output output = {.fd = STDOUT_FILENO};
 	struct stat st;
+	uid_t owner = 0;
 	*ret = output;
 	if (str_equal(file, "-"))
 		return isatty(STDOUT_FILENO) ? error_set(err, OCF_ERR_ARGS, "a backup is nothing for a terminal: > FILE, or | PROGRAM") : 0;
 	if (path_exists(file) != PRESENCE_NO)
 		return error_set(err, OCF_ERR_ARGS, "%s is there already", file);
+	if (owner_find(place, &owner, err))
+		return -1;
 	output.path = file;
 	output.unfinished = str_printf("%s.unfinished", file);
 	/* What one that was killed has left is overwritten; what anybody else can read is not. */
@@ -96,7 +121,7 @@ static int output_open(const char *file, struct output *ret, struct error *err)
 		free(output.unfinished);
 		return -1;
 	}
-	if (fstat(output.fd, &st) || !S_ISREG(st.st_mode) || st.st_uid != geteuid() || st.st_nlink != 1 || (st.st_mode & 077) ||
+	if (fstat(output.fd, &st) || !S_ISREG(st.st_mode) || st.st_uid != owner || st.st_nlink != 1 || (st.st_mode & 077) ||
 	    ftruncate(output.fd, 0)) {
 		error_set(err, OCF_ERR_PERM, "%s is there, and is not what an earlier backup has left: remove it", output.unfinished);
 		free(output.unfinished);
@@ -149,7 +174,7 @@ static int backup_write(const struct database *database, const struct node_view 
 	order.here = str_equal(node->name, ctx.config.instance.node);
 	snprintf(about.database, sizeof(about.database), "%s", database->name);
 	snprintf(about.node, sizeof(about.node), "%s", node->name);
-	int rc = output_open(file, &output, err);
+	int rc = output_open(file, place, &output, err);
 	if (rc == 0) {
 		progress_begin(&progress, &ctx, 0);
 		order.output = output.fd;
@@ -221,7 +246,9 @@ static int input_judge(const struct context *ctx, const struct backup *about, st
 		return error_set(err, OCF_ERR_INSTALLED, "%s does not print its version", ctx->config.binary);
 	return backup_fits(about, &here)
 		   ? 0
-		   : error_set(err, OCF_ERR_INSTALLED, "it was taken from %s %u.%u.%u, and here is %s %u.%u.%u",
+		   : error_set(err, OCF_ERR_INSTALLED,
+			       "it was taken from %s %u.%u.%u, and here is %s %u.%u.%u, which cannot read it: restore it with the version "
+			       "that took it, and upgrade afterwards",
 			       from->flavour == GTID_FLAVOUR_MARIADB ? "MariaDB" : "MySQL", from->major, from->minor, from->patch,
 			       here.flavour == GTID_FLAVOUR_MARIADB ? "MariaDB" : "MySQL", here.major, here.minor, here.patch);
 }

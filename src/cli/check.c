@@ -15,7 +15,9 @@
 #include "io/files.h"
 #include "notes.h"
 #include "rules.h"
+#include "run/confinement.h"
 #include "run/server.h"
+#include "run/units.h"
 
 enum {
 	WAYS_MS = 2000, /* to all the others together */
@@ -119,18 +121,39 @@ static void supervisor_check(struct report *report, const struct database *datab
 		unseen(report, "second supervisor", err.sentence);
 		return;
 	}
-	_cleanup_free_ char *service = service_enabled(ctx);
+	bool enabled;
+	_cleanup_free_ char *service = units_remedy("", &ctx->config, &enabled);
 	const struct finding finding = {.what = "second supervisor",
 					.where = database->name,
 					.present = ctx->stranger ? "a server that this resource has not started works in its data directory"
-								 : "the system's own service of the database is enabled",
+						   : enabled	 ? "systemd starts the system's own server at the next boot"
+								 : "`systemctl start` can start the system's own server",
 					.right = "none",
 					.why = "for two supervisors of one server fight",
 					.command = ctx->stranger ? ctx->stranger : service};
-	if (finding.command)
+	if (ctx->stranger || enabled)
 		problem(report, &finding);
+	else if (service)
+		finding_print(report, "note", &finding);
 	else
 		report->passed++;
+}
+
+static void note_said(struct report *report, const struct database *database, const char *what, const char *sentence)
+{
+	finding_print(report, "note", &(struct finding){.what = what, .where = database->name, .present = sentence});
+}
+
+static void confinement_check(struct report *report, const struct database *database, const struct context *ctx)
+{
+	_cleanup_free_ char *remedy = confinement_apparmor_remedy("", ctx->config.binary);
+	if (remedy)
+		problem(report, &(struct finding){.what = "AppArmor",
+						  .where = database->name,
+						  .present = "the server's profile is enforced, and lacks the files of Systole",
+						  .command = remedy});
+	if (confinement_selinux_enforces(""))
+		note_said(report, database, "SELinux", "it is enforcing, which is untested: see \"AppArmor and SELinux\" in the guide");
 }
 
 /* What a server says of the size of its data; 0: it does not. */
@@ -239,6 +262,8 @@ static void others_say(struct report *report, const struct database *database)
 			problem(report, &finding);
 		else
 			finding_print(report, "note", &finding);
+		if (database->nodes[i].note)
+			note_said(report, database, what, database->nodes[i].note);
 	}
 }
 
@@ -272,6 +297,9 @@ static void node_check(struct report *report, const struct database *database)
 		/* The agent's own validate-all. */
 		result(report, database, "this node", server_foresee(&ctx, &err) == 0, &err);
 		supervisor_check(report, database, &ctx);
+		confinement_check(report, database, &ctx);
+		if (ctx.dialect && provision_foresee(&ctx, &err))
+			problem_said(report, database, "provisioning", err.sentence);
 		if (path_exists(ctx.config.datadir) == PRESENCE_YES)
 			ways_check(report, database, &ctx);
 		context_close(&ctx);

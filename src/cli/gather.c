@@ -54,6 +54,11 @@ static void unfit_take(struct node_view *node, const char *value)
 	str_set(&node->unfit, value);
 }
 
+static void note_take(struct node_view *node, const char *value)
+{
+	str_set(&node->note, value);
+}
+
 static void asides_take(struct node_view *node, const char *value)
 {
 	str_set(&node->asides, value);
@@ -101,6 +106,7 @@ int gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole:%", said_take, deadline_ms);
 		attributes_read(database, "systole-%:trouble", trouble_take, deadline_ms);
 		attributes_read(database, "systole-%:unfit", unfit_take, deadline_ms);
+		attributes_read(database, "systole-%:note", note_take, deadline_ms);
 		attributes_read(database, "systole-%:aside", asides_take, deadline_ms);
 	}
 	cluster_close();

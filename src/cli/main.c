@@ -26,6 +26,8 @@
 #include "setup.h"
 #include "switchover.h"
 
+#define NO_RESOURCE "This cluster has no resource of type ocf:systole:mysql. To make one:\n    systole setup\n"
+
 enum column {
 	COLUMN_DATABASE,
 	COLUMN_NODE,
@@ -134,7 +136,9 @@ static void configuration_show(const struct overview *overview, const char *befo
 static int status(const struct request *request, struct overview *overview)
 {
 	int64_t now = time(NULL);
-	bool served = true;
+	bool served = overview->count > 0;
+	if (!served)
+		fputs(NO_RESOURCE, stderr);
 	struct libscols_table *table = request->json ? table_new(true) : NULL;
 	for (size_t i = 0; i < overview->count; i++) {
 		struct database *database = &overview->databases[i];
@@ -195,7 +199,7 @@ static struct database *chosen(const struct request *request, struct overview *o
 		found = database;
 	}
 	if (!found)
-		fputs("This cluster has no resource of type ocf:systole:mysql.\n", stderr);
+		fputs(NO_RESOURCE, stderr);
 	return found;
 }
 
@@ -294,8 +298,13 @@ static int bring_back(const struct request *request, struct overview *overview)
 static int measure(const struct request *request, struct overview *overview)
 {
 	_cleanup_free_ char *text = metrics_text(overview, request->database);
-	fputs(text, stdout);
-	return 0;
+	struct error err;
+	if (!request->node || str_equal(request->node, "-"))
+		return fputs(text, stdout) < 0;
+	if (file_deliver(request->node, text, &err) == 0)
+		return 0;
+	fprintf(stderr, "%s was not written: %s\n", request->node, err.sentence);
+	return 1;
 }
 
 const struct command commands[] = {
@@ -311,7 +320,7 @@ const struct command commands[] = {
      explain_command},
     {"rebuild", "NODE [--yes]", "has a node that has diverged filled again; what only it has is set aside", fill},
     {"backup", "FILE [--rate MB]", "a copy of the data, on a replica that is in sync; FILE -: standard output; MB: per second", save},
-    {"metrics", "", "the states of all nodes, as Prometheus reads them from a text file", measure},
+    {"metrics", "[FILE]", "the states of all nodes, as Prometheus reads them from a text file", measure},
     {"setup", "[--apply [--ssh]]", "asks what it must know, and prints the commands that configure the cluster, or runs them", NULL},
     {"restore", "FILE", "puts a backup into this node's empty data directory, while the database runs nowhere", bring_back},
 };

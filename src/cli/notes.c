@@ -69,7 +69,7 @@ static char *text_of(const struct node_view *node)
 	if (str_starts(node->state, STATE_PROMOTING))
 		return str_dup(node->state);
 	if (!node->online || node->standby || node->said.role == ROLE_LEAF)
-		return node->said.role == ROLE_LEAF ? str_dup(node->trouble) : str_dup(unfit);
+		return node->said.role == ROLE_LEAF ? str_dup(node->trouble ? node->trouble : node->note) : str_dup(unfit);
 	if (str_starts(node->trouble, NOT_PROMOTED))
 		return str_dup(node->trouble + strlen(NOT_PROMOTED));
 	if (!str_empty(node->trouble))
@@ -79,7 +79,7 @@ static char *text_of(const struct node_view *node)
 	if (!is_up(node) && !str_empty(node->result))
 		return str_printf("%s: %s%s", unfit ? unfit : "the server is not up", node->result,
 				  strlen(node->result) == PACEMAKER_CUTS ? "..." : "");
-	return str_dup(unfit);
+	return str_dup(unfit ? unfit : node->note);
 }
 
 static void note_add(struct notes *notes, const struct database *database, const struct node_view *node)

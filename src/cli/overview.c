@@ -189,7 +189,7 @@ int overview_read(const char *cib, struct overview *ret, struct error *err)
 
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name, node->state, node->slowed, node->trouble, node->unfit, node->asides, node->result};
+	char *owned[] = {node->name, node->state, node->slowed, node->trouble, node->unfit, node->note, node->asides, node->result};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	/* As a set of facts has it. */

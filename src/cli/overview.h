@@ -17,6 +17,7 @@ struct node_view {
 	char *slowed;		  /* db-slowed */
 	char *trouble;		  /* what is wrong with it now; NULL: nothing, or it does not say */
 	char *unfit;		  /* why it is not to be promoted; NULL: it may be */
+	char *note;		  /* what is worth knowing, and no trouble; NULL: nothing */
 	char *asides;		  /* when it has set something aside that is still there; NULL: never, or it does not say */
 	char *result;		  /* of its actions the newest that was not good: it may be over */
 	int64_t result_at, since; /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */

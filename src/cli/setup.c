@@ -10,13 +10,16 @@
 #include "base/str.h"
 #include "core/config.h"
 #include "core/setup.h"
+#include "decisions.h"
 #include "fold.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/proc.h"
 #include "rules.h"
+#include "setup_look.h"
 #include "setup_nodes.h"
+#include "setup_wait.h"
 
 enum {
 	CIB_MS = 5000,
@@ -32,7 +35,7 @@ struct run {
 	struct setup setup;
 	struct setup_way way;
 	char *cib;
-	bool apply, ssh;
+	bool apply, ssh, yes, mask;
 };
 
 static void say(FILE *out, const char *text)
@@ -43,14 +46,19 @@ static void say(FILE *out, const char *text)
 
 static int usage(FILE *out)
 {
-	fputs("usage: systole setup [--apply [--ssh]] [--crmsh] [--OPTION ANSWER]...\n\n", out);
+	fputs("usage: systole setup [--apply [--ssh] [--yes]] [--crmsh] [--OPTION ANSWER]...\n"
+	      "       systole setup --mask-units [--apply] [--parameters ANSWER]\n\n",
+	      out);
 	for (size_t i = 0; i < SETUP_QUESTIONS; i++) {
 		_cleanup_free_ char *line =
 		    str_printf("--%s: %s. Example: '%s'", setup_rows[i].option, setup_rows[i].asks, setup_rows[i].example);
 		say(out, line);
 	}
 	fputs("\nWhat is needed and not given is asked for. --apply runs the commands, else they are only printed.\n"
-	      "--ssh prepares the other nodes as well, as root, where keys let you in.\n", out);
+	      "--ssh prepares the other nodes as well, as root, where keys let you in.\n"
+	      "--yes stops servers that run with data, without a question.\n"
+	      "--mask-units only stops this node's own server, and keeps systemd from starting it.\n",
+	      out);
 	return out == stderr ? 2 : 0;
 }
 
@@ -202,10 +210,10 @@ static bool is_known(const struct run *run, enum setup_question question)
 	       (question == SETUP_FENCING && run->setup.fencing == FENCING_THERE);
 }
 
-static int answers_take(struct run *run, char *const *given)
+static int answers_take(struct run *run, char *const *given, enum setup_question first, enum setup_question last)
 {
 	struct error err = {0};
-	for (enum setup_question question = 0; question < SETUP_QUESTIONS; question++) {
+	for (enum setup_question question = first; question <= last; question++) {
 		if (given[question] && take(run, question, given[question], &err)) {
 			say(stderr, err.sentence);
 			return -1;
@@ -282,10 +290,8 @@ static int credentials_make(const char *path, bool *ret_made, struct error *err)
 
 static void copies_show(const struct setup *setup, const char *path)
 {
-	char own[256] = "";
-	(void)gethostname(own, sizeof(own) - 1);
 	for (size_t i = 0; i < setup->nodes.count; i++)
-		if (!str_equal(setup->nodes.items[i], own))
+		if (!node_is_here(setup->nodes.items[i]))
 			printf("    scp -p %s %s:%s\n", path, setup->nodes.items[i], path);
 }
 
@@ -342,18 +348,22 @@ static int secrets_insert(const struct setup *setup, struct error *err)
 	return rc;
 }
 
-static int lines_run(const struct setup *setup, const struct command_lines *lines, struct error *err)
+static int lines_run(const struct run *run, const struct command_lines *lines, struct error *err)
 {
+	const struct setup *setup = &run->setup;
 	const struct command_line *by_hand = NULL;
 	for (size_t i = 0; i < lines->count; i++) {
 		const struct command_line *line = &lines->items[i];
-		_cleanup_free_ char *text = command_text(line), *before = by_hand ? command_text(by_hand) : NULL;
+		_cleanup_free_ char *text = command_shown(line), *before = by_hand ? command_text(by_hand) : NULL;
 		if (line->by_hand) {
 			by_hand = line;
 			continue;
 		}
 		/* pcs has prepared all of it: passwords were in none of its command lines. */
 		if (i == lines->count - 1 && !line->input && secrets_insert(setup, err))
+			return -1;
+		/* The last one starts the database: the old servers have served until now. */
+		if (i == lines->count - 1 && nodes_mask(setup, run->ssh, err))
 			return -1;
 		puts(text);
 		fflush(stdout);
@@ -364,22 +374,33 @@ static int lines_run(const struct setup *setup, const struct command_lines *line
 	return 0;
 }
 
+static int outage_agree(const struct run *run, struct error *err)
+{
+	bool serving;
+	if (look_at_servers(&run->setup, run->ssh, &serving, err))
+		return -1;
+	if (!serving)
+		return 0;
+	puts("The last step stops such a server, and its clients have no database until Pacemaker has promoted a node.");
+	return person_agrees(run->yes) ? 0
+				       : error_set(err, OCF_ERR_GENERIC, "For whose data are taken, see \"Data that exists already\" in the guide.");
+}
+
 static int apply(struct run *run, struct error *err)
 {
 	struct command_lines lines = {0};
 	run->way.file = PREPARED;
 	run->way.hide = true;
-	if (setup_commands(&run->setup, &run->way, &lines, err) || credentials_bring(run, err)) {
+	if (setup_commands(&run->setup, &run->way, &lines, err) || look_at_devices(&run->setup, run->ssh, err) || outage_agree(run, err) ||
+	    credentials_bring(run, err)) {
 		command_lines_clear(&lines);
 		return -1;
 	}
-	int rc = file_write(PREPARED, "", 0600, err) || lines_run(&run->setup, &lines, err) ? -1 : 0;
+	int rc = file_write(PREPARED, "", 0600, err) || lines_run(run, &lines, err) ? -1 : 0;
 	struct error ignored;
 	(void)file_remove(PREPARED, &ignored);
 	command_lines_clear(&lines);
-	if (rc == 0)
-		puts("Done. The database starts now: systole --watch shows it, and systole check says what is still to be mended.");
-	return rc;
+	return rc ? rc : setup_wait(&run->setup, err);
 }
 
 static int print(struct run *run, struct error *err)
@@ -397,28 +418,42 @@ static int print(struct run *run, struct error *err)
 	return 0;
 }
 
+static int refuse(const struct error *err, int status)
+{
+	fflush(stdout);
+	say(stderr, err->sentence);
+	return status;
+}
+
+static int mask(struct run *run, char *const *given)
+{
+	struct error err = {0};
+	if (answers_take(run, given, SETUP_PARAMETERS, SETUP_PARAMETERS))
+		return 2;
+	return units_mask(&run->setup, run->apply, &err) ? refuse(&err, 1) : 0;
+}
+
 static int go(struct run *run, char *const *given)
 {
 	struct error err = {0};
-	if (cluster_look(run, &err)) {
-		say(stderr, err.sentence);
+	if (cluster_look(run, &err))
+		return refuse(&err, 2);
+	if (answers_take(run, given, SETUP_NODES, SETUP_NODES))
 		return 2;
-	}
-	if (answers_take(run, given))
+	if (names_check(&run->setup, &err))
+		return refuse(&err, 2);
+	if (look_at_nodes(&run->setup, run->ssh, !run->cib, &err))
+		return refuse(&err, 1);
+	if (answers_take(run, given, SETUP_FENCING, SETUP_PARAMETERS))
 		return 2;
-	if (names_check(&run->setup, &err)) {
-		say(stderr, err.sentence);
-		return 2;
-	}
+	if (names_check(&run->setup, &err))
+		return refuse(&err, 2);
 	_cleanup_free_ char *meaning = setup_meaning(&run->setup);
 	for (char *at = meaning, *end; (end = strchr(at, '\n')); at = end + 1) {
 		*end = '\0';
 		say(stderr, at);
 	}
-	if ((run->apply ? apply : print)(run, &err) == 0)
-		return 0;
-	say(stderr, err.sentence);
-	return 1;
+	return (run->apply ? apply : print)(run, &err) ? refuse(&err, 1) : 0;
 }
 
 int setup(int argc, char **argv)
@@ -427,14 +462,15 @@ int setup(int argc, char **argv)
 		CRMSH = SETUP_QUESTIONS,
 		APPLY,
 		SSH,
+		YES,
+		MASK,
 		NO_FENCING,
 		HELP
 	};
 	struct option known[HELP + 2] = {
-	    [CRMSH] = {"crmsh", no_argument, NULL, CRMSH},
-	    [APPLY] = {"apply", no_argument, NULL, APPLY},
-	    [SSH] = {"ssh", no_argument, NULL, SSH},
-	    [NO_FENCING] = {WITHOUT_FENCING, no_argument, NULL, NO_FENCING},
+	    [CRMSH] = {"crmsh", no_argument, NULL, CRMSH},    [APPLY] = {"apply", no_argument, NULL, APPLY},
+	    [SSH] = {"ssh", no_argument, NULL, SSH},	      [YES] = {"yes", no_argument, NULL, YES},
+	    [MASK] = {"mask-units", no_argument, NULL, MASK}, [NO_FENCING] = {WITHOUT_FENCING, no_argument, NULL, NO_FENCING},
 	    [HELP] = {"help", no_argument, NULL, HELP},
 	};
 	char *given[SETUP_QUESTIONS] = {0};
@@ -451,6 +487,10 @@ int setup(int argc, char **argv)
 			run.apply = true;
 		else if (option == SSH)
 			run.ssh = true;
+		else if (option == YES)
+			run.yes = true;
+		else if (option == MASK)
+			run.mask = true;
 		else if (option == NO_FENCING)
 			str_set(&given[SETUP_FENCING], WITHOUT_FENCING);
 		else if (option >= 0 && option < SETUP_QUESTIONS)
@@ -460,17 +500,17 @@ int setup(int argc, char **argv)
 		if (option == SETUP_FENCING) /* whoever lists processes would see its password */
 			memset(optarg, 'x', strlen(optarg));
 	}
-	if (optind < argc || (run.ssh && !run.apply))
+	if (optind < argc || (run.ssh && (!run.apply || run.mask)))
 		return usage(stderr);
 	if (geteuid() != 0) {
 		fputs("systole setup reads Pacemaker's configuration: run it as root\n", stderr);
 		return 2;
 	}
-	if (path_exists(run.way.crmsh ? "/usr/sbin/crm" : "/usr/sbin/pcs") != PRESENCE_YES) {
+	if (!run.mask && path_exists(run.way.crmsh ? "/usr/sbin/crm" : "/usr/sbin/pcs") != PRESENCE_YES) {
 		fprintf(stderr, "%s is not installed here\n", run.way.crmsh ? "crmsh" : "pcs");
 		return 2;
 	}
-	int rc = go(&run, given);
+	int rc = (run.mask ? mask : go)(&run, given);
 	for (size_t i = 0; i < SETUP_QUESTIONS; i++) {
 		if (given[i])
 			explicit_bzero(given[i], strlen(given[i]));

@@ -12,6 +12,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
+#include "run/units.h"
 
 enum {
 	COMMAND_MS = 300000, /* a cluster is made, and waited for */
@@ -19,19 +20,7 @@ enum {
 	SECRET_BYTES = 16,
 };
 
-/* Before any node is changed. */
-static const char look[] =
-    "conf=/etc/corosync/corosync.conf\n"
-    "if [ -e $conf ] && { [ \"$(grep -c 'ring0_addr:' $conf)\" != 1 ] || ! grep -q 'ring0_addr: *127' $conf; }; then\n"
-    "	echo 'it is a node of a cluster already' >&2; exit 1\n"
-    "fi\n"
-    "command -v pcs > /dev/null || { echo 'pcs is not installed there' >&2; exit 1; }\n";
-static const char prepare[] = "for service in mariadb mysql mysqld; do\n"
-			      "	if systemctl list-unit-files $service.service 2> /dev/null | grep -q $service; then\n"
-			      "		systemctl disable --now $service < /dev/null\n"
-			      "	fi\n"
-			      "done\n"
-			      "if [ -e $conf ]; then pcs cluster destroy < /dev/null; fi\n"
+static const char prepare[] = "if [ -e $conf ]; then pcs cluster destroy < /dev/null; fi\n"
 			      "echo \"hacluster:$secret\" | chpasswd\n"
 			      "chage --expiredate -1 hacluster\n" /* newer packages make it as expired, and pcsd refuses it */
 			      "systemctl enable --now pcsd < /dev/null\n";
@@ -48,7 +37,7 @@ static int input_open(const char *text, struct error *err)
 	return error_set(err, OCF_ERR_GENERIC, "there is no memory for the input of a command");
 }
 
-int program_run(char *const *argv, const char *input, bool loud, struct error *err)
+static int program_ask(char *const *argv, const char *input, bool loud, char **ret_output, struct error *err)
 {
 	_cleanup_free_ char *out = NULL, *said = NULL;
 	int status = 0, fd = -1;
@@ -68,30 +57,41 @@ int program_run(char *const *argv, const char *input, bool loud, struct error *e
 		fputs(out, stdout);
 		fputs(said, stderr);
 	}
+	if (well && ret_output)
+		*ret_output = str_dup(out);
 	if (well)
 		return 0;
 	return error_set(err, OCF_ERR_GENERIC, "%.400s%.400s", loud ? "this command has failed" : said, loud ? "" : out);
 }
 
-/* A script for sh, on this node or over ssh as root. */
-static int node_run(const char *node, const char *script, struct error *err)
+int program_run(char *const *argv, const char *input, bool loud, struct error *err)
+{
+	return program_ask(argv, input, loud, NULL, err);
+}
+
+bool node_is_here(const char *node)
 {
 	char own[256] = "";
-	const char *agent = getenv("SSH_AUTH_SOCK");
 	(void)gethostname(own, sizeof(own) - 1);
-	bool here = str_equal(node, own);
+	return str_equal(node, own);
+}
+
+int node_run(const char *node, const char *script, char **ret_output, struct error *err)
+{
+	const char *agent = getenv("SSH_AUTH_SOCK");
+	bool here = node_is_here(node);
 	_cleanup_free_ char *keys = str_printf("SSH_AUTH_SOCK=%s", agent ? agent : ""), *to = str_printf("root@%s", node);
 	char *const over[] = {
 	    (char *)"/usr/bin/env", (char *)"HOME=/root",	 keys, (char *)"ssh", (char *)"-o", (char *)"BatchMode=yes",
 	    (char *)"-o",	    (char *)"ConnectTimeout=10", to,   (char *)"sh",  NULL};
 	char *const local[] = {(char *)"/usr/bin/env", (char *)"HOME=/root", (char *)"sh", NULL};
-	return program_run(here ? local : over, script, false, err) ? error_wrap(err, "%s%s", here ? "" : "ssh ", node) : 0;
+	return program_ask(here ? local : over, script, false, ret_output, err) ? error_wrap(err, "%s%s", here ? "" : "ssh ", node) : 0;
 }
 
 static int each_node(const struct setup *setup, const char *script, struct error *err)
 {
 	for (size_t i = 0; i < setup->nodes.count; i++)
-		if (node_run(setup->nodes.items[i], script, err))
+		if (node_run(setup->nodes.items[i], script, NULL, err))
 			return -1;
 	return 0;
 }
@@ -143,21 +143,20 @@ int nodes_prepare(const struct setup *setup, const char *credentials, bool bare,
 		wipe(text);
 		return error_set(err, OCF_ERR_ARGS, "%s cannot be brought to the other nodes", credentials);
 	}
-	printf("All nodes get %s%s.\n", credentials,
-	       bare ? "; the system's own service of the database is disabled there, and pcsd started" : "");
-	fflush(stdout);
 	const char *line = text[strlen(text) - 1] == '\n' ? "" : "\n";
 	char *secret = secret_make(),
-	     *compare =
-		 str_printf("file='%s'\nif grep -qs '^password *= *[^ ]' \"$file\" && ! cmp -s - \"$file\" <<'%s'\n%s%s%s\nthen\n"
-			    "	echo \"its $file has other passwords: bring that one here, or remove it there\" >&2; exit 1\nfi\n%s",
-			    credentials, end, text, line, end, bare ? look : ""),
+	     *compare = str_printf("file='%s'\nif grep -qs '^password *= *[^ ]' \"$file\" && ! cmp -s - \"$file\" <<'%s'\n%s%s%s\nthen\n"
+				   "	echo \"its $file has other passwords: bring that one here, or remove it there\" >&2; exit 1\nfi\n",
+				   credentials, end, text, line, end),
 	     *script = str_printf("set -e\numask 077\nfile='%s'\nsecret=%s\nmkdir -p \"${file%%/*}\"\ncat > \"$file.new\" <<'%s'\n%s%s%s\n"
 				  "mv \"$file.new\" \"$file\"\nconf=/etc/corosync/corosync.conf\n%s",
 				  credentials, secret, end, text, line, end, bare ? prepare : "");
 	int rc = each_node(setup, compare, err);
-	if (rc == 0)
+	if (rc == 0) {
+		printf("Copying %s to all nodes%s ...\n", credentials, bare ? ", and preparing them for pcs" : "");
+		fflush(stdout);
 		rc = each_node(setup, script, err);
+	}
 	if (rc == 0 && bare)
 		rc = nodes_meet(setup, secret, err);
 	wipe(script);
@@ -165,4 +164,31 @@ int nodes_prepare(const struct setup *setup, const char *credentials, bool bare,
 	wipe(secret);
 	wipe(text);
 	return rc;
+}
+
+int nodes_mask(const struct setup *setup, bool ssh, struct error *err)
+{
+	_cleanup_free_ char *command = setup_mask_command(setup), *script = str_printf("%s --apply", command);
+	for (size_t i = 0; i < setup->nodes.count; i++) {
+		const char *node = setup->nodes.items[i];
+		_cleanup_free_ char *done = NULL;
+		if (!ssh && !node_is_here(node))
+			printf("On %s, unless it was done there: %s\n", node, script);
+		else if (node_run(node, script, &done, err))
+			return -1;
+		if (!str_empty(done))
+			printf("%s: %s", node, done);
+	}
+	return 0;
+}
+
+int units_mask(const struct setup *setup, bool apply, struct error *err)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	if (setup_config(setup, &config, err))
+		return -1;
+	_cleanup_free_ char *remedy = units_remedy("", &config, NULL);
+	if (remedy)
+		puts(remedy);
+	return remedy && apply ? program_run((char *const[]){(char *)"/bin/sh", NULL}, remedy, false, err) : 0;
 }

@@ -10,13 +10,20 @@
 
 /* Runs a program with this text as its input, and shows what it says; loud: also when all went well. Passwords belong into the text only. */
 int program_run(char *const *argv, const char *input, bool loud, struct error *err);
+bool node_is_here(const char *node);
+/* A script for sh, on this node or over ssh as root. ret_output: may be NULL; the caller frees. */
+int node_run(const char *node, const char *script, char **ret_output, struct error *err);
 
 /* A new password; the caller wipes and frees. */
 char *secret_make(void);
 
-/* Brings the credentials file of this node to all of them. bare: they are no cluster yet, so the system's own service of the database is disabled,
- * the cluster that Debian's packages have made of each machine alone is destroyed, pcsd runs, and the nodes know each other. A node that is part of
- * another cluster, or has other passwords, is not touched, and then none is. */
+/* Brings the credentials file of this node to all of them; when one has other passwords, none is touched. bare: they are no cluster yet, so the
+ * cluster that Debian's packages have made of each machine alone is destroyed, pcsd runs, and the nodes know each other. */
 int nodes_prepare(const struct setup *setup, const char *credentials, bool bare, struct error *err);
+
+/* Prints the command that stops this node's own server and masks its units, if there are any; apply: runs it. */
+int units_mask(const struct setup *setup, bool apply, struct error *err);
+/* Runs that on all nodes; without ssh on this one, and says what to type on the others. */
+int nodes_mask(const struct setup *setup, bool ssh, struct error *err);
 
 #endif

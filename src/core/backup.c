@@ -67,9 +67,18 @@ bool backup_end_parse(const char *line, struct backup_end *ret)
 	return true;
 }
 
+/* A stream has a redo log that is yet to be applied, and a backup program reads one format of it. */
+static unsigned int redo_format(const struct server_version *version)
+{
+	unsigned int series = version->major * 100 + version->minor;
+	return version->flavour == GTID_FLAVOUR_MARIADB ? series >= 1008 : series;
+}
+
 bool backup_fits(const struct backup *backup, const struct server_version *server)
 {
 	const struct server_version *from = &backup->server;
+	if (backup->form == BACKUP_STREAM && redo_format(from) != redo_format(server))
+		return false;
 	if (from->flavour != server->flavour || from->major != server->major)
 		return from->flavour == server->flavour && from->major < server->major;
 	if (from->minor != server->minor)

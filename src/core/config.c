@@ -145,6 +145,23 @@ const struct param param_table[] = {
 	 "A new primary takes writes once it has applied all that it has received. When every replica would need longer than this for "
 	 "that, commits are slowed until the fastest one keeps up: by up to half a second each, and never to less than half of what it "
 	 "applies. 0 switches this off."},
+    {.name = "hold_connections",
+     .type = PARAM_BOOL,
+     .fallback = "true",
+     .offset = FIELD(hold_connections),
+     .reloadable = true,
+     .shortdesc = "New connections wait during a switchover",
+     .longdesc = "During a switchover the old primary leaves new connections to the virtual IP unanswered, so that clients wait and get no "
+		 "error. That takes a BPF filter on the server's socket, and Linux 5.8. false: no filter is loaded."},
+    {.name = "sandbox",
+     .type = PARAM_BOOL,
+     .fallback = "false",
+     .offset = FIELD(sandbox),
+     .reloadable = true,
+     .shortdesc = "Protect the system from the server",
+     .longdesc = "Where systemd runs, /usr, /boot and /etc are read-only for the server, and /home, /root and /run/user are hidden, as in "
+		 "MariaDB's own unit. One in which a parameter or an option has the server's files stays as it is. It counts from the "
+		 "server's next start."},
     {.name = "lock_limit",
      .type = PARAM_DURATION,
      .fallback = "0",

@@ -148,6 +148,13 @@
 #define MYSQL_FILES_LOSE                                                                                        \
 	"SELECT " LOST_TABLES("file_name") " FROM information_schema.files WHERE file_type = 'TABLESPACE' AND " \
 					   "file_name LIKE '/%' AND tablespace_name <> 'innodb_system'"
+/* mysqldump passes over what it is not shown, without a word. */
+#define MYSQL_DUMP_DENIED                                                                                                               \
+	"SELECT IF(COUNT(*) = 5, NULL, CONCAT('GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO ', " MYSQL_GRANTEE             \
+	")) AS lost FROM "                                                                                                              \
+	"information_schema.user_privileges WHERE grantee = " MYSQL_GRANTEE " AND privilege_type IN ('SELECT', 'RELOAD', 'SHOW VIEW', " \
+	"'TRIGGER', 'EVENT')"
+#define MYSQL_GRANTEE "CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))"
 /* InnoDB's are taken in from there, see copy_make(). */
 #define MARIADB_FILES_LOSE                                                                                                               \
 	"SELECT " LOST_TABLES(                                                                                                           \
@@ -238,6 +245,7 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_START_REPLICATION] = "START SLAVE",
 	    [STATEMENT_STOP_RECEIVER] = "STOP SLAVE IO_THREAD",
 	    [STATEMENT_START_APPLIER] = "START SLAVE SQL_THREAD",
+	    [STATEMENT_CLOSE_GAPS] = "START SLAVE SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS",
 	    [STATEMENT_STOP_APPLIER] = "STOP SLAVE SQL_THREAD",
 	    [STATEMENT_STOP_REPLICATION] = "STOP SLAVE",
 	    [STATEMENT_APPLIER] = "SELECT processlist_id AS id FROM performance_schema.threads WHERE name IN ('thread/sql/slave_sql', "
@@ -248,6 +256,13 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_purged = {set}",
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_sys_tablespaces",
 	    [STATEMENT_FILES_LOSE] = MYSQL_FILES_LOSE,
+	    [STATEMENT_DUMP_LOSES] = MYSQL_CLONE_LOSES " AND table_schema NOT IN ('mysql', 'information_schema')",
+	    [STATEMENT_DUMP_DENIED] = MYSQL_DUMP_DENIED,
+	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
+	    [STATEMENT_DUMP_UNLOCK] = "UNLOCK TABLES",
+	    [STATEMENT_SCHEMAS_MADE] = "SHOW GLOBAL STATUS LIKE 'Com\\_create\\_db'",
+	    [STATEMENT_NOTE_POSITION] =
+		"SELECT CONCAT('-\\t0\\t', REPLACE(@@GLOBAL.gtid_executed, '\\n', ''), '\\n') INTO DUMPFILE {file};\nSHUTDOWN;\n",
 	    [STATEMENT_SECURE_ROOT] = "ALTER USER 'root'@'localhost' IDENTIFIED WITH auth_socket",
 	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
 	    /* MySQL 9.7 waits ten seconds for connected replicas when it shuts down, and they come back within one when they are cut. */
@@ -350,6 +365,7 @@ static const struct dialect mysql_80 = {
 	    [STATEMENT_START_REPLICATION] = "START REPLICA USER = {user} PASSWORD = {password}",
 	    [STATEMENT_STOP_RECEIVER] = "STOP REPLICA IO_THREAD",
 	    [STATEMENT_START_APPLIER] = "START REPLICA SQL_THREAD",
+	    [STATEMENT_CLOSE_GAPS] = "START REPLICA SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS",
 	    [STATEMENT_STOP_APPLIER] = "STOP REPLICA SQL_THREAD",
 	    [STATEMENT_STOP_REPLICATION] = "STOP REPLICA",
 	    [STATEMENT_FORGET_SOURCE] = "RESET REPLICA ALL",
@@ -359,8 +375,6 @@ static const struct dialect mysql_80 = {
 	    [STATEMENT_CLONE] = "CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} {tls:raw}",
 	    [STATEMENT_CLONE_BESIDE] =
 		"CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} DATA DIRECTORY = {directory} {tls:raw}",
-	    [STATEMENT_NOTE_POSITION] =
-		"SELECT CONCAT('-\\t0\\t', REPLACE(@@GLOBAL.gtid_executed, '\\n', ''), '\\n') INTO DUMPFILE {file};\nSHUTDOWN;\n",
 	    [STATEMENT_CLONE_LOSES] = MYSQL_CLONE_LOSES,
 	    [STATEMENT_CLONE_PROGRESS] =
 		"SELECT FLOOR(100 * SUM(data) / GREATEST(SUM(estimate), 1)) AS percent FROM performance_schema.clone_progress",
@@ -448,7 +462,7 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
 		"MASTER_USE_GTID = slave_pos, MASTER_SSL = {tls:raw}, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 2, "
-		"MASTER_DELAY = {delay:raw}",
+		"MASTER_DELAY = {delay:raw}, MASTER_SSL_VERIFY_SERVER_CERT = 0", /* the default until 11.3 */
 	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USE_GTID = slave_pos",
 	    [STATEMENT_RESUME_REPLICATION] = "START SLAVE",
 	    [STATEMENT_START_REPLICATION] = "START SLAVE",

@@ -38,6 +38,7 @@ static const char *const mariadb_administration[] = {
 static const char *const mysql_57_replication[] = {
     "CREATE USER IF NOT EXISTS {user}@'%' IDENTIFIED BY {password} {require:raw}",
     "GRANT REPLICATION SLAVE, PROCESS ON *.* TO {user}@'%'",
+    "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO {user}@'%'", /* for a dump */
     "GRANT SELECT ON systole.* TO {user}@'%'",
     NULL,
 };

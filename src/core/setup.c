@@ -32,6 +32,7 @@ static const struct {
     {KIND_DEFAULT, "resource-stickiness=1"},
     {KIND_PARAMETER, "credentials=/etc/systole/credentials"},
     {KIND_PARAMETER, "additional_parameters=--bind-address=*"},
+    {KIND_PARAMETER, "sandbox=true"},
     {KIND_OPERATION, "monitor interval=1s timeout=20s role=Promoted"},
     {KIND_OPERATION, "monitor interval=10s timeout=20s role=Promoted"},
     {KIND_OPERATION, "monitor interval=2s timeout=20s role=Unpromoted"},
@@ -155,6 +156,62 @@ char *setup_reveal(const struct setup *setup, const char *text, bool xml)
 			whole = next;
 		}
 	return whole;
+}
+
+char *command_shown(const struct command_line *line)
+{
+	_cleanup_free_ char *whole = command_text(line);
+	struct strbuf out = {0};
+	const char *text = whole;
+	for (const char *at, *end; (at = strstr(text, "@hidden-")) && (end = strchr(at + 1, '@')); text = end + 1)
+		strbuf_addf(&out, "%.*s********", (int)(at - text), text);
+	strbuf_add(&out, text);
+	return strbuf_take(&out);
+}
+
+const char *setup_device_address(const struct words *device)
+{
+	const char *ip = words_find(device, "ip=");
+	return ip ? ip : words_find(device, "ipaddr=");
+}
+
+char *setup_device_trial(const struct words *device)
+{
+	struct command_line line = {0};
+	struct strbuf input = {0};
+	if (!str_starts(device->items[1], "fence_") || !setup_device_address(device))
+		return NULL;
+	words_add_one(&line.words, device->items[1]);
+	for (size_t i = 2; i < device->count; i++)
+		if (!str_starts(device->items[i], "pcmk_") && !str_starts(device->items[i], "action="))
+			strbuf_addf(&input, "%.*s\n", (int)strcspn(device->items[i], "\n"), device->items[i]);
+	strbuf_add(&input, "action=monitor\n");
+	line.input = input.text;
+	char *script = command_text(&line);
+	explicit_bzero(input.text, input.length);
+	strbuf_clear(&input);
+	words_clear(&line.words);
+	return script;
+}
+
+char *setup_mask_command(const struct setup *setup)
+{
+	struct command_line line = {0};
+	static const char *const names[] = {"datadir=", "config=", "port="};
+	struct strbuf given = {0};
+	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+		const char *word = words_find(&setup->parameters, names[i]);
+		_cleanup_free_ char *quoted = word ? word_quoted(word) : NULL;
+		if (quoted)
+			strbuf_addf(&given, "%s%s", given.text ? " " : "", quoted);
+	}
+	words_add(&line.words, given.text ? "systole setup --mask-units --parameters" : "systole setup --mask-units");
+	if (given.text)
+		words_add_one(&line.words, given.text);
+	char *text = command_text(&line);
+	strbuf_clear(&given);
+	words_clear(&line.words);
+	return text;
 }
 
 /* Fencing may have been switched off before there was a device. */

@@ -6,6 +6,7 @@
 #include "base/str.h"
 #include "core/address.h"
 #include "core/config.h"
+#include "setup_braces.h"
 #include "setup_words.h"
 
 const struct setup_row setup_rows[SETUP_QUESTIONS] = {
@@ -66,38 +67,59 @@ fail:
 	return -1;
 }
 
-/* Of "ip=10.0.0.{101,102}" what the nth node has. The caller frees; NULL: there are not as many as nodes. all: the word has no such list. */
-static char *dealt(const char *word, size_t n, size_t nodes, bool *ret_all)
+static int options_check(const struct words *words, struct error *err)
 {
-	const char *open = strchr(word, '{'), *close = open ? strchr(open, '}') : NULL, *at = open;
-	size_t count = 1;
-	for (const char *c = open; c && c < close; c++)
-		count += *c == ',';
-	*ret_all = !close || count == 1;
-	if (*ret_all || count != nodes)
-		return *ret_all ? str_dup(word) : NULL;
-	for (at++; n; n--)
-		at += strcspn(at, ",") + 1;
-	return str_printf("%.*s%.*s%s", (int)(open - word), word, (int)strcspn(at, ",}"), at, close + 1);
-}
-
-static int options_check(const struct words *words, size_t nodes, bool *ret_each, struct error *err)
-{
-	*ret_each = false;
 	for (size_t i = 0; i < words->count; i++) {
-		bool all;
 		const char *word = words->items[i], *equals = strchr(word, '=');
 		int name = (int)strcspn(word, "="); /* the value may be a password */
-		_cleanup_free_ char *first = dealt(word, 0, nodes, &all);
 		if (i == 0 && equals)
 			return error_set(err, OCF_ERR_ARGS, "%.*s=: the agent's name comes first, such as fence_ipmilan", name, word);
 		if (i > 0 && (!equals || equals == word))
 			return error_set(err, OCF_ERR_ARGS,
 					 "behind the agent only options like ip=10.0.0.101 belong, and in quotes what has blanks");
-		if (!first)
-			return error_set(err, OCF_ERR_ARGS, "%.*s= needs one value for each of the %zu nodes in its braces", name, word,
-					 nodes);
-		*ret_each = *ret_each || !all;
+	}
+	return words->count ? 0 : error_set(err, OCF_ERR_ARGS, "a fencing agent is needed, or the word " WITHOUT_FENCING);
+}
+
+/* Agents of a machine's own management board: whatever node they are told to fence, they switch that machine. */
+#define BOARDS                                                                                                                        \
+	"fence_ipmilan fence_ipmilanplus fence_idrac fence_drac fence_imm fence_redfish fence_amt fence_amt_ws fence_alom fence_rsa " \
+	"fence_rsb "                                                                                                                  \
+	"fence_ilo fence_ilo2 fence_ilo3 fence_ilo4 fence_ilo5 fence_ilo_mp fence_ilo_ssh fence_ilo3_ssh fence_ilo4_ssh fence_ilo5_ssh"
+/* The options that say which machine is switched. */
+static const char *const aims[] = {"ip=", "ipaddr=", "ipport=", "plug=", "port=", "target=", "systems_uri=", "uri=", "region=", "zone="};
+
+/* The option that ties a device to one machine; NULL: it switches the node that it is told to. */
+static const char *device_tie(const struct words *device)
+{
+	const char *plug = words_find(device, "plug=") ? words_find(device, "plug=") : words_find(device, "port=");
+	return plug ? plug : str_in_list(BOARDS, device->items[1]) ? setup_device_address(device) : NULL;
+}
+
+static bool aims_alike(const struct words *a, const struct words *b)
+{
+	for (size_t i = 0; i < ARRAY_LENGTH(aims); i++)
+		if (!str_equal(words_find(a, aims[i]), words_find(b, aims[i])))
+			return false;
+	return true;
+}
+
+/* A device that says "done" when it has switched another machine is worse than none. */
+static int devices_check(const struct setup *setup, struct error *err)
+{
+	for (size_t i = 0; i < setup->device_count; i++) {
+		const struct words *device = &setup->devices[i];
+		const char *tie = device_tie(device), *list = words_find(device, "pcmk_host_list="),
+			   *map = words_find(device, "pcmk_host_map=");
+		bool shared = (list && strpbrk(list, ",; ")) || (map && strchr(map, ':') != strrchr(map, ':'));
+		for (size_t before = 0; before < i; before++)
+			shared = shared || aims_alike(device, &setup->devices[before]);
+		if (tie && shared)
+			return error_set(
+			    err, OCF_ERR_ARGS,
+			    "%s is one machine, and several nodes have it: fencing one would switch off another. Give each node "
+			    "its own, in braces and without quotes: ip=10.0.0.{101,102,103}",
+			    tie);
 	}
 	return 0;
 }
@@ -107,14 +129,8 @@ static void device_make(struct setup *setup, const struct words *typed, size_t n
 {
 	struct words device = {0};
 	_cleanup_free_ char *name = each ? str_printf("fence-%s", setup->nodes.items[node]) : str_dup("fence"), *hosts = NULL;
-	bool all;
 	words_add_one(&device, name);
-	for (size_t i = 0; i < typed->count; i++) {
-		char *word = dealt(typed->items[i], node, setup->nodes.count, &all);
-		words_add_one(&device, word);
-		explicit_bzero(word, strlen(word));
-		free(word);
-	}
+	words_copy(&device, typed, 0);
 	struct strbuf names = {0};
 	for (size_t i = each ? node : 0; i < (each ? node + 1 : setup->nodes.count); i++)
 		strbuf_addf(&names, "%s%s", names.text ? "," : "pcmk_host_list=", setup->nodes.items[i]);
@@ -140,10 +156,21 @@ static void devices_clear(struct setup *setup)
 	setup->device_count = 0;
 }
 
+static int devices_make(struct setup *setup, const char *text, struct error *err)
+{
+	bool each = true;
+	for (size_t node = 0; each && node < setup->nodes.count; node++) {
+		_cleanup_(words_clear) struct words typed = {0};
+		if (braces_deal(text, node, setup->nodes.count, &typed, &each, err) || options_check(&typed, err))
+			return -1;
+		device_make(setup, &typed, node, each);
+	}
+	return devices_check(setup, err);
+}
+
 static int fencing_take(struct setup *setup, const char *text, struct error *err)
 {
 	struct words typed = {0};
-	bool each;
 	devices_clear(setup);
 	setup->fencing = FENCING_UNKNOWN;
 	if (words_split(text, BLANKS, &typed, err))
@@ -158,12 +185,8 @@ static int fencing_take(struct setup *setup, const char *text, struct error *err
 			    "lost; see \"Two nodes\" in the guide");
 		else
 			setup->fencing = FENCING_NONE;
-	} else if (!typed.count) {
-		rc = error_set(err, OCF_ERR_ARGS, "a fencing agent is needed, or the word " WITHOUT_FENCING);
 	} else {
-		rc = options_check(&typed, setup->nodes.count, &each, err);
-		for (size_t i = 0; rc == 0 && i < (each ? setup->nodes.count : 1); i++)
-			device_make(setup, &typed, i, each);
+		rc = devices_make(setup, text, err);
 		setup->fencing = rc ? FENCING_UNKNOWN : FENCING_DEVICES;
 	}
 	words_clear(&typed);
@@ -217,31 +240,28 @@ static int parameter_check(const char *word, struct error *err)
 	return error_set(err, OCF_ERR_ARGS, "%s: the agent has no such parameter, see man ocf_systole_mysql", word);
 }
 
-/* As the agent would read them. */
-static int parameters_take(struct setup *setup, const char *text, struct error *err)
+int setup_config(const struct setup *setup, struct config *ret, struct error *err)
 {
-	struct words typed = {0}, env = {0};
-	struct config config = {0};
-	if (words_split(text, BLANKS, &typed, err))
-		return -1;
+	_cleanup_(words_clear) struct words env = {0};
 	words_add(&env, "OCF_RESOURCE_INSTANCE=db");
-	int rc = 0;
-	for (size_t i = 0; rc == 0 && i < typed.count; i++) {
-		_cleanup_free_ char *variable = str_printf("OCF_RESKEY_%s", typed.items[i]);
+	for (size_t i = 0; i < setup->parameters.count; i++) {
+		_cleanup_free_ char *variable = str_printf("OCF_RESKEY_%s", setup->parameters.items[i]);
 		words_add_one(&env, variable);
-		rc = parameter_check(typed.items[i], err);
+		if (parameter_check(setup->parameters.items[i], err))
+			return -1;
 	}
 	env.items = mem_grow(env.items, env.count + 1, sizeof(*env.items));
 	env.items[env.count] = NULL;
-	if (rc == 0)
-		rc = config_load(env.items, &config, err);
-	if (rc == 0)
-		config_clear(&config);
-	words_clear(&env);
-	if (rc)
-		words_clear(&typed);
-	setup->parameters = typed;
-	return rc;
+	return config_load(env.items, ret, err);
+}
+
+static int parameters_take(struct setup *setup, const char *text, struct error *err)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	if (words_split(text, BLANKS, &setup->parameters, err) == 0 && setup_config(setup, &config, err) == 0)
+		return 0;
+	words_clear(&setup->parameters);
+	return -1;
 }
 
 int setup_take(struct setup *setup, enum setup_question question, const char *text, struct error *err)

@@ -119,6 +119,39 @@ int dir_enter_made(int parent, const char *name, bool ours, int *ret_fd, struct 
 	return 0;
 }
 
+/* The link that was judged is the one that is read, whatever its name leads to by then. */
+static int link_enter(int parent, const char *name, int *ret_fd, struct error *err)
+{
+	_cleanup_close_ int link = openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	char target[4096] = "";
+	struct stat st;
+
+	if (fstat(link, &st) < 0 || st.st_uid != geteuid() || readlinkat(link, "", target, sizeof(target) - 1) < 0)
+		return error_set(err, OCF_ERR_PERM, "%s is no directory, and no link that root has made", name);
+	*ret_fd = openat(parent, target, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	return *ret_fd < 0 ? fail_errno(err, "open the directory", target) : 0;
+}
+
+int file_deliver(const char *path, const char *text, struct error *err)
+{
+	_cleanup_free_ char *names = str_dup(path), *inside = NULL;
+	_cleanup_close_ int at = open(*path == '/' ? "/" : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	char *rest = NULL, *name = strtok_r(names, "/", &rest);
+
+	for (char *below; name && (below = strtok_r(NULL, "/", &rest)); name = below) {
+		int next = -1;
+
+		if (mkdirat(at, name, 0755) < 0 && errno != EEXIST)
+			return fail_errno(err, "make the directory", name);
+		if (dir_enter(at, name, &next, NULL) < 0 && link_enter(at, name, &next, err) < 0)
+			return -1;
+		close(at);
+		at = next;
+	}
+	inside = str_printf("/proc/self/fd/%d/%s", at, name ? name : "");
+	return file_write(inside, text, 0644, err);
+}
+
 /* The number of the mount that an entry lies in; -1: not known. statx() has it from Linux 5.8 on only. */
 static int mount_of(int parent, const char *name)
 {

@@ -275,6 +275,17 @@ char *proc_option(const struct proc *proc, const char *option)
 	return NULL;
 }
 
+bool proc_is_replaced(const struct proc *proc)
+{
+	static const char mark[] = " (deleted)";
+	char link[64], program[4096];
+	ssize_t length;
+
+	snprintf(link, sizeof(link), "/proc/%ld/exe", (long)proc->pid);
+	length = readlink(link, program, sizeof(program));
+	return length > (ssize_t)strlen(mark) && memcmp(program + length - strlen(mark), mark, strlen(mark)) == 0;
+}
+
 char *proc_unit(const struct proc *proc)
 {
 	char text[4096], *end, *name;

@@ -17,6 +17,7 @@
 
 #include "io/clock.h"
 #include "io/kernel.h"
+#include "proc_unit.h"
 
 /* HOME is no real one: MySQL's and MariaDB's programs, the server too, read $HOME/.my.cnf. */
 #define ENVIRONMENT "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C", "HOME=/nonexistent"
@@ -162,6 +163,22 @@ static void raise_files(void)
 	setrlimit(RLIMIT_NOFILE, &files);
 }
 
+/* Pacemaker's children may write core files of any size. A server with the option core_file raises the limit again. */
+static void confine(const struct child *child)
+{
+	static const char refused[] = "systole: parameter sandbox: this system refuses the mounts, and the server runs without them\n";
+	struct rlimit core;
+
+	if (getrlimit(RLIMIT_CORE, &core) == 0)
+		setrlimit(RLIMIT_CORE, &(struct rlimit){0, core.rlim_max});
+	if (child->read_only && !unit_protect(child->read_only, child->hidden)) {
+		ssize_t ignored = write(STDERR_FILENO, refused, strlen(refused));
+
+		(void)ignored;
+	}
+	prctl(PR_SET_KEEPCAPS, 1);
+}
+
 __attribute__((noreturn)) static void run_child(const struct child *child, pid_t parent)
 {
 	const char *const environment[] = {ENVIRONMENT, child->zone, NULL};
@@ -178,6 +195,8 @@ __attribute__((noreturn)) static void run_child(const struct child *child, pid_t
 	if (!arrange_descriptors(child))
 		goto failed;
 	status_fd = 4;
+	if (child->kind == CHILD_SERVER)
+		confine(child);
 	report.step = STEP_ACCOUNT;
 	if (!change_account(child))
 		goto failed;
@@ -189,8 +208,10 @@ __attribute__((noreturn)) static void run_child(const struct child *child, pid_t
 		_exit(127);
 	if (child->no_core)
 		setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
-	if (child->kind == CHILD_SERVER)
+	if (child->kind == CHILD_SERVER) {
 		raise_files();
+		unit_allow_memory_locks();
+	}
 	report.step = STEP_EXEC;
 	execve(child->argv[0], child->argv, (char *const *)environment);
 failed:

@@ -10,8 +10,10 @@
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/log.h"
 #include "io/proc.h"
 #include "proc_child.h"
+#include "proc_unit.h"
 
 #define EXEC_WAIT_MS 10000
 
@@ -53,6 +55,8 @@ int proc_launch(const struct proc_server *server, struct proc *ret, struct error
 	_cleanup_close_ int log = -1;
 	struct child child;
 	struct proc started;
+	struct error why;
+	bool systemd = unit_systemd_runs();
 
 	if (server->uid == 0)
 		return error_set(err, OCF_ERR_PERM, "%s must not run as root: set the parameter user to the server's account",
@@ -62,6 +66,8 @@ int proc_launch(const struct proc_server *server, struct proc *ret, struct error
 		return -1;
 	child.directory = server->directory;
 	child.zone = server->zone;
+	child.read_only = systemd ? server->read_only : NULL;
+	child.hidden = server->hidden;
 	child.fds[0] = null;
 	child.fds[1] = child.fds[2] = log;
 	child.fds[3] = server->lock_fd;
@@ -73,6 +79,8 @@ int proc_launch(const struct proc_server *server, struct proc *ret, struct error
 		child_kill(&child);
 		return -1;
 	}
+	if (systemd && server->scope && unit_scope_make(server->scope, child.pid, &why))
+		log_warning("the server stays in Pacemaker's unit: %s", why.sentence);
 	child_release(&child);
 	if (child_confirm(&child, clock_now_ms() + EXEC_WAIT_MS, err) < 0) {
 		file_remove(server->marker, NULL);

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "aside_binlogs.h"
 #include "base/parse.h"
 #include "base/str.h"
 #include "copy.h"
@@ -46,8 +47,7 @@ static int replacement_count(struct context *ctx, struct error *err)
 	return dir_make(ctx->state_dir, 0700, 0, 0, err) || file_write_durably(ctx->replaced_file, now, 0600, err) ? -1 : 0;
 }
 
-/* DIRECTORY/TIME in the data directory. TIME is root's: the server cannot get at what is in it. */
-static int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err)
+int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err)
 {
 	int above = -1;
 	if (dir_enter_made(datadir, directory, false, &above, err))
@@ -117,6 +117,8 @@ static int asides_remove(void *data)
 	_cleanup_free_ char *note = file_state(ctx->aside_file);
 	log_warning("removes %s/%s, which a copy has replaced", ctx->config.datadir, OWN_REPLACED);
 	/* The next monitor tries again when this process has ended. */
+	if (aside_binlogs_remove(ctx, &err))
+		log_warning("binary logs of the old data stay: %s", err.sentence);
 	if (tree_remove(ctx->config.datadir, OWN_REPLACED, &err)) {
 		log_warning("it is tried again in %d minutes: %s", AGAIN_MS / 60000, err.sentence);
 		clock_pause_ms(AGAIN_MS);
@@ -430,6 +432,8 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 			    OWN_DAMAGED);
 	if (rc == 0)
 		rc = datadir_set_aside(ctx, all ? OWN_REPLACED : OWN_DAMAGED, err);
+	if (rc == 0 && all)
+		aside_binlogs_move(ctx);
 	sql_close(turn);
 	return rc;
 }

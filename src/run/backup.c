@@ -125,12 +125,19 @@ static int make(struct context *ctx, const struct backup_order *order, const str
 	return 0;
 }
 
+static enum backup_form form_choose(const struct context *ctx)
+{
+	enum gtid_flavour flavour = ctx->dialect->from.flavour;
+	bool dumps = flavour == GTID_FLAVOUR_MYSQL && !copy_programs_find(flavour, NULL) && dump_possible(ctx, NULL) == 0;
+	return ctx->dialect->has_clone || dumps ? BACKUP_TREE : BACKUP_STREAM;
+}
+
 int backup_make(struct context *ctx, const struct backup_order *order, struct backup *about, char **ret_position, struct error *err)
 {
-	_cleanup_free_ char *turn = str_printf("%s/backup-lock", ctx->run_dir), *count = backup_count_path(ctx);
+	_cleanup_free_ char *count = backup_count_path(ctx);
 	struct error ignored;
 	int lock = -1;
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || proc_lock(turn, &lock, err))
+	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || proc_lock(ctx->backup_lock, &lock, err))
 		return error_wrap(err, "another backup is being taken here");
 	ctx->deadline_ms = clock_now_ms() + COPY_DEADLINE_MS;
 	int rc = context_connect(ctx, clock_now_ms() + 5000, err) == SQL_OK ? data_is_together(ctx, err) : -1;
@@ -138,7 +145,7 @@ int backup_make(struct context *ctx, const struct backup_order *order, struct ba
 		rc = error_set(err, OCF_ERR_GENERIC, "the server does not say its version");
 	if (rc == 0) {
 		about->taken_s = clock_wall_s();
-		about->form = ctx->dialect->has_clone ? BACKUP_TREE : BACKUP_STREAM;
+		about->form = form_choose(ctx);
 		rc = make(ctx, order, about, ret_position, err);
 	}
 	(void)file_remove(count, &ignored);

@@ -1,14 +1,17 @@
 /* A backup of MySQL, where no program reads its files: the server makes a copy beside, and another one starts on that for a moment. So the copy has
  * proved itself, and says where it was taken. */
 #include <limits.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "backup_clone.h"
+#include "backup_place.h"
 #include "base/str.h"
 #include "copy.h"
+#include "dump_mysql.h"
 #include "io/clock.h"
 #include "io/files.h"
 
@@ -22,7 +25,8 @@ static int clone_run(struct context *ctx, const struct peer_facts *donor, const 
 			    *port = str_printf("%llu", (unsigned long long)donor->port),
 			    *limit = str_printf("%llu", (unsigned long long)rate);
 	uint64_t answer_ms = ctx->answer_ms;
-	if (copy_check(ctx, donor, COPY_CLONE, err) || context_do(ctx, STATEMENT_CLONE_RATE, err, "rate", limit, NULL) ||
+	if (copy_check(ctx, donor, COPY_CLONE, err) || copy_check(ctx, donor, COPY_BESIDE, err) ||
+	    context_do(ctx, STATEMENT_CLONE_RATE, err, "rate", limit, NULL) ||
 	    context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, NULL))
 		return -1;
 	ctx->answer_ms = COPY_DEADLINE_MS;
@@ -51,37 +55,45 @@ static int options_judge(const struct context *ctx, const struct user_options *o
 	return 0;
 }
 
-/* It recovers, writes down where it stands, and ends. */
-static int copy_start(struct context *ctx, const char *dir, const char *data, const char *statements, uid_t uid, gid_t gid,
+/* The copy, and whose it is. */
+struct copy {
+	struct context *ctx;
+	const struct peer_facts *donor;
+	char *dir, *data, *socket;
+	uid_t uid;
+	gid_t gid;
+	bool loaded;
+};
+
+/* Runs a server on the copy until it ends. more: options, NULL at the end. meanwhile: may be NULL. */
+static int copy_serve(struct copy *copy, const char *const *more, int (*meanwhile)(void *, const struct proc *, struct error *),
 		      struct error *err)
 {
+	static const char *const always[] = {"--skip-networking",
+					     "--loose-mysqlx=OFF",
+					     "--relay-log=relay",
+					     "--relay-log-index=relay",
+					     "--event-scheduler=OFF",
+					     "--innodb-buffer-pool-size=128M",
+					     "--loose-auto-generate-certs=OFF",
+					     "--loose-caching-sha2-password-auto-generate-rsa-keys=OFF",
+					     "--loose-sha256-password-auto-generate-rsa-keys=OFF"};
+	struct context *ctx = copy->ctx;
 	struct user_options options = {0};
 	struct config beside = ctx->config;
-	_cleanup_free_ char *log = str_printf("%s/log", dir), *pid = str_printf("%s/pid", dir),
-			    *files = str_printf("--secure-file-priv=%s", dir), *cause = NULL;
-	char socket[] = "socket"; /* in the data directory: elsewhere its name may be too long */
-	char *const last[] = {files,
-			      (char *)"--init-file=@SECRET@",
-			      (char *)"--skip-networking",
-			      (char *)"--loose-mysqlx=OFF",
-			      (char *)"--skip-log-bin",
-			      (char *)"--relay-log=relay",
-			      (char *)"--relay-log-index=relay",
-			      (char *)"--event-scheduler=OFF",
-			      (char *)"--innodb-buffer-pool-size=128M",
-			      (char *)"--loose-auto-generate-certs=OFF",
-			      (char *)"--loose-caching-sha2-password-auto-generate-rsa-keys=OFF",
-			      (char *)"--loose-sha256-password-auto-generate-rsa-keys=OFF"};
+	_cleanup_free_ char *log = str_printf("%s/log", copy->dir), *pid = str_printf("%s/pid", copy->dir), *cause = NULL;
 	int status = 0;
-	beside.datadir = (char *)data;
-	beside.socket = socket;
+	beside.datadir = copy->data;
+	beside.socket = copy->socket;
 	beside.log = log;
 	beside.pid = pid;
 	int rc = server_options(ctx, &options, err) || options_judge(ctx, &options, err) ? -1 : 0;
 	char **argv = rc ? NULL : server_argv(&beside, ctx->dialect, &options, LAUNCH_PLAIN);
-	for (size_t i = 0; argv && i < ARRAY_LENGTH(last); i++)
-		argv = argv_append(argv, last[i]);
-	const struct proc_helper helper = {.argv = argv, .input = -1, .uid = uid, .gid = gid, .secret = statements};
+	for (size_t i = 0; argv && i < ARRAY_LENGTH(always); i++)
+		argv = argv_append(argv, always[i]);
+	for (; argv && *more; more++)
+		argv = argv_append(argv, *more);
+	const struct proc_helper helper = {.argv = argv, .input = -1, .uid = copy->uid, .gid = copy->gid, .watch = meanwhile, .data = copy};
 	rc = rc ? rc : proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, NULL, err);
 	argv_free(argv);
 	user_options_clear(&options);
@@ -89,6 +101,48 @@ static int copy_start(struct context *ctx, const char *dir, const char *data, co
 		return rc;
 	cause = log_cause(log);
 	return error_set(err, OCF_ERR_GENERIC, "no server starts on the copy: %.400s", cause ? cause : "its log is empty");
+}
+
+/* It recovers, writes down where it stands, and ends. */
+static int copy_start(struct copy *copy, const char *statements, struct error *err)
+{
+	const char *file = copy->ctx->backup_statements_file;
+	_cleanup_free_ char *files = str_printf("--secure-file-priv=%s", copy->dir), *first = str_printf("--init-file=%s", file);
+	return file_write(file, statements, 0644, err)
+		   ? -1
+		   : copy_serve(copy, (const char *[]){files, first, "--skip-log-bin", NULL}, NULL, err);
+}
+
+/* Once its server listens. */
+static int copy_load(void *data, const struct proc *server, struct error *err)
+{
+	struct copy *copy = data;
+	struct context beside = *copy->ctx;
+	struct error not_yet;
+	beside.sql = NULL;
+	beside.config.socket = copy->socket;
+	if (copy->loaded || context_connect(&beside, clock_now_ms() + 5000, &not_yet) != SQL_OK)
+		return 0;
+	copy->loaded = dump_mysql_load(&beside, copy->donor, err) == 0;
+	context_disconnect(&beside);
+	return copy->loaded ? proc_signal(server, SIGTERM, err) : -1;
+}
+
+/* Without CLONE: a new data directory, into which a dump is loaded. */
+static int dump_run(struct copy *copy, struct error *err)
+{
+	static const char *const making[] = {"--initialize-insecure",
+					     "--skip-log-bin",
+					     "--super-read-only=OFF",
+					     "--read-only=OFF",
+					     "--autocommit=ON",
+					     "--default-time-zone=SYSTEM",
+					     NULL};
+	static const char *const loading[] = {"--skip-log-bin", "--default-time-zone=SYSTEM", NULL};
+	if (copy_check(copy->ctx, copy->donor, COPY_STATEMENTS, err) || copy_serve(copy, making, NULL, err) ||
+	    copy_serve(copy, loading, copy_load, err))
+		return -1;
+	return copy->loaded ? 0 : error_set(err, OCF_ERR_GENERIC, "the server on the copy has ended before the dump was loaded");
 }
 
 /* All but what makes this server the one that it is. */
@@ -101,23 +155,20 @@ static int tree_pack(const char *data, const struct proc_helper *writer, uid_t u
 	return proc_help_pipe(&reader, writer, clock_now_ms() + COPY_DEADLINE_MS, err);
 }
 
-static struct gtid_set *clone_in(struct context *ctx, const struct peer_facts *donor, const char *dir, uint64_t rate,
-				 const struct proc_helper *writer, struct error *err)
+static struct gtid_set *clone_in(struct copy *copy, uint64_t rate, const struct proc_helper *writer, struct error *err)
 {
-	_cleanup_free_ char *data = str_printf("%s/" DATA, dir), *note = str_printf("%s/xtrabackup_binlog_info", data);
+	struct context *ctx = copy->ctx;
+	_cleanup_free_ char *note = str_printf("%s/xtrabackup_binlog_info", copy->data);
 	const struct statement_arg file = {.name = "file", .text = note};
-	uid_t uid;
-	gid_t gid;
-	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || dir_make(dir, 0700, uid, gid, err) ||
-	    clone_run(ctx, donor, data, rate, err))
-		return NULL;
 	_cleanup_free_ char *statements =
 	    statement_render(dialect_statement(ctx->dialect, STATEMENT_NOTE_POSITION), &file, 1, quote, ctx->sql);
-	context_disconnect(ctx);
-	if (copy_start(ctx, dir, data, statements, uid, gid, err))
+	if (ctx->dialect->has_clone ? clone_run(ctx, copy->donor, copy->data, rate, err) : dump_run(copy, err))
 		return NULL;
-	struct gtid_set *position = files_finish(ctx, data, NULL, uid, gid, err);
-	if (!position || tree_pack(data, writer, uid, gid, err) == 0)
+	context_disconnect(ctx);
+	if (copy_start(copy, statements, err))
+		return NULL;
+	struct gtid_set *position = files_finish(ctx, copy->data, NULL, copy->uid, copy->gid, err);
+	if (!position || tree_pack(copy->data, writer, copy->uid, copy->gid, err) == 0)
 		return position;
 	gtid_set_free(position);
 	return NULL;
@@ -126,17 +177,14 @@ static struct gtid_set *clone_in(struct context *ctx, const struct peer_facts *d
 struct gtid_set *backup_clone(struct context *ctx, const struct peer_facts *donor, const char *place, uint64_t rate,
 			      const struct proc_helper *writer, struct error *err)
 {
-	_cleanup_free_ char *name = str_printf(".systole-backup-%s", ctx->config.instance.resource), *above = realpath(place, NULL),
-			    *dir = above ? str_printf("%s/%s", above, name) : NULL;
-	struct error ignored;
-	if (!dir) {
-		error_set(err, OCF_ERR_ARGS, "there is no directory %s", place);
+	uid_t uid;
+	gid_t gid;
+	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || dir_make(ctx->backup_server_dir, 0700, uid, gid, err))
 		return NULL;
-	}
-	/* Of one that was killed. */
-	if (path_exists(dir) != PRESENCE_NO && tree_remove(above, name, err))
-		return NULL;
-	struct gtid_set *position = clone_in(ctx, donor, dir, rate, writer, err);
-	(void)tree_remove(above, name, &ignored);
+	_cleanup_free_ char *dir = backup_place_make(ctx, place, uid, gid, err), *data = dir ? str_printf("%s/" DATA, dir) : NULL,
+			    *socket = str_printf("%s/socket", ctx->backup_server_dir);
+	struct copy copy = {.ctx = ctx, .donor = donor, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid};
+	struct gtid_set *position = dir ? clone_in(&copy, rate, writer, err) : NULL;
+	(void)backup_place_remove(ctx, NULL);
 	return position;
 }

@@ -23,6 +23,8 @@ struct errant {
 int errant_forget(struct context *ctx, const struct facts *facts, const struct errant *errant, bool *ret_done, struct error *err);
 /* A time that no path "beforeTIME" has yet. */
 void stamp_unused(const char *before, char ret[static 17]);
+/* DIRECTORY/TIME in the data directory. TIME is root's: the server cannot get at what is in it. */
+int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err);
 /* All of the data is in the data directory, and can be replaced there: a redo log elsewhere would be applied to the files of the copy. */
 int data_is_together(struct context *ctx, struct error *err);
 /* Whatever it takes: for a server whose data is of no more use. */
@@ -57,6 +59,7 @@ enum copy_way {
 	COPY_CLONE,
 	COPY_FILES,
 	COPY_STATEMENTS,
+	COPY_BESIDE, /* for a backup: a second data directory on a node that has one */
 };
 /* -1: the donor shows tables that would not arrive whole, by name, or cannot be asked. Nothing is changed. */
 int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err);
@@ -64,6 +67,7 @@ int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_wa
 int clone_check(const struct context *ctx, char **ret_lost, struct error *err);
 
 /* dump.c: as statements; works wherever the client programs are. */
+int dump_possible(const struct context *ctx, struct error *err); /* -1: not with this server, or a program is missing */
 bool dump_has_history(void); /* the installed program can dump the history of system-versioned tables */
 int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err);
 /* An option file for a client program: the text `first`, then an account. The caller wipes and frees. */

@@ -163,19 +163,17 @@ int files_read(struct context *ctx, const char *notes, const struct proc_helper 
 	const struct copy_programs *programs = copy_programs_find(ctx->dialect->from.flavour, err);
 	if (!programs)
 		return -1;
-	_cleanup_free_ char *socket = str_printf("--socket=%s", ctx->config.socket),
-			    *data = str_printf("--datadir=%s", ctx->config.datadir), *target = str_printf("--target-dir=%s", ctx->run_dir),
-			    *extra = notes ? str_printf("--extra-lsndir=%s", notes) : NULL;
-	uid_t uid = 0;
-	gid_t gid = 0;
 	const char *user = ctx->credentials.administration.user;
 	/* As root it would follow a link in the data directory to any file. But as the database's root only root comes in. */
-	if (user && !str_equal(user, "root") && account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err))
-		return -1;
-	if (!user)
-		log_warning("%s runs as root, and follows links in %s: add an [administration] account to the credentials",
-			    programs->backup, ctx->config.datadir);
-	if (notes && dir_make(notes, 0700, uid, gid, err))
+	_cleanup_free_ char *relayed = !user || str_equal(user, "root") ? str_printf("%s/relay-%d", ctx->run_dir, (int)getpid()) : NULL;
+	_cleanup_free_ char *socket = str_printf("--socket=%s", relayed ? relayed : ctx->config.socket),
+			    *data = str_printf("--datadir=%s", ctx->config.datadir), *target = str_printf("--target-dir=%s", ctx->run_dir),
+			    *extra = notes ? str_printf("--extra-lsndir=%s", notes) : NULL;
+	uid_t uid;
+	gid_t gid;
+	int relay = -1;
+	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || (notes && dir_make(notes, 0700, uid, gid, err)) ||
+	    (relayed && (relay = proc_relay(relayed, ctx->config.socket, uid, err)) < 0))
 		return -1;
 	char *secret = backup_secret(ctx);
 	char *const from[] = {(char *)programs->backup,
@@ -192,6 +190,10 @@ int files_read(struct context *ctx, const char *notes, const struct proc_helper 
 	const struct proc_helper reader = {
 	    .argv = from, .input = -1, .uid = uid, .gid = gid, .secret = secret, .watch = backup_watch, .data = &held};
 	int rc = proc_help_pipe(&reader, writer, clock_now_ms() + COPY_DEADLINE_MS, err);
+	if (relayed) {
+		close(relay);
+		(void)file_remove(relayed, NULL);
+	}
 	explicit_bzero(secret, strlen(secret));
 	free(secret);
 	return rc;

@@ -1,10 +1,11 @@
-/* A copy as statements: slower than one of files, and no more is needed than the client programs. MariaDB only. */
+/* A copy as statements: slower than one of files, and no more is needed than the client programs. MariaDB, and MySQL 5.7 by dump_mysql.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
 #include "copy.h"
+#include "dump_mysql.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -18,6 +19,12 @@ static int dump_programs(char **ret_dump, char **ret_client, struct error *err)
 	*ret_dump = str_dup("/usr/bin/mariadb-dump");
 	*ret_client = str_dup("/usr/bin/mariadb");
 	return 0;
+}
+
+int dump_possible(const struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *dump = NULL, *client = NULL;
+	return ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL ? dump_mysql_possible(ctx, err) : dump_programs(&dump, &client, err);
 }
 
 bool dump_has_history(void)
@@ -47,8 +54,7 @@ static int dump_load(struct context *ctx, const struct peer_facts *peer, struct 
 			    *socket = str_printf("--socket=%s", ctx->config.socket),
 			    *begin = str_printf("--init-command=%s, sql_log_bin = 0, lock_wait_timeout = 86400",
 						dialect_statement(ctx->dialect, STATEMENT_SESSION));
-	char *remote_secret = option_file(ctx->config.tls ? "" : ANY_SERVER, remote->user, remote->password),
-	     *local_secret = option_file(ANY_SERVER, "root", "");
+	char *remote_secret = option_file(ANY_SERVER, remote->user, remote->password), *local_secret = option_file(ANY_SERVER, "root", "");
 	/* gtid: the copy sets gtid_slave_pos to where it was taken. The accounts come with the tables of the mysql schema. */
 	char *const from[] = {dump,
 			      (char *)"--defaults-file=@SECRET@",
@@ -97,11 +103,13 @@ static int binlog_state_set(struct context *ctx, struct error *err)
 
 int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
+	bool mysql = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL;
 	copy_progress(ctx, 0, "copies from %s, as statements", donor->name);
 	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL))
 		return -1;
 	/* The position is set at the beginning of the load, when nothing of it is there yet. */
-	if (file_write_durably(ctx->filling_marker, FILLING_HALF, 0600, err) || dump_load(ctx, donor, err) || binlog_state_set(ctx, err) ||
+	if (file_write_durably(ctx->filling_marker, FILLING_HALF, 0600, err) ||
+	    (mysql ? dump_mysql_load(ctx, donor, err) : dump_load(ctx, donor, err) || binlog_state_set(ctx, err)) ||
 	    dir_sync_all(ctx->config.datadir, err))
 		return -1;
 	/* If it came back, all this would be removed. */

@@ -66,6 +66,8 @@ static char *asides_list(const struct context *ctx)
 	return strbuf_take(&out);
 }
 
+#define RESTART_PENDING "restart pending: the server still runs the program that an upgrade has replaced; see \"The server\" in the guide"
+
 void explain(struct context *ctx, const struct facts *facts, const struct verdict *verdict)
 {
 	char unfit[256] = "";
@@ -76,6 +78,7 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 		snprintf(unfit, sizeof(unfit), "%.255s", facts->switchover_refused);
 	say(ctx, "trouble", ctx->trouble_file, well ? "" : verdict->reason, renew);
 	say(ctx, "unfit", ctx->unfit_file, unfit, renew);
+	say(ctx, "note", ctx->note_file, proc_is_replaced(&ctx->server) ? RESTART_PENDING : "", renew);
 	_cleanup_free_ char *asides = asides_list(ctx);
 	say(ctx, "aside", ctx->asides_file, asides, renew);
 }
@@ -98,4 +101,5 @@ void explain_no_more(struct context *ctx)
 {
 	say(ctx, "trouble", ctx->trouble_file, "", false);
 	say(ctx, "unfit", ctx->unfit_file, "", false);
+	say(ctx, "note", ctx->note_file, "", false);
 }

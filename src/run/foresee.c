@@ -1,7 +1,6 @@
 /* What can be known before a server is started: for validate-all and `systole check`. Nothing here keeps a server from starting that would. */
 #include "run/server.h"
 
-#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,20 +9,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "run/local.h"
-
-char *service_enabled(const struct context *ctx)
-{
-	static const char *const names[] = {"mariadb", "mysql", "mysqld"};
-	char *found = NULL;
-	for (size_t i = 0; i < ARRAY_LENGTH(names) && !found && str_equal(ctx->config.datadir, "/var/lib/mysql"); i++) {
-		_cleanup_free_ char *links = str_printf("/etc/systemd/system/*.wants/%s.service", names[i]);
-		glob_t paths = {0};
-		if (glob(links, 0, NULL, &paths) == 0)
-			found = str_printf("systemctl disable --now %s", names[i]);
-		globfree(&paths);
-	}
-	return found;
-}
+#include "run/units.h"
 
 int supervisor_foresee(struct context *ctx, struct error *err)
 {
@@ -31,8 +17,12 @@ int supervisor_foresee(struct context *ctx, struct error *err)
 		return -1;
 	if (ctx->stranger)
 		return error_set(err, OCF_ERR_ARGS, "the server on this node was not started by this resource: %s", ctx->stranger);
-	_cleanup_free_ char *service = service_enabled(ctx);
-	return service ? error_set(err, OCF_ERR_ARGS, "%s: the system would start the server at the next boot, too", service) : 0;
+	bool enabled;
+	_cleanup_free_ char *service = units_remedy("", &ctx->config, &enabled);
+	/* With another data directory it is only the port that they may both want: `systole check` says that. */
+	return enabled && str_equal(ctx->config.datadir, "/var/lib/mysql")
+		   ? error_set(err, OCF_ERR_ARGS, "%s: the system would start the server at the next boot, too", service)
+		   : 0;
 }
 
 /* Where the option stands that the server quotes. The caller frees. */

@@ -1,5 +1,8 @@
 /* Clients that connect for each request see a switchover as a pause: before writes are closed, whoever wants a new connection to an address that
  * goes with the primary is not answered, and tries again, until the address has moved. Those that are connected end what they have begun. */
+#include <errno.h>
+#include <string.h>
+
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -20,14 +23,18 @@ void clients_hold(struct context *ctx)
 	struct error err;
 	uint64_t end_ms = clock_now_ms() + ENDING_MS, quiet_ms = clock_now_ms() + QUIET_MS;
 	uint64_t newcomers_ms = clock_now_ms() + NEWCOMERS_MS;
-	if (file_read(ctx->led_file, 4096, &addresses, &err) || str_empty(addresses))
+	if (!ctx->config.hold_connections || file_read(ctx->led_file, 4096, &addresses, &err) || str_empty(addresses))
 		return;
 	if (file_write(ctx->held_file, "", 0600, &err)) {
 		log_warning("%s", err.sentence);
 		return;
 	}
-	if (!proc_hold_connects(&ctx->server, addresses, clock_now_ms() + HELD_MS))
+	if (!proc_hold_connects(&ctx->server, addresses, clock_now_ms() + HELD_MS)) {
+		log_warning("new connections are not held during this switchover, and clients may see an error: %s. hold_connections=false "
+			    "does not try it",
+			    strerror(errno));
 		return;
+	}
 	for (unsigned int before = 0, now; clock_now_ms() < end_ms && clock_now_ms() < quiet_ms; before = now) {
 		now = proc_sockets(&ctx->server);
 		if (now != before)

@@ -183,6 +183,9 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 	/* Up to 8.0 its own statements fail in a transaction. */
 	if (!mariadb)
 		argv[count++] = str_dup("--autocommit=ON");
+	/* 5.7 takes no log_bin without a server_id, which the agent gives only later. */
+	if (!mariadb && ctx->dialect->from.major == 5)
+		argv[count++] = str_dup("--skip-log-bin");
 	/* One that the option file names would be looked up in tables that are yet to be made. */
 	argv[count++] = str_dup("--default-time-zone=SYSTEM");
 	argv_add_inside(ctx, &options, argv, count);

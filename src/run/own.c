@@ -27,42 +27,44 @@ static bool is_own(const char *name)
 	return false;
 }
 
-/* The directory with the newest name; the names are times. */
-static void newest_find(const char *above, char **newest_name, char **newest_path)
+/* The directory with the newest name; the names are times. The server's user may have put a link in the place of any of them. */
+static void newest_find(int datadir, const char *above, char **newest_name, int *newest)
 {
-	DIR *dir = opendir(above);
+	int fd = -1;
+	DIR *dir = dir_enter(datadir, above, &fd, NULL) == 0 && fd >= 0 ? fdopendir(fd) : NULL;
 	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
-		if (*entry->d_name == '.' || (*newest_name && strcmp(entry->d_name, *newest_name) <= 0))
+		int aside = -1;
+		if (*entry->d_name == '.' || (*newest_name && strcmp(entry->d_name, *newest_name) <= 0) ||
+		    dir_enter(fd, entry->d_name, &aside, NULL))
 			continue;
-		free(*newest_path);
-		*newest_path = str_printf("%s/%s", above, entry->d_name);
+		if (*newest >= 0)
+			close(*newest);
+		*newest = aside;
 		str_set(newest_name, entry->d_name);
 	}
 	if (dir)
 		closedir(dir);
 }
 
-static char *newest_aside(const struct context *ctx)
+static int newest_aside(int datadir)
 {
-	_cleanup_free_ char *replaced = str_printf("%s/" OWN_REPLACED, ctx->config.datadir),
-			    *damaged = str_printf("%s/" OWN_DAMAGED, ctx->config.datadir), *name = NULL;
-	char *path = NULL;
-	newest_find(replaced, &name, &path);
-	newest_find(damaged, &name, &path);
-	return path;
+	_cleanup_free_ char *name = NULL;
+	int aside = -1;
+	newest_find(datadir, OWN_REPLACED, &name, &aside);
+	newest_find(datadir, OWN_DAMAGED, &name, &aside);
+	return aside;
 }
 
 /* SET PERSIST beats the command line: with a variable that the agent sets no server would be launched. */
-static bool is_refused(const char *aside)
+static bool is_refused(int aside)
 {
-	_cleanup_free_ char *path = str_printf("%s/" PERSISTED, aside), *text = NULL;
+	_cleanup_free_ char *path = str_printf("/proc/self/fd/%d/" PERSISTED, aside), *text = NULL;
 	struct error err;
 	const char *variable = NULL;
 	if (file_read(path, 1 << 20, &text, &err) == 0 && text)
 		variable = option_persisted(text);
 	if (variable)
-		log_warning("values of SET PERSIST are not taken over, for %s is among them, which the resource agent manages: %s",
-			    variable, path);
+		log_warning("values of SET PERSIST are not taken over, for %s is among them, which the resource agent manages", variable);
 	return variable;
 }
 
@@ -75,12 +77,10 @@ static void file_return(int from, int to, const char *name)
 
 void own_files_return(const struct context *ctx)
 {
-	_cleanup_free_ char *aside = newest_aside(ctx);
-	int from = aside ? open(aside, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1,
-	    to = open(ctx->config.datadir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int to = open(ctx->config.datadir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), from = newest_aside(to);
 	DIR *dir = from >= 0 && to >= 0 ? fdopendir(from) : NULL;
 	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir))
-		if (is_own(entry->d_name) && !(str_equal(entry->d_name, PERSISTED) && is_refused(aside)))
+		if (is_own(entry->d_name) && !(str_equal(entry->d_name, PERSISTED) && is_refused(from)))
 			file_return(from, to, entry->d_name);
 	if (dir)
 		closedir(dir);

@@ -114,14 +114,14 @@ const char *parameter_stale(const struct context *ctx)
 	return NULL;
 }
 
-/* The server reads it as its own user. */
+/* The server reads it as its own user, and must not change it: root runs the server with it, too. */
 static int options_return(const struct context *ctx, const char *options, struct error *err)
 {
 	uid_t uid;
 	gid_t gid;
-	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || file_write(ctx->overruling_file, options, 0600, err))
+	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || file_write(ctx->overruling_file, options, 0640, err))
 		return -1;
-	return chown(ctx->overruling_file, uid, gid) ? error_set(err, OCF_ERR_GENERIC, "cannot give %s away", ctx->overruling_file) : 0;
+	return chown(ctx->overruling_file, 0, gid) ? error_set(err, OCF_ERR_GENERIC, "cannot give %s away", ctx->overruling_file) : 0;
 }
 
 static void config_replace(struct context *ctx, struct config *config)

@@ -210,8 +210,14 @@ static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, 
 	if (ctx->dialect->has_clone && !(facts->copies_failed % 2 == 1 && comes_as_files(ctx, donor)))
 		return COPY_CLONE;
 	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
-		return COPY_FILES;
+		return comes_as_files(ctx, donor) ? COPY_FILES : COPY_STATEMENTS;
 	return bytes > LITTLE && files_serve(ctx, primary, donor) ? COPY_FILES : COPY_STATEMENTS;
+}
+
+int provision_foresee(const struct context *ctx, struct error *err)
+{
+	bool has_a_way = ctx->dialect->has_clone || copy_programs_find(ctx->dialect->from.flavour, NULL);
+	return has_a_way || ctx->config.instance.clone_max < 2 ? 0 : dump_possible(ctx, err);
 }
 
 #define NOT_YET 1 /* nothing was tried */
@@ -261,10 +267,8 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 	if (commits_check(ctx, facts, primary, donor, err))
 		return NOT_YET;
 	enum copy_way way = way_wanted(ctx, facts, primary, donor, bytes);
-	if (way == COPY_FILES && !comes_as_files(ctx, donor))
-		return error_set(err, OCF_ERR_INSTALLED,
-				 "before MySQL 8.0.26 a node is filled by xtrabackup and xbstream, which must be installed on all nodes, "
-				 "and not from another site");
+	if (way == COPY_STATEMENTS && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL && dump_possible(ctx, err))
+		return -1;
 	if (way_choose(ctx, primary, donor, &way, err))
 		return NOT_YET;
 	if (way == COPY_FILES)

@@ -119,6 +119,20 @@ static int replicate(struct context *ctx, const struct peer_facts *peer, uint64_
 	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, NULL);
 }
 
+#define GAPS_MS 5000
+
+/* MySQL 5.7 changes no source (1802) before the parallel appliers of a server that was killed have run once more. They end by themselves. */
+static int replicate_without_gaps(struct context *ctx, const struct peer_facts *peer, uint64_t delay_s, struct error *err)
+{
+	uint64_t end_ms = clock_now_ms() + GAPS_MS;
+	if (context_do(ctx, STATEMENT_CLOSE_GAPS, err, NULL))
+		return -1;
+	for (; replicate(ctx, peer, delay_s, err); clock_pause_ms(ANSWER_MS))
+		if (clock_left_ms(end_ms) == 0)
+			return -1;
+	return 0;
+}
+
 /* A power cut can leave the server's notes of its relay log without the files of which they speak (1201 on MariaDB, 1872 on MySQL): it
  * begins anew, without them. */
 static int replicate_anyhow(struct context *ctx, const struct peer_facts *peer, uint64_t delay_s, struct error *err)
@@ -126,6 +140,8 @@ static int replicate_anyhow(struct context *ctx, const struct peer_facts *peer, 
 	if (replicate(ctx, peer, delay_s, err) == 0)
 		return 0;
 	unsigned int number = sql_errno(ctx->sql);
+	if (number == 1802)
+		return replicate_without_gaps(ctx, peer, delay_s, err);
 	if (number != 1201 && number != 1872)
 		return -1;
 	log_warning("its relay log cannot be read, and is dropped: %s", err->sentence);

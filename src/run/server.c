@@ -16,6 +16,7 @@
 #include "run/binlogs.h"
 #include "run/parameters.h"
 #include "run/run.h"
+#include "run/sandbox.h"
 
 /* What the user has said, in the file and then on the command line, where the last word counts. */
 int server_options(struct context *ctx, struct user_options *ret, struct error *err)
@@ -248,7 +249,8 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	socket_lock_remove(ctx);
 	binlogs_note(ctx, &options);
 	char **argv = server_argv(&ctx->config, ctx->dialect, &options, as);
-	_cleanup_free_ char *zone = zone_of(&options);
+	_cleanup_free_ char *zone = zone_of(&options), *scope = str_printf("systole-%s", ctx->config.instance.resource);
+	const struct sandbox sandbox = sandbox_plan(&ctx->config, &options);
 	if (ctx->zone_missing)
 		argv = argv_append(argv, "--default-time-zone=SYSTEM");
 	const struct proc_server server = {.argv = argv,
@@ -258,7 +260,10 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 					   .directory = ctx->config.datadir,
 					   .zone = ctx->zone_missing ? zone : NULL,
 					   .lock_fd = lock,
-					   .marker = ctx->server_marker};
+					   .marker = ctx->server_marker,
+					   .scope = scope,
+					   .read_only = ctx->config.sandbox ? sandbox.read_only : NULL,
+					   .hidden = sandbox.hidden};
 	int rc = proc_launch(&server, &ctx->server, err);
 	ctx->starts_failed += rc != 0;
 	argv_free(argv);

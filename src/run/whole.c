@@ -14,15 +14,27 @@ enum {
 	ANSWER_MS = 600000, /* MariaDB opens every table for it */
 };
 
+#define CLONE_LOSES "would come empty, for CLONE copies InnoDB only: ALTER TABLE ... ENGINE=InnoDB on the primary"
+
 /* The remedy and the reason, behind the tables' names. */
-static const struct {
+static const struct loss {
+	enum copy_way way;
+	enum gtid_flavour flavour; /* UNKNOWN: both servers */
 	enum statement asks;
 	const char *why;
-} ways[] = {
-    [COPY_CLONE] = {STATEMENT_CLONE_LOSES, "would come empty, for CLONE copies InnoDB only: ALTER TABLE ... ENGINE=InnoDB on the primary"},
-    [COPY_FILES] = {STATEMENT_FILES_LOSE, "would not be in a copy of the data directory: make them anew inside (CREATE TABLE ... LIKE)"},
-    [COPY_STATEMENTS] = {STATEMENT_DUMP_LOSES,
-			 "would not be the same in a dump: install mariadb-backup on all nodes, or make them anew without that"},
+} losses[] = {
+    {COPY_CLONE, GTID_FLAVOUR_MYSQL, STATEMENT_CLONE_LOSES, CLONE_LOSES},
+    {COPY_FILES, GTID_FLAVOUR_UNKNOWN, STATEMENT_FILES_LOSE,
+     "would not be in a copy of the data directory: make them anew inside (CREATE TABLE ... LIKE)"},
+    {COPY_STATEMENTS, GTID_FLAVOUR_MARIADB, STATEMENT_DUMP_LOSES,
+     "would not be the same in a dump: install mariadb-backup on all nodes, or make them anew without that"},
+    {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_DUMP_DENIED, "on the primary: a dump needs that"},
+    {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_DUMP_LOSES,
+     "would not be of one moment in a dump: ALTER TABLE ... ENGINE=InnoDB, or install xtrabackup on all nodes"},
+    {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_FILES_LOSE,
+     "has a DATA DIRECTORY, which a dump cannot replace: make it anew without (CREATE TABLE ... LIKE)"},
+    {COPY_BESIDE, GTID_FLAVOUR_MYSQL, STATEMENT_FILES_LOSE,
+     "has a DATA DIRECTORY, where the backup's copy would collide with it: make it anew without (CREATE TABLE ... LIKE)"},
 };
 
 /* CLONE makes the files of a table that it leaves empty, but for ARCHIVE. */
@@ -50,27 +62,36 @@ int clone_check(const struct context *ctx, char **ret_lost, struct error *err)
 		fts_close(tree);
 	if (failure)
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be searched: %s", ctx->config.datadir, strerror(failure));
-	*ret_lost = found.text ? str_printf("%.200s %s", found.text, ways[COPY_CLONE].why) : NULL;
+	*ret_lost = found.text ? str_printf("%.200s %s", found.text, CLONE_LOSES) : NULL;
 	return 0;
 }
 
-int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err)
+static int loss_check(struct context *ctx, const struct peer_facts *donor, const struct loss *loss, struct error *err)
 {
 	struct sql *sql = NULL;
 	struct sql_rows rows = {0};
 	uint64_t answer_ms = ctx->answer_ms;
-	if (!dialect_statement(ctx->dialect, ways[way].asks))
+	if (!dialect_statement(ctx->dialect, loss->asks))
 		return 0;
 	enum sql_outcome outcome = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err);
 	ctx->answer_ms = ANSWER_MS;
 	if (outcome == SQL_OK)
-		outcome = context_query(ctx, sql, ways[way].asks, &rows, err, "history", dump_has_history() ? "1" : "0", NULL);
+		outcome = context_query(ctx, sql, loss->asks, &rows, err, "history", dump_has_history() ? "1" : "0", NULL);
 	ctx->answer_ms = answer_ms;
 	const char *lost = outcome == SQL_OK && rows.rows ? sql_value(&rows, 0, "lost") : NULL;
 	int rc = outcome != SQL_OK ? error_wrap(err, "what a copy of %s would lose cannot be asked", donor->name)
 		 : str_empty(lost) ? 0
-				   : error_set(err, OCF_ERR_GENERIC, "%.200s %s", lost, ways[way].why);
+				   : error_set(err, OCF_ERR_GENERIC, "%.200s %s", lost, loss->why);
 	sql_rows_clear(&rows);
 	sql_close(sql);
 	return rc;
+}
+
+int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err)
+{
+	for (const struct loss *loss = losses; loss < losses + ARRAY_LENGTH(losses); loss++)
+		if (loss->way == way && (!loss->flavour || loss->flavour == ctx->dialect->from.flavour) &&
+		    loss_check(ctx, donor, loss, err))
+			return -1;
+	return 0;
 }

@@ -321,6 +321,8 @@ def option_file_edited(agent):
         agent.expect(OK, "start", config=config)
         agent.refuses(DEGRADED, "monitor", [words, "started with the old parameters"], interval=1, config=config)
         check(agent.value("@@max_connections") == "77" and agent.value("@@init_connect") == 'SET @a = "#"', "the options of before are not in force")
+        check(not agent.sh("setpriv --reuid mysql --regid mysql --clear-groups test -w /run/systole/db/options.cnf", check=False).ok,
+              "the server's user can change an option file with which root runs the server")
         agent.expect(OK, "monitor", interval=1, config=config)
         agent.expect(OK, "stop", config=config)
     agent.config("max_connections=78")

@@ -75,27 +75,26 @@ def suite(path: str, *arguments: str) -> Command:
 # What runs of a longer suite without --all: one test of each kind. What decides is the same for both servers: MariaDB, whose servers start sooner,
 # stands for it; what the server does in it is tried on each.
 DURABILITY = {
-    "mysql": ("both replicas broken: alone, and back", "by hand", "unacknowledged tail", "they return: stale, fresh", "have new disks"),
+    "mysql": ("both replicas broken: alone, and back", "unacknowledged tail", "they return: stale, fresh"),
     "mariadb": ("both replicas broken", "replication network", "majority waits", "by hand", "outside of the cluster",
                 "not yet applied", "are lost", "unacknowledged tail", "they return: stale, primary", "destroyed",
                 "stopped on the replica")}
 REJOIN = {
-    "mysql": ("donor's server", "CLONE is refused"),
-    "mariadb": ("beyond the binary logs", "errant transaction is mended", "diverged at once", "replicas are optimized",
+    "mysql": ("CLONE is refused",),
+    "mariadb": ("beyond the binary logs", "diverged at once", "replicas are optimized",
                 "are damaged", "recipient's worker", "mounted over")}
 TOPOLOGY = ("Pacemaker and the agent", "when the resource is unmanaged", "another password", "two databases",
             "second site", "reads have an address", "replication is broken")
 SWITCHOVER = {
-    "mysql": ("was degraded", "replication filter", "Pacemaker forgets"),      # its root has the newer Pacemaker
-    "mariadb": ("is open", "banned", "in the middle", "requests pause", "another's row")}
+    "mysql": ("was degraded", "Pacemaker forgets"),      # its root has the newer Pacemaker
+    "mariadb": ("is open", "banned", "in the middle", "another's row")}
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
 GREY = ("one write to a binary log", "locks a replica")
 LOAD = {
-    "mysql": ("ten times slower", "wait for each other", "notification is over"),
-    "mariadb": ("on every replica", "slow the primary", "want one row", "cannot make them wait", "a switchover under load", "to the slower")}
+    "mysql": ("wait for each other", "notification is over"),
+    "mariadb": ("on every replica", "slow the primary", "want one row", "cannot make them wait", "to the slower")}
 FAILOVER = {
-    "mysql": ("kill -9", "a client waits", "standby", "behind the cluster's back", "SIGSTOP", "partition", "both replicas' servers",
-              "needs no restart", "large transaction", "one server_id"),
+    "mysql": ("kill -9", "a client waits", "standby", "both replicas' servers", "needs no restart", "large transaction"),
     "mariadb": ("kill -9", "a client waits", "both replicas' servers", "a replica's node", "clean shutdown", "SIGSTOP", "partition", "crm_resource", "standby",
                 "maintenance mode", "transaction of its own", "one server_id")}
 
@@ -105,10 +104,12 @@ AGENT = {
     "mariadb": (),
     "mysql": (*AGENT11, "healthy server", "kill -9 of a primary", "source that is gone", "own logs",
               "agent's own are refused", "changed passwords", "persisted variable", "server refuses keep", "law that is broken",
-              "ordinary account", "frozen primary", "started by hand", "too many connections", "long locks", "idle sessions"),
+              "ordinary account", "started by hand", "too many connections", "long locks"),
     "mariadb11": AGENT11}
 
 FILES = {"mysql": ("Ubuntu's",), "mariadb": ("Debian's", "my-medium", "a tuning script's")}
+
+VERSIONS = ("crash", "switchover", "rebuild", "backup and restore")
 
 BOTH = ("mariadb", "mysql")
 
@@ -117,19 +118,20 @@ SUITES = [
     Suite("check-mysql", "compiled with warnings as errors, make check, in the root of the mysql flavour: Pacemaker 3, MySQL's client library",
           make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 3),
     Suite("check-mariadb", "the same on this machine, with the address and undefined behaviour sanitizers, without the enumerations",
-          make_check("mariadb", "check-mariadb", QUICK_TESTS, "--enable-werror", "--with-sanitizers"), 6),
+          make_check("mariadb", "check-mariadb", QUICK_TESTS, "--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1"), 6),
     Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 2),
     *(Suite("rejoin-" + server, "nodes diverge, were away for too long, are filled again and killed at it",
             suite("cluster/rejoin", "--server", server, "--moments", "4", "--seed", "1128"), 6, REJOIN[server]) for server in BOTH),
     *(Suite("switchover-" + server, "planned moves of the primary, and who may become one",
             suite("cluster/switchover", "--server", server), 4, SWITCHOVER[server]) for server in BOTH),
     *(Suite("load-" + server, "the primary dies, or is moved, while replicas have much to apply, or are locked",
-            suite("cluster/load", "--server", server), 4, LOAD[server]) for server in BOTH),
+            suite("cluster/load", "--server", server), 4, LOAD[server], rare=server == "mysql") for server in BOTH),
     *(Suite("grey-" + server, "primaries and replicas that are half dead: their disks hang, are full or slow, or a client locks everybody out",
             suite("cluster/grey", "--server", server), 10, GREY, rare=server == "mysql") for server in BOTH),
     *(Suite("command-" + server, "what the command systole says of a cluster, and does with it",
             suite("cluster/command", "--server", server, "--switchovers", "100"), 3, COMMAND, rare=server == "mysql") for server in BOTH),
-    Suite("setup", "three machines that are no cluster yet get one, with a database, by one command", program("cluster/setup"), 2, rare=True),
+    *(Suite("machines-" + debian, "README's steps on machines with a real systemd, and an administrator's first month",
+            suite("cluster/machines", "--debian", debian), 25, rare=True) for debian in ("bookworm", "trixie")),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
     *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 5,
@@ -149,10 +151,16 @@ SUITES = [
     Suite("runner", "this program's own judgement, on forged suites", program("runkit/selftest"), 1),
     Suite("chaos-judge", "the judge of the fault runs, on forged histories", program("cluster/chaos", "--selftest"), 1),
     *(Suite("chaos-" + server, "random faults, always the same ones here",
-            program("cluster/chaos", "--server", server, "--faults", "4", "--seed", "1128"), 4) for server in BOTH),
+            program("cluster/chaos", "--server", server, "--faults", "4", "--seed", "1128"), 4, rare=server == "mysql") for server in BOTH),
     Suite("address", "the agent of the address beside IPaddr2, in a network of namespaces", program("address/run"), 1),
     *(Suite("agent-" + server, "every action of the agent, on one real server", suite("agent/run", "--server", server), 6 if server == "mysql" else 3,
-            AGENT.get(server, AGENT11), rare=bool(flavour.forge)) for server, flavour in FLAVOURS.items()),
+            AGENT.get(server, AGENT11), rare=server != "mysql") for server in FLAVOURS if server != "mysql57"),
+    Suite("agent-old-kernel", "the same on MariaDB, where system calls newer than Linux 4.18 answer ENOSYS",
+          suite("agent/run", "--old-kernel", "--name", "agent-old-kernel"), 4),
+    Suite("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 2),
+    *(Suite("as-" + server, "this version as a cluster: first start, crash, switchover, rebuild, backup",
+            suite("cluster/versions", "--server", server, *(["--old-kernel"] if server in ("mysql57", "mysql80") else [])), 4, VERSIONS,
+            rare=server != "mysql57") for server in FLAVOURS),
     *(Suite("files-" + server, "option files as people have them: each runs, or is refused by name", suite("agent/run", "--files", "--server", server),
             1, FILES[server]) for server in BOTH),
     *(Suite("cnf-" + server, "a cluster starts and fails over with each of them", suite("cluster/files", "--server", server), 25, rare=True)

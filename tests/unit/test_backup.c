@@ -245,6 +245,13 @@ static int remove_dir(void **state)
 	return rmdir(dir);
 }
 
+TEST(a_stream_fits_no_server_with_another_redo_log)
+{
+	const struct backup old = {.server = {GTID_FLAVOUR_MARIADB, 10, 6, 20}, .form = BACKUP_STREAM};
+	assert_true(backup_fits(&old, &(struct server_version){GTID_FLAVOUR_MARIADB, 10, 6, 21}));
+	assert_false(backup_fits(&old, &(struct server_version){GTID_FLAVOUR_MARIADB, 10, 11, 2}));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -256,6 +263,7 @@ int main(void)
 	    cmocka_unit_test(an_altered_backup_is_refused),
 	    cmocka_unit_test(a_hostile_length_and_what_stands_behind_the_end_are_refused),
 	    cmocka_unit_test(random_lines_are_refused),
+	    cmocka_unit_test(a_stream_fits_no_server_with_another_redo_log),
 	};
 	return cmocka_run_group_tests(tests, make_dir, remove_dir);
 }

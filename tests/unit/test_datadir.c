@@ -175,7 +175,7 @@ static int setup(void **state)
 	lost = NULL;
 	/* Connected to a server without CLONE. */
 	struct error err;
-	const struct server_version version = {GTID_FLAVOUR_MYSQL, 5, 7, 44};
+	const struct server_version version = {GTID_FLAVOUR_MYSQL, 8, 0, 20};
 	ctx.dialect = dialect_for(&version);
 	ctx.credentials.replication.user = str_dup("replica");
 	ctx.credentials.replication.password = str_dup("secret");
@@ -897,6 +897,17 @@ TEST(a_silent_server_is_busy_for_as_long_as_it_works_and_not_because_it_looks_at
 	end(pid);
 }
 
+TEST(own_files_do_not_come_from_where_a_link_leads)
+{
+	_cleanup_free_ char *link = in_dir("data/" OWN_DAMAGED);
+
+	make("logs/private");
+	put("logs/private/roots.key", "secret", 0600);
+	assert_int_equal(symlink("../logs", link), 0);
+	own_files_return(&ctx);
+	assert_false(is_there("data/roots.key"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -926,6 +937,7 @@ int main(void)
 					    setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_backup_in_the_place_of_half_a_copy_is_not_taken_for_that, setup, teardown),
 	    cmocka_unit_test_setup_teardown(data_of_which_one_entry_cannot_be_moved_stays_in_use, setup, teardown),
+	    cmocka_unit_test_setup_teardown(own_files_do_not_come_from_where_a_link_leads, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_server_whose_marker_is_lost_is_ours_and_that_of_somebody_else_is_not_touched, setup,
 					    teardown),
 	    cmocka_unit_test_setup_teardown(a_silent_server_is_busy_for_as_long_as_it_works_and_not_because_it_looks_at_the_clock, setup,

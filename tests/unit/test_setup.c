@@ -95,34 +95,6 @@ TEST(programs_read_the_same)
 	assert_string_equal(now, wanted);
 }
 
-/* "interval=1s timeout=20s" as the role ha_cluster has it. The caller frees. */
-static char *attributes_of(const char *words)
-{
-	struct strbuf out = {0};
-	while (*words) {
-		size_t name = strcspn(words, "="), value = strcspn(words + name + 1, " ");
-		strbuf_addf(&out, "%s{name: %.*s, value: \"%.*s\"}", out.text ? ", " : "", (int)name, words, (int)value, words + name + 1);
-		words += name + 1 + value;
-		words += *words == ' ';
-	}
-	return strbuf_take(&out);
-}
-
-TEST(the_playbook_for_ansible_says_the_same)
-{
-	static const char monitor[] = "operation monitor ";
-	_cleanup_free_ char *playbook = file_text("doc/ansible.yml"), *all = setup_recommended();
-	for (const char *line = all; *line; line += strcspn(line, "\n") + 1) {
-		_cleanup_free_ char *text = str_ndup(line, strcspn(line, "\n"));
-		const char *at = strstr(text, monitor);
-		if (!at && str_starts(text, "operation ")) /* pcs takes it from the agent */
-			continue;
-		_cleanup_free_ char *attributes = attributes_of(at ? at + strlen(monitor) : strchr(text, ' ') + 1),
-				    *wanted = at ? str_printf("{action: monitor, attrs: [%s]}", attributes) : str_dup(attributes);
-		has(playbook, wanted);
-	}
-}
-
 TEST(nodes_are_taken_as_people_type_them)
 {
 	_cleanup_free_ char *wanted = pcs_of(NODES, IPMI, "none", NO_CIB), *typed = pcs_of(" node1,node2 ;\tnode3\n", IPMI, "none", NO_CIB);
@@ -145,6 +117,12 @@ static const struct {
     {SETUP_FENCING, "ip=10.0.0.1 fence_ipmilan", "the agent's name comes first"},
     {SETUP_FENCING, "fence_ipmilan 10.0.0.1", "only options like"},
     {SETUP_FENCING, "fence_ipmilan ip=10.0.0.{101,102}", "one value for each of the 3 nodes"},
+    {SETUP_FENCING, "fence_ipmilan ip=10.0.0.{101..104}", "one value for each of the 3 nodes"},
+    {SETUP_FENCING, "fence_ipmilan ip=10.0.0.101", "fencing one would switch off another"},
+    {SETUP_FENCING, "fence_ipmilan ip='10.0.0.{101,102,103}'", "without quotes"},
+    {SETUP_FENCING, "fence_idrac ip=10.0.0.{101,102,101}", "ip=10.0.0.101 is one machine"},
+    {SETUP_FENCING, "fence_ilo4 ip=10.0.0.101 password={a,b,c}", "ip=10.0.0.101 is one machine"},
+    {SETUP_FENCING, "fence_apc ip=10.0.0.9 plug=1", "plug=1 is one machine"},
     {SETUP_ADDRESS, "", "one address is wanted"},
     {SETUP_ADDRESS, "10.0.0.500/24", "10.0.0.500 is no address"},
     {SETUP_ADDRESS, "db.example.com", "is no address of IPv4 or IPv6"},
@@ -316,12 +294,51 @@ TEST(only_empty_passwords_are_filled_in)
 	assert_null(none);
 }
 
+TEST(braces_are_read_as_a_shell_reads_them)
+{
+	static const struct {
+		const char *typed, *second;
+	} rows[] = {
+	    {"ip=10.0.0.{101..103}", "ip=10.0.0.102"},
+	    {"ip=bmc{08..10}.rack{3..1}", "ip=bmc09.rack2"},
+	    {"ip=a{1..3} password='x{a,b}y'", "ip=a2 password='x{a,b}y'"},
+	    {"ip=a{1..3} password=\"{a,b,c}\"", "ip=a2 password='{a,b,c}'"},
+	    {"ip=a{1..3} password={a,'b,} b',c}", "ip=a2 password='b,} b'"},
+	    {"ip=a{1..3} password=x{a}{ username=,}", "ip=a2 password='x{a}{' username=',}'"},
+	    {"ip=a ipport={623..625}", "ip=a ipport=624"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *typed = str_printf("fence_ipmilan %s", rows[i].typed),
+				    *commands = pcs_of(NODES, typed, "none", NO_CIB),
+				    *wanted = str_printf("fence-node2 fence_ipmilan %s ", rows[i].second);
+		has(commands, wanted);
+	}
+}
+
+TEST(random_braces_give_one_device_or_one_for_each_node_or_a_sentence)
+{
+	static const char *const parts[] = {"{", "}", ",", "..", "1", "3", "'", "\"", " b=", "{1..3}", "99999999999999999999"};
+	unsigned int seed = 1227, dealt = 0;
+	struct setup setup = answered(NODES, IPMI, "none");
+	for (int round = 0; round < 20000; round++) {
+		_cleanup_strbuf_ struct strbuf text = {0};
+		struct error err = {0};
+		strbuf_add(&text, "fence_any a=");
+		for (int n = rand_r(&seed) % 12; n; n--)
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+		bool taken = setup_take(&setup, SETUP_FENCING, text.text, &err) == 0;
+		assert_true(taken ? setup.device_count == 1 || setup.device_count == 3 : *err.sentence != '\0');
+		dealt += taken && setup.device_count == 3;
+	}
+	assert_true(dealt > 1000);
+	setup_clear(&setup);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_commands_are_those_of_the_guide),
 	    cmocka_unit_test(programs_read_the_same),
-	    cmocka_unit_test(the_playbook_for_ansible_says_the_same),
 	    cmocka_unit_test(nodes_are_taken_as_people_type_them),
 	    cmocka_unit_test(bad_answers_are_refused_with_the_cause),
 	    cmocka_unit_test(a_sentence_about_fencing_has_no_password_in_it),
@@ -336,6 +353,8 @@ int main(void)
 	    cmocka_unit_test(a_parameter_takes_the_place_of_the_recommended_one),
 	    cmocka_unit_test(hidden_passwords_are_in_no_command_and_come_back),
 	    cmocka_unit_test(only_empty_passwords_are_filled_in),
+	    cmocka_unit_test(braces_are_read_as_a_shell_reads_them),
+	    cmocka_unit_test(random_braces_give_one_device_or_one_for_each_node_or_a_sentence),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -22,7 +22,6 @@ def with_form(lab):
     """As after the package's installation."""
     form = read_text(FORM)
     for node in lab.nodes:
-        node.run("rm -f /etc/systemd/system/*.wants/m[ay]*.service", check=True)        # as README has it: systemctl disable
         node.run(f"cat > {CREDENTIALS}", stdin=form, check=True)
 
 

@@ -27,6 +27,8 @@ WORDS = {       # of a server: the variables of semi-sync and their status, the 
 
 
 def words(lab):
+    if lab.facts["server"] == "mysql57":        # it has MariaDB's names
+        return {**WORDS["mariadb"], "open": WORDS["mysql"]["open"]}
     return WORDS[lab.flavour.name]
 
 

@@ -7,7 +7,7 @@ import shutil
 from .paths import CACHE, LOGS, PROJECT, STATE, lock_of
 from .shell import LabError, locked, read_text, run, run_logged, say, write_text
 
-CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--with-ocfdir=/usr/lib/ocf"]
+CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--with-ocfdir=/usr/lib/ocf", "CFLAGS=-O2"]
 NOT_BUILT = ("tests/lab/", "tests/bench/", "tests/cluster/")
 KEPT = 16
 RELEASED = PROJECT + "/tests/released"

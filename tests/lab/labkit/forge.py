@@ -11,7 +11,8 @@ def ensure(directory, packages):
     if os.path.exists(directory + "/whole"):
         return
     if not shutil.which("micromamba"):
-        raise LabError(f"{packages[0]} comes from conda-forge: it needs the program micromamba")
+        raise LabError(f"{packages[0]} comes from conda-forge: it needs the program micromamba, which Debian does not have. It is one file: "
+                       "take bin/micromamba from conda-forge's package of that name, and put it into /usr/local/bin")
     with locked(lock_of("forge"), "another installation from conda-forge"):
         if not os.path.exists(directory + "/whole"):
             log = f"{LOGS}/forge.log"

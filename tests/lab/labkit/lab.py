@@ -48,6 +48,7 @@ CLIENT_CNF = "/etc/systole/client.cnf"
 
 class Lab:
     """One lab, by its name. `Lab("x").up(...)` makes it; `Lab("x")` alone refers to one that is up."""
+    node_class = Node
 
     def __init__(self, name="lab"):
         if not re.fullmatch(r"[a-z][a-z0-9-]{0,15}", name):
@@ -91,6 +92,11 @@ class Lab:
         return self.facts["lower"]
 
     @property
+    def kernel(self):
+        """What stands before each command line that leads into a node."""
+        return [NODE_FILES + "/old-kernel"] if self.facts.get("old_kernel") else []
+
+    @property
     def disk_mib(self):
         return self.facts["disk_mib"]
 
@@ -115,7 +121,7 @@ class Lab:
     @property
     def nodes(self):
         if self._nodes is None:
-            self._nodes = [Node(self, number) for number in range(1, self.facts["nodes"] + 1)]
+            self._nodes = [self.node_class(self, number) for number in range(1, self.facts["nodes"] + 1)]
         return self._nodes
 
     def node(self, which):
@@ -149,7 +155,7 @@ class Lab:
     # Up
 
     def up(self, server="mariadb", nodes=3, token=1000, agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
-           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False):
+           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False):
         """Makes the lab and, unless told otherwise, waits until all nodes are online with a DC (and a quorum device votes). Returns the Lab.
 
         in_memory: the data disks are files in memory, for tests that measure: three nodes that flush to one disk wait for each other,
@@ -157,6 +163,7 @@ class Lab:
         agent: False for none, or the commit that it is built from, where it is not this one.
         names: of the nodes, where they are not node1 and so on; ipv6: by which they know each other; outside: so many of them, the last ones, run
         no Corosync; binlog_disk: the binary logs have a disk of their own, which the faults of disks are about then.
+        old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS.
         """
         require_root()
         if server not in FLAVOURS:
@@ -169,7 +176,7 @@ class Lab:
         with locked(lock_of("boot"), "another lab that boots"):         # nine servers that begin at once are too much for a small machine
             self.boot(server=server, nodes=nodes, token=token, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
-                      outside=outside, binlog_disk=binlog_disk)
+                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel)
             if wait and in_cluster:
                 self.wait_online()
         return self
@@ -234,7 +241,7 @@ class Lab:
                  "/etc/corosync/corosync.conf": cluster.corosync_conf(self.name, names[:len(self.members)], self.facts["token"], device),
                  "/etc/systole-lab/cib.xml": cluster.seed_cib(base),
                  "/etc/mysql/lab.cnf": LAB_CNF + (MYSQL_CNF if self.flavour.name == "mysql" else "") +
-                 (f"basedir = {FORGE}/{self.facts['server']}\n" if self.flavour.forge else "") +
+                 self.flavour.options +
                  (f"log_bin = {BINLOGS}/binlog\n" if self.facts["binlog_disk"] else "")}
         if not self.facts["in_cluster"]:
             files["/etc/systole-lab/no-cluster"] = ""
@@ -249,6 +256,9 @@ class Lab:
             for path, text in {**files, **own}.items():
                 write_text(node.upper + path, text)
             write_secrets(node.upper, accounts)
+            os.makedirs(node.upper + "/etc/systemd/system")
+            for unit in ("mariadb.service", "mariadb.socket", "mariadb-extra.socket"):       # as `systole setup` masks them
+                os.symlink("/dev/null", f"{node.upper}/etc/systemd/system/{unit}")
             install_file("fence_lab", node.upper + "/usr/sbin/fence_lab")
             install_file("init", node.upper + "/usr/lib/systole-lab/init")
             install_file("../writer.py", node.upper + "/usr/lib/systole-lab/writer.py")
@@ -319,8 +329,10 @@ class Lab:
         while (left := [found for where in ("", "/*") for found in glob.glob(f"/sys/fs/cgroup{where}/systole-lab/{self.name}/")]) \
                 and time.monotonic() < end:
             for directory in left:
-                for node_directory in glob.glob(directory + "*/"):
-                    remove_directories_up(node_directory.rstrip("/"), 1)
+                with contextlib.suppress(OSError), open(directory + "cgroup.kill", "wb", buffering=0) as file:
+                    file.write(b"1")            # what a systemd has started carries no mark
+                for below, _, _ in list(os.walk(directory, topdown=False))[:-1]:
+                    remove_directories_up(below, 1)
                 remove_directories_up(directory.rstrip("/"), 2)
             time.sleep(0.01)
 

@@ -91,7 +91,7 @@ class Node:
         for image in self.disks.values():
             make_disk(image, self.lab.disk_mib)
             self.wait_for_disk(image)
-        command = ["unshare", "--fork", "--pid", "--mount", "--uts", "--ipc", "--net", "--", NODE_FILES + "/boot",
+        command = [*self.lab.kernel, "unshare", "--fork", "--pid", "--mount", "--uts", "--ipc", "--net", "--", NODE_FILES + "/boot",
                    self.lab.name, self.name, self.directory, self.lab.lower,
                    " ".join(f"{image}:{mount}" for mount, image in self.disks.items()),
                    f"{self.address}/24 {self.lab.network.address6(self.number)}/64",
@@ -180,7 +180,7 @@ class Node:
         init = self.init()
         if init is None:
             raise LabError(f"{self.name} is off")
-        return ["nsenter", "-t", str(init[0]), "-p", "-m", "-u", "-i", "-n", "-r", "-w", "--",
+        return [*self.lab.kernel, "nsenter", "-t", str(init[0]), "-p", "-m", "-u", "-i", "-n", "-r", "-w", "--",
                 *INSIDE, *environment, *command]
 
     def run(self, command, timeout=30.0, stdin=None, check=False):

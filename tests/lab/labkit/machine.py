@@ -1,15 +1,11 @@
 """A machine without a compiler: a clean Debian of its own, changed by what is run in it, and gone at the end. It has no services."""
 import os
 import shutil
-import sys
 import tempfile
 
-TESTS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
-sys.path[:0] = [os.path.join(TESTS, "lab"), os.path.join(TESTS, "cluster")]
-
-from labkit import LabError, otherroot                  # noqa: E402
-from labkit.paths import CACHE                          # noqa: E402
-from labkit.shell import run, write_text                # noqa: E402
+from . import otherroot
+from .paths import CACHE
+from .shell import LabError, run, write_text
 
 # $1: the machine's directory; $2: the clean root below it; $3: a directory that is its /mnt.
 ENTER = """set -e
@@ -27,8 +23,8 @@ POLICY = "#!/bin/sh\necho \"$@\" >> /services\nexit 101\n"
 class Machine:
     """`with Machine("bookworm", shared) as machine: machine.run("ls", "/mnt")`"""
 
-    def __init__(self, debian, shared):
-        self.lower, self.shared = otherroot.ensure(debian, (), "clean-"), shared
+    def __init__(self, debian, shared, lower=None):
+        self.lower, self.shared = lower or otherroot.ensure(debian, (), "clean-"), shared
         self.directory = tempfile.mkdtemp(prefix="machine-", dir=CACHE)
         for name in ("upper", "work", "root"):
             os.mkdir(f"{self.directory}/{name}")

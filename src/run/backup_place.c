@@ -1,0 +1,74 @@
+#include "backup_place.h"
+
+#include <limits.h>
+#include <stdlib.h>
+
+#include "base/str.h"
+#include "copy.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/kernel.h"
+#include "io/log.h"
+
+#define NAME ".systole-backup-%s"
+
+enum {
+	SWEEP_MS = 1000,
+	SWEEPS = 5, /* the server goes on with a CLONE whose client has gone, until it misses its files */
+};
+
+static int copy_remove(const struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *name = str_printf(NAME, ctx->config.instance.resource), *above = NULL;
+	if (file_read(ctx->backup_place_file, PATH_MAX, &above, err))
+		return -1;
+	_cleanup_free_ char *dir = above ? str_printf("%s/%s", above, name) : NULL;
+	return dir && path_exists(dir) != PRESENCE_NO ? tree_remove(above, name, err) : 0;
+}
+
+int backup_place_remove(const struct context *ctx, struct error *err)
+{
+	return copy_remove(ctx, err) || file_remove(ctx->backup_place_file, err) ? -1 : 0;
+}
+
+struct sweeper {
+	const struct context *ctx;
+	struct proc backup;
+};
+
+/* For a command that is killed. The note stays: the next backup looks once more, as it does after a power cut. */
+static void sweep(void *data)
+{
+	const struct sweeper *sweeper = data;
+	const struct context *ctx = sweeper->ctx;
+	int lock = -1;
+	(void)kernel_close_range(3, INT_MAX);
+	(void)proc_wait_dead(&sweeper->backup, clock_now_ms() + COPY_DEADLINE_MS);
+	if (path_exists(ctx->backup_place_file) == PRESENCE_NO || proc_lock(ctx->backup_lock, &lock, NULL))
+		return;
+	for (int quiet = 0, all = 0; quiet < SWEEPS && all < 100 * SWEEPS; all++, clock_pause_ms(SWEEP_MS))
+		quiet = copy_remove(ctx, NULL) ? 0 : quiet + 1;
+}
+
+char *backup_place_make(const struct context *ctx, const char *place, uid_t uid, gid_t gid, struct error *err)
+{
+	_cleanup_free_ char *above = realpath(place, NULL),
+			    *dir = above ? str_printf("%s/" NAME, above, ctx->config.instance.resource) : NULL;
+	struct sweeper sweeper = {.ctx = ctx};
+	if (!dir) {
+		error_set(err, OCF_ERR_ARGS, "there is no directory %s", place);
+		return NULL;
+	}
+	if (copy_remove(ctx, err))
+		log_warning("the copy of an earlier backup stays: %s", err->sentence);
+	if (file_write_durably(ctx->backup_place_file, above, 0600, err) || copy_remove(ctx, err) ||
+	    proc_of_pid(getpid(), &sweeper.backup, err) || proc_later(sweep, &sweeper, err))
+		return NULL;
+	if (dir_make(dir, 0700, uid, gid, err) == 0)
+		return str_dup(dir);
+	error_wrap(
+	    err,
+	    "the server needs a directory of its own beside the file, which NFS with root_squash does not give. From a local directory "
+	    "with room for the data, run `umask 077; systole backup - > FILE`");
+	return NULL;
+}

@@ -1,0 +1,172 @@
+/* What is found out about the system around the server, in a made-up root: units, AppArmor, SELinux, the sandbox; and what old kernels are asked. */
+#include "unit.h"
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include "../../src/io/proc_diag.h"
+#include "io/files.h"
+#include "run/confinement.h"
+#include "run/sandbox.h"
+#include "run/units.h"
+
+#define SHIPPED "/lib/systemd/system/"
+#define LOCAL "/etc/systemd/system/"
+#define MASK "systemctl mask --now "
+
+static char root[64];
+static struct config config;
+
+static char *path_made(const char *name)
+{
+	char *path = str_printf("%s%s", root, name);
+	_cleanup_free_ char *dir = str_ndup(path, (size_t)(strrchr(path, '/') - path));
+	assert_int_equal(dir_make(dir, 0755, getuid(), getgid(), NULL), 0);
+	return path;
+}
+
+static void put(const char *name, const char *text)
+{
+	_cleanup_free_ char *path = path_made(name);
+	assert_int_equal(file_write(path, text, 0644, NULL), 0);
+}
+
+static void link_put(const char *name, const char *target)
+{
+	_cleanup_free_ char *path = path_made(name);
+	assert_int_equal(symlink(target, path), 0);
+}
+
+static int root_make(void **state)
+{
+	(void)state;
+	snprintf(root, sizeof(root), "/tmp/systole-system-XXXXXX");
+	config = (struct config){.datadir = (char *)"/var/lib/mysql", .config = (char *)"/etc/mysql/my.cnf", .port = 3306};
+	assert_non_null(mkdtemp(root));
+	put(SHIPPED "mariadb.service", "[Service]\nExecStart=/bin/sh -c \"set -f; \\\n exec /usr/sbin/mariadbd $OPTIONS\"\n");
+	put(SHIPPED "mariadb@.service", "[Service]\nExecStart=/usr/sbin/mariadbd $INSTANCE\n");
+	put(SHIPPED "mariadb.socket", "[Socket]\nListenStream=3306\n");
+	put(SHIPPED "extra.socket", "[Socket]\nService=mariadb.service\n");
+	put(SHIPPED "mysqld_exporter.service",
+	    "[Service]\n#ExecStart=/usr/sbin/mysqld\nExecStart=/usr/bin/mysqld_exporter --in=/run/mysqld\n");
+	link_put(SHIPPED "mysql.service", "mariadb.service");
+	return 0;
+}
+
+static int root_remove(void **state)
+{
+	(void)state;
+	return tree_remove("/tmp", basename(root), NULL);
+}
+
+static void assert_units(const char *wanted, bool wanted_enabled)
+{
+	bool enabled;
+	_cleanup_free_ char *remedy = units_remedy(root, &config, &enabled);
+	assert_string_equal(remedy ? remedy : "", wanted);
+	assert_int_equal(enabled, wanted_enabled);
+}
+
+TEST(a_socket_starts_the_server_of_a_disabled_service_until_it_is_masked)
+{
+	assert_units(MASK "mariadb extra.socket mariadb.socket", false);
+	link_put(LOCAL "sockets.target.wants/mariadb.socket", "../../../.." SHIPPED "mariadb.socket");
+	assert_units(MASK "mariadb extra.socket mariadb.socket", true);
+	link_put(LOCAL "mariadb.service", "/dev/null");
+	assert_units(MASK "extra.socket mariadb.socket", true);
+	link_put(LOCAL "mariadb.socket", "/dev/null");
+	link_put(LOCAL "extra.socket", "/dev/null");
+	assert_units("", false);
+}
+
+TEST(units_of_other_servers_are_left_alone_and_a_local_one_is_disabled)
+{
+	config.datadir = (char *)"/srv/db";
+	config.port = 3307;
+	put(LOCAL "reports.service", "ExecStart=/usr/sbin/mysqld --defaults-file=/etc/mysql/my.cnf --datadir=/srv/reports\n");
+	link_put(LOCAL "multi-user.target.wants/reports.service", "../reports.service");
+	put(LOCAL "shop.service", "ExecStart=/opt/bin/mysqld_safe --datadir=/srv/db\r\n");
+	assert_units("", false);
+	link_put(LOCAL "multi-user.target.wants/shop.service", "../shop.service");
+	assert_units("systemctl disable --now shop", true);
+}
+
+TEST(a_random_unit_is_named_only_with_the_server_in_it)
+{
+	static const char *const parts[] = {"ExecStart=", "\n", "\\", "\r", " ", "/mysqld", "--datadir=", "\"", "=", "#"};
+	unsigned int seed = 1227, named = 0;
+	for (int round = 0; round < 1000; round++) {
+		_cleanup_strbuf_ struct strbuf text = {0};
+		for (int n = 1 + rand_r(&seed) % 12; n; n--)
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+		put(SHIPPED "mariadb.service", text.text);
+		_cleanup_free_ char *remedy = units_remedy(root, &config, NULL);
+		assert_true(!remedy || (strstr(text.text, "ExecStart=") && strstr(text.text, "/mysqld")));
+		named += remedy != NULL;
+	}
+	assert_true(named > 0);
+}
+
+TEST(an_enforced_profile_is_named_until_it_has_the_rules)
+{
+	assert_null(confinement_apparmor_remedy(root, "/opt/sbin/mysqld"));
+	put("/sys/kernel/security/apparmor/profiles", "/opt/sbin/mysqld (enforce)\nmariadbd (complain)\n");
+	assert_null(confinement_apparmor_remedy(root, "/opt/sbin/mariadbd"));
+	_cleanup_free_ char *remedy = confinement_apparmor_remedy(root, "/opt/sbin/mysqld");
+	assert_non_null(strstr(remedy, ">> /etc/apparmor.d/local/opt.sbin.mysqld && apparmor_parser -r /etc/apparmor.d/opt.sbin.mysqld"));
+	put("/etc/apparmor.d/local/opt.sbin.mysqld", "include if exists \"" SYSTOLE_DATADIR "/apparmor\"\n");
+	assert_null(confinement_apparmor_remedy(root, "/opt/sbin/mysqld"));
+}
+
+TEST(selinux_counts_when_it_enforces)
+{
+	put("/sys/fs/selinux/enforce", "0");
+	assert_false(confinement_selinux_enforces(root));
+	put("/sys/fs/selinux/enforce", "1");
+	assert_true(confinement_selinux_enforces(root));
+}
+
+TEST(the_sandbox_leaves_out_what_the_server_needs)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	config.datadir = (char *)"/usr/local/mysql/data";
+	user_options_parse("--ssl-key=/etc/key --tmpdir=/home/tmp --log-bin=/rootless/bin", &options);
+	const struct sandbox plan = sandbox_plan(&config, &options);
+	assert_string_equal(plan.read_only[0], "/boot");
+	assert_string_equal(plan.read_only[1], "/etc");
+	assert_string_equal(plan.hidden[0], "/root");
+}
+
+TEST(what_a_connection_has_sent_is_known_without_its_socket)
+{
+	struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+	socklen_t size = sizeof(address);
+	char bytes[1000] = "";
+	int listener = socket(AF_INET, SOCK_STREAM, 0), sender = socket(AF_INET, SOCK_STREAM, 0);
+	assert_false(bind(listener, &address, size) || listen(listener, 1) || getsockname(listener, &address, &size) ||
+		     connect(sender, &address, size));
+	int receiver = accept(listener, NULL, NULL);
+	uint64_t before = diag_sent(ntohs(address.sin_port));
+	assert_int_equal(write(sender, bytes, sizeof(bytes)), sizeof(bytes));
+	assert_true(read(receiver, bytes, sizeof(bytes)) > 0 && write(receiver, "", 1) == 1 && read(sender, bytes, 1) == 1);
+	assert_int_equal(diag_sent(ntohs(address.sin_port)) - before, sizeof(bytes));
+	close(receiver);
+	close(sender);
+	close(listener);
+}
+
+#define IN_ROOT(test) cmocka_unit_test_setup_teardown(test, root_make, root_remove)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    IN_ROOT(a_socket_starts_the_server_of_a_disabled_service_until_it_is_masked),
+	    IN_ROOT(units_of_other_servers_are_left_alone_and_a_local_one_is_disabled),
+	    IN_ROOT(a_random_unit_is_named_only_with_the_server_in_it),
+	    IN_ROOT(an_enforced_profile_is_named_until_it_has_the_rules),
+	    IN_ROOT(selinux_counts_when_it_enforces),
+	    IN_ROOT(the_sandbox_leaves_out_what_the_server_needs),
+	    cmocka_unit_test(what_a_connection_has_sent_is_known_without_its_socket),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
