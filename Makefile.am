@@ -14,7 +14,7 @@ EXTRA_DIST = autogen.sh .clang-format \
 	tests/unit/unit.h
 
 # What comes first wins: config.h and the ban on unsafe calls are in front of every file.
-AM_CPPFLAGS = -include base/banned.h -I$(builddir) -I$(srcdir)/include $(HARDEN_CPPFLAGS) $(MNL_CFLAGS)
+AM_CPPFLAGS = -include base/banned.h -I$(builddir) -I$(srcdir)/include -iquote $(srcdir)/src/core -iquote $(srcdir)/src/run -iquote $(srcdir)/src/cli $(HARDEN_CPPFLAGS) $(MNL_CFLAGS)
 AM_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(PIE_CFLAGS) $(SANITIZE_CFLAGS)
 AM_LDFLAGS = $(HARDEN_LDFLAGS) $(PIE_LDFLAGS) $(SANITIZE_CFLAGS)
 
@@ -50,55 +50,55 @@ libcore_a_SOURCES = \
 	include/core/record.h \
 	include/core/setup.h \
 	include/core/tail.h \
-	src/core/about_mysql.c \
-	src/core/address.c \
-	src/core/address_config.c \
-	src/core/backup.c \
-	src/core/binlog.c \
-	src/core/config.c \
-	src/core/credentials.c \
-	src/core/decide_binlogs.c \
-	src/core/decide_demote.c \
-	src/core/decide_switchover.c \
-	src/core/decide_drain.c \
-	src/core/decide_reads.c \
-	src/core/decide_follow.c \
-	src/core/decide_grey.c \
-	src/core/decide_follower.c \
-	src/core/decide_monitor.c \
-	src/core/decide_promote.c \
-	src/core/decide_reach.c \
-	src/core/decide_record.c \
-	src/core/decide_round.c \
-	src/core/decide_score.c \
-	src/core/decide_site.c \
-	src/core/decide_start.c \
-	src/core/decision.c \
-	src/core/dialect.c \
-	src/core/dialect_grants.c \
-	src/core/dialect_text.c \
-	src/core/facts.c \
-	src/core/foresee.c \
-	src/core/gtid.c \
-	src/core/gtid_mariadb.c \
-	src/core/gtid_mysql.c \
-	src/core/gtid_private.h \
-	src/core/history.c \
-	src/core/instance.c \
-	src/core/neighbour.c \
-	src/core/options.c \
-	src/core/pace.c \
-	src/core/param.c \
-	src/core/peer_text.c \
-	src/core/record.c \
-	src/core/setup.c \
-	src/core/setup_answers.c \
-	src/core/setup_braces.c \
+	src/core/config/about_mysql.c \
+	src/core/address/address.c \
+	src/core/address/address_config.c \
+	src/core/backup/backup.c \
+	src/core/binlog/binlog.c \
+	src/core/config/config.c \
+	src/core/config/credentials.c \
+	src/core/replica/decide_binlogs.c \
+	src/core/action/decide_demote.c \
+	src/core/election/decide_switchover.c \
+	src/core/health/decide_drain.c \
+	src/core/replica/decide_reads.c \
+	src/core/replica/decide_follow.c \
+	src/core/health/decide_grey.c \
+	src/core/replica/decide_follower.c \
+	src/core/action/decide_monitor.c \
+	src/core/action/decide_promote.c \
+	src/core/election/decide_reach.c \
+	src/core/election/decide_record.c \
+	src/core/election/decide_round.c \
+	src/core/election/decide_score.c \
+	src/core/replica/decide_site.c \
+	src/core/action/decide_start.c \
+	src/core/action/decision.c \
+	src/core/dialect/dialect.c \
+	src/core/dialect/dialect_grants.c \
+	src/core/dialect/dialect_text.c \
+	src/core/facts/facts.c \
+	src/core/config/options_check.c \
+	src/core/binlog/gtid.c \
+	src/core/binlog/gtid_mariadb.c \
+	src/core/binlog/gtid_mysql.c \
+	src/core/binlog/gtid_private.h \
+	src/core/report/history.c \
+	src/core/config/instance.c \
+	src/core/address/neighbour.c \
+	src/core/config/options.c \
+	src/core/health/throttle.c \
+	src/core/config/param.c \
+	src/core/report/peer_text.c \
+	src/core/facts/record.c \
+	src/core/setup/setup.c \
+	src/core/setup/setup_answers.c \
+	src/core/setup/setup_braces.c \
 	src/core/setup_braces.h \
-	src/core/setup_words.c \
+	src/core/setup/setup_words.c \
 	src/core/setup_words.h \
-	src/core/tail.c \
-	src/core/verdict.c
+	src/core/binlog/tail.c \
+	src/core/facts/verdict.c
 
 libio_a_SOURCES = \
 	include/io/clock.h \
@@ -164,77 +164,77 @@ librun_a_SOURCES = \
 	include/run/server.h \
 	include/run/confinement.h \
 	include/run/units.h \
-	src/run/confinement.c \
-	src/run/units.c \
+	src/run/system/confinement.c \
+	src/run/system/units.c \
 	include/run/sandbox.h \
-	src/run/sandbox.c \
-	src/run/actions.c \
-	src/run/accounts.c \
-	src/run/apply.c \
-	src/run/aside.c \
-	src/run/backup.c \
-	src/run/backup_clone.c \
+	src/run/system/sandbox.c \
+	src/run/action/actions.c \
+	src/run/server/accounts.c \
+	src/run/action/apply.c \
+	src/run/provision/aside.c \
+	src/run/backup/backup.c \
+	src/run/backup/backup_clone.c \
 	src/run/backup_clone.h \
-	src/run/binlogs.c \
-	src/run/connections.c \
-	src/run/context.c \
-	src/run/contract.c \
+	src/run/binlog/binlogs.c \
+	src/run/traffic/connections.c \
+	src/run/node/context.c \
+	src/run/node/contract.c \
 	src/run/copy.h \
-	src/run/disk.c \
-	src/run/donate.c \
-	src/run/drain.c \
-	src/run/dump.c \
-	src/run/dump_mysql.c \
+	src/run/server/disk.c \
+	src/run/provision/donate.c \
+	src/run/observe/drain.c \
+	src/run/provision/dump.c \
+	src/run/provision/dump_mysql.c \
 	src/run/dump_mysql.h \
-	src/run/aside_binlogs.c \
+	src/run/provision/aside_binlogs.c \
 	src/run/aside_binlogs.h \
-	src/run/backup_place.c \
+	src/run/backup/backup_place.c \
 	src/run/backup_place.h \
-	src/run/explain.c \
-	src/run/files.c \
-	src/run/first.c \
-	src/run/foresee.c \
-	src/run/gate.c \
-	src/run/gather.c \
-	src/run/grey.c \
-	src/run/history.c \
-	src/run/hold.c \
-	src/run/initialise.c \
-	src/run/local.c \
-	src/run/loop.c \
-	src/run/monitor.c \
-	src/run/notify.c \
-	src/run/observe.c \
-	src/run/observe_server.c \
-	src/run/permanent.c \
-	src/run/preference.c \
-	src/run/instances.c \
-	src/run/sources.c \
-	src/run/stall.c \
-	src/run/followers.c \
-	src/run/origins.c \
-	src/run/own.c \
-	src/run/pace.c \
-	src/run/parameters.c \
-	src/run/provision.c \
-	src/run/publish.c \
-	src/run/relay.c \
-	src/run/replication.c \
-	src/run/scene.c \
-	src/run/server.c \
-	src/run/tail.c \
-	src/run/uncommitted.c \
-	src/run/tell.c \
-	src/run/whole.c
+	src/run/cluster/trouble.c \
+	src/run/provision/files.c \
+	src/run/action/first_start.c \
+	src/run/server/preflight.c \
+	src/run/traffic/gate.c \
+	src/run/traffic/group_commit.c \
+	src/run/observe/grey.c \
+	src/run/action/history.c \
+	src/run/traffic/hold.c \
+	src/run/server/initialise.c \
+	src/run/node/local.c \
+	src/run/action/loop.c \
+	src/run/action/monitor.c \
+	src/run/action/notify.c \
+	src/run/observe/observe.c \
+	src/run/observe/observe_server.c \
+	src/run/cluster/permanent.c \
+	src/run/cluster/preference.c \
+	src/run/cluster/instances.c \
+	src/run/cluster/sources.c \
+	src/run/observe/stall.c \
+	src/run/replication/followers.c \
+	src/run/server/origins.c \
+	src/run/server/node_files.c \
+	src/run/traffic/throttle.c \
+	src/run/node/parameters.c \
+	src/run/provision/provision.c \
+	src/run/cluster/publish.c \
+	src/run/binlog/relay.c \
+	src/run/replication/replication.c \
+	src/run/server/hang_report.c \
+	src/run/server/server.c \
+	src/run/binlog/tail.c \
+	src/run/binlog/uncommitted.c \
+	src/run/cluster/tell.c \
+	src/run/provision/copy_check.c
 nodist_librun_a_SOURCES = src/run/metadata_text.c
 if HAVE_MNL
 libio_a_SOURCES += include/io/net.h src/io/net.c src/io/net_neighbours.c
-librun_a_SOURCES += include/run/address.h src/run/address.c
+librun_a_SOURCES += include/run/address.h src/run/address/address.c
 endif
 
 # --- What is generated from the tables: metadata as XML and as C, the manual page ---
 noinst_PROGRAMS = gen/systole-gen
-ABOUT_SOURCES = src/core/about_address.c src/core/metadata.c
+ABOUT_SOURCES = src/core/address/about_address.c src/core/config/metadata.c
 gen_systole_gen_SOURCES = $(ABOUT_SOURCES) src/gen/main.c
 gen_systole_gen_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 gen_systole_gen_LDADD = libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS)
@@ -281,11 +281,11 @@ nodist_man7_MANS += doc/ocf_systole_address.7
 endif
 
 # --- The command for administrators ---
-CLI_SOURCES = src/cli/backup.h src/cli/backup_source.c src/cli/decisions.c src/cli/decisions.h src/cli/judge.c src/cli/overview.c src/cli/overview.h src/cli/metrics.c src/cli/metrics.h src/cli/notes.c src/cli/notes.h src/cli/fold.c src/cli/fold.h
-RULES_SOURCES = src/cli/rules.c src/cli/rules.h
+CLI_SOURCES = src/cli/backup.h src/cli/view/backup_source.c src/cli/view/refusals.c src/cli/decisions.h src/cli/view/judge.c src/cli/view/overview.c src/cli/overview.h src/cli/view/metrics.c src/cli/metrics.h src/cli/view/notes.c src/cli/notes.h src/cli/term/fold.c src/cli/fold.h
+RULES_SOURCES = src/cli/view/rules.c src/cli/rules.h
 if HAVE_SMARTCOLS
 sbin_PROGRAMS = src/cli/systole
-src_cli_systole_SOURCES = src/cli/backup.c src/cli/check.c src/cli/check.h src/cli/command.h src/cli/explain.c src/cli/explain.h src/cli/explain_words.c src/cli/help.c src/cli/gather.c src/cli/gather.h src/cli/give_up.c src/cli/history.c src/cli/main.c src/cli/offline.c src/cli/offline.h src/cli/person.c src/cli/rebuild.c src/cli/setup.c src/cli/setup.h src/cli/setup_nodes.c src/cli/setup_nodes.h src/cli/setup_look.c src/cli/setup_look.h src/cli/setup_wait.c src/cli/setup_wait.h src/cli/switchover.c src/cli/switchover.h $(CLI_SOURCES) $(RULES_SOURCES)
+src_cli_systole_SOURCES = src/cli/commands/backup.c src/cli/commands/check.c src/cli/check.h src/cli/command.h src/cli/commands/explain.c src/cli/explain.h src/cli/view/explain_words.c src/cli/help.c src/cli/query/gather.c src/cli/gather.h src/cli/commands/give_up.c src/cli/commands/history.c src/cli/main.c src/cli/query/offline.c src/cli/offline.h src/cli/term/prompt.c src/cli/commands/rebuild.c src/cli/setup/setup.c src/cli/setup.h src/cli/setup/setup_nodes.c src/cli/setup_nodes.h src/cli/setup/setup_look.c src/cli/setup_look.h src/cli/setup/setup_wait.c src/cli/setup_wait.h src/cli/commands/switchover.c src/cli/switchover.h $(CLI_SOURCES) $(RULES_SOURCES)
 src_cli_systole_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
 src_cli_systole_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS)
 doc/systole.8: src/cli/systole$(EXEEXT)
@@ -301,7 +301,7 @@ endif
 # --- What load balancers ask: a process for each question, so it loads next to nothing ---
 healthdir = $(prefix)/lib/systole
 health_PROGRAMS = src/cli/health
-src_cli_health_SOURCES = src/cli/health.c src/cli/health.h src/cli/health_main.c
+src_cli_health_SOURCES = src/health/health.c src/cli/health.h src/health/health_main.c
 src_cli_health_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS)
 
 # --- What carries a copy from node to node: a program of its own, so that no action loads a TLS library ---
@@ -456,7 +456,7 @@ tests_fuzz_replay_credentials_SOURCES = tests/fuzz/fuzz_credentials.c tests/fuzz
 tests_fuzz_replay_facts_SOURCES = tests/fuzz/fuzz_facts.c tests/fuzz/replay.c
 tests_fuzz_replay_fields_SOURCES = tests/fuzz/fuzz_fields.c tests/fuzz/replay.c
 tests_fuzz_replay_gtid_SOURCES = tests/fuzz/fuzz_gtid.c tests/fuzz/replay.c
-tests_fuzz_replay_health_SOURCES = tests/fuzz/fuzz_health.c src/cli/health.c src/cli/health.h tests/fuzz/replay.c
+tests_fuzz_replay_health_SOURCES = tests/fuzz/fuzz_health.c src/health/health.c src/cli/health.h tests/fuzz/replay.c
 tests_fuzz_replay_options_SOURCES = tests/fuzz/fuzz_options.c tests/fuzz/replay.c
 tests_fuzz_replay_record_SOURCES = tests/fuzz/fuzz_record.c tests/fuzz/replay.c
 tests_fuzz_replay_version_SOURCES = tests/fuzz/fuzz_version.c tests/fuzz/replay.c
@@ -478,7 +478,7 @@ tests_fuzz_fuzz_credentials_LDFLAGS = $(LDFLAGS_FUZZER)
 tests_fuzz_fuzz_facts_LDFLAGS = $(LDFLAGS_FUZZER)
 tests_fuzz_fuzz_fields_LDFLAGS = $(LDFLAGS_FUZZER)
 tests_fuzz_fuzz_gtid_LDFLAGS = $(LDFLAGS_FUZZER)
-tests_fuzz_fuzz_health_SOURCES = tests/fuzz/fuzz_health.c src/cli/health.c
+tests_fuzz_fuzz_health_SOURCES = tests/fuzz/fuzz_health.c src/health/health.c
 tests_fuzz_fuzz_health_LDFLAGS = $(LDFLAGS_FUZZER)
 tests_fuzz_fuzz_options_LDFLAGS = $(LDFLAGS_FUZZER)
 tests_fuzz_fuzz_record_LDFLAGS = $(LDFLAGS_FUZZER)
@@ -498,12 +498,12 @@ tests_unit_test_enumerate_SOURCES = tests/unit/test_enumerate.c $(ENUMERATE_SOUR
 tests_unit_test_enumerate_LDADD = $(CORE_LDADD)
 tests_unit_test_enumerate_writes_SOURCES = tests/unit/test_enumerate_writes.c $(ENUMERATE_SOURCES)
 tests_unit_test_enumerate_writes_LDADD = $(CORE_LDADD)
-tests_unit_test_explain_SOURCES = src/cli/fold.c src/cli/fold.h src/cli/explain.h src/cli/explain_words.c tests/unit/test_explain.c
+tests_unit_test_explain_SOURCES = src/cli/term/fold.c src/cli/fold.h src/cli/explain.h src/cli/view/explain_words.c tests/unit/test_explain.c
 tests_unit_test_explain_LDADD = $(CORE_LDADD)
 tests_unit_test_facts_LDADD = $(CORE_LDADD)
 tests_unit_test_fetch_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
 tests_unit_test_golden_LDADD = $(CORE_LDADD)
-tests_unit_test_health_SOURCES = src/cli/health.c src/cli/health.h tests/unit/test_health.c
+tests_unit_test_health_SOURCES = src/health/health.c src/cli/health.h tests/unit/test_health.c
 tests_unit_test_health_CPPFLAGS = $(AM_CPPFLAGS) -DHEALTH_PROGRAM='"$(abs_builddir)/src/cli/health"'
 tests_unit_test_health_LDADD = $(CORE_LDADD)
 tests_unit_test_history_LDADD = $(CORE_LDADD)
@@ -518,7 +518,7 @@ tests_unit_test_pace_LDADD = $(CORE_LDADD)
 tests_unit_test_record_LDADD = $(CORE_LDADD)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
 tests_unit_test_setup_LDADD = $(CORE_LDADD)
-tests_unit_test_restore_SOURCES = src/run/backup.c tests/unit/test_restore.c
+tests_unit_test_restore_SOURCES = src/run/backup/backup.c tests/unit/test_restore.c
 tests_unit_test_restore_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
 tests_unit_test_rules_SOURCES = $(CLI_SOURCES) $(RULES_SOURCES) tests/unit/test_rules.c
 tests_unit_test_rules_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)

@@ -62,7 +62,7 @@ static uint64_t count(uint64_t transactions)
 	return (uint64_t)__builtin_popcountll(transactions);
 }
 
-/* As src/run/drain.c does. */
+/* As src/run/observe/drain.c does. */
 static void observe_drain(struct node *node, struct server_facts *server)
 {
 	static char lock[] = "Waiting for global read lock";
@@ -171,7 +171,7 @@ static void observe_primary(const struct node *node, struct facts *facts)
 	facts->tail_count = count(lacked);
 }
 
-/* As src/run/publish.c says it. What was reported stays. */
+/* As src/run/cluster/publish.c says it. What was reported stays. */
 static struct peer_facts state_now(struct node *node, const struct facts *facts)
 {
 	struct peer_facts state = node->shown;
@@ -573,7 +573,7 @@ static void score_set(struct node *node, int score, const char *reason)
 	node->score = score;
 }
 
-/* What follows the loop in src/run/actions.c. */
+/* What follows the loop in src/run/action/actions.c. */
 static void action_end(struct node *node, struct action *action, const struct config *config, const struct facts *facts, enum ocf_code code)
 {
 	enum kind kind = action->kind;

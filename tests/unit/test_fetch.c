@@ -27,9 +27,9 @@ static void fake_close(struct sql *sql);
 #define sql_close fake_close
 /* Of the node's own backup program there is another one below, which backup.c calls. */
 #define files_read files_read_here
-#include "../../src/run/donate.c"
+#include "../../src/run/provision/donate.c"
 #undef files_read
-#include "../../src/run/files.c"
+#include "../../src/run/provision/files.c"
 
 #define POSITION "0-1-20"
 #define BYTES 3000000

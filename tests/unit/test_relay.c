@@ -9,7 +9,7 @@
 static enum sql_outcome fake_query(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret, struct error *err,
 				   ...);
 #define context_query fake_query
-#include "../../src/run/relay.c"
+#include "../../src/run/binlog/relay.c"
 
 /* Of the seed "last": where its one transaction begins, and where that one's commit does. */
 enum {
