@@ -14,7 +14,7 @@ EXTRA_DIST = autogen.sh .clang-format \
 	tests/unit/unit.h
 
 # What comes first wins: config.h and the ban on unsafe calls are in front of every file.
-AM_CPPFLAGS = -include base/banned.h -I$(builddir) -I$(srcdir)/include -iquote $(srcdir)/src/core -iquote $(srcdir)/src/run -iquote $(srcdir)/src/cli $(HARDEN_CPPFLAGS) $(MNL_CFLAGS)
+AM_CPPFLAGS = -include base/banned.h -I$(builddir) -I$(srcdir)/include -I$(srcdir)/src $(HARDEN_CPPFLAGS) $(MNL_CFLAGS)
 AM_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(PIE_CFLAGS) $(SANITIZE_CFLAGS)
 AM_LDFLAGS = $(HARDEN_LDFLAGS) $(PIE_LDFLAGS) $(SANITIZE_CFLAGS)
 
@@ -32,24 +32,24 @@ BASE_SOURCES = \
 libbase_a_SOURCES = $(BASE_SOURCES)
 
 libcore_a_SOURCES = \
-	include/core/address.h \
-	include/core/backup.h \
-	include/core/binlog.h \
-	include/core/config.h \
-	include/core/decide.h \
-	include/core/decision.h \
-	include/core/dialect.h \
-	include/core/facts.h \
-	include/core/gtid.h \
-	include/core/history.h \
-	include/core/metadata.h \
-	include/core/options.h \
-	include/core/pace.h \
-	include/core/param.h \
-	include/core/peer_text.h \
-	include/core/record.h \
-	include/core/setup.h \
-	include/core/tail.h \
+	include/core/address/address.h \
+	include/core/backup/backup.h \
+	include/core/binlog/binlog.h \
+	include/core/config/config.h \
+	include/core/action/decide.h \
+	include/core/action/decision.h \
+	include/core/dialect/dialect.h \
+	include/core/facts/facts.h \
+	include/core/binlog/gtid.h \
+	include/core/report/history.h \
+	include/core/config/metadata.h \
+	include/core/config/options.h \
+	include/core/health/throttle.h \
+	include/core/config/param.h \
+	include/core/report/peer_text.h \
+	include/core/facts/record.h \
+	include/core/setup/setup.h \
+	include/core/binlog/tail.h \
 	src/core/config/about_mysql.c \
 	src/core/address/address.c \
 	src/core/address/address_config.c \
@@ -94,9 +94,9 @@ libcore_a_SOURCES = \
 	src/core/setup/setup.c \
 	src/core/setup/setup_answers.c \
 	src/core/setup/setup_braces.c \
-	src/core/setup_braces.h \
+	include/core/setup/setup_braces.h \
 	src/core/setup/setup_words.c \
-	src/core/setup_words.h \
+	include/core/setup/setup_words.h \
 	src/core/binlog/tail.c \
 	src/core/facts/verdict.c
 
@@ -151,22 +151,22 @@ libio_a_SOURCES = \
 	src/io/sql_rows.h
 
 librun_a_SOURCES = \
-	include/run/backup.h \
-	include/run/binlogs.h \
-	include/run/context.h \
-	include/run/contract.h \
-	include/run/history.h \
-	include/run/local.h \
-	include/run/parameters.h \
-	include/run/relay.h \
-	include/run/replication.h \
-	include/run/run.h \
-	include/run/server.h \
-	include/run/confinement.h \
-	include/run/units.h \
+	include/run/backup/backup.h \
+	include/run/binlog/binlogs.h \
+	include/run/node/context.h \
+	include/run/node/contract.h \
+	include/run/action/history.h \
+	include/run/node/local.h \
+	include/run/node/parameters.h \
+	include/run/binlog/relay.h \
+	include/run/replication/replication.h \
+	include/run/action/run.h \
+	include/run/server/server.h \
+	include/run/system/confinement.h \
+	include/run/system/units.h \
 	src/run/system/confinement.c \
 	src/run/system/units.c \
-	include/run/sandbox.h \
+	include/run/system/sandbox.h \
 	src/run/system/sandbox.c \
 	src/run/action/actions.c \
 	src/run/server/accounts.c \
@@ -174,22 +174,22 @@ librun_a_SOURCES = \
 	src/run/provision/aside.c \
 	src/run/backup/backup.c \
 	src/run/backup/backup_clone.c \
-	src/run/backup_clone.h \
+	include/run/backup/backup_clone.h \
 	src/run/binlog/binlogs.c \
 	src/run/traffic/connections.c \
 	src/run/node/context.c \
 	src/run/node/contract.c \
-	src/run/copy.h \
+	include/run/provision/copy.h \
 	src/run/server/disk.c \
 	src/run/provision/donate.c \
 	src/run/observe/drain.c \
 	src/run/provision/dump.c \
 	src/run/provision/dump_mysql.c \
-	src/run/dump_mysql.h \
+	include/run/provision/dump_mysql.h \
 	src/run/provision/aside_binlogs.c \
-	src/run/aside_binlogs.h \
+	include/run/provision/aside_binlogs.h \
 	src/run/backup/backup_place.c \
-	src/run/backup_place.h \
+	include/run/backup/backup_place.h \
 	src/run/cluster/trouble.c \
 	src/run/provision/files.c \
 	src/run/action/first_start.c \
@@ -229,7 +229,7 @@ librun_a_SOURCES = \
 nodist_librun_a_SOURCES = src/run/metadata_text.c
 if HAVE_MNL
 libio_a_SOURCES += include/io/net.h src/io/net.c src/io/net_neighbours.c
-librun_a_SOURCES += include/run/address.h src/run/address/address.c
+librun_a_SOURCES += include/run/address/address.h src/run/address/address.c
 endif
 
 # --- What is generated from the tables: metadata as XML and as C, the manual page ---
@@ -281,11 +281,11 @@ nodist_man7_MANS += doc/ocf_systole_address.7
 endif
 
 # --- The command for administrators ---
-CLI_SOURCES = src/cli/backup.h src/cli/view/backup_source.c src/cli/view/refusals.c src/cli/decisions.h src/cli/view/judge.c src/cli/view/overview.c src/cli/overview.h src/cli/view/metrics.c src/cli/metrics.h src/cli/view/notes.c src/cli/notes.h src/cli/term/fold.c src/cli/fold.h
-RULES_SOURCES = src/cli/view/rules.c src/cli/rules.h
+CLI_SOURCES = src/cli/commands/backup.h src/cli/view/backup_source.c src/cli/view/refusals.c src/cli/view/refusals.h src/cli/view/judge.c src/cli/view/overview.c src/cli/view/overview.h src/cli/view/metrics.c src/cli/view/metrics.h src/cli/view/notes.c src/cli/view/notes.h src/cli/term/fold.c src/cli/term/fold.h
+RULES_SOURCES = src/cli/view/rules.c src/cli/view/rules.h
 if HAVE_SMARTCOLS
 sbin_PROGRAMS = src/cli/systole
-src_cli_systole_SOURCES = src/cli/commands/backup.c src/cli/commands/check.c src/cli/check.h src/cli/command.h src/cli/commands/explain.c src/cli/explain.h src/cli/view/explain_words.c src/cli/help.c src/cli/query/gather.c src/cli/gather.h src/cli/commands/give_up.c src/cli/commands/history.c src/cli/main.c src/cli/query/offline.c src/cli/offline.h src/cli/term/prompt.c src/cli/commands/rebuild.c src/cli/setup/setup.c src/cli/setup.h src/cli/setup/setup_nodes.c src/cli/setup_nodes.h src/cli/setup/setup_look.c src/cli/setup_look.h src/cli/setup/setup_wait.c src/cli/setup_wait.h src/cli/commands/switchover.c src/cli/switchover.h $(CLI_SOURCES) $(RULES_SOURCES)
+src_cli_systole_SOURCES = src/cli/commands/backup.c src/cli/commands/check.c src/cli/commands/check.h src/cli/commands/command.h src/cli/commands/explain.c src/cli/commands/explain.h src/cli/view/explain_words.c src/cli/help.c src/cli/query/gather.c src/cli/query/gather.h src/cli/commands/give_up.c src/cli/commands/history.c src/cli/main.c src/cli/query/offline.c src/cli/query/offline.h src/cli/term/prompt.c src/cli/commands/rebuild.c src/cli/setup/setup.c src/cli/setup/setup.h src/cli/setup/setup_nodes.c src/cli/setup/setup_nodes.h src/cli/setup/setup_look.c src/cli/setup/setup_look.h src/cli/setup/setup_wait.c src/cli/setup/setup_wait.h src/cli/commands/switchover.c src/cli/commands/switchover.h $(CLI_SOURCES) $(RULES_SOURCES)
 src_cli_systole_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
 src_cli_systole_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS)
 doc/systole.8: src/cli/systole$(EXEEXT)
@@ -301,7 +301,7 @@ endif
 # --- What load balancers ask: a process for each question, so it loads next to nothing ---
 healthdir = $(prefix)/lib/systole
 health_PROGRAMS = src/cli/health
-src_cli_health_SOURCES = src/health/health.c src/cli/health.h src/health/health_main.c
+src_cli_health_SOURCES = src/health/health.c src/health/health.h src/health/health_main.c
 src_cli_health_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS)
 
 # --- What carries a copy from node to node: a program of its own, so that no action loads a TLS library ---
@@ -456,7 +456,7 @@ tests_fuzz_replay_credentials_SOURCES = tests/fuzz/fuzz_credentials.c tests/fuzz
 tests_fuzz_replay_facts_SOURCES = tests/fuzz/fuzz_facts.c tests/fuzz/replay.c
 tests_fuzz_replay_fields_SOURCES = tests/fuzz/fuzz_fields.c tests/fuzz/replay.c
 tests_fuzz_replay_gtid_SOURCES = tests/fuzz/fuzz_gtid.c tests/fuzz/replay.c
-tests_fuzz_replay_health_SOURCES = tests/fuzz/fuzz_health.c src/health/health.c src/cli/health.h tests/fuzz/replay.c
+tests_fuzz_replay_health_SOURCES = tests/fuzz/fuzz_health.c src/health/health.c src/health/health.h tests/fuzz/replay.c
 tests_fuzz_replay_options_SOURCES = tests/fuzz/fuzz_options.c tests/fuzz/replay.c
 tests_fuzz_replay_record_SOURCES = tests/fuzz/fuzz_record.c tests/fuzz/replay.c
 tests_fuzz_replay_version_SOURCES = tests/fuzz/fuzz_version.c tests/fuzz/replay.c
@@ -498,12 +498,12 @@ tests_unit_test_enumerate_SOURCES = tests/unit/test_enumerate.c $(ENUMERATE_SOUR
 tests_unit_test_enumerate_LDADD = $(CORE_LDADD)
 tests_unit_test_enumerate_writes_SOURCES = tests/unit/test_enumerate_writes.c $(ENUMERATE_SOURCES)
 tests_unit_test_enumerate_writes_LDADD = $(CORE_LDADD)
-tests_unit_test_explain_SOURCES = src/cli/term/fold.c src/cli/fold.h src/cli/explain.h src/cli/view/explain_words.c tests/unit/test_explain.c
+tests_unit_test_explain_SOURCES = src/cli/term/fold.c src/cli/term/fold.h src/cli/commands/explain.h src/cli/view/explain_words.c tests/unit/test_explain.c
 tests_unit_test_explain_LDADD = $(CORE_LDADD)
 tests_unit_test_facts_LDADD = $(CORE_LDADD)
 tests_unit_test_fetch_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
 tests_unit_test_golden_LDADD = $(CORE_LDADD)
-tests_unit_test_health_SOURCES = src/health/health.c src/cli/health.h tests/unit/test_health.c
+tests_unit_test_health_SOURCES = src/health/health.c src/health/health.h tests/unit/test_health.c
 tests_unit_test_health_CPPFLAGS = $(AM_CPPFLAGS) -DHEALTH_PROGRAM='"$(abs_builddir)/src/cli/health"'
 tests_unit_test_health_LDADD = $(CORE_LDADD)
 tests_unit_test_history_LDADD = $(CORE_LDADD)

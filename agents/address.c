@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "core/metadata.h"
+#include "core/config/metadata.h"
 #include "io/log_module.h"
-#include "run/address.h"
+#include "run/address/address.h"
 
 /* An action says a line or two, which Pacemaker takes from stderr into its log: to load libqb would take longer than all the rest. */
 const struct log_module *log_module_load(void)

@@ -8,8 +8,8 @@
 #endif
 
 #include "base/error.h"
-#include "core/metadata.h"
-#include "run/run.h"
+#include "core/config/metadata.h"
+#include "run/action/run.h"
 
 /* OpenSSL would take its tables apart first, once a second. A sanitizer looks for leaks then. */
 static _Noreturn void leave(int code)

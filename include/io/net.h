@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
-#include "core/address.h"
+#include "core/address/address.h"
 
 /* From now on this process sees and changes the network of this namespace of `ip netns`. */
 int net_enter(const char *name, struct error *err);

@@ -16,7 +16,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/backup.h"
+#include "core/backup/backup.h"
 #include "io/clock.h"
 #include "io/files.h"
 

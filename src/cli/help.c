@@ -1,7 +1,7 @@
 #include <stdio.h>
 
 #include "base/str.h"
-#include "command.h"
+#include "cli/commands/command.h"
 
 static void usage(FILE *out)
 {

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/metadata.h"
+#include "core/config/metadata.h"
 
 static void print_c(const char *text)
 {
-	printf("/* Generated from the parameter table. */\n#include \"core/metadata.h\"\n\nconst char metadata_text[] =\n\t\"");
+	printf("/* Generated from the parameter table. */\n#include \"core/config/metadata.h\"\n\nconst char metadata_text[] =\n\t\"");
 	for (; *text; text++) {
 		if (*text == '\n')
 			printf("\\n\"\n\t\"");

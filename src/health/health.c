@@ -1,4 +1,4 @@
-#include "health.h"
+#include "health/health.h"
 
 #include <stdio.h>
 #include <string.h>

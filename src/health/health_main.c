@@ -11,11 +11,11 @@
 
 #include "base/str.h"
 #include "config.h"
-#include "health.h"
+#include "health/health.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
-#include "run/local.h"
+#include "run/node/local.h"
 
 enum {
 	REQUEST_MAX = 4096,

@@ -1,7 +1,7 @@
 #include <string.h>
 
-#include "core/binlog.h"
-#include "core/tail.h"
+#include "core/binlog/binlog.h"
+#include "core/binlog/tail.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "binlog";

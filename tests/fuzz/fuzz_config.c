@@ -1,7 +1,7 @@
 #include <string.h>
 
-#include "core/config.h"
-#include "core/options.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "config";

@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "core/gtid.h"
+#include "core/binlog/gtid.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "gtid";

@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "../../src/cli/health.h"
+#include "health/health.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "health";

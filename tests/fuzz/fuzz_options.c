@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "core/options.h"
+#include "core/config/options.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "options";

@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "core/record.h"
+#include "core/facts/record.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "record";

@@ -1,4 +1,4 @@
-#include "core/dialect.h"
+#include "core/dialect/dialect.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "version";

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 enum {
 	NODES_MAX = 5,

@@ -2,7 +2,7 @@
  * tests/address/run. */
 #include "unit.h"
 
-#include "core/address.h"
+#include "core/address/address.h"
 
 static struct ip ip(const char *text)
 {

@@ -5,7 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "core/backup.h"
+#include "core/backup/backup.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "unit.h"

@@ -1,6 +1,6 @@
 #include "unit.h"
 
-#include "core/config.h"
+#include "core/config/config.h"
 
 static struct credentials parsed(const char *text)
 {

@@ -12,13 +12,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../../src/run/copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/sql_module.h"
-#include "run/local.h"
-#include "run/run.h"
-#include "run/server.h"
+#include "run/node/local.h"
+#include "run/action/run.h"
+#include "run/server/server.h"
 
 static char dir[64];
 static struct context ctx;

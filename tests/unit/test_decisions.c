@@ -1,6 +1,6 @@
 /* When `systole` refuses what only a person may decide. Three nodes: db1 took writes alone and is gone, the others are up. */
-#include "../../src/cli/decisions.h"
-#include "core/decide.h"
+#include "cli/view/refusals.h"
+#include "core/action/decide.h"
 #include "unit.h"
 
 static char names[3][4] = {"db1", "db2", "db3"}, *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", NULL};

@@ -1,4 +1,4 @@
-#include "core/dialect.h"
+#include "core/dialect/dialect.h"
 #include "unit.h"
 
 static void assert_version(const char *text, enum gtid_flavour flavour, unsigned int major, unsigned int minor, unsigned int patch)

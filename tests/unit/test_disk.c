@@ -9,7 +9,7 @@
 #include "io/clock.h"
 #include "io/disk.h"
 #include "io/files.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 static char dir[] = "/tmp/test-disk-XXXXXX";
 

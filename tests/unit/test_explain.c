@@ -1,4 +1,4 @@
-#include "../../src/cli/explain.h"
+#include "cli/commands/explain.h"
 #include "unit.h"
 
 static void assert_explained(const char *text, const char *expected)

@@ -1,4 +1,4 @@
-#include "core/decide.h"
+#include "core/action/decide.h"
 #include "unit.h"
 
 static struct facts parsed(const char *line)

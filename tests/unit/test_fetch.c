@@ -7,7 +7,7 @@
 #include "unit.h"
 
 #include "io/cluster.h"
-#include "run/context.h"
+#include "run/node/context.h"
 
 static int fake_attr_query(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err);
 static int fake_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err);

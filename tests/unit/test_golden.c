@@ -12,7 +12,7 @@
 #include <dirent.h>
 #include <stdio.h>
 
-#include "core/decision.h"
+#include "core/action/decision.h"
 #include "unit.h"
 
 struct golden {

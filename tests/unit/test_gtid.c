@@ -1,6 +1,6 @@
 #include "unit.h"
 
-#include "core/gtid.h"
+#include "core/binlog/gtid.h"
 
 #define A "3e11fa47-71ca-11e1-9e33-c80aa9429562"
 #define B "9f6b2c1e-0000-11e1-9e33-c80aa9429562"

@@ -6,7 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../../src/cli/health.h"
+#include "health/health.h"
 #include "unit.h"
 
 #define ENDS " HTTP/1.1\r\nHost: node1\r\n\r\n"

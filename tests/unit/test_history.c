@@ -1,5 +1,5 @@
 /* What a change of the primary took, and why: as it is measured, written beside the mark, read again, and told. */
-#include "core/history.h"
+#include "core/report/history.h"
 #include "unit.h"
 
 static struct change measured(struct moments moments)

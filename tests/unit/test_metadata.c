@@ -1,4 +1,4 @@
-#include "core/metadata.h"
+#include "core/config/metadata.h"
 
 #include <libxml/parser.h>
 #include <libxml/relaxng.h>
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "run/run.h"
+#include "run/action/run.h"
 #include "unit.h"
 
 /* Where resource-agents installs the definitions that ocf-tester and Pacemaker's checks validate against. */

@@ -1,4 +1,4 @@
-#include "core/options.h"
+#include "core/config/options.h"
 #include "unit.h"
 
 static const struct dialect *dialect(enum gtid_flavour flavour, unsigned int major, unsigned int minor)

@@ -5,7 +5,7 @@
 
 #include "base/str.h"
 #include "io/files.h"
-#include "run/server.h"
+#include "run/server/server.h"
 #include "unit.h"
 
 static char dir[] = "/tmp/systole-origins-XXXXXX", top[] = "my.cnf";

@@ -1,10 +1,10 @@
 /* What `systole` makes of Pacemaker's CIB, in parts of it as 2.1.5 and 3.0 write them, and of what the nodes say. */
 #include <stdio.h>
 
-#include "../../src/cli/backup.h"
-#include "../../src/cli/fold.h"
-#include "../../src/cli/metrics.h"
-#include "../../src/cli/notes.h"
+#include "cli/commands/backup.h"
+#include "cli/term/fold.h"
+#include "cli/view/metrics.h"
+#include "cli/view/notes.h"
 #include "unit.h"
 
 #define NOW 1800000000

@@ -1,6 +1,6 @@
 #include <stdio.h>
 
-#include "core/pace.h"
+#include "core/health/throttle.h"
 #include "unit.h"
 
 enum {

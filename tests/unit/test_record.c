@@ -1,4 +1,4 @@
-#include "core/record.h"
+#include "core/facts/record.h"
 #include "unit.h"
 
 static struct record parsed(const char *text)

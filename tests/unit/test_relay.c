@@ -4,7 +4,7 @@
 
 #include "unit.h"
 
-#include "run/context.h"
+#include "run/node/context.h"
 
 static enum sql_outcome fake_query(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret, struct error *err,
 				   ...);

@@ -5,10 +5,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../../src/run/copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
-#include "run/backup.h"
+#include "run/backup/backup.h"
 #include "unit.h"
 
 #define POSITION "358df57b-fdfd-11f1-8b52-76fa84a5ae78:1-5"

@@ -2,7 +2,7 @@
  * below makes one thing wrong in it. */
 #include <stdio.h>
 
-#include "../../src/cli/rules.h"
+#include "cli/view/rules.h"
 #include "unit.h"
 
 #define THREE_NODES "nodelist {\n  node {\n    ring0_addr: a\n  }\n  node {\n    ring0_addr: b\n  }\n  node {\n    ring0_addr: c\n  }\n}\n"

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "io/files.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 static char dir[] = "/tmp/test-scene-XXXXXX";
 

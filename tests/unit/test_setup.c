@@ -1,7 +1,7 @@
 /* What `systole setup` makes of answers. tests/golden/setup has whole results: doc/cluster.md shows them, and the lab and the demo read them. */
 #include <stdio.h>
 
-#include "core/setup.h"
+#include "core/setup/setup.h"
 #include "unit.h"
 
 #define NODES "node1 node2 node3"

@@ -6,9 +6,9 @@
 
 #include "../../src/io/proc_diag.h"
 #include "io/files.h"
-#include "run/confinement.h"
-#include "run/sandbox.h"
-#include "run/units.h"
+#include "run/system/confinement.h"
+#include "run/system/sandbox.h"
+#include "run/system/units.h"
 
 #define SHIPPED "/lib/systemd/system/"
 #define LOCAL "/etc/systemd/system/"

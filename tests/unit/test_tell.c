@@ -4,7 +4,7 @@
 
 #include "unit.h"
 
-#include "run/contract.h"
+#include "run/node/contract.h"
 
 #define COMMAND "crm_attribute --node node3 --lifetime reboot --name systole-db-fill --update yes"
 #define WHAT "diverged: has 3e11fa47-71ca-11e1-9e33-c80aa9429562:21-23 which the primary node1 lacks"

@@ -1,5 +1,5 @@
 /* Whom the record names: those whose acknowledgements count. node1 is the primary, and decides. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 #include "unit.h"
 
 static char self[] = "node1";

@@ -4,7 +4,7 @@
 #ifndef SYSTOLE_TESTS_WORLD_H
 #define SYSTOLE_TESTS_WORLD_H
 
-#include "core/decide.h"
+#include "core/action/decide.h"
 #include "unit.h"
 
 enum decision {

@@ -1,4 +1,4 @@
-#include "backup.h"
+#include "cli/commands/backup.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,13 +13,13 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "gather.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
-#include "run/backup.h"
-#include "run/parameters.h"
-#include "run/server.h"
+#include "run/backup/backup.h"
+#include "run/node/parameters.h"
+#include "run/server/server.h"
 
 enum {
 	ANSWER_MS = 10000, /* Pacemaker's */

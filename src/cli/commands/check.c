@@ -1,4 +1,4 @@
-#include "check.h"
+#include "cli/commands/check.h"
 
 #include <libsmartcols.h>
 #include <signal.h>
@@ -8,16 +8,16 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "fold.h"
-#include "gather.h"
+#include "cli/term/fold.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
-#include "notes.h"
-#include "rules.h"
-#include "run/confinement.h"
-#include "run/server.h"
-#include "run/units.h"
+#include "cli/view/notes.h"
+#include "cli/view/rules.h"
+#include "run/system/confinement.h"
+#include "run/server/server.h"
+#include "run/system/units.h"
 
 enum {
 	WAYS_MS = 2000, /* to all the others together */

@@ -1,16 +1,16 @@
 /* What this node's next monitor would decide, or what an earlier action did. Looking writes notes for the next look: here into a copy of them. */
-#include "explain.h"
+#include "cli/commands/explain.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "gather.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "run/parameters.h"
-#include "run/run.h"
+#include "run/node/parameters.h"
+#include "run/action/run.h"
 
 #define COPY_MS 2000
 #define TEXT_MAX (1 << 20)

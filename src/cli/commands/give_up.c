@@ -6,13 +6,13 @@
 #include <time.h>
 
 #include "base/str.h"
-#include "decisions.h"
-#include "gather.h"
+#include "cli/view/refusals.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
-#include "run/local.h"
-#include "run/parameters.h"
+#include "run/node/local.h"
+#include "run/node/parameters.h"
 
 enum {
 	ANSWER_MS = 10000, /* of Pacemaker's programs */

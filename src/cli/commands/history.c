@@ -1,5 +1,5 @@
 /* The changes of the primary, from whichever server answers. */
-#include "core/history.h"
+#include "core/report/history.h"
 
 #include <libsmartcols.h>
 #include <stdio.h>
@@ -8,11 +8,11 @@
 #include <time.h>
 
 #include "base/str.h"
-#include "command.h"
-#include "gather.h"
+#include "cli/commands/command.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
-#include "run/history.h"
-#include "run/parameters.h"
+#include "run/action/history.h"
+#include "run/node/parameters.h"
 
 #define ANSWER_MS 1500
 #define WIDTH 80

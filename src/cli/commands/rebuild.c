@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/decide.h"
-#include "decisions.h"
-#include "gather.h"
+#include "core/action/decide.h"
+#include "cli/view/refusals.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "notes.h"
+#include "cli/view/notes.h"
 
 enum {
 	ANSWER_MS = 10000, /* of Pacemaker's programs */

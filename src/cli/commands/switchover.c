@@ -1,15 +1,15 @@
-#include "switchover.h"
+#include "cli/commands/switchover.h"
 
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/str.h"
-#include "command.h"
-#include "fold.h"
-#include "gather.h"
+#include "cli/commands/command.h"
+#include "cli/term/fold.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
-#include "run/parameters.h"
+#include "run/node/parameters.h"
 
 enum {
 	MOVE_MS = 180000,  /* what is refused is told long before */

@@ -1,4 +1,4 @@
-#include "gather.h"
+#include "cli/query/gather.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,13 +7,13 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/dialect.h"
-#include "core/peer_text.h"
+#include "core/dialect/dialect.h"
+#include "core/report/peer_text.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/proc.h"
-#include "run/parameters.h"
-#include "run/run.h"
+#include "run/node/parameters.h"
+#include "run/action/run.h"
 
 enum {
 	CIB_MS = 1500,

@@ -1,4 +1,4 @@
-#include "offline.h"
+#include "cli/query/offline.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -6,7 +6,7 @@
 
 #include "base/str.h"
 #include "config.h"
-#include "run/local.h"
+#include "run/node/local.h"
 
 static void one_print(const char *path)
 {

@@ -1,4 +1,4 @@
-#include "setup.h"
+#include "cli/setup/setup.h"
 
 #include <getopt.h>
 #include <netdb.h>
@@ -8,18 +8,18 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "core/config.h"
-#include "core/setup.h"
-#include "decisions.h"
-#include "fold.h"
+#include "core/config/config.h"
+#include "core/setup/setup.h"
+#include "cli/view/refusals.h"
+#include "cli/term/fold.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/proc.h"
-#include "rules.h"
-#include "setup_look.h"
-#include "setup_nodes.h"
-#include "setup_wait.h"
+#include "cli/view/rules.h"
+#include "cli/setup/setup_look.h"
+#include "cli/setup/setup_nodes.h"
+#include "cli/setup/setup_wait.h"
 
 enum {
 	CIB_MS = 5000,

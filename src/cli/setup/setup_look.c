@@ -1,10 +1,10 @@
-#include "setup_look.h"
+#include "cli/setup/setup_look.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "setup_nodes.h"
+#include "cli/setup/setup_nodes.h"
 
 #define REFUSE "refuse() { echo \"$*\" >&2; exit 1; }\n"
 

@@ -1,4 +1,4 @@
-#include "setup_nodes.h"
+#include "cli/setup/setup_nodes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +12,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
-#include "run/units.h"
+#include "run/system/units.h"
 
 enum {
 	COMMAND_MS = 300000, /* a cluster is made, and waited for */

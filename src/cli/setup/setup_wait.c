@@ -1,11 +1,11 @@
-#include "setup_wait.h"
+#include "cli/setup/setup_wait.h"
 
 #include <libxml/parser.h>
 #include <libxml/xpath.h>
 #include <stdio.h>
 
 #include "base/str.h"
-#include "gather.h"
+#include "cli/query/gather.h"
 #include "io/clock.h"
 
 enum {

@@ -1,4 +1,4 @@
-#include "fold.h"
+#include "cli/term/fold.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "decisions.h"
+#include "cli/view/refusals.h"
 
 bool person_agrees(bool yes)
 {

@@ -1,4 +1,4 @@
-#include "backup.h"
+#include "cli/commands/backup.h"
 
 #include "base/str.h"
 

@@ -3,8 +3,8 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "explain.h"
-#include "fold.h"
+#include "cli/commands/explain.h"
+#include "cli/term/fold.h"
 
 static const char *const step_words[] = {
     [STEP_NONE] = "nothing is to be done",

@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/config.h"
-#include "core/decide.h"
-#include "overview.h"
+#include "core/config/config.h"
+#include "core/action/decide.h"
+#include "cli/view/overview.h"
 
 char *age_text(int64_t since, int64_t now)
 {

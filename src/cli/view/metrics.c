@@ -1,4 +1,4 @@
-#include "metrics.h"
+#include "cli/view/metrics.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,10 +1,10 @@
-#include "notes.h"
+#include "cli/view/notes.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #define PACEMAKER_CUTS 128 /* bytes are left of a longer one, up to 2.1.11 and 3.0.1 */
 

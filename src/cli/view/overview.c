@@ -1,4 +1,4 @@
-#include "overview.h"
+#include "cli/view/overview.h"
 
 #include <libxml/parser.h>
 #include <libxml/xpath.h>
@@ -7,7 +7,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/config.h"
+#include "core/config/config.h"
 
 /* What the expression finds, seen from this element, as text; NULL for "". The caller frees. */
 static char *text_at(xmlXPathContext *xpath, xmlNode *from, const char *expression)

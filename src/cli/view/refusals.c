@@ -1,12 +1,12 @@
 /* When a person's decision is refused, because it is not needed, or would lose more than it says. */
-#include "decisions.h"
+#include "cli/view/refusals.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "core/config.h"
-#include "core/decide.h"
+#include "core/config/config.h"
+#include "core/action/decide.h"
 
 #define NO_QUORUM "this part of the cluster has no quorum: ask on a node of the other one"
 

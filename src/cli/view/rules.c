@@ -1,4 +1,4 @@
-#include "rules.h"
+#include "cli/view/rules.h"
 
 #include <libxml/parser.h>
 #include <libxml/xpath.h>
@@ -8,8 +8,8 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/dialect.h"
-#include "core/metadata.h"
+#include "core/dialect/dialect.h"
+#include "core/config/metadata.h"
 
 /* For whom there is a rule. */
 enum scope {

@@ -1,6 +1,6 @@
 /* Monitor: what the server is, said in one code and one sentence. It mends what is its own to keep (a replica is closed, semi-sync is on,
  * a replica follows the primary) and changes no role. A probe mends nothing. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdio.h>
 

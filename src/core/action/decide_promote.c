@@ -1,5 +1,5 @@
 /* Promotion. The round has run in pre-promote; everything is looked at again here. This is the only decision that opens writes. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* Start: a running, read-only replica, whatever the node was before. Stop: nothing running, whatever it takes. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include "base/str.h"
 

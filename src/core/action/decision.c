@@ -1,4 +1,4 @@
-#include "core/decision.h"
+#include "core/action/decision.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* ocf:systole:address, as its metadata and its manual page describe it. */
 #include "base/str.h"
-#include "core/address.h"
-#include "core/metadata.h"
+#include "core/address/address.h"
+#include "core/config/metadata.h"
 
 static const struct action_row actions[] = {
     {"start", NULL, "20s", NULL, "gives the address to this node, and tells the neighbours"},

@@ -1,4 +1,4 @@
-#include "core/address.h"
+#include "core/address/address.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

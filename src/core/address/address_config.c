@@ -4,7 +4,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/address.h"
+#include "core/address/address.h"
 
 #define FIELD(f) offsetof(struct address_config, f)
 #define NO_EFFECT " Accepted for the sake of resources that were IPaddr2's; it has no effect here."

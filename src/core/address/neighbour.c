@@ -1,7 +1,7 @@
 /* ARP, as RFC 826 and RFC 5227 have it, and the neighbour messages of ICMPv6 (RFC 4861). */
 #include <string.h>
 
-#include "core/address.h"
+#include "core/address/address.h"
 
 enum {
 	ARP_REQUEST = 1,

@@ -1,4 +1,4 @@
-#include "core/backup.h"
+#include "core/backup/backup.h"
 
 #include <stdio.h>
 #include <string.h>

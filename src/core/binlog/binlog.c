@@ -1,4 +1,4 @@
-#include "core/binlog.h"
+#include "core/binlog/binlog.h"
 
 #include <stdio.h>
 #include <string.h>

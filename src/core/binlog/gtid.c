@@ -1,4 +1,4 @@
-#include "core/gtid.h"
+#include "core/binlog/gtid.h"
 
 #include <stdlib.h>
 #include <string.h>

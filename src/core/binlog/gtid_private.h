@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/str.h"
-#include "core/gtid.h"
+#include "core/binlog/gtid.h"
 
 enum {
 	GTID_UUID_BYTES = 16,

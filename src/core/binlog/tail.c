@@ -1,10 +1,10 @@
-#include "core/tail.h"
+#include "core/binlog/tail.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "core/binlog.h"
+#include "core/binlog/binlog.h"
 
 /* More were never waiting at once: each has a client. */
 #define TAIL_MAX 10000

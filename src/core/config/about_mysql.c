@@ -1,7 +1,7 @@
 /* ocf:systole:mysql, as its metadata and its manual page describe it. */
 #include "base/str.h"
-#include "core/config.h"
-#include "core/metadata.h"
+#include "core/config/config.h"
+#include "core/config/metadata.h"
 
 static const struct action_row actions[] = {
     {"start", NULL, "120s", NULL, "starts the server as a read-only replica; initialises and fills an empty data directory"},

@@ -1,4 +1,4 @@
-#include "core/config.h"
+#include "core/config/config.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "config.h"
-#include "core/options.h"
+#include "core/config/options.h"
 
 #define FIELD(f) offsetof(struct config, f)
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/config.h"
+#include "core/config/config.h"
 
 #define BLANKS " \t"
 /* Latin 1 has one more, which in UTF-8 is the end of some letters. */

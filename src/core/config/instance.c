@@ -4,7 +4,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/config.h"
+#include "core/config/config.h"
 
 static uint64_t meta_u64(char *const *env, const char *name, uint64_t fallback)
 {

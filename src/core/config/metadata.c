@@ -1,4 +1,4 @@
-#include "core/metadata.h"
+#include "core/config/metadata.h"
 
 #include <ctype.h>
 #include <libxml/xmlwriter.h>

@@ -1,5 +1,5 @@
 /* What the options say of trouble that comes later, when the server runs, or only with a second node. */
-#include "core/options.h"
+#include "core/config/options.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "core/param.h"
+#include "core/config/param.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "core/dialect.h"
+#include "core/dialect/dialect.h"
 
 #include "base/str.h"
 

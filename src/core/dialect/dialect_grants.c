@@ -1,5 +1,5 @@
 /* What the agent's two accounts may do. */
-#include "core/dialect.h"
+#include "core/dialect/dialect.h"
 
 /* An older server than a comment names skips it: in 8.0 SUPER is no longer enough for xtrabackup, nor to cut the sessions of root. */
 static const char *const mysql_57_administration[] = {

@@ -3,7 +3,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/dialect.h"
+#include "core/dialect/dialect.h"
 
 static bool number_read(const char **text, unsigned int *ret_number)
 {

@@ -1,5 +1,5 @@
 /* Reaching the best: what the voters have reported in this round, compared with what the candidate holds. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* The record (doc/protocol.md, rules 5, 8, 9, 13): which one counts, who has stored it, and what follows from it for everybody. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdio.h>
 #include <string.h>

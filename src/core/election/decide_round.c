@@ -1,7 +1,7 @@
 /* The round in pre-promote (doc/protocol.md, rules 2 to 6): every survivor stops receiving, promises, reports; the candidate reaches the
  * best and applies everything; the others attach to it, before anything is opened. A busy Pacemaker runs the notifications one after the other
  * (its load limit), so each waits for the others only a moment: what could not be done here, promote does, and the others attach after it. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* The promotion score: advice to Pacemaker, never a role. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdio.h>
 

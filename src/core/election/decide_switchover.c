@@ -1,5 +1,5 @@
 /* Before a planned switchover, on the node that is to take over: nothing has been touched yet, and the primary goes on if it is refused. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdio.h>
 

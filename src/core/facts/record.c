@@ -1,4 +1,4 @@
-#include "core/record.h"
+#include "core/facts/record.h"
 
 #include <stdio.h>
 #include <stdlib.h>

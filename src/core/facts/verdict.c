@@ -1,4 +1,4 @@
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* Between an election and the first write stands what the candidate has received and not applied: what holds that up, how long it will take, and
  * whether another node would be there sooner. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include "base/str.h"
 

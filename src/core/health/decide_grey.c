@@ -1,5 +1,5 @@
 /* Half dead: a server that answers, and ends no commit; a disk that takes no write. Busy is not dead: what a load can look like moves nothing. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "core/pace.h"
+#include "core/health/throttle.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* How a replica comes to follow the primary, or why it must not. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* A server outside of the cluster that is to replicate from the primary, and cannot by the virtual IP: whether it is pointed here. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include <stdlib.h>
 

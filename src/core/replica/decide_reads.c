@@ -1,5 +1,5 @@
 /* Whether a node may serve reads: what the node attribute says that reader addresses and proxies go by. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 /* One that was refused has made up half of it before it is taken again: at the threshold it would come and go. */
 static enum tri within(const struct config *config, const struct facts *facts, uint64_t lag_ms)

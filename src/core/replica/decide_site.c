@@ -1,6 +1,6 @@
 /* A second cluster elsewhere has the same data (parameter other_site). While this one has no primary, its nodes replicate from there and
  * acknowledge nothing: so they are as ready for an election as ever, when a ticket or an operator allows one. */
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 #include "base/str.h"
 

@@ -1,4 +1,4 @@
-#include "core/history.h"
+#include "core/report/history.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,9 +1,9 @@
-#include "core/peer_text.h"
+#include "core/report/peer_text.h"
 
 #include <string.h>
 
 #include "base/str.h"
-#include "core/decide.h"
+#include "core/action/decide.h"
 
 static enum role role_now(const struct facts *facts, bool leaves_known)
 {

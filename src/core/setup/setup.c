@@ -1,12 +1,12 @@
-#include "core/setup.h"
+#include "core/setup/setup.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/metadata.h"
-#include "setup_words.h"
+#include "core/config/metadata.h"
+#include "core/setup/setup_words.h"
 
 /* --- What is recommended; doc/cluster.md has the reasons --- */
 

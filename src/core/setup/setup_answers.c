@@ -4,10 +4,10 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/address.h"
-#include "core/config.h"
-#include "setup_braces.h"
-#include "setup_words.h"
+#include "core/address/address.h"
+#include "core/config/config.h"
+#include "core/setup/setup_braces.h"
+#include "core/setup/setup_words.h"
 
 const struct setup_row setup_rows[SETUP_QUESTIONS] = {
     [SETUP_NODES] = {"nodes", "Names of the nodes in the cluster", "node1 node2 node3", true},

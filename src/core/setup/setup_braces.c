@@ -1,10 +1,10 @@
-#include "setup_braces.h"
+#include "core/setup/setup_braces.h"
 
 #include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "setup_words.h"
+#include "core/setup/setup_words.h"
 
 #define BLANKS " \t\r\n"
 

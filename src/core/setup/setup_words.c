@@ -1,4 +1,4 @@
-#include "setup_words.h"
+#include "core/setup/setup_words.h"
 
 #include <stdlib.h>
 #include <string.h>

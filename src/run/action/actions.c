@@ -1,5 +1,5 @@
 /* The actions as one table. Each is the loop with its decision; what comes before and after stands here. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,15 +7,15 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "core/metadata.h"
+#include "core/config/metadata.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/contract.h"
-#include "run/history.h"
-#include "run/parameters.h"
-#include "run/server.h"
+#include "run/node/contract.h"
+#include "run/action/history.h"
+#include "run/node/parameters.h"
+#include "run/server/server.h"
 
 /* The file that Pacemaker's tools made writes; a quiet monitor says nothing at all. */
 static void outcome_log(const char *action, const struct verdict *verdict)

@@ -1,23 +1,23 @@
 /* One effect a step. Whether it took place is for the next look to say. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <string.h>
 #include <unistd.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
-#include "core/options.h"
+#include "run/provision/copy.h"
+#include "core/config/options.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/binlogs.h"
-#include "run/history.h"
-#include "run/local.h"
-#include "run/replication.h"
-#include "run/server.h"
+#include "run/binlog/binlogs.h"
+#include "run/action/history.h"
+#include "run/node/local.h"
+#include "run/replication/replication.h"
+#include "run/server/server.h"
 
 /* Replicas that are connected acknowledge within milliseconds. Where too few are, the mark is written all the same: later it says of
  * which epoch the data are. */

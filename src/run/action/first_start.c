@@ -4,14 +4,14 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/knock.h"
 #include "io/log.h"
-#include "run/local.h"
-#include "run/run.h"
-#include "run/server.h"
+#include "run/node/local.h"
+#include "run/action/run.h"
+#include "run/server/server.h"
 
 #define CLUSTER_KEY "/etc/corosync/authkey"
 

@@ -1,17 +1,17 @@
-#include "run/history.h"
+#include "run/action/history.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/decide.h"
+#include "core/action/decide.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/run.h"
-#include "run/server.h"
+#include "run/action/run.h"
+#include "run/server/server.h"
 
 enum {
 	LOOK_AGAIN_MS = 10,	 /* whether a client has written */

@@ -1,9 +1,9 @@
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdlib.h>
 
 #include "base/str.h"
-#include "core/decision.h"
+#include "core/action/decision.h"
 #include "io/clock.h"
 #include "io/log.h"
 

@@ -1,17 +1,17 @@
 /* The action monitor: around its decision, what is tended and published, and which of all that is wrong is said. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdio.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/binlogs.h"
-#include "run/parameters.h"
-#include "run/server.h"
+#include "run/binlog/binlogs.h"
+#include "run/node/parameters.h"
+#include "run/server/server.h"
 
 /* A file that was lost, or opened to others, is no failure of the server and no reason to take it from its clients. */
 static struct verdict credentials_missed(const struct verdict *verdict, const struct error *why)

@@ -6,10 +6,10 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/context.h"
-#include "run/history.h"
-#include "run/local.h"
-#include "run/run.h"
+#include "run/node/context.h"
+#include "run/action/history.h"
+#include "run/node/local.h"
+#include "run/action/run.h"
 
 /* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */
 #define SCORE_ARRIVES_MS 300

@@ -1,5 +1,5 @@
 /* The actions of ocf:systole:address. Each looks, does the one thing that is missing, and looks again. */
-#include "run/address.h"
+#include "run/address/address.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,12 +7,12 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "core/address.h"
+#include "core/address/address.h"
 #include "io/clock.h"
 #include "io/log.h"
 #include "io/net.h"
 #include "io/proc.h"
-#include "run/contract.h"
+#include "run/node/contract.h"
 
 /* A card that was just set up has to agree with its switch first. */
 #define CARRIER_MS 5000

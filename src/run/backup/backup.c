@@ -1,4 +1,4 @@
-#include "run/backup.h"
+#include "run/backup/backup.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -7,10 +7,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "backup_clone.h"
+#include "run/backup/backup_clone.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"

@@ -7,11 +7,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "backup_clone.h"
-#include "backup_place.h"
+#include "run/backup/backup_clone.h"
+#include "run/backup/backup_place.h"
 #include "base/str.h"
-#include "copy.h"
-#include "dump_mysql.h"
+#include "run/provision/copy.h"
+#include "run/provision/dump_mysql.h"
 #include "io/clock.h"
 #include "io/files.h"
 

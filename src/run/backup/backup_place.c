@@ -1,10 +1,10 @@
-#include "backup_place.h"
+#include "run/backup/backup_place.h"
 
 #include <limits.h>
 #include <stdlib.h>
 
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/kernel.h"

@@ -1,4 +1,4 @@
-#include "run/binlogs.h"
+#include "run/binlog/binlogs.h"
 
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/server.h"
+#include "run/server/server.h"
 
 enum {
 	LIST_MAX = 4 << 20, /* bytes of the list of files */

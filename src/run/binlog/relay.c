@@ -1,11 +1,11 @@
-#include "run/relay.h"
+#include "run/binlog/relay.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/binlog.h"
+#include "core/binlog/binlog.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"

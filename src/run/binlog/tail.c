@@ -1,17 +1,17 @@
 /* What a server that died as the primary had written and nobody acknowledged: found, set aside, and cut off before it starts again. */
-#include "core/tail.h"
+#include "core/binlog/tail.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/str.h"
-#include "copy.h"
-#include "core/binlog.h"
+#include "run/provision/copy.h"
+#include "core/binlog/binlog.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/server.h"
+#include "run/server/server.h"
 
 enum {
 	LIST_MAX = 1 << 20, /* bytes of the list of binary logs */

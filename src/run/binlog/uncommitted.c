@@ -3,7 +3,7 @@
 #include "base/str.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 /* As the server says it when its applier tries again: only a copy mends that. */
 #define UNCOMMITTED "error 1950: its binary log counts a transaction that could not be written"

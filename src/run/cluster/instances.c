@@ -9,8 +9,8 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/context.h"
-#include "run/run.h"
+#include "run/node/context.h"
+#include "run/action/run.h"
 
 /* Pacemaker writes its configuration there when it changes. After a promotion clients wait for the processor that the question costs. */
 #define CONFIGURATION "/var/lib/pacemaker/cib/cib.xml"

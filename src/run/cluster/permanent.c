@@ -7,8 +7,8 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/context.h"
-#include "run/run.h"
+#include "run/node/context.h"
+#include "run/action/run.h"
 
 #define ASK_MS 2000 /* a CIB manager that hangs does not hold up a monitor */
 

@@ -6,8 +6,8 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/context.h"
-#include "run/run.h"
+#include "run/node/context.h"
+#include "run/action/run.h"
 
 static void take(const struct context *ctx, const char *name, const struct attr_values *values)
 {

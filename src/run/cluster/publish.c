@@ -1,18 +1,18 @@
 /* What the other nodes see of this one: private attributes "systole-NAME" and "systole-NAME-report", and the promotion score. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
-#include "core/peer_text.h"
+#include "run/provision/copy.h"
+#include "core/report/peer_text.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/local.h"
+#include "run/node/local.h"
 
 /* The cluster may forget what was published (its daemons restarted): after this time it is written again though nothing has changed, and
  * the others' are read. Where some replicas can be missed and others not, those that are well may have to confirm a record. */

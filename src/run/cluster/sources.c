@@ -7,8 +7,8 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/context.h"
-#include "run/run.h"
+#include "run/node/context.h"
+#include "run/action/run.h"
 
 /* Whose names come before this one's. */
 static uint64_t leaves_before(const struct attr_values *values, const char *node)

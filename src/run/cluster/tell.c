@@ -5,8 +5,8 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "io/files.h"
-#include "run/context.h"
-#include "run/run.h"
+#include "run/node/context.h"
+#include "run/action/run.h"
 
 /* Of two monitors of one role the more frequent one tells what is wrong. */
 enum teller {

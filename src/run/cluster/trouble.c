@@ -8,7 +8,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 /* Every change is written to the log of every node: of one that is in numbers only there is one in this time. */
 #define NUMBERS_MS 30000

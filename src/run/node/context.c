@@ -1,4 +1,4 @@
-#include "run/context.h"
+#include "run/node/context.h"
 
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,12 +8,12 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "config.h"
-#include "core/options.h"
+#include "core/config/options.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/units.h"
+#include "run/system/units.h"
 
 /* Every file and directory of a resource. */
 #define OWN(member) offsetof(struct context, member)

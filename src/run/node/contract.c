@@ -1,10 +1,10 @@
-#include "run/contract.h"
+#include "run/node/contract.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "core/param.h"
+#include "core/config/param.h"
 
 /* Pacemaker up to 2.1.11 and 3.0.1 cuts a sentence after so many bytes. */
 #define SHOWN 128

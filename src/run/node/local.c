@@ -1,4 +1,4 @@
-#include "run/local.h"
+#include "run/node/local.h"
 
 #include <string.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "run/parameters.h"
+#include "run/node/parameters.h"
 
 #include <stdlib.h>
 #include <string.h>

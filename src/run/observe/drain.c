@@ -5,7 +5,7 @@
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/log.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 /* The rate of a shorter time says little. */
 #define RATE_MS 250

@@ -9,7 +9,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 enum {
 	LOOK_MS = 500,	     /* two monitors may coincide */

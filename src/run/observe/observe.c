@@ -1,19 +1,19 @@
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdlib.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
-#include "core/peer_text.h"
+#include "run/provision/copy.h"
+#include "core/report/peer_text.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/binlogs.h"
-#include "run/local.h"
-#include "run/relay.h"
-#include "run/server.h"
+#include "run/binlog/binlogs.h"
+#include "run/node/local.h"
+#include "run/binlog/relay.h"
+#include "run/server/server.h"
 
 static enum tri tri_presence(enum presence presence)
 {

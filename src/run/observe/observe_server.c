@@ -1,5 +1,5 @@
 /* What the local server says of itself, by its process and over SQL. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,12 +7,12 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/options.h"
+#include "core/config/options.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/relay.h"
-#include "run/server.h"
+#include "run/binlog/relay.h"
+#include "run/server/server.h"
 
 static enum tri tri_on(const char *value)
 {

@@ -7,7 +7,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 enum {
 	STUCK_MS = 2500,       /* a disk that hesitates is no reason to go on without it */

@@ -6,15 +6,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "aside_binlogs.h"
+#include "run/provision/aside_binlogs.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
-#include "core/binlog.h"
+#include "run/provision/copy.h"
+#include "core/binlog/binlog.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/replication.h"
+#include "run/replication/replication.h"
 
 enum {
 	FILES_MAX = 100000,  /* binary logs that are searched */

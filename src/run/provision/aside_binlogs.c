@@ -1,11 +1,11 @@
-#include "aside_binlogs.h"
+#include "run/provision/aside_binlogs.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/files.h"
 #include "io/log.h"
 

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "copy.h"
-#include "dump_mysql.h"
+#include "run/provision/copy.h"
+#include "run/provision/dump_mysql.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"

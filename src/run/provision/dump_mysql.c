@@ -1,12 +1,12 @@
 /* Releases of mysqldump differ in when they read the position, and it is not always that of their snapshot. So it is read here, under a lock on
  * the donor that lasts until the first statement of the dump has arrived. */
-#include "dump_mysql.h"
+#include "run/provision/dump_mysql.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 

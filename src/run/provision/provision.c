@@ -8,7 +8,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"

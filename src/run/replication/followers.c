@@ -1,7 +1,7 @@
 /* The parameter followers: servers outside of the cluster that the primary points to itself. The promoted monitor begins a detached process
  * for each of them, so none is waited for, and none waits for another. How it ended is in a file, after the primary's epoch and state: one
  * that is new looks at once, and so does one that is well again, for what it saw before may have been its own fault. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/context.h"
+#include "run/node/context.h"
 
 #define AGAIN_MS 15000	  /* between two looks at one that is well, or not */
 #define ANSWER_MS 10000	  /* a statement on one; STOP REPLICA may take some seconds */

@@ -1,4 +1,4 @@
-#include "run/replication.h"
+#include "run/replication/replication.h"
 
 #include <pthread.h>
 #include <semaphore.h>
@@ -8,9 +8,9 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/local.h"
-#include "run/relay.h"
-#include "run/run.h"
+#include "run/node/local.h"
+#include "run/binlog/relay.h"
+#include "run/action/run.h"
 
 struct impatience {
 	const struct proc *server;

@@ -1,5 +1,5 @@
 /* The accounts of the credentials file and the table of marks, which the very first promotion creates. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -13,8 +13,8 @@
 #include "io/files.h"
 #include "io/kernel.h"
 #include "io/proc.h"
-#include "run/run.h"
-#include "run/server.h"
+#include "run/action/run.h"
+#include "run/server/server.h"
 
 enum {
 	FRESH_MS = 15000, /* an older answer says nothing of now */

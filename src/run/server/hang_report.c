@@ -16,7 +16,7 @@
 #include "io/kernel.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 enum {
 	KEPT = 5,

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"

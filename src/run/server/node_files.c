@@ -10,7 +10,7 @@
 #include "base/str.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/server.h"
+#include "run/server/server.h"
 
 #define PERSISTED "mysqld-auto.cnf"
 

@@ -6,7 +6,7 @@
 
 #include "base/str.h"
 #include "io/files.h"
-#include "run/server.h"
+#include "run/server/server.h"
 
 enum {
 	FILES_MAX = 100, /* they may include each other */

@@ -1,15 +1,15 @@
 /* What can be known before a server is started: for validate-all and `systole check`. Nothing here keeps a server from starting that would. */
-#include "run/server.h"
+#include "run/server/server.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
-#include "run/local.h"
-#include "run/units.h"
+#include "run/node/local.h"
+#include "run/system/units.h"
 
 int supervisor_foresee(struct context *ctx, struct error *err)
 {

@@ -1,4 +1,4 @@
-#include "run/server.h"
+#include "run/server/server.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,14 +9,14 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "copy.h"
+#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/binlogs.h"
-#include "run/parameters.h"
-#include "run/run.h"
-#include "run/sandbox.h"
+#include "run/binlog/binlogs.h"
+#include "run/node/parameters.h"
+#include "run/action/run.h"
+#include "run/system/sandbox.h"
 
 /* What the user has said, in the file and then on the command line, where the last word counts. */
 int server_options(struct context *ctx, struct user_options *ret, struct error *err)

@@ -1,4 +1,4 @@
-#include "run/confinement.h"
+#include "run/system/confinement.h"
 
 #include <stdlib.h>
 #include <string.h>

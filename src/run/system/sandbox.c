@@ -1,4 +1,4 @@
-#include "run/sandbox.h"
+#include "run/system/sandbox.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "run/units.h"
+#include "run/system/units.h"
 
 #include <glob.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* Commits that wait for an acknowledgement hold their clients' connections, and a client that gives up and comes again takes another one. When
  * all are taken, the replicas that would end the waiting cannot connect: so there are some more until they have. */
-#include "run/run.h"
+#include "run/action/run.h"
 
 #include "base/parse.h"
 #include "base/str.h"

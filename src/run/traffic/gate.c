@@ -5,7 +5,7 @@
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/log.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 enum {
 	LEAST_US = 4000, /* a shorter wait costs more than it does */

@@ -3,7 +3,7 @@
 #include "base/parse.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 enum {
 	BEHIND_LEAST = 100, /* transactions */

@@ -7,7 +7,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 enum {
 	HELD_MS = 10000,  /* longer than the address takes, also on a busy machine */

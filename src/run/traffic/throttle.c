@@ -1,6 +1,6 @@
 /* The parameter max_backlog: commits of a primary wait a little longer for each other while all its replicas fall behind, or the one
  * that is to take over has yet to catch up. */
-#include "core/pace.h"
+#include "core/health/throttle.h"
 
 #include <stdlib.h>
 
@@ -11,7 +11,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/run.h"
+#include "run/action/run.h"
 
 enum {
 	ANSWER_MS = 1000, /* a replica under full load is slow to answer, too */

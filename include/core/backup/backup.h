@@ -1,0 +1,51 @@
+/* backup.h - what a backup says of itself: a line in front of the data, and one behind them. Pure; what is read may come from anywhere.
+ *
+ *     systole-backup=1 database=db node=node2 server=10.11.19-MariaDB form=stream taken=1797939086
+ *     blocks of data: four bytes with the length, the most significant first, and so many bytes; the length 0 ends them
+ *     sum=SHA-256 position=0-1-20
+ *
+ * The sum is that of everything in front of its line. The position stands in the data, too. */
+#ifndef SYSTOLE_CORE_BACKUP_H
+#define SYSTOLE_CORE_BACKUP_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/dialect/dialect.h"
+
+enum {
+	BACKUP_LINE_MAX = 1024, /* bytes of the first line */
+	BACKUP_END_MAX = GTID_TEXT_MAX + 128,
+	BACKUP_BLOCK_MAX = 1 << 20,
+	BACKUP_SUM_TEXT = 64,
+};
+
+enum backup_form {
+	BACKUP_UNKNOWN = 0,
+	BACKUP_STREAM, /* as the server's own backup program streams its files */
+	BACKUP_TREE,   /* a whole data directory, by tar */
+};
+
+struct backup {
+	char database[256], node[256]; /* of what, and whose copy it is */
+	struct server_version server;
+	enum backup_form form;
+	uint64_t taken_s; /* since 1970 */
+};
+
+/* Without a newline; the caller frees. */
+char *backup_format(const struct backup *backup);
+bool backup_parse(const char *line, struct backup *ret);
+
+struct backup_end {
+	char sum[BACKUP_SUM_TEXT + 1];
+	char *position; /* owned */
+};
+/* position: a set of GTIDs without blanks or newlines. The caller frees. */
+char *backup_end_format(const char *sum, const char *position);
+bool backup_end_parse(const char *line, struct backup_end *ret);
+
+/* False for another kind of server, for one that is older than the one it was taken from, and for one that cannot read its redo log. */
+bool backup_fits(const struct backup *backup, const struct server_version *server);
+
+#endif

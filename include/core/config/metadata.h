@@ -1,0 +1,35 @@
+/* metadata.h - an agent's description of itself: OCF 1.1 metadata and the manual page, made from its tables when it is built. */
+#ifndef SYSTOLE_CORE_METADATA_H
+#define SYSTOLE_CORE_METADATA_H
+
+#include <stddef.h>
+
+#include "core/config/param.h"
+
+struct action_row {
+	const char *name;
+	const char *role; /* "Promoted", "Unpromoted" or NULL */
+	const char *timeout;
+	const char *interval; /* NULL: not recurring */
+	const char *meaning;
+};
+
+struct agent_about {
+	const char *name, *shortdesc, *longdesc;
+	const struct param *params;
+	const size_t *param_count;
+	const struct action_row *actions; /* those of one name follow each other */
+	size_t action_count;
+	const char *example; /* roff: the end of the manual page, from its section EXAMPLE on */
+};
+extern const struct agent_about about_mysql, about_address;
+
+/* Each returns text that the caller frees. */
+char *metadata_xml(const struct agent_about *about);
+char *metadata_man(const struct agent_about *about);
+char *metadata_table(const struct agent_about *about); /* of the parameters, in Markdown */
+
+/* The XML of the agent that is run, as it was generated for this build. */
+extern const char metadata_text[];
+
+#endif

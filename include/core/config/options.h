@@ -1,0 +1,85 @@
+/* options.h - the server options that the laws need: which the resource agent owns, which a user's file may not contradict, and the
+ * command line that results. Pure. */
+#ifndef SYSTOLE_CORE_OPTIONS_H
+#define SYSTOLE_CORE_OPTIONS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/error.h"
+#include "core/config/config.h"
+#include "core/dialect/dialect.h"
+
+/* Milliseconds. It must never fall back to asynchronous; MySQL 9.7 and MariaDB 10.11 take this value. */
+#define SEMISYNC_FOR_EVER "1000000000000"
+
+/* A variable that only the agent sets: read_only, semi-sync, what the laws fix. Name with underscores. */
+bool option_is_owned(const char *name);
+
+/* A variable that contradicts what is needed in this text of mysqld-auto.cnf (SET PERSIST wins over the command line there), or NULL. */
+const char *option_persisted(const char *auto_cnf);
+
+/* The options of the user's file, as `mysqld --defaults-file=F --print-defaults` prints them. */
+struct user_options {
+	struct user_option {
+		char *name;  /* underscores, lower case, without loose_, skip_ becoming value 0 */
+		char *value; /* "1" where only the name stands */
+		char *origin; /* where it stands; NULL: not known */
+	} * items;
+	size_t count;
+};
+void user_options_parse(const char *printed, struct user_options *ret);
+/* What was printed as one option file, without the files that were included. The caller frees. */
+char *option_file_of(const char *printed);
+void user_options_clear(struct user_options *options);
+const char *user_options_get(const struct user_options *options, const char *name); /* the last one counts; NULL: not set */
+/* For a sentence: the file or parameter that says it, else the option file. */
+const char *user_option_origin(const struct config *config, const struct user_options *options, const char *name);
+
+/* A sentence for the first option that contradicts the laws, as an error of this host's file. */
+int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options, struct error *err);
+
+/* What belongs to a parameter, and has another value there: it does not count in the option file, and puts the agent off in
+ * additional_parameters. What keeps the other nodes from replicating. A sentence with what to write. */
+int options_foresee_parameters(const struct config *config, const struct user_options *options, struct error *err);
+/* What is wrong with the address on which a running server listens; NULL: nothing. The caller frees. */
+char *address_contradiction(const struct config *config, const char *address);
+int options_foresee_network(const struct config *config, const struct user_options *options, struct error *err);
+
+/* A sentence for a variable that somebody has set against the laws while the server runs, with what to do; NULL: it is as it should be, or no
+ * matter of theirs. The caller frees. */
+char *option_contradiction(const char *name, const char *value);
+
+/* server_id from the user's file, else the cluster's node number, else 1. */
+unsigned long server_id_choose(const struct config *config, const struct user_options *options);
+
+/* The file that lists the binary logs, as the server will call it; the caller frees. */
+char *binlog_index(const struct config *config, const struct user_options *options);
+/* The same for the file in which MariaDB keeps, from a shutdown on, what they hold: it counts without them, too. */
+char *binlog_state(const struct config *config, const struct user_options *options);
+
+/* The option by which a part of the data stands outside of the data directory, where nothing replaces it; NULL: none. */
+const struct user_option *option_elsewhere(const struct config *config, const struct user_options *options);
+
+/* The value of the dialect's expiry while no member is missing: the user's, or the server's default. NULL: the server never purges by
+ * itself then, or what the options say is not understood. The caller frees. */
+char *binlog_expiry(const struct dialect *dialect, const struct user_options *options);
+
+/* Our own directories in the data directory. MariaDB would take them for schemas. */
+#define OWN_COPY ".systole-copy"	  /* a copy that comes in */
+#define OWN_REPLACED ".systole-set-aside" /* what a copy has replaced, a directory each time */
+#define OWN_UNFINISHED ".systole-unfinished"   /* an initialisation that is under way, or half a copy that is being removed */
+#define OWN_INITIALISED ".systole-initialised" /* one that is whole and is being moved into place */
+#define OWN_DAMAGED ".systole-damaged"	  /* what no server could use any more, a directory each time */
+/* A file: this data was initialised by us and has never served anybody. */
+#define OWN_NEW ".systole-new"
+
+enum launch_as {
+	LAUNCH_PLAIN = 0,
+	LAUNCH_BEHIND_PRIMARY, /* another primary exists: MariaDB may drop what it had not acknowledged */
+};
+/* argv for the server, NULL at the end; the caller frees with argv_free. */
+char **server_argv(const struct config *config, const struct dialect *dialect, const struct user_options *options, enum launch_as as);
+void argv_free(char **argv);
+
+#endif

@@ -1,0 +1,19 @@
+/* peer_text.h - what the nodes tell each other, as text: written by one, read by the others. Pure. */
+#ifndef SYSTOLE_CORE_PEER_TEXT_H
+#define SYSTOLE_CORE_PEER_TEXT_H
+
+#include "base/parse.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+
+/* Its role, address and record. leaves_known: who votes has been seen. The caller frees. */
+char *state_text(const struct config *config, const struct facts *facts, bool leaves_known);
+/* What it holds, for the candidate of an election; "none" when that is not known. The caller frees. */
+char *report_text(const struct facts *facts, const char *candidate);
+
+/* A state or a report, and not the other one: two resources may have put them in one place. */
+bool peer_text_is(const struct fields *fields, bool report);
+void peer_state(struct peer_facts *peer, const struct fields *fields);
+void peer_report(struct peer_facts *peer, const struct fields *fields, enum gtid_flavour flavour);
+
+#endif

@@ -1,0 +1,23 @@
+/* setup_words.h - command lines as lists of words, for setup.c and setup_answers.c. */
+#ifndef SYSTOLE_CORE_SETUP_WORDS_H
+#define SYSTOLE_CORE_SETUP_WORDS_H
+
+#include "core/setup/setup.h"
+
+/* Each word of a text with blanks between them; "": none. */
+void words_add(struct words *words, const char *text);
+/* As it is, blanks included. */
+void words_add_one(struct words *words, const char *word);
+/* Those from this one on. */
+void words_copy(struct words *words, const struct words *from, size_t first);
+/* The first that begins like this; NULL: none does. */
+const char *words_find(const struct words *words, const char *prefix);
+/* As people type them: between separators, and with quotes where a word has some in it. -1: a quote is not closed. */
+int words_split(const char *text, const char *separators, struct words *ret, struct error *err);
+/* The value of a word like password=...; NULL: it is no secret. */
+const char *word_secret(const char *word);
+/* In quotes, where a shell needs them. The caller frees. */
+char *word_quoted(const char *word);
+void words_clear(struct words *words);
+
+#endif

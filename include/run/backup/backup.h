@@ -1,0 +1,28 @@
+/* backup.h - a copy of the data as one stream of bytes, and back into an empty data directory, where the next start takes it for its own. */
+#ifndef SYSTOLE_RUN_BACKUP_H
+#define SYSTOLE_RUN_BACKUP_H
+
+#include "core/backup/backup.h"
+#include "run/node/context.h"
+
+struct backup_order {
+	const struct peer_facts *donor; /* whose data it is; another node's come as copies between nodes do */
+	bool here;			/* that is this node */
+	const char *place;		/* a directory with room for a copy, where CLONE needs one */
+	uint64_t rate;			/* MiB/s, 0 for no limit */
+	int output;			/* a descriptor */
+};
+/* about: names what it is; the rest is filled in. Only a whole one has its last line. *ret_position: where it was taken; the caller frees. */
+int backup_make(struct context *ctx, const struct backup_order *order, struct backup *about, char **ret_position, struct error *err);
+
+/* The first line. */
+int backup_open(int input, struct backup *ret, struct error *err);
+/* What follows it becomes the data of this node when it is started next. Refused unless the directory is empty and no server works there; what was
+ * made by then is removed. */
+int backup_restore(struct context *ctx, const struct backup *about, int input, char **ret_position, struct error *err);
+
+/* Bytes so far, by either of them; may be asked from another thread. */
+uint64_t backup_counted(const char *count_path);
+char *backup_count_path(const struct context *ctx); /* the caller frees */
+
+#endif

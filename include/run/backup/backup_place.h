@@ -1,0 +1,13 @@
+/* backup_place.h - the directory in which a backup of MySQL has its copy of the data. It does not outlive the backup, however that ends.
+ * Both calls are for the holder of ctx->backup_lock. */
+#ifndef SYSTOLE_RUN_BACKUP_PLACE_H
+#define SYSTOLE_RUN_BACKUP_PLACE_H
+
+#include "run/node/context.h"
+
+/* A new one below `place`, for the server's user; NULL: there is none. The caller frees. */
+char *backup_place_make(const struct context *ctx, const char *place, uid_t uid, gid_t gid, struct error *err);
+/* Destructive: removes the one that was made last, if it is still there. */
+int backup_place_remove(const struct context *ctx, struct error *err);
+
+#endif

@@ -1,0 +1,131 @@
+/* context.h - what one action carries along: configuration, deadline, the open connection, what it has done so far. */
+#ifndef SYSTOLE_RUN_CONTEXT_H
+#define SYSTOLE_RUN_CONTEXT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/config/config.h"
+#include "core/action/decide.h"
+#include "core/dialect/dialect.h"
+#include "io/proc.h"
+#include "io/sql.h"
+
+/* A switchover that was refused is tried again after this, if it is still wanted. */
+#define REFUSED_MS 30000
+
+/* What the server has yet to apply, since this action began to look. */
+struct drain {
+	struct gtid_set *first; /* executed then; NULL: nothing was left at the last look */
+	uint64_t first_ms;
+	uint64_t least, least_ms; /* transactions left, at best; when that was first seen */
+	uint64_t before_ms;	  /* it had something to apply for so long, and then nothing */
+};
+
+struct context {
+	struct config config;
+	char *const *env; /* that it was loaded from */
+	struct credentials credentials;
+	const struct dialect *dialect; /* NULL until the server's version is known */
+	/* Of this resource; what each is for stands in context.c. Gone with the boot: */
+	char *run_dir, *applier_file, *asides_file, *back_file, *connections_file, *count_file, *delay_file, *disconnected_file,
+	    *donor_marker, *dropping_marker, *change_file, *noticed_file, *disk_file, *trial_file, *standstill_file, *failing_file,
+	    *grey_file, *appliers_file, *relay_file, *loose_file, *binlog_list_file, *denied_file, *unanswered_file, *expiry_file,
+	    *purging_marker, *launched_file, *held_file, *instances_file, *killed_file, *led_file, *listener_file, *outsider_file,
+	    *gathers_file, *pace_file, *preference_file, *progress_file, *promoted_file, *claimed_file, *unpromoted_file, *property_file,
+	    *published_file, *reads_file, *released_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file,
+	    *silent_file, *slowed_file, *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file,
+	    *waiting_file, *word_file, *worker_marker;
+	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file;
+	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file;
+	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
+	char *copy_dir, *filling_marker, *init_marker;				/* in the data directory */
+	uint64_t deadline_ms;							/* the action must have ended */
+	uint64_t moment_ms;   /* who takes part in a round at the same time has shown itself by then */
+	uint64_t patience_ms; /* waiting for others ends here */
+	uint64_t near_ms;     /* the action should come to its end from here on */
+	uint64_t stopped_ms;  /* how long a stopped process may stay stopped before it counts as frozen */
+	uint64_t answer_ms;   /* how long one look at the server may take */
+	uint64_t opened_ms;   /* when this action has let clients write; 0: it has not */
+	uint64_t tell_ms;     /* when the log is to say what is waited for; 0: never */
+	bool promoting_told;  /* and crm_mon does */
+	struct sql *sql;
+	struct proc server;
+	char *stranger;	    /* what ends a server that works in our data directory and is not ours; NULL: there is none */
+	char *datadir_seen; /* which directory was looked into, see datadir_note(); NULL: none yet */
+	uint64_t series;    /* of the server that is connected */
+	uint64_t server_id; /* that a launch will give; 0: not known yet */
+	/* what this action has done */
+	enum tri marked, managed;    /* see struct facts */
+	struct binlog_facts binlogs; /* as seen, until they were changed */
+	bool detached, shutdown_sent, sysvars_set, round_begun, reads_round, opened_now, outsiders_cut, binlogs_seen, preference_asked,
+	    instances_asked, sources_asked;
+	bool sources_known;    /* which nodes are leaves */
+	uint64_t last_session; /* that was there when writes were first seen closed; 0: not yet */
+	unsigned int close_failures;
+	bool cut_since_failure, source_set;
+	struct drain drain;
+	bool disk_asked;  /* this monitor has had the disk tried */
+	bool holders_cut; /* those that have something under way */
+	unsigned int sessions_cut;
+	bool zone_missing; /* the server does not know the time zone that its option file names */
+	unsigned int starts_failed; /* the server, or its initialisation, has ended by itself this often */
+	uint64_t diverged_since_ms;
+	bool put_off; /* another node gives its data up now: the copy is to begin later, and what an operator has asked for stands */
+	bool attributes_missed; /* said once, however often it is tried again */
+	char *relay_state;	/* of the relay log's files when relay_received was read from them */
+	struct gtid_set *relay_received;
+	bool relay_encrypted;
+	char *contradiction; /* a variable that somebody has set against the laws; NULL: none was seen */
+	bool shut_out;	     /* it is the address on which the server listens, and no other node can connect */
+	char *reported;	     /* the report as published in this action */
+	char *killed_for;    /* why this action has killed the server; NULL: it has not */
+	char *loose_address; /* for clients, and on any node; NULL: none is seen */
+	char *options_said;  /* by the option file when the server was last asked, as one option file; NULL: it cannot read them */
+	bool options_refused; /* by the server, which has ended for it */
+	struct error last;   /* why the last step or look failed */
+};
+
+/* With the parameters as they are given; what runs may have others, see run/parameters.h. */
+int context_open(struct context *ctx, char *const *env, struct error *err);
+/* kept, refused: see config_load_over(). */
+int context_open_over(struct context *ctx, char *const *env, char *const *kept, const char *refused, struct error *err);
+/* For stop when the configuration was never valid: what can be known without it. */
+int context_open_bare(struct context *ctx, char *const *env, struct error *err);
+/* By hand, Pacemaker has to be asked which node this is, and of how many. */
+int context_join(struct context *ctx, char *const *env, struct error *err);
+/* All that is named below ctx->run_dir, ctx->state_dir and the data directory. */
+void context_name_files(struct context *ctx);
+void context_close(struct context *ctx);
+int context_read_credentials(struct context *ctx, struct error *err);
+/* Clients wait for this action: the connection to the cluster is begun before it is needed. quorum: that to Corosync, too. */
+void context_hurry(struct context *ctx, bool quorum);
+
+/* The administration connection, opened when needed. */
+enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, struct error *err);
+void context_disconnect(struct context *ctx);
+
+/* Renders and runs a statement of the dialect on the administration connection. Arguments: name, text pairs, NULL at the end. */
+int context_do(struct context *ctx, enum statement statement, struct error *err, ...) __attribute__((sentinel));
+/* The same on any connection, for those to whom refused and not answered is not the same. */
+enum sql_outcome context_run(struct context *ctx, struct sql *sql, enum statement statement, struct error *err, ...)
+    __attribute__((sentinel));
+enum sql_outcome context_query(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret, struct error *err, ...)
+    __attribute__((sentinel));
+enum sql_outcome context_run_text(struct context *ctx, struct sql *sql, const char *text, const struct statement_arg *args, size_t count,
+				  struct error *err);
+/* The account by which this node replicates from that one, or from the other site. */
+const struct account *context_account(const struct context *ctx, const struct peer_facts *peer);
+/* A connection to its server with that account. */
+enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_facts *peer, uint64_t deadline_ms, struct sql **ret,
+				      struct error *err);
+
+/* The context's connection becomes one to a server outside of the cluster. */
+enum sql_outcome context_connect_follower(struct context *ctx, const struct follower *follower, uint64_t deadline_ms, struct error *err);
+
+/* The server's process: by its marker, else by its working directory. pid 0: none, or one that is not ours, see `stranger`. */
+int context_find_server(struct context *ctx, struct error *err);
+/* From `binary --version`: before there is a connection. */
+int context_find_dialect(struct context *ctx, struct error *err);
+
+#endif

@@ -1,0 +1,24 @@
+/* parameters.h - the parameters of before: what runs goes on with them where those of now cannot be taken, or no server starts with them. It
+ * never goes back to an earlier data directory. */
+#ifndef SYSTOLE_RUN_PARAMETERS_H
+#define SYSTOLE_RUN_PARAMETERS_H
+
+#include "run/node/context.h"
+
+/* context_open() with the parameters that are in force; config.doubt says why they are not those that are given. */
+int parameters_open(struct context *ctx, char *const *env, struct error *err);
+/* A server runs with them. */
+void parameters_keep(const struct context *ctx);
+/* The same of the option file, which somebody may edit. */
+void parameters_keep_options(const struct context *ctx);
+/* ctx->server was launched just now. */
+void parameters_launched(const struct context *ctx);
+/* The name of one that takes a restart, and of which that server still has another value; NULL: none is known. Pacemaker forgets the restart
+ * of a primary when anything calls the transition off during its demotion. */
+const char *parameter_stale(const struct context *ctx);
+/* No server has started, for this reason: true if there are others with which one did, which are in force from now on. */
+bool parameters_go_back(struct context *ctx, const char *reason);
+/* The next start tries those that are given. */
+void parameters_try_anew(const struct context *ctx);
+
+#endif

@@ -1,0 +1,11 @@
+/* units.h - the units of systemd that can start this resource's server behind Pacemaker's back. It reads their files and changes nothing. */
+#ifndef SYSTOLE_RUN_UNITS_H
+#define SYSTOLE_RUN_UNITS_H
+
+#include "core/config/config.h"
+
+/* The shell command that stops them and keeps them from starting; NULL: there are none. The caller frees.
+ * root: "", or a directory that stands for /. *ret_enabled, which may be NULL: one of them starts at the next boot. */
+char *units_remedy(const char *root, const struct config *config, bool *ret_enabled);
+
+#endif

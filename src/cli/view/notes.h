@@ -1,0 +1,25 @@
+/* notes.h - what is wrong with whom, and what to type. Pure. */
+#ifndef SYSTOLE_CLI_NOTES_H
+#define SYSTOLE_CLI_NOTES_H
+
+#include "cli/view/overview.h"
+
+struct note {
+	char *nodes;  /* "node1, node2": those of which the same is true */
+	bool unfit;   /* and for that they cannot be promoted */
+	char *text;   /* no full stop at its end */
+	char *advice; /* a command, with what to know beside it; NULL: the text says it, or time does */
+};
+struct notes {
+	struct note *items;
+	size_t count;
+};
+
+/* only: of this node; NULL: of all. The caller clears. */
+struct notes notes_take(const struct database *database, const struct node_view *only);
+void notes_clear(struct notes *notes);
+
+/* What the agent says for crm_mon, with the short command in place of the long one. The caller frees. */
+char *text_of_agent(const char *text, const char *node);
+
+#endif

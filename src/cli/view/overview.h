@@ -1,0 +1,75 @@
+/* overview.h - each database of the cluster, as Pacemaker's CIB has it and as its nodes say. Pure: texts are handed in. */
+#ifndef SYSTOLE_CLI_OVERVIEW_H
+#define SYSTOLE_CLI_OVERVIEW_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+
+struct node_view {
+	char *name;
+	bool online; /* Pacemaker works there */
+	bool standby, maintenance;
+	char *state;		  /* the attribute db-state; NULL: it runs no instance, or not yet */
+	char *slowed;		  /* db-slowed */
+	char *trouble;		  /* what is wrong with it now; NULL: nothing, or it does not say */
+	char *unfit;		  /* why it is not to be promoted; NULL: it may be */
+	char *note;		  /* what is worth knowing, and no trouble; NULL: nothing */
+	char *asides;		  /* when it has set something aside that is still there; NULL: never, or it does not say */
+	char *result;		  /* of its actions the newest that was not good: it may be over */
+	int64_t result_at, since; /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */
+	struct peer_facts said;
+};
+
+struct database {
+	char *name, *clone; /* the resource, and the clone around it */
+	char *tied_to;	    /* a move that was not cleared ties the role to this node; NULL: none */
+	bool managed;
+	bool elects;	    /* the clone has notifications, in which elections run */
+	uint64_t instances; /* that there should be */
+	char **parameters;  /* as an action's environment has them */
+	struct record record;
+	struct node_view *nodes;
+	size_t count;
+};
+
+struct overview {
+	char *cib; /* that it was made from; NULL: the caller has it */
+	bool quorum;
+	uint64_t members, size; /* nodes that are in the cluster now, and all */
+	struct database *databases;
+	size_t count;
+};
+
+/* As the agent's sentences begin that say nothing bad of the node itself. */
+#define SWITCHOVER_REFUSED "a switchover to this node was refused"
+#define NOT_PROMOTED "not to be promoted: "
+
+/* cib: what `cibadmin --query` prints. */
+int overview_read(const char *cib, struct overview *ret, struct error *err);
+void overview_clear(struct overview *overview);
+struct node_view *database_node(const struct database *database, const char *name);
+
+/* The primary by its own word, or NULL. */
+const struct node_view *database_primary(const struct database *database);
+/* How many more nodes may fail before there is no primary that takes writes; 0 also when there is none now. */
+uint64_t database_spare(const struct overview *overview, const struct database *database);
+/* One of primary, replica, non-voting replica, "-". */
+const char *node_role(const struct node_view *node);
+/* What it is doing, in a few words. The caller frees. */
+char *node_state(const struct node_view *node);
+/* Why it cannot be promoted now; NULL: it can. The caller frees. */
+char *node_unfit(const struct node_view *node);
+/* Whether the node can be switched off now, and what to do first. UNKNOWN is no permission. The caller frees the sentence. */
+char *node_may_stop(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may);
+/* Who is the primary, since when, and how safe that is. The caller frees. */
+char *database_sentence(const struct overview *overview, const struct database *database, int64_t now);
+/* How many nodes have a commit when its client hears "OK"; NULL where the sentence above says that, or nobody is the primary. The caller frees. */
+char *database_copies(const struct database *database);
+/* "3 d", "12 min". The caller frees. */
+char *age_text(int64_t since, int64_t now);
+
+#endif

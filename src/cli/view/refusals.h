@@ -1,0 +1,27 @@
+/* decisions.h - what only a person may decide: to give up what one node took alone, and to have a node filled again. */
+#ifndef SYSTOLE_CLI_DECISIONS_H
+#define SYSTOLE_CLI_DECISIONS_H
+
+#include "cli/view/overview.h"
+
+/* --- Pure: a sentence that says why it is refused, which the caller frees; or NULL --- */
+
+/* The newest that the cluster property or any node has. */
+const struct record *database_record(const struct database *database);
+/* name: perhaps of a node that was removed from the cluster. clean: that it runs nothing, by the CIB. */
+char *give_up_refused(const struct overview *overview, const struct database *database, const char *name, enum tri clean);
+/* What takes the place of the record: it binds nobody, and every node takes it for newer. */
+struct record record_given_up(const struct record *record);
+/* Nodes that run and have not taken this record over yet: the first one, or NULL. */
+const struct node_view *record_missed(const struct database *database, const struct record *record);
+/* Its data is not the primary's, or not there, by any of the things that it says: they arrive one after another. */
+bool node_unfilled(const struct node_view *node);
+char *rebuild_refused(const struct overview *overview, const struct database *database, const struct node_view *node);
+
+/* --- They print, ask, and act. yes: it was said on the command line. Each returns an exit status --- */
+
+bool person_agrees(bool yes);
+int give_up(const struct overview *overview, struct database *database, const char *name, bool yes);
+int rebuild(const struct overview *overview, struct database *database, const char *name, bool yes);
+
+#endif

@@ -1,0 +1,26 @@
+/* rules.h - what Pacemaker and Corosync should be told for a database, compared with what they are told. Pure: texts are handed in. */
+#ifndef SYSTOLE_CLI_RULES_H
+#define SYSTOLE_CLI_RULES_H
+
+#include "cli/view/overview.h"
+
+struct rules_texts {
+	const char *cib;      /* that the overview was made from */
+	const char *corosync; /* corosync.conf; NULL: it is not known */
+	bool pcs;	      /* commands are to be those of pcs; else Pacemaker's own, and crmsh's */
+};
+
+struct finding {
+	const char *what;	 /* "notify" */
+	const char *where;	 /* a resource or a node; NULL: the cluster */
+	const char *present;	 /* what it is now, or a whole sentence */
+	const char *right, *why; /* NULL: the sentence says it */
+	const char *command;	 /* that mends it; NULL: the sentence says it */
+	bool now;		 /* while it is so, nobody takes over as he should */
+};
+
+/* Calls back for each thing that is not right, and returns how many are right. A matter of taste is right. */
+size_t rules_check(const struct rules_texts *texts, const struct overview *overview,
+		   void (*tell)(void *data, const struct finding *finding), void *data);
+
+#endif

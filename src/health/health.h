@@ -1,0 +1,41 @@
+/* health.h - what a load balancer asks this node over HTTP, and what it is told. Pure: texts and facts are handed in. */
+#ifndef SYSTOLE_CLI_HEALTH_H
+#define SYSTOLE_CLI_HEALTH_H
+
+#include "core/facts/facts.h"
+
+enum health_question {
+	HEALTH_NONE = 0,
+	HEALTH_PRIMARY, /* may clients write here */
+	HEALTH_REPLICA, /* may they read here, and it is not the primary */
+	HEALTH_READS,	/* may they read here */
+};
+
+struct health_request {
+	int status; /* 200: it is to be answered; else what HTTP has for it */
+	bool head;  /* the answer's first lines only */
+	enum health_question question;
+	char database[65]; /* "": the only one. Letters, digits and -._ */
+};
+
+/* A request is there as a whole with its first empty line. */
+bool health_request_ends(const char *text);
+/* text: up to there; what is not whole is refused. "GET /primary HTTP/1.0", "HEAD /db/reads HTTP/1.1". */
+struct health_request health_request_parse(const char *text);
+
+struct health_facts {
+	enum tri runs;	   /* the server's process */
+	enum role role;	   /* as this node has stored it */
+	enum tri latest;   /* it knows of no later promotion than its own; of a primary only */
+	enum tri quorum;   /* of a primary only */
+	enum tri reads;	   /* db-reads */
+	const char *state; /* db-state; "": none */
+};
+
+enum {
+	HEALTH_WHY_MAX = 256
+};
+/* The status, 200 or 503, and why. */
+int health_judge(enum health_question question, const struct health_facts *facts, char ret_why[static HEALTH_WHY_MAX]);
+
+#endif
