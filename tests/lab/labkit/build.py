@@ -127,7 +127,7 @@ def synchronise(files, work, top=PROJECT):
             os.unlink(f"{source}/{gone}")
     changed = [name for name in files if copy_changed(os.path.join(top, name), f"{source}/{name}")]
     write_text(work + "/files", "\n".join(files))
-    if any(name.startswith("m4/") or os.path.basename(name) in ("configure.ac", "Makefile.am") for name in changed):
+    if any(name.startswith("m4/") or os.path.basename(name) in ("configure.ac", "Makefile.am", "local.mk") for name in changed):
         write_text(work + "/again", "")
 
 

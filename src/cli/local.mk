@@ -1,0 +1,60 @@
+# --- The command for administrators ---
+# What is pure, and so is tested without a cluster.
+CLI_SOURCES = \
+	src/cli/term/fold.c \
+	src/cli/term/fold.h \
+	src/cli/view/backup_source.c \
+	src/cli/view/explain_words.c \
+	src/cli/view/judge.c \
+	src/cli/view/metrics.c \
+	src/cli/view/metrics.h \
+	src/cli/view/notes.c \
+	src/cli/view/notes.h \
+	src/cli/view/overview.c \
+	src/cli/view/overview.h \
+	src/cli/view/refusals.c \
+	src/cli/view/refusals.h \
+	src/cli/view/rules.c \
+	src/cli/view/rules.h
+if HAVE_SMARTCOLS
+sbin_PROGRAMS = src/cli/systole
+src_cli_systole_SOURCES = \
+	$(CLI_SOURCES) \
+	src/cli/commands/backup.c \
+	src/cli/commands/backup.h \
+	src/cli/commands/check.c \
+	src/cli/commands/check.h \
+	src/cli/commands/command.h \
+	src/cli/commands/explain.c \
+	src/cli/commands/explain.h \
+	src/cli/commands/give_up.c \
+	src/cli/commands/history.c \
+	src/cli/commands/rebuild.c \
+	src/cli/commands/switchover.c \
+	src/cli/commands/switchover.h \
+	src/cli/query/gather.c \
+	src/cli/query/gather.h \
+	src/cli/query/offline.c \
+	src/cli/query/offline.h \
+	src/cli/setup/setup.c \
+	src/cli/setup/setup.h \
+	src/cli/setup/setup_look.c \
+	src/cli/setup/setup_look.h \
+	src/cli/setup/setup_nodes.c \
+	src/cli/setup/setup_nodes.h \
+	src/cli/setup/setup_wait.c \
+	src/cli/setup/setup_wait.h \
+	src/cli/term/prompt.c \
+	src/cli/help.c \
+	src/cli/main.c
+src_cli_systole_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
+src_cli_systole_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS)
+doc/systole.8: src/cli/systole$(EXEEXT)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && src/cli/systole --generate=man >$@.tmp && mv $@.tmp $@
+src/cli/completion/systole: src/cli/systole$(EXEEXT)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && src/cli/systole --generate=completion >$@.tmp && mv $@.tmp $@
+nodist_man8_MANS = doc/systole.8
+completiondir = $(datadir)/bash-completion/completions
+nodist_completion_DATA = src/cli/completion/systole
+CLEANFILES += doc/systole.8 src/cli/completion/systole
+endif

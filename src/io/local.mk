@@ -1,0 +1,123 @@
+libio_a_SOURCES = \
+	include/io/clock.h \
+	include/io/cluster.h \
+	include/io/cluster_module.h \
+	include/io/disk.h \
+	include/io/files.h \
+	include/io/kernel.h \
+	include/io/knock.h \
+	include/io/log.h \
+	include/io/log_module.h \
+	include/io/module.h \
+	include/io/proc.h \
+	include/io/sql.h \
+	include/io/sql_module.h \
+	src/io/clock.c \
+	src/io/cluster.c \
+	src/io/cluster_speaker.c \
+	src/io/cluster_values.c \
+	src/io/cluster_wire.c \
+	src/io/cluster_wire.h \
+	src/io/disk.c \
+	src/io/files.c \
+	src/io/files_directories.c \
+	src/io/files_private.h \
+	src/io/kernel.c \
+	src/io/knock.c \
+	src/io/resolve.c \
+	src/io/log.c \
+	src/io/log_level.c \
+	src/io/log_load.c \
+	src/io/module.c \
+	src/io/proc.c \
+	src/io/proc_child.c \
+	src/io/proc_child.h \
+	src/io/proc_diag.c \
+	src/io/proc_diag.h \
+	src/io/proc_filter.c \
+	src/io/proc_filter.h \
+	src/io/proc_help.c \
+	src/io/proc_later.c \
+	src/io/proc_net.c \
+	src/io/proc_relay.c \
+	src/io/proc_unit.c \
+	src/io/proc_unit.h \
+	src/io/proc_server.c \
+	src/io/sql.c \
+	src/io/sql_load.c \
+	src/io/sql_rows.c \
+	src/io/sql_rows.h
+if HAVE_MNL
+libio_a_SOURCES += \
+	include/io/net.h \
+	src/io/net.c \
+	src/io/net_neighbours.c
+endif
+
+# --- What only some actions load: Pacemaker's side of the cluster door, libqb's side of the log, the client library's side of the door to the server ---
+moduledir = $(libdir)/systole
+module_LTLIBRARIES = cluster.la log.la
+MODULE_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(SANITIZE_CFLAGS) -fvisibility=hidden
+MODULE_LDFLAGS = $(HARDEN_LDFLAGS) $(SANITIZE_CFLAGS) -module -avoid-version -shared
+if HAVE_ATTRD_CALLS
+ATTRD_SOURCES = \
+	src/io/cluster_attrd.c \
+	src/io/cluster_attrd.h
+else
+ATTRD_SOURCES = \
+	src/io/cluster_attrd_xml.c \
+	src/io/cluster_attrd.h
+endif
+# Object files of its own, position independent: the layers' archives are not.
+cluster_la_SOURCES = \
+	src/io/cluster_cib.c \
+	src/io/cluster_cib.h \
+	src/io/cluster_instances.c \
+	src/io/cluster_instances.h \
+	src/io/cluster_pacemaker.c \
+	src/io/cluster_values.c \
+	$(ATTRD_SOURCES) \
+	$(BASE_SOURCES)
+cluster_la_CPPFLAGS = $(AM_CPPFLAGS) $(CLUSTER_CFLAGS)
+cluster_la_CFLAGS = $(MODULE_CFLAGS)
+cluster_la_LDFLAGS = $(MODULE_LDFLAGS)
+cluster_la_LIBADD = $(CLUSTER_LIBS)
+log_la_SOURCES = \
+	src/io/log_qb.c \
+	src/io/log_level.c
+log_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
+log_la_CFLAGS = $(MODULE_CFLAGS)
+log_la_LDFLAGS = $(MODULE_LDFLAGS)
+log_la_LIBADD = $(QB_LIBS)
+SQL_SOURCES = \
+	src/io/resolve.c \
+	src/io/resolve.h \
+	src/io/sql_client.c \
+	src/io/sql_outcome.c \
+	src/io/sql_outcome.h
+SQL_MODULE_SOURCES = \
+	$(SQL_SOURCES) \
+	src/io/clock.c \
+	src/io/sql_rows.c \
+	$(BASE_SOURCES)
+if HAVE_LIBMARIADB
+module_LTLIBRARIES += sql-mariadb.la
+sql_mariadb_la_SOURCES = $(SQL_MODULE_SOURCES)
+sql_mariadb_la_CPPFLAGS = $(AM_CPPFLAGS) $(LIBMARIADB_CFLAGS)
+sql_mariadb_la_CFLAGS = $(MODULE_CFLAGS)
+sql_mariadb_la_LDFLAGS = $(MODULE_LDFLAGS)
+sql_mariadb_la_LIBADD = $(LIBMARIADB_LIBS)
+endif
+if HAVE_MYSQLCLIENT
+module_LTLIBRARIES += sql-mysql.la
+sql_mysql_la_SOURCES = $(SQL_MODULE_SOURCES)
+sql_mysql_la_CPPFLAGS = $(AM_CPPFLAGS) $(MYSQLCLIENT_CFLAGS)
+sql_mysql_la_CFLAGS = $(MODULE_CFLAGS)
+sql_mysql_la_LDFLAGS = $(MODULE_LDFLAGS)
+sql_mysql_la_LIBADD = $(MYSQLCLIENT_LIBS)
+endif
+# The agent loads them by their full names; libtool's description of them is of no use on a node.
+install-data-hook:
+	for module in $(module_LTLIBRARIES); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done
+uninstall-hook:
+	for module in $(module_LTLIBRARIES:.la=.so); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done

@@ -1,0 +1,186 @@
+EXTRA_DIST += \
+	tests/README.md \
+	tests/fuzz/fuzz.h \
+	tests/fuzz/seeds \
+	tests/golden \
+	tests/layers \
+	tests/manual \
+	tests/unit/network.h \
+	tests/unit/unit.h
+
+# --- Tests: neither root nor a server is needed, and it takes seconds ---
+UNIT_TESTS = \
+	tests/unit/test_address \
+	tests/unit/test_backup \
+	tests/unit/test_base \
+	tests/unit/test_binlog \
+	tests/unit/test_channel \
+	tests/unit/test_cib \
+	tests/unit/test_cluster \
+	tests/unit/test_config \
+	tests/unit/test_credentials \
+	tests/unit/test_datadir \
+	tests/unit/test_decisions \
+	tests/unit/test_dialect \
+	tests/unit/test_disk \
+	tests/unit/test_enumerate \
+	tests/unit/test_enumerate_writes \
+	tests/unit/test_explain \
+	tests/unit/test_facts \
+	tests/unit/test_fetch \
+	tests/unit/test_files \
+	tests/unit/test_golden \
+	tests/unit/test_gtid \
+	tests/unit/test_health \
+	tests/unit/test_history \
+	tests/unit/test_hold \
+	tests/unit/test_instances \
+	tests/unit/test_log \
+	tests/unit/test_metadata \
+	tests/unit/test_options \
+	tests/unit/test_origins \
+	tests/unit/test_overview \
+	tests/unit/test_pace \
+	tests/unit/test_proc \
+	tests/unit/test_publish \
+	tests/unit/test_quorum \
+	tests/unit/test_record \
+	tests/unit/test_relay \
+	tests/unit/test_voters \
+	tests/unit/test_restore \
+	tests/unit/test_rules \
+	tests/unit/test_scene \
+	tests/unit/test_setup \
+	tests/unit/test_simulation \
+	tests/unit/test_sql \
+	tests/unit/test_system \
+	tests/unit/test_tell
+
+# A parser's harness: in FUZZ_TESTS it runs over its seeds, in FUZZERS it looks for new ones (tests/fuzz/fuzz.h).
+FUZZ_TESTS = \
+	tests/fuzz/replay_binlog \
+	tests/fuzz/replay_config \
+	tests/fuzz/replay_credentials \
+	tests/fuzz/replay_facts \
+	tests/fuzz/replay_fields \
+	tests/fuzz/replay_gtid \
+	tests/fuzz/replay_health \
+	tests/fuzz/replay_options \
+	tests/fuzz/replay_record \
+	tests/fuzz/replay_version
+tests_fuzz_replay_binlog_SOURCES = tests/fuzz/fuzz_binlog.c tests/fuzz/replay.c
+tests_fuzz_replay_config_SOURCES = tests/fuzz/fuzz_config.c tests/fuzz/replay.c
+tests_fuzz_replay_credentials_SOURCES = tests/fuzz/fuzz_credentials.c tests/fuzz/replay.c
+tests_fuzz_replay_facts_SOURCES = tests/fuzz/fuzz_facts.c tests/fuzz/replay.c
+tests_fuzz_replay_fields_SOURCES = tests/fuzz/fuzz_fields.c tests/fuzz/replay.c
+tests_fuzz_replay_gtid_SOURCES = tests/fuzz/fuzz_gtid.c tests/fuzz/replay.c
+tests_fuzz_replay_health_SOURCES = tests/fuzz/fuzz_health.c src/health/health.c src/health/health.h tests/fuzz/replay.c
+tests_fuzz_replay_options_SOURCES = tests/fuzz/fuzz_options.c tests/fuzz/replay.c
+tests_fuzz_replay_record_SOURCES = tests/fuzz/fuzz_record.c tests/fuzz/replay.c
+tests_fuzz_replay_version_SOURCES = tests/fuzz/fuzz_version.c tests/fuzz/replay.c
+if FUZZERS
+noinst_PROGRAMS += \
+	tests/fuzz/fuzz_binlog \
+	tests/fuzz/fuzz_config \
+	tests/fuzz/fuzz_credentials \
+	tests/fuzz/fuzz_facts \
+	tests/fuzz/fuzz_fields \
+	tests/fuzz/fuzz_gtid \
+	tests/fuzz/fuzz_health \
+	tests/fuzz/fuzz_options \
+	tests/fuzz/fuzz_record \
+	tests/fuzz/fuzz_version
+tests_fuzz_fuzz_binlog_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_config_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_credentials_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_facts_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_fields_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_gtid_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_health_SOURCES = tests/fuzz/fuzz_health.c src/health/health.c
+tests_fuzz_fuzz_health_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_options_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_record_LDFLAGS = $(LDFLAGS_FUZZER)
+tests_fuzz_fuzz_version_LDFLAGS = $(LDFLAGS_FUZZER)
+LDFLAGS_FUZZER = $(AM_LDFLAGS) -fsanitize=fuzzer
+endif
+
+# The pure core is tested with nothing beside it.
+CORE_LDADD = libcore.a libbase.a $(ZLIB_LIBS) $(CMOCKA_LIBS)
+tests_unit_test_address_LDADD = $(CORE_LDADD)
+tests_unit_test_binlog_LDADD = $(CORE_LDADD)
+tests_unit_test_config_LDADD = $(CORE_LDADD)
+tests_unit_test_credentials_LDADD = $(CORE_LDADD)
+tests_unit_test_dialect_LDADD = $(CORE_LDADD)
+ENUMERATE_SOURCES = tests/unit/laws.c tests/unit/world.c tests/unit/world.h
+tests_unit_test_enumerate_SOURCES = tests/unit/test_enumerate.c $(ENUMERATE_SOURCES)
+tests_unit_test_enumerate_LDADD = $(CORE_LDADD)
+tests_unit_test_enumerate_writes_SOURCES = tests/unit/test_enumerate_writes.c $(ENUMERATE_SOURCES)
+tests_unit_test_enumerate_writes_LDADD = $(CORE_LDADD)
+tests_unit_test_explain_SOURCES = src/cli/term/fold.c src/cli/term/fold.h src/cli/commands/explain.h src/cli/view/explain_words.c tests/unit/test_explain.c
+tests_unit_test_explain_LDADD = $(CORE_LDADD)
+tests_unit_test_facts_LDADD = $(CORE_LDADD)
+tests_unit_test_fetch_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
+tests_unit_test_golden_LDADD = $(CORE_LDADD)
+tests_unit_test_health_SOURCES = src/health/health.c src/health/health.h tests/unit/test_health.c
+tests_unit_test_health_CPPFLAGS = $(AM_CPPFLAGS) -DHEALTH_PROGRAM='"$(abs_builddir)/src/health/health"'
+tests_unit_test_health_LDADD = $(CORE_LDADD)
+tests_unit_test_history_LDADD = $(CORE_LDADD)
+tests_unit_test_options_LDADD = $(CORE_LDADD)
+tests_unit_test_decisions_SOURCES = $(CLI_SOURCES) tests/unit/test_decisions.c
+tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_decisions_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_overview_SOURCES = $(CLI_SOURCES) tests/unit/test_overview.c
+tests_unit_test_overview_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_overview_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_pace_LDADD = $(CORE_LDADD)
+tests_unit_test_record_LDADD = $(CORE_LDADD)
+tests_unit_test_voters_LDADD = $(CORE_LDADD)
+tests_unit_test_setup_LDADD = $(CORE_LDADD)
+tests_unit_test_restore_SOURCES = src/run/backup/backup.c tests/unit/test_restore.c
+tests_unit_test_restore_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
+tests_unit_test_rules_SOURCES = $(CLI_SOURCES) tests/unit/test_rules.c
+tests_unit_test_rules_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_rules_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_simulation_SOURCES = \
+	tests/unit/simulation.c \
+	tests/unit/simulation.h \
+	tests/unit/simulation_agent.c \
+	tests/unit/simulation_cluster.c \
+	tests/unit/simulation_faults.c \
+	tests/unit/simulation_judge.c \
+	tests/unit/simulation_server.c \
+	tests/unit/test_simulation.c
+tests_unit_test_simulation_LDADD = $(CORE_LDADD)
+tests_unit_test_instances_SOURCES = src/io/cluster_instances.c tests/unit/test_instances.c
+tests_unit_test_instances_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_instances_LDADD = $(LDADD) $(XML_LIBS)
+tests_unit_test_log_SOURCES = src/io/log_qb.c tests/unit/test_log.c
+tests_unit_test_log_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
+tests_unit_test_log_LDADD = $(LDADD) $(QB_LIBS)
+tests_unit_test_metadata_SOURCES = $(ABOUT_SOURCES) tests/unit/test_metadata.c
+tests_unit_test_metadata_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_metadata_LDADD = $(LDADD) $(XML_LIBS)
+tests_unit_test_cib_SOURCES = src/io/cluster_cib.c src/io/cluster_values.c tests/unit/test_cib.c
+tests_unit_test_cib_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_cib_LDADD = libbase.a $(XML_LIBS) $(CMOCKA_LIBS)
+tests_unit_test_quorum_SOURCES = $(ATTRD_SOURCES) src/io/cluster_cib.c src/io/cluster_instances.c src/io/cluster_values.c tests/unit/test_quorum.c
+tests_unit_test_quorum_CPPFLAGS = $(AM_CPPFLAGS) $(CLUSTER_CFLAGS)
+tests_unit_test_sql_SOURCES = $(SQL_SOURCES) tests/unit/test_sql.c
+tests_unit_test_sql_CPPFLAGS = $(AM_CPPFLAGS) $(CLIENT_CFLAGS)
+tests_unit_test_sql_LDADD = $(LDADD) $(CLIENT_LIBS)
+tests_unit_test_quorum_LDADD = libbase.a $(CLUSTER_LIBS) $(CMOCKA_LIBS)
+
+LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(CMOCKA_LIBS)
+if HAVE_CMOCKA
+check_PROGRAMS = $(UNIT_TESTS) $(FUZZ_TESTS)
+TESTS = $(check_PROGRAMS) tests/layers tests/manual
+# make check TESTS='$(QUICK_TESTS)': without the enumerations, which take longest and of which sanitizers say nothing new.
+QUICK_TESTS = $(filter-out tests/unit/test_enumerate%,$(check_PROGRAMS)) tests/layers tests/manual
+else
+check-local:
+	@echo "make check needs cmocka (libcmocka-dev), which configure did not find." >&2; exit 1
+endif
+
+# Each test program says what it tried in TAP, so the totals of "make check" count single tests.
+LOG_DRIVER = env AM_TAP_AWK='$(AWK)' $(SHELL) $(top_srcdir)/build-aux/tap-driver.sh
+AM_TESTS_ENVIRONMENT = CMOCKA_MESSAGE_OUTPUT=TAP; AWK='$(AWK)'; CC='$(CC)'; NM='$(NM)'; export CMOCKA_MESSAGE_OUTPUT AWK CC NM;
