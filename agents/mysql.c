@@ -1,15 +1,16 @@
 /* mysql.c - the resource agent ocf:systole:mysql. One action a process; everything is in src/run/actions.c. */
+#include <nss.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#ifdef __GLIBC__
-#include <nss.h>
-#endif
 
 #include "base/error.h"
 #include "core/config/metadata.h"
 #include "run/action/run.h"
+
+#ifdef __GLIBC__
+#endif
 
 /* OpenSSL would take its tables apart first, once a second. A sanitizer looks for leaks then. */
 static _Noreturn void leave(int code)

@@ -5,6 +5,7 @@ EXTRA_DIST += \
 	tests/golden \
 	tests/layers \
 	tests/manual \
+	tests/order.sh \
 	tests/unit/network.h \
 	tests/unit/unit.h
 

@@ -9,6 +9,8 @@
 /* Whole text must be a decimal number in [min, max]; no sign, no blanks, no overflow. */
 bool parse_u64(const char *text, uint64_t min, uint64_t max, uint64_t *ret_value);
 
+uint64_t number_or(const char *text, uint64_t fallback); /* where the text is none */
+
 /* Reads the decimal digits at *text and moves *text past them. False, and nothing moved, when there is none or they overflow. */
 bool parse_digits(const char **text, uint64_t *ret_value);
 

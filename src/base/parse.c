@@ -161,3 +161,9 @@ void fields_clear(struct fields *fields)
 	free(fields->items);
 	*fields = (struct fields){0};
 }
+
+uint64_t number_or(const char *text, uint64_t fallback)
+{
+	uint64_t value;
+	return text && parse_u64(text, 0, UINT64_MAX, &value) ? value : fallback;
+}

@@ -1,9 +1,9 @@
 /* The blocks of a backup, and their sum. The first line is handed over, for whoever starts this has read it; the last one is written by whoever
  * knows that all the programs have ended well, so what was cut short anywhere has none. */
-#include "channel.h"
-
 #include <arpa/inet.h>
 #include <errno.h>
+#include <gnutls/crypto.h>
+#include <gnutls/gnutls.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -11,11 +11,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <gnutls/crypto.h>
-#include <gnutls/gnutls.h>
-
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "channel.h"
 #include "core/backup/backup.h"
 #include "io/clock.h"
 #include "io/files.h"

@@ -12,10 +12,11 @@
  *
  * IDENTITY: a file with what the first one printed. PEER: the other's fingerprint. SECONDS: how long the other may take to be there, and what
  * is read from a backup or a backup program may be silent. */
-#include "channel.h"
-
 #include <errno.h>
 #include <fcntl.h>
+#include <gnutls/crypto.h>
+#include <gnutls/gnutls.h>
+#include <gnutls/x509.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -30,12 +31,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#include <gnutls/crypto.h>
-#include <gnutls/gnutls.h>
-#include <gnutls/x509.h>
-
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "channel.h"
 #include "io/clock.h"
 #include "io/files.h"
 

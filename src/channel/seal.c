@@ -1,9 +1,8 @@
 /* Lets nodes compare a secret without telling it: whoever lacks their key learns nothing from its seal, and cannot try guesses. */
-#include <stdbool.h>
-#include <stdio.h>
-
 #include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
+#include <stdbool.h>
+#include <stdio.h>
 
 #include "channel.h"
 

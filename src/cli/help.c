@@ -1,9 +1,11 @@
+#include "cli/help.h"
+
 #include <stdio.h>
 
 #include "base/str.h"
 #include "cli/commands/command.h"
 
-static void usage(FILE *out)
+static void usage(const struct command *commands, size_t command_count, FILE *out)
 {
 	fputs("usage: systole [COMMAND] [--database NAME]\n\n", out);
 	for (size_t i = 0; i < command_count; i++)
@@ -19,7 +21,7 @@ static void roff(const char *text, FILE *out)
 		fputs(*text == '-' ? "\\-" : (char[]){*text, '\0'}, out);
 }
 
-static void manual(FILE *out)
+static void manual(const struct command *commands, size_t command_count, FILE *out)
 {
 	fputs(".TH SYSTOLE 8\n.SH NAME\nsystole \\- shows, explains and moves the databases of a Pacemaker cluster\n.SH SYNOPSIS\n"
 	      ".B systole\n[COMMAND] [\\-\\-database NAME]\n.SH DESCRIPTION\n"
@@ -44,7 +46,7 @@ static void manual(FILE *out)
 	      out);
 }
 
-static void completion(FILE *out)
+static void completion(const struct command *commands, size_t command_count, FILE *out)
 {
 	fputs("complete -W '", out);
 	for (size_t i = 0; i < command_count; i++)
@@ -52,13 +54,13 @@ static void completion(FILE *out)
 	fputs("--database --json --rate --to --version --watch --yes' systole\n", out);
 }
 
-int help_print(const char *what, FILE *out)
+int help_print(const struct command *commands, size_t command_count, const char *what, FILE *out)
 {
 	if (str_equal(what, "man"))
-		manual(out);
+		manual(commands, command_count, out);
 	else if (str_equal(what, "completion"))
-		completion(out);
+		completion(commands, command_count, out);
 	else
-		usage(out);
+		usage(commands, command_count, out);
 	return 0;
 }

@@ -4,8 +4,11 @@ CLI_SOURCES = \
 	src/cli/term/fold.c \
 	src/cli/term/fold.h \
 	src/cli/view/backup_source.c \
+	src/cli/view/backup_source.h \
 	src/cli/view/explain_words.c \
+	src/cli/view/explain_words.h \
 	src/cli/view/judge.c \
+	src/cli/view/judge.h \
 	src/cli/view/metrics.c \
 	src/cli/view/metrics.h \
 	src/cli/view/notes.c \
@@ -24,12 +27,18 @@ src_cli_systole_SOURCES = \
 	src/cli/commands/backup.h \
 	src/cli/commands/check.c \
 	src/cli/commands/check.h \
+	src/cli/commands/command.c \
 	src/cli/commands/command.h \
 	src/cli/commands/explain.c \
 	src/cli/commands/explain.h \
 	src/cli/commands/give_up.c \
+	src/cli/commands/give_up.h \
 	src/cli/commands/history.c \
+	src/cli/commands/history.h \
 	src/cli/commands/rebuild.c \
+	src/cli/commands/rebuild.h \
+	src/cli/commands/status.c \
+	src/cli/commands/status.h \
 	src/cli/commands/switchover.c \
 	src/cli/commands/switchover.h \
 	src/cli/query/gather.c \
@@ -45,7 +54,9 @@ src_cli_systole_SOURCES = \
 	src/cli/setup/setup_wait.c \
 	src/cli/setup/setup_wait.h \
 	src/cli/term/prompt.c \
+	src/cli/term/prompt.h \
 	src/cli/help.c \
+	src/cli/help.h \
 	src/cli/main.c
 src_cli_systole_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
 src_cli_systole_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS)

@@ -1,22 +1,49 @@
 libcore_a_SOURCES = \
 	include/core/action/decide.h \
+	include/core/action/decide_demote.h \
+	include/core/action/decide_start.h \
 	include/core/action/decision.h \
 	include/core/address/address.h \
+	include/core/address/address_config.h \
+	include/core/address/neighbour.h \
 	include/core/backup/backup.h \
 	include/core/binlog/binlog.h \
 	include/core/binlog/gtid.h \
 	include/core/binlog/tail.h \
 	include/core/config/config.h \
+	include/core/config/credentials.h \
+	include/core/config/instance.h \
 	include/core/config/metadata.h \
 	include/core/config/options.h \
+	include/core/config/options_check.h \
 	include/core/config/param.h \
 	include/core/dialect/dialect.h \
+	include/core/dialect/dialect_grants.h \
+	include/core/dialect/dialect_text.h \
+	include/core/election/decide_reach.h \
+	include/core/election/decide_record.h \
+	include/core/election/decide_round.h \
+	include/core/election/decide_score.h \
+	include/core/election/decide_switchover.h \
 	include/core/facts/facts.h \
 	include/core/facts/record.h \
+	include/core/facts/topology.h \
+	include/core/facts/verdict.h \
+	include/core/facts/votes.h \
+	include/core/health/decide_drain.h \
+	include/core/health/decide_grey.h \
 	include/core/health/throttle.h \
+	include/core/replica/decide_binlogs.h \
+	include/core/replica/decide_follow.h \
+	include/core/replica/decide_follower.h \
+	include/core/replica/decide_join.h \
+	include/core/replica/decide_reads.h \
+	include/core/replica/decide_site.h \
 	include/core/report/history.h \
 	include/core/report/peer_text.h \
+	include/core/report/state_word.h \
 	include/core/setup/setup.h \
+	include/core/setup/setup_answers.h \
 	include/core/setup/setup_braces.h \
 	include/core/setup/setup_words.h \
 	src/core/action/decide_demote.c \
@@ -51,17 +78,21 @@ libcore_a_SOURCES = \
 	src/core/election/decide_switchover.c \
 	src/core/facts/facts.c \
 	src/core/facts/record.c \
+	src/core/facts/topology.c \
 	src/core/facts/verdict.c \
+	src/core/facts/votes.c \
 	src/core/health/decide_drain.c \
 	src/core/health/decide_grey.c \
 	src/core/health/throttle.c \
 	src/core/replica/decide_binlogs.c \
 	src/core/replica/decide_follow.c \
 	src/core/replica/decide_follower.c \
+	src/core/replica/decide_join.c \
 	src/core/replica/decide_reads.c \
 	src/core/replica/decide_site.c \
 	src/core/report/history.c \
 	src/core/report/peer_text.c \
+	src/core/report/state_word.c \
 	src/core/setup/setup.c \
 	src/core/setup/setup_answers.c \
 	src/core/setup/setup_braces.c \

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/str.h"
+#include "core/facts/facts.h"
 
 static const struct {
 	const char *path;

@@ -2,6 +2,8 @@
 #ifndef SYSTOLE_CLI_HEALTH_H
 #define SYSTOLE_CLI_HEALTH_H
 
+#include <stdbool.h>
+
 #include "core/facts/facts.h"
 
 enum health_question {

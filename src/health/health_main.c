@@ -9,12 +9,16 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "config.h"
+#include "core/facts/facts.h"
 #include "health/health.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
+#include "io/proc.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
 
 enum {

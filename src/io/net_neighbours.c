@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/str.h"
+#include "core/address/neighbour.h"
 #include "io/clock.h"
 
 /* Room for hardware addresses that are longer than sockaddr_ll knows. */

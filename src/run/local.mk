@@ -1,23 +1,68 @@
 librun_a_SOURCES = \
+	include/run/action/apply.h \
+	include/run/action/first_start.h \
 	include/run/action/history.h \
+	include/run/action/loop.h \
+	include/run/action/monitor.h \
+	include/run/action/notify.h \
 	include/run/action/run.h \
+	include/run/action/worker.h \
 	include/run/backup/backup.h \
 	include/run/backup/backup_clone.h \
 	include/run/backup/backup_place.h \
 	include/run/binlog/binlogs.h \
 	include/run/binlog/relay.h \
+	include/run/binlog/tail.h \
+	include/run/binlog/uncommitted.h \
+	include/run/cluster/instances.h \
+	include/run/cluster/peers.h \
+	include/run/cluster/permanent.h \
+	include/run/cluster/preference.h \
+	include/run/cluster/publish.h \
+	include/run/cluster/sources.h \
+	include/run/cluster/tell.h \
+	include/run/cluster/trouble.h \
 	include/run/node/context.h \
 	include/run/node/contract.h \
 	include/run/node/local.h \
 	include/run/node/parameters.h \
+	include/run/node/room.h \
+	include/run/observe/drain.h \
+	include/run/observe/grey.h \
+	include/run/observe/observe.h \
+	include/run/observe/observe_server.h \
+	include/run/observe/stall.h \
+	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
 	include/run/provision/copy.h \
+	include/run/provision/copy_check.h \
+	include/run/provision/donate.h \
+	include/run/provision/dump.h \
 	include/run/provision/dump_mysql.h \
+	include/run/provision/files.h \
+	include/run/provision/provision.h \
+	include/run/provision/reader.h \
+	include/run/replication/followers.h \
 	include/run/replication/replication.h \
+	include/run/server/accounts.h \
+	include/run/server/datadir.h \
+	include/run/server/disk.h \
+	include/run/server/hang_report.h \
+	include/run/server/idle.h \
+	include/run/server/initialise.h \
+	include/run/server/node_files.h \
+	include/run/server/origins.h \
+	include/run/server/preflight.h \
 	include/run/server/server.h \
+	include/run/server/server_options.h \
 	include/run/system/confinement.h \
 	include/run/system/sandbox.h \
 	include/run/system/units.h \
+	include/run/traffic/connections.h \
+	include/run/traffic/gate.h \
+	include/run/traffic/group_commit.h \
+	include/run/traffic/hold.h \
+	include/run/traffic/throttle.h \
 	src/run/action/actions.c \
 	src/run/action/apply.c \
 	src/run/action/first_start.c \
@@ -25,6 +70,7 @@ librun_a_SOURCES = \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
+	src/run/action/worker.c \
 	src/run/backup/backup.c \
 	src/run/backup/backup_clone.c \
 	src/run/backup/backup_place.c \
@@ -33,6 +79,7 @@ librun_a_SOURCES = \
 	src/run/binlog/tail.c \
 	src/run/binlog/uncommitted.c \
 	src/run/cluster/instances.c \
+	src/run/cluster/peers.c \
 	src/run/cluster/permanent.c \
 	src/run/cluster/preference.c \
 	src/run/cluster/publish.c \
@@ -43,6 +90,7 @@ librun_a_SOURCES = \
 	src/run/node/contract.c \
 	src/run/node/local.c \
 	src/run/node/parameters.c \
+	src/run/node/room.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \
 	src/run/observe/observe.c \
@@ -50,22 +98,27 @@ librun_a_SOURCES = \
 	src/run/observe/stall.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
+	src/run/provision/copy.c \
 	src/run/provision/copy_check.c \
 	src/run/provision/donate.c \
 	src/run/provision/dump.c \
 	src/run/provision/dump_mysql.c \
 	src/run/provision/files.c \
 	src/run/provision/provision.c \
+	src/run/provision/reader.c \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \
 	src/run/server/accounts.c \
+	src/run/server/datadir.c \
 	src/run/server/disk.c \
 	src/run/server/hang_report.c \
+	src/run/server/idle.c \
 	src/run/server/initialise.c \
 	src/run/server/node_files.c \
 	src/run/server/origins.c \
 	src/run/server/preflight.c \
 	src/run/server/server.c \
+	src/run/server/server_options.c \
 	src/run/system/confinement.c \
 	src/run/system/sandbox.c \
 	src/run/system/units.c \

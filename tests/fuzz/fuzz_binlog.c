@@ -1,7 +1,9 @@
 #include <string.h>
 
 #include "core/binlog/binlog.h"
+#include "core/binlog/gtid.h"
 #include "core/binlog/tail.h"
+#include "core/facts/facts.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "binlog";

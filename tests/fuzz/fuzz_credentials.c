@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "core/config/config.h"
+#include "core/config/credentials.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "credentials";

@@ -1,3 +1,4 @@
+#include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
 #include "fuzz.h"
 

@@ -1,6 +1,9 @@
 #include <string.h>
 
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
 #include "core/config/options.h"
+#include "core/dialect/dialect.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "options";

@@ -1,4 +1,6 @@
+#include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
 #include "fuzz.h"
 
 const char fuzz_name[] = "version";

@@ -1,5 +1,15 @@
 #include <stdio.h>
 
+#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/election/decide_record.h"
+#include "core/election/decide_round.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_follow.h"
 #include "world.h"
 
 unsigned long tried, steps[STEP_COUNT];

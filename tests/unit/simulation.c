@@ -1,5 +1,8 @@
 /* One run: the same seed, the same faults at the same moments. */
 #include "simulation.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
 
 struct world world;
 struct facts usual;

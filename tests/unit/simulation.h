@@ -9,7 +9,10 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 
 enum {
 	NODES_MAX = 5,

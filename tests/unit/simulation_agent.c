@@ -1,4 +1,17 @@
 /* An action of the agent: what src/run does, done to simulated servers. The decisions are the real ones. */
+#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/config/instance.h"
+#include "core/election/decide_record.h"
+#include "core/election/decide_round.h"
+#include "core/election/decide_score.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/replica/decide_follow.h"
 #include "simulation.h"
 
 /* Ticks from its beginning, as the actions have them with the timeouts of the README. */

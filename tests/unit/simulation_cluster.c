@@ -1,4 +1,6 @@
 /* Corosync and Pacemaker: who is in the majority, and which action runs where and when. */
+#include "core/election/decide_score.h"
+#include "core/facts/facts.h"
 #include "simulation.h"
 
 /* As src/io/cluster_instances.c counts them: that one is left only an administrator says. */

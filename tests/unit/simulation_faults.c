@@ -1,4 +1,7 @@
 /* What happens to a cluster, and what people do to it. */
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 #include "simulation.h"
 
 void power_fails(struct node *node)

@@ -1,4 +1,6 @@
 /* The laws, in the words of somebody who sees everything. */
+#include "core/config/config.h"
+#include "core/facts/record.h"
 #include "simulation.h"
 
 void violated(const char *fmt, ...)

@@ -1,4 +1,6 @@
 /* Servers, as far as the protocol depends on them. */
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
 #include "simulation.h"
 
 bool nodes_meet(const struct node *a, const struct node *b)

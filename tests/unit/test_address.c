@@ -3,6 +3,8 @@
 #include "unit.h"
 
 #include "core/address/address.h"
+#include "core/address/address_config.h"
+#include "core/address/neighbour.h"
 
 static struct ip ip(const char *text)
 {

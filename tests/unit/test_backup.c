@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include "core/backup/backup.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "unit.h"

@@ -1,9 +1,11 @@
 #include "core/binlog/binlog.h"
+#include "core/binlog/gtid.h"
+#include "core/binlog/tail.h"
+#include "core/facts/facts.h"
 
 #include <stdio.h>
 #include <zlib.h>
 
-#include "core/binlog/tail.h"
 #include "unit.h"
 
 /* Two files as a MariaDB 10.11 replica has written them, the second still open: tests/fuzz/seeds/binlog. */

@@ -1,4 +1,5 @@
 #include "core/config/config.h"
+#include "core/config/param.h"
 #include "unit.h"
 
 #define USUAL                                                                                                    \

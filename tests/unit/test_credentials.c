@@ -1,6 +1,6 @@
 #include "unit.h"
 
-#include "core/config/config.h"
+#include "core/config/credentials.h"
 
 static struct credentials parsed(const char *text)
 {

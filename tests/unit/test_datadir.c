@@ -12,13 +12,25 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "run/provision/copy.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/sql_module.h"
+#include "run/action/apply.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
-#include "run/action/run.h"
-#include "run/server/server.h"
+#include "run/observe/observe.h"
+#include "run/provision/aside.h"
+#include "run/provision/provision.h"
+#include "run/server/datadir.h"
+#include "run/server/initialise.h"
+#include "run/server/node_files.h"
 
 static char dir[64];
 static struct context ctx;

@@ -1,6 +1,8 @@
 /* When `systole` refuses what only a person may decide. Three nodes: db1 took writes alone and is gone, the others are up. */
+#include "cli/view/overview.h"
 #include "cli/view/refusals.h"
-#include "core/action/decide.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 #include "unit.h"
 
 static char names[3][4] = {"db1", "db2", "db3"}, *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", NULL};

@@ -1,4 +1,7 @@
+#include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
+#include "core/dialect/dialect_grants.h"
+#include "core/dialect/dialect_text.h"
 #include "unit.h"
 
 static void assert_version(const char *text, enum gtid_flavour flavour, unsigned int major, unsigned int minor, unsigned int patch)

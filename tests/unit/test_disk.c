@@ -6,10 +6,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/disk.h"
 #include "io/files.h"
-#include "run/action/run.h"
+#include "run/node/context.h"
+#include "run/server/disk.h"
 
 static char dir[] = "/tmp/test-disk-XXXXXX";
 

@@ -1,5 +1,9 @@
 /* The dangerous decisions about a server, tried with every combination of the facts that bear on them: what a law forbids is never decided.
  * Elections, marks and records are in test_enumerate_writes.c. */
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 #include "world.h"
 
 static const enum gtid_flavour flavours[] = {GTID_FLAVOUR_MYSQL, GTID_FLAVOUR_MARIADB};

@@ -1,5 +1,12 @@
 /* When a promotion opens writes, when a primary that has lost its replicas acknowledges without them, and what is recorded: tried with every
  * combination of the facts that bear on it. What a law forbids is never decided. */
+#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/election/decide_reach.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
 #include "world.h"
 
 static const enum gtid_flavour flavours[] = {GTID_FLAVOUR_MYSQL, GTID_FLAVOUR_MARIADB};

@@ -1,4 +1,7 @@
-#include "cli/commands/explain.h"
+#include "cli/view/explain_words.h"
+#include "core/action/decision.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
 #include "unit.h"
 
 static void assert_explained(const char *text, const char *expected)

@@ -1,4 +1,9 @@
-#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/replica/decide_follow.h"
+#include "core/report/state_word.h"
 #include "unit.h"
 
 static struct facts parsed(const char *line)

@@ -6,6 +6,10 @@
 #include "network.h"
 #include "unit.h"
 
+#include "core/binlog/gtid.h"
+#include "core/config/instance.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/cluster.h"
 #include "run/node/context.h"
 
@@ -25,10 +29,7 @@ static void fake_close(struct sql *sql);
 #define context_run fake_run
 #define context_query fake_query
 #define sql_close fake_close
-/* Of the node's own backup program there is another one below, which backup.c calls. */
-#define files_read files_read_here
 #include "../../src/run/provision/donate.c"
-#undef files_read
 #include "../../src/run/provision/files.c"
 
 #define POSITION "0-1-20"
@@ -116,7 +117,7 @@ static enum sql_outcome fake_query(struct context *ctx, struct sql *sql, enum st
 	return SQL_OK;
 }
 
-int files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err);
+/* In place of the node's own backup program. */
 int files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
 {
 	_cleanup_free_ char *data = in_dir("data"), *note = notes ? str_printf("%s/mariadb_backup_info", notes) : NULL;

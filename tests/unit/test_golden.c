@@ -12,7 +12,18 @@
 #include <dirent.h>
 #include <stdio.h>
 
+#include "core/action/decide.h"
 #include "core/action/decision.h"
+#include "core/config/config.h"
+#include "core/election/decide_round.h"
+#include "core/election/decide_score.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_follow.h"
+#include "core/replica/decide_follower.h"
+#include "core/replica/decide_reads.h"
+#include "core/report/state_word.h"
 #include "unit.h"
 
 struct golden {

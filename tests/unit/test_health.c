@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "core/facts/facts.h"
 #include "health/health.h"
 #include "unit.h"
 

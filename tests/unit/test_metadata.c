@@ -1,4 +1,5 @@
 #include "core/config/metadata.h"
+#include "run/action/run.h"
 
 #include <libxml/parser.h>
 #include <libxml/relaxng.h>
@@ -8,7 +9,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "run/action/run.h"
 #include "unit.h"
 
 /* Where resource-agents installs the definitions that ocf-tester and Pacemaker's checks validate against. */

@@ -1,4 +1,8 @@
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
 #include "core/config/options.h"
+#include "core/config/options_check.h"
+#include "core/dialect/dialect.h"
 #include "unit.h"
 
 static const struct dialect *dialect(enum gtid_flavour flavour, unsigned int major, unsigned int minor)

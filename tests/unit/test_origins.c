@@ -4,8 +4,10 @@
 #include <unistd.h>
 
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
 #include "io/files.h"
-#include "run/server/server.h"
+#include "run/server/origins.h"
 #include "unit.h"
 
 static char dir[] = "/tmp/systole-origins-XXXXXX", top[] = "my.cnf";

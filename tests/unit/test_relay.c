@@ -4,6 +4,9 @@
 
 #include "unit.h"
 
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "run/binlog/relay.h"
 #include "run/node/context.h"
 
 static enum sql_outcome fake_query(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret, struct error *err,

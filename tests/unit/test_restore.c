@@ -5,10 +5,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "run/provision/copy.h"
+#include "core/backup/backup.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "run/backup/backup.h"
+#include "run/node/context.h"
+#include "run/provision/copy.h"
+#include "run/provision/files.h"
+#include "run/server/datadir.h"
 #include "unit.h"
 
 #define POSITION "358df57b-fdfd-11f1-8b52-76fa84a5ae78:1-5"

@@ -2,6 +2,7 @@
  * below makes one thing wrong in it. */
 #include <stdio.h>
 
+#include "cli/view/overview.h"
 #include "cli/view/rules.h"
 #include "unit.h"
 

@@ -7,7 +7,8 @@
 #include <unistd.h>
 
 #include "io/files.h"
-#include "run/action/run.h"
+#include "run/node/context.h"
+#include "run/server/hang_report.h"
 
 static char dir[] = "/tmp/test-scene-XXXXXX";
 

@@ -2,6 +2,8 @@
 #include <stdio.h>
 
 #include "core/setup/setup.h"
+#include "core/setup/setup_answers.h"
+#include "core/setup/setup_words.h"
 #include "unit.h"
 
 #define NODES "node1 node2 node3"

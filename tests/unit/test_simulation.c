@@ -4,6 +4,10 @@
  *   tests/unit/test_simulation 1-100000 3 majority  as many, until a law is broken
  *   tests/unit/test_simulation 17 2 adaptive "hang leaves"   also with these kinds of faults, or "all" (simulation_faults.c) */
 #include "base/parse.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 #include "simulation.h"
 #include "unit.h"
 

@@ -5,6 +5,8 @@
 #include <sys/socket.h>
 
 #include "../../src/io/proc_diag.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
 #include "io/files.h"
 #include "run/system/confinement.h"
 #include "run/system/sandbox.h"

@@ -1,5 +1,9 @@
 /* Whom the record names: those whose acknowledgements count. node1 is the primary, and decides. */
-#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/votes.h"
 #include "unit.h"
 
 static char self[] = "node1";

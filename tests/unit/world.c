@@ -1,4 +1,10 @@
 #include "world.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/config/instance.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,11 @@
 #ifndef SYSTOLE_TESTS_WORLD_H
 #define SYSTOLE_TESTS_WORLD_H
 
-#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
 #include "unit.h"
 
 enum decision {

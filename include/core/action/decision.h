@@ -1,9 +1,13 @@
 /* decision.h - which decision is made, and with which configuration, as text: "monitor mariadb node=node1 interval=1000 durability=majority".
  * A trace has it in front of the facts, and so has a case of tests/golden: with both the decision can be made anew. Pure. */
-#ifndef SYSTOLE_CORE_DECISION_H
-#define SYSTOLE_CORE_DECISION_H
+#ifndef SYSTOLE_CORE_ACTION_DECISION_H
+#define SYSTOLE_CORE_ACTION_DECISION_H
 
-#include "core/action/decide.h"
+#include "base/error.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 
 struct decision {
 	char *name;

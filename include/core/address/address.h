@@ -1,13 +1,13 @@
 /* address.h - what the agent ocf:systole:address is asked for, and what it decides by the network that it sees. Pure: nothing is looked at here. */
-#ifndef SYSTOLE_CORE_ADDRESS_H
-#define SYSTOLE_CORE_ADDRESS_H
+#ifndef SYSTOLE_CORE_ADDRESS_ADDRESS_H
+#define SYSTOLE_CORE_ADDRESS_ADDRESS_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/error.h"
-#include "core/config/config.h"
+#include "core/config/instance.h"
+#include "core/config/param.h"
 
 /* An address of IPv4 (4 bytes) or IPv6 (16 bytes). */
 struct ip {
@@ -35,10 +35,6 @@ struct address_config {
 };
 extern const struct param address_params[];
 extern const size_t address_param_count;
-
-/* env as for config_load(). lenient: a value that is not valid counts as not given; what is left without a valid ip has ip.length 0. */
-int address_config_load(char *const *env, bool lenient, struct address_config *ret, struct error *err);
-void address_config_clear(struct address_config *config);
 
 /* What the kernel says of the network. */
 #define HARDWARE_MAX 32
@@ -101,8 +97,5 @@ enum saying {
 	SAYING_ANSWER,	 /* the same as an answer, which some neighbours want; IPv4 only */
 	SAYING_ASK,	 /* who else has it? */
 };
-struct message neighbour_say(enum saying saying, const struct net_link *link, const struct ip *ip);
-/* True: somebody says that the address is at this hardware address. */
-bool neighbour_claims(const uint8_t *bytes, size_t length, const struct ip *ip, struct hardware *ret);
 
 #endif

@@ -5,12 +5,13 @@
  *     sum=SHA-256 position=0-1-20
  *
  * The sum is that of everything in front of its line. The position stands in the data, too. */
-#ifndef SYSTOLE_CORE_BACKUP_H
-#define SYSTOLE_CORE_BACKUP_H
+#ifndef SYSTOLE_CORE_BACKUP_BACKUP_H
+#define SYSTOLE_CORE_BACKUP_BACKUP_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 
 enum {

@@ -1,8 +1,8 @@
 /* binlog.h - which transactions a binary or relay log holds as a whole, read from its bytes. Of MariaDB, and of MySQL without tags, encryption
  * and anonymous transactions, which are recognised. Pure; hostile input; nothing behind what is damaged is believed, for no server gets past
  * it either. */
-#ifndef SYSTOLE_CORE_BINLOG_H
-#define SYSTOLE_CORE_BINLOG_H
+#ifndef SYSTOLE_CORE_BINLOG_BINLOG_H
+#define SYSTOLE_CORE_BINLOG_BINLOG_H
 
 #include <stdbool.h>
 #include <stddef.h>

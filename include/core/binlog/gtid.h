@@ -8,12 +8,13 @@
  * servers equal that diverged at the same number. What a position cannot show: server 1 wrote 0-1-11 and only a lost replica has it, the
  * others went on with 0-2-11, and later server 1 writes 0-1-13 there. The entry then reaches the lost replica's 0-1-11 although that
  * transaction is not in the chain; in strict mode the primary refuses to serve such a replica (1236), so it cannot go unnoticed. */
-#ifndef SYSTOLE_CORE_GTID_H
-#define SYSTOLE_CORE_GTID_H
+#ifndef SYSTOLE_CORE_BINLOG_GTID_H
+#define SYSTOLE_CORE_BINLOG_GTID_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
+
+#include "base/str.h"
 
 enum gtid_flavour {
 	GTID_FLAVOUR_UNKNOWN = 0,

@@ -1,12 +1,12 @@
 /* tail.h - what the last binary log of a crashed MySQL primary holds beyond what the new primary has: commits that nobody acknowledged. MySQL
  * would take them for its own in its recovery; cut off before, they are undone like any transaction that was under way. Pure. */
-#ifndef SYSTOLE_CORE_TAIL_H
-#define SYSTOLE_CORE_TAIL_H
+#ifndef SYSTOLE_CORE_BINLOG_TAIL_H
+#define SYSTOLE_CORE_BINLOG_TAIL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
+#include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
 
 struct tail {

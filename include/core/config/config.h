@@ -1,12 +1,13 @@
 /* config.h - what the administrator asked for: the parameters as one table, and the typed result. Pure: the environment is handed in. */
-#ifndef SYSTOLE_CORE_CONFIG_H
-#define SYSTOLE_CORE_CONFIG_H
+#ifndef SYSTOLE_CORE_CONFIG_CONFIG_H
+#define SYSTOLE_CORE_CONFIG_CONFIG_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "base/error.h"
+#include "core/config/instance.h"
 #include "core/config/param.h"
 
 enum durability {
@@ -39,26 +40,6 @@ struct follower {
 struct followers {
 	struct follower *items;
 	size_t count;
-};
-
-/* What Pacemaker says of this instance: not parameters. */
-struct instance {
-	char *resource;				    /* OCF_RESOURCE_INSTANCE without ":N" */
-	char *node;				    /* CRM_meta_on_node; NULL outside Pacemaker, and by hand before it was asked for */
-	uint64_t node_id;			    /* CRM_meta_on_node_uuid when it is a number, else 0 */
-	bool clustered;				    /* an instance among others: Pacemaker started us, or somebody by its crm_resource */
-	bool by_hand;				    /* by `crm_resource --force-start` and its like, which do not say on which node */
-	bool remote;				    /* on a node with Pacemaker Remote: without Corosync, and so without a vote */
-	bool notify;				    /* meta notify=true: without it there is no election */
-	uint64_t clone_max;			    /* instances that should exist: the voters and the leaves; 1 outside a cluster */
-	uint64_t timeout_ms;			    /* of this action */
-	uint64_t interval_ms;			    /* 0: a probe, or not a monitor */
-	uint64_t check_level;			    /* OCF_CHECK_LEVEL */
-	const char *notify_type, *notify_operation; /* "pre", "promote"; NULL: not a notification */
-	char *notify_promote;			    /* the node that is to be promoted; NULL: none or more than one */
-	char *notify_demote;			    /* the same of the demotion */
-	bool notify_switchover;			    /* before a demotion: the one goes on as a replica, the other takes over */
-	char *notify_active;			    /* names of the nodes with a running instance, separated by blanks */
 };
 
 struct config {
@@ -109,28 +90,6 @@ int config_load_over(char *const *env, char *const *kept, const char *refused, s
 /* -1: there is no election, for nobody is notified. */
 int config_check_notify(const struct config *config, struct error *err);
 void config_clear(struct config *config);
-
-/* Only the instance part, for stop with a configuration that is not valid. */
-int instance_load(char *const *env, struct instance *ret, struct error *err);
-void instance_clear(struct instance *in);
-
-/* The accounts of the credentials file. */
-struct account {
-	char *user;	/* NULL: not configured */
-	char *password; /* "" : unix socket authentication */
-};
-struct credentials {
-	struct account administration;
-	struct account replication;
-	struct account followers; /* on the servers of the parameter */
-	struct account site;	  /* at the other site, and created here for the other site's nodes */
-	char *doubt;		  /* which line the servers' own programs read otherwise, and what to write; NULL: none */
-};
-/* text: an option file with the sections [administration], [replication], [followers] and [site], each with user= and password=. */
-int credentials_parse(const char *path, const char *text, struct credentials *ret, struct error *err);
-void credentials_clear(struct credentials *credentials);
-/* 0, or -1 with the doubt: accounts that exist go on, and none is created before that is cleared up. */
-int credentials_certain(const struct credentials *credentials, struct error *err);
 
 /* k: how many other voters must have a commit before it is acknowledged; how many sets a promotion needs. doc/protocol.md, rules 1 and 3.
  * only_one: the server never waits for more than one (MariaDB). */

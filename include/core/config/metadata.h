@@ -1,9 +1,10 @@
 /* metadata.h - an agent's description of itself: OCF 1.1 metadata and the manual page, made from its tables when it is built. */
-#ifndef SYSTOLE_CORE_METADATA_H
-#define SYSTOLE_CORE_METADATA_H
+#ifndef SYSTOLE_CORE_CONFIG_METADATA_H
+#define SYSTOLE_CORE_CONFIG_METADATA_H
 
 #include <stddef.h>
 
+#include "core/config/config.h"
 #include "core/config/param.h"
 
 struct action_row {

@@ -1,7 +1,7 @@
 /* options.h - the server options that the laws need: which the resource agent owns, which a user's file may not contradict, and the
  * command line that results. Pure. */
-#ifndef SYSTOLE_CORE_OPTIONS_H
-#define SYSTOLE_CORE_OPTIONS_H
+#ifndef SYSTOLE_CORE_CONFIG_OPTIONS_H
+#define SYSTOLE_CORE_CONFIG_OPTIONS_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -38,13 +38,6 @@ const char *user_option_origin(const struct config *config, const struct user_op
 
 /* A sentence for the first option that contradicts the laws, as an error of this host's file. */
 int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options, struct error *err);
-
-/* What belongs to a parameter, and has another value there: it does not count in the option file, and puts the agent off in
- * additional_parameters. What keeps the other nodes from replicating. A sentence with what to write. */
-int options_foresee_parameters(const struct config *config, const struct user_options *options, struct error *err);
-/* What is wrong with the address on which a running server listens; NULL: nothing. The caller frees. */
-char *address_contradiction(const struct config *config, const char *address);
-int options_foresee_network(const struct config *config, const struct user_options *options, struct error *err);
 
 /* A sentence for a variable that somebody has set against the laws while the server runs, with what to do; NULL: it is as it should be, or no
  * matter of theirs. The caller frees. */

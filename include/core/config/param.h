@@ -1,10 +1,9 @@
 /* param.h - a parameter of an agent is one row of its table: from it come the typed value, the metadata and the manual page. Pure. */
-#ifndef SYSTOLE_CORE_PARAM_H
-#define SYSTOLE_CORE_PARAM_H
+#ifndef SYSTOLE_CORE_CONFIG_PARAM_H
+#define SYSTOLE_CORE_CONFIG_PARAM_H
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdint.h>
 
 #include "base/error.h"
 

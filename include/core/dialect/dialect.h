@@ -1,10 +1,9 @@
 /* dialect.h - what differs between servers and their versions: statements, column names, option names, abilities. One table; nobody else
  * knows a statement's text. Pure. */
-#ifndef SYSTOLE_CORE_DIALECT_H
-#define SYSTOLE_CORE_DIALECT_H
+#ifndef SYSTOLE_CORE_DIALECT_DIALECT_H
+#define SYSTOLE_CORE_DIALECT_DIALECT_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
 #include "core/binlog/gtid.h"
@@ -13,9 +12,6 @@ struct server_version {
 	enum gtid_flavour flavour;
 	unsigned int major, minor, patch;
 };
-/* From mysql_get_server_info() or `mysqld --version`: "9.7.0", "8.0.36-0ubuntu", "10.11.19-MariaDB-0+deb12u1", "5.5.5-10.5.1-MariaDB",
- * "/usr/sbin/mysqld  Ver 9.7.0 for Linux on x86_64 ((Debian))". False when no version is there. */
-bool server_version_parse(const char *text, struct server_version *ret);
 
 /* Statements have arguments in braces: {host} is quoted text, {port} a number, {id} a number, {k} a number. */
 enum statement {
@@ -157,16 +153,9 @@ const struct dialect *dialect_for(const struct server_version *version);
 /* The text with its arguments still in braces; NULL when this server has no such statement. */
 const char *dialect_statement(const struct dialect *dialect, enum statement statement);
 
-/* The statements that create an account, with {user} {host} {password} {require}; NULL at the end. */
-const char *const *dialect_administration_grants(const struct dialect *dialect);
-const char *const *dialect_replication_grants(const struct dialect *dialect);
-
 struct statement_arg {
 	const char *name; /* without braces */
 	const char *text; /* quoted by quote() when the placeholder is {name}; put as it is for {name:raw} */
 };
-/* The statement with its arguments. quote() returns 'text' escaped for the connection. NULL when an argument is missing. Caller frees. */
-char *statement_render(const char *text, const struct statement_arg *args, size_t count, char *(*quote)(void *context, const char *text),
-		       void *context);
 
 #endif

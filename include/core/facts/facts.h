@@ -1,7 +1,7 @@
 /* facts.h - everything that an action may know when it decides: what was seen, never what was concluded. UNKNOWN is the zero value of
  * every field that is observed. Pure; a set of facts can be written as one line and read back, which is what tests/golden is made of. */
-#ifndef SYSTOLE_CORE_FACTS_H
-#define SYSTOLE_CORE_FACTS_H
+#ifndef SYSTOLE_CORE_FACTS_FACTS_H
+#define SYSTOLE_CORE_FACTS_FACTS_H
 
 #include <stdbool.h>
 #include <stddef.h>

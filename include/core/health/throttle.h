@@ -1,6 +1,6 @@
-/* pace.h - how much a primary's commits are slowed, so that a failover never has much to apply. Pure. */
-#ifndef SYSTOLE_CORE_PACE_H
-#define SYSTOLE_CORE_PACE_H
+/* throttle.h - how much a primary's commits are slowed, so that a failover never has much to apply. Pure. */
+#ifndef SYSTOLE_CORE_HEALTH_THROTTLE_H
+#define SYSTOLE_CORE_HEALTH_THROTTLE_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,6 +1,6 @@
 /* history.h - the changes of the primary: what each took, and why, as rows of the table of marks say it. Pure. */
-#ifndef SYSTOLE_CORE_HISTORY_H
-#define SYSTOLE_CORE_HISTORY_H
+#ifndef SYSTOLE_CORE_REPORT_HISTORY_H
+#define SYSTOLE_CORE_REPORT_HISTORY_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,8 +1,11 @@
 /* peer_text.h - what the nodes tell each other, as text: written by one, read by the others. Pure. */
-#ifndef SYSTOLE_CORE_PEER_TEXT_H
-#define SYSTOLE_CORE_PEER_TEXT_H
+#ifndef SYSTOLE_CORE_REPORT_PEER_TEXT_H
+#define SYSTOLE_CORE_REPORT_PEER_TEXT_H
+
+#include <stdbool.h>
 
 #include "base/parse.h"
+#include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 

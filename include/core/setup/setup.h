@@ -1,13 +1,12 @@
 /* setup.h - the recommended configuration of a cluster, in one place: what an administrator has answered becomes the commands of pcs or crmsh
  * that make it. Pure: nothing is asked, looked at or run here. */
-#ifndef SYSTOLE_CORE_SETUP_H
-#define SYSTOLE_CORE_SETUP_H
+#ifndef SYSTOLE_CORE_SETUP_SETUP_H
+#define SYSTOLE_CORE_SETUP_SETUP_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error.h"
-#include "core/config/config.h"
 
 /* What nobody but the administrator knows, in the order in which it is asked for. */
 enum setup_question {
@@ -49,12 +48,6 @@ struct setup {
 	struct words parameters; /* beside those that are recommended */
 };
 
-/* Takes an answer as people type it. 0, or -1 with what is wrong with it; the answer before it is gone then. */
-int setup_take(struct setup *setup, enum setup_question question, const char *text, struct error *err);
-void setup_clear(struct setup *setup);
-/* What the answers mean, where that is not what everybody would expect: a sentence a line. The caller frees; "": nothing. */
-char *setup_meaning(const struct setup *setup);
-
 struct command_line {
 	struct words words;
 	char *input;  /* its standard input; NULL: none */
@@ -73,8 +66,6 @@ struct setup_way {
 /* -1: the cluster has one of its resources, and nothing of that may be changed. */
 int setup_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *ret, struct error *err);
 void command_lines_clear(struct command_lines *lines);
-/* As a shell reads it, folded. The caller frees. */
-char *command_text(const struct command_line *line);
 /* The same for people, with stars for the passwords that are hidden. The caller frees. */
 char *command_shown(const struct command_line *line);
 /* The text with the passwords that were hidden: the file of pcs, which is XML, or the input of crmsh. The caller wipes and frees. */
@@ -85,8 +76,6 @@ const char *setup_device_address(const struct words *device);
 /* A script for sh that asks a device on the network whether it works, and switches nothing. NULL: a device of another kind, which may need
  * the cluster for that. The caller wipes and frees. */
 char *setup_device_trial(const struct words *device);
-/* The parameters as the agent would read them. The caller clears. */
-int setup_config(const struct setup *setup, struct config *ret, struct error *err);
 /* What prints, on any node, the command that masks the units of the system's own server; with " --apply" it runs that. The caller frees. */
 char *setup_mask_command(const struct setup *setup);
 

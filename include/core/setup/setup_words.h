@@ -1,7 +1,10 @@
 /* setup_words.h - command lines as lists of words, for setup.c and setup_answers.c. */
-#ifndef SYSTOLE_CORE_SETUP_WORDS_H
-#define SYSTOLE_CORE_SETUP_WORDS_H
+#ifndef SYSTOLE_CORE_SETUP_SETUP_WORDS_H
+#define SYSTOLE_CORE_SETUP_SETUP_WORDS_H
 
+#include <stddef.h>
+
+#include "base/error.h"
 #include "core/setup/setup.h"
 
 /* Each word of a text with blanks between them; "": none. */
@@ -19,5 +22,8 @@ const char *word_secret(const char *word);
 /* In quotes, where a shell needs them. The caller frees. */
 char *word_quoted(const char *word);
 void words_clear(struct words *words);
+
+/* As a shell reads it, folded. The caller frees. */
+char *command_text(const struct command_line *line);
 
 #endif

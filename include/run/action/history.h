@@ -1,7 +1,11 @@
 /* history.h - notes what a promotion takes, and why, in a row beside its mark. Nobody waits for that, and nothing depends on it. */
-#ifndef SYSTOLE_RUN_HISTORY_H
-#define SYSTOLE_RUN_HISTORY_H
+#ifndef SYSTOLE_RUN_ACTION_HISTORY_H
+#define SYSTOLE_RUN_ACTION_HISTORY_H
 
+#include <stdint.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
 #include "core/report/history.h"
 #include "run/node/context.h"
 

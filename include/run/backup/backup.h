@@ -1,8 +1,13 @@
 /* backup.h - a copy of the data as one stream of bytes, and back into an empty data directory, where the next start takes it for its own. */
-#ifndef SYSTOLE_RUN_BACKUP_H
-#define SYSTOLE_RUN_BACKUP_H
+#ifndef SYSTOLE_RUN_BACKUP_BACKUP_H
+#define SYSTOLE_RUN_BACKUP_BACKUP_H
 
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/error.h"
 #include "core/backup/backup.h"
+#include "core/facts/facts.h"
 #include "run/node/context.h"
 
 struct backup_order {

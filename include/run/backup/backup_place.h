@@ -1,8 +1,11 @@
 /* backup_place.h - the directory in which a backup of MySQL has its copy of the data. It does not outlive the backup, however that ends.
  * Both calls are for the holder of ctx->backup_lock. */
-#ifndef SYSTOLE_RUN_BACKUP_PLACE_H
-#define SYSTOLE_RUN_BACKUP_PLACE_H
+#ifndef SYSTOLE_RUN_BACKUP_BACKUP_PLACE_H
+#define SYSTOLE_RUN_BACKUP_BACKUP_PLACE_H
 
+#include <sys/types.h>
+
+#include "base/error.h"
 #include "run/node/context.h"
 
 /* A new one below `place`, for the server's user; NULL: there is none. The caller frees. */

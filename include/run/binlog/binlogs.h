@@ -1,13 +1,12 @@
 /* binlogs.h - whether the server purges its binary logs by itself, and how much of them there is. Only the server removes any. */
-#ifndef SYSTOLE_RUN_BINLOGS_H
-#define SYSTOLE_RUN_BINLOGS_H
+#ifndef SYSTOLE_RUN_BINLOG_BINLOGS_H
+#define SYSTOLE_RUN_BINLOG_BINLOGS_H
 
-#include "core/action/decide.h"
-#include "core/config/options.h"
+#include <stdbool.h>
+
+#include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* At a launch: how long they are kept by these options, for the monitors to know. */
-void binlogs_note(struct context *ctx, const struct user_options *options);
 /* Where they are by those options; NULL: not known. The caller frees it. */
 char *binlogs_directory(const struct context *ctx);
 /* Looked at once an action, which may look at much else often. */

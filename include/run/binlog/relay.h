@@ -1,8 +1,12 @@
 /* relay.h - the relay log of MariaDB's server. After a restart the server does not know what it has received, and drops the files as soon
  * as it replicates by GTID again; but a transaction in them may be the only copy of one that was acknowledged. So they are read here. */
-#ifndef SYSTOLE_RUN_RELAY_H
-#define SYSTOLE_RUN_RELAY_H
+#ifndef SYSTOLE_RUN_BINLOG_RELAY_H
+#define SYSTOLE_RUN_BINLOG_RELAY_H
 
+#include <stdbool.h>
+
+#include "base/error.h"
+#include "core/binlog/gtid.h"
 #include "run/node/context.h"
 
 /* What the relay log holds; NULL: that is not known, or not yet: of a large one each call reads on, for half of the action's time.

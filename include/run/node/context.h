@@ -1,13 +1,17 @@
 /* context.h - what one action carries along: configuration, deadline, the open connection, what it has done so far. */
-#ifndef SYSTOLE_RUN_CONTEXT_H
-#define SYSTOLE_RUN_CONTEXT_H
+#ifndef SYSTOLE_RUN_NODE_CONTEXT_H
+#define SYSTOLE_RUN_NODE_CONTEXT_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
+#include "base/error.h"
+#include "core/binlog/gtid.h"
 #include "core/config/config.h"
-#include "core/action/decide.h"
+#include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/proc.h"
 #include "io/sql.h"
 
@@ -127,5 +131,8 @@ enum sql_outcome context_connect_follower(struct context *ctx, const struct foll
 int context_find_server(struct context *ctx, struct error *err);
 /* From `binary --version`: before there is a connection. */
 int context_find_dialect(struct context *ctx, struct error *err);
+
+/* Ends a detached process of ours, if the marker names one that lives, and removes the marker. */
+int detached_kill(struct context *ctx, const char *marker, struct error *err);
 
 #endif

@@ -1,6 +1,6 @@
 /* contract.h - what every agent says and asks in the same way, because the OCF Resource Agent API or Pacemaker wants it so. */
-#ifndef SYSTOLE_RUN_CONTRACT_H
-#define SYSTOLE_RUN_CONTRACT_H
+#ifndef SYSTOLE_RUN_NODE_CONTRACT_H
+#define SYSTOLE_RUN_NODE_CONTRACT_H
 
 #include "base/error.h"
 

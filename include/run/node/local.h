@@ -1,9 +1,13 @@
 /* local.h - what a node must still know after a power cut: what it has promised, and whether it was the primary. One line in
  * /var/lib/systole/RESOURCE/local. It never guesses: a file that cannot be read is an error, and nothing in it is ever lowered. */
-#ifndef SYSTOLE_RUN_LOCAL_H
-#define SYSTOLE_RUN_LOCAL_H
+#ifndef SYSTOLE_RUN_NODE_LOCAL_H
+#define SYSTOLE_RUN_NODE_LOCAL_H
 
+#include <stdint.h>
+
+#include "base/error.h"
 #include "core/facts/facts.h"
+#include "core/facts/record.h"
 #include "run/node/context.h"
 
 struct local_state {

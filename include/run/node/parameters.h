@@ -1,8 +1,11 @@
 /* parameters.h - the parameters of before: what runs goes on with them where those of now cannot be taken, or no server starts with them. It
  * never goes back to an earlier data directory. */
-#ifndef SYSTOLE_RUN_PARAMETERS_H
-#define SYSTOLE_RUN_PARAMETERS_H
+#ifndef SYSTOLE_RUN_NODE_PARAMETERS_H
+#define SYSTOLE_RUN_NODE_PARAMETERS_H
 
+#include <stdbool.h>
+
+#include "base/error.h"
 #include "run/node/context.h"
 
 /* context_open() with the parameters that are in force; config.doubt says why they are not those that are given. */

@@ -1,7 +1,8 @@
 /* aside_binlogs.h - binary logs outside of the data directory share the fate of the data that a copy replaces. */
-#ifndef SYSTOLE_RUN_ASIDE_BINLOGS_H
-#define SYSTOLE_RUN_ASIDE_BINLOGS_H
+#ifndef SYSTOLE_RUN_PROVISION_ASIDE_BINLOGS_H
+#define SYSTOLE_RUN_PROVISION_ASIDE_BINLOGS_H
 
+#include "base/error.h"
 #include "run/node/context.h"
 
 /* Of data that have just gone to OWN_REPLACED: the logs in their list are moved into a directory beside them. What cannot be moved stays. */

@@ -1,7 +1,9 @@
 /* dump_mysql.h - a copy as statements for MySQL 5.7, which has no CLONE. */
-#ifndef SYSTOLE_RUN_DUMP_MYSQL_H
-#define SYSTOLE_RUN_DUMP_MYSQL_H
+#ifndef SYSTOLE_RUN_PROVISION_DUMP_MYSQL_H
+#define SYSTOLE_RUN_PROVISION_DUMP_MYSQL_H
 
+#include "base/error.h"
+#include "core/facts/facts.h"
 #include "run/node/context.h"
 
 int dump_mysql_possible(const struct context *ctx, struct error *err);

@@ -1,7 +1,8 @@
 /* replication.h - from whom the local server replicates, and what its threads do. It never decides either. */
-#ifndef SYSTOLE_RUN_REPLICATION_H
-#define SYSTOLE_RUN_REPLICATION_H
+#ifndef SYSTOLE_RUN_REPLICATION_REPLICATION_H
+#define SYSTOLE_RUN_REPLICATION_REPLICATION_H
 
+#include "base/error.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 

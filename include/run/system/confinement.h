@@ -1,6 +1,6 @@
 /* confinement.h - what AppArmor and SELinux mean for this resource's server. It changes nothing. root: "", or a directory that stands for /. */
-#ifndef SYSTOLE_RUN_CONFINEMENT_H
-#define SYSTOLE_RUN_CONFINEMENT_H
+#ifndef SYSTOLE_RUN_SYSTEM_CONFINEMENT_H
+#define SYSTOLE_RUN_SYSTEM_CONFINEMENT_H
 
 #include <stdbool.h>
 

@@ -1,7 +1,8 @@
 /* sandbox.h - which of the system's directories the parameter sandbox keeps from a server. */
-#ifndef SYSTOLE_RUN_SANDBOX_H
-#define SYSTOLE_RUN_SANDBOX_H
+#ifndef SYSTOLE_RUN_SYSTEM_SANDBOX_H
+#define SYSTOLE_RUN_SYSTEM_SANDBOX_H
 
+#include "core/config/config.h"
 #include "core/config/options.h"
 
 struct sandbox {

@@ -1,6 +1,8 @@
 /* units.h - the units of systemd that can start this resource's server behind Pacemaker's back. It reads their files and changes nothing. */
-#ifndef SYSTOLE_RUN_UNITS_H
-#define SYSTOLE_RUN_UNITS_H
+#ifndef SYSTOLE_RUN_SYSTEM_UNITS_H
+#define SYSTOLE_RUN_SYSTEM_UNITS_H
+
+#include <stdbool.h>
 
 #include "core/config/config.h"
 

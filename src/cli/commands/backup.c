@@ -11,15 +11,26 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
 #include "cli/query/gather.h"
+#include "cli/view/backup_source.h"
+#include "cli/view/overview.h"
+#include "core/backup/backup.h"
+#include "core/binlog/gtid.h"
+#include "core/config/param.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "core/facts/record.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
+#include "io/proc.h"
 #include "run/backup/backup.h"
+#include "run/node/context.h"
 #include "run/node/parameters.h"
-#include "run/server/server.h"
+#include "run/node/room.h"
 
 enum {
 	ANSWER_MS = 10000, /* Pacemaker's */

@@ -6,17 +6,26 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "cli/term/fold.h"
+#include "cli/commands/command.h"
 #include "cli/query/gather.h"
+#include "cli/term/fold.h"
+#include "cli/view/notes.h"
+#include "cli/view/overview.h"
+#include "cli/view/rules.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
-#include "cli/view/notes.h"
-#include "cli/view/rules.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/node/room.h"
+#include "run/provision/provision.h"
+#include "run/server/preflight.h"
 #include "run/system/confinement.h"
-#include "run/server/server.h"
 #include "run/system/units.h"
 
 enum {

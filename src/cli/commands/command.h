@@ -1,8 +1,8 @@
 /* command.h - the commands as one table: main() runs them, and what helps to type them is made from it. */
-#ifndef SYSTOLE_CLI_COMMAND_H
-#define SYSTOLE_CLI_COMMAND_H
+#ifndef SYSTOLE_CLI_COMMANDS_COMMAND_H
+#define SYSTOLE_CLI_COMMANDS_COMMAND_H
 
-#include <stdio.h>
+#include <stdbool.h>
 
 #include "cli/view/overview.h"
 
@@ -16,15 +16,10 @@ struct command {
 	const char *name, *arguments, *does;
 	int (*run)(const struct request *request, struct overview *overview); /* returns an exit status */
 };
-extern const struct command commands[];
-extern const size_t command_count;
 
-/* what: "" for people, "man" or "completion" at build time. Returns an exit status. */
-int help_print(const char *what, FILE *out);
+#define NO_RESOURCE "This cluster has no resource of type ocf:systole:mysql. To make one:\n    systole setup\n"
 
-/* history.c */
-int history(const struct request *request, struct overview *overview);
-/* What the last change of the primary cost, if that was one to this node; NULL: it was not, or that is not known yet. The caller frees. */
-char *history_pause(const struct database *database, const char *to);
+/* For commands about one database. */
+struct database *chosen(const struct request *request, struct overview *overview);
 
 #endif

@@ -5,12 +5,23 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "cli/commands/command.h"
 #include "cli/query/gather.h"
+#include "cli/view/explain_words.h"
+#include "cli/view/overview.h"
+#include "core/action/decide.h"
+#include "core/action/decision.h"
+#include "core/binlog/gtid.h"
+#include "core/election/decide_record.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/cluster.h"
+#include "run/node/context.h"
 #include "run/node/parameters.h"
-#include "run/action/run.h"
+#include "run/observe/observe.h"
 
 #define COPY_MS 2000
 #define TEXT_MAX (1 << 20)

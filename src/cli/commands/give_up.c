@@ -1,16 +1,24 @@
-/* A primary that took writes alone is destroyed. One change of the cluster property gives those up: it is there or not, whatever becomes of
- * this command, and every node that waits for that primary reads it (property_keep, run/publish.c). Then they elect by the usual rules. */
+#include "cli/commands/give_up.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "cli/view/refusals.h"
 #include "cli/query/gather.h"
+#include "cli/term/prompt.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "cli/view/refusals.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/parameters.h"
 

@@ -1,5 +1,4 @@
-/* The changes of the primary, from whichever server answers. */
-#include "core/report/history.h"
+#include "cli/commands/history.h"
 
 #include <libsmartcols.h>
 #include <stdio.h>
@@ -7,11 +6,17 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "cli/commands/command.h"
 #include "cli/query/gather.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "core/report/history.h"
 #include "io/clock.h"
+#include "io/sql.h"
 #include "run/action/history.h"
+#include "run/node/context.h"
 #include "run/node/parameters.h"
 
 #define ANSWER_MS 1500

@@ -1,15 +1,21 @@
-/* Asks a node to have itself filled again, as an administrator may by its attribute systole-NAME-fill, and says how that goes. */
+#include "cli/commands/rebuild.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "core/action/decide.h"
-#include "cli/view/refusals.h"
 #include "cli/query/gather.h"
+#include "cli/term/prompt.h"
+#include "cli/view/judge.h"
+#include "cli/view/notes.h"
+#include "cli/view/overview.h"
+#include "cli/view/refusals.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "cli/view/notes.h"
 
 enum {
 	ANSWER_MS = 10000, /* of Pacemaker's programs */

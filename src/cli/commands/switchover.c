@@ -4,11 +4,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "cli/commands/command.h"
-#include "cli/term/fold.h"
+#include "cli/commands/history.h"
 #include "cli/query/gather.h"
+#include "cli/term/fold.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
 #include "io/clock.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 #include "run/node/parameters.h"
 
 enum {

@@ -1,6 +1,6 @@
 /* switchover.h - moves the role of the primary, waits for the end, and leaves no constraint behind. */
-#ifndef SYSTOLE_CLI_SWITCHOVER_H
-#define SYSTOLE_CLI_SWITCHOVER_H
+#ifndef SYSTOLE_CLI_COMMANDS_SWITCHOVER_H
+#define SYSTOLE_CLI_COMMANDS_SWITCHOVER_H
 
 #include "cli/view/overview.h"
 

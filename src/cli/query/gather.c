@@ -5,15 +5,21 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/view/overview.h"
 #include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "core/facts/facts.h"
 #include "core/report/peer_text.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/proc.h"
+#include "io/sql.h"
+#include "run/cluster/peers.h"
+#include "run/node/context.h"
 #include "run/node/parameters.h"
-#include "run/action/run.h"
 
 enum {
 	CIB_MS = 1500,

@@ -1,7 +1,10 @@
 /* gather.h - asks Pacemaker, the nodes and their servers for an overview. Changes nothing. */
-#ifndef SYSTOLE_CLI_GATHER_H
-#define SYSTOLE_CLI_GATHER_H
+#ifndef SYSTOLE_CLI_QUERY_GATHER_H
+#define SYSTOLE_CLI_QUERY_GATHER_H
 
+#include <stdint.h>
+
+#include "base/error.h"
 #include "cli/view/overview.h"
 #include "run/node/context.h"
 

@@ -4,8 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
 
 static void one_print(const char *path)

@@ -7,19 +7,22 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "core/config/config.h"
-#include "core/setup/setup.h"
-#include "cli/view/refusals.h"
-#include "cli/term/fold.h"
-#include "io/clock.h"
-#include "io/cluster.h"
-#include "io/files.h"
-#include "io/proc.h"
-#include "cli/view/rules.h"
 #include "cli/setup/setup_look.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/setup/setup_wait.h"
+#include "cli/term/fold.h"
+#include "cli/term/prompt.h"
+#include "cli/view/overview.h"
+#include "cli/view/rules.h"
+#include "core/config/credentials.h"
+#include "core/setup/setup.h"
+#include "core/setup/setup_answers.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/files.h"
 
 enum {
 	CIB_MS = 5000,

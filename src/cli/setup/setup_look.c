@@ -3,8 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "cli/setup/setup_nodes.h"
+#include "core/setup/setup.h"
 
 #define REFUSE "refuse() { echo \"$*\" >&2; exit 1; }\n"
 

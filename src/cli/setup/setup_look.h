@@ -1,7 +1,10 @@
 /* setup_look.h - what `systole setup` finds out on the nodes before it changes any. With ssh it looks at all of them, else at this one. */
-#ifndef SYSTOLE_CLI_SETUP_LOOK_H
-#define SYSTOLE_CLI_SETUP_LOOK_H
+#ifndef SYSTOLE_CLI_SETUP_SETUP_LOOK_H
+#define SYSTOLE_CLI_SETUP_SETUP_LOOK_H
 
+#include <stdbool.h>
+
+#include "base/error.h"
 #include "core/setup/setup.h"
 
 /* They can be reached. bare: and a new cluster can be made of them, without the loss of another. */

@@ -8,7 +8,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/setup/setup.h"
+#include "core/setup/setup_answers.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"

@@ -1,7 +1,7 @@
 /* setup_nodes.h - what `systole setup` does on the nodes themselves, over ssh: the file with the passwords, and what they need before pcs can make
  * a cluster of them. */
-#ifndef SYSTOLE_CLI_SETUP_NODES_H
-#define SYSTOLE_CLI_SETUP_NODES_H
+#ifndef SYSTOLE_CLI_SETUP_SETUP_NODES_H
+#define SYSTOLE_CLI_SETUP_SETUP_NODES_H
 
 #include <stdbool.h>
 

@@ -4,8 +4,10 @@
 #include <libxml/xpath.h>
 #include <stdio.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "cli/query/gather.h"
+#include "core/setup/setup.h"
 #include "io/clock.h"
 
 enum {

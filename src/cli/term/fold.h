@@ -1,6 +1,6 @@
 /* fold.h - a sentence in lines that fit on a screen. Pure. */
-#ifndef SYSTOLE_CLI_FOLD_H
-#define SYSTOLE_CLI_FOLD_H
+#ifndef SYSTOLE_CLI_TERM_FOLD_H
+#define SYSTOLE_CLI_TERM_FOLD_H
 
 #define SCREEN_WIDTH 80
 

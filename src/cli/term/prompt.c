@@ -1,9 +1,12 @@
+#include "cli/term/prompt.h"
+
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/str.h"
-#include "cli/view/refusals.h"
+#include "cli/term/fold.h"
 
 bool person_agrees(bool yes)
 {
@@ -22,4 +25,10 @@ bool person_agrees(bool yes)
 		return true;
 	puts("Nothing has changed.");
 	return false;
+}
+
+void line_print(const char *text)
+{
+	_cleanup_free_ char *folded = text_fold(text);
+	puts(folded);
 }

@@ -1,6 +1,9 @@
-#include "cli/commands/backup.h"
+#include "cli/view/backup_source.h"
 
 #include "base/str.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "core/facts/facts.h"
 
 /* It says that nothing is wrong with it. The state that crm_mon shows may be seconds older. */
 static bool in_sync(const struct node_view *node)

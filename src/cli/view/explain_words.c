@@ -1,10 +1,16 @@
+#include "cli/view/explain_words.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "cli/commands/explain.h"
 #include "cli/term/fold.h"
+#include "core/action/decision.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
 
 static const char *const step_words[] = {
     [STEP_NONE] = "nothing is to be done",

@@ -1,10 +1,14 @@
-/* What the overview means, in words. */
+#include "cli/view/judge.h"
+
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "core/config/config.h"
-#include "core/action/decide.h"
 #include "cli/view/overview.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
 
 char *age_text(int64_t since, int64_t now)
 {

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "base/str.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
 
 enum metric {
 	METRIC_QUORUM,

@@ -1,6 +1,6 @@
 /* metrics.h - what `systole` knows, as Prometheus reads it from a file of its node_exporter. Pure. */
-#ifndef SYSTOLE_CLI_METRICS_H
-#define SYSTOLE_CLI_METRICS_H
+#ifndef SYSTOLE_CLI_VIEW_METRICS_H
+#define SYSTOLE_CLI_VIEW_METRICS_H
 
 #include "cli/view/overview.h"
 

@@ -4,7 +4,12 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/action/decide.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "core/config/param.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
 
 #define PACEMAKER_CUTS 128 /* bytes are left of a longer one, up to 2.1.11 and 3.0.1 */
 

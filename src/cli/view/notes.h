@@ -1,6 +1,9 @@
 /* notes.h - what is wrong with whom, and what to type. Pure. */
-#ifndef SYSTOLE_CLI_NOTES_H
-#define SYSTOLE_CLI_NOTES_H
+#ifndef SYSTOLE_CLI_VIEW_NOTES_H
+#define SYSTOLE_CLI_VIEW_NOTES_H
+
+#include <stdbool.h>
+#include <stddef.h>
 
 #include "cli/view/overview.h"
 

@@ -5,9 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 
 /* What the expression finds, seen from this element, as text; NULL for "". The caller frees. */
 static char *text_at(xmlXPathContext *xpath, xmlNode *from, const char *expression)

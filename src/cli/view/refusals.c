@@ -4,9 +4,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
 #include "core/config/config.h"
-#include "core/action/decide.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_join.h"
 
 #define NO_QUORUM "this part of the cluster has no quorum: ask on a node of the other one"
 

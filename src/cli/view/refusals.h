@@ -1,8 +1,12 @@
-/* decisions.h - what only a person may decide: to give up what one node took alone, and to have a node filled again. */
-#ifndef SYSTOLE_CLI_DECISIONS_H
-#define SYSTOLE_CLI_DECISIONS_H
+/* refusals.h - what only a person may decide: to give up what one node took alone, and to have a node filled again. */
+#ifndef SYSTOLE_CLI_VIEW_REFUSALS_H
+#define SYSTOLE_CLI_VIEW_REFUSALS_H
+
+#include <stdbool.h>
 
 #include "cli/view/overview.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 
 /* --- Pure: a sentence that says why it is refused, which the caller frees; or NULL --- */
 
@@ -17,11 +21,5 @@ const struct node_view *record_missed(const struct database *database, const str
 /* Its data is not the primary's, or not there, by any of the things that it says: they arrive one after another. */
 bool node_unfilled(const struct node_view *node);
 char *rebuild_refused(const struct overview *overview, const struct database *database, const struct node_view *node);
-
-/* --- They print, ask, and act. yes: it was said on the command line. Each returns an exit status --- */
-
-bool person_agrees(bool yes);
-int give_up(const struct overview *overview, struct database *database, const char *name, bool yes);
-int rebuild(const struct overview *overview, struct database *database, const char *name, bool yes);
 
 #endif

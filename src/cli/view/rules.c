@@ -8,8 +8,10 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/dialect/dialect.h"
+#include "cli/view/overview.h"
 #include "core/config/metadata.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
 
 /* For whom there is a rule. */
 enum scope {

@@ -1,7 +1,13 @@
-/* Demotion in the safe order: close writes, see that they are closed, cut the sessions that have something under way,
- * and only then touch semi-sync. The idle ones wait for nothing: a monitor cuts them once the address has moved, or the next promotion, for
- * whoever is cut before connects to this server once more. */
+#include "core/action/decide_demote.h"
+
+#include "base/error.h"
 #include "core/action/decide.h"
+#include "core/action/decide_start.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_grey.h"
 
 struct verdict decide_published(const struct config *config, const struct facts *facts)
 {

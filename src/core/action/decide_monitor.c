@@ -1,10 +1,25 @@
 /* Monitor: what the server is, said in one code and one sentence. It mends what is its own to keep (a replica is closed, semi-sync is on,
  * a replica follows the primary) and changes no role. A probe mends nothing. */
-#include "core/action/decide.h"
-
 #include <stdio.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/action/decide.h"
+#include "core/action/decide_demote.h"
+#include "core/action/decide_start.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/election/decide_record.h"
+#include "core/election/decide_score.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_grey.h"
+#include "core/replica/decide_binlogs.h"
+#include "core/replica/decide_follow.h"
+#include "core/replica/decide_join.h"
 
 #define NOT_RECEIVED "the replicas are connected, and have yet to receive what was written without them"
 #define ENDS_MS 10000 /* a killed process whose disk is slow */

@@ -1,11 +1,23 @@
 /* Promotion. The round has run in pre-promote; everything is looked at again here. This is the only decision that opens writes. */
-#include "core/action/decide.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/action/decide.h"
+#include "core/action/decide_demote.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/election/decide_reach.h"
+#include "core/election/decide_record.h"
+#include "core/election/decide_round.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_drain.h"
 
 /* doc/protocol.md, rules 3 and 4: enough sets, and all of them within what this node holds. STEP_NONE: it may be promoted. */
 static struct verdict check_reports(const struct config *config, const struct facts *facts)

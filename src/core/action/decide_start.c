@@ -1,7 +1,17 @@
-/* Start: a running, read-only replica, whatever the node was before. Stop: nothing running, whatever it takes. */
-#include "core/action/decide.h"
+#include "core/action/decide_start.h"
 
-#include "base/str.h"
+#include "base/error.h"
+#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_grey.h"
+#include "core/replica/decide_follow.h"
+#include "core/replica/decide_join.h"
 
 /* A primary without this node. */
 static bool others_can_elect(const struct config *config, const struct facts *facts)

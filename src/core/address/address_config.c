@@ -1,10 +1,14 @@
-/* The parameters of ocf:systole:address: those of IPaddr2, by the same names. */
+#include "core/address/address_config.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/address/address.h"
+#include "core/config/instance.h"
+#include "core/config/param.h"
 
 #define FIELD(f) offsetof(struct address_config, f)
 #define NO_EFFECT " Accepted for the sake of resources that were IPaddr2's; it has no effect here."

@@ -1,4 +1,5 @@
-/* ARP, as RFC 826 and RFC 5227 have it, and the neighbour messages of ICMPv6 (RFC 4861). */
+#include "core/address/neighbour.h"
+
 #include <string.h>
 
 #include "core/address/address.h"

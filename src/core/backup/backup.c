@@ -5,6 +5,9 @@
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
 
 #define FORMAT "1"
 

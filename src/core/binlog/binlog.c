@@ -5,6 +5,7 @@
 #include <zlib.h>
 
 #include "base/str.h"
+#include "core/binlog/gtid.h"
 
 /* MariaDB, sql/log_event.h; MySQL, libbinlogevents. All numbers are little-endian. */
 enum {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/parse.h"
+#include "base/str.h"
 #include "gtid_private.h"
 
 static const struct gtid_algebra *algebra_of(enum gtid_flavour flavour)

@@ -1,6 +1,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/str.h"
+#include "core/binlog/gtid.h"
 #include "gtid_private.h"
 
 static int end_order(const void *a, const void *b)

@@ -1,6 +1,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/str.h"
+#include "core/binlog/gtid.h"
 #include "gtid_private.h"
 
 /* The greatest number that a MySQL server gives or takes is one below the greatest signed 64-bit number (sql/rpl_gtid.h, GNO_END). */

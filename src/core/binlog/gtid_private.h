@@ -2,6 +2,8 @@
 #ifndef SYSTOLE_CORE_GTID_PRIVATE_H
 #define SYSTOLE_CORE_GTID_PRIVATE_H
 
+#include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "base/str.h"

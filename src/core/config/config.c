@@ -5,10 +5,13 @@
 #include <string.h>
 #include <zlib.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
 #include "config.h"
+#include "core/config/instance.h"
 #include "core/config/options.h"
+#include "core/config/param.h"
 
 #define FIELD(f) offsetof(struct config, f)
 

@@ -1,9 +1,11 @@
+#include "core/config/credentials.h"
+
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "core/config/config.h"
 
 #define BLANKS " \t"
 /* Latin 1 has one more, which in UTF-8 is the end of some letters. */

@@ -1,10 +1,12 @@
-/* What Pacemaker says of an instance. */
+#include "core/config/instance.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/config/config.h"
+#include "core/config/param.h"
 
 static uint64_t meta_u64(char *const *env, const char *name, uint64_t fallback)
 {

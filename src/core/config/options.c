@@ -4,8 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/dialect/dialect.h"
 
 enum option_kind {
 	OPTION_LAW = 1, /* fixed by a law: a user's file that says otherwise is an error */

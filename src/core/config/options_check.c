@@ -1,11 +1,14 @@
-/* What the options say of trouble that comes later, when the server runs, or only with a second node. */
-#include "core/config/options.h"
+#include "core/config/options_check.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
 
 /* A slash at the end does not matter. */
 static bool value_same(const char *a, const char *b)

@@ -1,6 +1,7 @@
 #include "core/dialect/dialect.h"
 
 #include "base/str.h"
+#include "core/binlog/gtid.h"
 
 /* Without those that are nobody's client: replication's own threads, the event scheduler, and we. */
 #define SESSIONS_WITH(columns, others)                                                                                     \

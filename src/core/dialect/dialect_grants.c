@@ -1,4 +1,6 @@
-/* What the agent's two accounts may do. */
+#include "core/dialect/dialect_grants.h"
+
+#include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 
 /* An older server than a comment names skips it: in 8.0 SUPER is no longer enough for xtrabackup, nor to cut the sessions of root. */

@@ -1,8 +1,10 @@
-/* The text on both sides of the table of dialects: a server's version is read, and a statement is filled in. */
+#include "core/dialect/dialect_text.h"
+
 #include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 
 static bool number_read(const char **text, unsigned int *ret_number)

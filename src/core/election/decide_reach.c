@@ -1,9 +1,16 @@
-/* Reaching the best: what the voters have reported in this round, compared with what the candidate holds. */
-#include "core/action/decide.h"
+#include "core/election/decide_reach.h"
 
 #include <stdlib.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_drain.h"
 
 /* A leaf that has just become a voter may be seen to report before it is seen to be one, and counted in N. */
 static bool reported(const struct config *config, const struct facts *facts, const struct peer_facts *peer)

@@ -1,12 +1,19 @@
-/* The round in pre-promote (doc/protocol.md, rules 2 to 6): every survivor stops receiving, promises, reports; the candidate reaches the
- * best and applies everything; the others attach to it, before anything is opened. A busy Pacemaker runs the notifications one after the other
- * (its load limit), so each waits for the others only a moment: what could not be done here, promote does, and the others attach after it. */
-#include "core/action/decide.h"
+#include "core/election/decide_round.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/election/decide_reach.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_drain.h"
 
 /* It has promised for this candidate, and its report is to come. */
 static bool takes_part(const struct peer_facts *peer, const char *candidate)

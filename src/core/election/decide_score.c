@@ -1,9 +1,18 @@
-/* The promotion score: advice to Pacemaker, never a role. */
-#include "core/action/decide.h"
+#include "core/election/decide_score.h"
 
 #include <stdio.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/election/decide_reach.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_grey.h"
 
 static enum score none(char reason[static 256], const char *why)
 {

@@ -1,9 +1,16 @@
-/* Before a planned switchover, on the node that is to take over: nothing has been touched yet, and the primary goes on if it is refused. */
-#include "core/action/decide.h"
+#include "core/election/decide_switchover.h"
 
 #include <stdio.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/election/decide_score.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/health/decide_grey.h"
 
 /* It would be fetched, or applied, while nobody can write. */
 #define BEHIND_S (SWITCHOVER_BEHIND_MS / 1000)

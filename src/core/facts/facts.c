@@ -3,8 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/record.h"
 
 static const char *const tri_names[] = {"unknown", "no", "yes", NULL};
 static const char *const preference_names[] = {"unknown", "never", "avoid", "neutral", "prefer", NULL};

@@ -1,10 +1,12 @@
-#include "core/action/decide.h"
+#include "core/facts/verdict.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/facts/record.h"
 
 static const struct {
 	const char *name;
@@ -110,93 +112,9 @@ struct verdict verdict_with(enum condition condition, struct verdict verdict)
 	return verdict;
 }
 
-bool facts_lone(const struct config *config)
+struct verdict verdict_record(const struct record *record, const char *reason)
 {
-	return config->instance.clone_max <= 1;
-}
-
-const struct peer_facts *facts_primary(const struct facts *facts)
-{
-	const struct peer_facts *best = NULL;
-	for (size_t i = 0; i < facts->peer_count; i++) {
-		const struct peer_facts *peer = &facts->peers[i];
-		if (peer->role != ROLE_PRIMARY || (best && peer->epoch <= best->epoch))
-			continue;
-		best = peer;
-	}
-	/* Whoever has promised a higher epoch no longer follows a lower one. */
-	return best && best->epoch >= facts->promised ? best : NULL;
-}
-
-bool facts_source_loops(const struct config *config, const struct facts *facts)
-{
-	const char *name = facts->source;
-	for (size_t hops = 0; name && hops <= facts->peer_count; hops++) {
-		const struct peer_facts *peer = facts_find(facts, name);
-		if (str_equal(name, config->instance.node))
-			return true;
-		name = peer ? peer->source : NULL;
-	}
-	return false;
-}
-
-const struct peer_facts *facts_source(const struct config *config, const struct facts *facts)
-{
-	const struct peer_facts *primary = facts_primary(facts);
-	const char *name = facts_leaf(facts) ? facts->source : NULL;
-	if (!primary || facts_source_loops(config, facts))
-		return primary;
-	for (size_t hops = 0; name && hops < facts->peer_count; hops++) {
-		const struct peer_facts *peer = facts_find(facts, name);
-		if (peer && peer->reads == TRI_YES && (peer->role == ROLE_REPLICA || peer->role == ROLE_LEAF))
-			return peer;
-		name = peer ? peer->source : NULL;
-	}
-	return primary;
-}
-
-bool facts_delays_rightly(const struct facts *facts)
-{
-	if (facts_leaf(facts))
-		return facts->server.delay_s == facts->delay_s;
-	/* A leaf of before, which is to vote. */
-	return facts->server.delay_s == 0 || facts->server.replica_on != TRI_NO || facts_on_site(facts);
-}
-
-bool state_is_diverged(const char *word)
-{
-	return str_equal(word, STATE_DIVERGED) || str_equal(word, STATE_NOT_FILLED);
-}
-
-const char *state_word(const struct facts *facts, const struct verdict *verdict)
-{
-	if (facts->worker == TRI_YES)
-		return "provisioning";
-	switch (verdict->code) {
-	case OCF_RUNNING_PROMOTED:
-		return STATE_PRIMARY;
-	case OCF_DEGRADED_PROMOTED:
-		return facts->record.mode == RECORD_ALONE && facts->server.source_on == TRI_NO ? STATE_ALONE : grey_word(facts);
-	case OCF_SUCCESS:
-		if (facts->server.state != SERVER_UP)
-			return "";
-		return facts_on_site(facts) ? STATE_SECOND : facts_leaf(facts) ? "leaf" : "replica";
-	case OCF_DEGRADED:
-		break;
-	default:
-		return "";
-	}
-	if (verdict->condition == CONDITION_DIVERGED)
-		return STATE_DIVERGED;
-	if (verdict->condition == CONDITION_NOT_FILLED)
-		return STATE_NOT_FILLED;
-	if (facts->server.applier_error)
-		return "broken: replication stopped";
-	if (grey_replica_word(facts))
-		return grey_replica_word(facts);
-	const struct peer_facts *primary = facts_primary(facts);
-	bool never_began = primary && primary->asked == TRI_NO && facts->server.has_source == TRI_NO;
-	if ((facts->disconnected_before == TRI_YES || never_began) && !facts_receives(facts))
-		return "not connected";
-	return facts->server.lagging == TRI_YES ? "catching up" : facts_leaf(facts) ? "leaf" : "replica";
+	struct verdict v = verdict_step(STEP_RECORD, "%s", reason);
+	v.record = *record;
+	return v;
 }

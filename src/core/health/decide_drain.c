@@ -1,8 +1,12 @@
-/* Between an election and the first write stands what the candidate has received and not applied: what holds that up, how long it will take, and
- * whether another node would be there sooner. */
-#include "core/action/decide.h"
+#include "core/health/decide_drain.h"
 
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
 
 /* A large transaction takes longer than that, too: it waits for no lock. */
 #define STILL_MS 500

@@ -1,10 +1,15 @@
-/* Half dead: a server that answers, and ends no commit; a disk that takes no write. Busy is not dead: what a load can look like moves nothing. */
-#include "core/action/decide.h"
+#include "core/health/decide_grey.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
 
 enum {
 	HANGS_MS = 1500,    /* a write that waits so long on a disk that does nothing */

@@ -1,7 +1,9 @@
-/* Binary logs: who has been away fetches what it lacks from them, and is filled by a copy when they are gone. So no server purges them while
- * a member is missing, up to a limit; a replica neither, for it may be the next primary. Beyond the limit, and while all are there, the
- * server does as its options say. */
-#include "core/action/decide.h"
+#include "core/replica/decide_binlogs.h"
+
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
 
 /* What a replica that is connected has yet to read, its source keeps by itself: so it is not missing any more only then. */
 static enum tri member_missing(const struct config *config, const struct facts *facts)

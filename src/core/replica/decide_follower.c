@@ -1,9 +1,13 @@
-/* A server outside of the cluster that is to replicate from the primary, and cannot by the virtual IP: whether it is pointed here. */
-#include "core/action/decide.h"
+#include "core/replica/decide_follower.h"
 
 #include <stdlib.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_join.h"
 
 static bool replicates_here(const struct server_facts *follower, const struct peer_facts *primary)
 {

@@ -1,5 +1,10 @@
-/* Whether a node may serve reads: what the node attribute says that reader addresses and proxies go by. */
-#include "core/action/decide.h"
+#include "core/replica/decide_reads.h"
+
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/health/decide_grey.h"
 
 /* One that was refused has made up half of it before it is taken again: at the threshold it would come and go. */
 static enum tri within(const struct config *config, const struct facts *facts, uint64_t lag_ms)

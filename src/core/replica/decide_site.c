@@ -1,20 +1,14 @@
-/* A second cluster elsewhere has the same data (parameter other_site). While this one has no primary, its nodes replicate from there and
- * acknowledge nothing: so they are as ready for an election as ever, when a ticket or an operator allows one. */
-#include "core/action/decide.h"
+#include "core/replica/decide_site.h"
 
-#include "base/str.h"
-
-bool facts_on_site(const struct facts *facts)
-{
-	const struct server_facts *server = &facts->server;
-	return facts->site.name && server->has_source == TRI_YES && str_equal(server->source_host, facts->site.address) &&
-	       server->source_port == facts->site.port;
-}
-
-bool facts_receives(const struct facts *facts)
-{
-	return facts->server.receiver == THREAD_RUNNING && (facts->record.epoch == facts->promised || facts_on_site(facts));
-}
+#include "base/error.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/replica/decide_join.h"
 
 /* A primary that has died is replaced within seconds, and those are not spent elsewhere. */
 #define OWN_ELECTION_MS 10000

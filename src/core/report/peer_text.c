@@ -2,8 +2,14 @@
 
 #include <string.h>
 
+#include "base/parse.h"
 #include "base/str.h"
-#include "core/action/decide.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/health/decide_grey.h"
 
 static enum role role_now(const struct facts *facts, bool leaves_known)
 {

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/parse.h"
+#include "base/error.h"
 #include "base/str.h"
 #include "core/config/metadata.h"
 #include "core/setup/setup_words.h"

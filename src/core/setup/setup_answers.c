@@ -1,11 +1,14 @@
-/* What people answer, made into what is meant, or refused with the cause. */
+#include "core/setup/setup_answers.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/address/address.h"
 #include "core/config/config.h"
+#include "core/setup/setup.h"
 #include "core/setup/setup_braces.h"
 #include "core/setup/setup_words.h"
 

@@ -1,21 +1,42 @@
 /* The actions as one table. Each is the loop with its decision; what comes before and after stands here. */
-#include "run/action/run.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "core/config/metadata.h"
+#include "core/action/decide.h"
+#include "core/config/instance.h"
+#include "core/config/param.h"
+#include "core/election/decide_record.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/node/contract.h"
+#include "io/proc.h"
+#include "run/action/apply.h"
+#include "run/action/first_start.h"
 #include "run/action/history.h"
+#include "run/action/loop.h"
+#include "run/action/monitor.h"
+#include "run/action/notify.h"
+#include "run/action/run.h"
+#include "run/cluster/publish.h"
+#include "run/cluster/trouble.h"
+#include "run/node/context.h"
+#include "run/node/contract.h"
 #include "run/node/parameters.h"
-#include "run/server/server.h"
+#include "run/observe/observe.h"
+#include "run/server/disk.h"
+#include "run/server/initialise.h"
+#include "run/server/preflight.h"
+#include "run/server/server_options.h"
+#include "run/traffic/hold.h"
+#include "run/traffic/throttle.h"
 
 /* The file that Pacemaker's tools made writes; a quiet monitor says nothing at all. */
 static void outcome_log(const char *action, const struct verdict *verdict)
@@ -25,11 +46,6 @@ static void outcome_log(const char *action, const struct verdict *verdict)
 		log_info("%s: %s", action, verdict->reason);
 	else if (*verdict->reason)
 		log_warning("%s: %s", action, verdict->reason);
-}
-
-struct verdict action_failed(const struct error *err)
-{
-	return verdict_done(err->code ? err->code : OCF_ERR_GENERIC, "%s", err->sentence);
 }
 
 /* This node will not acknowledge any more, and Pacemaker runs nothing on a node without an instance. The primary may be about to go on
@@ -110,42 +126,6 @@ static struct verdict start(struct context *ctx)
 	return verdict;
 }
 
-/* Longer than a copy. */
-#define WORKER_MS (7ull * 86400 * 1000)
-
-int worker_run(struct context *ctx)
-{
-	struct facts facts = {0};
-	uint64_t now = clock_now_ms();
-	ctx->detached = true;
-	ctx->deadline_ms = now + WORKER_MS;
-	ctx->near_ms = ctx->deadline_ms;
-	ctx->patience_ms = now + 20000;
-	ctx->answer_ms = 5000;
-	log_open(ctx->config.instance.resource, "worker", NULL, NULL);
-	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);
-	log_info("worker: %s%s%s", verdict.code == OCF_SUCCESS ? "done" : "ends", *verdict.reason ? ": " : "", verdict.reason);
-	if (verdict.code == OCF_SUCCESS) {
-		struct error err;
-		(void)file_remove(ctx->progress_file, &err);
-		ctx->deadline_ms = clock_now_ms() + 5000;
-		/* From now on this node can report. The score comes last: an election that it begins finds no worker here any more. */
-		facts.detached = TRI_NO;
-		if (publish_state(ctx, &facts, &err))
-			log_warning("node attributes: %s", err.sentence);
-		publish_score(ctx, &facts);
-		/* A promotion may wait for this node, and as long as it does no monitor begins here. */
-		struct verdict said = verdict;
-		if (*said.reason)
-			said.code = OCF_DEGRADED;
-		explain(ctx, &facts, &said);
-	}
-	facts_clear(&facts);
-	context_close(ctx);
-	cluster_close();
-	return verdict.code == OCF_SUCCESS ? 0 : 1;
-}
-
 static struct verdict stop(struct context *ctx)
 {
 	struct error ignored;
@@ -161,15 +141,11 @@ static struct verdict stop(struct context *ctx)
 		parameters_try_anew(ctx);
 		(void)file_remove(ctx->round_file, &ignored);
 		publish_stopped(ctx);
+		if (ctx->config.instance.clustered)
+			first_forget(ctx);
 		linger(ctx);
 	}
 	return verdict;
-}
-
-void sessions_tell(const struct context *ctx)
-{
-	if (ctx->sessions_cut)
-		log_info("%u client sessions were cut", ctx->sessions_cut);
 }
 
 #define SCORE_MS 1000

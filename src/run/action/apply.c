@@ -1,23 +1,45 @@
-/* One effect a step. Whether it took place is for the next look to say. */
-#include "run/action/run.h"
+#include "run/action/apply.h"
 
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/config/config.h"
 #include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
 #include "io/clock.h"
-#include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/binlog/binlogs.h"
+#include "io/sql.h"
 #include "run/action/history.h"
+#include "run/action/worker.h"
+#include "run/binlog/binlogs.h"
+#include "run/binlog/tail.h"
+#include "run/cluster/publish.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/observe/drain.h"
+#include "run/observe/grey.h"
+#include "run/observe/observe_server.h"
+#include "run/provision/aside.h"
+#include "run/provision/donate.h"
+#include "run/provision/files.h"
+#include "run/provision/provision.h"
 #include "run/replication/replication.h"
+#include "run/server/accounts.h"
+#include "run/server/datadir.h"
+#include "run/server/disk.h"
+#include "run/server/hang_report.h"
+#include "run/server/initialise.h"
 #include "run/server/server.h"
+#include "run/traffic/hold.h"
 
 /* Replicas that are connected acknowledge within milliseconds. Where too few are, the mark is written all the same: later it says of
  * which epoch the data are. */
@@ -274,38 +296,6 @@ static int sysvars_apply(struct context *ctx, bool primary, struct error *err)
 	if (!refused)
 		return file_remove(ctx->sysvars_file, err);
 	return dir_make(ctx->run_dir, 0755, 0, 0, err) || file_write(ctx->sysvars_file, refused, 0600, err) ? -1 : 0;
-}
-
-static int worker_main(void *data)
-{
-	return worker_run(data);
-}
-
-static int worker_detach(struct context *ctx, struct error *err)
-{
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || dir_make(ctx->state_dir, 0700, 0, 0, err))
-		return -1;
-	context_disconnect(ctx); /* a connection is not shared with a child */
-	cluster_close();
-	return proc_detach(ctx->worker_marker, ctx->worker_log, worker_main, ctx, err);
-}
-
-int detached_kill(struct context *ctx, const char *marker, struct error *err)
-{
-	struct proc worker;
-	if (proc_marker_read(marker, &worker, err))
-		return -1;
-	if (worker.pid != 0 && proc_signal_group(&worker, 9, err))
-		return -1;
-	if (worker.pid != 0 && !proc_wait_dead(&worker, ctx->deadline_ms))
-		return error_set(err, OCF_ERR_GENERIC, "the detached worker %d does not end", (int)worker.pid);
-	return file_remove(marker, err);
-}
-
-static int worker_kill(struct context *ctx, struct error *err)
-{
-	(void)file_remove(ctx->progress_file, err);
-	return detached_kill(ctx, ctx->worker_marker, err) || detached_kill(ctx, ctx->donor_marker, err) ? -1 : 0;
 }
 
 int apply(struct context *ctx, const struct facts *facts, const struct verdict *verdict, struct error *err)

@@ -1,17 +1,28 @@
-/* The first start of a database. No monitor speaks before data directories and copies are made, and that may take minutes: the mistakes that can
- * be seen without a server are said at once. Nothing here keeps it from starting. */
+#include "run/action/first_start.h"
+
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/config/config.h"
+#include "core/config/credentials.h"
+#include "core/config/options.h"
+#include "core/config/options_check.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/knock.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "run/cluster/instances.h"
+#include "run/cluster/publish.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
-#include "run/action/run.h"
-#include "run/server/server.h"
+#include "run/provision/copy.h"
+#include "run/server/server_options.h"
 
 #define CLUSTER_KEY "/etc/corosync/authkey"
 

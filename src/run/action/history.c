@@ -3,15 +3,25 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/action/decide.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/report/history.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/action/run.h"
-#include "run/server/server.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/binlog/tail.h"
+#include "run/node/context.h"
+#include "run/observe/drain.h"
+#include "run/observe/observe.h"
 
 enum {
 	LOOK_AGAIN_MS = 10,	 /* whether a client has written */

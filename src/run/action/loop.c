@@ -1,11 +1,23 @@
-#include "run/action/run.h"
+#include "run/action/loop.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "core/action/decision.h"
+#include "core/election/decide_record.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/log.h"
+#include "run/action/apply.h"
+#include "run/cluster/publish.h"
+#include "run/cluster/trouble.h"
+#include "run/node/context.h"
+#include "run/observe/observe.h"
 
 #define STARTS_MAX 3
 /* One after the other, in half a minute at least. */
@@ -136,4 +148,15 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 	else
 		facts_clear(&facts);
 	return verdict;
+}
+
+struct verdict action_failed(const struct error *err)
+{
+	return verdict_done(err->code ? err->code : OCF_ERR_GENERIC, "%s", err->sentence);
+}
+
+void sessions_tell(const struct context *ctx)
+{
+	if (ctx->sessions_cut)
+		log_info("%u client sessions were cut", ctx->sessions_cut);
 }

@@ -1,15 +1,31 @@
-/* The notifications that mean something: before a demotion, whether the switchover may be; before a promotion, this node's part in the election;
- * after it, this node's attaching to the new primary. */
+#include "run/action/notify.h"
+
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/action/decide.h"
+#include "core/config/instance.h"
+#include "core/election/decide_round.h"
+#include "core/election/decide_score.h"
+#include "core/election/decide_switchover.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/replica/decide_follow.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/node/context.h"
 #include "run/action/history.h"
+#include "run/action/loop.h"
+#include "run/cluster/publish.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
-#include "run/action/run.h"
+#include "run/observe/observe.h"
+#include "run/server/disk.h"
+#include "run/traffic/throttle.h"
 
 /* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */
 #define SCORE_ARRIVES_MS 300

@@ -6,8 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "core/address/address.h"
+#include "core/address/address_config.h"
 #include "io/clock.h"
 #include "io/log.h"
 #include "io/net.h"

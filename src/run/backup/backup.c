@@ -7,13 +7,28 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "run/backup/backup_clone.h"
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/backup/backup.h"
+#include "core/binlog/gtid.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect_text.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/files.h"
-#include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/backup/backup_clone.h"
+#include "run/node/context.h"
+#include "run/provision/aside.h"
+#include "run/provision/copy.h"
+#include "run/provision/copy_check.h"
+#include "run/provision/donate.h"
+#include "run/provision/dump.h"
+#include "run/provision/files.h"
+#include "run/server/datadir.h"
+#include "run/server/initialise.h"
 
 /* Nothing comes from a backup program that waits for a lock, and from a tape that is being wound. */
 #define SILENT_S "900"
@@ -44,27 +59,6 @@ static char *counted_word(const char *count_path)
 	return blank && blank[1] ? str_dup(blank + 1) : NULL;
 }
 
-/* "binlog_pos = filename 'b.000001', position '759', GTID of the last change '0-3-3'" */
-static struct gtid_set *position_noted(const struct context *ctx, const char *notes, struct error *err)
-{
-	static const char *const names[] = {"xtrabackup_info", "mariadb_backup_info"};
-	static const char before[] = "GTID of the last change '";
-	_cleanup_free_ char *text = NULL;
-	for (size_t i = 0; !text && i < ARRAY_LENGTH(names); i++) {
-		_cleanup_free_ char *path = str_printf("%s/%s", notes, names[i]);
-		if (file_read(path, BACKUP_END_MAX, &text, err))
-			return NULL;
-	}
-	const char *at = text ? strstr(text, before) : NULL;
-	_cleanup_free_ char *position = at ? str_ndup(at + strlen(before), strcspn(at + strlen(before), "'")) : NULL;
-	struct gtid_set *set = gtid_set_parse(ctx->dialect->from.flavour, position);
-	if (set && !gtid_set_empty(set))
-		return set;
-	gtid_set_free(set);
-	error_set(err, OCF_ERR_GENERIC, "the backup program does not say where the copy was taken");
-	return NULL;
-}
-
 static int line_write(int output, const char *line, struct error *err)
 {
 	_cleanup_free_ char *text = str_printf("%s\n", line);
@@ -75,14 +69,6 @@ static int line_write(int output, const char *line, struct error *err)
 		done += n > 0 ? (size_t)n : 0;
 	}
 	return 0;
-}
-
-struct gtid_set *files_read_noted(struct context *ctx, const char *name, const struct proc_helper *writer, struct error *err)
-{
-	_cleanup_free_ char *notes = str_printf("%s/%s", ctx->run_dir, name);
-	if ((path_exists(notes) != PRESENCE_NO && tree_remove(ctx->run_dir, name, err)) || files_read(ctx, notes, writer, err))
-		return NULL;
-	return position_noted(ctx, notes, err);
 }
 
 /* The backup program reads them on the node where they are. */

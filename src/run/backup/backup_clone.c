@@ -1,19 +1,33 @@
 /* A backup of MySQL, where no program reads its files: the server makes a copy beside, and another one starts on that for a moment. So the copy has
  * proved itself, and says where it was taken. */
+#include "run/backup/backup_clone.h"
+
 #include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include "run/backup/backup_clone.h"
-#include "run/backup/backup_place.h"
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
-#include "run/provision/dump_mysql.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/config/credentials.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/backup/backup_place.h"
+#include "run/node/context.h"
+#include "run/provision/copy.h"
+#include "run/provision/copy_check.h"
+#include "run/provision/dump_mysql.h"
+#include "run/provision/files.h"
+#include "run/server/server_options.h"
 
 /* In the directory that is made for it: what it becomes a part of. */
 #define DATA "data"

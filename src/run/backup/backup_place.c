@@ -3,12 +3,15 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/kernel.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "run/node/context.h"
+#include "run/provision/copy.h"
 
 #define NAME ".systole-backup-%s"
 

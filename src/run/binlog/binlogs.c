@@ -2,26 +2,25 @@
 
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/node/room.h"
 #include "run/server/server.h"
+#include "run/server/server_options.h"
 
 enum {
 	LIST_MAX = 4 << 20, /* bytes of the list of files */
 	PURGE_MS = 600000,
 };
-
-void binlogs_note(struct context *ctx, const struct user_options *options)
-{
-	struct error err;
-	_cleanup_free_ char *expiry = binlog_expiry(ctx->dialect, options), *list = binlog_index(&ctx->config, options);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->expiry_file, expiry ? expiry : "", 0600, &err) ||
-	    file_write(ctx->binlog_list_file, list ? list : "", 0600, &err))
-		log_warning("%s", err.sentence);
-}
 
 char *binlogs_directory(const struct context *ctx)
 {

@@ -3,12 +3,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/binlog.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 
 enum {
 	LIST_MAX = 1 << 20, /* bytes of the list of files */

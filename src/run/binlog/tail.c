@@ -1,17 +1,24 @@
-/* What a server that died as the primary had written and nobody acknowledged: found, set aside, and cut off before it starts again. */
-#include "core/binlog/tail.h"
+#include "run/binlog/tail.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
 #include "core/binlog/binlog.h"
+#include "core/binlog/tail.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/server/server.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/server/datadir.h"
+#include "run/server/server_options.h"
 
 enum {
 	LIST_MAX = 1 << 20, /* bytes of the list of binary logs */

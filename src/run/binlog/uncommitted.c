@@ -1,9 +1,14 @@
-/* MariaDB counts a transaction in gtid_binlog_state before it writes it to the binary log, and goes on counting it when that has failed and the
- * transaction was undone; after a shutdown, too (seen with 10.11.19). A replica that went on from there would lack it for ever. */
+#include "run/binlog/uncommitted.h"
+
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 
 /* As the server says it when its applier tries again: only a copy mends that. */
 #define UNCOMMITTED "error 1950: its binary log counts a transaction that could not be written"

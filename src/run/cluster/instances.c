@@ -1,16 +1,18 @@
-/* How many instances there should be, as the CIB says it now: what Pacemaker has told this action may be older, and counts nodes that are never to
- * run one. */
+#include "run/cluster/instances.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/cluster/permanent.h"
 #include "run/node/context.h"
-#include "run/action/run.h"
 
 /* Pacemaker writes its configuration there when it changes. After a promotion clients wait for the processor that the question costs. */
 #define CONFIGURATION "/var/lib/pacemaker/cib/cib.xml"

@@ -1,14 +1,15 @@
-/* Node attributes that an administrator sets for good. They are asked for where the other nodes are looked at, once an action, and
- * remembered in a file: an election does not wait for the CIB. */
+#include "run/cluster/permanent.h"
+
 #include <stdlib.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/context.h"
-#include "run/action/run.h"
 
 #define ASK_MS 2000 /* a CIB manager that hangs does not hold up a monitor */
 

@@ -1,13 +1,16 @@
-/* What an administrator has said of the nodes' part in elections: the node attribute systole-RESOURCE-preference. */
+#include "run/cluster/preference.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/facts/facts.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/cluster/permanent.h"
 #include "run/node/context.h"
-#include "run/action/run.h"
 
 static void take(const struct context *ctx, const char *name, const struct attr_values *values)
 {

@@ -1,14 +1,18 @@
-/* Which nodes are leaves: the node attribute systole-RESOURCE-source says whom one replicates from, and systole-RESOURCE-delay how much later. */
+#include "run/cluster/sources.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/facts/facts.h"
+#include "core/facts/votes.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/cluster/permanent.h"
 #include "run/node/context.h"
-#include "run/action/run.h"
 
 /* Whose names come before this one's. */
 static uint64_t leaves_before(const struct attr_values *values, const char *node)

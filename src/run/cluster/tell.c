@@ -1,12 +1,16 @@
-/* What a recurring monitor tells Pacemaker, and when. */
+#include "run/cluster/tell.h"
+
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 #include "io/files.h"
+#include "run/cluster/publish.h"
 #include "run/node/context.h"
-#include "run/action/run.h"
 
 /* Of two monitors of one role the more frequent one tells what is wrong. */
 enum teller {

@@ -1,14 +1,20 @@
-/* What this node says to whoever asks `systole`: attributes that are in no CIB, so that no change of them makes Pacemaker calculate anew. */
+#include "run/cluster/trouble.h"
+
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/election/decide_score.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/action/run.h"
+#include "io/proc.h"
+#include "run/node/context.h"
 
 /* Every change is written to the log of every node: of one that is in numbers only there is one in this time. */
 #define NUMBERS_MS 30000

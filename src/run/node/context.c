@@ -4,15 +4,27 @@
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
 #include "config.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/config/credentials.h"
+#include "core/config/instance.h"
 #include "core/config/options.h"
+#include "core/config/param.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
 #include "run/system/units.h"
 
 /* Every file and directory of a resource. */
@@ -501,4 +513,16 @@ int context_find_dialect(struct context *ctx, struct error *err)
 				 "parameter binary: %s is version %u.%u.%u: MySQL 5.7.8 or MariaDB 10.5.9 at least is needed",
 				 ctx->config.binary, version.major, version.minor, version.patch);
 	return 0;
+}
+
+int detached_kill(struct context *ctx, const char *marker, struct error *err)
+{
+	struct proc worker;
+	if (proc_marker_read(marker, &worker, err))
+		return -1;
+	if (worker.pid != 0 && proc_signal_group(&worker, 9, err))
+		return -1;
+	if (worker.pid != 0 && !proc_wait_dead(&worker, ctx->deadline_ms))
+		return error_set(err, OCF_ERR_GENERIC, "the detached worker %d does not end", (int)worker.pid);
+	return file_remove(marker, err);
 }

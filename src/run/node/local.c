@@ -3,11 +3,15 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
+#include "run/node/context.h"
 
 static int unreadable(const struct context *ctx, struct error *err)
 {

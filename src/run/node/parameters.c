@@ -4,10 +4,16 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/config/credentials.h"
+#include "core/config/instance.h"
+#include "core/config/param.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/node/context.h"
 
 #define PARAMETERS_MAX 262144
 #define OPTIONS_MAX (1024 * 1024)

@@ -1,11 +1,17 @@
-/* A server that applies what it has received: how far it is, and which sessions hold that up. */
+#include "run/observe/drain.h"
+
 #include <string.h>
 
-#include "base/parse.h"
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/log.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 
 /* The rate of a shorter time says little. */
 #define RATE_MS 250

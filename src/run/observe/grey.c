@@ -1,15 +1,23 @@
-/* From monitor to monitor: whether clients that wait for their writes get on, or a replica's appliers.
- * Nothing is asked for, and nothing kept, while nobody waits. */
+#include "run/observe/grey.h"
+
 #include <stddef.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/health/decide_grey.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/observe/drain.h"
+#include "run/server/disk.h"
 
 enum {
 	LOOK_MS = 500,	     /* two monitors may coincide */

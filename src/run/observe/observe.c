@@ -1,19 +1,33 @@
-#include "run/action/run.h"
+#include "run/observe/observe.h"
 
 #include <stdlib.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/verdict.h"
 #include "core/report/peer_text.h"
+#include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
-#include "io/log.h"
+#include "io/proc.h"
 #include "run/binlog/binlogs.h"
+#include "run/binlog/tail.h"
+#include "run/cluster/instances.h"
+#include "run/cluster/peers.h"
+#include "run/cluster/permanent.h"
+#include "run/cluster/preference.h"
+#include "run/cluster/publish.h"
+#include "run/cluster/sources.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
-#include "run/binlog/relay.h"
-#include "run/server/server.h"
+#include "run/node/room.h"
+#include "run/observe/observe_server.h"
+#include "run/server/datadir.h"
+#include "run/server/disk.h"
 
 static enum tri tri_presence(enum presence presence)
 {

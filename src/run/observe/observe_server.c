@@ -1,29 +1,38 @@
-/* What the local server says of itself, by its process and over SQL. */
-#include "run/action/run.h"
+#include "run/observe/observe_server.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/credentials.h"
 #include "core/config/options.h"
+#include "core/config/options_check.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/health/decide_grey.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
 #include "run/binlog/relay.h"
-#include "run/server/server.h"
+#include "run/binlog/uncommitted.h"
+#include "run/node/context.h"
+#include "run/observe/drain.h"
+#include "run/observe/grey.h"
+#include "run/observe/stall.h"
+#include "run/server/disk.h"
+#include "run/server/idle.h"
 
 static enum tri tri_on(const char *value)
 {
 	bool on;
 	return value && parse_bool(value, &on) ? tri_of(on) : TRI_UNKNOWN;
-}
-
-static uint64_t number_or(const char *text, uint64_t fallback)
-{
-	uint64_t value;
-	return text && parse_u64(text, 0, UINT64_MAX, &value) ? value : fallback;
 }
 
 struct gtid_set *executed_now(struct context *ctx, struct error *err)
@@ -327,65 +336,6 @@ static void observe_user_data(struct context *ctx, struct server_facts *server)
 
 /* Shorter than this, a broken connection says nothing of the process: it may be shutting down. */
 #define SILENCE_MS 1000
-
-/* A server that has not answered for so long has to show for it. One that is full may have clients that do nothing, and one that
- * starts may wait for a lock: they are given longer. */
-#define SILENT_MS 60000
-#define FULL_MS 600000
-/* Threads that wait for each other for ever still look at the clock now and then: on average that is less than this. */
-#define IDLE_PERCENT 2	     /* of one processor */
-#define IDLE_BYTES_PER_MS 16 /* read and written */
-#define TICK_MS 10	     /* of /proc, on every machine */
-
-/* What a server had done when it was first seen not to answer, and when it was last looked at since. */
-struct silence {
-	uint64_t since_ms, last_ms, ticks, bytes;
-};
-
-static void silence_read(const struct context *ctx, const char *server, struct silence *silence)
-{
-	_cleanup_free_ char *text = NULL;
-	struct fields fields = {0};
-	struct error ignored;
-	if (file_read(ctx->silent_file, 256, &text, &ignored) || !text || !fields_parse(text, &fields))
-		return;
-	uint64_t last_ms = number_or(fields_get(&fields, "last_ms"), 0);
-	/* It may have answered others while nobody looked. */
-	if (str_equal(fields_get(&fields, "server"), server) && last_ms <= silence->last_ms && silence->last_ms - last_ms < SILENT_MS) {
-		silence->since_ms = number_or(fields_get(&fields, "since_ms"), silence->since_ms);
-		silence->ticks = number_or(fields_get(&fields, "ticks"), silence->ticks);
-		silence->bytes = number_or(fields_get(&fields, "bytes"), silence->bytes);
-	}
-	fields_clear(&fields);
-}
-
-/* Of a server that does not answer: it has done next to nothing in all the time that it is given. What it did before that does not count. */
-static bool is_idle(const struct context *ctx, const struct proc_usage *usage, uint64_t limit_ms)
-{
-	uint64_t now_ms = clock_now_ms();
-	const struct silence now = {now_ms, now_ms, usage->cpu_ticks, usage->io_bytes};
-	struct silence silence = now;
-	struct error ignored;
-	_cleanup_free_ char *server = str_printf("%d:%llu", (int)ctx->server.pid, (unsigned long long)ctx->server.start_time);
-	silence_read(ctx, server, &silence);
-	uint64_t ms = now_ms - silence.since_ms;
-	bool idle = (now.ticks - silence.ticks) * TICK_MS * 100 < ms * IDLE_PERCENT && now.bytes - silence.bytes < ms * IDLE_BYTES_PER_MS;
-	if (ms >= limit_ms && !idle)
-		silence = now;
-	_cleanup_free_ char *text =
-	    str_printf("server=%s since_ms=%llu last_ms=%llu ticks=%llu bytes=%llu", server, (unsigned long long)silence.since_ms,
-		       (unsigned long long)now_ms, (unsigned long long)silence.ticks, (unsigned long long)silence.bytes);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(ctx->silent_file, text, 0600, &ignored);
-	return ms >= limit_ms && idle;
-}
-
-bool server_is_idle(const struct context *ctx)
-{
-	struct proc_usage usage;
-	struct error ignored;
-	return proc_usage(&ctx->server, &usage, &ignored) == 0 && is_idle(ctx, &usage, FULL_MS);
-}
 
 /* It does not answer. A process that uses processor or disk meanwhile is busy; one that does nothing at all is frozen. */
 static enum server_state state_without_answer(const struct context *ctx, const struct proc_usage *before, uint64_t since_ms)

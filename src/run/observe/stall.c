@@ -1,13 +1,17 @@
-/* From monitor to monitor: whether commits that wait are acknowledged. A replica whose node has died, or whose network is cut, stays connected in the
- * eyes of the server for minutes. One that receives a commit of a gigabyte acknowledges nothing for as long, and is there. */
+#include "run/observe/stall.h"
+
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 
 enum {
 	STUCK_MS = 2500,       /* a disk that hesitates is no reason to go on without it */

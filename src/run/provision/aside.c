@@ -1,20 +1,38 @@
-/* What is set aside before data is given up, and what becomes of it. */
-#include <fcntl.h>
-#include <signal.h>
+#include "run/provision/aside.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "run/provision/aside_binlogs.h"
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
 #include "core/binlog/binlog.h"
+#include "core/binlog/gtid.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_join.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/binlog/tail.h"
+#include "run/cluster/publish.h"
+#include "run/node/context.h"
+#include "run/node/room.h"
+#include "run/observe/observe.h"
+#include "run/observe/observe_server.h"
+#include "run/provision/aside_binlogs.h"
+#include "run/provision/copy.h"
 #include "run/replication/replication.h"
+#include "run/server/datadir.h"
+#include "run/server/server.h"
+#include "run/server/server_options.h"
 
 enum {
 	FILES_MAX = 100000,  /* binary logs that are searched */
@@ -22,92 +40,6 @@ enum {
 	SHUTDOWN_MS = 10000, /* then the server is killed */
 	AGAIN_MS = 600000,   /* what could not be removed */
 };
-
-void stamp_unused(const char *before, char ret[static 17])
-{
-	/* A clock that was set back comes by the same second again, and what was put aside in it must not be mixed with this, nor replaced. */
-	for (;; clock_pause_ms(100)) {
-		clock_stamp(ret);
-		_cleanup_free_ char *path = str_printf("%s%s", before, ret);
-		if (path_exists(path) != PRESENCE_YES)
-			return;
-	}
-}
-
-/* For the sentence, and so that it ends: whatever it is that is wrong each time, another copy does not mend it. */
-static int replacement_count(struct context *ctx, struct error *err)
-{
-	_cleanup_free_ char *before = NULL, *now = NULL;
-	uint64_t count = 0;
-	if (file_read(ctx->replaced_file, 32, &before, err))
-		return -1;
-	if (before)
-		(void)parse_u64(before, 0, UINT32_MAX, &count);
-	now = str_printf("%llu", (unsigned long long)count + 1);
-	return dir_make(ctx->state_dir, 0700, 0, 0, err) || file_write_durably(ctx->replaced_file, now, 0600, err) ? -1 : 0;
-}
-
-int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err)
-{
-	int above = -1;
-	if (dir_enter_made(datadir, directory, false, &above, err))
-		return -1;
-	int rc = dir_enter_made(above, stamp, true, ret_fd, err);
-	close(above);
-	return rc;
-}
-
-int datadir_set_aside(struct context *ctx, const char *directory, struct error *err)
-{
-	char stamp[17];
-	int lock = -1, datadir = -1, aside = -1;
-	/* Who removes what was set aside before would remove this, too. */
-	if (detached_kill(ctx, ctx->dropping_marker, err) || datadir_lock(ctx, &lock, err))
-		return -1;
-	_cleanup_free_ char *before = str_printf("%s/%s/", ctx->config.datadir, directory);
-	stamp_unused(before, stamp);
-	/* The notes first. One says that there may be something to be removed, the other that what is here may no longer be all of it. */
-	_cleanup_free_ char *leaving = str_printf(FILLING_LEAVING "%s\n", directory), *place = str_printf("%s/%s", directory, stamp),
-			    *marked = NULL;
-	bool lasts = !str_equal(directory, OWN_UNFINISHED);
-	int rc = dir_open(ctx->config.datadir, &datadir, err) || file_read(ctx->filling_marker, 64, &marked, err) ||
-			 (lasts && (replacement_count(ctx, err) || file_write_durably(ctx->aside_file, "", 0600, err))) ||
-			 file_write_durably(ctx->filling_marker, leaving, 0600, err) || aside_make(datadir, directory, stamp, &aside, err)
-		     ? -1
-		     : 0;
-	if (rc == 0) {
-		log_warning("sets the data of %s aside, in %s", ctx->config.datadir, place);
-		rc = entries_move(datadir, aside, err);
-		close(aside);
-		/* It is empty: all of the data is where it was, and is what it was. */
-		if (rc && unlinkat(datadir, place, AT_REMOVEDIR) == 0)
-			(void)(marked ? file_write_durably(ctx->filling_marker, marked, 0600, NULL)
-				      : file_remove(ctx->filling_marker, NULL));
-	}
-	if (rc)
-		error_wrap(err, "the data of %s is not set aside", ctx->config.datadir);
-	if (rc == 0)
-		rc = dir_sync_all(ctx->config.datadir, err);
-	if (rc == 0)
-		rc = file_remove(ctx->filling_marker, err);
-	close(datadir);
-	close(lock);
-	return rc;
-}
-
-bool filling_says(const struct context *ctx, const char *what)
-{
-	_cleanup_free_ char *text = NULL;
-	struct error ignored;
-	return file_read(ctx->filling_marker, 64, &text, &ignored) == 0 && str_equal(text, what);
-}
-
-const char *aside_begun(const struct context *ctx)
-{
-	if (filling_says(ctx, FILLING_LEAVING OWN_UNFINISHED "\n"))
-		return OWN_UNFINISHED;
-	return filling_says(ctx, FILLING_LEAVING OWN_REPLACED "\n") ? OWN_REPLACED : OWN_DAMAGED;
-}
 
 /* The detached process of STEP_DROP_ASIDE. Destructive: removes what copies have replaced. */
 static int asides_remove(void *data)

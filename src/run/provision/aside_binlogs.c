@@ -4,10 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/config/options.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/node/context.h"
+#include "run/server/datadir.h"
+#include "run/server/initialise.h"
+#include "run/server/server_options.h"
 
 /* Several resources may have their logs in one directory. */
 #define ASIDE OWN_REPLACED "-%s"

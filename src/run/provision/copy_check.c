@@ -1,14 +1,18 @@
-/* A copy is complete, or it is refused by name before anything is given away. What each way of copying would lose is asked of the donor. An
- * account that an older version has made is not shown the tables of MySQL, nor is the administration's: then it is seen in what CLONE has made. */
+#include "run/provision/copy_check.h"
+
 #include <errno.h>
 #include <fts.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
-#include "io/files.h"
-#include "io/log.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/provision/dump.h"
 
 enum {
 	ANSWER_MS = 600000, /* MariaDB opens every table for it */

@@ -1,37 +1,30 @@
-/* A copy of files, as the donor sees it, and what both sides agree upon. */
+#include "run/provision/donate.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/backup/backup.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/provision/copy.h"
+#include "run/provision/reader.h"
 
 enum {
 	ORDER_MS = 15000,  /* until the order's attribute is seen, after its lock was */
 	LINGER_MS = 60000, /* how it ended is left for the other to read */
 };
-
-const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct error *err)
-{
-	static const struct copy_programs known[] = {
-	    {GTID_FLAVOUR_MARIADB, "/usr/bin/mariadb-backup", "/usr/bin/mbstream"},
-	    {GTID_FLAVOUR_MARIADB, "/usr/bin/mariabackup", "/usr/bin/mbstream"},
-	    {GTID_FLAVOUR_MYSQL, "/usr/bin/xtrabackup", "/usr/bin/xbstream"},
-	};
-	for (size_t i = 0; i < ARRAY_LENGTH(known); i++)
-		if (known[i].flavour == flavour && path_exists(known[i].backup) == PRESENCE_YES &&
-		    path_exists(known[i].extract) == PRESENCE_YES)
-			return &known[i];
-	error_set(err, OCF_ERR_INSTALLED, "%s are not installed",
-		  flavour == GTID_FLAVOUR_MARIADB ? "mariadb-backup and mbstream" : "xtrabackup and xbstream");
-	return NULL;
-}
 
 char *copy_attr_name(const struct context *ctx, const char *side)
 {
@@ -110,93 +103,6 @@ static int answer(struct context *ctx, const char *attempt, const char *state, c
 			    *text = str_printf("attempt=%s state=%s key=%s %s=%s", attempt, state, key,
 					       str_equal(state, "done") ? "position" : "reason", value);
 	return cluster_attr_set(name, text, ATTR_PRIVATE, clock_now_ms() + 5000, err);
-}
-
-/* The option file of the server comes first, for what its files look like; then who asks. */
-static char *backup_secret(const struct context *ctx)
-{
-	const struct account *account = &ctx->credentials.administration;
-	_cleanup_free_ char *first = str_printf("!include %s\n" ANY_SERVER, ctx->config.config);
-	return option_file(first, account->user ? account->user : "root", account->user ? account->password : "");
-}
-
-/* MariaDB's program holds up commits while it copies the last of the redo log. When that was overwritten before, it waits for ever. */
-#define STUCK_MS 30000
-#define SAID_BYTES 16384 /* what it tells of its waiting */
-
-struct held_up {
-	struct context *ctx;
-	char *patience;
-	uint64_t given, since_ms;
-};
-
-static int backup_watch(void *data, const struct proc *backup, struct error *err)
-{
-	struct held_up *held = data;
-	struct proc_usage usage;
-	struct sql_rows rows = {0};
-	struct error ignored;
-	uint64_t waiters = 0, now = clock_now_ms();
-	if (proc_usage(backup, &usage, &ignored))
-		return 0;
-	if (!held->since_ms || usage.given_bytes - held->given > SAID_BYTES) {
-		held->given = usage.given_bytes;
-		held->since_ms = now;
-	}
-	if (now - held->since_ms < STUCK_MS)
-		return 0;
-	if (context_connect(held->ctx, now + 3000, &ignored) == SQL_OK &&
-	    context_query(held->ctx, held->ctx->sql, STATEMENT_COPY_WAITERS, &rows, &ignored, "ms", held->patience, NULL) == SQL_OK &&
-	    rows.rows)
-		(void)parse_u64(sql_value(&rows, 0, "waiters"), 0, UINT64_MAX, &waiters);
-	sql_rows_clear(&rows);
-	return waiters
-		   ? error_set(err, OCF_ERR_GENERIC,
-			       "writes waited for the backup's lock, and it copied nothing for %d s: it may have lost the redo log. Give "
-			       "innodb_log_file_size more, or copy while less is written",
-			       STUCK_MS / 1000)
-		   : 0;
-}
-
-int files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
-{
-	const struct copy_programs *programs = copy_programs_find(ctx->dialect->from.flavour, err);
-	if (!programs)
-		return -1;
-	const char *user = ctx->credentials.administration.user;
-	/* As root it would follow a link in the data directory to any file. But as the database's root only root comes in. */
-	_cleanup_free_ char *relayed = !user || str_equal(user, "root") ? str_printf("%s/relay-%d", ctx->run_dir, (int)getpid()) : NULL;
-	_cleanup_free_ char *socket = str_printf("--socket=%s", relayed ? relayed : ctx->config.socket),
-			    *data = str_printf("--datadir=%s", ctx->config.datadir), *target = str_printf("--target-dir=%s", ctx->run_dir),
-			    *extra = notes ? str_printf("--extra-lsndir=%s", notes) : NULL;
-	uid_t uid;
-	gid_t gid;
-	int relay = -1;
-	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || (notes && dir_make(notes, 0700, uid, gid, err)) ||
-	    (relayed && (relay = proc_relay(relayed, ctx->config.socket, uid, err)) < 0))
-		return -1;
-	char *secret = backup_secret(ctx);
-	char *const from[] = {(char *)programs->backup,
-			      (char *)"--defaults-file=@SECRET@",
-			      (char *)"--backup",
-			      (char *)"--stream=xbstream",
-			      socket,
-			      data,
-			      target,
-			      extra,
-			      NULL};
-	_cleanup_free_ char *patience = str_printf("%d", STUCK_MS);
-	struct held_up held = {.ctx = ctx, .patience = patience};
-	const struct proc_helper reader = {
-	    .argv = from, .input = -1, .uid = uid, .gid = gid, .secret = secret, .watch = backup_watch, .data = &held};
-	int rc = proc_help_pipe(&reader, writer, clock_now_ms() + COPY_DEADLINE_MS, err);
-	if (relayed) {
-		close(relay);
-		(void)file_remove(relayed, NULL);
-	}
-	explicit_bzero(secret, strlen(secret));
-	free(secret);
-	return rc;
 }
 
 /* *ret_position: where the copy was taken, for one that is to be a backup. */
@@ -322,4 +228,33 @@ int donate(struct context *ctx, struct error *err)
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
 	return proc_detach(ctx->donor_marker, ctx->worker_log, donor_main, ctx, err);
+}
+
+/* "binlog_pos = filename 'b.000001', position '759', GTID of the last change '0-3-3'" */
+static struct gtid_set *position_noted(const struct context *ctx, const char *notes, struct error *err)
+{
+	static const char *const names[] = {"xtrabackup_info", "mariadb_backup_info"};
+	static const char before[] = "GTID of the last change '";
+	_cleanup_free_ char *text = NULL;
+	for (size_t i = 0; !text && i < ARRAY_LENGTH(names); i++) {
+		_cleanup_free_ char *path = str_printf("%s/%s", notes, names[i]);
+		if (file_read(path, BACKUP_END_MAX, &text, err))
+			return NULL;
+	}
+	const char *at = text ? strstr(text, before) : NULL;
+	_cleanup_free_ char *position = at ? str_ndup(at + strlen(before), strcspn(at + strlen(before), "'")) : NULL;
+	struct gtid_set *set = gtid_set_parse(ctx->dialect->from.flavour, position);
+	if (set && !gtid_set_empty(set))
+		return set;
+	gtid_set_free(set);
+	error_set(err, OCF_ERR_GENERIC, "the backup program does not say where the copy was taken");
+	return NULL;
+}
+
+struct gtid_set *files_read_noted(struct context *ctx, const char *name, const struct proc_helper *writer, struct error *err)
+{
+	_cleanup_free_ char *notes = str_printf("%s/%s", ctx->run_dir, name);
+	if ((path_exists(notes) != PRESENCE_NO && tree_remove(ctx->run_dir, name, err)) || files_read(ctx, notes, writer, err))
+		return NULL;
+	return position_noted(ctx, notes, err);
 }

@@ -1,14 +1,23 @@
-/* A copy as statements: slower than one of files, and no more is needed than the client programs. MariaDB, and MySQL 5.7 by dump_mysql.c. */
+#include "run/provision/dump.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
-#include "run/provision/dump_mysql.h"
+#include "core/binlog/gtid.h"
+#include "core/config/credentials.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/files.h"
-#include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/provision/copy.h"
+#include "run/provision/dump_mysql.h"
+#include "run/server/datadir.h"
 
 /* The client programs of MariaDB stand in one directory. */
 static int dump_programs(char **ret_dump, char **ret_client, struct error *err)

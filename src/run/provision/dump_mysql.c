@@ -5,10 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/config/credentials.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/provision/copy.h"
 
 enum {
 	CONNECT_MS = 10000,

@@ -1,17 +1,29 @@
-/* A copy of files, as the one who is filled sees it. The donor's monitor sees that it is wanted (a lock in the donor's server, which nothing
- * but our session holds), and starts donate.c there. Both sides tell each other in private attributes what the channel needs. */
+#include "run/provision/files.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/provision/aside.h"
+#include "run/provision/copy.h"
+#include "run/provision/donate.h"
+#include "run/server/datadir.h"
 
 enum {
 	DONOR_MS = 90000, /* until the donor's next monitor has seen it; none runs while it is being promoted */

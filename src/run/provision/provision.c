@@ -1,48 +1,37 @@
-/* Filling a node from a peer. Runs in the detached worker; every step leaves something from which the next attempt goes on: the worker's
- * loop looks again and decides again. What only this node has is set aside first, and its data is kept until the copy has proved itself. */
-#include <stdarg.h>
+#include "run/provision/provision.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/statvfs.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/config/credentials.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/votes.h"
+#include "core/replica/decide_join.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/node/room.h"
+#include "run/provision/aside.h"
+#include "run/provision/copy.h"
+#include "run/provision/copy_check.h"
+#include "run/provision/donate.h"
+#include "run/provision/dump.h"
+#include "run/provision/files.h"
+#include "run/server/datadir.h"
 
 #define LITTLE (64ull << 20) /* bytes */
 #define CURRENT_TRIES 5
-
-void copy_progress(const struct context *ctx, uint64_t bytes, const char *fmt, ...)
-{
-	struct error ignored;
-	char text[256];
-	va_list args;
-	va_start(args, fmt);
-	vsnprintf(text, sizeof(text), fmt, args);
-	va_end(args);
-	_cleanup_free_ char *all = str_printf("%llu %s", (unsigned long long)bytes, text);
-	(void)file_remove(ctx->count_file, &ignored);
-	(void)file_write(ctx->progress_file, all, 0600, &ignored);
-	log_info("provisioning: %s", text);
-}
-
-char *option_file(const char *first, const char *user, const char *password)
-{
-	struct strbuf text = {0};
-	strbuf_addf(&text, "%s[client]\nuser=\"%s\"\npassword=\"", first, user);
-	for (const char *c = password ? password : ""; *c; c++) {
-		if (*c == '"' || *c == '\\')
-			strbuf_add(&text, "\\");
-		strbuf_addn(&text, c, 1);
-	}
-	strbuf_add(&text, "\"\n");
-	return strbuf_take(&text);
-}
 
 static uint64_t number_of(const struct sql_rows *rows, const char *column)
 {
@@ -91,43 +80,6 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 	}
 	(void)is_current(ctx, primary, primary->position, ret_bytes);
 	return primary;
-}
-
-int space_check(const char *dir, uint64_t bytes, const char *what, struct error *err)
-{
-	struct statvfs fs;
-	if (statvfs(dir, &fs))
-		return error_set(err, OCF_ERR_GENERIC, "how much room is left in %s is not known", dir);
-	uint64_t needed = bytes ? bytes + bytes / 20 + (64ull << 20) : 0, free_bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
-	if (needed <= free_bytes)
-		return 0;
-	return error_set(err, OCF_ERR_GENERIC, "%s needs %llu MB, and %llu MB are free in %s", what, (unsigned long long)(needed >> 20),
-			 (unsigned long long)(free_bytes >> 20), dir);
-}
-
-#define ROOM_LEAST (16ull << 20) /* bytes */
-
-int room_check(const char *dir, struct error *err)
-{
-	struct statvfs fs;
-	if (statvfs(dir, &fs) || (uint64_t)fs.f_bavail * fs.f_frsize >= ROOM_LEAST)
-		return 0;
-	return error_set(err, OCF_ERR_GENERIC, "the disk of %s is full: free some space", dir);
-}
-
-/* A large disk has room for days when it is nine tenths full. */
-#define ROOM_AMPLE (20ull << 30)
-
-int room_foresee(const char *dir, struct error *err)
-{
-	struct statvfs fs;
-	if (statvfs(dir, &fs) || !fs.f_blocks)
-		return 0;
-	uint64_t free_bytes = (uint64_t)fs.f_bavail * fs.f_frsize, percent = (fs.f_blocks - fs.f_bavail) * 100 / fs.f_blocks;
-	if (percent < 90 || free_bytes >= ROOM_AMPLE)
-		return 0;
-	return error_set(err, OCF_ERR_GENERIC, "the disk of %s is %llu %% full: %llu MB are left. Free some space", dir,
-			 (unsigned long long)percent, (unsigned long long)(free_bytes >> 20));
 }
 
 static int clone_limit(struct context *ctx, struct error *err)

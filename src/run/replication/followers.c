@@ -1,17 +1,25 @@
-/* The parameter followers: servers outside of the cluster that the primary points to itself. The promoted monitor begins a detached process
- * for each of them, so none is waited for, and none waits for another. How it ended is in a file, after the primary's epoch and state: one
- * that is new looks at once, and so does one that is well again, for what it saw before may have been its own fault. */
-#include "run/action/run.h"
+#include "run/replication/followers.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_follower.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/cluster/peers.h"
+#include "run/cluster/permanent.h"
 #include "run/node/context.h"
+#include "run/observe/observe_server.h"
 
 #define AGAIN_MS 15000	  /* between two looks at one that is well, or not */
 #define ANSWER_MS 10000	  /* a statement on one; STOP REPLICA may take some seconds */

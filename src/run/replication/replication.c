@@ -4,13 +4,24 @@
 #include <semaphore.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/credentials.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/votes.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/node/local.h"
+#include "io/proc.h"
+#include "io/sql.h"
 #include "run/binlog/relay.h"
-#include "run/action/run.h"
+#include "run/binlog/uncommitted.h"
+#include "run/node/context.h"
+#include "run/node/local.h"
+#include "run/observe/observe_server.h"
 
 struct impatience {
 	const struct proc *server;

@@ -1,11 +1,17 @@
-/* The accounts of the credentials file and the table of marks, which the very first promotion creates. */
-#include "run/action/run.h"
+#include "run/server/accounts.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/config/credentials.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_grants.h"
+#include "core/facts/facts.h"
 #include "io/log.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 
 /* MariaDB writes CREATE USER into the binary log as it stands: it gets the hash. MySQL does that itself. */
 static char *password_hash(struct context *ctx, const struct account *account, struct error *err)

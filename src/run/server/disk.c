@@ -1,20 +1,25 @@
-/* A small write to the disks of the server, tried by a process that nobody waits for: it hangs for as long as the disk does, and then that is the
- * answer. */
-#include "io/disk.h"
+#include "run/server/disk.h"
 
 #include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/health/decide_grey.h"
 #include "io/clock.h"
+#include "io/disk.h"
 #include "io/files.h"
 #include "io/kernel.h"
 #include "io/proc.h"
-#include "run/action/run.h"
-#include "run/server/server.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/node/room.h"
 
 enum {
 	FRESH_MS = 15000, /* an older answer says nothing of now */

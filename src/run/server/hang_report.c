@@ -1,5 +1,5 @@
-/* What a server was doing that hangs and is about to be killed: kept for the morning after, by a process for which nobody waits long. It may hang as
- * well, on the same disk. No statement of a client's is in it, for that may have a password. */
+#include "run/server/hang_report.h"
+
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -10,13 +10,16 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/kernel.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 
 enum {
 	KEPT = 5,

@@ -1,73 +1,24 @@
-/* The beginning of a data directory. What is not whole yet is made in a directory of its own, and moved into place once it is: of what stands in
- * the data directory itself nothing is ever deleted, for somebody may have restored a backup there since. */
+#include "run/server/initialise.h"
+
 #include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/binlog/gtid.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-
-static char *in_datadir(const struct context *ctx, const char *name)
-{
-	return str_printf("%s/%s", ctx->config.datadir, name);
-}
-
-static bool is_there(const struct context *ctx, const char *name)
-{
-	_cleanup_free_ char *path = in_datadir(ctx, name);
-	return path_exists(path) == PRESENCE_YES;
-}
-
-void datadir_note(struct context *ctx)
-{
-	_cleanup_free_ char *identity = path_identity(ctx->config.datadir);
-	str_set(&ctx->datadir_seen, identity);
-}
-
-static int datadir_is_as_noted(const struct context *ctx, struct error *err)
-{
-	_cleanup_free_ char *identity = path_identity(ctx->config.datadir);
-	if (!ctx->datadir_seen || str_equal(identity, ctx->datadir_seen))
-		return 0;
-	return error_set(err, OCF_ERR_GENERIC, "a disk was mounted on %s meanwhile, or taken from there", ctx->config.datadir);
-}
-
-int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err)
-{
-	_cleanup_free_ char *identity = path_identity(ctx->config.datadir), *path = str_printf("%s/../.lock-%s", ctx->run_dir, identity);
-	struct proc server = {0};
-	int lock = -1;
-	if (datadir_is_as_noted(ctx, err) || dir_make(ctx->run_dir, 0755, 0, 0, err))
-		return -1;
-	if (proc_lock(path, &lock, err))
-		return error_wrap(err, "another server or another resource uses %s", ctx->config.datadir);
-	/* Whoever has started it: it has not asked for our lock. */
-	if (proc_find_server(ctx->config.datadir, &server, err) == 0 && server.pid == 0) {
-		*ret_lock = lock;
-		return 0;
-	}
-	close(lock);
-	return server.pid ? error_set(err, OCF_ERR_GENERIC, "the server process %d works in %s", (int)server.pid, ctx->config.datadir) : -1;
-}
-
-bool datadir_unfinished(const struct context *ctx)
-{
-	bool begun = is_there(ctx, OWN_UNFINISHED) || is_there(ctx, OWN_INITIALISED);
-	return (begun && !is_there(ctx, DATADIR_HEART)) || path_exists(ctx->init_marker) == PRESENCE_YES;
-}
-
-void datadir_tidy(const struct context *ctx)
-{
-	static const char *const names[] = {OWN_UNFINISHED, OWN_INITIALISED};
-	struct error err;
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
-		if (is_there(ctx, names[i]) && tree_remove(ctx->config.datadir, names[i], &err))
-			log_warning("%s", err.sentence);
-}
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/server/datadir.h"
+#include "run/server/preflight.h"
+#include "run/server/server_options.h"
 
 /* A schema that no initialisation makes; NULL: there is none. The caller frees. */
 static char *schema_find(const struct context *ctx)
@@ -236,7 +187,7 @@ int old_binlogs_unlist(struct context *ctx, struct error *err)
 int unfinished_make(const struct context *ctx, uid_t uid, gid_t gid, struct error *err)
 {
 	int datadir = -1, dir = -1;
-	if (is_there(ctx, OWN_UNFINISHED) && tree_remove(ctx->config.datadir, OWN_UNFINISHED, err))
+	if (datadir_has(ctx, OWN_UNFINISHED) && tree_remove(ctx->config.datadir, OWN_UNFINISHED, err))
 		return -1;
 	if (dir_open(ctx->config.datadir, &datadir, err))
 		return -1;
@@ -297,7 +248,7 @@ int server_initialise(struct context *ctx, struct error *err)
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || server_directories(ctx, uid, gid, err) ||
 	    context_find_dialect(ctx, err) || data_elsewhere(ctx, err) || old_mark_judge(ctx, err) || datadir_lock(ctx, &lock, err))
 		return -1;
-	int rc = is_there(ctx, OWN_INITIALISED) ? 0 : initialise_beside(ctx, lock, uid, gid, err);
+	int rc = datadir_has(ctx, OWN_INITIALISED) ? 0 : initialise_beside(ctx, lock, uid, gid, err);
 	if (rc == 0)
 		rc = initialised_place(ctx, err);
 	close(lock);

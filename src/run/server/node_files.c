@@ -1,5 +1,5 @@
-/* What a node's data directory has that is the node's own, and no part of the data: certificates and keys, and values of SET PERSIST. A copy
- * replaces the data, and these come back from what was set aside. */
+#include "run/server/node_files.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -7,10 +7,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error.h"
 #include "base/str.h"
+#include "core/config/options.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/server/server.h"
+#include "run/node/context.h"
 
 #define PERSISTED "mysqld-auto.cnf"
 

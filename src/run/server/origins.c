@@ -1,12 +1,14 @@
-/* In which file an option stands, for sentences. What the options are only the server says: nothing but a name in a sentence rests on this. */
+#include "run/server/origins.h"
+
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
 #include "io/files.h"
-#include "run/server/server.h"
 
 enum {
 	FILES_MAX = 100, /* they may include each other */

@@ -1,14 +1,20 @@
-/* What can be known before a server is started: for validate-all and `systole check`. Nothing here keeps a server from starting that would. */
-#include "run/server/server.h"
+#include "run/server/preflight.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
-#include "run/provision/copy.h"
+#include "core/config/config.h"
+#include "core/config/credentials.h"
+#include "core/config/options.h"
+#include "core/config/options_check.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/proc.h"
+#include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/server/server_options.h"
 #include "run/system/units.h"
 
 int supervisor_foresee(struct context *ctx, struct error *err)

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
 
 /* Options that name what the server only reads. */
 #define READ "basedir plugin_dir lc_messages_dir character_sets_dir init_file file_key_management_filename"

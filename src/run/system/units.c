@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/str.h"
+#include "core/config/config.h"
 #include "io/files.h"
 
 /* Of files with one name the first counts. A mask is a link in the first directory, so a unit whose file is there can only be disabled. */

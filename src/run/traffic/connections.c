@@ -1,11 +1,15 @@
-/* Commits that wait for an acknowledgement hold their clients' connections, and a client that gives up and comes again takes another one. When
- * all are taken, the replicas that would end the waiting cannot connect: so there are some more until they have. */
-#include "run/action/run.h"
+#include "run/traffic/connections.h"
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/sql.h"
+#include "run/cluster/permanent.h"
+#include "run/node/context.h"
 
 enum {
 	SPARE = 20,    /* always free: replicas and their agents come within a second or two */

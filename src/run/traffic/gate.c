@@ -1,11 +1,15 @@
-/* MariaDB ends the wait of a group of commits as soon as another transaction wants one of its rows. Then writes wait before they have any:
- * at a gate, which is a request for the global read lock that is never granted, for a second session of ours stands in its way.
- * So no table is flushed, nobody who reads notices, and it is the server that opens the gate again, whatever becomes of this process. */
+#include "run/traffic/gate.h"
+
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/config/config.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/log.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/node/context.h"
 
 enum {
 	LEAST_US = 4000, /* a shorter wait costs more than it does */

@@ -1,9 +1,14 @@
-/* MySQL's appliers commit as each gets ready, in groups that are smaller than the primary's: with the same disk a replica does less. On one that
- * is behind they wait a moment for each other. Not when they work one after the other: then that moment would be lost each time. */
+#include "run/traffic/group_commit.h"
+
+#include "base/error.h"
 #include "base/parse.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/cluster/permanent.h"
+#include "run/node/context.h"
 
 enum {
 	BEHIND_LEAST = 100, /* transactions */

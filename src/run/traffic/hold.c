@@ -1,13 +1,15 @@
-/* Clients that connect for each request see a switchover as a pause: before writes are closed, whoever wants a new connection to an address that
- * goes with the primary is not answered, and tries again, until the address has moved. Those that are connected end what they have begun. */
+#include "run/traffic/hold.h"
+
 #include <errno.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/action/run.h"
+#include "io/proc.h"
+#include "run/node/context.h"
 
 enum {
 	HELD_MS = 10000,  /* longer than the address takes, also on a busy machine */

@@ -1,17 +1,26 @@
-/* The parameter max_backlog: commits of a primary wait a little longer for each other while all its replicas fall behind, or the one
- * that is to take over has yet to catch up. */
-#include "core/health/throttle.h"
+#include "run/traffic/throttle.h"
 
 #include <stdlib.h>
 
+#include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/health/throttle.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/action/run.h"
+#include "io/sql.h"
+#include "run/cluster/peers.h"
+#include "run/cluster/permanent.h"
+#include "run/cluster/publish.h"
+#include "run/node/context.h"
+#include "run/traffic/gate.h"
 
 enum {
 	ANSWER_MS = 1000, /* a replica under full load is slow to answer, too */

@@ -1,0 +1,12 @@
+/* decide_start.h - start: a running, read-only replica, whatever the node was before. Stop: nothing running, whatever it takes. */
+#ifndef SYSTOLE_CORE_ACTION_DECIDE_START_H
+#define SYSTOLE_CORE_ACTION_DECIDE_START_H
+
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+
+struct verdict decide_end(const struct facts *facts); /* of a server that was killed */
+struct verdict decide_stranger(const struct config *config, const struct facts *facts);
+
+#endif

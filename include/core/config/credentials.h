@@ -1,0 +1,25 @@
+/* credentials.h - the accounts of the credentials file. Pure: its text is handed in. */
+#ifndef SYSTOLE_CORE_CONFIG_CREDENTIALS_H
+#define SYSTOLE_CORE_CONFIG_CREDENTIALS_H
+
+#include "base/error.h"
+
+/* The accounts of the credentials file. */
+struct account {
+	char *user;	/* NULL: not configured */
+	char *password; /* "" : unix socket authentication */
+};
+struct credentials {
+	struct account administration;
+	struct account replication;
+	struct account followers; /* on the servers of the parameter */
+	struct account site;	  /* at the other site, and created here for the other site's nodes */
+	char *doubt;		  /* which line the servers' own programs read otherwise, and what to write; NULL: none */
+};
+/* text: an option file with the sections [administration], [replication], [followers] and [site], each with user= and password=. */
+int credentials_parse(const char *path, const char *text, struct credentials *ret, struct error *err);
+void credentials_clear(struct credentials *credentials);
+/* 0, or -1 with the doubt: accounts that exist go on, and none is created before that is cleared up. */
+int credentials_certain(const struct credentials *credentials, struct error *err);
+
+#endif

@@ -1,0 +1,11 @@
+/* dialect_grants.h - what the agent's two accounts may do. */
+#ifndef SYSTOLE_CORE_DIALECT_DIALECT_GRANTS_H
+#define SYSTOLE_CORE_DIALECT_DIALECT_GRANTS_H
+
+#include "core/dialect/dialect.h"
+
+/* The statements that create an account, with {user} {host} {password} {require}; NULL at the end. */
+const char *const *dialect_administration_grants(const struct dialect *dialect);
+const char *const *dialect_replication_grants(const struct dialect *dialect);
+
+#endif

@@ -1,0 +1,17 @@
+/* dialect_text.h - the text on both sides of the table of dialects: a server's version is read, and a statement is filled in. */
+#ifndef SYSTOLE_CORE_DIALECT_DIALECT_TEXT_H
+#define SYSTOLE_CORE_DIALECT_DIALECT_TEXT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "core/dialect/dialect.h"
+
+/* From mysql_get_server_info() or `mysqld --version`: "9.7.0", "8.0.36-0ubuntu", "10.11.19-MariaDB-0+deb12u1", "5.5.5-10.5.1-MariaDB",
+ * "/usr/sbin/mysqld  Ver 9.7.0 for Linux on x86_64 ((Debian))". False when no version is there. */
+bool server_version_parse(const char *text, struct server_version *ret);
+/* The statement with its arguments. quote() returns 'text' escaped for the connection. NULL when an argument is missing. Caller frees. */
+char *statement_render(const char *text, const struct statement_arg *args, size_t count, char *(*quote)(void *context, const char *text),
+		       void *context);
+
+#endif

@@ -1,0 +1,29 @@
+/* decide_score.h - the promotion score: advice to Pacemaker, never a role. */
+#ifndef SYSTOLE_CORE_ELECTION_DECIDE_SCORE_H
+#define SYSTOLE_CORE_ELECTION_DECIDE_SCORE_H
+
+#include <stdbool.h>
+
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+
+/* Promotion scores. None is above the primary's, so that a role never moves by itself; all good nodes have the same, unless one is to be
+ * preferred: only then does a promotion cost a change of scores. */
+enum score {
+	SCORE_BARRED = -1000000, /* -INFINITY: not even when a constraint says so */
+	SCORE_NONE = 0,		 /* must not be promoted now */
+	SCORE_EMPTY = 1,	 /* the very first start, all nodes empty */
+	SCORE_AVOID = 10,	 /* also a primary that is never to be one: it stays until another can be promoted */
+	SCORE_BEHIND = 50,
+	SCORE_OTHER = 90, /* another node is to be preferred */
+	SCORE_GOOD = 100,
+};
+/* reason says why a node has none. */
+enum score decide_score(const struct config *config, const struct facts *facts, char reason[static 256]);
+/* After a round: in the very first start a voter that still has more than the candidate says its score now. No monitor has run yet, and
+ * none does before the promotion has ended. */
+bool score_is_due(const struct config *config, const struct facts *facts);
+/* After a round, on the candidate: fewer nodes are up than must report. Pacemaker has chosen it before it knew that. */
+bool round_in_vain(const struct config *config, const struct facts *facts);
+
+#endif

@@ -1,0 +1,21 @@
+/* decide_drain.h - between an election and the first write stands what the candidate has received and not applied: what holds that up, how long it will take, and
+ * whether another node would be there sooner. */
+#ifndef SYSTOLE_CORE_HEALTH_DECIDE_DRAIN_H
+#define SYSTOLE_CORE_HEALTH_DECIDE_DRAIN_H
+
+#include <stdbool.h>
+
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+
+/* A candidate has yet to apply something that it has received, which goes on by itself: what holds that up is cut. */
+struct verdict decide_drain(const struct facts *facts);
+/* The cut alone. STEP_NONE: the applier waits for no client. */
+struct verdict decide_held_up(const struct server_facts *server);
+/* What it has received will not be applied within a round. */
+bool server_needs_long(const struct server_facts *server);
+/* Another node that holds all that this candidate holds, and will have applied it so much sooner that a second election pays; NULL: none. */
+const struct peer_facts *facts_ready_sooner(const struct config *config, const struct facts *facts);
+
+#endif

@@ -1,0 +1,39 @@
+/* decide_join.h - whether a node may become a replica with the data that it has, or must be provisioned first. Pure. */
+#ifndef SYSTOLE_CORE_REPLICA_DECIDE_JOIN_H
+#define SYSTOLE_CORE_REPLICA_DECIDE_JOIN_H
+
+#include <stdbool.h>
+
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+
+/* Whether what a server has more than the primary can only be commits that have not ended there: they are sent before they are
+ * counted as executed. missing: as gtid_set_missing() says it. */
+bool missing_is_under_way(const char *missing, const struct peer_facts *primary);
+/* The primary's mark was acknowledged, or it is one of two, and enough nodes are whole that an election is possible without this one; or
+ * only the primary could be elected anyway. */
+bool facts_others_have_all(const struct config *config, const struct facts *facts, const struct peer_facts *primary);
+/* The same, or it is this node's turn: so many have diverged that they are filled one after the other. */
+bool facts_may_replace(const struct config *config, const struct facts *facts, const struct peer_facts *primary);
+/* Another node whose data is on the way out, or gone, and which is not filled yet; NULL: none. */
+const struct peer_facts *facts_without_data(const struct facts *facts);
+
+/* Each copy costs its donor something, and what fails so often does not mend itself. */
+#define COPIES_MAX 5
+/* Becomes a replica of source, unless what it holds is not within what the primary, or the other site, holds. */
+struct verdict decide_join(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
+			   const struct peer_facts *source);
+/* The applier has stopped with an error. */
+struct verdict decide_broken(const struct config *config, const struct facts *facts);
+struct verdict decide_server_id(const struct facts *facts); /* STEP_NONE: no other node has this one's */
+
+/* Since this epoch began: what it holds was compared with what the primary holds, when it promised it. */
+bool follows(const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *source);
+
+/* Whether it has transactions that the primary, which was asked, lacks. STEP_NONE: no. */
+struct verdict decide_own(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
+			  const struct gtid_set *held);
+
+#endif

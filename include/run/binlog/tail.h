@@ -1,0 +1,21 @@
+/* tail.h - what a server that died as the primary had written and nobody acknowledged: found, set aside, and cut off before it starts again. */
+#ifndef SYSTOLE_RUN_BINLOG_TAIL_H
+#define SYSTOLE_RUN_BINLOG_TAIL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* The paths in the list of binary logs, the newest first, at most so many; NULL at the end. The caller frees with argv_free. received: those of
+ * the relay log of a server that runs. */
+char **binlogs_listed(struct context *ctx, size_t max, bool received, struct error *err);
+/* Compares the end of the binary log of a server that does not run with the new primary's position. */
+void tail_observe(struct context *ctx, struct facts *facts);
+/* Sets aside what stands there from `at` on, and cuts it off; destructive. Does nothing unless it finds exactly what was seen. */
+int tail_cut(struct context *ctx, const struct facts *facts, uint64_t at, struct error *err);
+
+#endif

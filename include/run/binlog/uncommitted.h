@@ -1,0 +1,12 @@
+/* uncommitted.h - MariaDB counts a transaction in gtid_binlog_state before it writes it to the binary log, and goes on counting it when that has failed and the
+ * transaction was undone; after a shutdown, too (seen with 10.11.19). A replica that went on from there would lack it for ever. */
+#ifndef SYSTOLE_RUN_BINLOG_UNCOMMITTED_H
+#define SYSTOLE_RUN_BINLOG_UNCOMMITTED_H
+
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Takes out of server->executed what a failed applier has left there and has not committed, and makes that its error. */
+void uncommitted_observe(struct context *ctx, struct server_facts *server);
+
+#endif

@@ -1,0 +1,15 @@
+/* peers.h - what the other nodes say, in their attributes and over SQL. */
+#ifndef SYSTOLE_RUN_CLUSTER_PEERS_H
+#define SYSTOLE_RUN_CLUSTER_PEERS_H
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+void peers_observe(struct context *ctx, struct facts *facts);
+/* What this server answers: position, purged, uuid, and how many commits wait. */
+int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct peer_facts *peer, struct error *err);
+void clean_observe(struct context *ctx, struct facts *facts);
+void primary_observe(struct context *ctx, unsigned int look, struct facts *facts);
+
+#endif

@@ -1,0 +1,20 @@
+/* permanent.h - node attributes that an administrator sets for good. They are asked for where the other nodes are looked at, once an action, and
+ * remembered in a file: an election does not wait for the CIB. */
+#ifndef SYSTOLE_RUN_CLUSTER_PERMANENT_H
+#define SYSTOLE_RUN_CLUSTER_PERMANENT_H
+
+#include <stdbool.h>
+
+#include "core/facts/facts.h"
+#include "io/cluster.h"
+#include "run/node/context.h"
+
+/* Node attributes that are set for good: systole-RESOURCE-WHAT. An election goes by what was remembered of them. */
+#define PERMANENT_MAX 4096 /* bytes of what is remembered */
+char *permanent_name(const struct context *ctx, const char *what);
+bool permanent_due(const struct context *ctx); /* it is no election: there is time to ask */
+int permanent_read(struct context *ctx, const char *name, struct attr_values *ret);
+void permanent_keep(const struct context *ctx, const char *file, const char *text);
+enum tri managed_now(struct context *ctx); /* asks the cluster once an action */
+
+#endif

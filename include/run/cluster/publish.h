@@ -1,0 +1,46 @@
+/* publish.h - what the other nodes see of this one: private attributes "systole-NAME" and "systole-NAME-report", and the promotion score. */
+#ifndef SYSTOLE_RUN_CLUSTER_PUBLISH_H
+#define SYSTOLE_RUN_CLUSTER_PUBLISH_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "run/node/context.h"
+
+void publish_joined(struct context *ctx, uint64_t epoch);
+void publish_report(struct context *ctx, const struct facts *facts, const char *candidate, struct error *err);
+void publish_left(struct context *ctx);	     /* its report stands, but nobody need wait for it to fetch or attach */
+void publish_no_report(struct context *ctx); /* nobody waits for this node in this round any more */
+int publish_state(struct context *ctx, const struct facts *facts, struct error *err);
+int publish_synced(struct context *ctx, struct error *err);
+enum tri published_state(const struct context *ctx, const struct facts *facts);
+void published_forget(const struct context *ctx); /* nothing of it counts as published any more */
+void publish_score(struct context *ctx, const struct facts *facts);
+void score_mend(struct context *ctx); /* where the CIB has lost it; one question to the cluster, so not in a quiet monitor */
+/* It was not promoted: others have their turn, until it follows one. */
+void unpromoted_note(const struct context *ctx, struct facts *facts);
+void publish_no_score(struct context *ctx);			       /* until the next start or monitor finds that it deserves one */
+void publish_stopped(struct context *ctx);			       /* at stop: the score goes */
+void publish_property(struct context *ctx, const struct facts *facts); /* the record, in the CIB */
+int property_set(const struct context *ctx, const struct record *record, struct error *err);
+int property_keep(struct context *ctx, struct error *err);	/* and from there, when this node has none */
+void publish_word(struct context *ctx, const char *word);	/* "": none */
+void publish_word_now(struct context *ctx, const char *word);	/* also in an election, which that holds up by a moment */
+void publish_reads(struct context *ctx, enum tri reads);	/* UNKNOWN: no attribute */
+void publish_slowed(struct context *ctx, const char *sentence); /* "": commits are not slowed */
+
+char *attr_name(const struct context *ctx, const char *suffix);
+
+/* A resource db has its reports in systole-db-report. One that is called db-report has its states elsewhere, under a name that no resource can
+ * have: in one attribute they would write over each other, and each election would hide the other's nodes. */
+bool name_is_met(const struct context *ctx);
+
+char *state_name(const struct context *ctx);
+
+/* The attribute manager was restarted and has forgotten what this node has published, or a released agent has written over it. */
+void renew(struct context *ctx, const char *suffix, const char *own);
+
+#endif

@@ -1,0 +1,13 @@
+/* sources.h - which nodes are leaves: the node attribute systole-RESOURCE-source says whom one replicates from, and systole-RESOURCE-delay how much later. */
+#ifndef SYSTOLE_RUN_CLUSTER_SOURCES_H
+#define SYSTOLE_RUN_CLUSTER_SOURCES_H
+
+#include <stdbool.h>
+
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+void sources_observe(struct context *ctx, bool peers,
+		     struct facts *facts); /* before the peers: says in ctx whether it is known who votes */
+
+#endif

@@ -1,0 +1,14 @@
+/* tell.h - what a recurring monitor tells Pacemaker, and when. */
+#ifndef SYSTOLE_RUN_CLUSTER_TELL_H
+#define SYSTOLE_RUN_CLUSTER_TELL_H
+
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "run/node/context.h"
+
+/* The verdict of a recurring monitor as Pacemaker is to have it: each thing is told once. */
+struct verdict tell(struct context *ctx, enum role role, struct verdict verdict);
+/* Pacemaker does not know what is here: of what it was told it may have forgotten everything. */
+void tell_anew(struct context *ctx);
+
+#endif

@@ -1,0 +1,15 @@
+/* trouble.h - what this node says to whoever asks `systole`: attributes that are in no CIB, so that no change of them makes Pacemaker calculate anew. */
+#ifndef SYSTOLE_RUN_CLUSTER_TROUBLE_H
+#define SYSTOLE_RUN_CLUSTER_TROUBLE_H
+
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "run/node/context.h"
+
+/* After a monitor: what is wrong, why this node is not to be promoted, and what it has set aside, for `systole` to show anywhere. */
+void explain(struct context *ctx, const struct facts *facts, const struct verdict *verdict);
+/* What another node says is wrong there: "node2: SENTENCE"; NULL: nothing. The caller frees. */
+char *explain_others(struct context *ctx);
+void explain_no_more(struct context *ctx);
+
+#endif

@@ -1,0 +1,20 @@
+/* grey.h - from monitor to monitor: whether clients that wait for their writes get on, or a replica's appliers.
+ * Nothing is asked for, and nothing kept, while nobody waits. */
+#ifndef SYSTOLE_RUN_OBSERVE_GREY_H
+#define SYSTOLE_RUN_OBSERVE_GREY_H
+
+#include <stdbool.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+
+/* On a primary. rows: of STATEMENT_WATCH; a server that does not answer that in time, or has no room for the answer, is looked at as well. */
+void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sql_rows *rows, struct facts *facts);
+void appliers_observe(struct context *ctx, struct facts *facts);    /* the same for a replica that has something to apply */
+bool appliers_hang(const struct context *ctx, struct facts *facts); /* of one that answers all but how far its replication is */
+/* Ends the sessions that have, or may have, the lock for which all writes wait. */
+int lockers_cut(struct context *ctx, const struct facts *facts, const char *reason, struct error *err);
+
+#endif

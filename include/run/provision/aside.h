@@ -1,0 +1,33 @@
+/* aside.h - what is set aside before data is given up, and what becomes of it. */
+#ifndef SYSTOLE_RUN_PROVISION_ASIDE_H
+#define SYSTOLE_RUN_PROVISION_ASIDE_H
+
+#include <stdbool.h>
+
+#include "base/error.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Nothing is given away before there is something better. */
+/* What only this node has. */
+struct errant {
+	char *missing;		     /* "": nothing; owned */
+	bool received;		     /* some of it may never have been applied: after a restart, or by a leaf with a delay */
+	const struct gtid_set *held; /* by the primary */
+};
+/* When all of that are statements that change no data (OPTIMIZE, FLUSH, what a server writes by itself), the server forgets their numbers, and
+ * keeps its data. *ret_done: false when it needs a copy. */
+int errant_forget(struct context *ctx, const struct facts *facts, const struct errant *errant, bool *ret_done, struct error *err);
+/* All of the data is in the data directory, and can be replaced there: a redo log elsewhere would be applied to the files of the copy. */
+int data_is_together(struct context *ctx, struct error *err);
+/* Whatever it takes: for a server whose data is of no more use. */
+int server_down(struct context *ctx, struct error *err);
+/* Destructive: the binary logs with it are copied into the state directory, the server goes down, whatever it takes, and its data aside. For
+ * when nothing else is in the way of a copy: tries that fail before that are many, and would fill the disk with logs. */
+int data_give_up(struct context *ctx, const struct errant *errant, struct error *err);
+/* Destructive: what was loaded in part, into an empty server, is removed. */
+int half_give_up(struct context *ctx, struct error *err);
+int asides_drop(struct context *ctx, struct error *err);
+
+#endif

@@ -1,0 +1,22 @@
+/* copy_check.h - a copy is complete, or it is refused by name before anything is given away. What each way of copying would lose is asked of the donor. An
+ * account that an older version has made is not shown the tables of MySQL, nor is the administration's: then it is seen in what CLONE has made. */
+#ifndef SYSTOLE_RUN_PROVISION_COPY_CHECK_H
+#define SYSTOLE_RUN_PROVISION_COPY_CHECK_H
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* What a way of copying would lose. */
+enum copy_way {
+	COPY_CLONE,
+	COPY_FILES,
+	COPY_STATEMENTS,
+	COPY_BESIDE, /* for a backup: a second data directory on a node that has one */
+};
+/* -1: the donor shows tables that would not arrive whole, by name, or cannot be asked. Nothing is changed. */
+int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err);
+/* *ret_lost: the sentence that names the tables which CLONE has left empty here, NULL for none. The caller frees. */
+int clone_check(const struct context *ctx, char **ret_lost, struct error *err);
+
+#endif

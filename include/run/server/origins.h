@@ -1,0 +1,11 @@
+/* origins.h - in which file an option stands, for sentences. What the options are only the server says: nothing but a name in a sentence rests on this. */
+#ifndef SYSTOLE_RUN_SERVER_ORIGINS_H
+#define SYSTOLE_RUN_SERVER_ORIGINS_H
+
+#include "core/config/config.h"
+#include "core/config/options.h"
+
+/* Notes of each option where it stands. */
+void origins_find(const struct config *config, struct user_options *options);
+
+#endif

@@ -1,0 +1,18 @@
+/* server_options.h - what the server is to be started with, and whether this node can start it. It starts none. */
+#ifndef SYSTOLE_RUN_SERVER_SERVER_OPTIONS_H
+#define SYSTOLE_RUN_SERVER_SERVER_OPTIONS_H
+
+#include <sys/types.h>
+
+#include "base/error.h"
+#include "core/config/options.h"
+#include "run/node/context.h"
+
+char **argv_append(char **argv, const char *option);				      /* Grows it by a copy */
+int server_options(struct context *ctx, struct user_options *ret, struct error *err); /* the caller clears */
+/* Makes those that the server needs; the data directory is given to its user. */
+int server_directories(const struct context *ctx, uid_t uid, gid_t gid, struct error *err);
+/* Checks binary, user, directories, the option file. */
+int server_validate(struct context *ctx, struct error *err);
+
+#endif

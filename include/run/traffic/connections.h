@@ -1,0 +1,12 @@
+/* connections.h - commits that wait for an acknowledgement hold their clients' connections, and a client that gives up and comes again takes another one. When
+ * all are taken, the replicas that would end the waiting cannot connect: so there are some more until they have. */
+#ifndef SYSTOLE_RUN_TRAFFIC_CONNECTIONS_H
+#define SYSTOLE_RUN_TRAFFIC_CONNECTIONS_H
+
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* A replica finds a connection also while clients whose commits wait for it have taken all. */
+void connections_tend(struct context *ctx, const struct facts *facts);
+
+#endif

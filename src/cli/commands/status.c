@@ -1,0 +1,217 @@
+#include "cli/commands/status.h"
+
+#include <libsmartcols.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/str.h"
+#include "cli/commands/check.h"
+#include "cli/commands/command.h"
+#include "cli/query/gather.h"
+#include "cli/term/prompt.h"
+#include "cli/view/judge.h"
+#include "cli/view/notes.h"
+#include "cli/view/overview.h"
+#include "cli/view/rules.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
+#include "io/files.h"
+
+enum column {
+	COLUMN_DATABASE,
+	COLUMN_NODE,
+	COLUMN_ROLE,
+	COLUMN_STATE,
+	COLUMN_BEHIND,
+	COLUMN_SINCE,
+	COLUMN_PROMOTION,
+	COLUMN_TROUBLE,
+	COLUMN_COUNT
+};
+
+/* For people only the columns with a heading; for programs all. */
+static const struct {
+	const char *heading, *key;
+	int flags;
+} columns[] = {
+    [COLUMN_DATABASE] = {NULL, "database", 0},
+    [COLUMN_NODE] = {"NODE", "node", 0},
+    [COLUMN_ROLE] = {"ROLE", "role", 0},
+    [COLUMN_STATE] = {"STATE", "state", 0},
+    [COLUMN_BEHIND] = {"BEHIND", "behind", SCOLS_FL_RIGHT},
+    [COLUMN_SINCE] = {"SINCE", "since", SCOLS_FL_RIGHT},
+    [COLUMN_PROMOTION] = {"MAY BE PROMOTED", "may_be_promoted", SCOLS_FL_WRAP},
+    [COLUMN_TROUBLE] = {NULL, "trouble", 0},
+};
+
+static struct libscols_table *table_new(bool json)
+{
+	struct libscols_table *table = scols_new_table();
+	if (!table)
+		abort();
+	scols_table_enable_json(table, json);
+	scols_table_set_name(table, "nodes");
+	for (size_t i = 0; i < COLUMN_COUNT; i++)
+		if (json || columns[i].heading)
+			scols_table_new_column(table, json ? columns[i].key : columns[i].heading, 0, columns[i].flags);
+	return table;
+}
+
+/* Transactions of the primary that it has not applied. The caller frees. */
+static char *behind_text(const struct node_view *primary, const struct node_view *node)
+{
+	if (!primary || node == primary || !primary->said.position || !node->said.position)
+		return str_dup(node == primary ? "-" : "?");
+	return str_printf("%llu", (unsigned long long)gtid_set_missing_count(primary->said.position, node->said.position));
+}
+
+static void row_add(struct libscols_table *table, bool json, const struct database *database, const struct node_view *node, int64_t now)
+{
+	const struct node_view *primary = database_primary(database);
+	_cleanup_free_ char *state = node_state(node), *behind = behind_text(primary, node), *since = age_text(node->since, now),
+			    *unfit = node_unfit(node),
+			    *promotion = unfit ? str_printf("no: %s", unfit) : str_dup(node == primary ? "-" : "yes");
+	/* People read the reasons below the table. */
+	if (!json) {
+		state[strcspn(state, ":")] = '\0';
+		promotion[strcspn(promotion, ":")] = '\0';
+	}
+	const char *const data[] = {database->name, node->name, node_role(node), state, behind, since, promotion, node->trouble};
+	struct libscols_line *line = scols_table_new_line(table, NULL);
+	for (size_t i = 0, at = 0; line && i < COLUMN_COUNT; i++)
+		if (json || columns[i].heading)
+			scols_line_set_data(line, at++, data[i] ? data[i] : "");
+}
+
+static void notes_print(const struct database *database, const struct node_view *only, bool why)
+{
+	struct notes notes = notes_take(database, only);
+	if (notes.count && !why)
+		puts(""); /* below a table */
+	for (size_t i = 0; i < notes.count; i++) {
+		const struct note *note = &notes.items[i];
+		_cleanup_free_ char *text =
+		    str_printf("%s%s: %s", note->nodes, why && note->unfit ? " cannot be promoted" : "", note->text);
+		line_print(text);
+		if (note->advice)
+			printf("    %s\n", note->advice);
+	}
+	notes_clear(&notes);
+}
+
+static void now_show(void *data, const struct finding *finding)
+{
+	const char **before = data;
+	if (!finding->now)
+		return;
+	fputs(*before, stdout);
+	*before = "";
+	finding_show(finding);
+}
+
+/* What keeps everybody from taking over. */
+static void configuration_show(const struct overview *overview, const char *before)
+{
+	const struct rules_texts texts = {.cib = overview->cib, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
+	(void)rules_check(&texts, overview, now_show, &before);
+}
+
+int status(const struct request *request, struct overview *overview)
+{
+	int64_t now = time(NULL);
+	bool served = overview->count > 0;
+	if (!served)
+		fputs(NO_RESOURCE, stderr);
+	struct libscols_table *table = request->json ? table_new(true) : NULL;
+	for (size_t i = 0; i < overview->count; i++) {
+		struct database *database = &overview->databases[i];
+		if (request->database && !str_equal(database->name, request->database) && !str_equal(database->clone, request->database))
+			continue;
+		gather_positions(database);
+		served = served && database_primary(database);
+		_cleanup_free_ char *sentence = database_sentence(overview, database, now), *copies = database_copies(database);
+		struct libscols_table *own = table ? table : table_new(false);
+		for (size_t n = 0; n < database->count; n++)
+			row_add(own, request->json, database, &database->nodes[n], now);
+		if (table)
+			continue;
+		fputs(i ? "\n" : "", stdout);
+		line_print(sentence);
+		if (copies)
+			line_print(copies);
+		puts("");
+		scols_print_table(own);
+		scols_unref_table(own);
+		notes_print(database, NULL, false);
+	}
+	if (!table)
+		configuration_show(overview, "\n");
+	if (table) {
+		scols_print_table(table);
+		scols_unref_table(table);
+	}
+	return served ? 0 : 1;
+}
+
+/* Of a node of which nothing is wrong. */
+static void why_print(const struct database *database, const struct node_view *node, int64_t now)
+{
+	const struct node_view *primary = database_primary(database);
+	_cleanup_free_ char *unfit = node_unfit(node), *age = primary ? age_text(primary->since, now) : NULL,
+			    *since = primary && primary->since ? str_printf(" since %s", age) : str_dup("");
+	if (node == primary)
+		printf("%s is the primary%s.\n", node->name, since);
+	else if (!unfit && primary)
+		printf("%s can be promoted, and is not because %s is the primary%s.\n", node->name, primary->name, since);
+	else if (!unfit)
+		printf("%s can be promoted, and waits for Pacemaker to do so.\n", node->name);
+}
+
+static const struct node_view *named(const struct database *database, const char *name)
+{
+	const struct node_view *node = database_node(database, name);
+	if (!node)
+		fprintf(stderr, "There is no node %s in this cluster.\n", name);
+	return node;
+}
+
+int why(const struct request *request, struct overview *overview)
+{
+	struct database *database = chosen(request, overview);
+	const struct node_view *one = database && request->node ? named(database, request->node) : NULL;
+	int64_t now = time(NULL);
+	if (!database || (request->node && !one))
+		return 2;
+	if (!one && !database_primary(database)) {
+		_cleanup_free_ char *sentence = database_sentence(overview, database, now);
+		line_print(sentence);
+	}
+	for (size_t i = 0; i < database->count; i++)
+		if (!one || one == &database->nodes[i])
+			why_print(database, &database->nodes[i], now);
+	notes_print(database, one, true);
+	if (one && one->online && one->said.role != ROLE_UNKNOWN && one->said.role != ROLE_RECOVERING && one->result) {
+		_cleanup_free_ char *ago = age_text(one->result_at, now), *result = text_of_agent(one->result, one->name),
+				    *text = str_printf("%s ago: %s", ago, result);
+		line_print(text);
+	}
+	configuration_show(overview, "");
+	return 0;
+}
+
+int may_stop(const struct request *request, struct overview *overview)
+{
+	struct database *database = chosen(request, overview);
+	const struct node_view *node = database && request->node ? named(database, request->node) : NULL;
+	if (!request->node)
+		fputs("Which node? systole may-stop NODE\n", stderr);
+	if (!node)
+		return 2;
+	enum tri may;
+	_cleanup_free_ char *sentence = node_may_stop(overview, database, node, &may);
+	puts(sentence);
+	return may == TRI_YES ? 0 : may == TRI_NO ? 1 : 2;
+}

@@ -1,0 +1,78 @@
+#include "core/facts/topology.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/str.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+
+bool facts_lone(const struct config *config)
+{
+	return config->instance.clone_max <= 1;
+}
+
+const struct peer_facts *facts_primary(const struct facts *facts)
+{
+	const struct peer_facts *best = NULL;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer->role != ROLE_PRIMARY || (best && peer->epoch <= best->epoch))
+			continue;
+		best = peer;
+	}
+	/* Whoever has promised a higher epoch no longer follows a lower one. */
+	return best && best->epoch >= facts->promised ? best : NULL;
+}
+
+bool facts_source_loops(const struct config *config, const struct facts *facts)
+{
+	const char *name = facts->source;
+	for (size_t hops = 0; name && hops <= facts->peer_count; hops++) {
+		const struct peer_facts *peer = facts_find(facts, name);
+		if (str_equal(name, config->instance.node))
+			return true;
+		name = peer ? peer->source : NULL;
+	}
+	return false;
+}
+
+const struct peer_facts *facts_source(const struct config *config, const struct facts *facts)
+{
+	const struct peer_facts *primary = facts_primary(facts);
+	const char *name = facts_leaf(facts) ? facts->source : NULL;
+	if (!primary || facts_source_loops(config, facts))
+		return primary;
+	for (size_t hops = 0; name && hops < facts->peer_count; hops++) {
+		const struct peer_facts *peer = facts_find(facts, name);
+		if (peer && peer->reads == TRI_YES && (peer->role == ROLE_REPLICA || peer->role == ROLE_LEAF))
+			return peer;
+		name = peer ? peer->source : NULL;
+	}
+	return primary;
+}
+
+bool facts_delays_rightly(const struct facts *facts)
+{
+	if (facts_leaf(facts))
+		return facts->server.delay_s == facts->delay_s;
+	/* A leaf of before, which is to vote. */
+	return facts->server.delay_s == 0 || facts->server.replica_on != TRI_NO || facts_on_site(facts);
+}
+
+bool facts_on_site(const struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	return facts->site.name && server->has_source == TRI_YES && str_equal(server->source_host, facts->site.address) &&
+	       server->source_port == facts->site.port;
+}
+
+bool facts_receives(const struct facts *facts)
+{
+	return facts->server.receiver == THREAD_RUNNING && (facts->record.epoch == facts->promised || facts_on_site(facts));
+}
+
+bool facts_leaf(const struct facts *facts)
+{
+	return facts->source && facts->local_role != ROLE_PRIMARY && facts->server.replica_on != TRI_YES;
+}

@@ -1,0 +1,50 @@
+#include "core/report/state_word.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/health/decide_grey.h"
+
+bool state_is_diverged(const char *word)
+{
+	return str_equal(word, STATE_DIVERGED) || str_equal(word, STATE_NOT_FILLED);
+}
+
+const char *state_word(const struct facts *facts, const struct verdict *verdict)
+{
+	if (facts->worker == TRI_YES)
+		return "provisioning";
+	switch (verdict->code) {
+	case OCF_RUNNING_PROMOTED:
+		return STATE_PRIMARY;
+	case OCF_DEGRADED_PROMOTED:
+		return facts->record.mode == RECORD_ALONE && facts->server.source_on == TRI_NO ? STATE_ALONE : grey_word(facts);
+	case OCF_SUCCESS:
+		if (facts->server.state != SERVER_UP)
+			return "";
+		return facts_on_site(facts) ? STATE_SECOND : facts_leaf(facts) ? "leaf" : "replica";
+	case OCF_DEGRADED:
+		break;
+	default:
+		return "";
+	}
+	if (verdict->condition == CONDITION_DIVERGED)
+		return STATE_DIVERGED;
+	if (verdict->condition == CONDITION_NOT_FILLED)
+		return STATE_NOT_FILLED;
+	if (facts->server.applier_error)
+		return "broken: replication stopped";
+	if (grey_replica_word(facts))
+		return grey_replica_word(facts);
+	const struct peer_facts *primary = facts_primary(facts);
+	bool never_began = primary && primary->asked == TRI_NO && facts->server.has_source == TRI_NO;
+	if ((facts->disconnected_before == TRI_YES || never_began) && !facts_receives(facts))
+		return "not connected";
+	return facts->server.lagging == TRI_YES ? "catching up" : facts_leaf(facts) ? "leaf" : "replica";
+}

@@ -1,0 +1,76 @@
+#include "run/action/worker.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "core/action/decide.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/proc.h"
+#include "run/action/loop.h"
+#include "run/cluster/publish.h"
+#include "run/cluster/trouble.h"
+#include "run/node/context.h"
+
+/* Longer than a copy. */
+#define WORKER_MS (7ull * 86400 * 1000)
+
+int worker_run(struct context *ctx)
+{
+	struct facts facts = {0};
+	uint64_t now = clock_now_ms();
+	ctx->detached = true;
+	ctx->deadline_ms = now + WORKER_MS;
+	ctx->near_ms = ctx->deadline_ms;
+	ctx->patience_ms = now + 20000;
+	ctx->answer_ms = 5000;
+	log_open(ctx->config.instance.resource, "worker", NULL, NULL);
+	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);
+	log_info("worker: %s%s%s", verdict.code == OCF_SUCCESS ? "done" : "ends", *verdict.reason ? ": " : "", verdict.reason);
+	if (verdict.code == OCF_SUCCESS) {
+		struct error err;
+		(void)file_remove(ctx->progress_file, &err);
+		ctx->deadline_ms = clock_now_ms() + 5000;
+		/* From now on this node can report. The score comes last: an election that it begins finds no worker here any more. */
+		facts.detached = TRI_NO;
+		if (publish_state(ctx, &facts, &err))
+			log_warning("node attributes: %s", err.sentence);
+		publish_score(ctx, &facts);
+		/* A promotion may wait for this node, and as long as it does no monitor begins here. */
+		struct verdict said = verdict;
+		if (*said.reason)
+			said.code = OCF_DEGRADED;
+		explain(ctx, &facts, &said);
+	}
+	facts_clear(&facts);
+	context_close(ctx);
+	cluster_close();
+	return verdict.code == OCF_SUCCESS ? 0 : 1;
+}
+
+static int worker_main(void *data)
+{
+	return worker_run(data);
+}
+
+int worker_detach(struct context *ctx, struct error *err)
+{
+	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || dir_make(ctx->state_dir, 0700, 0, 0, err))
+		return -1;
+	context_disconnect(ctx); /* a connection is not shared with a child */
+	cluster_close();
+	return proc_detach(ctx->worker_marker, ctx->worker_log, worker_main, ctx, err);
+}
+
+int worker_kill(struct context *ctx, struct error *err)
+{
+	(void)file_remove(ctx->progress_file, err);
+	return detached_kill(ctx, ctx->worker_marker, err) || detached_kill(ctx, ctx->donor_marker, err) ? -1 : 0;
+}

@@ -1,0 +1,232 @@
+#include "run/cluster/peers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/verdict.h"
+#include "core/facts/votes.h"
+#include "core/replica/decide_follow.h"
+#include "core/report/peer_text.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/sql.h"
+#include "run/cluster/publish.h"
+#include "run/node/context.h"
+
+/* What one node says in one attribute; false when that is another resource's. */
+static bool peer_read(struct context *ctx, const char *suffix, const struct attr_value *said, struct facts *facts)
+{
+	struct fields fields;
+	if (str_equal(said->node, ctx->config.instance.node) || !fields_parse(said->value, &fields))
+		return false;
+	bool ours = peer_text_is(&fields, *suffix);
+	if (ours && *suffix)
+		peer_report(facts_peer(facts, said->node), &fields, ctx->dialect ? ctx->dialect->from.flavour : GTID_FLAVOUR_UNKNOWN);
+	else if (ours)
+		peer_state(facts_peer(facts, said->node), &fields);
+	fields_clear(&fields);
+	return ours;
+}
+
+/* Agents of the first release know every resource's states by the common name. As long as there is one, it finds this node's there, too. */
+static int elders_read(struct context *ctx, const struct attr_values *known, struct facts *facts)
+{
+	_cleanup_free_ char *name = attr_name(ctx, "");
+	const char *own = attr_values_get(known, ctx->config.instance.node);
+	struct attr_values values = {0};
+	bool elder = false;
+	if (cluster_attr_query(name, &values, ctx->deadline_ms, &ctx->last))
+		return -1;
+	for (size_t i = 0; i < values.count; i++)
+		if (!attr_values_get(known, values.items[i].node) && peer_read(ctx, "", &values.items[i], facts))
+			elder = true;
+	if (elder && own && !str_equal(own, attr_values_get(&values, ctx->config.instance.node)) &&
+	    cluster_attr_set(name, own, ATTR_PRIVATE, ctx->deadline_ms, &ctx->last))
+		log_warning("node attributes: %s", ctx->last.sentence);
+	attr_values_clear(&values);
+	return 0;
+}
+
+/* Reads one attribute of all nodes but this one. */
+static int peers_read(struct context *ctx, const char *suffix, struct facts *facts)
+{
+	_cleanup_free_ char *name = *suffix ? attr_name(ctx, suffix) : state_name(ctx);
+	struct attr_values values = {0};
+	if (cluster_attr_query(name, &values, ctx->deadline_ms, &ctx->last))
+		return -1;
+	renew(ctx, suffix, attr_values_get(&values, ctx->config.instance.node));
+	for (size_t i = 0; i < values.count; i++)
+		(void)peer_read(ctx, suffix, &values.items[i], facts);
+	int rc = !*suffix && name_is_met(ctx) ? elders_read(ctx, &values, facts) : 0;
+	attr_values_clear(&values);
+	return rc;
+}
+
+static int synced_read(struct context *ctx, struct facts *facts)
+{
+	_cleanup_free_ char *name = attr_name(ctx, "-synced");
+	struct attr_values values = {0};
+	if (facts_members(&ctx->config, facts) != 2)
+		return 0;
+	if (cluster_attr_query(name, &values, ctx->deadline_ms, &ctx->last))
+		return -1;
+	facts->synced = tri_of(str_equal(attr_values_get(&values, ctx->config.instance.node), "1"));
+	attr_values_clear(&values);
+	return 0;
+}
+
+static void wish_read(struct context *ctx, struct facts *facts)
+{
+	struct attr_values values = {0};
+	_cleanup_free_ char *name = attr_name(ctx, "-fill");
+	bool wanted;
+	if (!facts_fill_possible(&ctx->config, facts) || cluster_attr_query(name, &values, ctx->deadline_ms, &ctx->last))
+		return;
+	const char *text = attr_values_get(&values, ctx->config.instance.node);
+	facts->fill_asked = tri_of(text && parse_bool(text, &wanted) && wanted);
+	attr_values_clear(&values);
+}
+
+void peers_observe(struct context *ctx, struct facts *facts)
+{
+	wish_read(ctx, facts);
+	facts->peers_known = TRI_NO;
+	if (ctx->sources_known && peers_read(ctx, "", facts) == 0 && peers_read(ctx, "-report", facts) == 0 && synced_read(ctx, facts) == 0)
+		facts->peers_known = TRI_YES;
+	else if (!ctx->attributes_missed)
+		log_warning("node attributes: %s", ctx->last.sentence);
+	ctx->attributes_missed = facts->peers_known != TRI_YES;
+}
+
+void clean_observe(struct context *ctx, struct facts *facts)
+{
+	struct cluster_nodes nodes = {0};
+	facts->nodes_known = tri_of(cluster_nodes_query(ctx->config.instance.resource, &nodes, ctx->deadline_ms, &ctx->last) == 0);
+	for (size_t i = 0; i < nodes.count; i++)
+		if (!str_equal(nodes.items[i].name, ctx->config.instance.node)) {
+			struct peer_facts *peer = facts_peer(facts, nodes.items[i].name);
+			peer->clean = tri_of(nodes.items[i].clean);
+			peer->idle = tri_of(nodes.items[i].idle);
+		}
+	cluster_nodes_clear(&nodes);
+}
+
+int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct peer_facts *peer, struct error *err)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	if ((look & LOOK_OBSTACLE) && context_query(ctx, sql, STATEMENT_OBSTACLE, &rows, &ignored, NULL) == SQL_OK) {
+		str_set(&peer->obstacle, rows.rows ? sql_value(&rows, 0, "obstacle") : NULL);
+		sql_rows_clear(&rows);
+	}
+	if (context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &rows, err, NULL) != SQL_OK)
+		return -1;
+	for (size_t i = 0; i < rows.rows; i++) {
+		const char *name = sql_value(&rows, i, "Variable_name"), *value = sql_value(&rows, i, "Value");
+		if (name && value && strstr(name, "_wait_sessions"))
+			(void)parse_u64(value, 0, UINT64_MAX, &peer->waiting);
+		if (name && value && strstr(name, "_clients"))
+			(void)parse_u64(value, 0, UINT64_MAX, &peer->clients);
+	}
+	sql_rows_clear(&rows);
+	/* First this, then the set: what is under way no longer is in the set. */
+	if (dialect_statement(ctx->dialect, STATEMENT_COMMITTING) &&
+	    context_query(ctx, sql, STATEMENT_COMMITTING, &rows, err, NULL) != SQL_OK)
+		return -1;
+	peer->committing = tri_of(rows.rows && str_equal(sql_value(&rows, 0, "committing"), "1"));
+	sql_rows_clear(&rows);
+	if (context_query(ctx, sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
+		return -1;
+	str_set(&peer->uuid, rows.rows ? sql_value(&rows, 0, "server_uuid") : NULL);
+	if (!peer->server_id && rows.rows && sql_value(&rows, 0, "server_id"))
+		(void)parse_u64(sql_value(&rows, 0, "server_id"), 0, UINT32_MAX, &peer->server_id);
+	peer->position = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : NULL);
+	peer->purged = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "purged") : NULL);
+	sql_rows_clear(&rows);
+	return peer->position ? 0 : error_set(err, OCF_ERR_GENERIC, "its position is not a GTID set");
+}
+
+/* The highest mark in what the other site holds: a node of this one says its own by itself. */
+static int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, struct error *err)
+{
+	struct sql_rows rows = {0};
+	if (context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, err, NULL) != SQL_OK)
+		return -1;
+	const char *epoch = rows.rows ? sql_value(&rows, 0, "epoch") : NULL;
+	if (epoch && parse_u64(epoch, 0, UINT64_MAX / 2, &site->data_epoch))
+		site->data_epoch_known = TRI_YES;
+	sql_rows_clear(&rows);
+	return site->data_epoch_known == TRI_YES ? 0 : error_set(err, OCF_ERR_GENERIC, "nobody was ever promoted there");
+}
+
+/* A monitor looks several times, the other one waits for its end, and so does an election: they do not each wait for a primary that is silent. */
+#define SILENT_MS 1000
+
+static bool was_silent(const struct context *ctx, struct peer_facts *peer)
+{
+	_cleanup_free_ char *text = NULL, *head = str_printf("%s\n", peer->name);
+	uint64_t age_ms;
+	if (!ctx->config.instance.interval_ms || !file_age_ms(ctx->unanswered_file, &age_ms) || age_ms >= SILENT_MS ||
+	    file_read(ctx->unanswered_file, 2048, &text, NULL) || !text || !str_starts(text, head))
+		return false;
+	peer->asked = TRI_NO;
+	str_set(&peer->ask_error, text + strlen(head));
+	return true;
+}
+
+static void silence_note(const struct context *ctx, const struct peer_facts *peer, const struct error *why)
+{
+	_cleanup_free_ char *text = str_printf("%s\n%s", peer->name, why->sentence);
+	(void)file_write(ctx->unanswered_file, text, 0600, NULL);
+}
+
+static void peer_observe(struct context *ctx, unsigned int look, struct peer_facts *peer, uint64_t connect_ms)
+{
+	struct error err = {0};
+	struct sql *sql = NULL;
+	uint64_t limit = clock_now_ms() + connect_ms;
+	if (was_silent(ctx, peer))
+		return;
+	enum sql_outcome outcome = context_connect_peer(ctx, peer, limit < ctx->deadline_ms ? limit : ctx->deadline_ms, &sql, &err);
+	if (peer->role == ROLE_PRIMARY && outcome == SQL_UNKNOWN && clock_now_ms() >= limit)
+		silence_note(ctx, peer, &err);
+	if (peer->role == ROLE_PRIMARY && outcome == SQL_DENIED)
+		(void)file_write(ctx->denied_file, err.sentence, 0600, NULL);
+	else if (outcome == SQL_OK)
+		(void)file_remove(ctx->denied_file, NULL);
+	if (outcome == SQL_OK && peer_ask(ctx, sql, look, peer, &err) == 0 &&
+	    (!str_equal(peer->name, SITE_NAME) || site_ask(ctx, sql, peer, &err) == 0)) {
+		peer->asked = TRI_YES;
+	} else {
+		peer->asked = TRI_NO;
+		str_set(&peer->ask_error, err.sentence);
+	}
+	sql_close(sql);
+}
+
+void primary_observe(struct context *ctx, unsigned int look, struct facts *facts)
+{
+	const struct peer_facts *primary = facts_primary(facts), *source = facts_source(&ctx->config, facts);
+	if (!ctx->dialect)
+		return;
+	/* Whose address has gone with its primary, or its network: an election does not wait for that. */
+	if (!primary && facts->site.name)
+		peer_observe(ctx, look, &facts->site, 1000);
+	if (!primary)
+		return;
+	/* Of a primary that ends no commits it does not count, and a server whose disk hangs may not say it at all. */
+	if (primary->ill == TRI_YES)
+		look &= ~(unsigned int)LOOK_OBSTACLE;
+	peer_observe(ctx, look, facts_peer(facts, primary->name), 3000);
+	if (source != primary)
+		peer_observe(ctx, look & ~(unsigned int)LOOK_OBSTACLE, facts_peer(facts, source->name), 3000);
+}

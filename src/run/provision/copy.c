@@ -1,0 +1,57 @@
+#include "run/provision/copy.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/node/context.h"
+
+void copy_progress(const struct context *ctx, uint64_t bytes, const char *fmt, ...)
+{
+	struct error ignored;
+	char text[256];
+	va_list args;
+	va_start(args, fmt);
+	vsnprintf(text, sizeof(text), fmt, args);
+	va_end(args);
+	_cleanup_free_ char *all = str_printf("%llu %s", (unsigned long long)bytes, text);
+	(void)file_remove(ctx->count_file, &ignored);
+	(void)file_write(ctx->progress_file, all, 0600, &ignored);
+	log_info("provisioning: %s", text);
+}
+
+char *option_file(const char *first, const char *user, const char *password)
+{
+	struct strbuf text = {0};
+	strbuf_addf(&text, "%s[client]\nuser=\"%s\"\npassword=\"", first, user);
+	for (const char *c = password ? password : ""; *c; c++) {
+		if (*c == '"' || *c == '\\')
+			strbuf_add(&text, "\\");
+		strbuf_addn(&text, c, 1);
+	}
+	strbuf_add(&text, "\"\n");
+	return strbuf_take(&text);
+}
+
+const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct error *err)
+{
+	static const struct copy_programs known[] = {
+	    {GTID_FLAVOUR_MARIADB, "/usr/bin/mariadb-backup", "/usr/bin/mbstream"},
+	    {GTID_FLAVOUR_MARIADB, "/usr/bin/mariabackup", "/usr/bin/mbstream"},
+	    {GTID_FLAVOUR_MYSQL, "/usr/bin/xtrabackup", "/usr/bin/xbstream"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(known); i++)
+		if (known[i].flavour == flavour && path_exists(known[i].backup) == PRESENCE_YES &&
+		    path_exists(known[i].extract) == PRESENCE_YES)
+			return &known[i];
+	error_set(err, OCF_ERR_INSTALLED, "%s are not installed",
+		  flavour == GTID_FLAVOUR_MARIADB ? "mariadb-backup and mbstream" : "xtrabackup and xbstream");
+	return NULL;
+}

@@ -1,0 +1,160 @@
+#include "run/server/datadir.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/config/options.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/proc.h"
+#include "run/node/context.h"
+
+char *in_datadir(const struct context *ctx, const char *name)
+{
+	return str_printf("%s/%s", ctx->config.datadir, name);
+}
+
+bool datadir_has(const struct context *ctx, const char *name)
+{
+	_cleanup_free_ char *path = in_datadir(ctx, name);
+	return path_exists(path) == PRESENCE_YES;
+}
+
+void datadir_note(struct context *ctx)
+{
+	_cleanup_free_ char *identity = path_identity(ctx->config.datadir);
+	str_set(&ctx->datadir_seen, identity);
+}
+
+int datadir_is_as_noted(const struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *identity = path_identity(ctx->config.datadir);
+	if (!ctx->datadir_seen || str_equal(identity, ctx->datadir_seen))
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC, "a disk was mounted on %s meanwhile, or taken from there", ctx->config.datadir);
+}
+
+int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err)
+{
+	_cleanup_free_ char *identity = path_identity(ctx->config.datadir), *path = str_printf("%s/../.lock-%s", ctx->run_dir, identity);
+	struct proc server = {0};
+	int lock = -1;
+	if (datadir_is_as_noted(ctx, err) || dir_make(ctx->run_dir, 0755, 0, 0, err))
+		return -1;
+	if (proc_lock(path, &lock, err))
+		return error_wrap(err, "another server or another resource uses %s", ctx->config.datadir);
+	/* Whoever has started it: it has not asked for our lock. */
+	if (proc_find_server(ctx->config.datadir, &server, err) == 0 && server.pid == 0) {
+		*ret_lock = lock;
+		return 0;
+	}
+	close(lock);
+	return server.pid ? error_set(err, OCF_ERR_GENERIC, "the server process %d works in %s", (int)server.pid, ctx->config.datadir) : -1;
+}
+
+bool datadir_unfinished(const struct context *ctx)
+{
+	bool begun = datadir_has(ctx, OWN_UNFINISHED) || datadir_has(ctx, OWN_INITIALISED);
+	return (begun && !datadir_has(ctx, DATADIR_HEART)) || path_exists(ctx->init_marker) == PRESENCE_YES;
+}
+
+void datadir_tidy(const struct context *ctx)
+{
+	static const char *const names[] = {OWN_UNFINISHED, OWN_INITIALISED};
+	struct error err;
+	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+		if (datadir_has(ctx, names[i]) && tree_remove(ctx->config.datadir, names[i], &err))
+			log_warning("%s", err.sentence);
+}
+
+void stamp_unused(const char *before, char ret[static 17])
+{
+	/* A clock that was set back comes by the same second again, and what was put aside in it must not be mixed with this, nor replaced. */
+	for (;; clock_pause_ms(100)) {
+		clock_stamp(ret);
+		_cleanup_free_ char *path = str_printf("%s%s", before, ret);
+		if (path_exists(path) != PRESENCE_YES)
+			return;
+	}
+}
+
+int replacement_count(struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *before = NULL, *now = NULL;
+	uint64_t count = 0;
+	if (file_read(ctx->replaced_file, 32, &before, err))
+		return -1;
+	if (before)
+		(void)parse_u64(before, 0, UINT32_MAX, &count);
+	now = str_printf("%llu", (unsigned long long)count + 1);
+	return dir_make(ctx->state_dir, 0700, 0, 0, err) || file_write_durably(ctx->replaced_file, now, 0600, err) ? -1 : 0;
+}
+
+int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err)
+{
+	int above = -1;
+	if (dir_enter_made(datadir, directory, false, &above, err))
+		return -1;
+	int rc = dir_enter_made(above, stamp, true, ret_fd, err);
+	close(above);
+	return rc;
+}
+
+int datadir_set_aside(struct context *ctx, const char *directory, struct error *err)
+{
+	char stamp[17];
+	int lock = -1, datadir = -1, aside = -1;
+	/* Who removes what was set aside before would remove this, too. */
+	if (detached_kill(ctx, ctx->dropping_marker, err) || datadir_lock(ctx, &lock, err))
+		return -1;
+	_cleanup_free_ char *before = str_printf("%s/%s/", ctx->config.datadir, directory);
+	stamp_unused(before, stamp);
+	/* The notes first. One says that there may be something to be removed, the other that what is here may no longer be all of it. */
+	_cleanup_free_ char *leaving = str_printf(FILLING_LEAVING "%s\n", directory), *place = str_printf("%s/%s", directory, stamp),
+			    *marked = NULL;
+	bool lasts = !str_equal(directory, OWN_UNFINISHED);
+	int rc = dir_open(ctx->config.datadir, &datadir, err) || file_read(ctx->filling_marker, 64, &marked, err) ||
+			 (lasts && (replacement_count(ctx, err) || file_write_durably(ctx->aside_file, "", 0600, err))) ||
+			 file_write_durably(ctx->filling_marker, leaving, 0600, err) || aside_make(datadir, directory, stamp, &aside, err)
+		     ? -1
+		     : 0;
+	if (rc == 0) {
+		log_warning("sets the data of %s aside, in %s", ctx->config.datadir, place);
+		rc = entries_move(datadir, aside, err);
+		close(aside);
+		/* It is empty: all of the data is where it was, and is what it was. */
+		if (rc && unlinkat(datadir, place, AT_REMOVEDIR) == 0)
+			(void)(marked ? file_write_durably(ctx->filling_marker, marked, 0600, NULL)
+				      : file_remove(ctx->filling_marker, NULL));
+	}
+	if (rc)
+		error_wrap(err, "the data of %s is not set aside", ctx->config.datadir);
+	if (rc == 0)
+		rc = dir_sync_all(ctx->config.datadir, err);
+	if (rc == 0)
+		rc = file_remove(ctx->filling_marker, err);
+	close(datadir);
+	close(lock);
+	return rc;
+}
+
+bool filling_says(const struct context *ctx, const char *what)
+{
+	_cleanup_free_ char *text = NULL;
+	struct error ignored;
+	return file_read(ctx->filling_marker, 64, &text, &ignored) == 0 && str_equal(text, what);
+}
+
+const char *aside_begun(const struct context *ctx)
+{
+	if (filling_says(ctx, FILLING_LEAVING OWN_UNFINISHED "\n"))
+		return OWN_UNFINISHED;
+	return filling_says(ctx, FILLING_LEAVING OWN_REPLACED "\n") ? OWN_REPLACED : OWN_DAMAGED;
+}

@@ -1,0 +1,154 @@
+#include "run/server/server_options.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
+#include "core/config/options_check.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/server/origins.h"
+
+/* What the user has said, in the file and then on the command line, where the last word counts. */
+int server_options(struct context *ctx, struct user_options *ret, struct error *err)
+{
+	_cleanup_free_ char *file = str_printf("--defaults-file=%s", ctx->config.config), *out = NULL, *errors = NULL;
+	char *const argv[] = {ctx->config.binary, file, (char *)"--print-defaults", NULL};
+	const struct proc_helper helper = {.argv = argv, .input = -1};
+	int status = 0;
+	str_set(&ctx->options_said, NULL);
+	if (proc_help(&helper, clock_now_ms() + 10000, &status, &out, &errors, err))
+		return -1;
+	/* MariaDB names file and line, and then says that it gives up. */
+	char *gives_up = errors ? strstr(errors, "\nFatal error in defaults handling") : NULL;
+	if (gives_up)
+		*gives_up = '\0';
+	_cleanup_free_ char *cause = status ? text_cause(errors) : NULL;
+	if (status != 0)
+		return error_set(err, OCF_ERR_ARGS, "parameter config: %.300s: the server cannot read %s", cause ? cause : "no message",
+				 ctx->config.config);
+	_cleanup_free_ char *said = option_file_of(out ? out : "");
+	str_set(&ctx->options_said, said);
+	_cleanup_free_ char *all =
+	    str_printf("%s %s", out ? out : "", ctx->config.additional_parameters ? ctx->config.additional_parameters : "");
+	user_options_parse(all, ret);
+	origins_find(&ctx->config, ret);
+	return 0;
+}
+
+static int user_options_accept(struct context *ctx, const struct user_options *options, struct error *err)
+{
+	static char parameter[] = "parameter additional_parameters";
+	struct user_options own = {0};
+	struct config named = ctx->config;
+	named.config = parameter; /* what a sentence about them blames */
+	user_options_parse(ctx->config.additional_parameters ? ctx->config.additional_parameters : "", &own);
+	int rc = user_options_check(&named, ctx->dialect, &own, err);
+	/* The last word counts: the other nodes would look for the server where the parameter says. */
+	if (rc == 0 && ctx->config.instance.clone_max > 1)
+		rc = options_foresee_parameters(&named, &own, err);
+	user_options_clear(&own);
+	return rc ? rc : user_options_check(&ctx->config, ctx->dialect, options, err);
+}
+
+/* SET PERSIST beats the command line: a server could start writable. */
+static int persisted_check(struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *path = str_printf("%s/mysqld-auto.cnf", ctx->config.datadir), *text = NULL;
+	if (file_read(path, 1024 * 1024, &text, err))
+		return -1;
+	const char *name = text ? option_persisted(text) : NULL;
+	if (!name)
+		return 0;
+	return error_set(err, OCF_ERR_ARGS,
+			 "%s holds %s, which the resource agent manages. To remove it: start the server by hand, RESET PERSIST %s, stop it",
+			 path, name, name);
+}
+
+static int paths_check(const struct context *ctx, uid_t uid, struct error *err)
+{
+	uid_t owner;
+	gid_t group;
+	if (path_exists(ctx->config.binary) != PRESENCE_YES)
+		return error_set(err, OCF_ERR_INSTALLED, "parameter binary: %s is not there: install the server, or name its program",
+				 ctx->config.binary);
+	if (path_exists(ctx->config.config) != PRESENCE_YES)
+		return error_set(err, OCF_ERR_INSTALLED, "parameter config: %s is not there: create it, or name the server's option file",
+				 ctx->config.config);
+	_cleanup_free_ char *options = NULL;
+	if (file_read(ctx->config.config, 1024 * 1024, &options, err)) {
+		err->code = OCF_ERR_ARGS; /* a directory: the server takes it for an empty file */
+		return error_wrap(err, "parameter config");
+	}
+	if (dir_is_empty(ctx->config.log) != PRESENCE_UNKNOWN)
+		return error_set(err, OCF_ERR_ARGS, "parameter log: %s is a directory: name a file in it", ctx->config.log);
+	if (path_exists(ctx->config.datadir) != PRESENCE_YES)
+		return error_set(err, OCF_ERR_INSTALLED, "parameter datadir: %s is not there: create it, or mount its disk",
+				 ctx->config.datadir);
+	if (path_owner(ctx->config.datadir, &owner, &group, err))
+		return -1;
+	if (dir_is_empty(ctx->config.datadir) == PRESENCE_UNKNOWN)
+		return error_set(err, OCF_ERR_ARGS, "parameter datadir: %s is not a directory that can be read", ctx->config.datadir);
+	if (owner != uid && !(owner == 0 && dir_is_empty(ctx->config.datadir) == PRESENCE_YES))
+		return error_set(
+		    err, OCF_ERR_PERM,
+		    "parameter datadir: %s belongs to user id %u and not to %s: chown -R %s: %s, or correct the parameter user",
+		    ctx->config.datadir, (unsigned int)owner, ctx->config.user, ctx->config.user, ctx->config.datadir);
+	return 0;
+}
+
+int server_validate(struct context *ctx, struct error *err)
+{
+	struct user_options options = {0};
+	uid_t uid;
+	gid_t gid;
+	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || paths_check(ctx, uid, err) || sql_load(err))
+		return -1;
+	if (context_read_credentials(ctx, err) || context_find_dialect(ctx, err) || server_options(ctx, &options, err))
+		return -1;
+	int rc = user_options_accept(ctx, &options, err);
+	ctx->server_id = server_id_choose(&ctx->config, &options);
+	user_options_clear(&options);
+	return rc ? rc : persisted_check(ctx, err);
+}
+
+static int directory_of(const char *file, uid_t uid, gid_t gid, struct error *err)
+{
+	const char *slash = strrchr(file, '/');
+	_cleanup_free_ char *dir = slash && slash != file ? str_ndup(file, (size_t)(slash - file)) : str_dup("/");
+	return dir_make(dir, 0755, uid, gid, err);
+}
+
+int server_directories(const struct context *ctx, uid_t uid, gid_t gid, struct error *err)
+{
+	uid_t owner;
+	gid_t group;
+	if (directory_of(ctx->config.socket, uid, gid, err) || directory_of(ctx->config.pid, uid, gid, err) ||
+	    directory_of(ctx->config.log, uid, gid, err) || dir_make(ctx->run_dir, 0755, 0, 0, err) ||
+	    dir_make(ctx->state_dir, 0700, 0, 0, err))
+		return -1;
+	/* A fresh disk, mounted: its root belongs to root. It is empty, see paths_check. */
+	if (path_owner(ctx->config.datadir, &owner, &group, err))
+		return -1;
+	if (owner != uid && chown(ctx->config.datadir, uid, gid))
+		return error_set(err, OCF_ERR_PERM, "%s cannot be given to %s", ctx->config.datadir, ctx->config.user);
+	return 0;
+}
+
+char **argv_append(char **argv, const char *option)
+{
+	size_t count = 0;
+	while (argv[count])
+		count++;
+	argv = mem_grow(argv, count + 2, sizeof(*argv));
+	argv[count] = str_dup(option);
+	argv[count + 1] = NULL;
+	return argv;
+}

@@ -1,0 +1,82 @@
+# shellcheck shell=sh disable=SC2154
+# The part of tests/layers that proves the order of the folders, from the symbols of the built objects.
+#
+# The rules: in core, run and cli a folder calls only itself and those before it in its list; files call each other in no ring but those named
+# here; a folder has 12 sources at most, and a header of core or run declares 25 functions at most.
+
+core='binlog dialect config facts health replica election action report backup address setup'
+run='system node address cluster server binlog observe replication traffic provision backup action'
+cli='term view query setup commands .'
+# A set of GTIDs has a table of functions for each flavour. Parameters and options judge each other. A step starts the worker, which runs the loop.
+rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/action/apply,loop,worker'
+
+symbols() { # a line for each: FILE U NAME, or another letter where the file defines it
+	(cd "$src/src" && find core run cli -name '*.c' ! -name metadata_text.c) | sort | while read -r file; do
+		file=${file%.c}
+		object=src/$file.o
+		[ -e "$object" ] || object=$(find "src/${file%/*}" -maxdepth 1 -name "*systole*-${file##*/}.o")
+		{ $nm -g "$object" || echo "? unbuilt"; } 2> /dev/null | $awk -v file="$file" '{ print file, $(NF - 1), $NF }'
+	done
+}
+
+violations() { # of the lines of symbols()
+	$awk -v core="$core" -v run="$run" -v cli="$cli" -v rings="$rings" '
+	function folder(file) { sub(/\/[^\/]*$/, "", file); return file ~ /\// ? file : file "/." }
+	function layer(file) { sub(/\/.*/, "", file); return file }
+	function order(name, list,    folders, i) { for (i = split(list, folders); i; i--) rank[name "/" folders[i]] = i }
+	function reach(from, at,    count, next_ones, i) {
+		count = split(calls[at], next_ones)
+		for (i = 1; i <= count; i++)
+			if (!((from, next_ones[i]) in reaches)) { reaches[from, next_ones[i]]; reach(from, next_ones[i]) }
+	}
+	BEGIN {
+		order("core", core); order("run", run); order("cli", cli)
+		for (i = split(rings, each); i; i--)
+			for (n = split(substr(each[i], length(folder(each[i])) + 2), names, ","); n; n--) ring[folder(each[i]) "/" names[n]] = i
+	}
+	!($1 in calls) {
+		calls[$1]
+		if (!(folder($1) in rank)) print $1 " is in no folder of the order"
+		if (++sources[folder($1)] == 13) print folder($1) " has more than 12 sources"
+	}
+	$2 == "?" { print $1 " was not built"; next }
+	$2 == "U" { wants[$1 " " $3]; next }
+	{ home[$3] = $1 }
+	END {
+		for (want in wants) {
+			split(want, part); from = part[1]; to = home[part[2]]
+			if (layer(from) != layer(to)) continue
+			if (rank[folder(to)] > rank[folder(from)]) print from " calls " part[2] " of " to ", a later folder"
+			calls[from] = calls[from] " " to
+		}
+		for (from in calls) reach(from, from)
+		for (from in calls)
+			for (to in calls)
+				if (from < to && (from, to) in reaches && (to, from) in reaches && !(ring[from] && ring[from] == ring[to]))
+					print from " and " to " are in a ring"
+	}' | sort
+}
+
+long_headers() { # FILES
+	grep -Hc '^[a-z].*(' "$@" | $awk -F: '$2 > 25 { print $1 " declares " $2 " functions" }'
+}
+
+expect() { # SENTENCE WANTED FOUND
+	nothing_found "$1" "$([ "$2" = "$3" ] || echo "found: $3")"
+}
+
+built=$(symbols)
+expect "folders call only those before them, and files form no other rings" "" "$(echo "$built" | violations)"
+expect "no header declares more than 25 functions" "" "$(long_headers "$src"/include/core/*/*.h "$src"/include/run/*/*.h)"
+
+# --- A rule that finds nothing may be blind: each must find what is planted among the real symbols, and nothing else ---
+planted_symbols() { # LINES FOUND
+	expect "found: $2" "$2" "$(printf '%s\n%b\n' "$built" "$1" | violations)"
+}
+planted_symbols 'core/facts/x U decide_monitor' "core/facts/x calls decide_monitor of core/action/decide_monitor, a later folder"
+planted_symbols 'run/node/x U observe' "run/node/x calls observe of run/observe/observe, a later folder"
+planted_symbols 'cli/view/x U gather' "cli/view/x calls gather of cli/query/gather, a later folder"
+planted_symbols 'run/node/x U room_check\nrun/node/x T x\nrun/node/room U x' "run/node/room and run/node/x are in a ring"
+planted_symbols 'run/x T x' "run/x is in no folder of the order"
+planted_symbols "$(seq -f 'core/backup/x%g T x' 12)" "core/backup has more than 12 sources"
+expect "found: a long header" "(standard input) declares 26 functions" "$(seq -f 'int x%g(void);' 26 | long_headers)"
