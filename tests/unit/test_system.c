@@ -71,13 +71,14 @@ static void assert_units(const char *wanted, bool wanted_enabled)
 
 TEST(a_socket_starts_the_server_of_a_disabled_service_until_it_is_masked)
 {
-	assert_units(MASK "mariadb extra.socket mariadb.socket", false);
+	assert_units(MASK "mariadb mysql extra.socket mariadb.socket", false);
 	link_put(LOCAL "sockets.target.wants/mariadb.socket", "../../../.." SHIPPED "mariadb.socket");
-	assert_units(MASK "mariadb extra.socket mariadb.socket", true);
+	assert_units(MASK "mariadb mysql extra.socket mariadb.socket", true);
 	link_put(LOCAL "mariadb.service", "/dev/null");
-	assert_units(MASK "extra.socket mariadb.socket", true);
+	assert_units(MASK "mysql extra.socket mariadb.socket", true);
 	link_put(LOCAL "mariadb.socket", "/dev/null");
 	link_put(LOCAL "extra.socket", "/dev/null");
+	link_put(LOCAL "mysql.service", "/dev/null");
 	assert_units("", false);
 }
 

@@ -181,6 +181,7 @@ char *setup_device_trial(const struct words *device)
 	struct strbuf input = {0};
 	if (!str_starts(device->items[1], "fence_") || !setup_device_address(device))
 		return NULL;
+	words_add(&line.words, "env PYTHONWARNINGS=ignore"); /* they would stand before the cause */
 	words_add_one(&line.words, device->items[1]);
 	for (size_t i = 2; i < device->count; i++)
 		if (!str_starts(device->items[i], "pcmk_") && !str_starts(device->items[i], "action="))

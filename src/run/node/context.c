@@ -471,7 +471,10 @@ static char *remedy_for(const struct context *ctx, const struct proc *proc)
 	if (!unit || str_equal(unit, "pacemaker"))
 		return str_printf("end process %d", (int)proc->pid);
 	_cleanup_free_ char *all = units_remedy("", &ctx->config, NULL);
-	return str_in_list(all, unit) ? str_dup(all) : str_printf("systemctl disable --now %s", unit);
+	if (!str_in_list(all, unit))
+		return str_printf("systemctl disable --now %s", unit);
+	/* All of Debian's units are more than crm_mon shows. */
+	return str_dup(str_equal(ctx->config.datadir, "/var/lib/mysql") ? "systole setup --mask-units --apply" : all);
 }
 
 int context_find_server(struct context *ctx, struct error *err)

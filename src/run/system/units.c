@@ -1,6 +1,7 @@
 #include "run/system/units.h"
 
 #include <glob.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -78,14 +79,32 @@ static bool is_enabled(const char *root, const char *name)
 	return enabled;
 }
 
+/* With the service masked and not its other names, the scripts of Debian's server package fail at the next upgrade. */
+static bool is_unmasked_alias(const struct search *search, const char *path, const char *local)
+{
+	_cleanup_free_ char *target = realpath(path, NULL);
+	return target && str_in_list(search->services.text, strrchr(target, '/') + 1) && path_exists(local) == PRESENCE_NO;
+}
+
+static void unit_add(struct strbuf *list, const char *name)
+{
+	const char *kind = strrchr(name, '.');
+	strbuf_addf(list, " %.*s%s", (int)(kind - name), name, str_equal(kind, ".service") ? "" : kind);
+}
+
 /* A link is a mask, or another name of a unit that has a file. A template is for further servers. */
 static void unit_look(struct search *search, const char *path)
 {
 	const char *name = strrchr(path, '/') + 1;
 	_cleanup_free_ char *local = str_printf("%s" LOCAL "/%s", search->root, name), *text = NULL;
 	struct stat st;
-	if (strpbrk(name, "@\\") || lstat(path, &st) || !S_ISREG(st.st_mode) || str_in_list(search->seen.text, name) ||
-	    file_read(path, 1 << 20, &text, NULL) || !text)
+	if (strpbrk(name, "@\\") || lstat(path, &st) || str_in_list(search->seen.text, name))
+		return;
+	if (S_ISLNK(st.st_mode) && is_unmasked_alias(search, path, local)) {
+		strbuf_addf(&search->seen, " %s", name);
+		unit_add(&search->to_mask, name);
+	}
+	if (!S_ISREG(st.st_mode) || file_read(path, 1 << 20, &text, NULL) || !text)
 		return;
 	strbuf_addf(&search->seen, " %s", name);
 	bool service = str_equal(strrchr(name, '.'), ".service");
@@ -97,8 +116,7 @@ static void unit_look(struct search *search, const char *path)
 	if (path_same(local, "/dev/null") == PRESENCE_YES || (!maskable && !enabled))
 		return;
 	search->enabled = search->enabled || enabled;
-	strbuf_addf(maskable ? &search->to_mask : &search->to_disable, " %.*s", (int)(strlen(name) - (service ? strlen(".service") : 0)),
-		    name);
+	unit_add(maskable ? &search->to_mask : &search->to_disable, name);
 }
 
 static void units_look(struct search *search, const char *kinds)
@@ -118,7 +136,7 @@ char *units_remedy(const char *root, const struct config *config, bool *ret_enab
 	struct search search = {.root = root, .config = config};
 	struct strbuf command = {0};
 	units_look(&search, "service");
-	units_look(&search, "{socket,path,timer}");
+	units_look(&search, "{service,socket,path,timer}"); /* what leads to those */
 	if (search.to_disable.text)
 		strbuf_addf(&command, "systemctl disable --now%s", search.to_disable.text);
 	if (search.to_mask.text)

@@ -257,7 +257,7 @@ class Lab:
                 write_text(node.upper + path, text)
             write_secrets(node.upper, accounts)
             os.makedirs(node.upper + "/etc/systemd/system")
-            for unit in ("mariadb.service", "mariadb.socket", "mariadb-extra.socket"):       # as `systole setup` masks them
+            for unit in ("mariadb.service", "mysql.service", "mysqld.service", "mariadb.socket", "mariadb-extra.socket"):       # as `systole setup` masks them
                 os.symlink("/dev/null", f"{node.upper}/etc/systemd/system/{unit}")
             install_file("fence_lab", node.upper + "/usr/sbin/fence_lab")
             install_file("init", node.upper + "/usr/lib/systole-lab/init")
