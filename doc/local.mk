@@ -34,8 +34,10 @@ EXTRA_DIST += \
 	doc/troubleshooting.md \
 	doc/upgrades.md
 
-# The table ends the page. tests/manual says when it is to be written anew.
-parameters: gen/systole-gen$(EXEEXT)
-	{ sed '/^|/,$$d' $(srcdir)/doc/parameters.md; gen/systole-gen$(EXEEXT) mysql table; } >parameters.tmp
-	mv parameters.tmp $(srcdir)/doc/parameters.md
-.PHONY: parameters
+# These pages end with what is made of the program's tables. tests/manual says when that is to be written anew.
+pages: gen/systole-gen$(EXEEXT)
+	for page in parameters files; do \
+		{ sed '/^<!-- make pages -->/q' $(srcdir)/doc/$$page.md && echo && gen/systole-gen$(EXEEXT) mysql $$page; } >page.tmp && \
+		mv page.tmp $(srcdir)/doc/$$page.md || exit; \
+	done
+.PHONY: pages

@@ -5,11 +5,12 @@ ABOUT_SOURCES = \
 	src/core/config/metadata.c
 gen_systole_gen_SOURCES = \
 	$(ABOUT_SOURCES) \
-	src/gen/main.c
+	src/gen/main.c \
+	src/run/node/store.c
 gen_systole_gen_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-gen_systole_gen_LDADD = libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS)
+gen_systole_gen_LDADD = libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS)
 
-# systole-gen AGENT WHAT prints WHAT to its output: xml, c, man or table.
+# systole-gen AGENT WHAT prints WHAT to its output: xml, c, man or the name of a page.
 metadata.xml: gen/systole-gen$(EXEEXT)
 	$(AM_V_GEN)gen/systole-gen$(EXEEXT) mysql xml >$@.tmp && mv $@.tmp $@
 src/run/metadata_text.c: gen/systole-gen$(EXEEXT)

@@ -1,11 +1,12 @@
 /* systole-gen AGENT WHAT - prints what is made from the tables when the project is built: xml, c (the XML as a C string), man or
- * table (of the parameters, for doc/parameters.md). */
+ * the name of a page in doc that ends with such a table. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/str.h"
 #include "core/config/metadata.h"
+#include "run/node/store.h"
 
 static void print_c(const char *text)
 {
@@ -21,18 +22,27 @@ static void print_c(const char *text)
 	printf("\";\n");
 }
 
+static char *text_of(const struct agent_about *about, const char *what)
+{
+	if (str_equal(what, "man"))
+		return metadata_man(about);
+	if (str_equal(what, "parameters"))
+		return metadata_table(about);
+	if (str_equal(what, "files"))
+		return store_table();
+	return str_in_list("xml c", what) ? metadata_xml(about) : NULL;
+}
+
 int main(int argc, char **argv)
 {
 	const char *agent = argc > 1 ? argv[1] : "", *what = argc > 2 ? argv[2] : "";
 	const struct agent_about *about = strcmp(agent, about_address.name) == 0 ? &about_address : &about_mysql;
-	_cleanup_free_ char *text = strcmp(what, "man") == 0	 ? metadata_man(about)
-				    : strcmp(what, "table") == 0 ? metadata_table(about)
-								 : metadata_xml(about);
+	_cleanup_free_ char *text = text_of(about, what);
+	if (!text)
+		return 2;
 	if (strcmp(what, "c") == 0)
 		print_c(text);
-	else if (strcmp(what, "xml") == 0 || strcmp(what, "man") == 0 || strcmp(what, "table") == 0)
-		fputs(text, stdout);
 	else
-		return 2;
+		fputs(text, stdout);
 	return 0;
 }

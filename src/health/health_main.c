@@ -2,7 +2,6 @@
  * and output. It reads what the agent has noted of this node and asks Corosync for the quorum, and no server: it has no password.
  *
  *   GET /primary, /replica, /reads       200 or 503, and one line that says why; with several databases /NAME/primary */
-#include <glob.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -11,7 +10,6 @@
 
 #include "base/error.h"
 #include "base/str.h"
-#include "config.h"
 #include "core/facts/facts.h"
 #include "health/health.h"
 #include "io/clock.h"
@@ -20,6 +18,7 @@
 #include "io/proc.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/store.h"
 
 enum {
 	REQUEST_MAX = 4096,
@@ -72,14 +71,14 @@ static char *noted(const char *file)
 	return text;
 }
 
-static int database_judge(const char *directory, enum health_question question, char ret_why[static HEALTH_WHY_MAX])
+static int database_judge(const char *name, enum health_question question, char ret_why[static HEALTH_WHY_MAX])
 {
-	struct context ctx = {.run_dir = str_dup(directory), .state_dir = str_printf(SYSTOLE_STATEDIR "%s", strrchr(directory, '/'))};
+	struct context ctx = {0};
 	struct local_state local;
 	struct health_facts facts = {0};
 	struct error ignored;
 	struct proc server;
-	context_name_files(&ctx);
+	store_open(&ctx, name);
 	_cleanup_free_ char *reads = noted(ctx.reads_file), *state = noted(ctx.word_file);
 	facts.reads = tri_of(str_equal(reads, "1"));
 	facts.state = state;
@@ -101,21 +100,14 @@ static int database_judge(const char *directory, enum health_question question, 
 /* Every database that was started here since the boot has a directory. */
 static int answer(const struct health_request *request, char ret_why[static HEALTH_WHY_MAX])
 {
-	glob_t found = {0};
-	const char *directory = NULL;
-	size_t count = 0;
-	if (glob(SYSTOLE_RUNDIR "/*", GLOB_ONLYDIR, NULL, &found) == 0)
-		for (size_t i = 0; i < found.gl_pathc; i++)
-			if (!*request->database || str_equal(strrchr(found.gl_pathv[i], '/') + 1, request->database)) {
-				directory = found.gl_pathv[i];
-				count++;
-			}
-	int status = count == 1 ? database_judge(directory, request->question, ret_why) : count ? 404 : 503;
-	if (count != 1)
-		snprintf(ret_why, HEALTH_WHY_MAX, "%s",
-			 count ? "there are several databases: ask for /NAME/primary" : "no such database was started here since the boot");
-	globfree(&found);
-	return status;
+	_cleanup_free_ char *names = store_resources(STORE_BOOT);
+	const char *name = *request->database ? request->database : names;
+	bool several = strchr(name, ' ');
+	if (*name && !several && str_in_list(names, name))
+		return database_judge(name, request->question, ret_why);
+	snprintf(ret_why, HEALTH_WHY_MAX, "%s",
+		 several ? "there are several databases: ask for /NAME/primary" : "no such database was started here since the boot");
+	return several ? 404 : 503;
 }
 
 static void reply(int status, bool head, const char *why)

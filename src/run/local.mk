@@ -27,6 +27,7 @@ librun_a_SOURCES = \
 	include/run/node/local.h \
 	include/run/node/parameters.h \
 	include/run/node/room.h \
+	include/run/node/store.h \
 	include/run/observe/drain.h \
 	include/run/observe/grey.h \
 	include/run/observe/observe.h \
@@ -91,6 +92,7 @@ librun_a_SOURCES = \
 	src/run/node/local.c \
 	src/run/node/parameters.c \
 	src/run/node/room.c \
+	src/run/node/store.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \
 	src/run/observe/observe.c \

@@ -25,6 +25,7 @@
 #include "run/action/apply.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/provision/aside.h"
 #include "run/provision/provision.h"

@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 
 #include "network.h"
+#include "run/node/store.h"
 #include "unit.h"
 
 #include "core/binlog/gtid.h"

@@ -12,6 +12,7 @@
 #include "io/files.h"
 #include "run/backup/backup.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/copy.h"
 #include "run/provision/files.h"
 #include "run/server/datadir.h"

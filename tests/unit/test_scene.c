@@ -15,9 +15,11 @@ static char dir[] = "/tmp/test-scene-XXXXXX";
 static struct context context_make(pid_t pid)
 {
 	static char nowhere[] = "/nowhere/at/all";
-	struct context ctx = {.state_dir = dir};
+	static char hung[64];
+	struct context ctx = {.state_dir = dir, .hung_prefix = hung};
 	struct error err;
 
+	snprintf(hung, sizeof(hung), "%s/hung.", dir);
 	ctx.config.socket = nowhere;
 	assert_int_equal(proc_of_pid(pid, &ctx.server, &err), 0);
 	return ctx;

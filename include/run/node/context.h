@@ -31,7 +31,7 @@ struct context {
 	char *const *env; /* that it was loaded from */
 	struct credentials credentials;
 	const struct dialect *dialect; /* NULL until the server's version is known */
-	/* Of this resource; what each is for stands in context.c. Gone with the boot: */
+	/* Of this resource; what each is for stands in store.c. Gone with the boot: */
 	char *run_dir, *applier_file, *asides_file, *back_file, *connections_file, *count_file, *delay_file, *disconnected_file,
 	    *donor_marker, *dropping_marker, *change_file, *noticed_file, *disk_file, *trial_file, *standstill_file, *failing_file,
 	    *grey_file, *appliers_file, *relay_file, *loose_file, *binlog_list_file, *denied_file, *unanswered_file, *expiry_file,
@@ -41,8 +41,10 @@ struct context {
 	    *silent_file, *slowed_file, *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file,
 	    *waiting_file, *word_file, *worker_marker;
 	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file;
-	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file;
+	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file, *backup_count_file, *backup_notes_dir;
+	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
+	char *hung_prefix, *aside_prefix;
 	char *copy_dir, *filling_marker, *init_marker;				/* in the data directory */
 	uint64_t deadline_ms;							/* the action must have ended */
 	uint64_t moment_ms;   /* who takes part in a round at the same time has shown itself by then */
@@ -98,8 +100,6 @@ int context_open_over(struct context *ctx, char *const *env, char *const *kept, 
 int context_open_bare(struct context *ctx, char *const *env, struct error *err);
 /* By hand, Pacemaker has to be asked which node this is, and of how many. */
 int context_join(struct context *ctx, char *const *env, struct error *err);
-/* All that is named below ctx->run_dir, ctx->state_dir and the data directory. */
-void context_name_files(struct context *ctx);
 void context_close(struct context *ctx);
 int context_read_credentials(struct context *ctx, struct error *err);
 /* Clients wait for this action: the connection to the cluster is begun before it is needed. quorum: that to Corosync, too. */

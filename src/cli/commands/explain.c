@@ -21,6 +21,7 @@
 #include "io/cluster.h"
 #include "run/node/context.h"
 #include "run/node/parameters.h"
+#include "run/node/store.h"
 #include "run/observe/observe.h"
 
 #define COPY_MS 2000
@@ -75,10 +76,9 @@ static int database_explain(const struct database *database)
 		rc = error_set(&err, OCF_ERR_GENERIC, "no directory can be made in /run");
 		context_close(&ctx);
 	} else if (rc == 0) {
-		_cleanup_free_ char *notes = str_printf("%s/.", ctx.run_dir);
-		char *const copy[] = {(char *)"/bin/cp", (char *)"-a", notes, directory, NULL}, *const drop[] = {(char *)"/bin/rm",
-														 (char *)"-rf", directory,
-														 NULL};
+		char *const copy[] = {(char *)"/bin/cp", (char *)"-aT", ctx.run_dir, directory, NULL}, *const drop[] = {(char *)"/bin/rm",
+															(char *)"-rf",
+															directory, NULL};
 		(void)pacemaker_run(copy, COPY_MS, NULL, &err); /* there are none before the first start */
 		str_set(&ctx.run_dir, directory);
 		context_name_files(&ctx);

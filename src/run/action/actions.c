@@ -30,6 +30,7 @@
 #include "run/node/context.h"
 #include "run/node/contract.h"
 #include "run/node/parameters.h"
+#include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/server/disk.h"
 #include "run/server/initialise.h"
@@ -136,10 +137,10 @@ static struct verdict stop(struct context *ctx)
 	(void)context_read_credentials(ctx, &ignored);
 	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, NULL);
 	if (verdict.code == OCF_SUCCESS) {
-		(void)file_remove(ctx->server_marker, &ignored);
-		(void)file_remove(ctx->binlog_list_file, &ignored);
+		store_remove(ctx->server_marker);
+		store_remove(ctx->binlog_list_file);
 		parameters_try_anew(ctx);
-		(void)file_remove(ctx->round_file, &ignored);
+		store_remove(ctx->round_file);
 		publish_stopped(ctx);
 		if (ctx->config.instance.clustered)
 			first_forget(ctx);
@@ -169,7 +170,7 @@ static struct verdict promote(struct context *ctx)
 	unsigned int look = LOOK_SERVER | LOOK_MARK | LOOK_PEERS | LOOK_ACCOUNTS | LOOK_QUORUM;
 	struct verdict verdict = run_loop(ctx, decide_promote, look, &facts);
 	sessions_tell(ctx);
-	(void)file_remove(ctx->round_file, &err);
+	store_remove(ctx->round_file);
 	/* There is a reserve for it: without that a promotion that took too long kept its score, and was tried here again. */
 	if (ctx->deadline_ms < clock_now_ms() + SCORE_MS)
 		ctx->deadline_ms = clock_now_ms() + SCORE_MS;
@@ -180,8 +181,8 @@ static struct verdict promote(struct context *ctx)
 		publish_no_score(ctx);
 		unpromoted_note(ctx, &facts);
 	} else {
-		(void)file_remove(ctx->unpromoted_file, &err);
-		(void)file_remove(ctx->refused_file, &err);
+		store_remove(ctx->unpromoted_file);
+		store_remove(ctx->refused_file);
 		/* A change costs a moment, but the score of one that was behind would give the role away again. */
 		publish_score(ctx, &facts);
 		history_opened(ctx, facts.primary_epoch, began_ms);
@@ -206,10 +207,10 @@ static struct verdict demote(struct context *ctx)
 	struct verdict verdict = run_loop(ctx, decide_demote, LOOK_SERVER | LOOK_SESSIONS, NULL);
 	sessions_tell(ctx);
 	_cleanup_free_ char *last = str_printf("%llu", (unsigned long long)ctx->last_session);
-	if (ctx->last_session && file_write(ctx->sessions_file, last, 0600, &err))
+	if (ctx->last_session && store_write(ctx, ctx->sessions_file, last, &err))
 		log_warning("idle sessions of clients are not cut later: %s", err.sentence);
 	if (verdict.code == OCF_SUCCESS && ctx->server.pid && proc_is_killed(&ctx->server) &&
-	    file_write(ctx->killed_file, ctx->killed_for ? ctx->killed_for : "", 0600, &err))
+	    store_write(ctx, ctx->killed_file, ctx->killed_for ? ctx->killed_for : "", &err))
 		log_warning("%s", err.sentence);
 	/* It was killed on the way: the instance is not the running replica that Pacemaker is about to take it for. Of a node's failures
 	 * Pacemaker keeps the last one only: so this one says what was wrong before. */
@@ -255,7 +256,7 @@ static struct verdict reload_agent(struct context *ctx)
 	struct verdict verdict = verdict_step(primary ? STEP_SYSVARS_PRIMARY : STEP_SYSVARS_REPLICA, "%s", "");
 	if (up && apply(ctx, &facts, &verdict, &err)) {
 		log_warning("reload-agent: %s", err.sentence);
-		(void)file_write(ctx->sysvars_file, err.sentence, 0600, &ignored);
+		(void)store_write(ctx, ctx->sysvars_file, err.sentence, &ignored);
 	}
 	if (up && primary)
 		durability_renew(ctx);

@@ -25,6 +25,7 @@
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/store.h"
 #include "run/observe/drain.h"
 #include "run/observe/grey.h"
 #include "run/observe/observe_server.h"
@@ -103,8 +104,7 @@ static int open_writes(struct context *ctx, uint64_t epoch, const struct record 
 
 static int role_forget(struct context *ctx, struct error *err)
 {
-	struct error ignored;
-	(void)file_remove(ctx->round_file, &ignored);
+	store_remove(ctx->round_file);
 	return local_drop_role(ctx, err);
 }
 
@@ -122,7 +122,7 @@ static int promise(struct context *ctx, const struct facts *facts, uint64_t epoc
 	if (!ctx->reads_round && !str_equal(ctx->config.instance.notify_promote, ctx->config.instance.node))
 		return 0;
 	_cleanup_free_ char *text = str_printf("%llu", (unsigned long long)epoch);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || file_write(ctx->round_file, text, 0600, err))
+	if (store_write(ctx, ctx->round_file, text, err))
 		return -1;
 	return 0;
 }
@@ -156,7 +156,7 @@ static int mark(struct context *ctx, const struct facts *facts, uint64_t epoch, 
 	if (rc == 0 && ctx->marked != TRI_YES) {
 		log_warning("the mark of epoch %llu was not acknowledged: %s", (unsigned long long)epoch, missed.sentence);
 		context_disconnect(ctx); /* the statement may still wait in the server */
-		if (facts->local_role == ROLE_PRIMARY && file_write(ctx->back_file, "", 0600, &missed))
+		if (facts->local_role == ROLE_PRIMARY && store_write(ctx, ctx->back_file, "", &missed))
 			log_warning("%s", missed.sentence);
 	}
 	return rc;
@@ -172,8 +172,8 @@ static int release_commits(struct context *ctx, const struct facts *facts, struc
 	for (size_t i = 0; i < facts->peer_count; i++)
 		silent = silent || (facts->stuck == TRI_YES && facts->peers[i].role == ROLE_REPLICA);
 	if (silent)
-		(void)file_write(ctx->back_file, "", 0600, &ignored);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || file_write(ctx->released_file, record ? record : "", 0600, err))
+		(void)store_write(ctx, ctx->back_file, "", &ignored);
+	if (store_write(ctx, ctx->released_file, record ? record : "", err))
 		return -1;
 	return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL);
 }
@@ -245,7 +245,7 @@ static int outsiders_cut(struct context *ctx, struct error *err)
 			if ((unsigned char)*c < ' ' || *c == 0x7f)
 				*c = '?';
 		log_warning("cuts off a replica outside of the cluster: %s", who);
-		(void)file_write(ctx->outsider_file, who, 0600, &ignored);
+		(void)store_write(ctx, ctx->outsider_file, who, &ignored);
 		(void)context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, &ignored, "id", id, NULL); /* it may have left by itself */
 	}
 	sql_rows_clear(&rows);
@@ -295,7 +295,7 @@ static int sysvars_apply(struct context *ctx, bool primary, struct error *err)
 	ctx->sysvars_set = true;
 	if (!refused)
 		return file_remove(ctx->sysvars_file, err);
-	return dir_make(ctx->run_dir, 0755, 0, 0, err) || file_write(ctx->sysvars_file, refused, 0600, err) ? -1 : 0;
+	return store_write(ctx, ctx->sysvars_file, refused, err);
 }
 
 int apply(struct context *ctx, const struct facts *facts, const struct verdict *verdict, struct error *err)
@@ -359,8 +359,8 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_STOP_RECEIVER:
 		return replication_stop_receiver(ctx, facts, err);
 	case STEP_START_APPLIER:
-		if (facts->server.applier_error && dir_make(ctx->run_dir, 0755, 0, 0, err) == 0)
-			(void)file_write(ctx->applier_file, "", 0600, err);
+		if (facts->server.applier_error)
+			(void)store_write(ctx, ctx->applier_file, "", err);
 		return replication_start_applier(ctx, facts, err);
 	case STEP_FOLLOW:
 		return replication_follow(ctx, facts, verdict->target, err);

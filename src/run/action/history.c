@@ -20,6 +20,7 @@
 #include "io/sql.h"
 #include "run/binlog/tail.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/observe/drain.h"
 #include "run/observe/observe.h"
 
@@ -47,7 +48,7 @@ void history_noticed(const struct context *ctx)
 	if (parse_digits(&at, &then_ms) && now - then_ms < SAME_MS && str_starts(at, MOVED) && at[strlen(MOVED)])
 		return;
 	_cleanup_free_ char *text = str_printf("%llu", (unsigned long long)now);
-	(void)file_write(ctx->noticed_file, text, 0600, &ignored);
+	(void)store_write(ctx, ctx->noticed_file, text, &ignored);
 }
 
 /* why: what the old primary says of itself, or "": a person wants it. */
@@ -58,7 +59,7 @@ static void moved_note(const struct context *ctx, const char *why)
 	if (file_read(ctx->noticed_file, 64, &before, &ignored) || !before)
 		return;
 	_cleanup_free_ char *text = str_printf("%s" MOVED "%.400s", before, why);
-	(void)file_write(ctx->noticed_file, text, 0600, &ignored);
+	(void)store_write(ctx, ctx->noticed_file, text, &ignored);
 }
 
 void history_moved(const struct context *ctx)
@@ -79,9 +80,8 @@ void history_ill(const struct context *ctx, const char *primary)
 
 void history_over(const struct context *ctx)
 {
-	struct error ignored;
-	(void)file_remove(ctx->noticed_file, &ignored);
-	(void)file_remove(ctx->change_file, &ignored);
+	store_remove(ctx->noticed_file);
+	store_remove(ctx->change_file);
 }
 
 /* What stands in ctx->change_file. */
@@ -106,7 +106,7 @@ static void begun_write(const struct context *ctx, const struct begun *begun)
 	    str_printf("written=%llu noticed=%llu begun=%llu applied=%llu moved=%d from=%s\n%s", (unsigned long long)m->written_ms,
 		       (unsigned long long)m->noticed_ms, (unsigned long long)m->begun_ms, (unsigned long long)m->applied_ms, begun->moved,
 		       begun->from ? begun->from : "", begun->ill ? begun->ill : "");
-	(void)file_write(ctx->change_file, text, 0600, &ignored);
+	(void)store_write(ctx, ctx->change_file, text, &ignored);
 }
 
 static uint64_t number(const struct fields *fields, const char *key)

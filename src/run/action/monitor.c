@@ -30,6 +30,7 @@
 #include "run/node/context.h"
 #include "run/node/parameters.h"
 #include "run/node/room.h"
+#include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/provision/files.h"
 #include "run/provision/provision.h"
@@ -76,7 +77,7 @@ static void credentials_retry(const struct context *ctx)
 	uint64_t edited_ms, asked_ms;
 	if (ctx->config.credentials && file_age_ms(ctx->config.credentials, &edited_ms) && file_age_ms(ctx->published_file, &asked_ms) &&
 	    edited_ms < asked_ms)
-		(void)file_remove(ctx->published_file, NULL);
+		store_remove(ctx->published_file);
 }
 
 static struct verdict login_missed(const struct context *ctx, const struct verdict *verdict)
@@ -128,9 +129,9 @@ static void disconnected_note(struct context *ctx, const struct facts *facts)
 	struct error ignored;
 	bool disconnected = facts->server.state == SERVER_UP && facts->local_role == ROLE_REPLICA && !facts_receives(facts);
 	if (!disconnected && facts->disconnected_before == TRI_YES)
-		(void)file_remove(ctx->disconnected_file, &ignored);
-	else if (disconnected && facts->disconnected_before == TRI_NO && dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(ctx->disconnected_file, "", 0600, &ignored);
+		store_remove(ctx->disconnected_file);
+	else if (disconnected && facts->disconnected_before == TRI_NO)
+		(void)store_write(ctx, ctx->disconnected_file, "", &ignored);
 }
 
 /* Of a copy that is under way; false: that is not known. */
@@ -294,7 +295,7 @@ struct verdict action_monitor(struct context *ctx)
 	}
 	hear_of_giving_up(ctx, &facts);
 	if (facts.replaced && facts_in_sync(&facts, &verdict))
-		(void)file_remove(ctx->replaced_file, &err);
+		store_remove(ctx->replaced_file);
 	disconnected_note(ctx, &facts);
 	if (ctx->config.instance.interval_ms) {
 		connections_tend(ctx, &facts);
@@ -302,7 +303,7 @@ struct verdict action_monitor(struct context *ctx)
 		pace_tend(ctx, &facts);
 	}
 	if (facts.promotions_failed && facts_receives(&facts))
-		(void)file_remove(ctx->unpromoted_file, &err);
+		store_remove(ctx->unpromoted_file);
 	if (verdict.code == OCF_FAILED_PROMOTED || (verdict.code == OCF_NOT_RUNNING && *verdict.reason && !facts.killed_ms))
 		verdict = server_failed(ctx, &facts, &verdict);
 	if (progress)

@@ -23,6 +23,7 @@
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/server/disk.h"
 #include "run/traffic/throttle.h"
@@ -53,7 +54,7 @@ static struct verdict notify_round(struct context *ctx)
 		clock_pause_ms(SCORE_ARRIVES_MS);
 	struct error ignored;
 	if (round_settled(&ctx->config, &facts))
-		(void)file_write(ctx->settled_file, ctx->config.instance.notify_promote, 0600, &ignored);
+		(void)store_write(ctx, ctx->settled_file, ctx->config.instance.notify_promote, &ignored);
 	else if (!gives_way && facts.worker != TRI_YES)
 		publish_left(ctx);
 	facts_clear(&facts);
@@ -67,8 +68,8 @@ static bool settled(const struct context *ctx)
 	struct error ignored;
 	if (file_read(ctx->settled_file, 256, &with, &ignored) || !str_equal(with, ctx->config.instance.notify_promote))
 		return false;
-	(void)file_remove(ctx->settled_file, &ignored);
-	(void)file_remove(ctx->published_file, &ignored);
+	store_remove(ctx->settled_file);
+	store_remove(ctx->published_file);
 	return true;
 }
 
@@ -92,7 +93,7 @@ static void switchover_refuse(struct context *ctx, struct facts *facts, const ch
 {
 	struct error err;
 	log_warning("the switchover to this node is refused: %s", reason);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->refused_file, reason, 0600, &err)) {
+	if (store_write(ctx, ctx->refused_file, reason, &err)) {
 		log_warning("%s", err.sentence);
 		return;
 	}
@@ -167,7 +168,7 @@ static void switchover_allow(struct context *ctx)
 	uint64_t age_ms;
 	if (!file_age_ms(ctx->refused_file, &age_ms) || age_ms >= REFUSED_MS || context_read_credentials(ctx, &err))
 		return;
-	if (file_write(ctx->refused_file, "", 0600, &err))
+	if (store_write(ctx, ctx->refused_file, "", &err))
 		log_warning("%s", err.sentence);
 	observe(ctx, LOOK_SERVER, &facts);
 	publish_score(ctx, &facts);
@@ -185,7 +186,7 @@ static void end_alone(struct context *ctx)
 		return;
 	context_hurry(ctx, false);
 	ctx->patience_ms = clock_now_ms() + 3000;
-	(void)file_remove(ctx->back_file, &err);
+	store_remove(ctx->back_file);
 	(void)run_loop(ctx, decide_leave, LOOK_SERVER, &facts);
 	if (facts.local_role == ROLE_REPLICA && facts.record.mode == RECORD_MAJORITY) {
 		publish_score(ctx, &facts);
@@ -212,12 +213,12 @@ struct verdict action_notify(struct context *ctx)
 		pace_hand_over(ctx, in->notify_promote);
 	/* The primary is to see soon who is there now, and may have to name it in its record. */
 	if (str_equal(in->notify_type, "post") && str_equal(in->notify_operation, "start"))
-		(void)file_remove(ctx->published_file, &err);
+		store_remove(ctx->published_file);
 	if (!in->notify_type || !in->notify_operation || strcmp(in->notify_operation, "promote") != 0 || !in->notify_promote || !in->node)
 		return verdict;
 	bool round = strcmp(in->notify_type, "pre") == 0, other = strcmp(in->notify_promote, in->node) != 0;
 	if (!round) {
-		(void)file_write(ctx->promoted_file, "", 0600, &err);
+		(void)store_write(ctx, ctx->promoted_file, "", &err);
 		history_over(ctx);
 	}
 	if (!round && (!other || settled(ctx)))
@@ -226,8 +227,8 @@ struct verdict action_notify(struct context *ctx)
 	if (context_read_credentials(ctx, &err))
 		return action_failed(&err);
 	if (round) {
-		(void)file_remove(ctx->round_file, &err);
-		(void)file_remove(ctx->settled_file, &err);
+		store_remove(ctx->round_file);
+		store_remove(ctx->settled_file);
 	}
 	verdict = round ? notify_round(ctx) : notify_follow(ctx);
 	/* Pacemaker ignores the code; a reason that is no failure is for the log. */

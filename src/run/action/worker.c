@@ -11,13 +11,13 @@
 #include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/action/loop.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/trouble.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 /* Longer than a copy. */
 #define WORKER_MS (7ull * 86400 * 1000)
@@ -36,7 +36,7 @@ int worker_run(struct context *ctx)
 	log_info("worker: %s%s%s", verdict.code == OCF_SUCCESS ? "done" : "ends", *verdict.reason ? ": " : "", verdict.reason);
 	if (verdict.code == OCF_SUCCESS) {
 		struct error err;
-		(void)file_remove(ctx->progress_file, &err);
+		store_remove(ctx->progress_file);
 		ctx->deadline_ms = clock_now_ms() + 5000;
 		/* From now on this node can report. The score comes last: an election that it begins finds no worker here any more. */
 		facts.detached = TRI_NO;
@@ -62,7 +62,7 @@ static int worker_main(void *data)
 
 int worker_detach(struct context *ctx, struct error *err)
 {
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || dir_make(ctx->state_dir, 0700, 0, 0, err))
+	if (store_make(ctx, STORE_BOOT, err) || store_make(ctx, STORE_LASTING, err))
 		return -1;
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
@@ -71,6 +71,6 @@ int worker_detach(struct context *ctx, struct error *err)
 
 int worker_kill(struct context *ctx, struct error *err)
 {
-	(void)file_remove(ctx->progress_file, err);
+	store_remove(ctx->progress_file);
 	return detached_kill(ctx, ctx->worker_marker, err) || detached_kill(ctx, ctx->donor_marker, err) ? -1 : 0;
 }

@@ -21,6 +21,7 @@
 #include "io/sql.h"
 #include "run/backup/backup_clone.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/aside.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
@@ -36,7 +37,7 @@
 
 char *backup_count_path(const struct context *ctx)
 {
-	return str_printf("%s/backup-count", ctx->run_dir);
+	return str_dup(ctx->backup_count_file);
 }
 
 uint64_t backup_counted(const char *count_path)
@@ -82,7 +83,7 @@ static struct gtid_set *backup_files(struct context *ctx, const struct backup_or
 	}
 	if (copy_check(ctx, donor, COPY_FILES, err))
 		return NULL;
-	return order->here ? files_read_noted(ctx, "backup-notes", writer, err) : files_fetch(ctx, donor, writer, err);
+	return order->here ? files_read_noted(ctx, ctx->backup_notes_dir, writer, err) : files_fetch(ctx, donor, writer, err);
 }
 
 /* The last line: all programs have ended well. */
@@ -123,7 +124,7 @@ int backup_make(struct context *ctx, const struct backup_order *order, struct ba
 	_cleanup_free_ char *count = backup_count_path(ctx);
 	struct error ignored;
 	int lock = -1;
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || proc_lock(ctx->backup_lock, &lock, err))
+	if (store_make(ctx, STORE_BOOT, err) || proc_lock(ctx->backup_lock, &lock, err))
 		return error_wrap(err, "another backup is being taken here");
 	ctx->deadline_ms = clock_now_ms() + COPY_DEADLINE_MS;
 	int rc = context_connect(ctx, clock_now_ms() + 5000, err) == SQL_OK ? data_is_together(ctx, err) : -1;
@@ -204,7 +205,7 @@ static int restore(struct context *ctx, const struct backup *about, int input, c
 		return -1;
 	if (!file_claim(dir, ctx->copy_dir))
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed", dir);
-	if (dir_sync_all(ctx->config.datadir, err) || file_write_durably(ctx->filling_marker, FILLING_WHOLE, 0600, err))
+	if (dir_sync_all(ctx->config.datadir, err) || store_write_durably(ctx, ctx->filling_marker, FILLING_WHOLE, err))
 		return -1;
 	*ret_position = gtid_set_format(set);
 	return 0;

@@ -11,6 +11,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/copy.h"
 
 #define NAME ".systole-backup-%s"
@@ -64,7 +65,7 @@ char *backup_place_make(const struct context *ctx, const char *place, uid_t uid,
 	}
 	if (copy_remove(ctx, err))
 		log_warning("the copy of an earlier backup stays: %s", err->sentence);
-	if (file_write_durably(ctx->backup_place_file, above, 0600, err) || copy_remove(ctx, err) ||
+	if (store_write_durably(ctx, ctx->backup_place_file, above, err) || copy_remove(ctx, err) ||
 	    proc_of_pid(getpid(), &sweeper.backup, err) || proc_later(sweep, &sweeper, err))
 		return NULL;
 	if (dir_make(dir, 0700, uid, gid, err) == 0)

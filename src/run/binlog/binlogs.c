@@ -14,6 +14,7 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
+#include "run/node/store.h"
 #include "run/server/server.h"
 #include "run/server/server_options.h"
 
@@ -24,8 +25,7 @@ enum {
 
 char *binlogs_directory(const struct context *ctx)
 {
-	_cleanup_free_ char *list = NULL;
-	(void)file_read(ctx->binlog_list_file, 4096, &list, NULL);
+	_cleanup_free_ char *list = store_read(ctx->binlog_list_file, 4096);
 	const char *slash = list && *list == '/' ? strrchr(list, '/') : NULL;
 	return slash && slash != list ? str_ndup(list, (size_t)(slash - list)) : NULL;
 }
@@ -128,6 +128,6 @@ void binlogs_purge(struct context *ctx, const char *reason)
 {
 	struct error err;
 	binlogs_expire(ctx, true, reason);
-	if (dir_make(ctx->state_dir, 0700, 0, 0, &err) || proc_detach(ctx->purging_marker, ctx->worker_log, purge, ctx, &err))
+	if (store_make(ctx, STORE_LASTING, &err) || proc_detach(ctx->purging_marker, ctx->worker_log, purge, ctx, &err))
 		log_warning(NOT_PURGED, err.sentence);
 }

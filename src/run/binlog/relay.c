@@ -14,6 +14,7 @@
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 enum {
 	LIST_MAX = 1 << 20, /* bytes of the list of files */
@@ -118,7 +119,7 @@ static void progress_write(const struct context *ctx, const struct scan *scan, c
 	for (size_t i = 0; i < scan->origin_count; i++)
 		gtid_add(&out, &scan->origins[i]);
 	strbuf_add(&out, "\n");
-	(void)file_write(ctx->relay_file, out.text, 0600, &ignored);
+	(void)store_write(ctx, ctx->relay_file, out.text, &ignored);
 }
 
 static bool four_take(const char **at, uint64_t ret[static 4])
@@ -158,9 +159,7 @@ static void progress_take(const char *at, size_t next, struct scan *scan)
 
 static void progress_read(const struct context *ctx, struct scan *scan)
 {
-	_cleanup_free_ char *text = NULL;
-	struct error ignored;
-	(void)file_read(ctx->relay_file, LIST_MAX, &text, &ignored);
+	_cleanup_free_ char *text = store_read(ctx->relay_file, LIST_MAX);
 	for (size_t i = 0; text && i < scan->count; i++) {
 		_cleanup_free_ char *line = file_line(scan->names[i]);
 		if (str_starts(text, line))

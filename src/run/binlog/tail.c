@@ -144,12 +144,11 @@ void tail_observe(struct context *ctx, struct facts *facts)
 static int end_set_aside(struct context *ctx, const struct end *end, struct error *err)
 {
 	char stamp[17];
-	_cleanup_free_ char *before = str_printf("%s/set-aside-", ctx->state_dir);
-	stamp_unused(before, stamp);
+	stamp_unused(ctx->aside_prefix, stamp);
 	const char *name = strrchr(end->path, '/');
 	const struct file_map *map = &end->map;
 	const struct tail *tail = &end->tail;
-	_cleanup_free_ char *dir = str_printf("%s%s", before, stamp);
+	_cleanup_free_ char *dir = str_printf("%s%s", ctx->aside_prefix, stamp);
 	_cleanup_free_ char *copy = str_printf("%s%s", dir, name), *list = str_printf("%s/gtids", dir);
 	const struct file_map parts[] = {{map->bytes, binlog_head(map->bytes, map->size)}, {map->bytes + tail->at, map->size - tail->at}};
 	const struct file_map gtids[] = {{(const uint8_t *)tail->gtids, strlen(tail->gtids)}, {(const uint8_t *)"\n", 1}};

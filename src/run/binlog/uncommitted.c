@@ -9,6 +9,7 @@
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 /* As the server says it when its applier tries again: only a copy mends that. */
 #define UNCOMMITTED "error 1950: its binary log counts a transaction that could not be written"
@@ -31,7 +32,7 @@ void uncommitted_observe(struct context *ctx, struct server_facts *server)
 		return;
 	}
 	if (gtid_set_count(counted) <= gtid_set_count(committed)) {
-		(void)file_remove(ctx->uncommitted_file, NULL);
+		store_remove(ctx->uncommitted_file);
 		return;
 	}
 	gtid_set_free(server->executed);
@@ -40,6 +41,6 @@ void uncommitted_observe(struct context *ctx, struct server_facts *server)
 	if (server->applier != THREAD_STOPPED)
 		return;
 	str_set(&server->applier_error, UNCOMMITTED);
-	if (noted != PRESENCE_YES && file_write_durably(ctx->uncommitted_file, "", 0600, &err))
+	if (noted != PRESENCE_YES && store_write_durably(ctx, ctx->uncommitted_file, "", &err))
 		log_warning("%s", err.sentence);
 }

@@ -13,6 +13,7 @@
 #include "io/log.h"
 #include "run/cluster/permanent.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 /* Pacemaker writes its configuration there when it changes. After a promotion clients wait for the processor that the question costs. */
 #define CONFIGURATION "/var/lib/pacemaker/cib/cib.xml"
@@ -39,8 +40,7 @@ static void clone_ask(struct context *ctx)
 	_cleanup_free_ char *led = clone.led, *loose = clone.loose, *now = str_printf("%llu%s%s%s", (unsigned long long)clone.instances,
 								    clone.notified ? "" : SILENT, loose ? LOOSE : "", loose ? loose : "");
 	ctx->instances_asked = true;
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->led_file, led ? led : "", 0600, &err) ||
-	    file_write(ctx->instances_file, now, 0600, &err))
+	if (store_write(ctx, ctx->led_file, led ? led : "", &err) || store_write(ctx, ctx->instances_file, now, &err))
 		log_warning("%s", err.sentence);
 }
 

@@ -21,6 +21,7 @@
 #include "io/sql.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 /* What one node says in one attribute; false when that is another resource's. */
 static bool peer_read(struct context *ctx, const char *suffix, const struct attr_value *said, struct facts *facts)
@@ -186,7 +187,7 @@ static bool was_silent(const struct context *ctx, struct peer_facts *peer)
 static void silence_note(const struct context *ctx, const struct peer_facts *peer, const struct error *why)
 {
 	_cleanup_free_ char *text = str_printf("%s\n%s", peer->name, why->sentence);
-	(void)file_write(ctx->unanswered_file, text, 0600, NULL);
+	(void)store_write(ctx, ctx->unanswered_file, text, NULL);
 }
 
 static void peer_observe(struct context *ctx, unsigned int look, struct peer_facts *peer, uint64_t connect_ms)
@@ -200,9 +201,9 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 	if (peer->role == ROLE_PRIMARY && outcome == SQL_UNKNOWN && clock_now_ms() >= limit)
 		silence_note(ctx, peer, &err);
 	if (peer->role == ROLE_PRIMARY && outcome == SQL_DENIED)
-		(void)file_write(ctx->denied_file, err.sentence, 0600, NULL);
+		(void)store_write(ctx, ctx->denied_file, err.sentence, NULL);
 	else if (outcome == SQL_OK)
-		(void)file_remove(ctx->denied_file, NULL);
+		store_remove(ctx->denied_file);
 	if (outcome == SQL_OK && peer_ask(ctx, sql, look, peer, &err) == 0 &&
 	    (!str_equal(peer->name, SITE_NAME) || site_ask(ctx, sql, peer, &err) == 0)) {
 		peer->asked = TRI_YES;

@@ -10,6 +10,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 #define ASK_MS 2000 /* a CIB manager that hangs does not hold up a monitor */
 
@@ -52,6 +53,6 @@ void permanent_keep(const struct context *ctx, const char *file, const char *tex
 	struct error err;
 	if (file_read(file, PERMANENT_MAX, &before, &err) == 0 && before && str_equal(before, text))
 		return;
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(file, text, 0600, &err))
+	if (store_write(ctx, file, text, &err))
 		log_warning("%s", err.sentence);
 }

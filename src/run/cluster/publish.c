@@ -21,6 +21,7 @@
 #include "run/cluster/trouble.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/store.h"
 #include "run/provision/copy.h"
 
 /* The cluster may forget what was published (its daemons restarted): after this time it is written again though nothing has changed, and
@@ -90,15 +91,15 @@ static void published_write(const struct context *ctx, uint64_t when_ms, const c
 {
 	struct error err;
 	_cleanup_free_ char *text = str_printf("%llu\n%s\n%s\n", (unsigned long long)when_ms, score ? score : "", state ? state : "");
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->published_file, text, 0600, &err))
+	if (store_write(ctx, ctx->published_file, text, &err))
 		log_warning("%s", err.sentence);
 }
 
 void published_forget(const struct context *ctx)
 {
 	struct error ignored;
-	(void)file_remove(ctx->published_file, &ignored);
-	/* Whatever comes next is another value, also none. */
+	store_remove(ctx->published_file);
+	/* Whatever comes next is another value, also none. A probe where nothing has run makes no directory for that. */
 	(void)file_write(ctx->word_file, "?", 0600, &ignored);
 	(void)file_write(ctx->reads_file, "?", 0600, &ignored);
 	(void)file_write(ctx->trouble_file, "?", 0600, &ignored);
@@ -163,7 +164,7 @@ void unpromoted_note(const struct context *ctx, struct facts *facts)
 {
 	struct error err;
 	_cleanup_free_ char *count = str_printf("%llu", (unsigned long long)++facts->promotions_failed);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->unpromoted_file, count, 0600, &err))
+	if (store_write(ctx, ctx->unpromoted_file, count, &err))
 		log_warning("%s", err.sentence);
 }
 
@@ -202,7 +203,7 @@ void publish_stopped(struct context *ctx)
 	publish_slowed(ctx, "");
 	explain_no_more(ctx);
 	publish_reads(ctx, TRI_UNKNOWN);
-	(void)file_remove(ctx->published_file, &err);
+	store_remove(ctx->published_file);
 	if (local_read(ctx, &local, &err) == 0) {
 		facts.local_role = local.role;
 		facts.promised = local.promised;
@@ -255,10 +256,9 @@ void publish_no_report(struct context *ctx)
 void renew(struct context *ctx, const char *suffix, const char *own)
 {
 	struct fields fields = {0};
-	struct error ignored;
 	bool known = own && fields_parse(own, &fields) && peer_text_is(&fields, *suffix);
 	if (!*suffix && !known)
-		(void)file_remove(ctx->published_file, &ignored);
+		store_remove(ctx->published_file);
 	if (*suffix && ctx->reported && !str_equal(own, ctx->reported))
 		str_set(&ctx->reported, "");
 	fields_clear(&fields);
@@ -290,10 +290,7 @@ static char *property_name(const struct context *ctx)
 int property_set(const struct context *ctx, const struct record *record, struct error *err)
 {
 	_cleanup_free_ char *name = property_name(ctx), *text = record_told_format(record);
-	return cluster_property_set(name, text, ctx->deadline_ms, err) || dir_make(ctx->run_dir, 0755, 0, 0, err) ||
-		       file_write(ctx->property_file, text, 0600, err)
-		   ? -1
-		   : 0;
+	return cluster_property_set(name, text, ctx->deadline_ms, err) || store_write(ctx, ctx->property_file, text, err) ? -1 : 0;
 }
 
 void publish_property(struct context *ctx, const struct facts *facts)
@@ -355,8 +352,7 @@ static void publish_attr(struct context *ctx, const char *suffix, const char *fi
 	if (!ctx->config.instance.clustered || file_read(file, 512, &before, &err) || str_equal(before ? before : "", value) ||
 	    (!urgent && !settled(ctx)))
 		return;
-	if (cluster_attr_set(name, *value ? value : NULL, ATTR_TRANSIENT, ctx->deadline_ms, &err) ||
-	    dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(file, value, 0600, &err))
+	if (cluster_attr_set(name, *value ? value : NULL, ATTR_TRANSIENT, ctx->deadline_ms, &err) || store_write(ctx, file, value, &err))
 		log_warning("node attribute %s: %s", name, err.sentence);
 }
 

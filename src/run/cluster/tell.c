@@ -11,6 +11,7 @@
 #include "io/files.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 /* Of two monitors of one role the more frequent one tells what is wrong. */
 enum teller {
@@ -51,8 +52,7 @@ static enum teller teller_now(const struct context *ctx, enum role role)
 	bool lost = age_ms >= silence_ms(ctx, interval_ms) || lost_in_refusal(ctx, interval_ms, age_ms);
 	bool listens = other && !(lost && ran);
 	bool first = ctx->config.instance.interval_ms >= RARE_MS && !other && !same;
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(listens ? ctx->listener_file : ctx->teller_file, listens ? "" : now, 0600, &ignored);
+	(void)store_write(ctx, listens ? ctx->listener_file : ctx->teller_file, listens ? "" : now, &ignored);
 	if (listens || first)
 		return TELLER_OTHER;
 	return other ? TELLER_LOST : TELLER_THIS;
@@ -93,14 +93,13 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 	bool same = before && str_equal(before + 1, now), told = degraded && (!before || (!same && *before == TOLD_ONCE));
 	if (degraded)
 		said = str_printf("%c%s", told ? TOLD_LAST : TOLD_ONCE, told || same ? now : before + 1);
-	if (!str_equal(text ? text : "", said ? said : "") && dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(ctx->said_file, said ? said : "", 0600, &ignored);
+	if (!str_equal(text ? text : "", said ? said : ""))
+		(void)store_write(ctx, ctx->said_file, said ? said : "", &ignored);
 	return told ? verdict : well;
 }
 
 void tell_anew(struct context *ctx)
 {
-	struct error ignored;
 	published_forget(ctx);
-	(void)file_remove(ctx->said_file, &ignored);
+	store_remove(ctx->said_file);
 }

@@ -1,6 +1,6 @@
 #include "run/cluster/trouble.h"
 
-#include <dirent.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +15,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 /* Every change is written to the log of every node: of one that is in numbers only there is one in this time. */
 #define NUMBERS_MS 30000
@@ -44,31 +45,22 @@ static void say(struct context *ctx, const char *what, const char *file, const c
 	str_plain(plain, ' ');
 	if (file_read(file, 1024, &before, &err) || (is_said(file, before ? before : "", plain) && !(renew && *plain)))
 		return;
-	if (cluster_attr_set(name, *plain ? plain : NULL, ATTR_PRIVATE, ctx->deadline_ms, &err) ||
-	    dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(file, plain, 0600, &err))
+	if (cluster_attr_set(name, *plain ? plain : NULL, ATTR_PRIVATE, ctx->deadline_ms, &err) || store_write(ctx, file, plain, &err))
 		log_warning("node attribute %s: %s", name, err.sentence);
 }
 
-#define ASIDE "set-aside-"
 #define ASIDE_MAX 20 /* an attribute has no room for more */
-
-static int is_aside(const struct dirent *entry)
-{
-	return str_starts(entry->d_name, ASIDE);
-}
 
 /* When something was set aside that is still there: the newest. The caller frees. */
 static char *asides_list(const struct context *ctx)
 {
 	struct strbuf out = {0};
-	struct dirent **entries = NULL;
-	int count = scandir(ctx->state_dir, &entries, is_aside, alphasort);
-	for (int i = 0; i < count; i++) {
-		if (i + ASIDE_MAX >= count)
-			strbuf_addf(&out, "%s%s", out.length ? " " : "", entries[i]->d_name + strlen(ASIDE));
-		free(entries[i]);
-	}
-	free(entries);
+	_cleanup_free_ char *pattern = str_printf("%s*", ctx->aside_prefix);
+	glob_t found = {0};
+	if (glob(pattern, 0, NULL, &found) == 0)
+		for (size_t i = found.gl_pathc > ASIDE_MAX ? found.gl_pathc - ASIDE_MAX : 0; i < found.gl_pathc; i++)
+			strbuf_addf(&out, "%s%s", out.length ? " " : "", found.gl_pathv[i] + strlen(ctx->aside_prefix));
+	globfree(&found);
 	return strbuf_take(&out);
 }
 

@@ -1,7 +1,6 @@
 #include "run/node/context.h"
 
 #include <stdarg.h>
-#include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -9,12 +8,10 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
-#include "config.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/config/credentials.h"
 #include "core/config/instance.h"
-#include "core/config/options.h"
 #include "core/config/param.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
@@ -25,114 +22,8 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
+#include "run/node/store.h"
 #include "run/system/units.h"
-
-/* Every file and directory of a resource. */
-#define OWN(member) offsetof(struct context, member)
-static const struct {
-	size_t member, directory;
-	const char *name;
-} own_paths[] = {
-    {OWN(applier_file), OWN(run_dir), "applier"},	       /* when the applier was last started again after an error */
-    {OWN(asides_file), OWN(run_dir), "asides"},		       /* when something was set aside, as published for `systole` */
-    {OWN(back_file), OWN(run_dir), "back"},		       /* with replicas in place, commits were not acknowledged: how long ago */
-    {OWN(backup_lock), OWN(run_dir), "backup-lock"},	       /* held while a backup is taken here */
-    {OWN(backup_place_file), OWN(state_dir), "backup-place"},  /* where a backup of MySQL has its copy, until that is removed */
-    {OWN(backup_server_dir), OWN(run_dir), "backup-server"},   /* has the socket of the server on that copy */
-    {OWN(backup_statements_file), OWN(run_dir), "backup.sql"}, /* what that server is to do */
-    {OWN(change_file), OWN(run_dir), "change"},		       /* when the last election began, and of the old primary: struct begun */
-    {OWN(connections_file), OWN(run_dir), "connections"},      /* max_connections, as configured and as set for a while */
-    {OWN(count_file), OWN(run_dir), "copied"},		       /* bytes of the copy that comes in, so far */
-    {OWN(delay_file), OWN(run_dir), "delay"},		       /* how far behind a delayed replica of the cluster is to be */
-    {OWN(disconnected_file), OWN(run_dir), "disconnected"},    /* a monitor saw the replica without its source: since when */
-    {OWN(disk_file), OWN(run_dir), "disk"},		       /* how a small write to the server's disk has ended last */
-    {OWN(trial_file), OWN(run_dir), "disk-trial"},	       /* one that has not */
-    {OWN(standstill_file), OWN(run_dir), "disk-standstill"},   /* what the disk had done by then, and since when it does no more */
-    {OWN(donor_marker), OWN(run_dir), "donor"},		       /* the process that hands out a copy */
-    {OWN(dropping_marker), OWN(run_dir), "dropping"},	       /* the process that removes old data */
-    {OWN(purging_marker), OWN(run_dir), "purging"},	       /* the process that has binary logs purged */
-    {OWN(launched_file), OWN(run_dir), "launched"},	       /* the server's process, and the parameters that it was launched with */
-    {OWN(expiry_file), OWN(run_dir), "expiry"},		       /* how long the server was told to keep its binary logs */
-    {OWN(failing_file), OWN(run_dir), "failing"},	       /* what the last monitor found of transactions, and of their binary log */
-    {OWN(grey_file), OWN(run_dir), "grey"},		       /* since when clients wait for a commit on a server that answers */
-    {OWN(appliers_file), OWN(run_dir), "appliers"},	       /* the same of a replica's appliers */
-    {OWN(relay_file), OWN(run_dir), "relay"},		       /* how far the relay log is read */
-    {OWN(loose_file), OWN(run_dir), "initialise.cnf"},	       /* the options with which a data directory is made */
-    {OWN(binlog_list_file), OWN(run_dir), "binlog-list"},      /* where the server that was launched last has its binary logs */
-    {OWN(unanswered_file), OWN(run_dir), "unanswered"},	       /* the primary that did not answer in time, and the sentence */
-    {OWN(denied_file), OWN(run_dir), "denied"},		       /* why the primary did not let this node in, the last time */
-    {OWN(held_file), OWN(run_dir), "held"},		       /* new connections were held back when the primary was demoted */
-    {OWN(instances_file), OWN(run_dir), "instances"},	       /* how many there should be */
-    {OWN(killed_file), OWN(run_dir), "killed"},		       /* when a demotion left the server killed, and not ended */
-    {OWN(gathers_file), OWN(run_dir), "gathers"},	       /* the appliers wait for each other */
-    {OWN(led_file), OWN(run_dir), "led"},		       /* the addresses that go with the primary */
-    {OWN(listener_file), OWN(run_dir), "listener"},	       /* when the monitor last ran that tells nothing */
-    {OWN(note_file), OWN(run_dir), "note"},		       /* what is worth knowing and no trouble, as published for `systole` */
-    {OWN(noticed_file), OWN(run_dir), "noticed"},	       /* touched when Pacemaker is about to take the role from the old primary */
-    {OWN(overruled_file), OWN(run_dir), "overruled"},	       /* why the server was started with the parameters of before */
-    {OWN(overruling_file), OWN(run_dir), "options.cnf"},       /* and its option file */
-    {OWN(outsider_file), OWN(run_dir), "outsider"},	       /* the replica outside of the cluster that was cut off last */
-    {OWN(pace_file), OWN(run_dir), "pace"},		       /* how far the replicas are, and how much commits are slowed for them */
-    {OWN(preference_file), OWN(run_dir), "preference"},	       /* of the node's preference, and whether another is preferred */
-    {OWN(progress_file), OWN(run_dir), "progress"},	       /* what the detached worker does */
-    {OWN(promoted_file), OWN(run_dir), "promoted"},	       /* touched by the notification after a promotion */
-    {OWN(claimed_file), OWN(run_dir), "promoted-claimed"},     /* the same one, once a monitor waits for the address */
-    {OWN(unpromoted_file), OWN(run_dir), "promotion-failed"},  /* how many promotions have failed here */
-    {OWN(property_file), OWN(run_dir), "property"},	       /* the record as it is in the cluster property */
-    {OWN(published_file), OWN(run_dir), "published"},	       /* score and state as published, and when */
-    {OWN(reads_file), OWN(run_dir), "reads"},		       /* whether this node may serve reads, as published */
-    {OWN(released_file), OWN(run_dir), "released"},	       /* the record under which commits wait for nobody */
-    {OWN(round_file), OWN(run_dir), "round"},		       /* the epoch of the election under way in which this node is the candidate */
-    {OWN(said_file), OWN(run_dir), "said"},		       /* the sentence that crm_mon shows of this node */
-    {OWN(server_marker), OWN(run_dir), "server"},	       /* the process of the server */
-    {OWN(sessions_file), OWN(run_dir), "sessions"},	       /* the last session of the server's time as the primary */
-    {OWN(settled_file), OWN(run_dir), "settled"},	       /* the candidate with which this node has already agreed */
-    {OWN(silent_file), OWN(run_dir), "silent"},		       /* since when the server has not answered, and what it had done by then */
-    {OWN(slowed_file), OWN(run_dir), "slowed"},		       /* whether commits are slowed, as published for crm_mon */
-    {OWN(sources_file), OWN(run_dir), "sources"},	       /* which nodes replicate from another one than the primary */
-    {OWN(refused_file), OWN(run_dir), "switchover-refused"},   /* why the last switchover to this node was refused */
-    {OWN(sysvars_file), OWN(run_dir), "sysvars-refused"},      /* what the server says to a variable of a parameter */
-    {OWN(teller_file), OWN(run_dir), "teller"},		       /* the monitor that tells what is wrong, and when it last ran */
-    {OWN(trouble_file), OWN(run_dir), "trouble"},	       /* what is wrong now, as published for `systole` */
-    {OWN(unfit_file), OWN(run_dir), "unfit"},		       /* why this node is not to be promoted, as published for `systole` */
-    {OWN(waiting_file), OWN(run_dir), "waiting"},	       /* the last acknowledged commit, and since when others wait */
-    {OWN(word_file), OWN(run_dir), "word"},		       /* the state as published for crm_mon */
-    {OWN(worker_marker), OWN(run_dir), "worker"},	       /* the detached worker */
-    {OWN(aside_file), OWN(state_dir), "aside"},		       /* there is data that a copy has replaced */
-    {OWN(failures_file), OWN(state_dir), "copies-failed"},     /* how many copies have failed, and why the last one did */
-    {OWN(replaced_file), OWN(state_dir), "replaced"},	       /* how often its data was given up since it was in sync */
-    {OWN(uncommitted_file), OWN(state_dir), "uncommitted"},    /* the server counts what it has not committed */
-    {OWN(local_file), OWN(state_dir), "local"},		       /* struct local_state */
-    {OWN(parameters_file), OWN(state_dir), "parameters"},      /* as they were when an action could last take them all */
-    {OWN(options_file), OWN(state_dir), "options"},	       /* the option file, with all that it includes, as last taken */
-    {OWN(worker_log), OWN(state_dir), "worker.log"},	       /* what the detached worker and its programs say */
-    {OWN(copy_dir), OWN(config.datadir), OWN_COPY},	       /* where a copy of files is made */
-    {OWN(filling_marker), OWN(config.datadir), ".systole-filling"},   /* a copy is under way: the data are not whole */
-    {OWN(init_marker), OWN(config.datadir), ".systole-initialising"}, /* of an initialisation by an earlier version */
-};
-
-static char **path_at(struct context *ctx, size_t member)
-{
-	return (char **)(void *)((char *)ctx + member);
-}
-
-void context_name_files(struct context *ctx)
-{
-	for (size_t i = 0; i < ARRAY_LENGTH(own_paths); i++) {
-		const char *directory = *path_at(ctx, own_paths[i].directory);
-		free(*path_at(ctx, own_paths[i].member));
-		/* That of the data may not be configured. */
-		*path_at(ctx, own_paths[i].member) = directory ? str_printf("%s/%s", directory, own_paths[i].name) : NULL;
-	}
-}
-
-static void paths_make(struct context *ctx)
-{
-	const char *name = ctx->config.instance.resource;
-	ctx->run_dir = str_printf("%s/%s", SYSTOLE_RUNDIR, name);
-	ctx->state_dir = str_printf("%s/%s", SYSTOLE_STATEDIR, name);
-	context_name_files(ctx);
-}
 
 static void deadlines_set(struct context *ctx)
 {
@@ -204,7 +95,7 @@ int context_open_over(struct context *ctx, char *const *env, char *const *kept, 
 	*ctx = (struct context){.env = env};
 	if (config_load_over(env, kept, refused, &ctx->config, err))
 		return -1;
-	paths_make(ctx);
+	store_open(ctx, ctx->config.instance.resource);
 	deadlines_set(ctx);
 	return 0;
 }
@@ -226,22 +117,21 @@ int context_open_bare(struct context *ctx, char *const *env, struct error *err)
 		if (param->type == PARAM_STRING || param->type == PARAM_PATH)
 			str_set((char **)((char *)&ctx->config + param->offset), str_empty(value) ? param->fallback : value);
 	}
-	paths_make(ctx);
+	store_open(ctx, ctx->config.instance.resource);
 	deadlines_set(ctx);
 	return 0;
 }
 
 void context_close(struct context *ctx)
 {
-	char **owned[] = {&ctx->run_dir,       &ctx->state_dir,	 &ctx->relay_state,  &ctx->reported,	  &ctx->stranger,
-			  &ctx->contradiction, &ctx->killed_for, &ctx->options_said, &ctx->loose_address, &ctx->datadir_seen};
+	char **owned[] = {&ctx->relay_state, &ctx->reported,	 &ctx->stranger,      &ctx->contradiction,
+			  &ctx->killed_for,  &ctx->options_said, &ctx->loose_address, &ctx->datadir_seen};
 	context_disconnect(ctx);
 	gtid_set_free(ctx->relay_received);
 	gtid_set_free(ctx->drain.first);
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		str_set(owned[i], NULL);
-	for (size_t i = 0; i < ARRAY_LENGTH(own_paths); i++)
-		str_set(path_at(ctx, own_paths[i].member), NULL);
+	store_close(ctx);
 	credentials_clear(&ctx->credentials);
 	config_clear(&ctx->config);
 }

@@ -12,6 +12,7 @@
 #include "io/files.h"
 #include "io/proc.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 static int unreadable(const struct context *ctx, struct error *err)
 {
@@ -55,9 +56,7 @@ static int local_write(const struct context *ctx, const struct local_state *stat
 	_cleanup_free_ char *text =
 	    str_printf("promised=%llu primary_epoch=%llu role=%s%s\n", (unsigned long long)state->promised,
 		       (unsigned long long)state->primary_epoch, role_name(state->role), record);
-	if (dir_make(ctx->state_dir, 0700, 0, 0, err))
-		return -1;
-	return file_write_durably(ctx->local_file, text, 0600, err);
+	return store_write_durably(ctx, ctx->local_file, text, err);
 }
 
 /* Longer than a busy disk takes for the few bytes of another process. */
@@ -72,7 +71,7 @@ static int local_change(const struct context *ctx, change_function *change, cons
 	struct local_state state;
 	uint64_t limit_ms = clock_now_ms() + LOCK_MS;
 	int lock = -1;
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err))
+	if (store_make(ctx, STORE_BOOT, err))
 		return -1;
 	while (proc_lock_directory(ctx->run_dir, &lock, err)) {
 		if (clock_now_ms() >= limit_ms)

@@ -14,6 +14,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 #define PARAMETERS_MAX 262144
 #define OPTIONS_MAX (1024 * 1024)
@@ -89,7 +90,7 @@ void parameters_keep(const struct context *ctx)
 void parameters_keep_options(const struct context *ctx)
 {
 	struct error err;
-	if (ctx->options_said && file_write(ctx->options_file, ctx->options_said, 0600, &err))
+	if (ctx->options_said && store_write(ctx, ctx->options_file, ctx->options_said, &err))
 		log_warning("the options that the server has taken are not kept: %s", err.sentence);
 }
 
@@ -99,7 +100,7 @@ void parameters_keep_options(const struct context *ctx)
 void parameters_launched(const struct context *ctx)
 {
 	_cleanup_free_ char *now = parameters_text(ctx->env), *text = str_printf(LAUNCHED "%s", (int)ctx->server.pid, now);
-	(void)file_write(ctx->launched_file, text, 0600, NULL);
+	(void)store_write(ctx, ctx->launched_file, text, NULL);
 }
 
 const char *parameter_stale(const struct context *ctx)
@@ -169,7 +170,7 @@ bool parameters_go_back(struct context *ctx, const char *reason)
 	_cleanup_free_ char **kept = lines_of(text);
 	if (!kept || config_load_over(ctx->env, kept, refused, &config, &err))
 		return false;
-	if (may_be_upgraded(ctx, &config) || file_write(ctx->overruled_file, refused, 0600, &err)) {
+	if (may_be_upgraded(ctx, &config) || store_write(ctx, ctx->overruled_file, refused, &err)) {
 		config_clear(&config);
 		return false;
 	}
@@ -180,7 +181,6 @@ bool parameters_go_back(struct context *ctx, const char *reason)
 
 void parameters_try_anew(const struct context *ctx)
 {
-	struct error ignored;
-	(void)file_remove(ctx->overruled_file, &ignored);
-	(void)file_remove(ctx->overruling_file, &ignored);
+	store_remove(ctx->overruled_file);
+	store_remove(ctx->overruling_file);
 }

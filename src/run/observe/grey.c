@@ -16,6 +16,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/observe/drain.h"
 #include "run/server/disk.h"
 
@@ -71,8 +72,7 @@ static void seen_write(const struct context *ctx, const char *path, const struct
 		strbuf_addf(&out, "%s%s=%llu", i ? " " : "", seen_fields[i].key,
 			    (unsigned long long)*(const uint64_t *)(const void *)((const char *)seen + seen_fields[i].offset));
 	_cleanup_free_ char *text = strbuf_take(&out);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(path, text, 0600, &ignored);
+	(void)store_write(ctx, path, text, &ignored);
 }
 
 /* Rows of STATEMENT_WATCH: clients that wait, and whether that is for a lock. */
@@ -192,22 +192,20 @@ static bool fails(struct context *ctx, const struct server_facts *server, uint64
 	failed = known && written > before && (heard || sent) && sent == sent_before;
 	_cleanup_free_ char *now =
 	    str_printf("%llu %llu %llu", (unsigned long long)written, (unsigned long long)sent, (unsigned long long)failed);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(ctx->failing_file, now, 0600, &ignored);
+	(void)store_write(ctx, ctx->failing_file, now, &ignored);
 	return failed;
 }
 
 void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sql_rows *rows, struct facts *facts)
 {
 	struct grey_facts *grey = &facts->grey;
-	struct error ignored;
 	uint64_t now = clock_now_ms();
 	bool locked = false;
 	uint64_t written = gtid_set_count(facts->server.executed);
 	bool waits = may_wait(ctx, outcome) || waiting(rows, &locked);
 	/* One that is slow and not more lets everybody get on, some later than others. */
 	if (!waits && !fails(ctx, &facts->server, written) && !facts_disk_ill(facts)) {
-		(void)file_remove(ctx->grey_file, &ignored);
+		store_remove(ctx->grey_file);
 		return;
 	}
 	struct seen seen = seen_read(ctx->grey_file);
@@ -277,7 +275,7 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 	struct sql_rows rows = {0};
 	struct error ignored;
 	if (!server_left(server) || server->applier != THREAD_RUNNING || server->delay_s) {
-		(void)file_remove(ctx->appliers_file, &ignored);
+		store_remove(ctx->appliers_file);
 		return;
 	}
 	bool idle = standstill_note(ctx, facts);

@@ -23,6 +23,7 @@
 #include "run/binlog/relay.h"
 #include "run/binlog/uncommitted.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/observe/drain.h"
 #include "run/observe/grey.h"
 #include "run/observe/stall.h"
@@ -356,7 +357,7 @@ static enum server_state state_of_outcome(struct context *ctx, enum sql_outcome 
 {
 	switch (outcome) {
 	case SQL_OK:
-		(void)file_remove(ctx->silent_file, NULL);
+		store_remove(ctx->silent_file);
 		return SERVER_UP;
 	case SQL_UNREACHABLE:
 		return server_is_idle(ctx) ? SERVER_FROZEN : SERVER_STARTING;

@@ -12,6 +12,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 enum {
 	STUCK_MS = 2500,       /* a disk that hesitates is no reason to go on without it */
@@ -45,8 +46,7 @@ static void stall_write(const struct context *ctx, const struct stall *stall)
 	_cleanup_free_ char *text =
 	    str_printf("%llu %llu %llu %llu %llu\n", (unsigned long long)stall->acknowledged, (unsigned long long)stall->since_ms,
 		       (unsigned long long)stall->first, (unsigned long long)stall->sent, (unsigned long long)stall->moved_ms);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(ctx->waiting_file, text, 0600, &ignored);
+	(void)store_write(ctx, ctx->waiting_file, text, &ignored);
 }
 
 /* By all replicas together. */
@@ -76,7 +76,6 @@ void stall_observe(struct context *ctx, struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
 	struct stall stall = {0};
-	struct error ignored;
 	uint64_t age_ms, now_ms = clock_now_ms();
 	facts->back_failed = tri_of(file_age_ms(ctx->back_file, &age_ms) && age_ms < BACK_AGAIN_MS);
 	if (server->waiting_known != TRI_YES)
@@ -87,7 +86,7 @@ void stall_observe(struct context *ctx, struct facts *facts)
 	facts->stuck = TRI_NO;
 	if (server->waiting == 0) {
 		if (known)
-			(void)file_remove(ctx->waiting_file, &ignored);
+			store_remove(ctx->waiting_file);
 		return;
 	}
 	if (same) {

@@ -25,6 +25,7 @@
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
+#include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/observe/observe_server.h"
 #include "run/provision/aside_binlogs.h"
@@ -65,7 +66,7 @@ static int asides_remove(void *data)
 
 int asides_drop(struct context *ctx, struct error *err)
 {
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err))
+	if (store_make(ctx, STORE_BOOT, err))
 		return -1;
 	return proc_detach(ctx->dropping_marker, ctx->worker_log, asides_remove, ctx, err);
 }
@@ -195,10 +196,8 @@ static int errant_set_aside(struct context *ctx, const struct errant *errant, bo
 {
 	char stamp[17];
 	size_t count = 0;
-	_cleanup_free_ char *before = str_printf("%s/set-aside-", ctx->state_dir);
-	stamp_unused(before, stamp);
-	_cleanup_free_ char *name = str_printf("set-aside-%s", stamp), *dir = str_printf("%s/%s", ctx->state_dir, name),
-			    *list = str_printf("%s/gtids", dir);
+	stamp_unused(ctx->aside_prefix, stamp);
+	_cleanup_free_ char *dir = str_printf("%s%s", ctx->aside_prefix, stamp), *list = str_printf("%s/gtids", dir);
 	_cleanup_gtid_ struct gtid_set *found = gtid_set_parse(gtid_set_flavour(errant->held), "");
 	struct search search = {.held = errant->held, .found = found};
 	int rc = dir_make(dir, 0700, 0, 0, err) || file_write_durably(list, errant->missing, 0600, err) ||
@@ -209,7 +208,7 @@ static int errant_set_aside(struct context *ctx, const struct errant *errant, bo
 	/* It is tried again: what is half would fill the disk. */
 	struct error ignored;
 	if (rc) {
-		(void)tree_remove(ctx->state_dir, name, &ignored);
+		(void)store_remove_tree(dir, &ignored);
 		return -1;
 	}
 	*ret_all = found_is_all(&search, errant->missing);
@@ -257,7 +256,7 @@ static int binlog_restart(struct context *ctx, const struct errant *errant, stru
 	if (str_empty(position))
 		return error_set(err, OCF_ERR_GENERIC, "where it stands without %.200s is not known", errant->missing);
 	if (replacement_count(ctx, err) || file_write_durably(info, text, 0600, err) ||
-	    file_write_durably(ctx->filling_marker, FILLING_PLACED, 0600, err) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL) ||
+	    store_write_durably(ctx, ctx->filling_marker, FILLING_PLACED, err) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL) ||
 	    context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, NULL) || dir_sync_all(ctx->config.datadir, err))
 		return -1;
 	return file_remove(ctx->filling_marker, err) || dir_sync_all(ctx->config.datadir, err) || file_remove(info, err) ? -1 : 0;

@@ -12,6 +12,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 void copy_progress(const struct context *ctx, uint64_t bytes, const char *fmt, ...)
 {
@@ -22,8 +23,8 @@ void copy_progress(const struct context *ctx, uint64_t bytes, const char *fmt, .
 	vsnprintf(text, sizeof(text), fmt, args);
 	va_end(args);
 	_cleanup_free_ char *all = str_printf("%llu %s", (unsigned long long)bytes, text);
-	(void)file_remove(ctx->count_file, &ignored);
-	(void)file_write(ctx->progress_file, all, 0600, &ignored);
+	store_remove(ctx->count_file);
+	(void)store_write(ctx, ctx->progress_file, all, &ignored);
 	log_info("provisioning: %s", text);
 }
 

@@ -18,6 +18,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/copy.h"
 #include "run/provision/reader.h"
 
@@ -121,7 +122,7 @@ static int send_files(struct context *ctx, const struct fields *order, const cha
 	const struct proc_helper writer = {.argv = to, .input = -1, .secret = identity};
 	if (!str_equal(fields_get(order, "position"), "wanted"))
 		return files_read(ctx, NULL, &writer, err);
-	_cleanup_gtid_ struct gtid_set *set = files_read_noted(ctx, "donor-notes", &writer, err);
+	_cleanup_gtid_ struct gtid_set *set = files_read_noted(ctx, ctx->donor_notes_dir, &writer, err);
 	*ret_position = gtid_set_format(set);
 	return set ? 0 : -1;
 }
@@ -223,7 +224,7 @@ static int donor_main(void *data)
 
 int donate(struct context *ctx, struct error *err)
 {
-	if (dir_make(ctx->run_dir, 0755, 0, 0, err) || dir_make(ctx->state_dir, 0700, 0, 0, err))
+	if (store_make(ctx, STORE_BOOT, err) || store_make(ctx, STORE_LASTING, err))
 		return -1;
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
@@ -251,10 +252,9 @@ static struct gtid_set *position_noted(const struct context *ctx, const char *no
 	return NULL;
 }
 
-struct gtid_set *files_read_noted(struct context *ctx, const char *name, const struct proc_helper *writer, struct error *err)
+struct gtid_set *files_read_noted(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
 {
-	_cleanup_free_ char *notes = str_printf("%s/%s", ctx->run_dir, name);
-	if ((path_exists(notes) != PRESENCE_NO && tree_remove(ctx->run_dir, name, err)) || files_read(ctx, notes, writer, err))
+	if (store_remove_tree(notes, err) || files_read(ctx, notes, writer, err))
 		return NULL;
 	return position_noted(ctx, notes, err);
 }

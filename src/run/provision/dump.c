@@ -15,6 +15,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/copy.h"
 #include "run/provision/dump_mysql.h"
 #include "run/server/datadir.h"
@@ -117,7 +118,7 @@ int dump_from(struct context *ctx, const struct peer_facts *donor, struct error 
 	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL))
 		return -1;
 	/* The position is set at the beginning of the load, when nothing of it is there yet. */
-	if (file_write_durably(ctx->filling_marker, FILLING_HALF, 0600, err) ||
+	if (store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err) ||
 	    (mysql ? dump_mysql_load(ctx, donor, err) : dump_load(ctx, donor, err) || binlog_state_set(ctx, err)) ||
 	    dir_sync_all(ctx->config.datadir, err))
 		return -1;

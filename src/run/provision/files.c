@@ -20,6 +20,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/aside.h"
 #include "run/provision/copy.h"
 #include "run/provision/donate.h"
@@ -275,7 +276,7 @@ int copy_place(struct context *ctx, struct error *err)
 	if (rc == 0)
 		rc = dir_sync_all(ctx->config.datadir, err);
 	if (rc == 0)
-		rc = file_write_durably(ctx->filling_marker, FILLING_PLACED, 0600, err);
+		rc = store_write_durably(ctx, ctx->filling_marker, FILLING_PLACED, err);
 	if (rc == 0)
 		log_info("the copy has become the data of %s", ctx->config.datadir);
 	close(datadir);
@@ -319,7 +320,7 @@ static int copy_make(struct context *ctx, struct order *order, const struct peer
 	log_info("provisioning: copied %llu MB in %.1f s", (unsigned long long)(copy_counted(ctx) >> 20), (double)took_ms / 1000);
 	copy_progress(ctx, 0, "prepares the copy from %s", donor->name);
 	_cleanup_gtid_ struct gtid_set *set = files_finish(ctx, ctx->copy_dir, programs, uid, gid, err);
-	return !set ? -1 : file_write_durably(ctx->filling_marker, FILLING_WHOLE, 0600, err);
+	return !set ? -1 : store_write_durably(ctx, ctx->filling_marker, FILLING_WHOLE, err);
 }
 
 /* The port that the copy comes in by is the server's own, so the server goes down, and its data aside, once the donor is ready. */
@@ -366,7 +367,6 @@ static int port_choose(uint64_t *ret, struct error *err)
 struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor, const struct proc_helper *writer, struct error *err)
 {
 	_cleanup_(order_clear) struct order order = {.attempt = attempt_name(), .for_backup = true};
-	struct error ignored;
 	bool taken = false;
 	if (lock_take(ctx, donor, order.attempt, &order.lock, &taken, err) || channel_identity(&order.identity, &order.fingerprint, err) ||
 	    port_choose(&order.port, err))
@@ -383,7 +383,7 @@ struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor
 	if (rc == 0)
 		rc = answer_wait(ctx, &order, donor->name, "done", END_MS, err);
 	order_withdraw(ctx);
-	(void)file_remove(ctx->count_file, &ignored);
+	store_remove(ctx->count_file);
 	struct gtid_set *set = rc ? NULL : gtid_set_parse(ctx->dialect->from.flavour, order.position);
 	if (rc || (set && !gtid_set_empty(set)))
 		return set;

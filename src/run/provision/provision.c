@@ -22,6 +22,7 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
+#include "run/node/store.h"
 #include "run/provision/aside.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
@@ -98,7 +99,7 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 	copy_progress(ctx, 0, "copies from %s", donor->name);
 	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) ||
 	    clone_limit(ctx, err) || context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, NULL) ||
-	    file_write_durably(ctx->filling_marker, FILLING_CLONED, 0600, err))
+	    store_write_durably(ctx, ctx->filling_marker, FILLING_CLONED, err))
 		return -1;
 	ctx->answer_ms = COPY_DEADLINE_MS;
 	uint64_t began_ms = clock_now_ms();
@@ -109,9 +110,8 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 	context_disconnect(ctx);
 	/* 3707: it cannot restart itself, for we are its supervisor: it ends, and that is success. */
 	bool refused = outcome == SQL_REFUSED && number != 3707;
-	struct error ignored;
 	if (refused)
-		(void)file_remove(ctx->filling_marker, &ignored);
+		store_remove(ctx->filling_marker);
 	/* 3862 with 3634 inside: a server takes part in one copy at a time. */
 	if (refused && number == 3862 && strstr(err->sentence, "3634")) {
 		copy_progress(ctx, 0, "waits until %s has handed out another copy", donor->name);
@@ -261,7 +261,7 @@ static void failure_note(struct context *ctx, const struct facts *facts, bool tr
 	if (!tried && failed >= COPIES_MAX)
 		failed = COPIES_MAX - 1;
 	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)failed, why->sentence);
-	if (dir_make(ctx->state_dir, 0700, 0, 0, &err) || file_write_durably(ctx->failures_file, text, 0600, &err))
+	if (store_write_durably(ctx, ctx->failures_file, text, &err))
 		log_warning("%s", err.sentence);
 	log_warning("provisioning: attempt %llu has failed", (unsigned long long)failed);
 }
@@ -291,7 +291,7 @@ int provision(struct context *ctx, const struct facts *facts, const char *node, 
 		failure_note(ctx, facts, rc != NOT_YET && !ctx->put_off, err);
 	/* To give up half a copy is no success, and one of files or of CLONE has yet to prove itself: see copy_position(), clone_judge(). */
 	else if (facts->copies_failed && (!half || facts->fill_asked == TRI_YES) && path_exists(ctx->filling_marker) == PRESENCE_NO)
-		(void)file_remove(ctx->failures_file, err);
+		store_remove(ctx->failures_file);
 	ctx->diverged_since_ms = 0;
 	return rc ? -1 : 0;
 }

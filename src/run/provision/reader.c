@@ -70,7 +70,7 @@ int files_read(struct context *ctx, const char *notes, const struct proc_helper 
 		return -1;
 	const char *user = ctx->credentials.administration.user;
 	/* As root it would follow a link in the data directory to any file. But as the database's root only root comes in. */
-	_cleanup_free_ char *relayed = !user || str_equal(user, "root") ? str_printf("%s/relay-%d", ctx->run_dir, (int)getpid()) : NULL;
+	_cleanup_free_ char *relayed = !user || str_equal(user, "root") ? str_printf("%s%d", ctx->relay_prefix, (int)getpid()) : NULL;
 	_cleanup_free_ char *socket = str_printf("--socket=%s", relayed ? relayed : ctx->config.socket),
 			    *data = str_printf("--datadir=%s", ctx->config.datadir), *target = str_printf("--target-dir=%s", ctx->run_dir),
 			    *extra = notes ? str_printf("--extra-lsndir=%s", notes) : NULL;

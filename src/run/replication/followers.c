@@ -19,6 +19,7 @@
 #include "run/cluster/peers.h"
 #include "run/cluster/permanent.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/observe/observe_server.h"
 
 #define AGAIN_MS 15000	  /* between two looks at one that is well, or not */
@@ -34,9 +35,9 @@ struct errand {
 	const char *stopped_file;
 };
 
-static char *file_of(const struct context *ctx, const char *what, const struct follower *follower)
+static char *file_of(const char *prefix, const struct follower *follower)
 {
-	return str_printf("%s/%s-%s:%llu", ctx->run_dir, what, follower->host, (unsigned long long)follower->port);
+	return str_printf("%s%s:%llu", prefix, follower->host, (unsigned long long)follower->port);
 }
 
 /* This server, as any other is asked that is the primary; by a connection of its own. */
@@ -98,7 +99,7 @@ static int point_here(const struct errand *errand, struct error *err)
 	struct context *ctx = errand->ctx;
 	struct error ignored;
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)ctx->config.port);
-	if (file_write(errand->stopped_file, "", 0600, err) || context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL))
+	if (store_write(ctx, errand->stopped_file, "", err) || context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL))
 		return -1;
 	bool moved = context_do(ctx, STATEMENT_MOVE_SOURCE, err, "host", config_address(&ctx->config), "port", port, NULL) == 0;
 	return start_again(errand, moved ? err : &ignored) || !moved ? -1 : 0;
@@ -130,13 +131,13 @@ static int errand_main(void *data)
 	struct context *ctx = errand->ctx;
 	struct verdict verdict = {0};
 	struct error err = {0};
-	_cleanup_free_ char *file = file_of(ctx, "follower", errand->follower), *text = NULL;
+	_cleanup_free_ char *file = file_of(ctx->follower_prefix, errand->follower), *text = NULL;
 	ctx->detached = true;
 	ctx->deadline_ms = clock_now_ms() + 60000;
 	ctx->answer_ms = ANSWER_MS;
 	log_open(ctx->config.instance.resource, "follower", NULL, NULL);
 	text = str_printf("%s%.600s", errand->state, serve(errand, &verdict, &err));
-	if (file_write(file, text, 0600, &err))
+	if (store_write(ctx, file, text, &err))
 		log_warning("%s", err.sentence);
 	context_close(ctx);
 	return 0;
@@ -145,7 +146,7 @@ static int errand_main(void *data)
 /* In this state, and not long ago. reason: of the last time, "" when all was well. */
 static bool seen(const struct context *ctx, const struct follower *follower, const char *state, char **reason)
 {
-	_cleanup_free_ char *file = file_of(ctx, "follower", follower), *text = NULL;
+	_cleanup_free_ char *file = file_of(ctx->follower_prefix, follower), *text = NULL;
 	struct error ignored;
 	uint64_t age_ms;
 	if (!file_age_ms(file, &age_ms) || file_read(file, 1024, &text, &ignored) || !text || !str_starts(text, state))
@@ -156,8 +157,9 @@ static bool seen(const struct context *ctx, const struct follower *follower, con
 
 static void send(struct context *ctx, const struct follower *follower, uint64_t epoch, const char *state)
 {
-	_cleanup_free_ char *marker = file_of(ctx, "errand", follower), *stopped = str_printf("stopped-%llu", (unsigned long long)epoch),
-			    *stopped_file = file_of(ctx, stopped, follower);
+	_cleanup_free_ char *marker = file_of(ctx->errand_prefix, follower),
+			    *stopped = str_printf("%s%llu-", ctx->stopped_prefix, (unsigned long long)epoch),
+			    *stopped_file = file_of(stopped, follower);
 	struct errand errand = {.ctx = ctx, .follower = follower, .state = state, .stopped_file = stopped_file};
 	struct error err;
 	struct proc before;
@@ -165,7 +167,7 @@ static void send(struct context *ctx, const struct follower *follower, uint64_t 
 		return;
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || dir_make(ctx->state_dir, 0700, 0, 0, &err) ||
+	if (store_make(ctx, STORE_BOOT, &err) || store_make(ctx, STORE_LASTING, &err) ||
 	    proc_detach(marker, ctx->worker_log, errand_main, &errand, &err))
 		log_warning("follower %s: %s", follower->host, err.sentence);
 }

@@ -15,6 +15,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 char *in_datadir(const struct context *ctx, const char *name)
 {
@@ -43,10 +44,10 @@ int datadir_is_as_noted(const struct context *ctx, struct error *err)
 
 int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err)
 {
-	_cleanup_free_ char *identity = path_identity(ctx->config.datadir), *path = str_printf("%s/../.lock-%s", ctx->run_dir, identity);
+	_cleanup_free_ char *identity = path_identity(ctx->config.datadir), *path = str_printf("%s%s", ctx->lock_prefix, identity);
 	struct proc server = {0};
 	int lock = -1;
-	if (datadir_is_as_noted(ctx, err) || dir_make(ctx->run_dir, 0755, 0, 0, err))
+	if (datadir_is_as_noted(ctx, err) || store_make(ctx, STORE_BOOT, err))
 		return -1;
 	if (proc_lock(path, &lock, err))
 		return error_wrap(err, "another server or another resource uses %s", ctx->config.datadir);
@@ -94,7 +95,7 @@ int replacement_count(struct context *ctx, struct error *err)
 	if (before)
 		(void)parse_u64(before, 0, UINT32_MAX, &count);
 	now = str_printf("%llu", (unsigned long long)count + 1);
-	return dir_make(ctx->state_dir, 0700, 0, 0, err) || file_write_durably(ctx->replaced_file, now, 0600, err) ? -1 : 0;
+	return store_write_durably(ctx, ctx->replaced_file, now, err);
 }
 
 int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err)
@@ -121,8 +122,8 @@ int datadir_set_aside(struct context *ctx, const char *directory, struct error *
 			    *marked = NULL;
 	bool lasts = !str_equal(directory, OWN_UNFINISHED);
 	int rc = dir_open(ctx->config.datadir, &datadir, err) || file_read(ctx->filling_marker, 64, &marked, err) ||
-			 (lasts && (replacement_count(ctx, err) || file_write_durably(ctx->aside_file, "", 0600, err))) ||
-			 file_write_durably(ctx->filling_marker, leaving, 0600, err) || aside_make(datadir, directory, stamp, &aside, err)
+			 (lasts && (replacement_count(ctx, err) || store_write_durably(ctx, ctx->aside_file, "", err))) ||
+			 store_write_durably(ctx, ctx->filling_marker, leaving, err) || aside_make(datadir, directory, stamp, &aside, err)
 		     ? -1
 		     : 0;
 	if (rc == 0) {
@@ -131,7 +132,7 @@ int datadir_set_aside(struct context *ctx, const char *directory, struct error *
 		close(aside);
 		/* It is empty: all of the data is where it was, and is what it was. */
 		if (rc && unlinkat(datadir, place, AT_REMOVEDIR) == 0)
-			(void)(marked ? file_write_durably(ctx->filling_marker, marked, 0600, NULL)
+			(void)(marked ? store_write_durably(ctx, ctx->filling_marker, marked, NULL)
 				      : file_remove(ctx->filling_marker, NULL));
 	}
 	if (rc)

@@ -20,6 +20,7 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
+#include "run/node/store.h"
 
 enum {
 	FRESH_MS = 15000, /* an older answer says nothing of now */
@@ -54,9 +55,9 @@ static void trial_write(const struct context *ctx, const struct trial *t)
 	    (int)t->proc.pid, (unsigned long long)t->proc.start_time, (unsigned long long)t->began_ms, (unsigned long long)t->took_ms,
 	    t->disk.major, t->disk.minor, (unsigned long long)t->requests, (unsigned long long)t->bytes, (unsigned long long)t->delayed_ms,
 	    (unsigned long long)t->number, t->counted, t->ended, t->directory);
-	(void)file_write(t->ended ? ctx->disk_file : ctx->trial_file, text, 0600, &ignored);
+	(void)store_write(ctx, t->ended ? ctx->disk_file : ctx->trial_file, text, &ignored);
 	if (t->ended)
-		(void)file_remove(ctx->trial_file, &ignored);
+		store_remove(ctx->trial_file);
 }
 
 static uint64_t number(const struct fields *fields, const char *key)
@@ -166,11 +167,11 @@ void disk_ask(struct context *ctx, bool anew)
 	_cleanup_free_ char *binlogs = NULL;
 	if (is_asked(ctx))
 		return;
-	if (account_ids(ctx->config.user, ctx->config.group, &errand.uid, &errand.gid, &err) || dir_make(ctx->run_dir, 0755, 0, 0, &err) ||
+	if (account_ids(ctx->config.user, ctx->config.group, &errand.uid, &errand.gid, &err) || store_make(ctx, STORE_BOOT, &err) ||
 	    (anew && file_remove(ctx->disk_file, &err)))
 		return;
 	/* A server whose disk is ill may not say where they are. */
-	(void)file_read(ctx->binlog_list_file, 4096, &binlogs, &err);
+	binlogs = store_read(ctx->binlog_list_file, 4096);
 	if (!binlogs && ctx->sql && context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &err, NULL) == SQL_OK)
 		binlogs = str_dup(sql_value(&rows, 0, "list"));
 	sql_rows_clear(&rows);
@@ -184,7 +185,7 @@ void disk_ask(struct context *ctx, bool anew)
 	if (proc_of_pid(getpid(), &begun.proc, &err) == 0)
 		trial_write(ctx, &begun);
 	if (proc_later(try_all, &errand, &err))
-		(void)file_remove(ctx->trial_file, &err);
+		store_remove(ctx->trial_file);
 }
 
 static enum disk_state state_of(const struct trial *trial)
@@ -219,7 +220,7 @@ static void standstill_observe(const struct context *ctx, const struct trial *tr
 	if (!same) {
 		_cleanup_free_ char *next = str_printf("%llu %llu %llu", (unsigned long long)trial->began_ms,
 						       (unsigned long long)ret->requests, (unsigned long long)now);
-		(void)file_write(ctx->standstill_file, next, 0600, &ignored);
+		(void)store_write(ctx, ctx->standstill_file, next, &ignored);
 	} else if (now - since_ms >= STANDSTILL_MS) {
 		ret->requests = ret->bytes = 0;
 		ret->ms = now - since_ms;

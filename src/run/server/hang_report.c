@@ -20,6 +20,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 enum {
 	KEPT = 5,
@@ -38,7 +39,7 @@ struct scene {
 
 static char *path_of(const struct context *ctx, int number)
 {
-	return str_printf("%s/hung.%d", ctx->state_dir, number);
+	return str_printf("%s%d", ctx->hung_prefix, number);
 }
 
 static void older_move(const struct context *ctx)
@@ -212,7 +213,7 @@ void scene_keep(struct context *ctx, const char *reason)
 	struct error err;
 	int ends[2];
 	/* The action before this one has kept it. */
-	if (proc_is_killed(&ctx->server) || dir_make(ctx->state_dir, 0700, 0, 0, &err) || pipe2(ends, O_CLOEXEC))
+	if (proc_is_killed(&ctx->server) || store_make(ctx, STORE_LASTING, &err) || pipe2(ends, O_CLOEXEC))
 		return;
 	struct scene scene = {.ctx = ctx, .reason = reason, .end = ends[1]};
 	bool begun = proc_later(scene_write, &scene, &err) == 0;
@@ -220,7 +221,7 @@ void scene_keep(struct context *ctx, const char *reason)
 	(void)close(ends[1]);
 	if (begun) {
 		(void)poll(&ended, 1, WAIT_MS);
-		log_info("what the server was doing is kept in %s/hung.1", ctx->state_dir);
+		log_info("what the server was doing is kept in %s1", ctx->hung_prefix);
 	}
 	(void)close(ends[0]);
 }

@@ -11,6 +11,7 @@
 #include "io/files.h"
 #include "io/proc.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 #define FULL_MS 600000
 /* Threads that wait for each other for ever still look at the clock now and then: on average that is less than this. */
@@ -55,8 +56,7 @@ bool is_idle(const struct context *ctx, const struct proc_usage *usage, uint64_t
 	_cleanup_free_ char *text =
 	    str_printf("server=%s since_ms=%llu last_ms=%llu ticks=%llu bytes=%llu", server, (unsigned long long)silence.since_ms,
 		       (unsigned long long)now_ms, (unsigned long long)silence.ticks, (unsigned long long)silence.bytes);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
-		(void)file_write(ctx->silent_file, text, 0600, &ignored);
+	(void)store_write(ctx, ctx->silent_file, text, &ignored);
 	return ms >= limit_ms && idle;
 }
 

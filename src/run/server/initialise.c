@@ -16,6 +16,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/server/datadir.h"
 #include "run/server/preflight.h"
 #include "run/server/server_options.h"
@@ -100,7 +101,7 @@ static int options_loosen(const struct context *ctx, struct error *err)
 	_cleanup_strbuf_ struct strbuf text = {0};
 	for (const char *line = ctx->options_said; *line; line += strcspn(line, "\n") + 1)
 		strbuf_addf(&text, "%s%.*s\n", *line == '[' || str_starts(line, "loose") ? "" : "loose-", (int)strcspn(line, "\n"), line);
-	return file_write(ctx->loose_file, text.text, 0600, err);
+	return store_write(ctx, ctx->loose_file, text.text, err);
 }
 
 /* dir: where. lock: whoever of it outlives us holds that, and no other begins meanwhile. */

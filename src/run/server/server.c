@@ -17,6 +17,7 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/parameters.h"
+#include "run/node/store.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
 #include "run/server/idle.h"
@@ -145,7 +146,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	parameters_launched(ctx);
 	log_info("%s was started as process %d", ctx->config.binary, (int)ctx->server.pid);
 	ctx->sysvars_set = ctx->shutdown_sent = false;
-	(void)file_remove(ctx->killed_file, NULL);
+	store_remove(ctx->killed_file);
 	/* Its answer is the next look's; here only that it does not end at once. */
 	uint64_t looked_ms = clock_now_ms();
 	while (clock_now_ms() < ctx->deadline_ms) {
@@ -188,7 +189,7 @@ int server_shutdown(struct context *ctx, struct error *err)
 	if (ctx->sql && dialect_statement(ctx->dialect, STATEMENT_TURN_AWAY))
 		(void)context_run(ctx, ctx->sql, STATEMENT_TURN_AWAY, &ignored, NULL);
 	/* One that was found without its marker has one from here on: what it works in may be looked at when it has ended. */
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &ignored) == 0)
+	if (store_make(ctx, STORE_BOOT, &ignored) == 0)
 		(void)proc_marker_write(ctx->server_marker, &ctx->server, &ignored);
 	context_disconnect(ctx); /* MySQL waits two seconds for every idle session */
 	return proc_signal(&ctx->server, SIGTERM, err);
@@ -209,7 +210,7 @@ void binlogs_note(struct context *ctx, const struct user_options *options)
 {
 	struct error err;
 	_cleanup_free_ char *expiry = binlog_expiry(ctx->dialect, options), *list = binlog_index(&ctx->config, options);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->expiry_file, expiry ? expiry : "", 0600, &err) ||
-	    file_write(ctx->binlog_list_file, list ? list : "", 0600, &err))
+	if (store_write(ctx, ctx->expiry_file, expiry ? expiry : "", &err) ||
+	    store_write(ctx, ctx->binlog_list_file, list ? list : "", &err))
 		log_warning("%s", err.sentence);
 }

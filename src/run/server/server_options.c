@@ -14,6 +14,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/server/origins.h"
 
 /* What the user has said, in the file and then on the command line, where the last word counts. */
@@ -131,8 +132,7 @@ int server_directories(const struct context *ctx, uid_t uid, gid_t gid, struct e
 	uid_t owner;
 	gid_t group;
 	if (directory_of(ctx->config.socket, uid, gid, err) || directory_of(ctx->config.pid, uid, gid, err) ||
-	    directory_of(ctx->config.log, uid, gid, err) || dir_make(ctx->run_dir, 0755, 0, 0, err) ||
-	    dir_make(ctx->state_dir, 0700, 0, 0, err))
+	    directory_of(ctx->config.log, uid, gid, err) || store_make(ctx, STORE_BOOT, err) || store_make(ctx, STORE_LASTING, err))
 		return -1;
 	/* A fresh disk, mounted: its root belongs to root. It is empty, see paths_check. */
 	if (path_owner(ctx->config.datadir, &owner, &group, err))

@@ -10,6 +10,7 @@
 #include "io/sql.h"
 #include "run/cluster/permanent.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 enum {
 	SPARE = 20,    /* always free: replicas and their agents come within a second or two */
@@ -69,11 +70,11 @@ void connections_tend(struct context *ctx, const struct facts *facts)
 	if (expected && taken + SPARE > most && most < TIMES_MAX * configured) {
 		most = taken + taken / 4 + SPARE;
 		_cleanup_free_ char *text = str_printf("%llu %llu", (unsigned long long)configured, (unsigned long long)most);
-		if (file_write(ctx->connections_file, text, 0600, &err) == 0 && connections_set(ctx, most, &err) == 0)
+		if (store_write(ctx, ctx->connections_file, text, &err) == 0 && connections_set(ctx, most, &err) == 0)
 			log_info("clients whose commits wait have taken %llu connections: max_connections is %llu until replicas have come",
 				 (unsigned long long)taken, (unsigned long long)most);
 	} else if (facts->server.waiting == 0 && (most == configured || connections_set(ctx, configured, &err) == 0)) {
-		(void)file_remove(ctx->connections_file, &err);
+		store_remove(ctx->connections_file);
 	}
 	if (*err.sentence)
 		log_warning("max_connections: %s", err.sentence);

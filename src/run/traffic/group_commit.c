@@ -9,6 +9,7 @@
 #include "io/sql.h"
 #include "run/cluster/permanent.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 enum {
 	BEHIND_LEAST = 100, /* transactions */
@@ -39,7 +40,7 @@ void gather_tend(struct context *ctx, const struct facts *facts)
 		return;
 	bool wanted = is_of_use(ctx, facts), begun = file_age_ms(ctx->gathers_file, &age_ms);
 	if (wanted && (begun || managed_now(ctx) == TRI_YES))
-		rc = file_write(ctx->gathers_file, "", 0600, &err) ||
+		rc = store_write(ctx, ctx->gathers_file, "", &err) ||
 		     context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", "0", "delay", MOMENT_US, NULL);
 	else if (begun)
 		rc = context_do(ctx, STATEMENT_SWAP_GROUP_WAIT, &err, "value", MOMENT_US, "delay", "0", NULL) ||

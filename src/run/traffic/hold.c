@@ -10,6 +10,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 enum {
 	HELD_MS = 10000,  /* longer than the address takes, also on a busy machine */
@@ -27,7 +28,7 @@ void clients_hold(struct context *ctx)
 	uint64_t newcomers_ms = clock_now_ms() + NEWCOMERS_MS;
 	if (!ctx->config.hold_connections || file_read(ctx->led_file, 4096, &addresses, &err) || str_empty(addresses))
 		return;
-	if (file_write(ctx->held_file, "", 0600, &err)) {
+	if (store_write(ctx, ctx->held_file, "", &err)) {
 		log_warning("%s", err.sentence);
 		return;
 	}
@@ -50,9 +51,8 @@ void clients_hold(struct context *ctx)
 
 void clients_let_in(struct context *ctx)
 {
-	struct error ignored;
 	if (path_exists(ctx->held_file) == PRESENCE_NO)
 		return;
 	(void)proc_hold_connects(&ctx->server, "", 0);
-	(void)file_remove(ctx->held_file, &ignored);
+	store_remove(ctx->held_file);
 }

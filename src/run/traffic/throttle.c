@@ -20,6 +20,7 @@
 #include "run/cluster/permanent.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/traffic/gate.h"
 
 enum {
@@ -44,7 +45,7 @@ static void pace_write(const struct context *ctx, const struct pace *pace)
 {
 	struct error err;
 	_cleanup_free_ char *text = pace_format(pace);
-	if (dir_make(ctx->run_dir, 0755, 0, 0, &err) || file_write(ctx->pace_file, text, 0600, &err))
+	if (store_write(ctx, ctx->pace_file, text, &err))
 		log_warning("%s", err.sentence);
 }
 
@@ -160,7 +161,7 @@ void pace_end(struct context *ctx)
 	if (before.delay_us && (context_connect(ctx, clock_now_ms() + 1000, &err) != SQL_OK || delay_set(ctx, &before, &now, &err)))
 		log_warning("commits are still slowed: %s", err.sentence);
 	else if (before.at_ms)
-		(void)file_remove(ctx->pace_file, &err);
+		store_remove(ctx->pace_file);
 	if (before.slowed_ms)
 		publish_slowed(ctx, "");
 	pace_clear(&before);

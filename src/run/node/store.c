@@ -1,0 +1,233 @@
+#include "run/node/store.h"
+
+#include <glob.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "config.h"
+#include "core/config/options.h"
+#include "io/files.h"
+#include "run/node/context.h"
+
+#define OWN(member) offsetof(struct context, member)
+#define NO_MEMBER 0 /* it is opened by its name, from its directory */
+
+static const struct {
+	size_t member;
+	const char *above; /* has a directory for each resource */
+	mode_t mode;
+	const char *in_manual;
+} directories[] = {
+    [STORE_BOOT] = {OWN(run_dir), SYSTOLE_RUNDIR, 0755, NULL},
+    [STORE_LASTING] = {OWN(state_dir), SYSTOLE_STATEDIR, 0700, "/var/lib/systole/RESOURCE"},
+    [STORE_WITH_DATA] = {OWN(config.datadir), NULL, 0, "DATADIR"},
+};
+
+/* Every file and directory of a resource. Of a name with a star there are several, and the member is what stands before it. */
+static const struct {
+	size_t member;
+	enum store_lifetime lifetime;
+	const char *name, *meaning;
+} own_paths[] = {
+    {OWN(applier_file), STORE_BOOT, "applier", "when the applier was last started again after an error"},
+    {OWN(asides_file), STORE_BOOT, "asides", "when something was set aside, as published for `systole`"},
+    {OWN(back_file), STORE_BOOT, "back", "with replicas in place, commits were not acknowledged: how long ago"},
+    {OWN(backup_lock), STORE_BOOT, "backup-lock", "held while a backup is taken here"},
+    {OWN(backup_server_dir), STORE_BOOT, "backup-server", "has the socket of the server on that copy"},
+    {OWN(backup_statements_file), STORE_BOOT, "backup.sql", "what that server is to do"},
+    {OWN(change_file), STORE_BOOT, "change", "when the last election began, and of the old primary: struct begun"},
+    {OWN(connections_file), STORE_BOOT, "connections", "max_connections, as configured and as set for a while"},
+    {OWN(count_file), STORE_BOOT, "copied", "bytes of the copy that comes in, so far"},
+    {OWN(delay_file), STORE_BOOT, "delay", "how far behind a delayed replica of the cluster is to be"},
+    {OWN(disconnected_file), STORE_BOOT, "disconnected", "a monitor saw the replica without its source: since when"},
+    {OWN(disk_file), STORE_BOOT, "disk", "how a small write to the server's disk has ended last"},
+    {OWN(trial_file), STORE_BOOT, "disk-trial", "one that has not"},
+    {OWN(standstill_file), STORE_BOOT, "disk-standstill", "what the disk had done by then, and since when it does no more"},
+    {OWN(donor_marker), STORE_BOOT, "donor", "the process that hands out a copy"},
+    {OWN(dropping_marker), STORE_BOOT, "dropping", "the process that removes old data"},
+    {OWN(purging_marker), STORE_BOOT, "purging", "the process that has binary logs purged"},
+    {OWN(launched_file), STORE_BOOT, "launched", "the server's process, and the parameters that it was launched with"},
+    {OWN(expiry_file), STORE_BOOT, "expiry", "how long the server was told to keep its binary logs"},
+    {OWN(failing_file), STORE_BOOT, "failing", "what the last monitor found of transactions, and of their binary log"},
+    {OWN(grey_file), STORE_BOOT, "grey", "since when clients wait for a commit on a server that answers"},
+    {OWN(appliers_file), STORE_BOOT, "appliers", "the same of a replica's appliers"},
+    {OWN(relay_file), STORE_BOOT, "relay", "how far the relay log is read"},
+    {OWN(loose_file), STORE_BOOT, "initialise.cnf", "the options with which a data directory is made"},
+    {OWN(binlog_list_file), STORE_BOOT, "binlog-list", "where the server that was launched last has its binary logs"},
+    {OWN(unanswered_file), STORE_BOOT, "unanswered", "the primary that did not answer in time, and the sentence"},
+    {OWN(denied_file), STORE_BOOT, "denied", "why the primary did not let this node in, the last time"},
+    {OWN(held_file), STORE_BOOT, "held", "new connections were held back when the primary was demoted"},
+    {OWN(instances_file), STORE_BOOT, "instances", "how many there should be"},
+    {OWN(killed_file), STORE_BOOT, "killed", "when a demotion left the server killed, and not ended"},
+    {OWN(gathers_file), STORE_BOOT, "gathers", "the appliers wait for each other"},
+    {OWN(led_file), STORE_BOOT, "led", "the addresses that go with the primary"},
+    {OWN(listener_file), STORE_BOOT, "listener", "when the monitor last ran that tells nothing"},
+    {OWN(note_file), STORE_BOOT, "note", "what is worth knowing and no trouble, as published for `systole`"},
+    {OWN(noticed_file), STORE_BOOT, "noticed", "touched when Pacemaker is about to take the role from the old primary"},
+    {OWN(overruled_file), STORE_BOOT, "overruled", "why the server was started with the parameters of before"},
+    {OWN(overruling_file), STORE_BOOT, "options.cnf", "and its option file"},
+    {OWN(outsider_file), STORE_BOOT, "outsider", "the replica outside of the cluster that was cut off last"},
+    {OWN(pace_file), STORE_BOOT, "pace", "how far the replicas are, and how much commits are slowed for them"},
+    {OWN(preference_file), STORE_BOOT, "preference", "of the node's preference, and whether another is preferred"},
+    {OWN(progress_file), STORE_BOOT, "progress", "what the detached worker does"},
+    {OWN(promoted_file), STORE_BOOT, "promoted", "touched by the notification after a promotion"},
+    {OWN(claimed_file), STORE_BOOT, "promoted-claimed", "the same one, once a monitor waits for the address"},
+    {OWN(unpromoted_file), STORE_BOOT, "promotion-failed", "how many promotions have failed here"},
+    {OWN(property_file), STORE_BOOT, "property", "the record as it is in the cluster property"},
+    {OWN(published_file), STORE_BOOT, "published", "score and state as published, and when"},
+    {OWN(reads_file), STORE_BOOT, "reads", "whether this node may serve reads, as published"},
+    {OWN(released_file), STORE_BOOT, "released", "the record under which commits wait for nobody"},
+    {OWN(round_file), STORE_BOOT, "round", "the epoch of the election under way in which this node is the candidate"},
+    {OWN(said_file), STORE_BOOT, "said", "the sentence that crm_mon shows of this node"},
+    {OWN(server_marker), STORE_BOOT, "server", "the process of the server"},
+    {OWN(sessions_file), STORE_BOOT, "sessions", "the last session of the server's time as the primary"},
+    {OWN(settled_file), STORE_BOOT, "settled", "the candidate with which this node has already agreed"},
+    {OWN(silent_file), STORE_BOOT, "silent", "since when the server has not answered, and what it had done by then"},
+    {OWN(slowed_file), STORE_BOOT, "slowed", "whether commits are slowed, as published for crm_mon"},
+    {OWN(sources_file), STORE_BOOT, "sources", "which nodes replicate from another one than the primary"},
+    {OWN(refused_file), STORE_BOOT, "switchover-refused", "why the last switchover to this node was refused"},
+    {OWN(sysvars_file), STORE_BOOT, "sysvars-refused", "what the server says to a variable of a parameter"},
+    {OWN(teller_file), STORE_BOOT, "teller", "the monitor that tells what is wrong, and when it last ran"},
+    {OWN(trouble_file), STORE_BOOT, "trouble", "what is wrong now, as published for `systole`"},
+    {OWN(unfit_file), STORE_BOOT, "unfit", "why this node is not to be promoted, as published for `systole`"},
+    {OWN(waiting_file), STORE_BOOT, "waiting", "the last acknowledged commit, and since when others wait"},
+    {OWN(word_file), STORE_BOOT, "word", "the state as published for crm_mon"},
+    {OWN(worker_marker), STORE_BOOT, "worker", "the detached worker"},
+    {OWN(backup_count_file), STORE_BOOT, "backup-count", "bytes of the backup so far"},
+    {OWN(backup_notes_dir), STORE_BOOT, "backup-notes", "where the backup program says that a backup was taken"},
+    {OWN(donor_notes_dir), STORE_BOOT, "donor-notes", "the same of a copy for another node"},
+    {OWN(relay_prefix), STORE_BOOT, "relay-*", "the socket by which the backup program comes in as root"},
+    {OWN(follower_prefix), STORE_BOOT, "follower-*", "what is wrong with an external replica"},
+    {OWN(errand_prefix), STORE_BOOT, "errand-*", "the process that looks at it"},
+    {OWN(stopped_prefix), STORE_BOOT, "stopped-*", "that process has stopped its replication, in this epoch"},
+    {OWN(lock_prefix), STORE_BOOT, "../.lock-*", "held by whatever works in a data directory, of any resource"},
+    {OWN(backup_place_file), STORE_LASTING, "backup-place", "where a backup of MySQL has its copy, until that is removed"},
+    {OWN(aside_file), STORE_LASTING, "aside", "is there while data that a copy has replaced is kept"},
+    {OWN(failures_file), STORE_LASTING, "copies-failed", "how many copies have failed, and why the last one did"},
+    {OWN(replaced_file), STORE_LASTING, "replaced", "how often the node was re-provisioned since it was last in sync"},
+    {OWN(uncommitted_file), STORE_LASTING, "uncommitted",
+     "is there while MariaDB counts a transaction that it could not write to its binary log"},
+    {OWN(local_file), STORE_LASTING, "local", "promise, epoch and role. Never edit or copy it"},
+    {OWN(parameters_file), STORE_LASTING, "parameters", "the parameters, as they were when all were last valid"},
+    {OWN(options_file), STORE_LASTING, "options", "the option file with all that it includes, as the server last accepted it"},
+    {OWN(worker_log), STORE_LASTING, "worker.log", "what a copy, a recovery or a purge of binary logs in the background said"},
+    {OWN(hung_prefix), STORE_LASTING, "hung.*",
+     "what a server was doing that hung and was killed: threads, their kernel stacks, sessions, engine, and their own stacks where "
+     "eu-stack or gdb is installed. The last five are kept, hung.1 is the newest"},
+    {OWN(aside_prefix), STORE_LASTING, "set-aside-*",
+     "what was undone on a crashed MySQL primary, or a diverged node alone had: binary logs, and a list of the GTIDs. Systole never "
+     "removes them"},
+    {OWN(copy_dir), STORE_WITH_DATA, OWN_COPY, "a copy that comes in"},
+    {OWN(filling_marker), STORE_WITH_DATA, ".systole-filling", "is there while a copy is incomplete"},
+    {OWN(init_marker), STORE_WITH_DATA, ".systole-initialising", "left by an initialisation that an earlier version did not finish"},
+    {NO_MEMBER, STORE_WITH_DATA, OWN_REPLACED, "what a copy has replaced, until the node is in sync"},
+    {NO_MEMBER, STORE_WITH_DATA, OWN_DAMAGED, "files that no server could use, and data that was the last to hold something"},
+};
+
+static char **path_at(struct context *ctx, size_t member)
+{
+	return (char **)(void *)((char *)ctx + member);
+}
+
+static const char *directory_at(const struct context *ctx, enum store_lifetime lifetime)
+{
+	return *(char *const *)(const void *)((const char *)ctx + directories[lifetime].member);
+}
+
+void context_name_files(struct context *ctx)
+{
+	for (size_t i = 0; i < ARRAY_LENGTH(own_paths); i++) {
+		const char *directory = directory_at(ctx, own_paths[i].lifetime), *name = own_paths[i].name;
+		if (own_paths[i].member == NO_MEMBER)
+			continue;
+		free(*path_at(ctx, own_paths[i].member));
+		/* That of the data may not be configured. */
+		*path_at(ctx, own_paths[i].member) = directory ? str_printf("%s/%.*s", directory, (int)strcspn(name, "*"), name) : NULL;
+	}
+}
+
+void store_open(struct context *ctx, const char *resource)
+{
+	ctx->run_dir = str_printf("%s/%s", directories[STORE_BOOT].above, resource);
+	ctx->state_dir = str_printf("%s/%s", directories[STORE_LASTING].above, resource);
+	context_name_files(ctx);
+}
+
+void store_close(struct context *ctx)
+{
+	str_set(&ctx->run_dir, NULL);
+	str_set(&ctx->state_dir, NULL);
+	for (size_t i = 0; i < ARRAY_LENGTH(own_paths); i++)
+		if (own_paths[i].member != NO_MEMBER)
+			str_set(path_at(ctx, own_paths[i].member), NULL);
+}
+
+char *store_resources(enum store_lifetime lifetime)
+{
+	_cleanup_free_ char *pattern = str_printf("%s/*", directories[lifetime].above);
+	struct strbuf names = {0};
+	glob_t found = {0};
+	if (glob(pattern, GLOB_ONLYDIR, NULL, &found) == 0)
+		for (size_t i = 0; i < found.gl_pathc; i++)
+			strbuf_addf(&names, "%s%s", i ? " " : "", strrchr(found.gl_pathv[i], '/') + 1);
+	globfree(&found);
+	return strbuf_take(&names);
+}
+
+int store_make(const struct context *ctx, enum store_lifetime lifetime, struct error *err)
+{
+	return lifetime == STORE_WITH_DATA ? 0 : dir_make(directory_at(ctx, lifetime), directories[lifetime].mode, 0, 0, err);
+}
+
+static enum store_lifetime lifetime_of(const struct context *ctx, const char *path)
+{
+	for (enum store_lifetime lifetime = STORE_BOOT; lifetime < STORE_WITH_DATA; lifetime++) {
+		const char *directory = directory_at(ctx, lifetime);
+		if (directory && str_starts(path, directory) && path[strlen(directory)] == '/')
+			return lifetime;
+	}
+	return STORE_WITH_DATA;
+}
+
+int store_write(const struct context *ctx, const char *path, const char *text, struct error *err)
+{
+	return store_make(ctx, lifetime_of(ctx, path), err) ? -1 : file_write(path, text, 0600, err);
+}
+
+int store_write_durably(const struct context *ctx, const char *path, const char *text, struct error *err)
+{
+	return store_make(ctx, lifetime_of(ctx, path), err) ? -1 : file_write_durably(path, text, 0600, err);
+}
+
+char *store_read(const char *path, size_t max)
+{
+	char *text = NULL;
+	(void)file_read(path, max, &text, NULL);
+	return text;
+}
+
+void store_remove(const char *path)
+{
+	(void)file_remove(path, NULL);
+}
+
+int store_remove_tree(const char *path, struct error *err)
+{
+	const char *name = strrchr(path, '/');
+	_cleanup_free_ char *directory = str_ndup(path, (size_t)(name - path));
+	return path_exists(path) == PRESENCE_NO ? 0 : tree_remove(directory, name + 1, err);
+}
+
+char *store_table(void)
+{
+	struct strbuf out = {0};
+	strbuf_add(&out, "| file | what it is |\n|---|---|\n");
+	for (size_t i = 0; i < ARRAY_LENGTH(own_paths); i++)
+		if (directories[own_paths[i].lifetime].in_manual)
+			strbuf_addf(&out, "| %s/%s | %s |\n", directories[own_paths[i].lifetime].in_manual, own_paths[i].name,
+				    own_paths[i].meaning);
+	return strbuf_take(&out);
+}
