@@ -36,7 +36,7 @@ EXTRA_DIST += \
 
 # These pages end with what is made of the program's tables. tests/manual says when that is to be written anew.
 pages: gen/systole-gen$(EXEEXT)
-	for page in parameters files; do \
+	for page in parameters files messages; do \
 		{ sed '/^<!-- make pages -->/q' $(srcdir)/doc/$$page.md && echo && gen/systole-gen$(EXEEXT) mysql $$page; } >page.tmp && \
 		mv page.tmp $(srcdir)/doc/$$page.md || exit; \
 	done

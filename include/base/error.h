@@ -24,11 +24,17 @@ enum ocf_code {
 struct error {
 	enum ocf_code code;
 	char sentence[768];
+	unsigned int reason; /* see core/facts/reason.h; 0: it has none of its own */
+	unsigned int remedy; /* so many bytes at the sentence's end say what to do */
 };
 
 /* Fills err (which may be NULL) and returns -1, so that callers write `return error_set(...)`. The sentence is made one line of ASCII, and
  * what is too long ends in "...". */
 int error_set(struct error *err, enum ocf_code code, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+
+int error_because(struct error *err, unsigned int reason, enum ocf_code code, const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+/* Adds a sentence that says what to do; returns -1. */
+int error_remedy(struct error *err, const char *remedy);
 
 /* Puts "<fmt>: " in front of the sentence that is there; keeps the code; returns -1. */
 int error_wrap(struct error *err, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

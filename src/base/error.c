@@ -15,23 +15,53 @@ static void sentence_store(struct error *err, char *text, int length)
 		text[0] = '\0';
 	else if ((size_t)length >= sizeof(err->sentence))
 		memcpy(text + sizeof(err->sentence) - sizeof(cut), cut, sizeof(cut));
+	if (strlen(text) != (size_t)length)
+		err->remedy = 0;
 	str_plain(text, ' ');
 	memcpy(err->sentence, text, strlen(text) + 1);
 }
 
-int error_set(struct error *err, enum ocf_code code, const char *fmt, ...)
+__attribute__((format(printf, 4, 0))) static void error_fill(struct error *err, unsigned int reason, enum ocf_code code, const char *fmt,
+							     va_list args)
 {
 	char text[sizeof(err->sentence)];
+
+	if (!err)
+		return;
+	sentence_store(err, text, vsnprintf(text, sizeof(text), fmt, args));
+	err->code = code;
+	err->reason = reason;
+	err->remedy = 0;
+}
+
+int error_set(struct error *err, enum ocf_code code, const char *fmt, ...)
+{
 	va_list args;
-	int length;
+
+	va_start(args, fmt);
+	error_fill(err, 0, code, fmt, args);
+	va_end(args);
+	return -1;
+}
+
+int error_because(struct error *err, unsigned int reason, enum ocf_code code, const char *fmt, ...)
+{
+	va_list args;
+
+	va_start(args, fmt);
+	error_fill(err, reason, code, fmt, args);
+	va_end(args);
+	return -1;
+}
+
+int error_remedy(struct error *err, const char *remedy)
+{
+	char text[sizeof(err->sentence)];
 
 	if (!err)
 		return -1;
-	va_start(args, fmt);
-	length = vsnprintf(text, sizeof(text), fmt, args);
-	va_end(args);
-	sentence_store(err, text, length);
-	err->code = code;
+	err->remedy = (unsigned int)strlen(remedy);
+	sentence_store(err, text, snprintf(text, sizeof(text), "%s. %s", err->sentence, remedy));
 	return -1;
 }
 

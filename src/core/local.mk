@@ -2,6 +2,7 @@ libcore_a_SOURCES = \
 	include/core/action/decide.h \
 	include/core/action/decide_demote.h \
 	include/core/action/decide_start.h \
+	include/core/action/decide_warning.h \
 	include/core/action/decision.h \
 	include/core/address/address.h \
 	include/core/address/address_config.h \
@@ -26,6 +27,7 @@ libcore_a_SOURCES = \
 	include/core/election/decide_score.h \
 	include/core/election/decide_switchover.h \
 	include/core/facts/facts.h \
+	include/core/facts/reason.h \
 	include/core/facts/record.h \
 	include/core/facts/topology.h \
 	include/core/facts/verdict.h \
@@ -50,6 +52,7 @@ libcore_a_SOURCES = \
 	src/core/action/decide_monitor.c \
 	src/core/action/decide_promote.c \
 	src/core/action/decide_start.c \
+	src/core/action/decide_warning.c \
 	src/core/action/decision.c \
 	src/core/address/address.c \
 	src/core/address/address_config.c \
@@ -77,6 +80,7 @@ libcore_a_SOURCES = \
 	src/core/election/decide_score.c \
 	src/core/election/decide_switchover.c \
 	src/core/facts/facts.c \
+	src/core/facts/reason.c \
 	src/core/facts/record.c \
 	src/core/facts/topology.c \
 	src/core/facts/verdict.c \

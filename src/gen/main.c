@@ -6,6 +6,7 @@
 
 #include "base/str.h"
 #include "core/config/metadata.h"
+#include "core/facts/reason.h"
 #include "run/node/store.h"
 
 static void print_c(const char *text)
@@ -30,6 +31,8 @@ static char *text_of(const struct agent_about *about, const char *what)
 		return metadata_table(about);
 	if (str_equal(what, "files"))
 		return store_table();
+	if (str_equal(what, "messages"))
+		return reasons_manual();
 	return str_in_list("xml c", what) ? metadata_xml(about) : NULL;
 }
 

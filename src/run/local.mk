@@ -6,6 +6,7 @@ librun_a_SOURCES = \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
 	include/run/action/run.h \
+	include/run/action/warnings.h \
 	include/run/action/worker.h \
 	include/run/backup/backup.h \
 	include/run/backup/backup_clone.h \
@@ -71,6 +72,7 @@ librun_a_SOURCES = \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
+	src/run/action/warnings.c \
 	src/run/action/worker.c \
 	src/run/backup/backup.c \
 	src/run/backup/backup_clone.c \

@@ -591,7 +591,7 @@ static void action_end(struct node *node, struct action *action, const struct co
 {
 	enum kind kind = action->kind;
 	bool well = code == OCF_SUCCESS;
-	char reason[256];
+	struct unfit unfit;
 	*action = (struct action){0};
 	if (kind == STOP)
 		node->shown.report_epoch = 0;
@@ -622,7 +622,7 @@ static void action_end(struct node *node, struct action *action, const struct co
 	now.promotions_failed = node->facts.promotions_failed;
 	if (kind == MONITOR || gives_way || (well && (kind == START || kind == WORKER || kind == PROMOTE)) ||
 	    (kind == ROUND && (round_in_vain(config, facts) || score_is_due(config, facts))))
-		score_set(node, (int)decide_score(config, &now, reason), reason);
+		score_set(node, (int)decide_score(config, &now, &unfit), unfit.text);
 	else if (kind == STOP || kind == PROMOTE)
 		node->score = SCORE_NONE;
 	cluster_hears(node, kind, code);

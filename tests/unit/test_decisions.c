@@ -157,6 +157,7 @@ TEST(a_node_has_diverged_as_soon_as_it_says_so_in_any_way)
 	nodes[2].said.diverged = TRI_UNKNOWN;
 	assert_not_rebuilt(2, "nothing is wrong");
 	nodes[2].trouble = (char *)"diverged: has 0-3-50 which the primary db1 lacks";
+	nodes[2].trouble_id = REASON_ERRANT_TRANSACTIONS;
 	assert_not_rebuilt(2, NULL);
 }
 

@@ -8,11 +8,14 @@
  * Decision, flavour of the GTID sets, and what differs from the usual configuration (node=node1 clone_max=3, a replica set with
  * credentials): the names of Pacemaker's meta attributes and of parameters, a comma for a blank. Then the facts as facts_format() writes
  * them, on any number of indented lines. Then the step, its target, its number, its record or its code, and the reason. A case that fails prints its
- * verdict in these same words, to be pasted here once somebody has thought about it. */
+ * verdict in these same words, to be pasted here once somebody has thought about it.
+ *
+ * The decision "warning" is the monitor's last word, with its id. Lines like "! room the disk is 91 % full" give it the warnings. */
 #include <dirent.h>
 #include <stdio.h>
 
 #include "core/action/decide.h"
+#include "core/action/decide_warning.h"
 #include "core/action/decision.h"
 #include "core/config/config.h"
 #include "core/election/decide_round.h"
@@ -31,6 +34,7 @@ struct golden {
 	char *decision; /* as decision_parse() reads it */
 	char *facts;
 	char *expected;
+	struct warnings warnings;
 };
 
 static struct golden *cases;
@@ -46,6 +50,19 @@ static struct verdict follower_of_first(const struct facts *facts)
 static const char *const look_names[] = {"server", "peers", "primary", "accounts", "quorum",   "sessions", "user-data",
 					 "mark",   "clean", "tail",    "binlogs",  "obstacle", "managed",  "lock"};
 
+static void warning_read(struct warnings *warnings, const char *line)
+{
+	for (enum warning warning = 0; warning < WARNING_COUNT; warning++) {
+		_cleanup_free_ char *head = str_printf("! %s ", warning_name(warning));
+
+		if (str_starts(line, head)) {
+			str_set(&warnings->of[warning], line + strlen(head));
+			return;
+		}
+	}
+	fail_msg("no such warning: %s", line);
+}
+
 static void line_read(const char *file, struct golden *golden, const char *line)
 {
 	if (line[0] == '#') {
@@ -58,6 +75,8 @@ static void line_read(const char *file, struct golden *golden, const char *line)
 		cases = mem_grow(cases, case_count + 1, sizeof(*cases));
 		cases[case_count++] = *golden;
 		*golden = (struct golden){0};
+	} else if (line[0] == '!') {
+		warning_read(&golden->warnings, line);
 	} else if (line[0] == '\t') {
 		char *joined = str_printf("%s%s%s", golden->facts ? golden->facts : "", golden->facts ? " " : "", line + 1);
 
@@ -115,6 +134,7 @@ static void golden_free(void)
 		free(cases[i].decision);
 		free(cases[i].facts);
 		free(cases[i].expected);
+		warnings_clear(&cases[i].warnings);
 	}
 	free(cases);
 }
@@ -124,6 +144,10 @@ static char *verdict_format(const struct verdict *v)
 	struct strbuf out = {0};
 
 	step_seen[v->step] = true;
+	if (v->step == STEP_DONE && strlen(v->reason) > 128 && (!v->remedy || v->remedy > 128))
+		fail_msg("of this, crm_mon may show 128 bytes, and what to do is not among them: %s", v->reason);
+	if (v->step == STEP_DONE && *v->reason && !verdict_is_well(v) && !v->id)
+		fail_msg("this has no id: %s", v->reason);
 	strbuf_add(&out, step_name(v->step));
 	if (*v->target)
 		strbuf_addf(&out, " %s", v->target);
@@ -145,10 +169,10 @@ static char *verdict_format(const struct verdict *v)
 
 static char *score_format(const struct config *config, const struct facts *facts)
 {
-	char reason[256];
-	enum score score = decide_score(config, facts, reason);
+	struct unfit unfit;
+	enum score score = decide_score(config, facts, &unfit);
 
-	return str_printf("%d%s%s", (int)score, *reason ? " -- " : "", reason);
+	return str_printf("%d%s%s", (int)score, *unfit.text ? " -- " : "", unfit.text);
 }
 
 /* What crm_mon shows of the node after this monitor. */
@@ -159,7 +183,7 @@ static char *word_format(const struct config *config, const struct facts *facts)
 	return str_printf("%s \"%s\"", ocf_code_name(v.code), state_word(facts, &v));
 }
 
-static char *decision_run(const struct decision *decision, const struct facts *facts)
+static char *decision_run(const struct decision *decision, const struct facts *facts, const struct warnings *warnings)
 {
 	const struct config *config = &decision->config;
 
@@ -173,6 +197,12 @@ static char *decision_run(const struct decision *decision, const struct facts *f
 		struct verdict v = decide_monitor(config, facts);
 
 		return str_dup(facts_fill_needless(facts, &v) ? "yes" : "no");
+	}
+	if (strcmp(decision->name, "warning") == 0) {
+		struct verdict v = decide_warning(config, facts, warnings, decide_monitor(config, facts));
+		_cleanup_free_ char *text = verdict_format(&v);
+
+		return str_printf("%s [%s]", text, reason_id(v.id));
 	}
 	if (strcmp(decision->name, "reads") == 0)
 		return str_dup(tri_name(decide_reads(config, facts)));
@@ -196,13 +226,13 @@ static void case_run(void **state)
 		fail_msg("%s", err.sentence);
 	if (facts_parse(golden->facts ? golden->facts : "", decision.flavour, &facts, &err))
 		fail_msg("%s", err.sentence);
-	_cleanup_free_ char *seen = decision_run(&decision, &facts), *line = facts_format(&facts);
+	_cleanup_free_ char *seen = decision_run(&decision, &facts, &golden->warnings), *line = facts_format(&facts);
 	if (strcmp(seen, golden->expected) != 0)
 		fail_msg("\nhere:\n=> %s\nverdict now:\n=> %s", golden->expected, seen);
 	/* What facts_format() writes means the same. */
 	if (facts_parse(line, decision.flavour, &again, &err))
 		fail_msg("%s: %s", err.sentence, line);
-	_cleanup_free_ char *seen_again = decision_run(&decision, &again);
+	_cleanup_free_ char *seen_again = decision_run(&decision, &again, &golden->warnings);
 	assert_string_equal(seen_again, seen);
 	facts_clear(&again);
 	facts_clear(&facts);

@@ -185,12 +185,19 @@ TEST(what_is_wrong_is_said_once_with_what_to_type)
 		   "its data is not the primary's");
 	assert_notes(&overview, "db3 (unfit): diverged: has 0-1-7 which the primary db1 lacks\nsystole rebuild db3\n");
 	agent_says(&overview, "db3", "not connected to the primary: Access denied for user 'r'@'db3'", NULL);
+	/* An older agent gives no id, and its words are not read. */
+	assert_notes(&overview, "db3: not connected to the primary: Access denied for user 'r'@'db3'\n");
+	overview.databases[0].nodes[2].trouble_id = REASON_REPLICATION_DENIED;
 	assert_notes(&overview, "db3: not connected to the primary: Access denied for user 'r'@'db3'\n"
 				"scp -p db1:/etc/s/c /etc/s/     # on db3\n");
 	roles_say(&overview, (const enum role[]){ROLE_RECOVERING, ROLE_REPLICA, ROLE_REPLICA});
 	str_set(&database_node(&overview.databases[0], "db1")->result, "no space");
 	agent_says(&overview, "db2", "not to be promoted: db1 took writes alone", "db1 took writes alone");
 	agent_says(&overview, "db3", "not to be promoted: db1 took writes alone", "db1 took writes alone");
+	for (size_t i = 1; i < 3; i++) {
+		overview.databases[0].nodes[i].trouble_id = REASON_NOT_PROMOTABLE;
+		overview.databases[0].nodes[i].unfit_id = REASON_PRIMARY_RAN_ALONE;
+	}
 	assert_notes(&overview, "db1 (unfit): the server is not up: no space\ndb2, db3 (unfit): db1 took writes alone\n"
 				"systole give-up db1     # only if its disk is lost; else bring it back\n");
 	overview_clear(&overview);
@@ -246,6 +253,7 @@ TEST(prometheus_reads_what_each_node_is)
 						       MEMBER("db3", IS("db-state", "promoting: applies 12 transactions"), ""));
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_RECOVERING, ROLE_REPLICA});
 	str_set(&overview.databases[0].nodes[0].trouble, "the disk of /var/lib/mysql is full");
+	overview.databases[0].nodes[0].trouble_id = REASON_DISK_FAULT;
 	_cleanup_free_ char *text = metrics_text(&overview, NULL), *other = metrics_text(&overview, "shop");
 	static const char *const lines[] = {
 	    "systole_quorum{database=\"db\"} 1\n",
@@ -253,6 +261,7 @@ TEST(prometheus_reads_what_each_node_is)
 	    "systole_primary{database=\"db\",node=\"db1\"} 1\nsystole_primary{database=\"db\",node=\"db2\"} 0\n",
 	    "systole_promotable{database=\"db\",node=\"db2\"} 0\nsystole_promotable{database=\"db\",node=\"db3\"} 1\n",
 	    "systole_trouble{database=\"db\",node=\"db1\"} 1\n",
+	    "systole_reason{database=\"db\",node=\"db1\",reason=\"disk-fault\",severity=\"problem\"} 1\n",
 	    "systole_commits_slowed{database=\"db\",node=\"db1\"} 0\n",
 	    "systole_state{database=\"db\",node=\"db1\",state=\"primary, its disk is full\"} 1\n",
 	    "systole_state{database=\"db\",node=\"db2\",state=\"provisioning\"} 1\n",

@@ -1,64 +1,60 @@
 /* What crm_mon shows of a sentence. */
-#include <glob.h>
 #include <stdio.h>
 
 #include "unit.h"
 
+#include "core/facts/verdict.h"
+#include "io/files.h"
 #include "run/node/contract.h"
 
 #define COMMAND "crm_attribute --node node3 --lifetime reboot --name systole-db-fill --update yes"
 #define WHAT "diverged: has 3e11fa47-71ca-11e1-9e33-c80aa9429562:21-23 which the primary node1 lacks"
+#define SAID(cause) verdict_done(OCF_DEGRADED, "%s", cause)
 
-static void assert_shown(const char *reason, const char *wanted)
+static void assert_shown(struct verdict verdict, const char *wanted)
 {
-	_cleanup_free_ char *shown = tell_in_short(reason);
+	_cleanup_free_ char *shown = tell_in_short(verdict.reason, verdict.remedy);
 
 	assert_string_equal(shown, wanted);
 }
 
 TEST(of_a_long_sentence_the_command_comes_first)
 {
-	assert_shown(WHAT ". To fill it again: " COMMAND, "To fill it again: " COMMAND " (" WHAT ")");
-	assert_shown("not filled: the server says: Stopped. To begin, wait. To try again: " COMMAND,
+	assert_shown(verdict_remedy(SAID(WHAT), "To fill it again: " COMMAND), "To fill it again: " COMMAND " (" WHAT ")");
+	assert_shown(verdict_remedy(SAID("not filled: the server says: Stopped. To begin, wait"), "To try again: " COMMAND),
 		     "To try again: " COMMAND " (not filled: the server says: Stopped. To begin, wait)");
 }
 
 TEST(any_other_sentence_stays_as_it_is)
 {
-	assert_shown("diverged: has 0-1-7. To fill it again: x", "diverged: has 0-1-7. To fill it again: x");
-	assert_shown(WHAT WHAT, WHAT WHAT);
-	assert_shown("", "");
+	assert_shown(verdict_remedy(SAID("diverged: has 0-1-7"), "To fill it again: x"), "diverged: has 0-1-7. To fill it again: x");
+	assert_shown(SAID(WHAT WHAT), WHAT WHAT);
+	assert_shown(SAID(""), "");
 }
 
-static void assert_line_arrives(const char *file, char *line)
+TEST(the_remedy_of_an_error_outlasts_what_is_put_before_it)
 {
-	const char *reason = strncmp(line, "=> done OCF_", 12) == 0 ? strstr(line, " -- ") : NULL;
-	line[strcspn(line, "\n")] = '\0';
-	if (!reason)
-		return;
-	reason += 4;
-	_cleanup_free_ char *shown = tell_in_short(reason), *cause = str_printf(" (%.16s", reason);
-	const char *rest = strstr(shown, cause);
-	if (strlen(shown) > 128 && (!rest || rest - shown > 128))
-		fail_msg("%s: of this, crm_mon may show 128 bytes, and what to do is not among them: %s", file, shown);
+	struct error err;
+	error_because(&err, REASON_PERSISTED_VARIABLE, OCF_ERR_ARGS, WHAT WHAT);
+	error_remedy(&err, "Mend it");
+	error_wrap(&err, "start");
+	assert_int_equal(verdict_of_error(&err).id, REASON_PERSISTED_VARIABLE);
+	assert_shown(verdict_of_error(&err), "Mend it (start: " WHAT WHAT ")");
+	error_wrap(&err, "%600s", "it is cut");
+	assert_int_equal(err.remedy, 0);
 }
 
-TEST(what_to_do_arrives_of_every_sentence_of_the_golden_decisions)
+TEST(every_reason_has_an_id_of_its_own_and_stands_in_the_manual)
 {
 	const char *source = getenv("srcdir");
-	_cleanup_free_ char *pattern = str_printf("%s/tests/golden/*.txt", source ? source : ".");
-	glob_t files;
-	char line[8192];
-
-	assert_int_equal(glob(pattern, 0, NULL, &files), 0);
-	for (size_t i = 0; i < files.gl_pathc; i++) {
-		FILE *file = fopen(files.gl_pathv[i], "r");
-		assert_non_null(file);
-		while (fgets(line, sizeof(line), file))
-			assert_line_arrives(files.gl_pathv[i], line);
-		fclose(file);
+	_cleanup_free_ char *path = str_printf("%s/doc/messages.md", source ? source : "."), *page = NULL;
+	assert_int_equal(file_read(path, 1 << 20, &page, NULL), 0);
+	for (enum reason reason = REASON_NONE + 1; reason < REASON_COUNT; reason++) {
+		_cleanup_free_ char *item = str_printf("\n- `%s` (", reason_id(reason));
+		assert_int_equal(reason_of_id(reason_id(reason)), reason);
+		assert_non_null(strstr(page, item));
 	}
-	globfree(&files);
+	assert_int_equal(reason_of_id("of-a-later-version"), REASON_NONE);
 }
 
 int main(void)
@@ -66,7 +62,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(of_a_long_sentence_the_command_comes_first),
 	    cmocka_unit_test(any_other_sentence_stays_as_it_is),
-	    cmocka_unit_test(what_to_do_arrives_of_every_sentence_of_the_golden_decisions),
+	    cmocka_unit_test(the_remedy_of_an_error_outlasts_what_is_put_before_it),
+	    cmocka_unit_test(every_reason_has_an_id_of_its_own_and_stands_in_the_manual),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

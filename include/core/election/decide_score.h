@@ -6,6 +6,7 @@
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 
 /* Promotion scores. None is above the primary's, so that a role never moves by itself; all good nodes have the same, unless one is to be
  * preferred: only then does a promotion cost a change of scores. */
@@ -18,8 +19,12 @@ enum score {
 	SCORE_OTHER = 90, /* another node is to be preferred */
 	SCORE_GOOD = 100,
 };
+struct unfit {
+	enum reason id;
+	char text[256];
+};
 /* reason says why a node has none. */
-enum score decide_score(const struct config *config, const struct facts *facts, char reason[static 256]);
+enum score decide_score(const struct config *config, const struct facts *facts, struct unfit *reason);
 /* After a round: in the very first start a voter that still has more than the candidate says its score now. No monitor has run yet, and
  * none does before the promotion has ended. */
 bool score_is_due(const struct config *config, const struct facts *facts);

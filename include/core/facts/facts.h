@@ -67,6 +67,7 @@ struct server_facts {
 	enum tri auto_position; /* by GTID */
 	enum thread_state receiver, applier;
 	char *receiver_error; /* NULL: none */
+	enum tri receiver_denied; /* its source refuses the account */
 	char *applier_error;
 	char *filter;	  /* what a replication filter says; NULL: none, or it has no source, and so nothing goes through one */
 	uint64_t lag_s;	  /* behind its source, as the server says */
@@ -155,6 +156,7 @@ struct peer_facts {
 	uint64_t clients; /* replicas that are connected to it and acknowledge */
 	char *obstacle;	  /* what a switchover would hold up, or lose; NULL: nothing, or not asked for */
 	char *ask_error;
+	enum tri denied; /* it has refused the account */
 };
 
 /* This server's binary logs; seen now and then. */

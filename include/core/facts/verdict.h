@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 
 enum step {
@@ -81,14 +82,6 @@ enum look {
 	LOOK_LOCK = 1 << 13,	 /* what the applier waits for */
 };
 
-/* What code may conclude from a verdict: its sentence is for people. */
-enum condition {
-	CONDITION_NONE = 0,
-	CONDITION_DIFFERS,    /* it holds what the primary does not show, perhaps for a moment only */
-	CONDITION_DIVERGED,   /* for good */
-	CONDITION_NOT_FILLED, /* it cannot be filled now, or not any more */
-};
-
 struct verdict {
 	enum step step;
 	enum ocf_code code; /* STEP_DONE */
@@ -100,6 +93,8 @@ struct verdict {
 	char target[256];  /* a node */
 	struct record record;
 	char reason[512]; /* for the log, the exit reason, crm_mon; "" when all is well */
+	enum reason id;
+	unsigned int remedy; /* so many bytes at the reason's end say what to do */
 };
 
 typedef struct verdict decide_function(const struct config *config, const struct facts *facts);
@@ -113,14 +108,27 @@ typedef struct verdict decide_function(const struct config *config, const struct
 #define STATE_NOT_FILLED "not filled"
 
 const char *step_name(enum step step);
+const char *step_words(enum step step); /* for `systole explain` */
 bool step_is_destructive(enum step step);
 
 struct verdict verdict_done(enum ocf_code code, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* The end of an action with which not all is well. */
+struct verdict verdict_because(enum reason id, enum ocf_code code, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* With one more sentence, which says what to do. */
+struct verdict verdict_remedy(struct verdict verdict, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+struct verdict verdict_of_error(const struct error *err);
+struct verdict verdict_as(enum ocf_code code, struct verdict verdict);
+bool verdict_is_well(const struct verdict *verdict);
 struct verdict verdict_step(enum step step, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 struct verdict verdict_look(unsigned int look);
 struct verdict verdict_with(enum condition condition, struct verdict verdict);
 struct verdict verdict_record(const struct record *record, const char *reason);
 struct verdict verdict_target(enum step step, const char *target, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+
+/* The command that has a node filled again, before its name and behind the resource's. `systole` shows its own in that place. */
+#define FILL_COMMAND_BEGIN "crm_attribute --node "
+#define FILL_COMMAND_END "-fill --update yes"
+
 #define LEAF_DOES_NOT_VOTE "by its node attribute it is a leaf, and does not vote"
 #define NEVER_PROMOTED "it is never to be promoted, by its node attribute"
 #define FILLED_FROM_SITE "empty: with the parameter other_site it is filled from there, and never begun anew"

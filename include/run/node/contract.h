@@ -5,9 +5,9 @@
 #include "base/error.h"
 
 /* The sentence as crm_mon is to show it: of a long one the command that helps comes first. The caller frees. */
-char *tell_in_short(const char *reason);
+char *tell_in_short(const char *reason, unsigned int remedy);
 /* "": nothing is printed. */
-void exit_reason_print(char *const *env, const char *reason);
+void exit_reason_print(char *const *env, const char *reason, unsigned int remedy);
 /* Whether it is a version of the API that the agents speak. */
 int version_check(char *const *env, struct error *err);
 

@@ -17,6 +17,7 @@
 #include "cli/view/rules.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -50,7 +51,7 @@ struct report {
 
 static struct libscols_table *table_new(void)
 {
-	static const char *const keys[] = {"result", "database", "check", "present", "right", "why", "command"};
+	static const char *const keys[] = {"result", "database", "check", "present", "right", "why", "command", "reason"};
 	struct libscols_table *table = scols_new_table();
 	if (!table)
 		abort();
@@ -63,8 +64,8 @@ static struct libscols_table *table_new(void)
 
 static void row_add(struct libscols_table *table, const char *result, const struct finding *finding)
 {
-	const char *const data[] = {result,	    finding->where, finding->what,   finding->present,
-				    finding->right, finding->why,   finding->command};
+	const char *const data[] = {result,	    finding->where, finding->what,    finding->present,
+				    finding->right, finding->why,   finding->command, reason_id(finding->reason)};
 	struct libscols_line *line = scols_table_new_line(table, NULL);
 	for (size_t i = 0; line && i < ARRAY_LENGTH(data); i++)
 		scols_line_set_data(line, i, data[i] ? data[i] : "");
@@ -99,9 +100,10 @@ static void problem(void *data, const struct finding *finding)
 }
 
 /* A sentence that says all. */
-static void problem_said(struct report *report, const struct database *database, const char *what, const char *sentence)
+static void problem_said(struct report *report, const struct database *database, const char *what, const struct error *err)
 {
-	problem(report, &(struct finding){.what = what, .where = database->name, .present = sentence});
+	problem(report,
+		&(struct finding){.what = what, .where = database->name, .present = err->sentence, .reason = (enum reason)err->reason});
 }
 
 static void unseen(struct report *report, const char *what, const char *why)
@@ -118,7 +120,7 @@ static void result(struct report *report, const struct database *database, const
 	if (right)
 		report->passed++;
 	else
-		problem_said(report, database, what, err->sentence);
+		problem_said(report, database, what, err);
 }
 
 /* --- This node --- */
@@ -217,7 +219,7 @@ static void way_check(struct report *report, const struct database *database, st
 		break;
 	}
 	if (node->online)
-		problem_said(report, database, what, err.sentence);
+		problem_said(report, database, what, &err);
 	else
 		unseen(report, what, err.sentence);
 }
@@ -252,22 +254,16 @@ static void versions_check(struct report *report, const struct database *databas
 	report->passed += first && same;
 }
 
-/* What its agent says, and no monitor mends. The rest may pass, as a copy does. */
-static bool is_for_people(const char *trouble)
-{
-	return str_starts(trouble, "not connected to ") || str_starts(trouble, "the disk of ") || strstr(trouble, " cannot be asked") ||
-	       strstr(trouble, "systole rebuild ");
-}
-
 static void others_say(struct report *report, const struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		_cleanup_free_ char *what = str_printf("%s says", database->nodes[i].name),
 				    *trouble = text_of_agent(database->nodes[i].trouble, database->nodes[i].name);
-		const struct finding finding = {.what = what, .where = database->name, .present = trouble};
+		const struct finding finding = {
+		    .what = what, .where = database->name, .present = trouble, .reason = node_reason(&database->nodes[i])};
 		if (str_empty(trouble))
 			report->passed += database->nodes[i].said.role != ROLE_UNKNOWN;
-		else if (is_for_people(trouble))
+		else if (reason_severity(database->nodes[i].trouble_id) == SEVERITY_PROBLEM)
 			problem(report, &finding);
 		else
 			finding_print(report, "note", &finding);
@@ -284,7 +280,7 @@ static void ways_check(struct report *report, const struct database *database, s
 		(void)context_read_credentials(ctx, &err);
 	ctx->answer_ms = WAYS_MS / (database->count ? database->count : 1);
 	if (ctx->server.pid && context_connect(ctx, clock_now_ms() + ctx->answer_ms, &err) == SQL_DENIED)
-		problem_said(report, database, "account", err.sentence);
+		problem_said(report, database, "account", &err);
 	else
 		bytes = data_size(ctx, ctx->sql);
 	for (size_t i = 0; i < database->count && ctx->credentials.replication.user; i++)
@@ -301,14 +297,14 @@ static void node_check(struct report *report, const struct database *database)
 	struct error err = {0};
 	char **env = environment_of(database);
 	if (context_open(&ctx, env, &err)) {
-		problem_said(report, database, "parameters", err.sentence);
+		problem_said(report, database, "parameters", &err);
 	} else {
 		/* The agent's own validate-all. */
 		result(report, database, "this node", server_foresee(&ctx, &err) == 0, &err);
 		supervisor_check(report, database, &ctx);
 		confinement_check(report, database, &ctx);
 		if (ctx.dialect && provision_foresee(&ctx, &err))
-			problem_said(report, database, "provisioning", err.sentence);
+			problem_said(report, database, "provisioning", &err);
 		if (path_exists(ctx.config.datadir) == PRESENCE_YES)
 			ways_check(report, database, &ctx);
 		context_close(&ctx);

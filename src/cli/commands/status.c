@@ -18,6 +18,7 @@
 #include "cli/view/rules.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "io/files.h"
 
 enum column {
@@ -29,6 +30,7 @@ enum column {
 	COLUMN_SINCE,
 	COLUMN_PROMOTION,
 	COLUMN_TROUBLE,
+	COLUMN_REASON,
 	COLUMN_COUNT
 };
 
@@ -45,6 +47,7 @@ static const struct {
     [COLUMN_SINCE] = {"SINCE", "since", SCOLS_FL_RIGHT},
     [COLUMN_PROMOTION] = {"MAY BE PROMOTED", "may_be_promoted", SCOLS_FL_WRAP},
     [COLUMN_TROUBLE] = {NULL, "trouble", 0},
+    [COLUMN_REASON] = {NULL, "reason", 0},
 };
 
 static struct libscols_table *table_new(bool json)
@@ -79,7 +82,8 @@ static void row_add(struct libscols_table *table, bool json, const struct databa
 		state[strcspn(state, ":")] = '\0';
 		promotion[strcspn(promotion, ":")] = '\0';
 	}
-	const char *const data[] = {database->name, node->name, node_role(node), state, behind, since, promotion, node->trouble};
+	const char *const data[] = {
+	    database->name, node->name, node_role(node), state, behind, since, promotion, node->trouble, reason_id(node_reason(node))};
 	struct libscols_line *line = scols_table_new_line(table, NULL);
 	for (size_t i = 0, at = 0; line && i < COLUMN_COUNT; i++)
 		if (json || columns[i].heading)

@@ -12,6 +12,7 @@
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/report/peer_text.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -58,6 +59,17 @@ static void trouble_take(struct node_view *node, const char *value)
 static void unfit_take(struct node_view *node, const char *value)
 {
 	str_set(&node->unfit, value);
+}
+
+/* After the sentences: an id counts only beside its own. */
+static void reason_take(struct node_view *node, const char *value)
+{
+	if (!value)
+		return;
+	const char *comma = strchr(value, ',');
+	_cleanup_free_ char *first = str_ndup(value, strcspn(value, ","));
+	node->trouble_id = str_empty(node->trouble) ? REASON_NONE : reason_of_id(first);
+	node->unfit_id = str_empty(node->unfit) || !comma ? REASON_NONE : reason_of_id(comma + 1);
 }
 
 static void note_take(struct node_view *node, const char *value)
@@ -112,6 +124,7 @@ int gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole:%", said_take, deadline_ms);
 		attributes_read(database, "systole-%:trouble", trouble_take, deadline_ms);
 		attributes_read(database, "systole-%:unfit", unfit_take, deadline_ms);
+		attributes_read(database, "systole-%:reason", reason_take, deadline_ms);
 		attributes_read(database, "systole-%:note", note_take, deadline_ms);
 		attributes_read(database, "systole-%:aside", asides_take, deadline_ms);
 	}

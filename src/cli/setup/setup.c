@@ -70,7 +70,7 @@ static int usage(FILE *out)
 static void fencing_note(void *data, const struct finding *finding)
 {
 	bool *lacks = data;
-	*lacks = *lacks || str_equal(finding->what, "fencing device");
+	*lacks = *lacks || str_equal(finding->what, FINDING_FENCING_DEVICE);
 }
 
 static bool is_fenced(const char *cib)

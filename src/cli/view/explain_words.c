@@ -12,55 +12,6 @@
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 
-static const char *const step_words[] = {
-    [STEP_NONE] = "nothing is to be done",
-    [STEP_DONE] = "it ends",
-    [STEP_WAIT] = "it waits, and looks again in a moment",
-    [STEP_LOOK] = "it looks at more first",
-    [STEP_INITIALISE] = "it makes a new database in the empty data directory",
-    [STEP_LAUNCH] = "it starts the server",
-    [STEP_LAUNCH_BEHIND] = "it starts the server, which was the primary before another one was",
-    [STEP_CUT_TAIL] = "it sets aside and cuts off the end of the last binary log, which nobody else has",
-    [STEP_SHUTDOWN] = "it shuts the server down",
-    [STEP_KILL_SERVER] = "it kills the server",
-    [STEP_DEFER] = "it leaves it to a process in the background to bring the server back",
-    [STEP_KILL_WORKER] = "it ends the process in the background that brings the server back, or fills it",
-    [STEP_PROVISION] = "it has the data directory filled again",
-    [STEP_SET_ASIDE] = "it sets data aside that no server can use any more",
-    [STEP_PLACE_COPY] = "it puts the complete copy in place",
-    [STEP_COPY_POSITION] = "it tells the server where its copy was taken",
-    [STEP_DROP_ASIDE] = "it removes the data that a copy has replaced",
-    [STEP_DONATE] = "it hands out a copy of its data",
-    [STEP_HOLD_BINLOGS] = "it keeps the server from purging binary logs",
-    [STEP_EXPIRE_BINLOGS] = "it lets the server purge binary logs again",
-    [STEP_PURGE_BINLOGS] = "it has the server purge the binary logs that have expired",
-    [STEP_SEMISYNC_REPLICA] = "it sets whether this replica acknowledges commits",
-    [STEP_STOP_RECEIVER] = "it stops receiving from the source",
-    [STEP_START_APPLIER] = "it starts to apply what was received",
-    [STEP_FOLLOW] = "it replicates from there",
-    [STEP_FORGET_SOURCE] = "it has the server forget its source",
-    [STEP_CUT_HOLDERS] = "it ends the sessions that hold the lock for which replication waits",
-    [STEP_CUT_OUTSIDERS] = "it ends the sessions of replicas outside of the cluster that acknowledge commits",
-    [STEP_SEMISYNC_SOURCE] = "it sets for how many replicas a commit waits",
-    [STEP_CLOSE_WRITES] = "it closes the server for writes",
-    [STEP_KILL_SESSIONS] = "it ends the sessions of clients",
-    [STEP_SEMISYNC_SOURCE_OFF] = "it has commits wait for no replica: the server is none's source any more",
-    [STEP_FORGET_ROLE] = "it notes that this node is a replica",
-    [STEP_SYSVARS_PRIMARY] = "it sets the variables of a primary",
-    [STEP_SYSVARS_REPLICA] = "it sets the variables of a replica",
-    [STEP_BOOTSTRAP] = "it creates the accounts in the new database",
-    [STEP_MARK] = "it writes a mark, which replicas must acknowledge",
-    [STEP_OPEN_WRITES] = "it lets clients write here",
-    [STEP_RELEASE_COMMITS] = "it acknowledges commits that only this node has",
-    [STEP_PROMISE] = "it promises to follow no older primary",
-    [STEP_REPORT] = "it reports to the candidate what it holds",
-    [STEP_PUBLISH] = "it tells the other nodes what it is",
-    [STEP_RECORD] = "it notes who may be promoted",
-    [STEP_TELL] = "it writes into Pacemaker's configuration who may be promoted",
-    [STEP_SYNCED] = "it notes what the other node has promised",
-};
-_Static_assert(ARRAY_LENGTH(step_words) == STEP_COUNT, "every step has its words");
-
 static const char *code_words(enum ocf_code code)
 {
 	switch (code) {
@@ -135,7 +86,7 @@ char *explain_facts(const struct decision *decision, const struct facts *facts)
 	_cleanup_free_ char *line = facts_format(facts);
 	const char *node = decision->config.instance.node;
 	strbuf_addf(&out, "%s on %s: %s", decision->name, node ? node : "this node",
-		    verdict.step == STEP_DONE ? code_words(verdict.code) : step_words[verdict.step]);
+		    verdict.step == STEP_DONE ? code_words(verdict.code) : step_words(verdict.step));
 	strbuf_addf(&out, "%s%s.\n", *verdict.target ? ": " : "", verdict.target);
 	_cleanup_free_ char *why = str_printf("Why: %s", verdict.reason), *folded = text_fold(why);
 	if (*verdict.reason)

@@ -7,6 +7,7 @@
 #include "cli/view/overview.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 
@@ -53,7 +54,7 @@ const char *node_role(const struct node_view *node)
 /* What its agent says is of itself, and not of the others. */
 static bool is_ill(const struct node_view *node)
 {
-	return !str_empty(node->trouble) && !str_starts(node->trouble, SWITCHOVER_REFUSED) && !str_starts(node->trouble, NOT_PROMOTED);
+	return !str_empty(node->trouble) && reason_severity(node->trouble_id) != SEVERITY_NOTE;
 }
 
 char *node_state(const struct node_view *node)

@@ -5,7 +5,9 @@
 
 #include "base/str.h"
 #include "cli/view/judge.h"
+#include "cli/view/notes.h"
 #include "cli/view/overview.h"
+#include "core/facts/reason.h"
 
 enum metric {
 	METRIC_QUORUM,
@@ -15,6 +17,7 @@ enum metric {
 	METRIC_TROUBLE,
 	METRIC_SLOWED,
 	METRIC_STATE,
+	METRIC_REASON,
 	METRIC_COUNT
 };
 
@@ -29,6 +32,7 @@ static const struct {
     [METRIC_TROUBLE] = {"systole_trouble", "Whether something is wrong with the node: systole says what.", true},
     [METRIC_SLOWED] = {"systole_commits_slowed", "Whether commits are slowed for replicas that cannot keep up.", true},
     [METRIC_STATE] = {"systole_state", "1 for the state that the node is in.", true},
+    [METRIC_REASON] = {"systole_reason", "1 for the id of what is wrong with the node, or of why it cannot be promoted.", true},
 };
 _Static_assert(ARRAY_LENGTH(metrics) == METRIC_COUNT, "every metric has a row");
 
@@ -50,6 +54,7 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 	case METRIC_SLOWED:
 		return !str_empty(node->slowed);
 	case METRIC_STATE:
+	case METRIC_REASON:
 	case METRIC_COUNT:
 		break;
 	}
@@ -79,6 +84,9 @@ static void label_add(struct strbuf *out, const char *name, const char *value)
 static void sample_add(struct strbuf *out, enum metric metric, const struct overview *overview, const struct database *database,
 		       const struct node_view *node)
 {
+	enum reason reason = metric == METRIC_REASON ? node_reason(node) : REASON_NONE;
+	if (metric == METRIC_REASON && !reason)
+		return;
 	strbuf_addf(out, "%s{", metrics[metric].name);
 	label_add(out, "database", database->name);
 	if (node) {
@@ -90,6 +98,8 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 		strbuf_add(out, ",");
 		label_add(out, "state", state);
 	}
+	if (reason)
+		strbuf_addf(out, ",reason=\"%s\",severity=\"%s\"", reason_id(reason), severity_name(reason_severity(reason)));
 	strbuf_addf(out, "} %llu\n", (unsigned long long)value_of(metric, overview, database, node));
 }
 

@@ -8,22 +8,22 @@
 #include "cli/view/overview.h"
 #include "core/config/param.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 
 #define PACEMAKER_CUTS 128 /* bytes are left of a longer one, up to 2.1.11 and 3.0.1 */
 
-/* As decide_follow.c names it: "... To fill it again: crm_attribute --node node3 ... --update yes". */
 char *text_of_agent(const char *text, const char *node)
 {
-	static const char last[] = "-fill --update yes";
-	const char *command = text ? strstr(text, "crm_attribute --node ") : NULL, *end = command ? strstr(command, last) : NULL;
+	static const char last[] = FILL_COMMAND_END;
+	const char *command = text ? strstr(text, FILL_COMMAND_BEGIN) : NULL, *end = command ? strstr(command, last) : NULL;
 	if (!end)
 		return str_dup(text);
 	return str_printf("%.*ssystole rebuild %s%s", (int)(command - text), text, node, end + strlen(last));
 }
 
-/* "..., which the primary lacks. To fill it again: systole rebuild node3": cuts the last sentence, or its last part, off. */
+/* Of a text that ends with the command, the clause that leads up to it is cut off. */
 static char *advice_take(char *text, const char *node)
 {
 	_cleanup_free_ char *command = str_printf("systole rebuild %s", node);
@@ -51,18 +51,25 @@ static char *copy_credentials(const struct database *database, const struct node
 	return str_printf("scp -p %s:%s %.*s     # on %s", primary->name, path, (int)(name + 1 - path), path, node->name);
 }
 
+enum reason node_reason(const struct node_view *node)
+{
+	return str_empty(node->trouble) || (node->trouble_id == REASON_NOT_PROMOTABLE && node->unfit_id) ? node->unfit_id
+													 : node->trouble_id;
+}
+
 static char *advice_of(const struct database *database, const struct node_view *node, char *text)
 {
 	const struct record *record = &database->record;
+	enum reason reason = node_reason(node);
 	if (!node->online)
 		return str_printf("systemctl start pacemaker     # on %s, when it is switched on", node->name);
 	if (node->standby)
 		return str_printf("crm_standby --node %s --delete", node->name);
-	if (strstr(text, " took writes alone"))
+	if (reason == REASON_PRIMARY_RAN_ALONE)
 		return str_printf("systole give-up %s     # only if its disk is lost; else bring it back", record->primary);
-	if (str_starts(text, SWITCHOVER_REFUSED))
+	if (reason == REASON_SWITCHOVER_REFUSED)
 		return str_printf("systole switchover --to %s     # when that is over", node->name);
-	if (strstr(text, "Access denied for user"))
+	if (reason == REASON_REPLICATION_DENIED || reason == REASON_REPLICATION_PASSWORD_CHANGED || reason == REASON_ADMINISTRATION_DENIED)
 		return copy_credentials(database, node);
 	return advice_take(text, node->name);
 }
@@ -75,8 +82,8 @@ static char *text_of(const struct node_view *node)
 		return str_dup(node->state);
 	if (!node->online || node->standby || node->said.role == ROLE_LEAF)
 		return node->said.role == ROLE_LEAF ? str_dup(node->trouble ? node->trouble : node->note) : str_dup(unfit);
-	if (str_starts(node->trouble, NOT_PROMOTED))
-		return str_dup(node->trouble + strlen(NOT_PROMOTED));
+	if (node->trouble_id == REASON_NOT_PROMOTABLE && node->unfit)
+		return str_dup(node->unfit);
 	if (!str_empty(node->trouble))
 		return str_dup(node->trouble);
 	if (str_starts(node->state, STATE_STARTING ": "))

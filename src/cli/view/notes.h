@@ -6,6 +6,7 @@
 #include <stddef.h>
 
 #include "cli/view/overview.h"
+#include "core/facts/reason.h"
 
 struct note {
 	char *nodes;  /* "node1, node2": those of which the same is true */
@@ -21,6 +22,9 @@ struct notes {
 /* only: of this node; NULL: of all. The caller clears. */
 struct notes notes_take(const struct database *database, const struct node_view *only);
 void notes_clear(struct notes *notes);
+
+/* What its agent says is wrong with it, or else why it cannot be promoted. */
+enum reason node_reason(const struct node_view *node);
 
 /* What the agent says for crm_mon, with the short command in place of the long one. The caller frees. */
 char *text_of_agent(const char *text, const char *node);

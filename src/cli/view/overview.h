@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 
 struct node_view {
@@ -18,6 +19,7 @@ struct node_view {
 	char *slowed;		  /* db-slowed */
 	char *trouble;		  /* what is wrong with it now; NULL: nothing, or it does not say */
 	char *unfit;		  /* why it is not to be promoted; NULL: it may be */
+	enum reason trouble_id, unfit_id; /* of those two */
 	char *note;		  /* what is worth knowing, and no trouble; NULL: nothing */
 	char *asides;		  /* when it has set something aside that is still there; NULL: never, or it does not say */
 	char *result;		  /* of its actions the newest that was not good: it may be over */
@@ -44,10 +46,6 @@ struct overview {
 	struct database *databases;
 	size_t count;
 };
-
-/* As the agent's sentences begin that say nothing bad of the node itself. */
-#define SWITCHOVER_REFUSED "a switchover to this node was refused"
-#define NOT_PROMOTED "not to be promoted: "
 
 /* cib: what `cibadmin --query` prints. */
 int overview_read(const char *cib, struct overview *ret, struct error *err);

@@ -10,6 +10,7 @@
 #include "cli/view/overview.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -137,11 +138,8 @@ static char *is_needed(const struct database *database, const struct node_view *
 
 bool node_unfilled(const struct node_view *node)
 {
-	const char *const said[] = {node->state, node->trouble};
-	bool unfilled = node->said.diverged == TRI_YES;
-	for (size_t i = 0; i < ARRAY_LENGTH(said); i++)
-		unfilled = unfilled || str_starts(said[i], STATE_DIVERGED) || str_starts(said[i], STATE_NOT_FILLED);
-	return unfilled;
+	return node->said.diverged == TRI_YES || reason_condition(node->trouble_id) != CONDITION_NONE ||
+	       str_starts(node->state, STATE_DIVERGED) || str_starts(node->state, STATE_NOT_FILLED);
 }
 
 char *rebuild_refused(const struct overview *overview, const struct database *database, const struct node_view *node)

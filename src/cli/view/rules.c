@@ -435,8 +435,8 @@ static char *is_supervised_twice(struct view *view)
 static const struct rule rules[] = {
     {"stonith-enabled", SCOPE_CLUSTER, property_differs, "true", "true", "or two machines may answer for one address", MENDS_PROPERTY},
     {"fencing-enabled", SCOPE_CLUSTER, property_differs, "true", "true", "or two machines may answer for one address", MENDS_PROPERTY},
-    {"fencing device", SCOPE_CLUSTER, node_without_fencing, NULL, "one for each node", "or nobody takes over from one that does not answer",
-     "pcs stonith create fence-{detail} AGENT ... pcmk_host_list={detail}",
+    {FINDING_FENCING_DEVICE, SCOPE_CLUSTER, node_without_fencing, NULL, "one for each node",
+     "or nobody takes over from one that does not answer", "pcs stonith create fence-{detail} AGENT ... pcmk_host_list={detail}",
      "crm configure primitive fence-{detail} stonith:AGENT params ... pcmk_host_list={detail}"},
     {"fencing delay", SCOPE_CLUSTER, fences_at_once, NULL, "one of two nodes has one",
      "or they switch each other off when they lose each other", "pcs stonith update {detail} pcmk_delay_base={value}",

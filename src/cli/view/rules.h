@@ -6,6 +6,7 @@
 #include <stddef.h>
 
 #include "cli/view/overview.h"
+#include "core/facts/reason.h"
 
 struct rules_texts {
 	const char *cib;      /* that the overview was made from */
@@ -20,7 +21,9 @@ struct finding {
 	const char *right, *why; /* NULL: the sentence says it */
 	const char *command;	 /* that mends it; NULL: the sentence says it */
 	bool now;		 /* while it is so, nobody takes over as he should */
+	enum reason reason;	 /* of what the agent says */
 };
+#define FINDING_FENCING_DEVICE "fencing device"
 
 /* Calls back for each thing that is not right, and returns how many are right. A matter of taste is right. */
 size_t rules_check(const struct rules_texts *texts, const struct overview *overview,

@@ -12,6 +12,7 @@
 #include "core/election/decide_record.h"
 #include "core/election/decide_score.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -32,7 +33,7 @@ static bool is_primary(const struct facts *facts)
 static struct verdict decide_monitor_dead(const struct config *config, const struct facts *facts)
 {
 	if (facts->worker == TRI_YES)
-		return verdict_done(OCF_DEGRADED, "the server is being brought back");
+		return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is being brought back");
 	/* The primary may be about to go on alone, and Pacemaker's next action here may be seconds away. */
 	if (config->instance.interval_ms && config->instance.clustered && !is_primary(facts) && facts->patience_over != TRI_YES) {
 		struct verdict linger = facts->published == TRI_NO ? verdict_step(STEP_PUBLISH, "%s", "") : decide_linger(config, facts);
@@ -45,12 +46,14 @@ static struct verdict decide_monitor_dead(const struct config *config, const str
 		return stranger;
 	}
 	if (config->instance.interval_ms && facts->killed_ms)
-		return verdict_done(OCF_NOT_RUNNING, "%s%s" KILLED_TO_CLOSE, str_empty(facts->killed_for) ? "" : facts->killed_for,
-				    str_empty(facts->killed_for) ? "" : "; ");
+		return verdict_because(REASON_KILLED_AT_DEMOTION, OCF_NOT_RUNNING, "%s%s" KILLED_TO_CLOSE,
+				       str_empty(facts->killed_for) ? "" : facts->killed_for, str_empty(facts->killed_for) ? "" : "; ");
 	if (config->instance.interval_ms && is_primary(facts))
-		return verdict_done(OCF_FAILED_PROMOTED, "the server is gone: its process has ended; see %s", config->log);
+		return verdict_because(REASON_SERVER_GONE, OCF_FAILED_PROMOTED, "the server is gone: its process has ended; see %s",
+				       config->log);
 	if (config->instance.interval_ms)
-		return verdict_done(OCF_NOT_RUNNING, "the server is gone: its process has ended; see %s", config->log);
+		return verdict_because(REASON_SERVER_GONE, OCF_NOT_RUNNING, "the server is gone: its process has ended; see %s",
+				       config->log);
 	return verdict_done(OCF_NOT_RUNNING, "%s", "");
 }
 
@@ -59,8 +62,9 @@ static struct verdict decide_monitor_killed(const struct facts *facts)
 {
 	struct verdict disk = decide_disk(facts, OCF_DEGRADED);
 	if (facts->worker == TRI_YES || (facts->killed_ms && facts->killed_ms < ENDS_MS))
-		return disk.step != STEP_NONE ? disk : verdict_done(OCF_DEGRADED, "%s", KILLED_NOT_ENDED);
-	return verdict_done(is_primary(facts) && !facts->killed_ms ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC, "%s", KILLED_NOT_ENDED);
+		return disk.step != STEP_NONE ? disk : verdict_because(REASON_SERVER_NOT_ENDING, OCF_DEGRADED, "%s", KILLED_NOT_ENDED);
+	return verdict_because(REASON_SERVER_NOT_ENDING, is_primary(facts) && !facts->killed_ms ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC,
+			       "%s", KILLED_NOT_ENDED);
 }
 
 static struct record record_next(const struct config *config, const struct facts *facts, enum record_mode mode)
@@ -95,8 +99,9 @@ static struct verdict mark_again(const struct facts *facts, const char *why)
 	v.number = facts->primary_epoch;
 	if (!facts_disk_ill(facts) && !(facts->grey.ms && heard))
 		return v;
-	return facts->record.mode == RECORD_ALONE ? verdict_done(OCF_DEGRADED_PROMOTED, "%s", NOT_RECEIVED)
-						  : verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
+	return facts->record.mode == RECORD_ALONE
+		   ? verdict_because(REASON_NO_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED, "%s", NOT_RECEIVED)
+		   : verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
 }
 
 /* Rule 9, and 13: the replicas are connected, and commits wait for them. Once one of ours was acknowledged they hold everything, and only
@@ -112,14 +117,14 @@ static struct verdict decide_back(const struct config *config, const struct fact
 	if (alone && facts->quorum == TRI_YES && facts->moment_over == TRI_YES && facts_confirmed(config, facts))
 		return verdict_step(STEP_RELEASE_COMMITS, "stays alone: the replicas are connected, but do not acknowledge");
 	if (marked == TRI_NO)
-		return verdict_done(OCF_DEGRADED_PROMOTED, "%s", NOT_RECEIVED);
+		return verdict_because(REASON_NO_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED, "%s", NOT_RECEIVED);
 	if (facts_outsiders(facts) != TRI_NO)
-		return verdict_done(OCF_DEGRADED_PROMOTED,
-				    facts->outsider
-					? "the replicas are connected, but one outside of the cluster acknowledges too: whether "
-					  "they have everything is not known. Switch its semi-sync off: %s"
-					: "the replicas are connected, but whose they are is not known%s",
-				    facts->outsider ? facts->outsider : "");
+		return facts->outsider ? verdict_remedy(verdict_because(REASON_EXTERNAL_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED,
+									"the replicas are connected, but one outside of the cluster "
+									"acknowledges too: whether they have everything is not known"),
+							"Switch its semi-sync off: %s", facts->outsider)
+				       : verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED,
+							 "the replicas are connected, but whose they are is not known");
 	if (marked == TRI_UNKNOWN)
 		return mark_again(facts, "enough replicas are back");
 	record.voters = facts_voters_marked(config, facts);
@@ -150,10 +155,11 @@ static struct verdict decide_alone(const struct config *config, const struct fac
 			str_equal(facts->record.primary, config->instance.node);
 	struct verdict waits =
 	    facts->stuck == TRI_YES && facts->server.clients >= k
-		? verdict_done(OCF_DEGRADED_PROMOTED, "commits wait: the replicas are connected, and acknowledge nothing; %s",
-			       goes_alone_not(config, facts))
-		: verdict_done(OCF_DEGRADED_PROMOTED, "commits wait: %llu of %llu replicas that must acknowledge are connected; %s",
-			       (unsigned long long)acknowledging(facts), (unsigned long long)k, goes_alone_not(config, facts));
+		? verdict_because(REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED,
+				  "commits wait: the replicas are connected, and acknowledge nothing; %s", goes_alone_not(config, facts))
+		: verdict_because(REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED,
+				  "commits wait: %llu of %llu replicas that must acknowledge are connected; %s",
+				  (unsigned long long)acknowledging(facts), (unsigned long long)k, goes_alone_not(config, facts));
 	if (config->durability != DURABILITY_ADAPTIVE || !config->instance.clustered || facts->quorum == TRI_NO || !facts->primary_epoch)
 		return waits;
 	/* Alone it would end no commit, either. */
@@ -195,8 +201,8 @@ static struct verdict decide_primary_waits(const struct config *config, const st
 	/* In effect: nothing waits for anybody. Semi-sync that somebody has switched off before that looks the same. */
 	if (alone && (was_only || facts->released == TRI_YES) && server->source_on == TRI_NO &&
 	    (acknowledging(facts) < k || facts->back_failed == TRI_YES))
-		return verdict_done(
-		    OCF_DEGRADED_PROMOTED,
+		return verdict_because(
+		    REASON_NO_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED,
 		    "alone: commits are acknowledged that only this node has, since too few replicas acknowledge (%llu of %llu)",
 		    (unsigned long long)(facts->back_failed == TRI_YES ? 0 : acknowledging(facts)), (unsigned long long)k);
 	bool waits = server->source_on == TRI_YES && server->wait_count == k;
@@ -217,8 +223,9 @@ static struct verdict decide_primary_waits(const struct config *config, const st
 				    facts_unnamed(config, facts)))
 		return decide_back(config, facts);
 	if (facts->outsider)
-		return verdict_done(OCF_DEGRADED_PROMOTED,
-				    "a replica outside of the cluster acknowledges commits: %s. Switch its semi-sync off", facts->outsider);
+		return verdict_remedy(verdict_because(REASON_EXTERNAL_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED,
+						      "a replica outside of the cluster acknowledges commits: %s", facts->outsider),
+				      "Switch its semi-sync off");
 	return verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
 }
 
@@ -259,16 +266,19 @@ static struct verdict decide_only_instance(const struct config *config, const st
 		if (promised && facts->nodes_known == TRI_UNKNOWN)
 			return verdict_look(LOOK_CLEAN);
 		if (promised && facts->nodes_known == TRI_NO)
-			return verdict_done(OCF_DEGRADED_PROMOTED, "commits wait: whether another node is cut off cannot be seen");
+			return verdict_because(REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED,
+					       "commits wait: whether another node is cut off cannot be seen");
 		if (promised && !facts_heard_by_all(facts))
-			return verdict_done(OCF_DEGRADED_PROMOTED, "commits wait: it is the only instance now, and a node that is cut off "
-								   "has not heard of that");
+			return verdict_because(
+			    REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED,
+			    "commits wait: it is the only instance now, and a node that is cut off has not heard of that");
 		return said ? verdict_step(STEP_RELEASE_COMMITS, "it is the only instance now: commits wait for no other")
 			    : verdict_record(&alone, "it is the only instance now");
 	}
 	if (!facts->primary_epoch && server->source_on == TRI_NO && server->ours > 0 && config->durability != DURABILITY_ASYNC)
-		return verdict_done(OCF_DEGRADED_PROMOTED, "commits wait for no replica, though one is connected: there was one instance "
-							   "only when it was promoted. Do a switchover");
+		return verdict_because(REASON_SEMI_SYNC_OFF, OCF_DEGRADED_PROMOTED,
+				       "commits wait for no replica, though one is connected: there was one instance only when it was "
+				       "promoted. Do a switchover");
 	return verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
 }
 
@@ -277,11 +287,11 @@ static struct verdict decide_monitor_primary(const struct config *config, const 
 	const struct server_facts *server = &facts->server;
 	uint64_t k = facts_acknowledgers(config, facts);
 	if (server->writable == TRI_UNKNOWN)
-		return verdict_done(OCF_DEGRADED_PROMOTED, "whether clients can write is not known");
+		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED, "whether clients can write is not known");
 	if (server->writable == TRI_NO)
-		return config->instance.interval_ms
-			   ? verdict_done(OCF_FAILED_PROMOTED, "the primary is read-only: somebody has set read_only")
-			   : verdict_done(OCF_SUCCESS, "%s", "");
+		return config->instance.interval_ms ? verdict_because(REASON_PRIMARY_READ_ONLY, OCF_FAILED_PROMOTED,
+								      "the primary is read-only: somebody has set read_only")
+						    : verdict_done(OCF_SUCCESS, "%s", "");
 	if (!config->instance.clustered)
 		return verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
 	if (facts_lone(config))
@@ -289,22 +299,25 @@ static struct verdict decide_monitor_primary(const struct config *config, const 
 	const struct peer_facts *later = facts_superseding(facts);
 	const struct record *record = facts_superseding_record(config, facts);
 	if (later)
-		return verdict_done(OCF_FAILED_PROMOTED, "superseded: %s takes part in a later epoch than this primary's, %llu",
-				    later->name, (unsigned long long)facts->primary_epoch);
+		return verdict_because(REASON_SUPERSEDED, OCF_FAILED_PROMOTED,
+				       "superseded: %s takes part in a later epoch than this primary's, %llu", later->name,
+				       (unsigned long long)facts->primary_epoch);
 	if (record)
-		return verdict_done(OCF_FAILED_PROMOTED, "superseded: the record of epoch %llu names %.256s as the primary",
-				    (unsigned long long)record->epoch, record->primary);
+		return verdict_because(REASON_SUPERSEDED, OCF_FAILED_PROMOTED,
+				       "superseded: the record of epoch %llu names %.256s as the primary",
+				       (unsigned long long)record->epoch, record->primary);
 	if (facts->promised > facts->primary_epoch)
-		return verdict_done(OCF_FAILED_PROMOTED,
-				    "superseded: this node has promised epoch %llu, which is later than this primary's, %llu",
-				    (unsigned long long)facts->promised, (unsigned long long)facts->primary_epoch);
+		return verdict_because(REASON_SUPERSEDED, OCF_FAILED_PROMOTED,
+				       "superseded: this node has promised epoch %llu, which is later than this primary's, %llu",
+				       (unsigned long long)facts->promised, (unsigned long long)facts->primary_epoch);
 	if (server->waiting_known != TRI_YES)
-		return verdict_done(OCF_DEGRADED_PROMOTED, "whether commits wait for an acknowledgement is not known");
+		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED, "whether commits wait for an acknowledgement is not known");
 	/* While all is well the others are looked at now and then only. */
 	if (facts->peers_known != TRI_YES &&
 	    (acknowledging(facts) < k || facts->stalled == TRI_YES || facts->published == TRI_NO || facts->record.mode == RECORD_ALONE))
-		return facts->patience_over != TRI_YES ? verdict_look(LOOK_PEERS)
-						       : verdict_done(OCF_DEGRADED_PROMOTED, "%s", ATTRIBUTES_UNREADABLE);
+		return facts->patience_over != TRI_YES
+			   ? verdict_look(LOOK_PEERS)
+			   : verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED, "%s", ATTRIBUTES_UNREADABLE);
 	return k > 0 ? decide_primary_waits(config, facts, k) : decide_primary_unheard(config, facts);
 }
 
@@ -320,21 +333,22 @@ static struct verdict say_unconnected(const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
 	if (facts->source_set != TRI_YES && !server->receiver_error && server->receiver == THREAD_CONNECTING && server->source_host)
-		return verdict_done(OCF_DEGRADED, "not connected to the primary: port %llu of %.128s does not answer. See to firewalls",
-				    (unsigned long long)server->source_port, server->source_host);
-	return verdict_done(OCF_DEGRADED, "not connected to the primary: %.400s",
-			    server->receiver_error ? server->receiver_error : "connecting");
+		return verdict_because(REASON_NOT_CONNECTED, OCF_DEGRADED,
+				       "not connected to the primary: port %llu of %.128s does not answer. See to firewalls",
+				       (unsigned long long)server->source_port, server->source_host);
+	return verdict_because(server->receiver_denied == TRI_YES ? REASON_REPLICATION_DENIED : REASON_NOT_CONNECTED, OCF_DEGRADED,
+			       "not connected to the primary: %.400s", server->receiver_error ? server->receiver_error : "connecting");
 }
 
 static struct verdict decide_monitor_replica(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
 	if (facts->worker == TRI_YES)
-		return verdict_done(OCF_DEGRADED, "the server is being brought back");
+		return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is being brought back");
 	if (server->writable == TRI_UNKNOWN)
-		return verdict_done(OCF_DEGRADED, "whether clients can write is not known");
+		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "whether clients can write is not known");
 	if (facts->local_role != ROLE_REPLICA)
-		return verdict_done(OCF_ERR_GENERIC, "its role is not known: the file that says it cannot be read");
+		return verdict_because(REASON_NOT_KNOWN, OCF_ERR_GENERIC, "its role is not known: the file that says it cannot be read");
 	if (server->writable == TRI_NO && server->agent_writable == TRI_YES)
 		return verdict_step(STEP_CLOSE_WRITES, "a replica must be closed to administrators, too");
 	if (server->writable == TRI_YES)
@@ -370,7 +384,8 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	/* One that has diverged stays so until it is seen to be well: its word and its score would come and go. */
 	bool compared = facts->published == TRI_NO || facts->diverged_before == TRI_YES;
 	if ((compared || unsettled) && facts->peers_known != TRI_YES)
-		return facts->patience_over == TRI_YES ? verdict_done(OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE) : verdict_look(LOOK_PEERS);
+		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE)
+						       : verdict_look(LOOK_PEERS);
 	/* Its marks say whether the record still binds it: see facts_bound(). */
 	if (facts->peers_known == TRI_YES && !facts_primary(facts) && facts_bound(config, facts) && server->data_epoch_known != TRI_YES &&
 	    facts->patience_over != TRI_YES)
@@ -393,39 +408,41 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	if (follows && grey.step != STEP_NONE && !(facts->switchover_refused && facts_replica_locked(facts)))
 		return grey;
 	if (follows && server->lagging == TRI_YES)
-		return verdict_done(OCF_DEGRADED, "catching up: %llu s behind", (unsigned long long)server->lag_s);
+		return verdict_because(REASON_REPLICATION_LAG, OCF_DEGRADED, "catching up: %llu s behind",
+				       (unsigned long long)server->lag_s);
 	if (follows && server->filter)
-		return verdict_done(OCF_DEGRADED, "%s: %.256s", HAS_A_FILTER, server->filter);
+		return verdict_because(REASON_REPLICATION_FILTER, OCF_DEGRADED, "%s: %.256s", HAS_A_FILTER, server->filter);
 	if (follows && server->delay_s && !facts_leaf(facts))
-		return verdict_done(OCF_DEGRADED,
-				    "somebody has made it %llu s late: an election may have to wait for that. Set the delay to 0",
-				    (unsigned long long)server->delay_s);
+		return verdict_because(REASON_REPLICA_DELAYED, OCF_DEGRADED,
+				       "somebody has made it %llu s late: an election may have to wait for that. Set the delay to 0",
+				       (unsigned long long)server->delay_s);
 	if (follows && facts_source_loops(config, facts))
-		return verdict_done(
-		    OCF_DEGRADED,
+		return verdict_because(
+		    REASON_REPLICATION_LOOP, OCF_DEGRADED,
 		    "replicates from the primary: the node attributes systole-%s-source make it a leaf of %s, and that one a leaf of it",
 		    config->instance.resource, facts->source);
 	if (follows && facts->kept_voting == TRI_YES)
-		return verdict_done(OCF_DEGRADED,
-				    "votes, although its node attribute systole-%s-source makes it a leaf: two nodes at least must vote",
-				    config->instance.resource);
+		return verdict_because(REASON_TOO_FEW_VOTERS, OCF_DEGRADED,
+				       "votes, although its node attribute systole-%s-source makes it a leaf: two nodes at least must vote",
+				       config->instance.resource);
 	if (follows && facts->switchover_refused)
-		return verdict_done(OCF_DEGRADED, "a switchover to this node was refused: %.400s", facts->switchover_refused);
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_DEGRADED, "a switchover to this node was refused: %.400s",
+				       facts->switchover_refused);
 	if (follows)
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	struct verdict follow = decide_follow(config, facts);
 	if (follow.step != STEP_DONE || follow.code != OCF_SUCCESS)
-		return follow.step == STEP_DONE ? verdict_with(follow.condition, verdict_done(OCF_DEGRADED, "%s", follow.reason)) : follow;
+		return follow.step == STEP_DONE ? verdict_as(OCF_DEGRADED, follow) : follow;
 	/* Nobody is the primary, and this one will not be: for once the reason is for everybody to see. */
-	char reason[256];
+	struct unfit unfit;
 	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts->peers_known == TRI_YES &&
-	    decide_score(config, facts, reason) == SCORE_NONE)
-		return verdict_done(OCF_DEGRADED, "not to be promoted: %s", reason);
+	    decide_score(config, facts, &unfit) == SCORE_NONE)
+		return verdict_because(REASON_NOT_PROMOTABLE, OCF_DEGRADED, "not to be promoted: %s", unfit.text);
 	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts_on_site(facts))
-		return verdict_done(OCF_DEGRADED, "not connected to the other site: %.400s",
-				    server->receiver_error ? server->receiver_error : "connecting");
+		return verdict_because(REASON_SITE_UNREACHABLE, OCF_DEGRADED, "not connected to the other site: %.400s",
+				       server->receiver_error ? server->receiver_error : "connecting");
 	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts->site.asked == TRI_NO)
-		return verdict_with(follow.condition, verdict_done(OCF_DEGRADED, "%s", follow.reason));
+		return verdict_as(OCF_DEGRADED, follow);
 	/* A primary that has just died looks like this too, and every change of a result makes Pacemaker calculate anew: it must have lasted. */
 	if (facts_primary(facts) && facts->disconnected_before == TRI_YES)
 		return say_unconnected(facts);
@@ -436,7 +453,7 @@ static struct verdict decide_monitor_up(const struct config *config, const struc
 {
 	/* Also a former primary, which is one by the local file until the worker comes to that. */
 	if (facts->worker == TRI_YES && config->instance.interval_ms && facts->server.writable != TRI_YES)
-		return verdict_done(OCF_DEGRADED, "the server is being brought back");
+		return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is being brought back");
 	if (facts->server.copy_wanted == TRI_YES && facts->donating == TRI_NO && config->instance.interval_ms)
 		return verdict_step(STEP_DONATE, "another node asks for a copy");
 	struct verdict v = is_primary(facts) ? decide_monitor_primary(config, facts) : decide_monitor_replica(config, facts);
@@ -477,18 +494,19 @@ static struct verdict decide_monitor_state(const struct config *config, const st
 		return decide_monitor_up(config, facts);
 	case SERVER_STARTING:
 		if (facts->worker == TRI_YES || !config->instance.interval_ms)
-			return verdict_done(OCF_DEGRADED, "the server is starting or recovering");
-		return verdict_done(primary ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC, "the server runs but does not listen on %s",
-				    config->socket);
+			return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is starting or recovering");
+		return verdict_because(REASON_SOCKET_MISSING, primary ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC,
+				       "the server runs but does not listen on %s", config->socket);
 	case SERVER_BUSY:
-		return verdict_done(running, "busy: it does not answer in time, but works");
+		return verdict_because(REASON_SERVER_BUSY, running, "busy: it does not answer in time, but works");
 	case SERVER_FROZEN:
-		return verdict_done(primary ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC,
-				    "the server does not answer and its process does nothing");
+		return verdict_because(REASON_SERVER_FROZEN, primary ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC,
+				       "the server does not answer and its process does nothing");
 	case SERVER_UNKNOWN:
 		break;
 	}
-	return verdict_done(running, "the state of the server could not be seen");
+	return verdict_because(facts->server.denied == TRI_YES ? REASON_ADMINISTRATION_DENIED : REASON_NOT_KNOWN, running,
+			       "the state of the server could not be seen");
 }
 
 /* What it took alone the others may have by now, and its next monitor would say so: until the record does, nobody else is promoted. */

@@ -13,6 +13,7 @@
 #include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -26,13 +27,14 @@ static struct verdict check_reports(const struct config *config, const struct fa
 	if (!held)
 		return verdict_step(STEP_WAIT, "its own position is not known");
 	if (gtid_set_empty(held) && facts->site.name)
-		return verdict_done(OCF_ERR_GENERIC, "%s", FILLED_FROM_SITE);
+		return verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC, "%s", FILLED_FROM_SITE);
 	/* A server without any transaction may only be the first of all: everybody must have said that there is nothing else. */
 	uint64_t count = 0, needed = gtid_set_empty(held) ? config->instance.clone_max : facts_reports_needed(config, facts);
 	struct verdict reach = decide_reach(config, facts, held, &count);
 	if (reach.step == STEP_NONE && count < needed)
-		return verdict_done(OCF_ERR_GENERIC, "only %llu of %llu nodes that must report have reported in epoch %llu",
-				    (unsigned long long)count, (unsigned long long)needed, (unsigned long long)facts->promised);
+		return verdict_because(REASON_TOO_FEW_NODES, OCF_ERR_GENERIC,
+				       "only %llu of %llu nodes that must report have reported in epoch %llu", (unsigned long long)count,
+				       (unsigned long long)needed, (unsigned long long)facts->promised);
 	return reach;
 }
 
@@ -43,8 +45,8 @@ static struct verdict check_epoch_is_new(const struct config *config, const stru
 		const struct record *record = i < facts->peer_count ? &facts->peers[i].record : &facts->record;
 		bool own = record->version == 1 && str_equal(record->primary, config->instance.node);
 		if (record->epoch > facts->promised || (record->epoch && record->epoch == facts->promised && !own))
-			return verdict_done(OCF_ERR_GENERIC, "%.256s was promoted in epoch %llu already", record->primary,
-					    (unsigned long long)record->epoch);
+			return verdict_because(REASON_SUPERSEDED, OCF_ERR_GENERIC, "%.256s was promoted in epoch %llu already",
+					       record->primary, (unsigned long long)record->epoch);
 	}
 	return (struct verdict){0};
 }
@@ -79,28 +81,29 @@ static struct verdict check_cluster(const struct config *config, const struct fa
 	if (facts_lone(config))
 		return check_lone(config, facts);
 	if (facts->peers_known != TRI_YES)
-		return facts->patience_over == TRI_YES ? verdict_done(OCF_ERR_GENERIC, "%s", ATTRIBUTES_UNREADABLE)
+		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_ERR_GENERIC, "%s", ATTRIBUTES_UNREADABLE)
 						       : verdict_look(LOOK_PEERS);
 	const struct peer_facts *other = facts_primary(facts);
 	/* An older one acknowledges nothing once its voters have promised; without acknowledgements it would go on. */
 	if (other && (other->epoch >= facts->promised || config->durability == DURABILITY_ASYNC))
-		return verdict_done(OCF_ERR_GENERIC, "%s says that it is the primary", other->name);
+		return verdict_because(REASON_SUPERSEDED, OCF_ERR_GENERIC, "%s says that it is the primary", other->name);
 	/* What others have reported counts only for the round in which this node has promised: an earlier one's reports look the same. */
 	if (facts->round_begun != TRI_YES || facts->promised == 0)
-		return verdict_done(OCF_ERR_GENERIC,
-				    "no election has run for this promotion: the notification before it did not reach this node");
+		return verdict_because(REASON_NO_ELECTION, OCF_ERR_GENERIC,
+				       "no election has run for this promotion: the notification before it did not reach this node");
 	if (facts_voters(config, facts) == 2 && facts->synced != TRI_YES)
-		return verdict_done(OCF_ERR_GENERIC, "%s", NOT_SYNCED);
+		return verdict_because(REASON_TOO_FEW_NODES, OCF_ERR_GENERIC, "%s", NOT_SYNCED);
 	struct verdict later = join_later_round(config, facts);
 	if (later.step != STEP_NONE)
 		return later;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].report_epoch > facts->promised || facts->peers[i].promised > facts->promised ||
 		    facts->peers[i].record.epoch > facts->promised || facts->peers[i].data_epoch >= facts->promised)
-			return verdict_done(OCF_ERR_GENERIC, "%s takes part in a later election", facts->peers[i].name);
+			return verdict_because(REASON_SUPERSEDED, OCF_ERR_GENERIC, "%s takes part in a later election",
+					       facts->peers[i].name);
 	if (facts->marked == TRI_UNKNOWN && facts->server.data_epoch >= facts->promised)
-		return verdict_done(OCF_ERR_GENERIC, "this node holds the mark of epoch %llu already",
-				    (unsigned long long)facts->server.data_epoch);
+		return verdict_because(REASON_SUPERSEDED, OCF_ERR_GENERIC, "this node holds the mark of epoch %llu already",
+				       (unsigned long long)facts->server.data_epoch);
 	struct verdict used = check_epoch_is_new(config, facts);
 	return used.step != STEP_NONE ? used : check_reports(config, facts);
 }
@@ -112,7 +115,7 @@ static struct verdict check_quorum(const struct config *config, const struct fac
 		return (struct verdict){0};
 	if (facts->quorum == TRI_UNKNOWN)
 		return verdict_look(LOOK_QUORUM);
-	return verdict_done(OCF_ERR_GENERIC, "Corosync says that this node has no quorum");
+	return verdict_because(REASON_NO_QUORUM, OCF_ERR_GENERIC, "Corosync says that this node has no quorum");
 }
 
 /* Those that have taken part in the round attach by themselves, unless they have left it: it is worth waiting for nobody else. */
@@ -147,12 +150,13 @@ static struct verdict prepare(const struct config *config, const struct facts *f
 			return verdict_step(STEP_WAIT, "what it has received is not known");
 		case TRI_NO:
 			if (server->applier_error)
-				return verdict_done(OCF_ERR_GENERIC, "broken: replication stopped: %.400s", server->applier_error);
+				return verdict_because(REASON_REPLICATION_STOPPED, OCF_ERR_GENERIC, "broken: replication stopped: %.400s",
+						       server->applier_error);
 			return stands_still(config, facts)
-				   ? verdict_done(OCF_ERR_GENERIC,
-						  "has applied nothing for %llu s of %llu transactions that it has "
-						  "received: another node is ready",
-						  (unsigned long long)server->still_ms / 1000, (unsigned long long)server_left(server))
+				   ? verdict_because(
+					 REASON_APPLIER_HANGS, OCF_ERR_GENERIC,
+					 "has applied nothing for %llu s of %llu transactions that it has received: another node is ready",
+					 (unsigned long long)server->still_ms / 1000, (unsigned long long)server_left(server))
 				   : decide_drain(facts);
 		case TRI_YES:
 			return verdict_step(STEP_FORGET_SOURCE, "%s", "");
@@ -282,9 +286,9 @@ static struct verdict open(const struct config *config, const struct facts *fact
 			return tell;
 		if (!facts_confirmed(config, facts))
 			return facts->deadline_near == TRI_YES
-				   ? verdict_done(OCF_ERR_GENERIC,
-						  "the replicas that must acknowledge are not there, and too few nodes have "
-						  "stored that this one goes on alone")
+				   ? verdict_because(REASON_TOO_FEW_NODES, OCF_ERR_GENERIC,
+						     "the replicas that must acknowledge are not there, and too few nodes have stored that "
+						     "this one goes on alone")
 				   : verdict_step(STEP_WAIT, "waits until a majority of the nodes has stored that it goes on alone");
 		if (facts->server.source_on != TRI_NO || facts->released != TRI_YES)
 			return verdict_step(STEP_RELEASE_COMMITS, "goes on alone");
@@ -310,15 +314,15 @@ static struct verdict decide_promote_up(const struct config *config, const struc
 		return decide_published(config, facts);
 	}
 	if (facts->preference == PREFERENCE_NEVER && !facts_indispensable(config, facts))
-		return verdict_done(OCF_ERR_GENERIC, "%s", NEVER_PROMOTED);
+		return verdict_because(REASON_EXCLUDED, OCF_ERR_GENERIC, "%s", NEVER_PROMOTED);
 	if (facts->source)
-		return verdict_done(OCF_ERR_GENERIC, "%s", LEAF_DOES_NOT_VOTE);
+		return verdict_because(REASON_EXCLUDED, OCF_ERR_GENERIC, "%s", LEAF_DOES_NOT_VOTE);
 	if (server->filter)
-		return verdict_done(OCF_ERR_GENERIC, "%s: %.256s", HAS_A_FILTER, server->filter);
+		return verdict_because(REASON_REPLICATION_FILTER, OCF_ERR_GENERIC, "%s: %.256s", HAS_A_FILTER, server->filter);
 	if (facts->filling == TRI_YES)
-		return verdict_done(OCF_ERR_GENERIC, "the copy that it is filled with is not complete");
+		return verdict_because(REASON_PROVISIONING, OCF_ERR_GENERIC, "the copy that it is filled with is not complete");
 	if (facts->worker != TRI_NO)
-		return verdict_done(OCF_ERR_GENERIC, "the server is being brought back");
+		return verdict_because(REASON_RECOVERING, OCF_ERR_GENERIC, "the server is being brought back");
 	if (!server->executed)
 		return verdict_step(STEP_WAIT, "its own position is not known");
 	if (server->user_data == TRI_UNKNOWN && gtid_set_empty(server->executed))
@@ -343,10 +347,10 @@ struct verdict decide_promote(const struct config *config, const struct facts *f
 		return decide_promote_up(config, facts);
 	case SERVER_DEAD:
 	case SERVER_KILLED:
-		return verdict_done(OCF_ERR_GENERIC, "the server does not run");
+		return verdict_because(REASON_SERVER_GONE, OCF_ERR_GENERIC, "the server does not run");
 	case SERVER_FROZEN:
 		/* Another node can be promoted meanwhile. */
-		return verdict_done(OCF_ERR_GENERIC, "the server does not answer and its process does nothing");
+		return verdict_because(REASON_SERVER_FROZEN, OCF_ERR_GENERIC, "the server does not answer and its process does nothing");
 	case SERVER_UNKNOWN:
 	case SERVER_STARTING:
 	case SERVER_BUSY:
@@ -354,6 +358,7 @@ struct verdict decide_promote(const struct config *config, const struct facts *f
 	}
 	/* It was so in the election already. Whoever has reported may be promoted meanwhile. */
 	if (config->instance.clustered && !facts_lone(config) && facts->round_begun == TRI_NO)
-		return verdict_done(OCF_ERR_GENERIC, "the server does not answer, and has not reported in the election");
+		return verdict_because(REASON_SERVER_BUSY, OCF_ERR_GENERIC,
+				       "the server does not answer, and has not reported in the election");
 	return verdict_step(STEP_WAIT, "the server does not answer");
 }

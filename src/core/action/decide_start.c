@@ -5,6 +5,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -75,8 +76,8 @@ static struct verdict decide_damaged(const struct config *config, const struct f
 
 struct verdict decide_stranger(const struct config *config, const struct facts *facts)
 {
-	return verdict_done(OCF_ERR_GENERIC, "the server on %.64s was not started by this resource: %.200s",
-			    config->instance.node ? config->instance.node : "this node", facts->stranger);
+	return verdict_because(REASON_FOREIGN_SERVER, OCF_ERR_GENERIC, "the server on %.64s was not started by this resource: %.200s",
+			       config->instance.node ? config->instance.node : "this node", facts->stranger);
 }
 
 static struct verdict decide_start_dead(const struct config *config, const struct facts *facts)
@@ -97,7 +98,7 @@ static struct verdict decide_start_dead(const struct config *config, const struc
 		return verdict_step(STEP_PLACE_COPY, "the copy is complete");
 	switch (facts->datadir_empty) {
 	case TRI_UNKNOWN:
-		return verdict_done(OCF_ERR_INSTALLED, "the data directory %s cannot be read", config->datadir);
+		return verdict_because(REASON_NOT_INSTALLED, OCF_ERR_INSTALLED, "the data directory %s cannot be read", config->datadir);
 	case TRI_YES:
 		return verdict_step(STEP_INITIALISE, "the data directory %s is empty", config->datadir);
 	case TRI_NO:
@@ -160,13 +161,13 @@ static struct verdict decide_start_up(const struct config *config, const struct 
 struct verdict decide_start(const struct config *config, const struct facts *facts)
 {
 	if (facts->worker == TRI_YES && facts->detached != TRI_YES)
-		return verdict_done(OCF_SUCCESS, "the server is being brought back");
+		return verdict_because(REASON_RECOVERING, OCF_SUCCESS, "the server is being brought back");
 	if (facts->worker == TRI_UNKNOWN && facts->detached != TRI_YES)
 		return verdict_step(STEP_WAIT, "whether a worker of this resource runs is not known");
 	/* A copy that is under way brings its accounts along. */
 	if (facts->server.denied == TRI_YES && facts->filling == TRI_NO)
-		return verdict_done(OCF_ERR_GENERIC,
-				    "access denied (1045) to [administration] and to root: see \"Root has a password\" in the guide");
+		return verdict_because(REASON_ADMINISTRATION_DENIED, OCF_ERR_GENERIC,
+				       "access denied (1045) to [administration] and to root: see \"Root has a password\" in the guide");
 	switch (facts->server.state) {
 	case SERVER_DEAD:
 		return decide_start_dead(config, facts);
@@ -184,7 +185,7 @@ struct verdict decide_start(const struct config *config, const struct facts *fac
 	case SERVER_KILLED:
 		return verdict_step(STEP_WAIT, KILLED_NOT_ENDED);
 	}
-	return verdict_done(OCF_ERR_GENERIC, "no such state");
+	return verdict_because(REASON_NOT_KNOWN, OCF_ERR_GENERIC, "no such state");
 }
 
 /* A shutdown ends the replicas' sessions, and then MySQL tells the clients whose commits wait for them that all is well; after a kill those are
@@ -209,8 +210,9 @@ static struct verdict decide_stop_waiting(const struct facts *facts)
 struct verdict decide_end(const struct facts *facts)
 {
 	if (facts_disk_hangs(facts))
-		return verdict_done(OCF_ERR_GENERIC, "the disk of %.48s does not answer, and the server, which waits for it, cannot end",
-				    facts->disk.directory ? facts->disk.directory : "the server");
+		return verdict_because(REASON_DISK_FAULT, OCF_ERR_GENERIC,
+				       "the disk of %.48s does not answer, and the server, which waits for it, cannot end",
+				       facts->disk.directory ? facts->disk.directory : "the server");
 	return verdict_step(STEP_WAIT, KILLED_NOT_ENDED);
 }
 

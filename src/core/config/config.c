@@ -12,6 +12,7 @@
 #include "core/config/instance.h"
 #include "core/config/options.h"
 #include "core/config/param.h"
+#include "core/facts/reason.h"
 
 #define FIELD(f) offsetof(struct config, f)
 
@@ -359,8 +360,8 @@ static int param_store(const struct param *param, const char *value, struct conf
 	if (param_parse(param, value, field, err))
 		return -1;
 	if (param->offset == FIELD(credentials) && !*value && config->instance.clone_max > 1)
-		return error_set(err, OCF_ERR_CONFIGURED,
-				 "parameter credentials is not set: more than one node needs a file with a [replication] section");
+		return error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED,
+				     "parameter credentials is not set: more than one node needs a file with a [replication] section");
 	if (param->type == PARAM_SYSVARS)
 		return sysvars_parse(param, value, field, err);
 	if (param->type == PARAM_HOSTS)
@@ -426,11 +427,11 @@ static void value_doubt(const struct param *param, const char *value, struct con
 	uint64_t s;
 	const char *colon = strchr(value, ':');
 	if (param->offset == FIELD(binlog_keep_ms) && parse_u64(value, 1, 3599, &s))
-		error_set(&err, OCF_ERR_CONFIGURED, "parameter binlog_keep: %s is taken for seconds: write %sd if days are meant, else %ss",
-			  value, value, value);
+		error_because(&err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED,
+			      "parameter binlog_keep: %s is taken for seconds: write %sd if days are meant, else %ss", value, value, value);
 	else if (param->offset == FIELD(replication_address) && (strpbrk(value, "[]") || (colon && !strchr(colon + 1, ':'))))
-		error_set(&err, OCF_ERR_CONFIGURED,
-			  "parameter replication_address: write \"%s\" without the port and brackets: the port is a parameter", value);
+		error_because(&err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED,
+			      "parameter replication_address: write \"%s\" without the port and brackets: the port is a parameter", value);
 	else
 		return;
 	doubt(config, &err);
@@ -446,7 +447,7 @@ static int param_take(const struct param *param, char *const *env, char *const *
 	struct error ignored;
 	config->checksum = (uint32_t)crc32(config->checksum, (const Bytef *)given, (uInt)strlen(given) + 1);
 	if (goes_back) {
-		error_set(err, OCF_ERR_CONFIGURED, "%s", refused);
+		error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED, "%s", refused);
 	} else if (param_store(param, *given ? given : param->fallback, config, err) == 0) {
 		value_doubt(param, given, config);
 		return 0;
@@ -463,9 +464,9 @@ int config_check_notify(const struct config *config, struct error *err)
 {
 	if (config->instance.clone_max < 2 || config->instance.notify)
 		return 0;
-	return error_set(err, OCF_ERR_CONFIGURED,
-			 "the clone has notify=false, and elections run in notifications: pcs resource meta %s-clone notify=true",
-			 config->instance.resource);
+	return error_because(err, REASON_NOTIFY_OFF, OCF_ERR_CONFIGURED,
+			     "the clone has notify=false, and elections run in notifications: pcs resource meta %s-clone notify=true",
+			     config->instance.resource);
 }
 
 int config_load_over(char *const *env, char *const *kept, const char *refused, struct config *ret, struct error *err)

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/facts/reason.h"
 
 #define BLANKS " \t"
 /* Latin 1 has one more, which in UTF-8 is the end of some letters. */
@@ -107,10 +108,10 @@ static int line_store(const char *path, unsigned int number, const char *line, s
 		*section = section_find(line, c);
 		if (*section)
 			return 0;
-		return error_set(err, OCF_ERR_ARGS,
-				 "credentials %s line %u: only the sections [administration], [replication], [followers] and "
-				 "[site] belong here",
-				 path, number);
+		return error_because(
+		    err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+		    "credentials %s line %u: only the sections [administration], [replication], [followers] and [site] belong here", path,
+		    number);
 	}
 	const char *equals = strchr(line, '=');
 	_cleanup_free_ char *key = trimmed(line, equals ? (size_t)(equals - line) : 0, BLANKS);
@@ -121,8 +122,8 @@ static int line_store(const char *path, unsigned int number, const char *line, s
 		field = &(*section)->password;
 	/* The line itself is never shown: it may hold a password. */
 	if (!field || *field)
-		return error_set(err, OCF_ERR_ARGS, "credentials %s line %u: user= and password= are wanted, once in each section", path,
-				 number);
+		return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+				     "credentials %s line %u: user= and password= are wanted, once in each section", path, number);
 	*field = value_read(path, number, equals + 1, c);
 	return 0;
 }
@@ -134,22 +135,24 @@ static int account_check(const char *path, const char *section, struct account *
 	if (!account->user && !account->password)
 		return 0;
 	if (str_empty(account->user) || strlen(account->user) > 32 || strpbrk(account->user, "'\"\\`@%"))
-		return error_set(err, OCF_ERR_ARGS, "credentials %s: [%s] needs user= with a name of at most 32 characters", path, section);
+		return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+				     "credentials %s: [%s] needs user= with a name of at most 32 characters", path, section);
 	if (!account->password)
 		account->password = str_dup("");
 	/* It would be created without a password, for everybody on the host. */
 	if (!password_needed && !*account->password && strcmp(account->user, "root") != 0)
-		return error_set(err, OCF_ERR_ARGS,
-				 "credentials %s: [%s] needs a password=: only root comes in by the unix socket without one", path,
-				 section);
+		return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+				     "credentials %s: [%s] needs a password=: only root comes in by the unix socket without one", path,
+				     section);
 	if (password_needed && !*account->password)
-		return error_set(err, OCF_ERR_ARGS, "credentials %s: [%s] needs a password=: it is used over the network", path, section);
+		return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+				     "credentials %s: [%s] needs a password=: it is used over the network", path, section);
 	/* MySQL cuts it off there when it is told to replicate, and is refused by its source. */
 	if (password_needed && strlen(account->password) > REPLICATION_PASSWORD_MAX)
-		return error_set(err, OCF_ERR_ARGS,
-				 "credentials %s: [%s] needs a password= of at most %d characters, which is MySQL's limit "
-				 "for replication",
-				 path, section, REPLICATION_PASSWORD_MAX);
+		return error_because(
+		    err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+		    "credentials %s: [%s] needs a password= of at most %d characters, which is MySQL's limit for replication", path,
+		    section, REPLICATION_PASSWORD_MAX);
 	return 0;
 }
 
@@ -181,7 +184,7 @@ fail:
 
 int credentials_certain(const struct credentials *credentials, struct error *err)
 {
-	return credentials->doubt ? error_set(err, OCF_ERR_ARGS, "%s", credentials->doubt) : 0;
+	return credentials->doubt ? error_because(err, REASON_CREDENTIALS_QUOTING, OCF_ERR_ARGS, "%s", credentials->doubt) : 0;
 }
 
 static void account_clear(struct account *account)

@@ -10,6 +10,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/dialect/dialect.h"
+#include "core/facts/reason.h"
 
 enum option_kind {
 	OPTION_LAW = 1, /* fixed by a law: a user's file that says otherwise is an error */
@@ -294,8 +295,9 @@ static int tls_check(const struct config *config, const struct user_options *opt
 	if (config->tls || (config->instance.clone_max < 2 && !config->other_site.host) || !value || !parse_bool(value, &required) ||
 	    !required)
 		return 0;
-	return error_set(err, OCF_ERR_ARGS, "%s says require_secure_transport=%.64s, and the nodes replicate without TLS: set tls=true",
-			 user_option_origin(config, options, "require_secure_transport"), value);
+	return error_because(err, REASON_TLS_REQUIRED, OCF_ERR_ARGS,
+			     "%s says require_secure_transport=%.64s, and the nodes replicate without TLS: set tls=true",
+			     user_option_origin(config, options, "require_secure_transport"), value);
 }
 
 int user_options_check(const struct config *config, const struct dialect *dialect, const struct user_options *options, struct error *err)
@@ -306,10 +308,11 @@ int user_options_check(const struct config *config, const struct dialect *dialec
 			continue;
 		const char *origin = user_option_origin(config, options, said->name);
 		if (rows[i].kind == OPTION_BANNED)
-			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s, but %s: remove the line", origin, said->name, said->value,
-					 rows[i].why);
-		return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s, but %s is needed, because %s: correct or remove the line", origin,
-				 said->name, said->value, rows[i].value, rows[i].why);
+			return error_because(err, REASON_OPTION_CONFLICT, OCF_ERR_ARGS, "%s says %s=%.64s, but %s: remove the line", origin,
+					     said->name, said->value, rows[i].why);
+		return error_because(err, REASON_OPTION_CONFLICT, OCF_ERR_ARGS,
+				     "%s says %s=%.64s, but %s is needed, because %s: correct or remove the line", origin, said->name,
+				     said->value, rows[i].value, rows[i].why);
 	}
 	return tls_check(config, options, err);
 }

@@ -9,6 +9,7 @@
 #include "core/config/config.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
+#include "core/facts/reason.h"
 
 /* A slash at the end does not matter. */
 static bool value_same(const char *a, const char *b)
@@ -30,8 +31,9 @@ int options_foresee_parameters(const struct config *config, const struct user_op
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++) {
 		const char *said = user_options_get(options, owned[i].name);
 		if (said && !value_same(said, owned[i].value))
-			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.64s: set the parameter %s to that, or remove it there",
-					 user_option_origin(config, options, owned[i].name), owned[i].name, said, owned[i].name);
+			return error_because(err, REASON_OPTION_IS_PARAMETER, OCF_ERR_ARGS,
+					     "%s says %s=%.64s: set the parameter %s to that, or remove it there",
+					     user_option_origin(config, options, owned[i].name), owned[i].name, said, owned[i].name);
 	}
 	return 0;
 }
@@ -64,13 +66,13 @@ int options_foresee_network(const struct config *config, const struct user_optio
 	if (config->instance.clone_max < 2)
 		return 0;
 	if (skip && (!parse_bool(skip, &skips) || skips))
-		return error_set(err, OCF_ERR_ARGS,
-				 "%s says skip_networking: remove the line, for the other nodes replicate over the network",
-				 user_option_origin(config, options, "skip_networking"));
+		return error_because(err, REASON_NOT_REACHABLE, OCF_ERR_ARGS,
+				     "%s says skip_networking: remove the line, for the other nodes replicate over the network",
+				     user_option_origin(config, options, "skip_networking"));
 	if (shuts_out(config, address))
-		return error_set(err, OCF_ERR_ARGS,
-				 "%s says bind_address=%s: add --bind-address=* to additional_parameters, or no other node can "
-				 "replicate",
-				 user_option_origin(config, options, "bind_address"), address);
+		return error_because(
+		    err, REASON_NOT_REACHABLE, OCF_ERR_ARGS,
+		    "%s says bind_address=%s: add --bind-address=* to additional_parameters, or no other node can replicate",
+		    user_option_origin(config, options, "bind_address"), address);
 	return 0;
 }

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/facts/reason.h"
 
 const char *env_get(char *const *env, const char *name)
 {
@@ -17,7 +18,8 @@ const char *env_get(char *const *env, const char *name)
 
 int param_error(const struct param *param, const char *value, const char *wanted, struct error *err)
 {
-	return error_set(err, OCF_ERR_CONFIGURED, "parameter %s: \"%s\" is not valid: %s", param->name, value, wanted);
+	return error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED, "parameter %s: \"%s\" is not valid: %s", param->name, value,
+			     wanted);
 }
 
 bool text_is_clean(const char *text)
@@ -46,7 +48,8 @@ int param_parse(const struct param *param, const char *value, void *field, struc
 {
 	int choice;
 	if (strlen(value) > 4096 || !text_is_clean(value))
-		return error_set(err, OCF_ERR_CONFIGURED, "parameter %s: longer than 4096 bytes or with control characters", param->name);
+		return error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED,
+				     "parameter %s: longer than 4096 bytes or with control characters", param->name);
 	switch (param->type) {
 	case PARAM_PATH:
 		if (*value && (*value != '/' || strstr(value, "/../")))

@@ -7,6 +7,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
@@ -25,18 +26,21 @@ static struct verdict fetch(const struct facts *facts, const struct peer_facts *
 	const struct server_facts *server = &facts->server;
 	bool receives = server->receiver == THREAD_RUNNING || server->receiver == THREAD_CONNECTING;
 	if (str_empty(peer->address) && facts->patience_over == TRI_YES)
-		return verdict_done(OCF_ERR_GENERIC, "%s holds more, and does not say where: " NO_ADDRESS, peer->name);
+		return verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC, "%s holds more, and does not say where: " NO_ADDRESS,
+				       peer->name);
 	if (str_empty(peer->address))
 		return verdict_step(STEP_WAIT, "%s holds more, and does not say where", peer->name);
 	/* Its account is refused, or it does not listen: another is promoted, and may be that very node. */
 	if (receives && server->receiver_error && facts->patience_over == TRI_YES)
-		return verdict_done(OCF_ERR_GENERIC, "%s holds more, and it cannot be fetched: %.300s", peer->name, server->receiver_error);
+		return verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC, "%s holds more, and it cannot be fetched: %.300s",
+				       peer->name, server->receiver_error);
 	if (receives && str_equal(server->source_host, peer->address) && server->source_port == peer->port)
 		return verdict_step(STEP_WAIT, "fetches what %s holds", peer->name);
 	if (server_drained(server) == TRI_YES)
 		return verdict_target(STEP_FOLLOW, peer->name, "%s holds more: fetched before the promotion", peer->name);
 	if (server->applier_error)
-		return verdict_done(OCF_ERR_GENERIC, "broken: replication stopped: %.300s", server->applier_error);
+		return verdict_because(REASON_REPLICATION_STOPPED, OCF_ERR_GENERIC, "broken: replication stopped: %.300s",
+				       server->applier_error);
 	if (server->receiver != THREAD_STOPPED)
 		return verdict_step(STEP_STOP_RECEIVER, "receives from another than %s, which holds more", peer->name);
 	if (server->applier == THREAD_STOPPED)
@@ -47,9 +51,10 @@ static struct verdict fetch(const struct facts *facts, const struct peer_facts *
 static struct verdict lacks(const struct gtid_set *held, const struct peer_facts *peer)
 {
 	_cleanup_free_ char *theirs = gtid_set_missing(peer->held, held);
-	return verdict_done(OCF_ERR_GENERIC, "%s has %.200s which this node lacks, and cannot be fetched from it: %s", peer->name,
-			    theirs ? theirs : "an unknown position",
-			    peer->broken == TRI_YES ? "its replication has stopped with an error" : "they have diverged");
+	return verdict_because(REASON_NODES_DIVERGED, OCF_ERR_GENERIC,
+			       "%s has %.200s which this node lacks, and cannot be fetched from it: %s", peer->name,
+			       theirs ? theirs : "an unknown position",
+			       peer->broken == TRI_YES ? "its replication has stopped with an error" : "they have diverged");
 }
 
 /* Whatever was acknowledged in the newest epoch, this node has acknowledged it; and its mark is behind everything of before. */
@@ -68,7 +73,8 @@ static struct verdict compare_epochs(const struct config *config, const struct f
 			    *ours = gtid_set_missing(server->executed, peer->held);
 	if (server_drained(server) != TRI_YES || !gtid_set_contains(peer->applied, peer->held)) {
 		if (server->applier_error)
-			return verdict_done(OCF_ERR_GENERIC, "broken: replication stopped: %.300s", server->applier_error);
+			return verdict_because(REASON_REPLICATION_STOPPED, OCF_ERR_GENERIC, "broken: replication stopped: %.300s",
+					       server->applier_error);
 		if (server_drained(server) == TRI_NO && server->applier == THREAD_STOPPED)
 			return verdict_step(STEP_START_APPLIER, "applies what it has received, to compare it with %s", peer->name);
 		if (server_drained(server) == TRI_NO)
@@ -80,9 +86,10 @@ static struct verdict compare_epochs(const struct config *config, const struct f
 	if (known && server->data_epoch > peer->data_epoch)
 		return (struct verdict){0};
 	if (known && server->data_epoch < peer->data_epoch)
-		return verdict_done(
-		    OCF_ERR_GENERIC, "%s holds the data of epoch %llu; this node has %.200s of epoch %llu, which was never acknowledged",
-		    peer->name, (unsigned long long)peer->data_epoch, ours ? ours : "", (unsigned long long)server->data_epoch);
+		return verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC,
+				       "%s holds the data of epoch %llu; this node has %.200s of epoch %llu, which was never acknowledged",
+				       peer->name, (unsigned long long)peer->data_epoch, ours ? ours : "",
+				       (unsigned long long)server->data_epoch);
 	if (known && was_last_primary(config, facts))
 		return (struct verdict){0};
 	return lacks(server->executed, peer);
@@ -93,9 +100,9 @@ struct verdict decide_bound(const struct config *config, const struct facts *fac
 	const struct record *bound = facts_bound(config, facts);
 	if (!bound)
 		return (struct verdict){0};
-	return verdict_done(OCF_ERR_GENERIC,
-			    "%s took writes alone in epoch %llu: only it may be promoted, until it has handed over what only it has",
-			    bound->primary, (unsigned long long)bound->epoch);
+	return verdict_because(REASON_PRIMARY_RAN_ALONE, OCF_ERR_GENERIC,
+			       "%s took writes alone in epoch %llu: only it may be promoted, until it has handed over what only it has",
+			       bound->primary, (unsigned long long)bound->epoch);
 }
 
 /* What only it has can never be had: its applier has stopped, and so it hands over no more than it has applied; or both have applied all,
@@ -129,11 +136,11 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 		enum gtid_relation relation = gtid_set_compare(held, peer->held);
 		/* A server without any GTID may be the first of all, but never wins over data that cannot be compared with it. */
 		if (empty && (peer->data != TRI_NO || relation != GTID_EQUAL))
-			return verdict_done(OCF_ERR_GENERIC,
-					    facts->server.user_data == TRI_YES
-						? "this node has schemas but no GTID and %s may have data too: they cannot be compared"
-						: "this node is empty and %s may have data",
-					    peer->name);
+			return verdict_because(REASON_NODES_DIVERGED, OCF_ERR_GENERIC,
+					       facts->server.user_data == TRI_YES
+						   ? "this node has schemas but no GTID and %s may have data too: they cannot be compared"
+						   : "this node is empty and %s may have data",
+					       peer->name);
 		bool may_lack = relation == GTID_BEHIND || (relation == GTID_DIVERGED && !last_primary);
 		if (may_leave_out && may_lack && never_reached(facts, peer, held, relation)) {
 			left_out = peer;
@@ -174,12 +181,12 @@ struct verdict decide_first(const struct facts *facts)
 	if (!gtid_set_empty(facts->server.executed) || facts->server.user_data == TRI_YES)
 		return (struct verdict){0};
 	if (newest->epoch)
-		return verdict_done(OCF_ERR_GENERIC,
-				    "no node has data, but %.64s was the primary in epoch %llu: mount it and restart, or see \"All data gone\" "
-				    "in the guide",
-				    newest->primary, (unsigned long long)newest->epoch);
+		return verdict_because(REASON_ALL_DATA_GONE, OCF_ERR_GENERIC,
+				       "no node has data, but %.64s was the primary in epoch %llu: mount it and restart, or see \"All data "
+				       "gone\" in the guide",
+				       newest->primary, (unsigned long long)newest->epoch);
 	if (facts->aside == TRI_YES)
-		return verdict_done(OCF_ERR_GENERIC,
-				    "no node has data, but what this one had is set aside: see \"All data gone\" in the guide");
+		return verdict_because(REASON_ALL_DATA_GONE, OCF_ERR_GENERIC,
+				       "no node has data, but what this one had is set aside: see \"All data gone\" in the guide");
 	return (struct verdict){0};
 }

@@ -8,15 +8,17 @@
 #include "core/config/config.h"
 #include "core/election/decide_reach.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 #include "core/health/decide_grey.h"
 
-static enum score none(char reason[static 256], const char *why)
+static enum score none(struct unfit *reason, enum reason id, const char *why)
 {
-	snprintf(reason, 256, "%.255s", why);
+	reason->id = id;
+	snprintf(reason->text, sizeof(reason->text), "%.255s", why);
 	return SCORE_NONE;
 }
 
@@ -73,30 +75,32 @@ bool round_in_vain(const struct config *config, const struct facts *facts)
 }
 
 /* Nobody is the primary: is there a point in promoting this one? */
-static enum score score_election(const struct config *config, const struct facts *facts, char reason[static 256])
+static enum score score_election(const struct config *config, const struct facts *facts, struct unfit *reason)
 {
 	bool empty = gtid_set_empty(facts->server.executed);
 	uint64_t known = reporters(config, facts), needed = reporters_needed(config, facts), with_data = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		with_data += facts->peers[i].data == TRI_YES;
 	if (facts_voters(config, facts) == 2 && facts->synced != TRI_YES)
-		return none(reason, NOT_SYNCED);
+		return none(reason, REASON_TOO_FEW_NODES, NOT_SYNCED);
 	if (empty && facts->site.name)
-		return none(reason, FILLED_FROM_SITE);
+		return none(reason, REASON_LACKS_TRANSACTIONS, FILLED_FROM_SITE);
 	if (known < needed) {
-		snprintf(reason, 256, "no primary: %llu of %llu nodes that must report are up%s", (unsigned long long)known,
-			 (unsigned long long)needed,
+		reason->id = REASON_TOO_FEW_NODES;
+		snprintf(reason->text, sizeof(reason->text), "no primary: %llu of %llu nodes that must report are up%s",
+			 (unsigned long long)known, (unsigned long long)needed,
 			 empty && !facts_record(facts)->epoch ? ": the first start of all needs every node, or as many as clone-max says"
 							      : "");
 		return SCORE_NONE;
 	}
 	if (empty && with_data)
-		return none(reason, facts->server.user_data == TRI_YES
-					? "has schemas but no GTID, and another node has data: they cannot be compared"
-					: "empty, and another node has data");
+		return none(reason, REASON_LACKS_TRANSACTIONS,
+			    facts->server.user_data == TRI_YES
+				? "has schemas but no GTID, and another node has data: they cannot be compared"
+				: "empty, and another node has data");
 	struct verdict first = decide_first(facts);
 	if (first.step != STEP_NONE)
-		return none(reason, first.reason);
+		return none(reason, first.id, first.reason);
 	/* In the very first start there may be no account yet to fetch it with: the other is to be chosen. Later, a candidate fetches what it
 	 * lacks, and a change of scores in the middle of an election costs more than that. */
 	bool behind = (!facts_record(facts)->epoch && behind_a_report(facts)) || may_have_a_tail(config, facts);
@@ -108,44 +112,45 @@ static enum score score_election(const struct config *config, const struct facts
 }
 
 /* Of the data alone. */
-static enum score score_server(const struct config *config, const struct facts *facts, char reason[static 256])
+static enum score score_server(const struct config *config, const struct facts *facts, struct unfit *reason)
 {
 	const struct server_facts *server = &facts->server;
 	if (facts->worker == TRI_YES)
-		return none(reason, "the server is being brought back");
+		return none(reason, REASON_RECOVERING, "the server is being brought back");
 	if (facts->filling == TRI_YES)
-		return none(reason, "the copy that it is filled with is not complete");
+		return none(reason, REASON_PROVISIONING, "the copy that it is filled with is not complete");
 	/* The first primary of all, before those that are filled from it: a better score of theirs would move the role at once. */
 	if (facts->opened_now == TRI_YES)
 		return SCORE_GOOD;
 	if (server->state == SERVER_BUSY && facts->local_role == ROLE_PRIMARY)
 		return SCORE_GOOD;
 	if (server->state != SERVER_UP || !server->executed)
-		return none(reason, "the server does not answer");
+		return none(reason, REASON_NOT_KNOWN, "the server does not answer");
 	if (facts->local_role == ROLE_PRIMARY)
 		return SCORE_GOOD;
 	struct verdict disk = decide_disk(facts, OCF_DEGRADED);
 	if (disk.step != STEP_NONE)
-		return none(reason, disk.reason);
+		return none(reason, disk.id, disk.reason);
 	if (server->applier_error)
-		return none(reason, "replication stopped with an error");
+		return none(reason, REASON_REPLICATION_STOPPED, "replication stopped with an error");
 	if (server->filter)
-		return none(reason, HAS_A_FILTER);
+		return none(reason, REASON_REPLICATION_FILTER, HAS_A_FILTER);
 	const struct peer_facts *primary = facts_primary(facts);
 	const struct record *bound = facts_bound(config, facts);
 	if (bound && !gtid_set_empty(server->executed)) {
-		snprintf(reason, 256, "%.128s took writes alone in epoch %llu: only it may be promoted", bound->primary,
-			 (unsigned long long)bound->epoch);
+		reason->id = REASON_PRIMARY_RAN_ALONE;
+		snprintf(reason->text, sizeof(reason->text), "%.128s took writes alone in epoch %llu: only it may be promoted",
+			 bound->primary, (unsigned long long)bound->epoch);
 		return SCORE_NONE;
 	}
 	if (facts_lone(config)) {
 		struct verdict first = decide_first(facts);
-		return first.step == STEP_NONE ? SCORE_GOOD : none(reason, first.reason);
+		return first.step == STEP_NONE ? SCORE_GOOD : none(reason, first.id, first.reason);
 	}
 	if (facts->peers_known != TRI_YES && server->receiver != THREAD_RUNNING)
-		return none(reason, "what the other nodes are is not known");
+		return none(reason, REASON_NOT_KNOWN, "what the other nodes are is not known");
 	if (primary && (gtid_set_empty(server->executed) || facts->diverged_twice == TRI_YES))
-		return none(reason, "its data is not the primary's");
+		return none(reason, REASON_LACKS_TRANSACTIONS, "its data is not the primary's");
 	if (!primary && facts->peers_known == TRI_YES)
 		return score_election(config, facts, reason);
 	return server->lagging == TRI_YES ? SCORE_BEHIND : SCORE_GOOD;
@@ -161,9 +166,9 @@ static enum score avoided(const struct facts *facts)
 	return in_vain ? SCORE_BEHIND - 1 : SCORE_AVOID;
 }
 
-enum score decide_score(const struct config *config, const struct facts *facts, char reason[static 256])
+enum score decide_score(const struct config *config, const struct facts *facts, struct unfit *reason)
 {
-	reason[0] = '\0';
+	*reason = (struct unfit){0};
 	/* As long as there is a primary to stay with, whether this node receives from it or not. */
 	if (facts->switchover_refused && facts->local_role == ROLE_REPLICA &&
 	    (facts->server.receiver == THREAD_RUNNING || facts_primary(facts)))
@@ -178,12 +183,12 @@ enum score decide_score(const struct config *config, const struct facts *facts, 
 	if (facts_replica_locked(facts) && score > SCORE_BEHIND)
 		score = SCORE_BEHIND;
 	if (facts->source)
-		return facts->local_role == ROLE_PRIMARY ? SCORE_AVOID : none(reason, LEAF_DOES_NOT_VOTE);
+		return facts->local_role == ROLE_PRIMARY ? SCORE_AVOID : none(reason, REASON_EXCLUDED, LEAF_DOES_NOT_VOTE);
 	switch (facts->preference) {
 	case PREFERENCE_NEVER:
 		if (facts_indispensable(config, facts))
 			return score;
-		return facts->local_role == ROLE_PRIMARY ? SCORE_AVOID : none(reason, NEVER_PROMOTED);
+		return facts->local_role == ROLE_PRIMARY ? SCORE_AVOID : none(reason, REASON_EXCLUDED, NEVER_PROMOTED);
 	case PREFERENCE_AVOID:
 		return facts->local_role != ROLE_PRIMARY && score > avoided(facts) ? avoided(facts) : score;
 	case PREFERENCE_UNKNOWN:

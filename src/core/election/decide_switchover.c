@@ -8,6 +8,7 @@
 #include "core/config/config.h"
 #include "core/election/decide_score.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/health/decide_grey.h"
@@ -39,13 +40,16 @@ static struct verdict catch_up(const struct facts *facts)
 	if (rest && server->lag_s <= BEHIND_S)
 		return (struct verdict){0};
 	if (server->lagging == TRI_YES)
-		return verdict_done(OCF_ERR_GENERIC, "it is %llu s behind, which is more than max_lag", lag_s);
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "it is %llu s behind, which is more than max_lag",
+				       lag_s);
 	if (server->still_ms >= (server->lock ? HELD_UP_MS : NO_NEARER_MS))
-		return verdict_done(OCF_ERR_GENERIC, "it is %llu s behind and comes no nearer: %llu transactions left%s%.200s", lag_s, left,
-				    server->lock ? ", a client holds it up: " : "", server->lock ? server->lock : "");
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC,
+				       "it is %llu s behind and comes no nearer: %llu transactions left%s%.200s", lag_s, left,
+				       server->lock ? ", a client holds it up: " : "", server->lock ? server->lock : "");
 	if (facts->deadline_near == TRI_YES)
-		return verdict_done(OCF_ERR_GENERIC, "it is %llu s behind: %llu transactions left, about %llu s", lag_s, left,
-				    (unsigned long long)(server->left_ms + 999) / 1000);
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC,
+				       "it is %llu s behind: %llu transactions left, about %llu s", lag_s, left,
+				       (unsigned long long)(server->left_ms + 999) / 1000);
 	struct verdict again = verdict_look(SWITCHOVER_LOOK);
 	snprintf(again.reason, sizeof(again.reason), "it catches up while writes go on: %llu s behind, %llu transactions left", lag_s,
 		 left);
@@ -66,7 +70,8 @@ static struct verdict try_disk(const struct facts *facts, const struct peer_fact
 		return verdict_step(STEP_WAIT, "waits for a small write to its disk");
 	if (disk->counted == TRI_YES && disk->requests)
 		return ill;
-	return verdict_done(OCF_ERR_GENERIC, "the disk of %.48s has taken no write for %d s", disk->directory, BEHIND_S);
+	return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "the disk of %.48s has taken no write for %d s", disk->directory,
+			       BEHIND_S);
 }
 
 struct verdict decide_switchover(const struct config *config, const struct facts *facts)
@@ -74,22 +79,22 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 	const struct server_facts *server = &facts->server;
 	const struct peer_facts *primary = facts_primary(facts);
 	const struct peer_facts *older = older_replica(facts);
-	char reason[256];
+	struct unfit unfit;
 	if (facts->peers_known != TRI_YES || !primary || !str_equal(primary->name, config->instance.notify_demote))
 		return verdict_done(OCF_SUCCESS, "%s", ""); /* no primary that could go on instead */
 	/* The primary is not to be one any more, and with all others barred nobody would be. */
 	if (facts->refused_before == TRI_YES)
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	/* What lasts is named before what passes. */
-	if (decide_score(config, facts, reason) == SCORE_NONE)
-		return verdict_done(OCF_ERR_GENERIC, "%s", reason);
+	if (decide_score(config, facts, &unfit) == SCORE_NONE)
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "%s", unfit.text);
 	if (older)
-		return verdict_done(OCF_ERR_GENERIC,
-				    "its server is of version %llu.%llu, that of %.128s still of %llu.%llu: upgrade that first",
-				    (unsigned long long)server->series / 100, (unsigned long long)server->series % 100, older->name,
-				    (unsigned long long)older->series / 100, (unsigned long long)older->series % 100);
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC,
+				       "its server is of version %llu.%llu, that of %.128s still of %llu.%llu: upgrade that first",
+				       (unsigned long long)server->series / 100, (unsigned long long)server->series % 100, older->name,
+				       (unsigned long long)older->series / 100, (unsigned long long)older->series % 100);
 	if (server->receiver != THREAD_RUNNING || server->applier != THREAD_RUNNING)
-		return verdict_done(OCF_ERR_GENERIC, "it does not replicate from %.128s", primary->name);
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "it does not replicate from %.128s", primary->name);
 	struct verdict behind = catch_up(facts);
 	if (behind.step != STEP_NONE)
 		return behind;
@@ -101,12 +106,13 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	/* A primary that cannot answer is no reason to stay with it. */
 	if (primary->obstacle)
-		return verdict_done(OCF_ERR_GENERIC, "on %.128s %.256s", primary->name, primary->obstacle);
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "on %.128s %.256s", primary->name, primary->obstacle);
 	/* A server that has applied all that it received says that it is not behind, also when much has yet to come. */
 	_cleanup_gtid_ struct gtid_set *held = server_held(server);
 	if (primary->position && !gtid_set_contains(held, primary->position))
 		return facts->patience_over == TRI_YES
-			   ? verdict_done(OCF_ERR_GENERIC, "it has not received what %.128s had %d s ago", primary->name, BEHIND_S)
+			   ? verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "it has not received what %.128s had %d s ago",
+					     primary->name, BEHIND_S)
 			   : verdict_step(STEP_WAIT, "receives what %.128s has", primary->name);
 	return verdict_done(OCF_SUCCESS, "%s", "");
 }

@@ -82,6 +82,7 @@ static const struct fact_row own_rows[] = {
     {"server.auto_position", FACT_NAMES, SERVER(auto_position), tri_names},
     {"server.receiver", FACT_NAMES, SERVER(receiver), thread_names},
     {"server.applier", FACT_NAMES, SERVER(applier), thread_names},
+    {"server.receiver_denied", FACT_NAMES, SERVER(receiver_denied), tri_names},
     {"server.receiver_error", FACT_TEXT, SERVER(receiver_error), NULL},
     {"server.applier_error", FACT_TEXT, SERVER(applier_error), NULL},
     {"server.denied", FACT_NAMES, SERVER(denied), tri_names},
@@ -238,6 +239,7 @@ static const struct fact_row peer_rows[] = {
     {"committing", FACT_NAMES, PEER(committing), tri_names},
     {"clients", FACT_NUMBER, PEER(clients), NULL},
     {"obstacle", FACT_TEXT, PEER(obstacle), NULL},
+    {"denied", FACT_NAMES, PEER(denied), tri_names},
     {"ask_error", FACT_TEXT, PEER(ask_error), NULL},
 };
 

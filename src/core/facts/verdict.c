@@ -6,63 +6,70 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 
 static const struct {
 	const char *name;
 	bool destructive;
+	const char *words;
 } steps[] = {
-    [STEP_NONE] = {"none", false},
-    [STEP_DONE] = {"done", false},
-    [STEP_WAIT] = {"wait", false},
-    [STEP_LOOK] = {"look", false},
-    [STEP_INITIALISE] = {"initialise", false},
-    [STEP_LAUNCH] = {"launch", false},
-    [STEP_LAUNCH_BEHIND] = {"launch-behind", false},
-    [STEP_CUT_TAIL] = {"cut-tail", true},
-    [STEP_SHUTDOWN] = {"shutdown", false},
-    [STEP_KILL_SERVER] = {"kill-server", true},
-    [STEP_DEFER] = {"defer", false},
-    [STEP_KILL_WORKER] = {"kill-worker", false},
-    [STEP_PROVISION] = {"provision", true},
-    [STEP_SET_ASIDE] = {"set-aside", true},
-    [STEP_PLACE_COPY] = {"place-copy", false},
-    [STEP_COPY_POSITION] = {"copy-position", false},
-    [STEP_DROP_ASIDE] = {"drop-aside", true},
-    [STEP_DONATE] = {"donate", false},
-    [STEP_HOLD_BINLOGS] = {"hold-binlogs", false},
-    [STEP_EXPIRE_BINLOGS] = {"expire-binlogs", false},
-    [STEP_PURGE_BINLOGS] = {"purge-binlogs", true},
-    [STEP_SEMISYNC_REPLICA] = {"semisync-replica", false},
-    [STEP_STOP_RECEIVER] = {"stop-receiver", false},
-    [STEP_START_APPLIER] = {"start-applier", false},
-    [STEP_FOLLOW] = {"follow", false},
-    [STEP_FORGET_SOURCE] = {"forget-source", false},
-    [STEP_CUT_HOLDERS] = {"cut-holders", false},
-    [STEP_CUT_OUTSIDERS] = {"cut-outsiders", false},
-    [STEP_SEMISYNC_SOURCE] = {"semisync-source", false},
-    [STEP_CLOSE_WRITES] = {"close-writes", false},
-    [STEP_KILL_SESSIONS] = {"kill-sessions", false},
-    [STEP_SEMISYNC_SOURCE_OFF] = {"semisync-source-off", false},
-    [STEP_FORGET_ROLE] = {"forget-role", false},
-    [STEP_SYSVARS_PRIMARY] = {"sysvars-primary", false},
-    [STEP_SYSVARS_REPLICA] = {"sysvars-replica", false},
-    [STEP_BOOTSTRAP] = {"bootstrap", false},
-    [STEP_MARK] = {"mark", false},
-    [STEP_RELEASE_COMMITS] = {"release-commits", true},
-    [STEP_OPEN_WRITES] = {"open-writes", true},
-    [STEP_PROMISE] = {"promise", false},
-    [STEP_REPORT] = {"report", false},
-    [STEP_RECORD] = {"record", false},
-    [STEP_TELL] = {"tell", false},
-    [STEP_SYNCED] = {"synced", false},
-    [STEP_PUBLISH] = {"publish", false},
+    [STEP_NONE] = {"none", false, "nothing is to be done"},
+    [STEP_DONE] = {"done", false, "it ends"},
+    [STEP_WAIT] = {"wait", false, "it waits, and looks again in a moment"},
+    [STEP_LOOK] = {"look", false, "it looks at more first"},
+    [STEP_INITIALISE] = {"initialise", false, "it makes a new database in the empty data directory"},
+    [STEP_LAUNCH] = {"launch", false, "it starts the server"},
+    [STEP_LAUNCH_BEHIND] = {"launch-behind", false, "it starts the server, which was the primary before another one was"},
+    [STEP_CUT_TAIL] = {"cut-tail", true, "it sets aside and cuts off the end of the last binary log, which nobody else has"},
+    [STEP_SHUTDOWN] = {"shutdown", false, "it shuts the server down"},
+    [STEP_KILL_SERVER] = {"kill-server", true, "it kills the server"},
+    [STEP_DEFER] = {"defer", false, "it leaves it to a process in the background to bring the server back"},
+    [STEP_KILL_WORKER] = {"kill-worker", false, "it ends the process in the background that brings the server back, or fills it"},
+    [STEP_PROVISION] = {"provision", true, "it has the data directory filled again"},
+    [STEP_SET_ASIDE] = {"set-aside", true, "it sets data aside that no server can use any more"},
+    [STEP_PLACE_COPY] = {"place-copy", false, "it puts the complete copy in place"},
+    [STEP_COPY_POSITION] = {"copy-position", false, "it tells the server where its copy was taken"},
+    [STEP_DROP_ASIDE] = {"drop-aside", true, "it removes the data that a copy has replaced"},
+    [STEP_DONATE] = {"donate", false, "it hands out a copy of its data"},
+    [STEP_HOLD_BINLOGS] = {"hold-binlogs", false, "it keeps the server from purging binary logs"},
+    [STEP_EXPIRE_BINLOGS] = {"expire-binlogs", false, "it lets the server purge binary logs again"},
+    [STEP_PURGE_BINLOGS] = {"purge-binlogs", true, "it has the server purge the binary logs that have expired"},
+    [STEP_SEMISYNC_REPLICA] = {"semisync-replica", false, "it sets whether this replica acknowledges commits"},
+    [STEP_STOP_RECEIVER] = {"stop-receiver", false, "it stops receiving from the source"},
+    [STEP_START_APPLIER] = {"start-applier", false, "it starts to apply what was received"},
+    [STEP_FOLLOW] = {"follow", false, "it replicates from there"},
+    [STEP_FORGET_SOURCE] = {"forget-source", false, "it has the server forget its source"},
+    [STEP_CUT_HOLDERS] = {"cut-holders", false, "it ends the sessions that hold the lock for which replication waits"},
+    [STEP_CUT_OUTSIDERS] = {"cut-outsiders", false, "it ends the sessions of replicas outside of the cluster that acknowledge commits"},
+    [STEP_SEMISYNC_SOURCE] = {"semisync-source", false, "it sets for how many replicas a commit waits"},
+    [STEP_CLOSE_WRITES] = {"close-writes", false, "it closes the server for writes"},
+    [STEP_KILL_SESSIONS] = {"kill-sessions", false, "it ends the sessions of clients"},
+    [STEP_SEMISYNC_SOURCE_OFF] = {"semisync-source-off", false, "it has commits wait for no replica: the server is none's source any more"},
+    [STEP_FORGET_ROLE] = {"forget-role", false, "it notes that this node is a replica"},
+    [STEP_SYSVARS_PRIMARY] = {"sysvars-primary", false, "it sets the variables of a primary"},
+    [STEP_SYSVARS_REPLICA] = {"sysvars-replica", false, "it sets the variables of a replica"},
+    [STEP_BOOTSTRAP] = {"bootstrap", false, "it creates the accounts in the new database"},
+    [STEP_MARK] = {"mark", false, "it writes a mark, which replicas must acknowledge"},
+    [STEP_RELEASE_COMMITS] = {"release-commits", true, "it acknowledges commits that only this node has"},
+    [STEP_OPEN_WRITES] = {"open-writes", true, "it lets clients write here"},
+    [STEP_PROMISE] = {"promise", false, "it promises to follow no older primary"},
+    [STEP_REPORT] = {"report", false, "it reports to the candidate what it holds"},
+    [STEP_RECORD] = {"record", false, "it notes who may be promoted"},
+    [STEP_TELL] = {"tell", false, "it writes into Pacemaker's configuration who may be promoted"},
+    [STEP_SYNCED] = {"synced", false, "it notes what the other node has promised"},
+    [STEP_PUBLISH] = {"publish", false, "it tells the other nodes what it is"},
 };
 _Static_assert(ARRAY_LENGTH(steps) == STEP_COUNT, "every step has a name");
 
 const char *step_name(enum step step)
 {
 	return steps[step].name;
+}
+
+const char *step_words(enum step step)
+{
+	return steps[step].words;
 }
 
 bool step_is_destructive(enum step step)
@@ -78,6 +85,51 @@ struct verdict verdict_done(enum ocf_code code, const char *fmt, ...)
 	vsnprintf(v.reason, sizeof(v.reason), fmt, args);
 	va_end(args);
 	return v;
+}
+
+struct verdict verdict_because(enum reason id, enum ocf_code code, const char *fmt, ...)
+{
+	struct verdict v = {.step = STEP_DONE, .code = code, .id = id, .condition = reason_condition(id)};
+	va_list args;
+	va_start(args, fmt);
+	vsnprintf(v.reason, sizeof(v.reason), fmt, args);
+	va_end(args);
+	return v;
+}
+
+struct verdict verdict_remedy(struct verdict verdict, const char *fmt, ...)
+{
+	char remedy[sizeof(verdict.reason) * 2 / 3];
+	va_list args;
+	va_start(args, fmt);
+	vsnprintf(remedy, sizeof(remedy), fmt, args);
+	va_end(args);
+	verdict.remedy = (unsigned int)strlen(remedy);
+	/* Where both have no room, the cause is cut. */
+	size_t cause = strlen(verdict.reason), most = sizeof(verdict.reason) - sizeof(". ") - verdict.remedy,
+	       at = cause < most ? cause : most;
+	snprintf(verdict.reason + at, sizeof(verdict.reason) - at, ". %s", remedy);
+	return verdict;
+}
+
+struct verdict verdict_of_error(const struct error *err)
+{
+	enum reason general = err->code == OCF_ERR_INSTALLED ? REASON_NOT_INSTALLED : REASON_STEP_FAILED;
+	struct verdict v =
+	    verdict_because(err->reason ? (enum reason)err->reason : general, err->code ? err->code : OCF_ERR_GENERIC, "%s", err->sentence);
+	v.remedy = str_equal(v.reason, err->sentence) ? err->remedy : 0;
+	return v;
+}
+
+struct verdict verdict_as(enum ocf_code code, struct verdict verdict)
+{
+	verdict.code = code;
+	return verdict;
+}
+
+bool verdict_is_well(const struct verdict *verdict)
+{
+	return verdict->code == OCF_SUCCESS || verdict->code == OCF_RUNNING_PROMOTED;
 }
 
 struct verdict verdict_step(enum step step, const char *fmt, ...)

@@ -7,6 +7,7 @@
 #include "base/str.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
@@ -205,8 +206,8 @@ const char *grey_replica_word(const struct facts *facts)
 static struct verdict say_full(const struct facts *facts, const char *where, enum ocf_code code)
 {
 	unsigned long long gib = facts->binlogs.known == TRI_YES ? facts->binlogs.bytes >> 30 : 0;
-	return gib ? verdict_done(code, "the disk of %.48s is full: binary logs hold %llu GB", where, gib)
-		   : verdict_done(code, "the disk of %.48s is full: free some space", where);
+	return gib ? verdict_because(REASON_DISK_FAULT, code, "the disk of %.48s is full: binary logs hold %llu GB", where, gib)
+		   : verdict_because(REASON_DISK_FAULT, code, "the disk of %.48s is full: free some space", where);
 }
 
 static struct verdict say_disk(const struct facts *facts, enum cause cause, enum ocf_code code)
@@ -215,16 +216,17 @@ static struct verdict say_disk(const struct facts *facts, enum cause cause, enum
 	const char *where = disk->directory ? disk->directory : "the server";
 	switch (cause) {
 	case CAUSE_HANGS:
-		return verdict_done(code, "the disk of %.48s does not answer: see to its storage", where);
+		return verdict_because(REASON_DISK_FAULT, code, "the disk of %.48s does not answer: see to its storage", where);
 	case CAUSE_SLOW:
-		return verdict_done(code, "the disk of %.48s is very slow: %llu requests a second. See to its storage", where,
-				    (unsigned long long)(disk->requests * 1000 / disk->ms));
+		return verdict_because(REASON_DISK_FAULT, code,
+				       "the disk of %.48s is very slow: %llu requests a second. See to its storage", where,
+				       (unsigned long long)(disk->requests * 1000 / disk->ms));
 	case CAUSE_FULL:
 		return say_full(facts, where, code);
 	case CAUSE_READ_ONLY:
-		return verdict_done(code, "the disk of %.48s is read-only: the kernel's log says why", where);
+		return verdict_because(REASON_DISK_FAULT, code, "the disk of %.48s is read-only: the kernel's log says why", where);
 	case CAUSE_BROKEN:
-		return verdict_done(code, "the disk of %.48s gives errors: the kernel's log says more", where);
+		return verdict_because(REASON_DISK_FAULT, code, "the disk of %.48s gives errors: the kernel's log says more", where);
 	case CAUSE_NONE:
 	case CAUSE_LOCK:
 	case CAUSE_ENGINE:
@@ -249,9 +251,11 @@ static struct verdict say_lock(const struct grey_facts *grey, const char *who_wa
 {
 	unsigned long long lock_s = grey->lock_ms / 1000;
 	if (grey->holder)
-		return verdict_done(code, "%s for a lock: session %.64s has it, for %llu s. End that, or KILL it", who_waits, grey->holder,
-				    lock_s);
-	return verdict_done(code, "%s for a lock that a client has, for %llu s: end its backup, or its session", who_waits, lock_s);
+		return verdict_because(code == OCF_DEGRADED ? REASON_REPLICATION_LOCKED : REASON_WRITES_LOCKED, code,
+				       "%s for a lock: session %.64s has it, for %llu s. End that, or KILL it", who_waits, grey->holder,
+				       lock_s);
+	return verdict_because(code == OCF_DEGRADED ? REASON_REPLICATION_LOCKED : REASON_WRITES_LOCKED, code,
+			       "%s for a lock that a client has, for %llu s: end its backup, or its session", who_waits, lock_s);
 }
 
 struct verdict decide_grey_replica(const struct facts *facts)
@@ -262,10 +266,10 @@ struct verdict decide_grey_replica(const struct facts *facts)
 		return say_lock(&facts->grey, facts->server.lagging == TRI_YES ? late : "replication waits", OCF_DEGRADED);
 	}
 	if (cause == CAUSE_ENGINE)
-		return verdict_done(
-		    OCF_DEGRADED,
-		    "nothing was applied for %llu s: the server does nothing, and its disk is well. If that lasts, restart it",
-		    (unsigned long long)facts->grey.still_ms / 1000);
+		return verdict_remedy(verdict_because(REASON_APPLIER_HANGS, OCF_DEGRADED,
+						      "nothing was applied for %llu s: the server does nothing, and its disk is well",
+						      (unsigned long long)facts->grey.still_ms / 1000),
+				      "If that lasts, restart it");
 	return say_disk(facts, cause, OCF_DEGRADED);
 }
 
@@ -277,8 +281,9 @@ static struct verdict say(const struct config *config, const struct facts *facts
 	if (cause == CAUSE_LOCK)
 		return say_lock(&facts->grey, "writes wait", OCF_DEGRADED_PROMOTED);
 	if (cause == CAUSE_ENGINE)
-		return verdict_done(OCF_DEGRADED_PROMOTED, "no commit has ended for %llu s: the server does nothing, and its disk is well",
-				    (unsigned long long)facts->grey.still_ms / 1000);
+		return verdict_because(REASON_COMMITS_HANG, OCF_DEGRADED_PROMOTED,
+				       "no commit has ended for %llu s: the server does nothing, and its disk is well",
+				       (unsigned long long)facts->grey.still_ms / 1000);
 	return say_disk(facts, cause, OCF_DEGRADED_PROMOTED);
 }
 

@@ -8,6 +8,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
@@ -53,7 +54,7 @@ bool facts_fill_needless(const struct facts *facts, const struct verdict *verdic
 static struct verdict decide_half(const struct facts *facts)
 {
 	if (facts->worker != TRI_NO || (facts->detached == TRI_YES && facts->patience_over != TRI_YES))
-		return verdict_done(OCF_SUCCESS, "no primary is known yet");
+		return verdict_because(REASON_WAITS_FOR_PRIMARY, OCF_SUCCESS, "no primary is known yet");
 	return verdict_step(STEP_PROVISION, "half a copy, and no primary: it is emptied, so that it can take part in an election");
 }
 
@@ -61,21 +62,22 @@ struct verdict decide_follow(const struct config *config, const struct facts *fa
 {
 	const struct server_facts *server = &facts->server;
 	if (facts->local_role != ROLE_REPLICA || server->writable != TRI_NO)
-		return verdict_done(OCF_DEGRADED, "follows nobody: it is not known to be a closed replica");
+		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "follows nobody: it is not known to be a closed replica");
 	if (facts->copy_placed == TRI_YES && facts->worker != TRI_YES)
 		return verdict_step(STEP_COPY_POSITION, "%s", "");
 	if (facts->peers_known != TRI_YES)
-		return facts->patience_over == TRI_YES ? verdict_done(OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE) : verdict_look(LOOK_PEERS);
+		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE)
+						       : verdict_look(LOOK_PEERS);
 	const struct peer_facts *primary = facts_primary(facts), *source = facts_source(config, facts);
 	if (!primary)
 		return facts->filling == TRI_YES && !facts->site.name ? decide_half(facts) : decide_site(config, facts);
 	/* It may have promised to follow this one no more, and with a copy of its data it would count in elections. */
 	if (facts_forgetful(config, facts))
 		return facts_clean_known(facts) || facts->patience_over == TRI_YES
-			   ? verdict_done(OCF_DEGRADED,
-					  "new here, or its disk was replaced: too few of the other nodes are there to tell whether %s is "
-					  "still the primary",
-					  primary->name)
+			   ? verdict_because(REASON_NEW_NODE, OCF_DEGRADED,
+					     "new here, or its disk was replaced: too few of the other nodes are there to tell whether %s "
+					     "is still the primary",
+					     primary->name)
 			   : verdict_look(LOOK_CLEAN);
 	if (facts->filling != TRI_YES && follows(facts, primary, source)) {
 		/* The worker may be there because of that. */

@@ -6,6 +6,7 @@
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/verdict.h"
 #include "core/replica/decide_join.h"
 
@@ -25,28 +26,31 @@ struct verdict decide_follower(const struct server_facts *follower, const struct
 	_cleanup_gtid_ struct gtid_set *held = server_held(follower);
 	_cleanup_free_ char *own = gtid_set_missing(held, primary->position);
 	if (follower->has_source == TRI_NO)
-		return verdict_done(OCF_ERR_GENERIC, "replicates from nobody: set that up once by hand, with GTID auto-positioning");
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC,
+				       "replicates from nobody: set that up once by hand, with GTID auto-positioning");
 	if (follower->has_source != TRI_YES || follower->auto_position == TRI_UNKNOWN)
-		return verdict_done(OCF_ERR_GENERIC, "does not say from whom it replicates");
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "does not say from whom it replicates");
 	if (follower->auto_position == TRI_NO)
-		return verdict_done(OCF_ERR_GENERIC, "does not use GTID auto-positioning: it would lose its place");
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC,
+				       "does not use GTID auto-positioning: it would lose its place");
 	if (!own)
-		return verdict_done(OCF_ERR_GENERIC, "what it has is not known");
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "what it has is not known");
 	bool diverged = *own && !missing_is_under_way(own, primary);
 	if (diverged && !diverged_twice)
 		return verdict_step(STEP_WAIT, "has %.200s which this primary does not show; looking again", own);
 	if (diverged)
-		return verdict_done(OCF_ERR_GENERIC, "has %.200s which this primary lacks", own);
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "has %.200s which this primary lacks", own);
 	if (follower->applier_error)
-		return verdict_done(OCF_ERR_GENERIC, "replication stopped: %.300s", follower->applier_error);
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "replication stopped: %.300s", follower->applier_error);
 	if (follower->receiver == THREAD_UNKNOWN || follower->applier == THREAD_UNKNOWN)
-		return verdict_done(OCF_ERR_GENERIC, "does not say whether it replicates");
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "does not say whether it replicates");
 	/* By somebody who had a reason, and who starts it again. */
 	if ((follower->receiver == THREAD_STOPPED || follower->applier == THREAD_STOPPED) && !receiver_gave_up(follower))
-		return verdict_done(OCF_ERR_GENERIC, "its replication is stopped");
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "its replication is stopped");
 	if (!replicates_here(follower, primary))
 		return verdict_step(STEP_FOLLOW, "replicates from %.128s", follower->source_host ? follower->source_host : "nobody");
 	if (receiver_gave_up(follower))
-		return verdict_done(OCF_ERR_GENERIC, "its replication is stopped: %.300s", follower->receiver_error);
+		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "its replication is stopped: %.300s",
+				       follower->receiver_error);
 	return verdict_done(OCF_SUCCESS, "%s", "");
 }

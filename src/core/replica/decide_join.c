@@ -10,6 +10,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -65,38 +66,37 @@ bool follows(const struct facts *facts, const struct peer_facts *primary, const 
 
 static char *fill_command(const struct config *config)
 {
-	return str_printf("crm_attribute --node %s --lifetime reboot --name systole-%s-fill --update yes",
+	return str_printf(FILL_COMMAND_BEGIN "%s --lifetime reboot --name systole-%s" FILL_COMMAND_END,
 			  config->instance.node ? config->instance.node : "NODE", config->instance.resource);
 }
 
 static struct verdict cannot_ask(const struct peer_facts *primary)
 {
-	return verdict_done(OCF_DEGRADED, "the primary %s cannot be asked for its position: %.300s", primary->name,
-			    primary->ask_error ? primary->ask_error : "no answer");
+	return verdict_because(primary->denied == TRI_YES ? REASON_REPLICATION_DENIED : REASON_PRIMARY_UNREACHABLE, OCF_DEGRADED,
+			       "the primary %s cannot be asked for its position: %.300s", primary->name,
+			       primary->ask_error ? primary->ask_error : "no answer");
 }
 
 /* The one place that gives a data directory away: only while nobody else works on it. */
 static struct verdict provision(const struct config *config, const struct facts *facts, const struct peer_facts *primary, const char *why)
 {
 	if (facts->worker == TRI_UNKNOWN && facts->detached != TRI_YES)
-		return verdict_with(
-		    CONDITION_NOT_FILLED,
-		    verdict_done(OCF_DEGRADED, "not filled from %s: whether a worker is at it already is not known", primary->name));
+		return verdict_because(REASON_COPY_FAILED, OCF_DEGRADED,
+				       "not filled from %s: whether a worker is at it already is not known", primary->name);
 	if (facts->worker == TRI_YES)
-		return verdict_done(OCF_SUCCESS, "it is being filled");
+		return verdict_because(REASON_PROVISIONING, OCF_SUCCESS, "it is being filled");
 	if (facts->copies_failed >= COPIES_MAX && facts->fill_asked != TRI_YES) {
 		_cleanup_free_ char *command = fill_command(config);
-		return verdict_with(
-		    CONDITION_NOT_FILLED,
-		    verdict_done(OCF_DEGRADED, "not filled: %llu copies have failed, the last one: %.200s. To try again: %.200s",
-				 (unsigned long long)facts->copies_failed, facts->copy_error ? facts->copy_error : "not known", command));
+		return verdict_remedy(
+		    verdict_because(REASON_COPIES_FAILED, OCF_DEGRADED, "not filled: %llu copies have failed, the last one: %.200s",
+				    (unsigned long long)facts->copies_failed, facts->copy_error ? facts->copy_error : "not known"),
+		    "To try again: %.200s", command);
 	}
 	/* Meanwhile the node is what it can be: with a server that is up, its word counts in an election. */
 	if (facts->copies_failed > 0 && facts->copy_due != TRI_YES && facts->fill_asked != TRI_YES)
-		return verdict_with(CONDITION_NOT_FILLED,
-				    verdict_done(OCF_DEGRADED, "not filled: attempt %llu of %d has failed, the next one comes soon: %.300s",
-						 (unsigned long long)facts->copies_failed, COPIES_MAX,
-						 facts->copy_error ? facts->copy_error : "not known"));
+		return verdict_because(
+		    REASON_COPY_FAILED, OCF_DEGRADED, "not filled: attempt %llu of %d has failed, the next one comes soon: %.300s",
+		    (unsigned long long)facts->copies_failed, COPIES_MAX, facts->copy_error ? facts->copy_error : "not known");
 	/* The copy is to hold what the primary has now, and what only this node has is kept. */
 	if (primary->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
@@ -169,18 +169,14 @@ static struct verdict replace(const struct config *config, const struct facts *f
 {
 	const struct peer_facts *other = facts_without_data(facts);
 	if (other && facts->worker != TRI_YES)
-		return verdict_with(
-		    CONDITION_DIVERGED,
-		    verdict_done(OCF_DEGRADED, "diverged: %.300s; it is kept until %.64s has been filled", what, other->name));
+		return verdict_because(REASON_DIVERGED_QUEUED, OCF_DEGRADED, "diverged: %.300s; it is kept until %.64s has been filled",
+				       what, other->name);
 	if (facts->replaced >= COPIES_MAX && facts->fill_asked != TRI_YES) {
 		_cleanup_free_ char *command = fill_command(config);
-		return verdict_with(
-		    CONDITION_NOT_FILLED,
-		    verdict_done(
-			OCF_DEGRADED,
-			"not filled: after %llu copies in a row it was never in sync, but %.160s. Find what writes at its start, then: "
-			"%.200s",
-			(unsigned long long)facts->replaced, what, command));
+		return verdict_remedy(verdict_because(REASON_NEVER_IN_SYNC, OCF_DEGRADED,
+						      "not filled: after %llu copies in a row it was never in sync, but %.160s",
+						      (unsigned long long)facts->replaced, what),
+				      "Find what writes at its start, then: %.200s", command);
 	}
 	_cleanup_free_ char *why = str_printf("diverged: %.300s; it is filled again", what);
 	return provision(config, facts, primary, why);
@@ -193,13 +189,13 @@ static struct verdict give_up(const struct config *config, const struct facts *f
 	bool elsewhere = primary == &facts->site;
 	/* What this node holds may be the second copy of something, as long as too few others have everything. */
 	if (!elsewhere && !facts_may_replace(config, facts, primary))
-		return verdict_with(
-		    CONDITION_DIVERGED,
-		    verdict_done(OCF_DEGRADED, "diverged: %.300s; it is kept until others have what %s has", what, primary->name));
+		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: %.300s; it is kept until others have what %s has",
+				       what, primary->name);
 	if ((config->provision == PROVISION_AUTO && !elsewhere) || facts->fill_asked == TRI_YES)
 		return replace(config, facts, primary, what);
 	_cleanup_free_ char *command = fill_command(config);
-	return verdict_with(CONDITION_DIVERGED, verdict_done(OCF_DEGRADED, "diverged: %.200s. To fill it again: %.200s", what, command));
+	return verdict_remedy(verdict_because(REASON_ERRANT_TRANSACTIONS, OCF_DEGRADED, "diverged: %.200s", what),
+			      "To fill it again: %.200s", command);
 }
 
 static struct verdict decide_diverged(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
@@ -260,7 +256,8 @@ static bool is_aftermath(uint64_t number)
 struct verdict decide_broken(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
-	struct verdict broken = verdict_done(OCF_DEGRADED, "broken: replication stopped: %.400s", server->applier_error);
+	struct verdict broken =
+	    verdict_because(REASON_REPLICATION_STOPPED, OCF_DEGRADED, "broken: replication stopped: %.400s", server->applier_error);
 	uint64_t number = error_number(server->applier_error);
 	if (is_aftermath(number) && server->applier == THREAD_STOPPED)
 		return verdict_step(STEP_START_APPLIER, "replication stopped, and does not say why: the applier tries again");
@@ -301,12 +298,11 @@ static struct verdict decide_empty(const struct config *config, const struct fac
 	case TRI_UNKNOWN:
 		return verdict_look(LOOK_USER_DATA);
 	case TRI_YES:
-		return verdict_with(
-		    CONDITION_DIVERGED,
-		    verdict_done(OCF_DEGRADED,
-				 "diverged: has schemas of its own but no GTID, so it cannot be compared with the primary %s. Save them "
-				 "and empty the data directory",
-				 primary->name));
+		return verdict_remedy(
+		    verdict_because(REASON_DATA_WITHOUT_GTID, OCF_DEGRADED,
+				    "diverged: has schemas of its own but no GTID, so it cannot be compared with the primary %s",
+				    primary->name),
+		    "Save them and empty the data directory");
 	case TRI_NO:
 		break;
 	}
@@ -345,7 +341,8 @@ static struct verdict decide_attach(const struct config *config, const struct fa
 	bool held_up = (config->instance.interval_ms || config->instance.notify_type) &&
 		       (facts->patience_over == TRI_YES || server_needs_long(server));
 	if (facts->deadline_near == TRI_YES || held_up)
-		return verdict_done(OCF_DEGRADED, "applies what it has received, before it follows %s", source->name);
+		return verdict_because(REASON_REPLICATION_LAG, OCF_DEGRADED, "applies what it has received, before it follows %s",
+				       source->name);
 	return verdict_step(STEP_WAIT, "applies what it has received, before it follows %s", source->name);
 }
 
@@ -364,8 +361,9 @@ struct verdict decide_server_id(const struct facts *facts)
 			same = &facts->peers[i];
 	if (!same || !facts->server.server_id)
 		return (struct verdict){0};
-	return verdict_done(OCF_ERR_ARGS, "server_id %llu is also that of %s: give each node its own in its option file, or none",
-			    (unsigned long long)facts->server.server_id, same->name);
+	return verdict_because(REASON_DUPLICATE_SERVER_ID, OCF_ERR_ARGS,
+			       "server_id %llu is also that of %s: give each node its own in its option file, or none",
+			       (unsigned long long)facts->server.server_id, same->name);
 }
 
 struct verdict decide_own(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
@@ -396,13 +394,13 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 	}
 	_cleanup_gtid_ struct gtid_set *held = server_held(server);
 	if (!held)
-		return verdict_done(OCF_DEGRADED, "its own position is not known, so it cannot be compared with the primary %s",
-				    primary->name);
+		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED,
+				       "its own position is not known, so it cannot be compared with the primary %s", primary->name);
 	if (gtid_set_empty(held))
 		return decide_empty(config, facts, primary);
 	/* It has not come to the new primary itself, and may hold what that one lacks. */
 	if (source != primary && source->promised < primary->epoch)
-		return verdict_done(OCF_SUCCESS, "waits until %s follows %s", source->name, primary->name);
+		return verdict_because(REASON_WAITS_FOR_PRIMARY, OCF_SUCCESS, "waits until %s follows %s", source->name, primary->name);
 	if (primary->asked == TRI_UNKNOWN || source->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
 	if (primary->asked == TRI_NO || !primary->position)
@@ -412,8 +410,9 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 	if (follows(facts, primary, source))
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	if (!str_empty(server->uuid) && str_equal(server->uuid, primary->uuid))
-		return verdict_done(OCF_ERR_ARGS, "server_uuid %s is also that of %s: remove the copied auto.cnf and start again",
-				    server->uuid, primary->name);
+		return verdict_because(REASON_DUPLICATE_SERVER_ID, OCF_ERR_ARGS,
+				       "server_uuid %s is also that of %s: remove the copied auto.cnf and start again", server->uuid,
+				       primary->name);
 	struct verdict own = decide_own(config, facts, primary, held);
 	if (own.step != STEP_NONE)
 		return own;

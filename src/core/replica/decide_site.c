@@ -4,6 +4,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -24,28 +25,32 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 	const struct server_facts *server = &facts->server;
 	const struct peer_facts *site = &facts->site;
 	if (!site->name)
-		return verdict_done(OCF_SUCCESS, "no primary is known yet");
+		return verdict_because(REASON_WAITS_FOR_PRIMARY, OCF_SUCCESS, "no primary is known yet");
 	if (facts_on_site(facts) && server->receiver != THREAD_STOPPED && server->applier == THREAD_RUNNING)
-		return verdict_done(OCF_SUCCESS, "replicates from %s", site->address);
+		return verdict_because(REASON_WAITS_FOR_PRIMARY, OCF_SUCCESS, "replicates from %s", site->address);
 	if (server->data_epoch_known != TRI_YES)
-		return facts->patience_over == TRI_YES ? verdict_done(OCF_DEGRADED, "its marks cannot be read") : verdict_look(LOOK_MARK);
+		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "its marks cannot be read")
+						       : verdict_look(LOOK_MARK);
 	if (!is_second(facts) && facts->disconnected_ms < OWN_ELECTION_MS)
-		return verdict_done(OCF_SUCCESS, "no primary is known yet");
+		return verdict_because(REASON_WAITS_FOR_PRIMARY, OCF_SUCCESS, "no primary is known yet");
 	if (site->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
 	if (site->asked == TRI_NO || !site->position || site->data_epoch_known != TRI_YES)
-		return verdict_done(OCF_SUCCESS, "there is no primary, and the other site, %s, cannot be asked: %.300s", site->address,
-				    site->ask_error ? site->ask_error : "no answer");
+		return verdict_because(REASON_SITE_UNREACHABLE, OCF_SUCCESS,
+				       "there is no primary, and the other site, %s, cannot be asked: %.300s", site->address,
+				       site->ask_error ? site->ask_error : "no answer");
 	/* Else this cluster's own last primary was the last one of both. */
 	const struct record *own = facts_record(facts);
 	if (site->data_epoch <= own->epoch && gtid_set_empty(server->executed))
-		return verdict_done(
-		    OCF_DEGRADED,
-		    "empty, and not filled from the other site, %s, which holds nothing later than epoch %llu: %.64s was the "
-		    "primary here in epoch %llu. If its data is gone for good, see \"A second site\" in the guide",
-		    site->address, (unsigned long long)site->data_epoch, own->primary, (unsigned long long)own->epoch);
+		return verdict_remedy(verdict_because(REASON_SITE_BEHIND, OCF_DEGRADED,
+						      "empty, and not filled from the other site, %s, which holds nothing later than epoch "
+						      "%llu: %.64s was the primary here in epoch %llu",
+						      site->address, (unsigned long long)site->data_epoch, own->primary,
+						      (unsigned long long)own->epoch),
+				      "If its data is gone for good, see \"A second site\" in the guide");
 	if (site->data_epoch <= own->epoch)
-		return verdict_done(OCF_SUCCESS, "there is no primary, and the other site, %s, holds nothing later than epoch %llu",
-				    site->address, (unsigned long long)site->data_epoch);
+		return verdict_because(REASON_SITE_BEHIND, OCF_SUCCESS,
+				       "there is no primary, and the other site, %s, holds nothing later than epoch %llu", site->address,
+				       (unsigned long long)site->data_epoch);
 	return decide_join(config, facts, site, site);
 }

@@ -11,6 +11,7 @@
 #include "core/config/param.h"
 #include "core/election/decide_record.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "io/clock.h"
@@ -79,7 +80,8 @@ static int datadir_check(const struct context *ctx, struct error *err)
 	const char *given = env_get(ctx->env, "OCF_RESKEY_datadir");
 	if (str_empty(given) || str_equal(given, ctx->config.datadir))
 		return 0;
-	return error_set(err, OCF_ERR_CONFIGURED, "parameter datadir: \"%.200s\" is not valid: an absolute path is wanted", given);
+	return error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED,
+			     "parameter datadir: \"%.200s\" is not valid: an absolute path is wanted", given);
 }
 
 static struct verdict start_server(struct context *ctx)
@@ -88,8 +90,9 @@ static struct verdict start_server(struct context *ctx)
 	struct facts facts = {0};
 	struct error err = {0};
 	if (in->remote)
-		return verdict_done(OCF_ERR_ARGS, "without Corosync a node has no vote here: pcs constraint location %s-clone avoids %s",
-				    in->resource, in->node);
+		return verdict_because(REASON_REMOTE_NODE, OCF_ERR_ARGS,
+				       "without Corosync a node has no vote here: pcs constraint location %s-clone avoids %s", in->resource,
+				       in->node);
 	struct verdict disk = disk_refusal(ctx);
 	if (disk.step != STEP_NONE)
 		return disk;
@@ -103,7 +106,7 @@ static struct verdict start_server(struct context *ctx)
 		publish_score(ctx, &facts);
 	/* At a first start no monitor begins before the copies are made: the promotion that waits for them passes this on. */
 	if (verdict.code == OCF_SUCCESS && ctx->shut_out) {
-		struct verdict said = verdict_done(OCF_DEGRADED, "%.500s", ctx->contradiction);
+		struct verdict said = verdict_because(REASON_VARIABLE_CHANGED, OCF_DEGRADED, "%.500s", ctx->contradiction);
 		explain(ctx, &facts, &said);
 	}
 	/* The start that has launched it may have been killed before it came to this. */
@@ -162,8 +165,8 @@ static struct verdict promote(struct context *ctx)
 	/* This failure brings the restart back. Clients have no primary now in any case; later it would cost them another pause. */
 	const char *stale = ctx->config.instance.clustered && context_find_server(ctx, &err) == 0 ? parameter_stale(ctx) : NULL;
 	if (stale)
-		return verdict_done(OCF_ERR_GENERIC, "the server had the old value of parameter %s, and is restarted first: nothing to do",
-				    stale);
+		return verdict_because(REASON_RESTART_NEEDED, OCF_ERR_GENERIC,
+				       "the server had the old value of parameter %s, and is restarted first: nothing to do", stale);
 	ctx->reads_round = true;
 	/* The others attach in their notification after this, at the latest. */
 	ctx->patience_ms = clock_now_ms() + 1000;
@@ -215,8 +218,8 @@ static struct verdict demote(struct context *ctx)
 	/* It was killed on the way: the instance is not the running replica that Pacemaker is about to take it for. Of a node's failures
 	 * Pacemaker keeps the last one only: so this one says what was wrong before. */
 	if (verdict.code == OCF_SUCCESS && ran && ctx->server.pid == 0)
-		return verdict_done(OCF_ERR_GENERIC, "%s%s" KILLED_TO_CLOSE, ctx->killed_for ? ctx->killed_for : "",
-				    ctx->killed_for ? "; " : "");
+		return verdict_because(REASON_KILLED_AT_DEMOTION, OCF_ERR_GENERIC, "%s%s" KILLED_TO_CLOSE,
+				       ctx->killed_for ? ctx->killed_for : "", ctx->killed_for ? "; " : "");
 	return verdict;
 }
 
@@ -224,7 +227,7 @@ static struct verdict validate_all(struct context *ctx)
 {
 	struct error err = {0};
 	if (ctx->config.doubt)
-		return verdict_done(OCF_ERR_CONFIGURED, "%s", ctx->config.doubt);
+		return verdict_because(REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED, "%s", ctx->config.doubt);
 	if (ctx->config.instance.check_level >= 10 && (server_foresee(ctx, &err) || supervisor_foresee(ctx, &err)))
 		return action_failed(&err);
 	return verdict_done(OCF_SUCCESS, "%s", "");
@@ -303,9 +306,9 @@ static int by_hand(struct context *ctx, const struct action *action, char *const
 	struct instance *in = &ctx->config.instance;
 	bool joined = context_join(ctx, env, err) == 0;
 	if (action->run == promote)
-		return error_set(err, OCF_ERR_PERM,
-				 "by hand there is no election: crm_resource --move --promoted --resource %s-clone --node %s", in->resource,
-				 joined ? in->node : "NODE");
+		return error_because(err, REASON_PROMOTED_BY_HAND, OCF_ERR_PERM,
+				     "by hand there is no election: crm_resource --move --promoted --resource %s-clone --node %s",
+				     in->resource, joined ? in->node : "NODE");
 	if (!joined && action->run == start)
 		return -1;
 	if (!joined)
@@ -360,7 +363,7 @@ int action_run(const char *name, char *const *env)
 		return OCF_ERR_UNIMPLEMENTED;
 	}
 	if (version_check(env, &err)) {
-		exit_reason_print(env, err.sentence);
+		exit_reason_print(env, err.sentence, err.remedy);
 		return err.code;
 	}
 	/* A parameter was changed to what is none. What runs goes on, for Pacemaker would stop the servers of all nodes. */
@@ -373,14 +376,14 @@ int action_run(const char *name, char *const *env)
 	if (rc && action->run == action_monitor && err.code == OCF_ERR_CONFIGURED && nothing_runs(env))
 		return OCF_NOT_RUNNING;
 	if (rc) {
-		exit_reason_print(env, err.sentence);
+		exit_reason_print(env, err.sentence, err.remedy);
 		return err.code;
 	}
 	_cleanup_free_ char *trace = trace_path(env, &ctx, name);
 	log_open(ctx.config.instance.resource, name, env_get(env, "HA_LOGFACILITY"), trace);
 	verdict = ctx.config.instance.by_hand && by_hand(&ctx, action, env, &err) ? action_failed(&err) : action->run(&ctx);
 	if (!action->quiet || verdict.code != OCF_SUCCESS)
-		exit_reason_print(env, verdict.reason);
+		exit_reason_print(env, verdict.reason, verdict.remedy);
 	else
 		outcome_log(name, &verdict);
 	bool runs = verdict.code == OCF_SUCCESS || verdict.code == OCF_RUNNING_PROMOTED;

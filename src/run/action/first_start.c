@@ -10,6 +10,7 @@
 #include "core/config/options.h"
 #include "core/config/options_check.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "io/clock.h"
@@ -97,8 +98,9 @@ static int other_check(const struct context *ctx, const char *seal, const struct
 		return 0;
 	const char *address = fields_get(&fields, "address"), *port = fields_get(&fields, "port"), *theirs = fields_get(&fields, "seal");
 	if (seal && theirs && !str_equal(seal, theirs))
-		rc = error_set(err, OCF_ERR_ARGS, "%.64s has another user or password: make [replication] in %.64s the same on all nodes",
-			       greeting->node, ctx->config.credentials);
+		rc = error_because(err, REASON_REPLICATION_DENIED, OCF_ERR_ARGS,
+				   "%.64s has another user or password: make [replication] in %.64s the same on all nodes", greeting->node,
+				   ctx->config.credentials);
 	else if (address && port)
 		rc = knock(address, port, clock_now_ms() + KNOCK_MS, err);
 	fields_clear(&fields);

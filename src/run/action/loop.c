@@ -10,6 +10,7 @@
 #include "core/action/decision.h"
 #include "core/election/decide_record.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/log.h"
@@ -43,8 +44,8 @@ static struct verdict timed_out(const struct verdict *last, const struct error *
 {
 	const char *why = *last->reason ? last->reason : "no more time";
 	if (*err->sentence)
-		return verdict_done(OCF_ERR_GENERIC, "not done in time: %.200s (%.280s)", why, err->sentence);
-	return verdict_done(OCF_ERR_GENERIC, "not done in time: %.400s", why);
+		return verdict_because(REASON_TIMEOUT, OCF_ERR_GENERIC, "not done in time: %.200s (%.280s)", why, err->sentence);
+	return verdict_because(REASON_TIMEOUT, OCF_ERR_GENERIC, "not done in time: %.400s", why);
 }
 
 /* A difference from the primary counts once it has lasted: a commit that is under way looks the same. */
@@ -120,7 +121,7 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 		if (apply(ctx, &facts, &verdict, &err) == 0) {
 			failures = 0;
 			if (step_hands_over(ctx, verdict.step)) {
-				verdict = verdict_done(OCF_SUCCESS, "%s", verdict.reason);
+				verdict = verdict_because(REASON_RECOVERING, OCF_SUCCESS, "%s", verdict.reason);
 				facts.worker = TRI_YES;
 				break;
 			}
@@ -137,7 +138,7 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 		if (ctx->options_refused || ctx->starts_failed >= STARTS_MAX || works_in_vain(ctx, &facts, failures) ||
 		    err.code == OCF_ERR_ARGS || err.code == OCF_ERR_INSTALLED || err.code == OCF_ERR_PERM ||
 		    err.code == OCF_ERR_CONFIGURED) {
-			verdict = verdict_done(err.code, "%s", err.sentence);
+			verdict = verdict_of_error(&err);
 			break;
 		}
 		clock_pause_ms(failures < 5 ? 20u << failures : 1000);
@@ -152,7 +153,7 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 
 struct verdict action_failed(const struct error *err)
 {
-	return verdict_done(err->code ? err->code : OCF_ERR_GENERIC, "%s", err->sentence);
+	return verdict_of_error(err);
 }
 
 void sessions_tell(const struct context *ctx)

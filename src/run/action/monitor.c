@@ -3,11 +3,9 @@
 #include <stdio.h>
 
 #include "base/error.h"
-#include "base/parse.h"
 #include "base/str.h"
 #include "core/action/decide.h"
-#include "core/config/config.h"
-#include "core/dialect/dialect.h"
+#include "core/action/decide_warning.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -20,56 +18,18 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "io/sql.h"
 #include "run/action/loop.h"
-#include "run/binlog/binlogs.h"
-#include "run/cluster/instances.h"
+#include "run/action/warnings.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/tell.h"
 #include "run/cluster/trouble.h"
 #include "run/node/context.h"
-#include "run/node/parameters.h"
-#include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
-#include "run/provision/files.h"
 #include "run/provision/provision.h"
-#include "run/replication/followers.h"
-#include "run/server/disk.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/group_commit.h"
 #include "run/traffic/throttle.h"
-
-/* A file that was lost, or opened to others, is no failure of the server and no reason to take it from its clients. */
-static struct verdict credentials_missed(const struct verdict *verdict, const struct error *why)
-{
-	if (verdict->code == OCF_SUCCESS || verdict->code == OCF_DEGRADED)
-		return verdict_done(OCF_DEGRADED, "%s", why->sentence);
-	if (verdict->code == OCF_RUNNING_PROMOTED || verdict->code == OCF_DEGRADED_PROMOTED)
-		return verdict_done(OCF_DEGRADED_PROMOTED, "%s", why->sentence);
-	return *verdict;
-}
-
-/* What is wrong with parameters and variables is said when nothing else is, or when it is the cause. */
-static struct verdict settings_missed(const struct context *ctx, const struct verdict *verdict)
-{
-	_cleanup_free_ char *refused = NULL;
-	struct error why;
-	const char *missed = ctx->config.doubt ? ctx->config.doubt : ctx->contradiction;
-	bool well = verdict->code == OCF_SUCCESS || verdict->code == OCF_RUNNING_PROMOTED || ctx->shut_out;
-	if (!ctx->config.instance.interval_ms || !well || (!missed && (file_read(ctx->sysvars_file, 1024, &refused, &why) || !refused)))
-		return *verdict;
-	error_set(&why, OCF_ERR_GENERIC, "%s", missed ? missed : refused);
-	return credentials_missed(verdict, &why);
-}
-
-static struct verdict restart_missed(const struct context *ctx, const struct verdict *verdict)
-{
-	bool looks = ctx->config.instance.interval_ms && ctx->config.instance.clustered && verdict->code == OCF_SUCCESS;
-	const char *stale = looks ? parameter_stale(ctx) : NULL;
-	return stale ? verdict_done(OCF_DEGRADED, "the server has the old value of parameter %s: restart it on this node", stale)
-		     : *verdict;
-}
 
 /* A replica stays connected whatever its credentials become, until the night in which it has to connect anew: it asks the primary now. */
 static void credentials_retry(const struct context *ctx)
@@ -78,49 +38,6 @@ static void credentials_retry(const struct context *ctx)
 	if (ctx->config.credentials && file_age_ms(ctx->config.credentials, &edited_ms) && file_age_ms(ctx->published_file, &asked_ms) &&
 	    edited_ms < asked_ms)
 		store_remove(ctx->published_file);
-}
-
-static struct verdict login_missed(const struct context *ctx, const struct verdict *verdict)
-{
-	_cleanup_free_ char *denied = NULL;
-	if (!ctx->config.instance.interval_ms || verdict->code != OCF_SUCCESS || file_read(ctx->denied_file, 1024, &denied, NULL) ||
-	    !denied)
-		return *verdict;
-	return verdict_done(OCF_DEGRADED, "Access denied to new connections: correct [replication] in %.64s (%.300s)",
-			    ctx->config.credentials, denied);
-}
-
-/* All is well until the next election, which will not be held, or until an address is with a replica. `systole` finds that by itself. */
-static struct verdict notify_missed(const struct context *ctx, const struct verdict *verdict)
-{
-	struct error why;
-	bool well = verdict->code == OCF_SUCCESS || verdict->code == OCF_RUNNING_PROMOTED;
-	if (!ctx->config.instance.interval_ms || !well)
-		return *verdict;
-	if (config_check_notify(&ctx->config, &why) == 0 && (verdict->code != OCF_RUNNING_PROMOTED || colocation_check(ctx, &why) == 0))
-		return *verdict;
-	return credentials_missed(verdict, &why);
-}
-
-static bool room_is_scarce(const struct context *ctx, struct error *why)
-{
-	_cleanup_free_ char *binlogs = binlogs_directory(ctx);
-	return room_foresee(ctx->config.datadir, why) || (binlogs && room_foresee(binlogs, why));
-}
-
-/* A server whose disk is full waits, or ends, and says why in its log only. */
-static struct verdict room_missed(const struct context *ctx, const struct verdict *verdict)
-{
-	struct error why;
-	if (!ctx->config.instance.interval_ms)
-		return *verdict;
-	if (room_check(ctx->config.datadir, &why) == 0)
-		return *verdict->reason || !room_is_scarce(ctx, &why) ? *verdict : credentials_missed(verdict, &why);
-	if (*verdict->reason)
-		error_set(&why, OCF_ERR_GENERIC, "%.200s (%.500s)", why.sentence, verdict->reason);
-	struct verdict full = credentials_missed(verdict, &why);
-	snprintf(full.reason, sizeof(full.reason), "%.500s", why.sentence);
-	return full;
 }
 
 /* For the next monitor: whether this one saw the replica without its source. */
@@ -132,44 +49,6 @@ static void disconnected_note(struct context *ctx, const struct facts *facts)
 		store_remove(ctx->disconnected_file);
 	else if (disconnected && facts->disconnected_before == TRI_NO)
 		(void)store_write(ctx, ctx->disconnected_file, "", &ignored);
-}
-
-/* Of a copy that is under way; false: that is not known. */
-static bool copy_percent(struct context *ctx, uint64_t bytes, uint64_t *ret_percent)
-{
-	struct sql_rows rows = {0};
-	struct error ignored;
-	const char *text = NULL;
-	bool known = false;
-	if (bytes) {
-		*ret_percent = copy_counted(ctx) * 100 / bytes;
-		known = true;
-	} else if (ctx->sql && dialect_statement(ctx->dialect, STATEMENT_CLONE_PROGRESS) &&
-		   context_query(ctx, ctx->sql, STATEMENT_CLONE_PROGRESS, &rows, &ignored, NULL) == SQL_OK) {
-		text = rows.rows ? sql_value(&rows, 0, "percent") : NULL;
-		known = text && parse_u64(text, 0, UINT64_MAX, ret_percent);
-		sql_rows_clear(&rows);
-	}
-	/* How much there is, is an estimate. */
-	if (known && *ret_percent > 99)
-		*ret_percent = 99;
-	return known;
-}
-
-/* What the worker is about, for crm_mon; *word gets the percent in steps, for each change of it is written into the CIB. NULL: no word. */
-static char *provisioning(struct context *ctx, char **word)
-{
-	_cleanup_free_ char *text = NULL;
-	struct error ignored;
-	uint64_t bytes = 0, percent;
-	if (file_read(ctx->progress_file, 512, &text, &ignored) || !text)
-		return NULL;
-	const char *what = text;
-	/* The server remembers the last copy's progress when it is over. */
-	if (!parse_digits(&what, &bytes) || !str_starts(what, " copies from ") || !copy_percent(ctx, bytes, &percent))
-		return str_printf("provisioning:%s", what);
-	*word = str_printf("provisioning %llu%%", (unsigned long long)percent / 10 * 10);
-	return str_printf("provisioning %llu%%:%s", (unsigned long long)percent, what);
 }
 
 /* After a promotion's last notification Pacemaker begins the address and the monitors at once, and clients wait for the address. A monitor
@@ -214,16 +93,6 @@ static struct verdict monitor_unseen(struct context *ctx)
 	return verdict;
 }
 
-/* A primary that is alone may stay so for hours: its followers need it all the same. What is wrong with itself is said first. */
-static struct verdict monitor_followers(struct context *ctx, uint64_t epoch, struct verdict verdict)
-{
-	bool well = verdict.code == OCF_RUNNING_PROMOTED;
-	if (!well && verdict.code != OCF_DEGRADED_PROMOTED)
-		return verdict;
-	_cleanup_free_ char *sentence = followers_tend(ctx, epoch, well);
-	return well && sentence ? verdict_done(OCF_DEGRADED_PROMOTED, "%.500s", sentence) : verdict;
-}
-
 /* Only one node may be promoted, and it is not there. That people have given it up stands in the cluster property. */
 static void hear_of_giving_up(struct context *ctx, const struct facts *facts)
 {
@@ -233,15 +102,62 @@ static void hear_of_giving_up(struct context *ctx, const struct facts *facts)
 		log_warning("the cluster property that may give up what %s took alone: %s", facts->record.primary, err.sentence);
 }
 
-/* The controller that has the score's change and this result within milliseconds waits a whole second for its own writes. The pause is time
- * enough to hear of a disk that the server may have died of. */
-static struct verdict server_failed(struct context *ctx, struct facts *facts, const struct verdict *verdict)
+static struct verdict monitor_loop(struct context *ctx, struct facts *facts)
 {
-	disk_ask(ctx, false);
-	clock_pause_ms(60);
-	disk_look(ctx, facts);
-	struct verdict disk = decide_disk(facts, verdict->code);
-	return disk.step == STEP_NONE ? *verdict : verdict_done(verdict->code, "%.200s (%.300s)", disk.reason, verdict->reason);
+	ctx->moment_ms = clock_now_ms() + 300;
+	ctx->patience_ms = clock_now_ms() + 2000;
+	/* A probe. If Pacemaker was started again, the attributes have gone with it, and a primary without a
+	 * score would be demoted as soon as maintenance is over. */
+	if (!ctx->config.instance.interval_ms)
+		tell_anew(ctx);
+	credentials_retry(ctx);
+	unsigned int look = LOOK_SERVER | (ctx->config.instance.interval_ms ? LOOK_BINLOGS : 0u);
+	struct verdict verdict = run_loop(ctx, decide_monitor, look, facts);
+	sessions_tell(ctx);
+	return verdict;
+}
+
+/* word: in place of the state that the facts give; NULL: none. */
+static void monitor_publish(struct context *ctx, struct facts *facts, const struct verdict *verdict, const char *word)
+{
+	struct error err = {0};
+	/* Whoever takes over looks at what it says of itself. */
+	if (grey_hands_over(&ctx->config, facts) && facts->published != TRI_YES && publish_state(ctx, facts, &err) == 0)
+		facts->published = TRI_YES;
+	/* The score goes before the result does: then one transition moves the role, instead of a recovery in place. */
+	if (verdict->code != OCF_NOT_RUNNING || ctx->config.instance.interval_ms) {
+		publish_score(ctx, facts);
+		if (ctx->config.instance.clustered && facts->published != TRI_YES && publish_state(ctx, facts, &err))
+			log_warning("node attributes: %s", err.sentence);
+	}
+	if (facts_fill_needless(facts, verdict)) {
+		log_info("monitor: it was to be filled again, and nothing is wrong with what it holds: that is forgotten");
+		wish_forget(ctx, facts);
+	}
+	if (ctx->config.instance.interval_ms && facts->peers_known == TRI_YES && facts->local_role == ROLE_REPLICA && !facts_primary(facts))
+		score_mend(ctx);
+	if (ctx->config.instance.interval_ms) {
+		publish_property(ctx, facts);
+		publish_word(ctx, word ? word : state_word(facts, verdict));
+		/* A primary that has failed moves at once; its address for reads with the instance. */
+		if (verdict->code != OCF_FAILED_PROMOTED && verdict->code != OCF_NOT_RUNNING)
+			publish_reads(ctx, decide_reads(&ctx->config, facts));
+	}
+}
+
+static void monitor_tend(struct context *ctx, const struct facts *facts, const struct verdict *verdict)
+{
+	hear_of_giving_up(ctx, facts);
+	if (facts->replaced && facts_in_sync(facts, verdict))
+		store_remove(ctx->replaced_file);
+	disconnected_note(ctx, facts);
+	if (ctx->config.instance.interval_ms) {
+		connections_tend(ctx, facts);
+		gather_tend(ctx, facts); /* first: the pace takes the delay that it finds for the configured one */
+		pace_tend(ctx, facts);
+	}
+	if (facts->promotions_failed && facts_receives(facts))
+		store_remove(ctx->unpromoted_file);
 }
 
 struct verdict action_monitor(struct context *ctx)
@@ -252,72 +168,19 @@ struct verdict action_monitor(struct context *ctx)
 			return unseen;
 	}
 	struct facts facts = {0};
-	struct error err = {0}, missed = {0};
-	_cleanup_free_ char *progress = NULL, *word = NULL;
-	int rc = context_read_credentials(ctx, &missed);
-	ctx->moment_ms = clock_now_ms() + 300;
-	ctx->patience_ms = clock_now_ms() + 2000;
-	/* A probe. If Pacemaker was started again, the attributes have gone with it, and a primary without a
-	 * score would be demoted as soon as maintenance is over. */
-	if (!ctx->config.instance.interval_ms)
-		tell_anew(ctx);
-	credentials_retry(ctx);
-	unsigned int look = LOOK_SERVER | (ctx->config.instance.interval_ms ? LOOK_BINLOGS : 0u);
-	struct verdict verdict = run_loop(ctx, decide_monitor, look, &facts);
-	sessions_tell(ctx);
-	if (rc)
-		verdict = credentials_missed(&verdict, &missed);
-	else if (facts.server.state == SERVER_UNKNOWN && *ctx->last.sentence && !facts_disk_ill(&facts))
-		verdict = verdict_done(verdict.code, "%.300s: %.400s", verdict.reason, ctx->last.sentence);
-	/* Whoever takes over looks at what it says of itself. */
-	if (grey_hands_over(&ctx->config, &facts) && facts.published != TRI_YES && publish_state(ctx, &facts, &err) == 0)
-		facts.published = TRI_YES;
-	/* The score goes before the result does: then one transition moves the role, instead of a recovery in place. */
-	if (verdict.code != OCF_NOT_RUNNING || ctx->config.instance.interval_ms) {
-		publish_score(ctx, &facts);
-		if (ctx->config.instance.clustered && facts.published != TRI_YES && publish_state(ctx, &facts, &err))
-			log_warning("node attributes: %s", err.sentence);
-	}
-	if (facts.worker == TRI_YES)
-		progress = provisioning(ctx, &word);
-	if (facts_fill_needless(&facts, &verdict)) {
-		log_info("monitor: it was to be filled again, and nothing is wrong with what it holds: that is forgotten");
-		wish_forget(ctx, &facts);
-	}
-	if (ctx->config.instance.interval_ms && facts.peers_known == TRI_YES && facts.local_role == ROLE_REPLICA && !facts_primary(&facts))
-		score_mend(ctx);
-	if (ctx->config.instance.interval_ms) {
-		publish_property(ctx, &facts);
-		publish_word(ctx, word ? word : state_word(&facts, &verdict));
-		/* A primary that has failed moves at once; its address for reads with the instance. */
-		if (verdict.code != OCF_FAILED_PROMOTED && verdict.code != OCF_NOT_RUNNING)
-			publish_reads(ctx, decide_reads(&ctx->config, &facts));
-	}
-	hear_of_giving_up(ctx, &facts);
-	if (facts.replaced && facts_in_sync(&facts, &verdict))
-		store_remove(ctx->replaced_file);
-	disconnected_note(ctx, &facts);
-	if (ctx->config.instance.interval_ms) {
-		connections_tend(ctx, &facts);
-		gather_tend(ctx, &facts); /* first: the pace takes the delay that it finds for the configured one */
-		pace_tend(ctx, &facts);
-	}
-	if (facts.promotions_failed && facts_receives(&facts))
-		store_remove(ctx->unpromoted_file);
-	if (verdict.code == OCF_FAILED_PROMOTED || (verdict.code == OCF_NOT_RUNNING && *verdict.reason && !facts.killed_ms))
-		verdict = server_failed(ctx, &facts, &verdict);
-	if (progress)
-		verdict = verdict_done(verdict.code, "%.500s", progress);
-	if (ctx->config.instance.interval_ms && ctx->config.followers.count)
-		verdict = monitor_followers(ctx, facts.primary_epoch, verdict);
-	verdict = login_missed(ctx, &verdict);
-	verdict = settings_missed(ctx, &verdict);
-	verdict = restart_missed(ctx, &verdict);
-	if (!facts_disk_ill(&facts))
-		verdict = room_missed(ctx, &verdict);
+	struct warnings warnings = {0};
+	warnings_begin(ctx, &warnings);
+	const struct verdict found = monitor_loop(ctx, &facts);
+	_cleanup_free_ char *word = warnings_of_loop(ctx, &facts, &warnings);
+	const struct verdict so_far = decide_warning(&ctx->config, &facts, &warnings, found);
+	monitor_publish(ctx, &facts, &so_far, word);
+	monitor_tend(ctx, &facts, &so_far);
+	warnings_gather(ctx, &facts, &so_far, &warnings);
+	const struct verdict last = decide_warning(&ctx->config, &facts, &warnings, found);
 	if (ctx->config.instance.interval_ms)
-		explain(ctx, &facts, &verdict);
-	verdict = tell(ctx, facts.local_role, notify_missed(ctx, &verdict));
+		explain(ctx, &facts, &last);
+	const struct verdict told = tell(ctx, facts.local_role, last);
+	warnings_clear(&warnings);
 	facts_clear(&facts);
-	return verdict;
+	return told;
 }

@@ -280,7 +280,7 @@ int address_run(const char *name, char *const *env)
 			err = (struct error){0};
 	}
 	if (err.code != OCF_SUCCESS && err.code != OCF_NOT_RUNNING)
-		exit_reason_print(env, err.sentence);
+		exit_reason_print(env, err.sentence, err.remedy);
 	if (now.announce_fd >= 0)
 		close(now.announce_fd);
 	free(now.addresses.items);

@@ -7,6 +7,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -75,6 +76,7 @@ int colocation_check(const struct context *ctx, struct error *err)
 {
 	if (!ctx->loose_address)
 		return 0;
-	return error_set(err, OCF_ERR_CONFIGURED, "%s may be on a replica: pcs constraint colocation add %s with Promoted %s-clone",
-			 ctx->loose_address, ctx->loose_address, ctx->config.instance.resource);
+	return error_because(err, REASON_ADDRESS_NOT_COLOCATED, OCF_ERR_CONFIGURED,
+			     "%s may be on a replica: pcs constraint colocation add %s with Promoted %s-clone", ctx->loose_address,
+			     ctx->loose_address, ctx->config.instance.resource);
 }

@@ -209,6 +209,7 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 		peer->asked = TRI_YES;
 	} else {
 		peer->asked = TRI_NO;
+		peer->denied = tri_of(outcome == SQL_DENIED);
 		str_set(&peer->ask_error, err.sentence);
 	}
 	sql_close(sql);

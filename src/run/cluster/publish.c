@@ -103,6 +103,7 @@ void published_forget(const struct context *ctx)
 	(void)file_write(ctx->word_file, "?", 0600, &ignored);
 	(void)file_write(ctx->reads_file, "?", 0600, &ignored);
 	(void)file_write(ctx->trouble_file, "?", 0600, &ignored);
+	(void)file_write(ctx->reason_file, "?", 0600, &ignored);
 	(void)file_write(ctx->unfit_file, "?", 0600, &ignored);
 	(void)file_write(ctx->asides_file, "?", 0600, &ignored);
 }
@@ -140,12 +141,12 @@ static bool waits_for_primary(const struct facts *facts, const struct published 
 
 void publish_score(struct context *ctx, const struct facts *facts)
 {
-	char reason[256];
+	struct unfit unfit;
 	struct error err;
 	struct published p;
 	if (!ctx->config.instance.clustered)
 		return;
-	enum score score = decide_score(&ctx->config, facts, reason);
+	enum score score = decide_score(&ctx->config, facts, &unfit);
 	_cleanup_free_ char *text = score == SCORE_NONE ? str_dup("none") : str_printf("%d", (int)score);
 	published_read(ctx, &p);
 	if (!str_equal(p.score, text) && (score == SCORE_NONE || !waits_for_primary(facts, &p))) {
@@ -153,7 +154,7 @@ void publish_score(struct context *ctx, const struct facts *facts)
 			log_warning("promotion score: %s", err.sentence);
 		} else {
 			if (p.score && score == SCORE_NONE)
-				log_info("no promotion score: %s", reason);
+				log_info("no promotion score: %s", unfit.text);
 			published_write(ctx, p.when_ms, text, p.state);
 		}
 	}

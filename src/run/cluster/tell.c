@@ -7,6 +7,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/verdict.h"
 #include "io/files.h"
 #include "run/cluster/publish.h"
@@ -82,8 +83,8 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 	if (teller == TELLER_OTHER)
 		return well;
 	if (teller == TELLER_LOST && !degraded)
-		verdict = verdict_done(promoted ? OCF_DEGRADED_PROMOTED : OCF_DEGRADED,
-				       "Pacemaker no longer ran the more frequent monitor; it does again after this");
+		verdict = verdict_because(REASON_MONITOR_RESUMED, promoted ? OCF_DEGRADED_PROMOTED : OCF_DEGRADED,
+					  "Pacemaker no longer ran the more frequent monitor; it does again after this");
 	_cleanup_free_ char *cut = str_ndup(verdict.reason, strcspn(verdict.reason, "0123456789:")),
 			    *now = str_printf("%c%08x%s", promoted ? 'p' : 'u', ctx->config.checksum, cut);
 	if (file_read(ctx->said_file, 1024, &text, &ignored) == 0 && !str_empty(text) && !strncmp(text + 1, now, WHOSE) &&

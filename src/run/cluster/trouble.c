@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "core/election/decide_score.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/verdict.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -68,14 +69,19 @@ static char *asides_list(const struct context *ctx)
 
 void explain(struct context *ctx, const struct facts *facts, const struct verdict *verdict)
 {
-	char unfit[256] = "";
-	bool renew = facts->published != TRI_YES, well = verdict->code == OCF_SUCCESS || verdict->code == OCF_RUNNING_PROMOTED;
+	struct unfit unfit;
+	bool renew = facts->published != TRI_YES;
+	/* What is wrong with the cluster's configuration is not the node's, and `systole` finds it by itself. */
+	bool well = verdict_is_well(verdict) || verdict->id == REASON_NOTIFY_OFF || verdict->id == REASON_ADDRESS_NOT_COLOCATED;
 	if (!ctx->config.instance.clustered)
 		return;
-	if (decide_score(&ctx->config, facts, unfit) == SCORE_BARRED)
-		snprintf(unfit, sizeof(unfit), "%.255s", facts->switchover_refused);
+	if (decide_score(&ctx->config, facts, &unfit) == SCORE_BARRED)
+		snprintf(unfit.text, sizeof(unfit.text), "%.255s", facts->switchover_refused);
+	/* Before the sentences, so that nobody finds one without its id. */
+	_cleanup_free_ char *ids = str_printf("%s%s%s", well ? "" : reason_id(verdict->id), unfit.id ? "," : "", reason_id(unfit.id));
+	say(ctx, "reason", ctx->reason_file, ids, renew);
 	say(ctx, "trouble", ctx->trouble_file, well ? "" : verdict->reason, renew);
-	say(ctx, "unfit", ctx->unfit_file, unfit, renew);
+	say(ctx, "unfit", ctx->unfit_file, unfit.text, renew);
 	say(ctx, "note", ctx->note_file, proc_is_replaced(&ctx->server) ? RESTART_PENDING : "", renew);
 	_cleanup_free_ char *asides = asides_list(ctx);
 	say(ctx, "aside", ctx->asides_file, asides, renew);
@@ -100,4 +106,5 @@ void explain_no_more(struct context *ctx)
 	say(ctx, "trouble", ctx->trouble_file, "", false);
 	say(ctx, "unfit", ctx->unfit_file, "", false);
 	say(ctx, "note", ctx->note_file, "", false);
+	say(ctx, "reason", ctx->reason_file, "", false);
 }

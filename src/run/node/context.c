@@ -16,6 +16,7 @@
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -48,8 +49,9 @@ int context_read_credentials(struct context *ctx, struct error *err)
 		return error_wrap(err, "parameter credentials");
 	}
 	if (!text)
-		return error_set(err, OCF_ERR_ARGS, "credentials %s does not exist on this node: create it, readable for root only",
-				 ctx->config.credentials);
+		return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+				     "credentials %s does not exist on this node: create it, readable for root only",
+				     ctx->config.credentials);
 	int rc = credentials_parse(ctx->config.credentials, text, &ctx->credentials, err);
 	explicit_bzero(text, strlen(text));
 	const char *missing = NULL;
@@ -60,7 +62,8 @@ int context_read_credentials(struct context *ctx, struct error *err)
 	if (!missing)
 		return rc;
 	credentials_clear(&ctx->credentials);
-	return error_set(err, OCF_ERR_ARGS, "credentials %s has no %s are needed", ctx->config.credentials, missing);
+	return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "credentials %s has no %s are needed", ctx->config.credentials,
+			     missing);
 }
 
 /* What is over sooner needs no sentence. */
@@ -222,7 +225,7 @@ enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_fac
 				    .password = account->password,
 				    .tls_required = ctx->config.tls};
 	if (!target.user) {
-		error_set(err, OCF_ERR_ARGS, "no replication account is configured");
+		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "no replication account is configured");
 		return SQL_DENIED;
 	}
 	enum sql_outcome outcome = session_open(&target, deadline_ms, ret, err);
@@ -240,9 +243,9 @@ enum sql_outcome context_connect_follower(struct context *ctx, const struct foll
 				    .password = account->password,
 				    .tls_required = ctx->config.tls};
 	if (!target.user) {
-		error_set(err, OCF_ERR_ARGS,
-			  "credentials %s has no [followers] section: user= and password= of an account there are needed",
-			  ctx->config.credentials ? ctx->config.credentials : "");
+		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
+			      "credentials %s has no [followers] section: user= and password= of an account there are needed",
+			      ctx->config.credentials ? ctx->config.credentials : "");
 		return SQL_DENIED;
 	}
 	context_disconnect(ctx);

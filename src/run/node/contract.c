@@ -10,22 +10,19 @@
 /* Pacemaker up to 2.1.11 and 3.0.1 cuts a sentence after so many bytes. */
 #define SHOWN 128
 
-char *tell_in_short(const char *reason)
+char *tell_in_short(const char *reason, unsigned int remedy)
 {
-	/* How a sentence begins that says what to do. */
-	static const char *const remedies[] = {". To ", ". Find ", ". Give ", ". If ", ". Save ", ". Switch "};
-	const char *remedy = NULL;
-	for (size_t i = 0; i < ARRAY_LENGTH(remedies) && strlen(reason) > SHOWN; i++)
-		for (const char *at = strstr(reason, remedies[i]); at; at = strstr(at + 1, remedies[i]))
-			remedy = at > remedy ? at : remedy;
-	return remedy ? str_printf("%s (%.*s)", remedy + 2, (int)(remedy - reason), reason) : str_dup(reason);
+	size_t length = strlen(reason);
+	if (!remedy || length <= SHOWN)
+		return str_dup(reason);
+	return str_printf("%s (%.*s)", reason + length - remedy, (int)(length - remedy - strlen(". ")), reason);
 }
 
 /* The last such line on stderr is what crm_mon shows; there is exactly one, at the very end. */
-void exit_reason_print(char *const *env, const char *reason)
+void exit_reason_print(char *const *env, const char *reason, unsigned int remedy)
 {
 	const char *prefix = env_get(env, "OCF_EXIT_REASON_PREFIX");
-	_cleanup_free_ char *text = tell_in_short(reason);
+	_cleanup_free_ char *text = tell_in_short(reason, remedy);
 	str_plain(text, ' ');
 	if (*text)
 		fprintf(stderr, "%s%s\n", str_empty(prefix) ? "ocf-exit-reason:" : prefix, text);

@@ -6,6 +6,7 @@
 #include <sys/statvfs.h>
 
 #include "base/error.h"
+#include "core/facts/reason.h"
 
 int space_check(const char *dir, uint64_t bytes, const char *what, struct error *err)
 {
@@ -26,7 +27,7 @@ int room_check(const char *dir, struct error *err)
 	struct statvfs fs;
 	if (statvfs(dir, &fs) || (uint64_t)fs.f_bavail * fs.f_frsize >= ROOM_LEAST)
 		return 0;
-	return error_set(err, OCF_ERR_GENERIC, "the disk of %s is full: free some space", dir);
+	return error_because(err, REASON_DISK_FAULT, OCF_ERR_GENERIC, "the disk of %s is full: free some space", dir);
 }
 
 /* A large disk has room for days when it is nine tenths full. */
@@ -40,6 +41,7 @@ int room_foresee(const char *dir, struct error *err)
 	uint64_t free_bytes = (uint64_t)fs.f_bavail * fs.f_frsize, percent = (fs.f_blocks - fs.f_bavail) * 100 / fs.f_blocks;
 	if (percent < 90 || free_bytes >= ROOM_AMPLE)
 		return 0;
-	return error_set(err, OCF_ERR_GENERIC, "the disk of %s is %llu %% full: %llu MB are left. Free some space", dir,
-			 (unsigned long long)percent, (unsigned long long)(free_bytes >> 20));
+	return error_because(err, REASON_DISK_NEARLY_FULL, OCF_ERR_GENERIC,
+			     "the disk of %s is %llu %% full: %llu MB are left. Free some space", dir, (unsigned long long)percent,
+			     (unsigned long long)(free_bytes >> 20));
 }

@@ -79,6 +79,7 @@ static const struct {
     {OWN(property_file), STORE_BOOT, "property", "the record as it is in the cluster property"},
     {OWN(published_file), STORE_BOOT, "published", "score and state as published, and when"},
     {OWN(reads_file), STORE_BOOT, "reads", "whether this node may serve reads, as published"},
+    {OWN(reason_file), STORE_BOOT, "reason", "the ids of trouble and unfit, as published for `systole`"},
     {OWN(released_file), STORE_BOOT, "released", "the record under which commits wait for nobody"},
     {OWN(round_file), STORE_BOOT, "round", "the epoch of the election under way in which this node is the candidate"},
     {OWN(said_file), STORE_BOOT, "said", "the sentence that crm_mon shows of this node"},

@@ -174,6 +174,8 @@ static char *thread_error(const struct sql_rows *rows, const char *errno_column,
 	return number ? str_printf("error %llu: %s", (unsigned long long)number, text ? text : "") : NULL;
 }
 
+#define ACCESS_DENIED "1045"
+
 static enum thread_state thread_of(const char *value)
 {
 	if (!value)
@@ -231,6 +233,7 @@ static void observe_replication(struct context *ctx, struct server_facts *server
 		server->receiver = thread_of(sql_value(&rows, 0, d->receiver_running));
 		server->applier = thread_of(sql_value(&rows, 0, d->applier_running));
 		server->receiver_error = thread_error(&rows, d->receiver_errno, d->receiver_error);
+		server->receiver_denied = tri_of(str_equal(sql_value(&rows, 0, d->receiver_errno), ACCESS_DENIED));
 		server->applier_error = thread_error(&rows, d->applier_errno, d->applier_error);
 		_cleanup_free_ char *filter = filter_of(&rows);
 		if (filter)

@@ -10,6 +10,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/config/options.h"
+#include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -50,7 +51,8 @@ int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err)
 	if (datadir_is_as_noted(ctx, err) || store_make(ctx, STORE_BOOT, err))
 		return -1;
 	if (proc_lock(path, &lock, err))
-		return error_wrap(err, "another server or another resource uses %s", ctx->config.datadir);
+		return error_because(err, REASON_DATADIR_IN_USE, err->code, "another server or another resource uses %s: %s",
+				     ctx->config.datadir, err->sentence);
 	/* Whoever has started it: it has not asked for our lock. */
 	if (proc_find_server(ctx->config.datadir, &server, err) == 0 && server.pid == 0) {
 		*ret_lock = lock;

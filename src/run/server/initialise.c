@@ -10,6 +10,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
+#include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -42,8 +43,9 @@ static char *schema_find(const struct context *ctx)
 
 static int whose(const char *marker, const char *what, const char *cut_short, struct error *err)
 {
-	return error_set(err, OCF_ERR_INSTALLED, "rm %s if %s was restored from a backup; else empty the directory: %s was cut short there",
-			 marker, what, cut_short);
+	return error_because(err, REASON_DATADIR_REPLACED, OCF_ERR_INSTALLED,
+			     "rm %s if %s was restored from a backup; else empty the directory: %s was cut short there", marker, what,
+			     cut_short);
 }
 
 int datadir_judge(const struct context *ctx, struct error *err)

@@ -9,6 +9,7 @@
 #include "core/config/credentials.h"
 #include "core/config/options.h"
 #include "core/config/options_check.h"
+#include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
@@ -22,12 +23,14 @@ int supervisor_foresee(struct context *ctx, struct error *err)
 	if (context_find_server(ctx, err))
 		return -1;
 	if (ctx->stranger)
-		return error_set(err, OCF_ERR_ARGS, "the server on this node was not started by this resource: %s", ctx->stranger);
+		return error_because(err, REASON_FOREIGN_SERVER, OCF_ERR_ARGS,
+				     "the server on this node was not started by this resource: %s", ctx->stranger);
 	bool enabled;
 	_cleanup_free_ char *service = units_remedy("", &ctx->config, &enabled);
 	/* With another data directory it is only the port that they may both want: `systole check` says that. */
 	return enabled && str_equal(ctx->config.datadir, "/var/lib/mysql")
-		   ? error_set(err, OCF_ERR_ARGS, "%s: the system would start the server at the next boot, too", service)
+		   ? error_because(err, REASON_FOREIGN_SERVER, OCF_ERR_ARGS, "%s: the system would start the server at the next boot, too",
+				   service)
 		   : 0;
 }
 
@@ -64,7 +67,8 @@ static int program_foresee(struct context *ctx, const struct user_options *optio
 	if (rc || status == 0)
 		return rc;
 	_cleanup_free_ char *cause = text_cause(errors), *origin = origin_of_cause(&ctx->config, options, cause);
-	return error_set(err, OCF_ERR_ARGS, "%.300s: correct %s", cause ? cause : "the server refuses its options", origin);
+	return error_because(err, REASON_OPTION_CONFLICT, OCF_ERR_ARGS, "%.300s: correct %s",
+			     cause ? cause : "the server refuses its options", origin);
 }
 
 /* The server takes such a file for one line, and starts without a word and without its options. */
@@ -74,15 +78,17 @@ static int line_ends_foresee(const char *path, struct error *err)
 	(void)file_read(path, 1 << 20, &text, NULL);
 	if (!text || !strchr(text, '\r') || strchr(text, '\n'))
 		return 0;
-	return error_set(err, OCF_ERR_ARGS, "the lines of %s end with CR alone, and the server reads none of them: save it with LF", path);
+	return error_because(err, REASON_OPTION_CONFLICT, OCF_ERR_ARGS,
+			     "the lines of %s end with CR alone, and the server reads none of them: save it with LF", path);
 }
 
 static int options_foresee(struct context *ctx, struct error *err)
 {
 	struct user_options options = {0};
 	if (ctx->config.additional_parameters && strpbrk(ctx->config.additional_parameters, "\"'"))
-		return error_set(err, OCF_ERR_ARGS, "parameter additional_parameters: quotes do not hold words together there: use %s",
-				 ctx->config.config);
+		return error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_ARGS,
+				     "parameter additional_parameters: quotes do not hold words together there: use %s",
+				     ctx->config.config);
 	if (line_ends_foresee(ctx->config.config, err) || server_options(ctx, &options, err))
 		return -1;
 	int rc = program_foresee(ctx, &options, err) || options_foresee_parameters(&ctx->config, &options, err) ||

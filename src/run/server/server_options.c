@@ -9,6 +9,7 @@
 #include "core/config/config.h"
 #include "core/config/options.h"
 #include "core/config/options_check.h"
+#include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
@@ -33,8 +34,8 @@ int server_options(struct context *ctx, struct user_options *ret, struct error *
 		*gives_up = '\0';
 	_cleanup_free_ char *cause = status ? text_cause(errors) : NULL;
 	if (status != 0)
-		return error_set(err, OCF_ERR_ARGS, "parameter config: %.300s: the server cannot read %s", cause ? cause : "no message",
-				 ctx->config.config);
+		return error_because(err, REASON_OPTION_CONFLICT, OCF_ERR_ARGS, "parameter config: %.300s: the server cannot read %s",
+				     cause ? cause : "no message", ctx->config.config);
 	_cleanup_free_ char *said = option_file_of(out ? out : "");
 	str_set(&ctx->options_said, said);
 	_cleanup_free_ char *all =
@@ -68,9 +69,9 @@ static int persisted_check(struct context *ctx, struct error *err)
 	const char *name = text ? option_persisted(text) : NULL;
 	if (!name)
 		return 0;
-	return error_set(err, OCF_ERR_ARGS,
-			 "%s holds %s, which the resource agent manages. To remove it: start the server by hand, RESET PERSIST %s, stop it",
-			 path, name, name);
+	_cleanup_free_ char *remedy = str_printf("To remove it: start the server by hand, RESET PERSIST %s, stop it", name);
+	error_because(err, REASON_PERSISTED_VARIABLE, OCF_ERR_ARGS, "%s holds %s, which the resource agent manages", path, name);
+	return error_remedy(err, remedy);
 }
 
 static int paths_check(const struct context *ctx, uid_t uid, struct error *err)
@@ -78,28 +79,30 @@ static int paths_check(const struct context *ctx, uid_t uid, struct error *err)
 	uid_t owner;
 	gid_t group;
 	if (path_exists(ctx->config.binary) != PRESENCE_YES)
-		return error_set(err, OCF_ERR_INSTALLED, "parameter binary: %s is not there: install the server, or name its program",
-				 ctx->config.binary);
+		return error_because(err, REASON_NOT_INSTALLED, OCF_ERR_INSTALLED,
+				     "parameter binary: %s is not there: install the server, or name its program", ctx->config.binary);
 	if (path_exists(ctx->config.config) != PRESENCE_YES)
-		return error_set(err, OCF_ERR_INSTALLED, "parameter config: %s is not there: create it, or name the server's option file",
-				 ctx->config.config);
+		return error_because(err, REASON_NOT_INSTALLED, OCF_ERR_INSTALLED,
+				     "parameter config: %s is not there: create it, or name the server's option file", ctx->config.config);
 	_cleanup_free_ char *options = NULL;
 	if (file_read(ctx->config.config, 1024 * 1024, &options, err)) {
 		err->code = OCF_ERR_ARGS; /* a directory: the server takes it for an empty file */
 		return error_wrap(err, "parameter config");
 	}
 	if (dir_is_empty(ctx->config.log) != PRESENCE_UNKNOWN)
-		return error_set(err, OCF_ERR_ARGS, "parameter log: %s is a directory: name a file in it", ctx->config.log);
+		return error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_ARGS, "parameter log: %s is a directory: name a file in it",
+				     ctx->config.log);
 	if (path_exists(ctx->config.datadir) != PRESENCE_YES)
-		return error_set(err, OCF_ERR_INSTALLED, "parameter datadir: %s is not there: create it, or mount its disk",
-				 ctx->config.datadir);
+		return error_because(err, REASON_NOT_INSTALLED, OCF_ERR_INSTALLED,
+				     "parameter datadir: %s is not there: create it, or mount its disk", ctx->config.datadir);
 	if (path_owner(ctx->config.datadir, &owner, &group, err))
 		return -1;
 	if (dir_is_empty(ctx->config.datadir) == PRESENCE_UNKNOWN)
-		return error_set(err, OCF_ERR_ARGS, "parameter datadir: %s is not a directory that can be read", ctx->config.datadir);
+		return error_because(err, REASON_NOT_INSTALLED, OCF_ERR_ARGS, "parameter datadir: %s is not a directory that can be read",
+				     ctx->config.datadir);
 	if (owner != uid && !(owner == 0 && dir_is_empty(ctx->config.datadir) == PRESENCE_YES))
-		return error_set(
-		    err, OCF_ERR_PERM,
+		return error_because(
+		    err, REASON_DATADIR_OWNER, OCF_ERR_PERM,
 		    "parameter datadir: %s belongs to user id %u and not to %s: chown -R %s: %s, or correct the parameter user",
 		    ctx->config.datadir, (unsigned int)owner, ctx->config.user, ctx->config.user, ctx->config.datadir);
 	return 0;

@@ -1,0 +1,44 @@
+/* decide_warning.h - the monitor's last word: which of all that is wrong an administrator is told. Pure. */
+#ifndef SYSTOLE_CORE_ACTION_DECIDE_WARNING_H
+#define SYSTOLE_CORE_ACTION_DECIDE_WARNING_H
+
+#include <stdbool.h>
+
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+
+/* What a monitor has found beside the facts. */
+enum warning {
+	/* These replace or extend what is said. */
+	WARNING_CREDENTIALS, /* the file cannot be used */
+	WARNING_UNSEEN,	     /* why the last look at the server has failed */
+	WARNING_PROGRESS,    /* of a copy */
+	WARNING_SHUT_OUT,    /* no other node can connect */
+	WARNING_FULL,	     /* the data directory's disk */
+	/* Of these the first is said, when nothing else is wrong. */
+	WARNING_FOLLOWER,
+	WARNING_LOGIN, /* what the primary has said to this node's password */
+	WARNING_PARAMETER,
+	WARNING_VARIABLE, /* set against the laws */
+	WARNING_SYSVARS,
+	WARNING_RESTART, /* the name of a parameter that the server has not taken yet */
+	WARNING_ROOM,
+	WARNING_NOTIFY,
+	WARNING_COLOCATION,
+	WARNING_COUNT
+};
+
+struct warnings {
+	char *of[WARNING_COUNT]; /* owned; NULL: not found */
+};
+
+const char *warning_name(enum warning warning);
+void warnings_clear(struct warnings *warnings);
+/* It has failed by itself: its disk may be the cause. */
+bool server_has_failed(const struct facts *facts, const struct verdict *verdict);
+/* verdict: of decide_monitor(). A warning never makes a failure, and never hides one. */
+struct verdict decide_warning(const struct config *config, const struct facts *facts, const struct warnings *warnings,
+			      struct verdict verdict);
+
+#endif

@@ -1,0 +1,17 @@
+/* warnings.h - gathers what decide_warning() chooses from. It asks no other node. */
+#ifndef SYSTOLE_RUN_ACTION_WARNINGS_H
+#define SYSTOLE_RUN_ACTION_WARNINGS_H
+
+#include "core/action/decide_warning.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "run/node/context.h"
+
+/* Before the loop: reads the credentials. */
+void warnings_begin(struct context *ctx, struct warnings *warnings);
+/* After it, and before anything is published. Returns the node's state while it is filled, or NULL; the caller frees. */
+char *warnings_of_loop(struct context *ctx, const struct facts *facts, struct warnings *warnings);
+/* The rest, which has time until the score is published. verdict: what is to be said so far. */
+void warnings_gather(struct context *ctx, struct facts *facts, const struct verdict *verdict, struct warnings *warnings);
+
+#endif

@@ -1,0 +1,128 @@
+#include "run/action/warnings.h"
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/action/decide_warning.h"
+#include "core/config/config.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+#include "core/health/decide_grey.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/sql.h"
+#include "run/binlog/binlogs.h"
+#include "run/cluster/instances.h"
+#include "run/node/context.h"
+#include "run/node/parameters.h"
+#include "run/node/room.h"
+#include "run/node/store.h"
+#include "run/provision/files.h"
+#include "run/replication/followers.h"
+#include "run/server/datadir.h"
+#include "run/server/disk.h"
+
+/* Of a copy that is under way; false: that is not known. */
+static bool copy_percent(struct context *ctx, uint64_t bytes, uint64_t *ret_percent)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	const char *text = NULL;
+	bool known = false;
+	if (bytes) {
+		*ret_percent = copy_counted(ctx) * 100 / bytes;
+		known = true;
+	} else if (ctx->sql && dialect_statement(ctx->dialect, STATEMENT_CLONE_PROGRESS) && filling_says(ctx, FILLING_CLONED) &&
+		   context_query(ctx, ctx->sql, STATEMENT_CLONE_PROGRESS, &rows, &ignored, NULL) == SQL_OK) {
+		text = rows.rows ? sql_value(&rows, 0, "percent") : NULL;
+		known = text && parse_u64(text, 0, UINT64_MAX, ret_percent);
+		sql_rows_clear(&rows);
+	}
+	/* How much there is, is an estimate. */
+	if (known && *ret_percent > 99)
+		*ret_percent = 99;
+	return known;
+}
+
+/* What the worker is about, for crm_mon; *word gets the percent in steps, for each change of it is written into the CIB. NULL: no word. */
+static char *provisioning(struct context *ctx, char **word)
+{
+	_cleanup_free_ char *text = NULL;
+	struct error ignored;
+	uint64_t bytes = 0, percent;
+	if (file_read(ctx->progress_file, 512, &text, &ignored) || !text)
+		return NULL;
+	const char *what = text;
+	/* The server remembers the last copy's progress when it is over. */
+	if (!parse_digits(&what, &bytes) || !copy_percent(ctx, bytes, &percent))
+		return str_printf("provisioning:%s", what);
+	*word = str_printf("provisioning %llu%%", (unsigned long long)percent / 10 * 10);
+	return str_printf("provisioning %llu%%:%s", (unsigned long long)percent, what);
+}
+
+void warnings_begin(struct context *ctx, struct warnings *warnings)
+{
+	struct error why = {0};
+	if (context_read_credentials(ctx, &why))
+		warnings->of[WARNING_CREDENTIALS] = str_dup(why.sentence);
+}
+
+char *warnings_of_loop(struct context *ctx, const struct facts *facts, struct warnings *warnings)
+{
+	char *word = NULL;
+	if (*ctx->last.sentence)
+		warnings->of[WARNING_UNSEEN] = str_dup(ctx->last.sentence);
+	if (facts->worker == TRI_YES)
+		warnings->of[WARNING_PROGRESS] = provisioning(ctx, &word);
+	return word;
+}
+
+static bool room_is_scarce(const struct context *ctx, struct error *why)
+{
+	_cleanup_free_ char *binlogs = binlogs_directory(ctx);
+	return room_foresee(ctx->config.datadir, why) || (binlogs && room_foresee(binlogs, why));
+}
+
+static void room_gather(const struct context *ctx, bool well, struct warnings *warnings)
+{
+	struct error why;
+	if (room_check(ctx->config.datadir, &why))
+		warnings->of[WARNING_FULL] = str_dup(why.sentence);
+	else if (well && room_is_scarce(ctx, &why))
+		warnings->of[WARNING_ROOM] = str_dup(why.sentence);
+}
+
+static void settings_gather(const struct context *ctx, const struct verdict *verdict, struct warnings *warnings)
+{
+	struct error why;
+	warnings->of[WARNING_PARAMETER] = str_dup(ctx->config.doubt);
+	warnings->of[ctx->shut_out ? WARNING_SHUT_OUT : WARNING_VARIABLE] = str_dup(ctx->contradiction);
+	warnings->of[WARNING_SYSVARS] = store_read(ctx->sysvars_file, 1024);
+	warnings->of[WARNING_LOGIN] = store_read(ctx->denied_file, 1024);
+	if (ctx->config.instance.clustered && verdict->code == OCF_SUCCESS)
+		warnings->of[WARNING_RESTART] = str_dup(parameter_stale(ctx));
+	if (config_check_notify(&ctx->config, &why))
+		warnings->of[WARNING_NOTIFY] = str_dup(why.sentence);
+	if (colocation_check(ctx, &why))
+		warnings->of[WARNING_COLOCATION] = str_dup(why.sentence);
+}
+
+void warnings_gather(struct context *ctx, struct facts *facts, const struct verdict *verdict, struct warnings *warnings)
+{
+	/* The controller that has the score's change and this result within milliseconds waits a whole second for its own writes. The
+	 * pause is time enough to hear of a disk that the server may have died of. */
+	if (server_has_failed(facts, verdict)) {
+		disk_ask(ctx, false);
+		clock_pause_ms(60);
+		disk_look(ctx, facts);
+	}
+	if (!ctx->config.instance.interval_ms)
+		return;
+	/* A primary that is alone may stay so for hours: its followers need it all the same. */
+	if (verdict->code == OCF_RUNNING_PROMOTED || verdict->code == OCF_DEGRADED_PROMOTED)
+		warnings->of[WARNING_FOLLOWER] = followers_tend(ctx, facts->primary_epoch, verdict_is_well(verdict));
+	settings_gather(ctx, verdict, warnings);
+	if (!facts_disk_ill(facts))
+		room_gather(ctx, verdict_is_well(verdict), warnings);
+}
