@@ -126,7 +126,7 @@ def logs_rotated(lab):
         before = servers(lab)
         everywhere(lab, "logrotate --force /etc/logrotate.conf; test -e /var/log/mysql/error.log.1")
         for node in lab.nodes:
-            check("/var/log/mysql/error.log\n" in typed(node, "readlink /proc/$(pidof mariadbd)/fd/2"), "the server writes to the old log")
+            check("/var/log/mysql/error.log\n" in typed(node, "readlink /proc/$(pidof mysqld)/fd/2"), "the server writes to the old log")
     lab.wait_in_sync()          # no FLUSH has a GTID
     check(servers(lab) == before, "a server was restarted")
     return trial.note

@@ -11,7 +11,15 @@ from labkit import power                                                # noqa: 
 from labkit.faults import FAULTS                                        # noqa: E402
 from labkit.lab import SETTINGS, all_labs, prepare, require_root        # noqa: E402
 from labkit.install import install                                      # noqa: E402
+from labkit.machines import Machines                                    # noqa: E402
 from labkit.shell import say                                            # noqa: E402
+
+
+def lab_named(name: str) -> Lab:
+    try:
+        return Machines(name) if "cgroups" in Lab(name).facts else Lab(name)
+    except LabError:        # it is not up
+        return Lab(name)
 
 
 def do_install(options):
@@ -37,11 +45,11 @@ def do_up(options):
 def do_down(options):
     require_root()
     for name in all_labs() if options.all else [options.name]:
-        Lab(name).down()
+        lab_named(name).down()
 
 
 def do_enter(options):
-    lab = Lab(options.name)
+    lab = lab_named(options.name)
     command = options.command or ["bash"]
     if options.node == "client":
         line = lab.network.client_command(command)
@@ -56,7 +64,7 @@ def do_status(options):
     if not names:
         print("no lab is up")
     for name in names:
-        show(Lab(name))
+        show(lab_named(name))
 
 
 def show(lab):
@@ -79,7 +87,7 @@ def do_resource(options):
     params = dict(setting.split("=", 1) for setting in options.parameter if "=" in setting)
     if len(params) != len(options.parameter):
         raise LabError("parameters of the resource are given as name=value")
-    Lab(options.name).resource(stateful=options.stateful, **params)
+    lab_named(options.name).resource(stateful=options.stateful, **params)
 
 
 def do_fault(options):
@@ -90,23 +98,23 @@ def do_fault(options):
         return
     if not options.node:
         raise LabError(f"`lab fault {options.fault}` needs a node")
-    Lab(options.name).fault(options.fault, options.node, *options.argument)
+    lab_named(options.name).fault(options.fault, options.node, *options.argument)
 
 
 def do_on(options):
-    Lab(options.name).node(options.node).power_on()
+    lab_named(options.name).node(options.node).power_on()
 
 
 def do_off(options):
-    Lab(options.name).node(options.node).power_off()
+    lab_named(options.name).node(options.node).power_off()
 
 
 def do_set(options):
-    Lab(options.name).set(options.setting, options.value)
+    lab_named(options.name).set(options.setting, options.value)
 
 
 def do_logs(options):
-    lab = Lab(options.name)
+    lab = lab_named(options.name)
     if options.directory:
         print(lab.collect_logs(options.directory))
         return
