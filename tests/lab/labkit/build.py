@@ -72,8 +72,8 @@ def git(*arguments):
 
 
 def released():
-    """The commit whose users upgrade to this one."""
-    return read_text(RELEASED).strip()
+    """The commits whose users upgrade to this one, the oldest first."""
+    return read_text(RELEASED).split()
 
 
 def sources_of(commit):
