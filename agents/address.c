@@ -1,4 +1,4 @@
-/* address.c - the resource agent ocf:systole:address. One action a process; everything is in src/run/address.c. */
+/* address.c - the resource agent ocf:systole:address. One action a process; everything is in src/run/address/address.c. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* mysql.c - the resource agent ocf:systole:mysql. One action a process; everything is in src/run/actions.c. */
+/* mysql.c - the resource agent ocf:systole:mysql. One action a process; everything is in src/run/action/actions.c. */
 #include <nss.h>
 #include <stdio.h>
 #include <stdlib.h>

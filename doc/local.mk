@@ -27,6 +27,7 @@ EXTRA_DIST += \
 	doc/provisioning.md \
 	doc/second-site.md \
 	doc/server-options.md \
+	doc/source-map.md \
 	doc/status.md \
 	doc/switchover.md \
 	doc/systems.md \

@@ -12,7 +12,7 @@ void count_write(const char *path, uint64_t count);
 /* Waits as long as `count` bytes since then are too many; rate: MiB/s, 0 for as fast as it goes. */
 void rate_keep(uint64_t rate, uint64_t count, uint64_t since_ms);
 
-/* archive.c: the data of a backup between two programs; see core/backup.h. */
+/* archive.c: the data of a backup between two programs; see core/backup/backup.h. */
 int pack(char **args);
 int unpack(char **args);
 

@@ -33,7 +33,7 @@ struct param {
 	const char *shortdesc;
 	const char *longdesc;
 };
-/* Checks the value and stores it in the field, but for PARAM_SYSVARS, PARAM_HOSTS and PARAM_HOST, whose text core/config.c reads. 0, or -1 with
+/* Checks the value and stores it in the field, but for PARAM_SYSVARS, PARAM_HOSTS and PARAM_HOST, whose text core/config/config.c reads. 0, or -1 with
  * the parameter, the value and what would be right. */
 int param_parse(const struct param *param, const char *value, void *field, struct error *err);
 int param_error(const struct param *param, const char *value, const char *wanted, struct error *err);

@@ -105,7 +105,7 @@ enum statement {
 	STATEMENT_SLOW_COMMITS,	  /* {delay}: each group waits that many microseconds */
 	STATEMENT_APPLYING,	  /* one row: applying, appliers that have a transaction; NULL where that is not seen, or of no use */
 	STATEMENT_SWAP_GROUP_WAIT, /* {delay}, if it is {value} now */
-	/* The gate, see run/gate.c; NULL where nothing ends that wait early. */
+	/* The gate, see run/traffic/gate.c; NULL where nothing ends that wait early. */
 	STATEMENT_GATE_SESSION,
 	STATEMENT_WAITS_CUT, /* one row: waits, how many were ended so; none when another session works the gate */
 	STATEMENT_GATE_POST,

@@ -92,7 +92,7 @@ struct context {
 	struct error last;   /* why the last step or look failed */
 };
 
-/* With the parameters as they are given; what runs may have others, see run/parameters.h. */
+/* With the parameters as they are given; what runs may have others, see run/node/parameters.h. */
 int context_open(struct context *ctx, char *const *env, struct error *err);
 /* kept, refused: see config_load_over(). */
 int context_open_over(struct context *ctx, char *const *env, char *const *kept, const char *refused, struct error *err);

@@ -1,5 +1,5 @@
 /* give_up.h - a primary that took writes alone is destroyed. One change of the cluster property gives those up: it is there or not, whatever becomes of
- * this command, and every node that waits for that primary reads it (property_keep, run/publish.c). Then they elect by the usual rules. */
+ * this command, and every node that waits for that primary reads it (property_keep, run/cluster/publish.c). Then they elect by the usual rules. */
 #ifndef SYSTOLE_CLI_COMMANDS_GIVE_UP_H
 #define SYSTOLE_CLI_COMMANDS_GIVE_UP_H
 
