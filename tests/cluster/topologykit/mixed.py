@@ -1,7 +1,6 @@
 """What a cluster that has grown looks like: names in mixed case and with dots, IPv6 between the nodes, one that the database is banned from, one
 with Pacemaker Remote, and a second database beside the first."""
 import os
-import sys
 import time
 import xml.etree.ElementTree as ElementTree
 
@@ -9,12 +8,9 @@ from suite import Trial, check, wait_in_sync
 from commandkit.ask import systole
 from durabilitykit.look import DATADIR, record, wait_for_mode
 from labkit import resources
-from labkit.paths import PROJECT
+from labkit.machine import Machine
 from labkit.shell import run, write_text
 from topologykit import instances
-
-sys.path.append(PROJECT + "/tests/packages")
-from machine import Machine     # noqa: E402
 
 NAMES = ("Alpha", "beta.Example.ORG", "gamma-3", "Delta4.example.org", "remote-5")
 NODES, BANNED, REMOTE = NAMES[:3], NAMES[3], NAMES[4]
