@@ -180,7 +180,10 @@ char *store_resources(enum store_lifetime lifetime)
 
 int store_make(const struct context *ctx, enum store_lifetime lifetime, struct error *err)
 {
-	return lifetime == STORE_WITH_DATA ? 0 : dir_make(directory_at(ctx, lifetime), directories[lifetime].mode, 0, 0, err);
+	const char *directory = directory_at(ctx, lifetime);
+	if (lifetime == STORE_WITH_DATA || path_exists(directory) == PRESENCE_YES)
+		return 0;
+	return dir_make(directory, directories[lifetime].mode, 0, 0, err);
 }
 
 static enum store_lifetime lifetime_of(const struct context *ctx, const char *path)
