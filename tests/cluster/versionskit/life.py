@@ -1,4 +1,5 @@
 """First start, crashes, switchover, throttling, rebuild and TLS."""
+import json
 import time
 
 from suite import Trial, check
@@ -111,6 +112,26 @@ def rebuilt(lab):
     return trial.note
 
 
+def rebuilt_by_hand(lab):
+    primary = wait_whole(lab)
+    name, wanted = others(lab, primary)[0], "errant-transactions"
+
+    def reasons():
+        return {row["node"]: row["reason"] for row in json.loads(systole(lab, primary, "status", "--json")[1])["nodes"] if row["reason"]}
+    set_parameter(lab, "provision", "manual")
+    schema = diverge_at_once(lab, name)
+    says(lab, primary, f"systole rebuild {name}")
+    check(reasons() == {name: wanted}, f"the ids: {reasons()}")
+    findings = json.loads(systole(lab, primary, "check", "--json")[1])["findings"]
+    check(("problem", wanted) in [(row["result"], row["reason"]) for row in findings], f"the findings: {findings}")
+    check(f'node="{name}",reason="{wanted}",severity="problem"}} 1' in systole(lab, primary, "metrics")[1], "the metrics lack the id")
+    code, text = systole(lab, primary, "rebuild", name, "--yes")
+    check(code == 0, text)
+    wait_refilled(lab, name, schema)
+    lab.wait_until(lambda: not reasons() or str(reasons()), 30, "the id to go")
+    set_parameter(lab, "provision", "auto")
+
+
 def older_account(lab):
     """Earlier versions have not given it what a dump needs."""
     primary = wait_whole(lab)
@@ -142,5 +163,6 @@ def tests(server, old_kernel):
             *([("a kernel that holds no connections is named, and the hold can be switched off", hold_refused)] if old_kernel else []),
             *([("throttled commits go on", throttled)] if server.startswith("mysql") else []),
             ("rebuild of a diverged replica", rebuilt),
+            ("rebuild by hand, of a replica whose reason has an id for scripts", rebuilt_by_hand),
             *([("an account that may not dump is named while the node has its data", older_account)] if server == "mysql57" else []),
             *([("tls=true takes a certificate that names no node", encrypted)] if server.startswith("mariadb") else [])]
