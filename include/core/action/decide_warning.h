@@ -31,6 +31,7 @@ enum warning {
 
 struct warnings {
 	char *of[WARNING_COUNT]; /* owned; NULL: not found */
+	unsigned int remedy[WARNING_COUNT]; /* as in struct error */
 };
 
 const char *warning_name(enum warning warning);

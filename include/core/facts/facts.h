@@ -223,6 +223,7 @@ struct facts {
 	enum tri crowded;	/* and its disk is nearly full */
 	uint64_t copies_failed; /* one after the other */
 	char *copy_error;	/* the last one's */
+	uint64_t copy_remedy;	/* of that, as in struct error */
 	uint64_t replaced;	/* how often its data was given up since it was in sync */
 	enum tri copy_due;	/* so long ago that it may be tried again */
 	enum tri fill_asked;	/* an operator asks for a copy */

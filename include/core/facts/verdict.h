@@ -116,6 +116,8 @@ struct verdict verdict_done(enum ocf_code code, const char *fmt, ...) __attribut
 struct verdict verdict_because(enum reason id, enum ocf_code code, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* With one more sentence, which says what to do. */
 struct verdict verdict_remedy(struct verdict verdict, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Its reason ends with the sentence of an error: unless that was cut, it has the same remedy. */
+struct verdict verdict_quoting(struct verdict verdict, const char *sentence, uint64_t remedy);
 struct verdict verdict_of_error(const struct error *err);
 struct verdict verdict_as(enum ocf_code code, struct verdict verdict);
 bool verdict_is_well(const struct verdict *verdict);

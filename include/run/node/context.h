@@ -40,7 +40,7 @@ struct context {
 	    *published_file, *reads_file, *released_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file,
 	    *silent_file, *slowed_file, *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file,
 	    *waiting_file, *word_file, *worker_marker;
-	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file, *reason_file;
+	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file, *reason_file, *remedy_file;
 	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file, *backup_count_file, *backup_notes_dir;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */

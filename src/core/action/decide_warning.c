@@ -65,7 +65,7 @@ static struct verdict warn(const struct config *config, const struct warnings *w
 				       config->credentials, text);
 	if (warning == WARNING_RESTART)
 		return verdict_because(id, code, "the server has the old value of parameter %s: restart it on this node", text);
-	return verdict_because(id, code, "%s", text);
+	return verdict_quoting(verdict_because(id, code, "%s", text), text, warnings->remedy[warning]);
 }
 
 static struct verdict caused_by_disk(const char *cause, const struct verdict *verdict)

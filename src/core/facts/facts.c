@@ -149,6 +149,7 @@ static const struct fact_row own_rows[] = {
     {"aside", FACT_NAMES, OWN(aside), tri_names},
     {"crowded", FACT_NAMES, OWN(crowded), tri_names},
     {"copies_failed", FACT_NUMBER, OWN(copies_failed), NULL},
+    {"copy_remedy", FACT_NUMBER, OWN(copy_remedy), NULL},
     {"copy_error", FACT_TEXT, OWN(copy_error), NULL},
     {"replaced", FACT_NUMBER, OWN(replaced), NULL},
     {"copy_due", FACT_NAMES, OWN(copy_due), tri_names},

@@ -358,7 +358,8 @@ static void item_add(struct strbuf *out, const char *bullet, const char *text)
 	size_t column = strlen(bullet);
 	strbuf_add(out, bullet);
 	for (size_t length; *text; text += length + strspn(text + length, " ")) {
-		length = strcspn(text, " ");
+		length = *text == '`' ? 1 + strcspn(text + 1, "`") : 0; /* a command stays on one line */
+		length += strcspn(text + length, " ");
 		if (column + 1 + length > PAGE_WIDTH) {
 			column = strlen(bullet);
 			strbuf_addf(out, "\n%*s", (int)column, "");

@@ -112,13 +112,20 @@ struct verdict verdict_remedy(struct verdict verdict, const char *fmt, ...)
 	return verdict;
 }
 
+struct verdict verdict_quoting(struct verdict verdict, const char *sentence, uint64_t remedy)
+{
+	size_t whole = strlen(verdict.reason), part = sentence ? strlen(sentence) : 0;
+	if (remedy < part && part - remedy >= strlen(". ") && part <= whole && str_equal(verdict.reason + whole - part, sentence))
+		verdict.remedy = (unsigned int)remedy;
+	return verdict;
+}
+
 struct verdict verdict_of_error(const struct error *err)
 {
 	enum reason general = err->code == OCF_ERR_INSTALLED ? REASON_NOT_INSTALLED : REASON_STEP_FAILED;
 	struct verdict v =
 	    verdict_because(err->reason ? (enum reason)err->reason : general, err->code ? err->code : OCF_ERR_GENERIC, "%s", err->sentence);
-	v.remedy = str_equal(v.reason, err->sentence) ? err->remedy : 0;
-	return v;
+	return verdict_quoting(v, err->sentence, err->remedy);
 }
 
 struct verdict verdict_as(enum ocf_code code, struct verdict verdict)

@@ -61,11 +61,17 @@ static char *provisioning(struct context *ctx, char **word)
 	return str_printf("provisioning %llu%%:%s", (unsigned long long)percent, what);
 }
 
+static void warning_set(struct warnings *warnings, enum warning warning, const struct error *why)
+{
+	str_set(&warnings->of[warning], why->sentence);
+	warnings->remedy[warning] = why->remedy;
+}
+
 void warnings_begin(struct context *ctx, struct warnings *warnings)
 {
 	struct error why = {0};
 	if (context_read_credentials(ctx, &why))
-		warnings->of[WARNING_CREDENTIALS] = str_dup(why.sentence);
+		warning_set(warnings, WARNING_CREDENTIALS, &why);
 }
 
 char *warnings_of_loop(struct context *ctx, const struct facts *facts, struct warnings *warnings)
@@ -88,9 +94,9 @@ static void room_gather(const struct context *ctx, bool well, struct warnings *w
 {
 	struct error why;
 	if (room_check(ctx->config.datadir, &why))
-		warnings->of[WARNING_FULL] = str_dup(why.sentence);
+		warning_set(warnings, WARNING_FULL, &why);
 	else if (well && room_is_scarce(ctx, &why))
-		warnings->of[WARNING_ROOM] = str_dup(why.sentence);
+		warning_set(warnings, WARNING_ROOM, &why);
 }
 
 static void settings_gather(const struct context *ctx, const struct verdict *verdict, struct warnings *warnings)
@@ -103,9 +109,9 @@ static void settings_gather(const struct context *ctx, const struct verdict *ver
 	if (ctx->config.instance.clustered && verdict->code == OCF_SUCCESS)
 		warnings->of[WARNING_RESTART] = str_dup(parameter_stale(ctx));
 	if (config_check_notify(&ctx->config, &why))
-		warnings->of[WARNING_NOTIFY] = str_dup(why.sentence);
+		warning_set(warnings, WARNING_NOTIFY, &why);
 	if (colocation_check(ctx, &why))
-		warnings->of[WARNING_COLOCATION] = str_dup(why.sentence);
+		warning_set(warnings, WARNING_COLOCATION, &why);
 }
 
 void warnings_gather(struct context *ctx, struct facts *facts, const struct verdict *verdict, struct warnings *warnings)

@@ -46,6 +46,7 @@ int context_read_credentials(struct context *ctx, struct error *err)
 	if (file_read_secret(ctx->config.credentials, 65536, &text, err)) {
 		if (err->code == OCF_ERR_GENERIC)
 			err->code = OCF_ERR_ARGS;
+		err->reason = REASON_CREDENTIALS_FILE;
 		return error_wrap(err, "parameter credentials");
 	}
 	if (!text)

@@ -81,6 +81,7 @@ static const struct {
     {OWN(reads_file), STORE_BOOT, "reads", "whether this node may serve reads, as published"},
     {OWN(reason_file), STORE_BOOT, "reason", "the ids of trouble and unfit, as published for `systole`"},
     {OWN(released_file), STORE_BOOT, "released", "the record under which commits wait for nobody"},
+    {OWN(remedy_file), STORE_BOOT, "copy-remedy", "how many bytes at the end of copies-failed say what to do"},
     {OWN(round_file), STORE_BOOT, "round", "the epoch of the election under way in which this node is the candidate"},
     {OWN(said_file), STORE_BOOT, "said", "the sentence that crm_mon shows of this node"},
     {OWN(server_marker), STORE_BOOT, "server", "the process of the server"},

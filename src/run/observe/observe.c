@@ -25,6 +25,7 @@
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/room.h"
+#include "run/node/store.h"
 #include "run/observe/observe_server.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
@@ -77,6 +78,8 @@ static void observe_copy(struct context *ctx, struct facts *facts)
 		const char *at = failures;
 		if (parse_digits(&at, &facts->copies_failed)) {
 			str_set(&facts->copy_error, at + (*at == ' '));
+			_cleanup_free_ char *remedy = store_read(ctx->remedy_file, 32);
+			facts->copy_remedy = number_or(remedy, 0);
 			facts->copy_due = is_copy_due(ctx, facts->copies_failed);
 		}
 	}

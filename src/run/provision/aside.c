@@ -300,12 +300,12 @@ int data_is_together(struct context *ctx, struct error *err)
 	const struct user_option *elsewhere = option_elsewhere(&ctx->config, &options);
 	_cleanup_free_ char *mounted = entry_mounted(ctx->config.datadir);
 	int rc = 0;
-	if (elsewhere)
-		rc = error_set(
-		    err, OCF_ERR_GENERIC,
-		    "%s says %s=%.100s, and a copy replaces only what is in %s. To fill it: put the node into standby and empty both",
-		    user_option_origin(&ctx->config, &options, elsewhere->name), elsewhere->name, elsewhere->value, ctx->config.datadir);
-	else if (mounted)
+	if (elsewhere) {
+		error_set(err, OCF_ERR_GENERIC, "%s says %s=%.100s, and a copy replaces only what is in %s",
+			  user_option_origin(&ctx->config, &options, elsewhere->name), elsewhere->name, elsewhere->value,
+			  ctx->config.datadir);
+		rc = error_remedy(err, "To fill it: put the node into standby and empty both");
+	} else if (mounted)
 		rc = error_set(err, OCF_ERR_GENERIC, "%s in %s is a disk of its own, and cannot be set aside: mount it elsewhere", mounted,
 			       ctx->config.datadir);
 	user_options_clear(&options);

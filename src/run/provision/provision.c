@@ -260,7 +260,9 @@ static void failure_note(struct context *ctx, const struct facts *facts, bool tr
 	uint64_t failed = facts->fill_asked == TRI_YES ? 1 : facts->copies_failed + 1;
 	if (!tried && failed >= COPIES_MAX)
 		failed = COPIES_MAX - 1;
-	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)failed, why->sentence);
+	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)failed, why->sentence),
+			    *remedy = str_printf("%u", why->remedy);
+	(void)store_write(ctx, ctx->remedy_file, remedy, NULL);
 	if (store_write_durably(ctx, ctx->failures_file, text, &err))
 		log_warning("%s", err.sentence);
 	log_warning("provisioning: attempt %llu has failed", (unsigned long long)failed);

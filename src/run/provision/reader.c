@@ -55,12 +55,11 @@ static int backup_watch(void *data, const struct proc *backup, struct error *err
 	    rows.rows)
 		(void)parse_u64(sql_value(&rows, 0, "waiters"), 0, UINT64_MAX, &waiters);
 	sql_rows_clear(&rows);
-	return waiters
-		   ? error_set(err, OCF_ERR_GENERIC,
-			       "writes waited for the backup's lock, and it copied nothing for %d s: it may have lost the redo log. Give "
-			       "innodb_log_file_size more, or copy while less is written",
-			       STUCK_MS / 1000)
-		   : 0;
+	if (!waiters)
+		return 0;
+	error_set(err, OCF_ERR_GENERIC,
+		  "writes waited for the backup's lock, and it copied nothing for %d s: it may have lost the redo log", STUCK_MS / 1000);
+	return error_remedy(err, "Give innodb_log_file_size more, or copy while less is written");
 }
 
 int files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
