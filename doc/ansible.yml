@@ -3,14 +3,17 @@
 # secrets.yml, made by ansible-vault, has hacluster_password, administration_password and replication_password, and two answers of `systole setup`:
 #     fencing: fence_ipmilan ip=10.0.0.{101,102,103} username=admin password=secret lanplus=1
 #     address: 10.0.0.50/24
+# Where you do not log in as root, add --become.
 # It stops the system's own database servers without a question.
 - hosts: all
-  become: true
   gather_facts: false
   any_errors_fatal: true
   vars:
     nodes: "{{ ansible_play_hosts_all | join(' ') }}"
   tasks:
+    - name: The nodes answer
+      ansible.builtin.ping:
+
     - name: The credentials of the database's accounts, the same on all nodes
       no_log: true
       ansible.builtin.copy:
