@@ -1,6 +1,9 @@
 """First start, crashes, switchover, throttling, rebuild and TLS."""
+import contextlib
 import json
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import Trial, check
 from commandkit.ask import says, systole
@@ -44,11 +47,30 @@ def primary_crashes(lab):
     return trial.note
 
 
+@contextlib.contextmanager
+def patient_load(lab, primary, clients):
+    """Each keeps its session. As many of the lab's writers, which log in anew after 0.3 s, drown a slow machine in logins."""
+    over, rows = threading.Event(), []
+
+    def write(client):
+        with lab.session(primary) as session:
+            while not over.wait(0.01):
+                rows.append(session.cursor().execute(f"INSERT INTO lab.writes VALUES (-{time.monotonic_ns() * clients + client}, 0, '')"))
+    with ThreadPoolExecutor(clients) as pool:
+        writers = [pool.submit(write, client) for client in range(clients)]
+        try:
+            lab.wait_until(lambda: len(rows) > 100 * clients, 60, "the load to be under way")
+            yield
+        finally:
+            over.set()
+            for writer in writers:
+                writer.result()
+
+
 def replica_crashes(lab):
     """With its parallel appliers at work."""
     name = others(lab, wait_whole(lab))[0]
-    with Trial(lab, expect_move=False) as trial, lab.start_writers(writers=16, period_ms=10) as load:
-        load.wait_for_ack(after=time.monotonic() + 2)
+    with Trial(lab, expect_move=False) as trial, patient_load(lab, trial.before, 16):
         lab.fault("kill-mysqld", name)
     wait_whole(lab)
     return trial.note
