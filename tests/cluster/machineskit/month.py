@@ -17,6 +17,11 @@ NEXT = """dpkg-deb -R resource-agents-systole_*.deb next; rm resource-agents-sys
 sed -i 's/^Version: .*/Version: 99/' next/DEBIAN/control
 dpkg-deb -Znone -b next resource-agents-systole_99.deb"""
 # $1: a node. Holds connections that say nothing, and opens new ones as they end.
+SILENT = """
+import socket, sys
+for _ in range(100):
+    socket.create_connection((sys.argv[1], 9200)).recv(1)
+"""
 CROWD = """
 import socket, sys, time
 for _ in range(16):
@@ -141,15 +146,24 @@ def health(lab):
     wanted = {(node.name, route): "200" if route == "reads" or node.name == primary else "503" for node in lab.nodes for route in ("primary", "reads")}
     lab.wait_until(lambda: {key: status(*key) for key in wanted} == wanted, 20, f"the answers {wanted}")
     crowd = lab.client_popen([PYTHON, "-c", CROWD, primary])
-    answered, powers = [], set()
+    answered = []
     while crowd.poll() is None:
         answered.append(status(primary, "reads"))
-        for pid, _ in lab.node(primary).processes("health"):
-            powers.update(re.findall(r"CapEff:\s+(\w+)", read_text(f"/proc/{pid}/status", "")))
-            check(not read_text(f"/proc/{pid}/root/etc/systole/credentials"), "it can read the passwords")
         time.sleep(0.2)
     check(set(answered) == {"200"}, f"one source has kept the others out: {answered}")
-    check(powers == {"0" * 16}, f"its capabilities: {powers}")
+
+    def powers():
+        """Of one that waits for its request."""
+        for pid, _ in lab.node(primary).processes("health"):
+            check(not read_text(f"/proc/{pid}/root/etc/systole/credentials"), "it can read the passwords")
+            yield from re.findall(r"CapEff:\s+(\w+)", read_text(f"/proc/{pid}/status", ""))
+    silent = lab.client_popen([PYTHON, "-c", SILENT, primary])
+    try:
+        seen = lab.wait_until(lambda: set(powers()), 30, "a process that answers")
+    finally:
+        silent.kill()
+        silent.wait()
+    check(seen == {"0" * 16}, f"its capabilities: {seen}")
 
 
 def metrics(lab):
