@@ -24,6 +24,7 @@ include $(srcdir)/agents/local.mk
 include $(srcdir)/src/cli/local.mk
 include $(srcdir)/src/health/local.mk
 include $(srcdir)/src/channel/local.mk
+include $(srcdir)/src/plugin/local.mk
 include $(srcdir)/src/packages/local.mk
 include $(srcdir)/doc/local.mk
 include $(srcdir)/tests/local.mk

@@ -80,6 +80,11 @@ AC_ARG_WITH([ocfdir],
 	[PKG_CHECK_VAR([ocfdir], [resource-agents], [ocfrootdir], [], [ocfdir=/usr/lib/ocf])])
 AC_SUBST([ocfdir])
 
+AC_ARG_WITH([server-plugindir],
+	[AS_HELP_STRING([--with-server-plugindir=DIR], [MariaDB's plugin_dir (default: PREFIX/lib/mysql/plugin)])],
+	[serverplugindir=$withval], [serverplugindir='${prefix}/lib/mysql/plugin'])
+AC_SUBST([serverplugindir])
+
 AC_ARG_WITH([default-binary],
 	[AS_HELP_STRING([--with-default-binary=FILE], [default of the parameter "binary" (default: /usr/sbin/mysqld)])],
 	[], [with_default_binary=/usr/sbin/mysqld])

@@ -1,4 +1,5 @@
 EXTRA_DIST += \
+	doc/accounts.md \
 	doc/addresses.md \
 	doc/alerts.yml \
 	doc/ansible.yml \
@@ -6,6 +7,7 @@ EXTRA_DIST += \
 	doc/backups.md \
 	doc/cluster.md \
 	doc/design.md \
+	doc/dumps.md \
 	doc/durability.md \
 	doc/existing-data.md \
 	doc/external-replicas.md \

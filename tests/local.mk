@@ -41,6 +41,7 @@ UNIT_TESTS = \
 	tests/unit/test_options \
 	tests/unit/test_origins \
 	tests/unit/test_overview \
+	tests/unit/test_silent \
 	tests/unit/test_pace \
 	tests/unit/test_proc \
 	tests/unit/test_publish \
@@ -130,6 +131,8 @@ tests_unit_test_options_LDADD = $(CORE_LDADD)
 tests_unit_test_decisions_SOURCES = $(CLI_SOURCES) tests/unit/test_decisions.c
 tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_silent_SOURCES = src/plugin/kill_text.c tests/unit/test_silent.c
+tests_unit_test_silent_LDADD = $(CORE_LDADD)
 tests_unit_test_overview_SOURCES = $(CLI_SOURCES) tests/unit/test_overview.c
 tests_unit_test_overview_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_overview_LDADD = $(CORE_LDADD) $(XML_LIBS)
@@ -146,6 +149,9 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation.c \
 	tests/unit/simulation.h \
 	tests/unit/simulation_agent.c \
+	tests/unit/simulation_answers.c \
+	src/cli/view/judge.c \
+	src/cli/view/safety.c \
 	tests/unit/simulation_cluster.c \
 	tests/unit/simulation_faults.c \
 	tests/unit/simulation_judge.c \

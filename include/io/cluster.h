@@ -67,6 +67,7 @@ struct cluster_clone {
 	bool notified;	    /* they get notifications, by the clone's own meta attribute */
 	char *loose;	    /* an address for clients that nothing ties to the primary; NULL: there is none. The caller frees */
 	char *led;	    /* the addresses that go with the primary, with spaces between them; "": none. The caller frees */
+	char *first;	    /* of all databases in the CIB. The caller frees */
 };
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
 /* The local node's attribute; value NULL deletes it. Success: a query on this node has seen the new value. Failure does not mean that

@@ -7,6 +7,8 @@ CLI_SOURCES = \
 	src/cli/view/backup_source.h \
 	src/cli/view/explain_words.c \
 	src/cli/view/explain_words.h \
+	src/cli/view/fencing.c \
+	src/cli/view/fencing.h \
 	src/cli/view/judge.c \
 	src/cli/view/judge.h \
 	src/cli/view/metrics.c \
@@ -18,11 +20,17 @@ CLI_SOURCES = \
 	src/cli/view/refusals.c \
 	src/cli/view/refusals.h \
 	src/cli/view/rules.c \
-	src/cli/view/rules.h
+	src/cli/view/rules.h \
+	src/cli/view/safety.c \
+	src/cli/view/safety.h \
+	src/cli/view/xpath.c \
+	src/cli/view/xpath.h
 if HAVE_SMARTCOLS
 sbin_PROGRAMS = src/cli/systole
 src_cli_systole_SOURCES = \
 	$(CLI_SOURCES) \
+	src/cli/commands/accounts.c \
+	src/cli/commands/accounts.h \
 	src/cli/commands/backup.c \
 	src/cli/commands/backup.h \
 	src/cli/commands/check.c \

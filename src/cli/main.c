@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "cli/commands/accounts.h"
 #include "cli/commands/backup.h"
 #include "cli/commands/check.h"
 #include "cli/commands/command.h"
@@ -64,7 +65,7 @@ static struct database *filed(const struct request *request, struct overview *ov
 
 static int save(const struct request *request, struct overview *overview)
 {
-	const struct database *database = filed(request, overview);
+	struct database *database = filed(request, overview);
 	return database ? backup(database, request->node, request->rate) : 2;
 }
 
@@ -98,6 +99,7 @@ static const struct command commands[] = {
     {"explain", "[LINE]", "what this node would do now, why, and which facts decide that; LINE: of a trace, or - to read it",
      explain_command},
     {"rebuild", "NODE [--yes]", "has a node that has diverged filled again; what only it has is set aside", fill},
+    {"accounts", "[--yes]", "on the primary: gives Systole's accounts their grants, and the passwords of the credentials file", accounts},
     {"backup", "FILE [--rate MB]", "a copy of the data, on a replica that is in sync; FILE -: standard output; MB: per second", save},
     {"metrics", "[FILE]", "the states of all nodes, as Prometheus reads them from a text file", measure},
     {"setup", "[--apply [--ssh]]", "asks what it must know, and prints the commands that configure the cluster, or runs them", NULL},
@@ -120,7 +122,9 @@ static int run(const struct command *command, const struct request *request)
 	/* These look by themselves, also where Pacemaker does not run. */
 	if (command->run != check && command->run != explain_command && gather(request->database, &overview, &err)) {
 		fprintf(stderr, "%s\n", err.sentence);
-		if (err.code != OCF_ERR_ARGS)
+		if (command->run == measure)
+			(void)measure(request, NULL);
+		else if (err.code != OCF_ERR_ARGS)
 			offline_print();
 		return 2;
 	}

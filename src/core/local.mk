@@ -27,6 +27,7 @@ libcore_a_SOURCES = \
 	include/core/election/decide_score.h \
 	include/core/election/decide_switchover.h \
 	include/core/facts/facts.h \
+	include/core/facts/generation.h \
 	include/core/facts/reason.h \
 	include/core/facts/record.h \
 	include/core/facts/topology.h \
@@ -80,6 +81,7 @@ libcore_a_SOURCES = \
 	src/core/election/decide_score.c \
 	src/core/election/decide_switchover.c \
 	src/core/facts/facts.c \
+	src/core/facts/generation.c \
 	src/core/facts/reason.c \
 	src/core/facts/record.c \
 	src/core/facts/topology.c \

@@ -1,7 +1,7 @@
 /* health - answers one request of a load balancer: may clients write, or read, on this node? systemd gives it the connection as standard input
  * and output. It reads what the agent has noted of this node and asks Corosync for the quorum, and no server: it has no password.
  *
- *   GET /primary, /replica, /reads       200 or 503, and one line that says why; with several databases /NAME/primary */
+ *   GET /primary, /replica, /reads       200 or 503, and one line that says why; for another database than the first, /NAME/primary */
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -97,11 +97,32 @@ static int database_judge(const char *name, enum health_question question, char 
 	return health_judge(question, &facts, ret_why);
 }
 
+/* As the agent has noted it that has read the CIB last: one that was deleted notes nothing any more. NULL: none has. */
+static char *database_first(const char *names)
+{
+	char *first = NULL;
+	uint64_t newest_ms = UINT64_MAX, age_ms;
+	for (const char *at = names; *at; at += strspn(at, " ")) {
+		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " "));
+		struct context ctx = {0};
+		store_open(&ctx, name);
+		_cleanup_free_ char *its = noted(ctx.first_file);
+		if (*its && file_age_ms(ctx.first_file, &age_ms) && age_ms < newest_ms) {
+			str_set(&first, its);
+			newest_ms = age_ms;
+		}
+		context_close(&ctx);
+		at += strlen(name);
+	}
+	return first;
+}
+
 /* Every database that was started here since the boot has a directory. */
 static int answer(const struct health_request *request, char ret_why[static HEALTH_WHY_MAX])
 {
 	_cleanup_free_ char *names = store_resources(STORE_BOOT);
-	const char *name = *request->database ? request->database : names;
+	_cleanup_free_ char *first = strchr(names, ' ') ? database_first(names) : NULL;
+	const char *name = *request->database ? request->database : first ? first : names;
 	bool several = strchr(name, ' ');
 	if (*name && !several && str_in_list(names, name))
 		return database_judge(name, request->question, ret_why);

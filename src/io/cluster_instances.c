@@ -171,3 +171,13 @@ char *addresses_led(xmlNode *configuration, const char *resource)
 	xmlXPathFreeContext(xpath);
 	return strbuf_take(&list);
 }
+
+char *database_first(xmlNode *configuration)
+{
+	xmlXPathContext *xpath = xmlXPathNewContext(configuration->doc);
+	xmlXPathObject *found = look(xpath, configuration, "string(resources//primitive[@provider='systole' and @type='mysql']/@id)");
+	char *name = str_dup(found && found->stringval ? (const char *)found->stringval : "");
+	xmlXPathFreeObject(found);
+	xmlXPathFreeContext(xpath);
+	return name;
+}

@@ -12,5 +12,7 @@ uint64_t instances_wanted(xmlNode *configuration, const char *resource, bool *re
 char *address_loose(xmlNode *configuration, const char *resource);
 /* The addresses that go with the primary, with spaces between them; "": there are none. The caller frees. */
 char *addresses_led(xmlNode *configuration, const char *resource);
+/* Of all our resources the one that stands first; "": there is none. The caller frees. */
+char *database_first(xmlNode *configuration);
 
 #endif

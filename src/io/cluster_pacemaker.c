@@ -295,6 +295,7 @@ static int pacemaker_clone(const char *resource, struct cluster_clone *ret, stru
 	if (configuration != NULL) {
 		ret->instances = instances_wanted(configuration, resource, &ret->notified);
 		ret->loose = address_loose(configuration, resource);
+		ret->first = database_first(configuration);
 		ret->led = addresses_led(configuration, resource);
 	}
 	xmlFreeNode(configuration);

@@ -99,6 +99,8 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		message_put(reply, clone.notified ? "notified" : NULL);
 		message_put(reply, clone.loose);
 		message_put(reply, clone.led);
+		message_put(reply, clone.first);
+		free(clone.first);
 		free(clone.loose);
 		free(clone.led);
 		return 0;

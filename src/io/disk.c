@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
@@ -47,6 +48,19 @@ static bool line_read(const char *path, char *line, int room)
 	return read;
 }
 
+/* By queue/iostats=0. Volumes and arrays, which have no queue of requests, may say that and count all the same. */
+static bool is_uncounted(const struct disk *disk)
+{
+	for (int partition = 0; partition <= 1; partition++) {
+		char line[8];
+		_cleanup_free_ char *top = str_printf("/sys/dev/block/%u:%u%s", disk->major, disk->minor, partition ? "/.." : ""),
+				    *queue = str_printf("%s/mq", top), *counts = str_printf("%s/queue/iostats", top);
+		if (access(queue, F_OK) == 0 && line_read(counts, line, sizeof(line)))
+			return *line == '0';
+	}
+	return false;
+}
+
 bool disk_work(const struct disk *disk, uint64_t *ret_requests, uint64_t *ret_bytes)
 {
 	char path[64], line[256];
@@ -55,6 +69,8 @@ bool disk_work(const struct disk *disk, uint64_t *ret_requests, uint64_t *ret_by
 	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/stat", disk->major, disk->minor);
 	if (!line_read(path, line, sizeof(line)) ||
 	    sscanf(line, "%" SCNu64 " %*u %" SCNu64 " %*u %" SCNu64 " %*u %" SCNu64, &reads, &read, &writes, &written) != 4)
+		return false;
+	if (!writes || is_uncounted(disk))
 		return false;
 	*ret_requests = reads + writes;
 	*ret_bytes = (read + written) * SECTOR;
@@ -86,14 +102,28 @@ bool disk_awaited(void)
 	return false;
 }
 
+/* NFS knows no O_TMPFILE. */
+static int open_unnamed(const char *directory)
+{
+	_cleanup_free_ char *path = str_printf("%s/.systole-trial-XXXXXX", directory);
+	int fd = open(directory, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
+
+	if (fd >= 0 || (errno != EOPNOTSUPP && errno != EISDIR))
+		return fd;
+	fd = mkostemp(path, O_CLOEXEC);
+	if (fd >= 0)
+		unlink(path);
+	return fd;
+}
+
 static int write_unnamed(const char *directory)
 {
 	static const char block[4096];
 	struct statvfs room;
-	int fd = open(directory, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600), number = 0;
+	int fd = open_unnamed(directory), number = 0;
 
 	if (fd < 0)
-		return errno == EISDIR ? EOPNOTSUPP : errno; /* a kernel, or a file system, that does not know O_TMPFILE */
+		return errno;
 	errno = 0;
 	for (uint64_t i = 0, end_ms = clock_now_ms() + LONG_MS; !number && i < TIMES && clock_now_ms() < end_ms; i++)
 		if (write(fd, block, sizeof(block)) != (ssize_t)sizeof(block) || fsync(fd) < 0)

@@ -119,5 +119,7 @@ endif
 # The agent loads them by their full names; libtool's description of them is of no use on a node.
 install-data-hook:
 	for module in $(module_LTLIBRARIES); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done
+	rm -f "$(DESTDIR)$(serverplugindir)/systole_kill.la"
 uninstall-hook:
+	rm -f "$(DESTDIR)$(serverplugindir)/systole_kill.so"
 	for module in $(module_LTLIBRARIES:.la=.so); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done

@@ -332,7 +332,8 @@ static char *first_error(const char *text)
 	for (const char *before = text; *text; before = text, text = next_line(text)) {
 		_cleanup_free_ char *line = line_of(text);
 
-		if (!strstr(line, "[ERROR]"))
+		/* A server starts without our plugin, too. */
+		if (!strstr(line, "[ERROR]") || strstr(line, "systole_kill"))
 			continue;
 		if (strstr(line, "Aborting")) {
 			_cleanup_free_ char *last = line_of(before);

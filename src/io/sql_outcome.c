@@ -27,6 +27,8 @@ enum sql_outcome sql_outcome_of_connect(unsigned int number, const char *message
 	case 1698: /* access denied, unix socket */
 	case 1862: /* password expired */
 	case 3118: /* account locked, MySQL */
+	case 3955: /* blocked after wrong passwords, MySQL */
+	case 4150: /* the same, MariaDB */
 	case 4151: /* account locked, MariaDB */
 		return SQL_DENIED;
 	case 1040: /* too many connections */
@@ -47,6 +49,8 @@ enum sql_outcome sql_outcome_of_connect(unsigned int number, const char *message
 enum sql_outcome sql_outcome_of_statement(unsigned int number)
 {
 	switch (number) {
+	case 1820: /* its password has expired, and it was let in to set another */
+		return SQL_DENIED;
 	case 0:
 	case 1053: /* shutdown in progress */
 	case 1927: /* connection killed, MariaDB */

@@ -33,6 +33,7 @@ librun_a_SOURCES = \
 	include/run/observe/grey.h \
 	include/run/observe/observe.h \
 	include/run/observe/observe_server.h \
+	include/run/observe/position.h \
 	include/run/observe/stall.h \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
@@ -46,6 +47,7 @@ librun_a_SOURCES = \
 	include/run/provision/reader.h \
 	include/run/replication/followers.h \
 	include/run/replication/replication.h \
+	include/run/replication/rewrite.h \
 	include/run/server/accounts.h \
 	include/run/server/datadir.h \
 	include/run/server/disk.h \
@@ -99,6 +101,7 @@ librun_a_SOURCES = \
 	src/run/observe/grey.c \
 	src/run/observe/observe.c \
 	src/run/observe/observe_server.c \
+	src/run/observe/position.c \
 	src/run/observe/stall.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
@@ -112,6 +115,7 @@ librun_a_SOURCES = \
 	src/run/provision/reader.c \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \
+	src/run/replication/rewrite.c \
 	src/run/server/accounts.c \
 	src/run/server/datadir.c \
 	src/run/server/disk.c \

@@ -111,6 +111,8 @@ FILES = {"mysql": ("Ubuntu's",), "mariadb": ("Debian's", "my-medium", "a tuning 
 
 VERSIONS = ("crash", "switchover", "rebuild", "backup and restore")
 
+SILENT = ("no KILL", "every KILL", "RESET MASTER")
+
 BOTH = ("mariadb", "mysql")
 
 SUITES = [
@@ -132,6 +134,8 @@ SUITES = [
             suite("cluster/command", "--server", server, "--switchovers", "100"), 3, COMMAND, rare=server == "mysql") for server in BOTH),
     *(Suite("machines-" + debian, "README's steps on machines with a real systemd, and an administrator's first month",
             suite("cluster/machines", "--debian", debian), 25, rare=True) for debian in ("bookworm", "trixie")),
+    *(Suite("silent-" + server, "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
+            suite("cluster/silent", "--server", server), 6, SILENT, rare=server == "mysql") for server in BOTH),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
     *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 5,

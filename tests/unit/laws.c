@@ -946,6 +946,15 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		LAW(decision == PROMOTE || str_equal(config.instance.notify_promote, config.instance.node));
 		LAW(server->writable == TRI_NO && facts.local_role == ROLE_REPLICA && server->lock && server_drained(server) == TRI_NO);
 		break;
+	case STEP_NEW_GENERATION:
+		LAW(facts.rewrite > REWRITE_NONE);
+		break;
+	case STEP_KEEP_ACCOUNTS:
+		LAW(decision == MONITOR && facts.server.accounts_lapse == TRI_YES);
+		break;
+	case STEP_UNTANGLE:
+		LAW(facts.local_role == ROLE_REPLICA && facts.grey.tangled == TRI_YES);
+		break;
 	case STEP_CUT_OUTSIDERS:
 		LAW(facts.local_role == ROLE_PRIMARY && facts.server.foreign > 0);
 		break;

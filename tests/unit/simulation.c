@@ -1,5 +1,6 @@
 /* One run: the same seed, the same faults at the same moments. */
 #include "simulation.h"
+#include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -59,12 +60,13 @@ static void clients_write(void)
 			server_write(node, 0);
 }
 
-static void tick(void)
+void tick(void)
 {
 	world.now++;
 	faults_come();
 	machines_run();
-	clients_write();
+	if (!world.trying)
+		clients_write();
 	for (struct node *node = world.nodes; node < world.end; node++) {
 		server_replicate(node);
 		if (node->action.kind && chance(2))
@@ -118,10 +120,15 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 {
 	world_begin(seed, count, durability);
 	world.also = also;
+	world.asked = str_in_list(also, "answers");
+	world.series = str_in_list(also, "mariadb") ? SERIES_MARIADB : 0;
 	/* Where two vote, or one, fencing stands for the others. */
-	world.fencing = world.fencing || also;
-	while (!*world.violation && world.acknowledged_at < world.settled && world.now - 240 * SECOND < world.settled)
+	world.fencing = world.fencing || (also && !str_equal(also, "answers") && !str_equal(also, "answers mariadb"));
+	while (!*world.violation && world.acknowledged_at < world.settled && world.now - 240 * SECOND < world.settled) {
 		tick();
+		if (world.asked)
+			answers_try();
+	}
 	judge_end();
 	gtids_free();
 	return !*world.violation;

@@ -111,6 +111,9 @@ struct node {
 	uint64_t clone_max; /* as it was when its monitors began */
 	int monitor_at, score;
 	char said[256]; /* by its last monitor */
+	/* what `systole` is told */
+	uint64_t counts; /* in this epoch; 0: in none */
+	char unfit[256];
 	/* the machine */
 	bool up, isolated, replication_cut;
 	int boots_at, fenced_at;
@@ -122,6 +125,12 @@ enum phase {
 	BEFORE_PROMOTION,
 	PROMOTION,
 	AFTER_PROMOTION
+};
+
+/* By `systole`, after so many faults were left; nodes as bits. */
+struct allowed {
+	unsigned int spare, online, stop, promote;
+	int faults;
 };
 
 extern struct world {
@@ -149,6 +158,11 @@ extern struct world {
 	int mounted_at; /* all data disks; 0: they are */
 	enum phase phase;
 	struct node *candidate, *wanted; /* wanted: by an administrator */
+	uint64_t series;		 /* of the servers; MariaDB's wait for one acknowledgement */
+	/* where `systole` is asked */
+	bool asked, trying; /* trying: this is a copy of the world */
+	int struck_at, unserved;
+	struct allowed allowed;
 	/* the judge's */
 	uint64_t acknowledged;	   /* transactions of which clients were told */
 	int acknowledged_at;	   /* the last one */
@@ -158,6 +172,7 @@ extern struct world {
 
 /* False: a law was broken, see world.violation. The same arguments give the same run. */
 bool simulate(uint64_t seed, int count, enum durability durability, const char *also);
+void tick(void);
 int below(int limit); /* at random */
 bool chance(int of);  /* one of so many */
 void trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
@@ -181,6 +196,7 @@ uint64_t data_epoch(uint64_t transactions);
 char *server_uuid(const struct node *node);
 struct gtid_set *gtids(uint64_t transactions); /* as decisions compare them. Equal sets are one; gtids_free() frees them */
 void gtids_free(void);
+void gtids_forget(int first); /* those with this transaction or a later one, which will be others */
 
 /* simulation_agent.c: an action, step by step */
 extern struct facts usual; /* of a node with a server that has just been launched */
@@ -191,10 +207,18 @@ void action_kill(struct node *node);
 /* simulation_cluster.c: Corosync and Pacemaker */
 uint64_t instances(void);					 /* that there should be: clone-max, or the nodes that may run one */
 unsigned int leaves_of(unsigned int wanted, uint64_t clone_max); /* two at least vote */
+bool is_member(const struct node *node);			 /* of the partition in which Pacemaker decides */
 bool has_left(const struct node *node);
 bool has_quorum(const struct node *node);
 void cluster_act(void); /* begins whatever is due */
 void cluster_hears(struct node *node, enum kind kind, enum ocf_code code);
+
+/* simulation_answers.c */
+extern struct answers {
+	uint64_t tried;
+	bool boast; /* one more node is said to be spare */
+} answers;
+void answers_try(void);
 
 /* simulation_judge.c: the laws */
 void violated(const char *fmt, ...) __attribute__((format(printf, 1, 2)));

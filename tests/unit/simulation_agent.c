@@ -12,6 +12,7 @@
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 #include "core/replica/decide_follow.h"
+#include "core/report/state_word.h"
 #include "simulation.h"
 
 /* Ticks from its beginning, as the actions have them with the timeouts of the README. */
@@ -103,6 +104,11 @@ static void observe_server(struct node *node, unsigned int look, struct facts *f
 		return;
 	}
 	server->uuid = server_uuid(node);
+	server->series = world.series;
+	/* Other runs keep their seeds. */
+	for (int t = 1; world.asked && node->source && t < world.written; t++)
+		if (world.transactions[t].run < 0 && (node->executed & ~node->source->logged) >> t & 1)
+			facts->written_here = TRI_YES;
 	server->executed = gtids(node->executed);
 	server->user_data = tri_of(node->executed);
 	server->has_source = tri_of(node->source);
@@ -201,7 +207,8 @@ static struct peer_facts state_now(struct node *node, const struct facts *facts)
 					 : ROLE_REPLICA;
 	state.epoch = state.role == ROLE_PRIMARY ? facts->primary_epoch : 0;
 	state.promised = facts->promised;
-	state.record = facts->promised && !facts_leaf(facts) ? facts->record : (struct record){0};
+	state.record =
+	    facts->promised && (!facts_leaf(facts) || str_equal(facts->record.primary, node->name)) ? facts->record : (struct record){0};
 	state.diverged = facts->diverged_before;
 	state.worker = tri_of(facts->worker == TRI_YES || facts->detached == TRI_YES);
 	state.data = !facts->server.executed ? TRI_UNKNOWN : tri_of(!gtid_set_empty(facts->server.executed));
@@ -553,6 +560,9 @@ static void apply(struct node *node, struct action *action, const struct facts *
 	case STEP_EXPIRE_BINLOGS:
 	case STEP_PURGE_BINLOGS:
 	case STEP_CUT_OUTSIDERS:
+	case STEP_NEW_GENERATION:
+	case STEP_KEEP_ACCOUNTS:
+	case STEP_UNTANGLE:
 	case STEP_KILL_SESSIONS:
 	case STEP_SYSVARS_PRIMARY:
 	case STEP_SYSVARS_REPLICA:
@@ -584,6 +594,7 @@ static void score_set(struct node *node, int score, const char *reason)
 	if (score != node->score)
 		trace("  %s: score %d%s%s", node->name, score, *reason ? " | " : "", reason);
 	node->score = score;
+	snprintf(node->unfit, sizeof(node->unfit), "%s", reason);
 }
 
 /* What follows the loop in src/run/action/actions.c. */
@@ -661,6 +672,9 @@ void action_step(struct node *node, struct action *action)
 	if (verdict.step == STEP_NONE)
 		verdict = actions[action->kind].decide(&config, &facts);
 	trace_step(node, action->kind, &verdict);
+	/* A connection that is cut has timed out when `systole` is asked. */
+	if (verdict.step == STEP_DONE && (action->kind == MONITOR || action->kind == STOP))
+		node->counts = replica_counts(&config, &facts, &verdict) && server_reached(node, node->source) ? facts.promised : 0;
 	if (verdict.step == STEP_DONE || world.now - action->begun >= actions[action->kind].deadline) {
 		action_end(node, action, &config, &facts, verdict.step == STEP_DONE ? verdict.code : OCF_ERR_GENERIC);
 		return;

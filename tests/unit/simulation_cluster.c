@@ -34,8 +34,7 @@ bool has_quorum(const struct node *node)
 	return world.count == 2 || members > world.count / 2;
 }
 
-/* Of the partition in which Pacemaker decides. */
-static bool is_member(const struct node *node)
+bool is_member(const struct node *node)
 {
 	return node->up && !node->isolated && !has_left(node) && has_quorum(node);
 }

@@ -48,7 +48,7 @@ static bool may_lose_disk(const struct node *node)
 {
 	int gone = nodes_without_data();
 	return !anybody_alone(node) && !world.delicate && !world.diverged && !world.leaves && !world.resized &&
-	       (!gone || gone < (world.count - 1) / 2);
+	       (!gone || gone < (world.series ? 1 : (world.count - 1) / 2));
 }
 
 static void data_is_lost(struct node *node)
@@ -504,6 +504,7 @@ void faults_come(void)
 	bool elects = world.phase != QUIET && world.opened && chance(world.mercy);
 	if (world.settled != NEVER || (world.now < world.fault_at && !elects))
 		return;
+	world.struck_at = world.now;
 	if (world.faults-- > 0) {
 		fault_strike();
 		world.fault_at = world.now + respite();

@@ -183,3 +183,10 @@ void gtids_free(void)
 	for (size_t slot = 0; slot < ARRAY_LENGTH(sets); slot++)
 		gtid_set_freep(&sets[slot].set);
 }
+
+void gtids_forget(int first)
+{
+	for (size_t slot = 0; slot < ARRAY_LENGTH(sets); slot++)
+		if (sets[slot].set && sets[slot].transactions >> first)
+			gtid_set_freep(&sets[slot].set);
+}

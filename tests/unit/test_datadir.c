@@ -432,6 +432,9 @@ TEST(certificates_and_persisted_values_of_a_node_outlive_its_data)
 	const struct verdict aside = {.step = STEP_SET_ASIDE};
 	_cleanup_free_ char *certificate = in_dir("data/server-cert.pem"), *text = NULL;
 
+	_cleanup_free_ char *by_hand = in_dir("data/.systole-damaged/old");
+	assert_int_equal(dir_make(by_hand, 0700, geteuid(), getegid(), &err), 0);
+	put("data/.systole-damaged/old/server-cert.pem", "of another day", 0600);
 	for (int managed = 0; managed < 2; managed++) {
 		put("data/ibdata1", "mine", 0600);
 		put("data/auto.cnf", "[auto]", 0600);

@@ -83,7 +83,7 @@ TEST(every_server_is_spoken_to_in_its_own_words)
 	assert_statement("8.0.25", STATEMENT_REPLICA_STATUS, "SHOW SLAVE STATUS");
 	assert_statement("8.0.26", STATEMENT_REPLICA_STATUS, "SHOW REPLICA STATUS");
 	assert_statement("9.7.0", STATEMENT_REPLICA_STATUS, "SHOW REPLICA STATUS");
-	assert_statement("10.11.6-MariaDB", STATEMENT_REPLICA_STATUS, "SHOW SLAVE STATUS");
+	assert_statement("10.11.6-MariaDB", STATEMENT_REPLICA_STATUS, "SHOW ALL SLAVES STATUS");
 	assert_statement("5.7.44", STATEMENT_SEMISYNC_SOURCE_ON, "SET GLOBAL rpl_semi_sync_master_enabled = ON");
 	assert_statement("8.4.5", STATEMENT_SEMISYNC_SOURCE_ON, "SET GLOBAL rpl_semi_sync_source_enabled = ON");
 	assert_statement("8.0.30", STATEMENT_RESET_BINLOG, "RESET MASTER");
@@ -277,7 +277,8 @@ TEST(every_statement_can_be_rendered)
 	    {"seconds", "1"}, {"timeout", "1"}, {"k", "1"},	{"on", "ON"},	     {"delay", "0"}, {"set", ""},
 	    {"donor", "h:1"}, {"name", "n"},	{"value", "v"}, {"require", ""},     {"hash", "*0"}, {"epoch", "1"},
 	    {"node", "n"},    {"reason", "r"},	{"file", "f"},	{"position", "4"},   {"rate", "0"},  {"attempt", "a"},
-	    {"strict", "0"},  {"history", "1"}, {"count", "1"}, {"directory", "/d"}, {"ms", "1"},
+	    {"strict", "0"},  {"history", "1"}, {"count", "1"}, {"directory", "/d"}, {"ms", "1"},    {"number", "1"},
+	    {"one", "u"},     {"two", ""},	{"three", ""},
 	};
 
 	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {

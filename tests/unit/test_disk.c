@@ -15,17 +15,11 @@
 
 static char dir[] = "/tmp/test-disk-XXXXXX";
 
-/* Not every file system has files without names. */
-static bool tells(void)
-{
-	return disk_try(dir, geteuid(), getegid()) != EOPNOTSUPP;
-}
-
 TEST(a_disk_that_is_well_takes_a_write_and_keeps_nothing)
 {
 	int number = disk_try(dir, geteuid(), getegid());
 
-	assert_true(number == 0 || number == EOPNOTSUPP);
+	assert_int_equal(number, 0);
 	assert_int_equal(rmdir(dir), 0);
 	assert_int_equal(mkdir(dir, 0700), 0);
 }
@@ -60,6 +54,7 @@ static struct context context_make(void)
 	ctx.disk_file = str_printf("%s/disk", dir);
 	ctx.trial_file = str_printf("%s/disk-trial", dir);
 	ctx.standstill_file = str_printf("%s/disk-standstill", dir);
+	ctx.uncounted_prefix = str_printf("%s/uncounted-", dir);
 	ctx.binlog_list_file = str_printf("%s/binlog-list", dir);
 	return ctx;
 }
@@ -72,6 +67,7 @@ static void context_end(struct context *ctx)
 	(void)file_remove(ctx->trial_file, &ignored);
 	(void)file_remove(ctx->standstill_file, &ignored);
 	free(ctx->run_dir);
+	free(ctx->uncounted_prefix);
 	free(ctx->disk_file);
 	free(ctx->trial_file);
 	free(ctx->standstill_file);
@@ -92,7 +88,7 @@ TEST(an_answer_comes_by_itself)
 
 	disk_observe(&ctx, &facts.disk);
 	assert_int_equal(facts.disk.state, DISK_UNKNOWN);
-	if (geteuid() == 0 && tells()) {
+	if (geteuid() == 0) {
 		disk_ask(&ctx, true);
 		disk_observe(&ctx, &facts.disk);
 		assert_true(facts.disk.state == DISK_WAITS || facts.disk.state == DISK_WRITES);

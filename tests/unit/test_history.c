@@ -65,7 +65,9 @@ static void assert_cause(const char *from, struct ending ending, const char *cau
 TEST(the_cause_is_what_was_seen_and_never_a_guess)
 {
 	assert_cause(NULL, (struct ending){0}, "first start", "Pacemaker");
-	assert_cause("db1", (struct ending){0}, NULL, NULL);
+	assert_cause("db1", (struct ending){0}, "db1 was demoted, and no failure is on record", "Pacemaker");
+	assert_cause("db1", (struct ending){.started = true}, "start after the database was stopped", "Pacemaker");
+	assert_cause("db1", (struct ending){.started = true, .booted = true}, "start after a reboot or a power cut", "Pacemaker");
 	assert_cause("db1", (struct ending){.moved = true}, "switchover from db1", "administrator");
 	assert_cause("db1", (struct ending){.standby = true, .left = true}, "db1 went into standby", "administrator");
 	assert_cause("db1", (struct ending){.left = true, .gone = true}, "Pacemaker was stopped on db1", "administrator");
@@ -89,8 +91,9 @@ TEST(a_change_is_read_as_it_was_written)
 	change.from = str_dup("db1");
 	change_explain(&change, &(struct ending){.failure = "monitor: the server is gone: x"});
 	_cleanup_free_ char *reason = change_format(&change);
-	assert_string_equal(reason, "took noticed=4000 fenced=60 elected=60 applied=50 opened=30 address=500 from=db1 by=Pacemaker: "
-				    "db1: the server is gone: x");
+	assert_string_equal(reason,
+			    "took noticed=4000 fenced=60 elected=60 applied=50 opened=30 address=500 from=db1 closed=yes by=Pacemaker: "
+			    "db1: the server is gone: x");
 	history_add(&history, 7, "db2", "promotion", 1766390000);
 	history_add(&history, 7, "db2", "promotion", 1766390001); /* it was tried twice */
 	history_add(&history, 7, "db2", reason, 1766390002);

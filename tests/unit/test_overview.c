@@ -7,6 +7,7 @@
 #include "cli/view/metrics.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
+#include "cli/view/safety.h"
 #include "core/facts/facts.h"
 #include "unit.h"
 
@@ -33,6 +34,7 @@ static char *cib(const char *clone, const char *more, const char *states)
 	return str_printf(
 	    "<cib have-quorum='1'><configuration><crm_config><cluster_property_set>%s</cluster_property_set></crm_config><nodes>"
 	    "<node uname='db1'/><node uname='db2'/><node uname='db3'/><node uname='far' type='remote'/></nodes><resources>"
+	    "<primitive id='fence' class='stonith' type='fence_ipmilan'/>"
 	    "<primitive id='vip' class='ocf' provider='heartbeat' type='IPaddr2'/><clone id='db-clone'><meta_attributes>%s" IS(
 		"notify", "true") "</meta_attributes>" PRIMITIVE "</clone></resources></configuration><status>%s</status></cib>",
 	    more, clone, states);
@@ -56,8 +58,10 @@ static struct overview overview_of(const char *clone, const char *more, const ch
 
 static void roles_say(struct overview *overview, const enum role roles[3])
 {
-	for (size_t i = 0; i < 3; i++)
+	for (size_t i = 0; i < 3; i++) {
 		overview->databases[0].nodes[i].said.role = roles[i];
+		overview->databases[0].nodes[i].receives = tri_of(roles[i] == ROLE_REPLICA);
+	}
 }
 
 static void assert_sentence(const struct overview *overview, const char *wanted)
@@ -74,7 +78,7 @@ TEST(a_healthy_cluster_is_told_in_one_sentence)
 	_cleanup_free_ char *copies = database_copies(&overview.databases[0]);
 	assert_string_equal(copies, "A commit is acknowledged when 2 nodes have it.");
 	struct node_view *late = database_node(&overview.databases[0], "db3");
-	_cleanup_free_ char *state = node_state(late), *age = age_text(late->since, NOW), *unfit = node_unfit(late);
+	_cleanup_free_ char *state = node_state(late), *age = age_text(late->since, NOW), *unfit = node_unfit(&overview.databases[0], late);
 	assert_string_equal(state, "catching up");
 	assert_string_equal(age, "60 min");
 	assert_string_equal(late->result, "no space");
@@ -108,7 +112,7 @@ TEST(without_one_of_three_no_other_may_fail)
 			    MEMBER("db2", IS("db-state", "replica"), "") "<node_state uname='db3' in_ccm='0' crmd='0' join='down'/>");
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_UNKNOWN});
 	assert_sentence(&overview, "db: db1 is the primary since 10 s. No other node may fail now.");
-	_cleanup_free_ char *unfit = node_unfit(database_node(&overview.databases[0], "db3"));
+	_cleanup_free_ char *unfit = node_unfit(&overview.databases[0], database_node(&overview.databases[0], "db3"));
 	assert_string_equal(unfit, "its Pacemaker does not answer");
 	overview_clear(&overview);
 }
@@ -176,7 +180,7 @@ static void agent_says(struct overview *overview, const char *node, const char *
 
 TEST(what_is_wrong_is_said_once_with_what_to_type)
 {
-	struct overview overview = overview_of("", IS("systole-db", "5.2:alone:3:db1"), THREE);
+	struct overview overview = overview_of("", IS("systole-db", "5.2:majority:3:db1"), THREE);
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
 	assert_notes(&overview, "");
 	agent_says(&overview, "db3",
@@ -192,12 +196,15 @@ TEST(what_is_wrong_is_said_once_with_what_to_type)
 				"scp -p db1:/etc/s/c /etc/s/     # on db3\n");
 	roles_say(&overview, (const enum role[]){ROLE_RECOVERING, ROLE_REPLICA, ROLE_REPLICA});
 	str_set(&database_node(&overview.databases[0], "db1")->result, "no space");
+	overview.databases[0].nodes[0].result_at = NOW;
 	agent_says(&overview, "db2", "not to be promoted: db1 took writes alone", "db1 took writes alone");
 	agent_says(&overview, "db3", "not to be promoted: db1 took writes alone", "db1 took writes alone");
 	for (size_t i = 1; i < 3; i++) {
 		overview.databases[0].nodes[i].trouble_id = REASON_NOT_PROMOTABLE;
 		overview.databases[0].nodes[i].unfit_id = REASON_PRIMARY_RAN_ALONE;
 	}
+	assert_notes(&overview, "db1 (unfit): the server is not up: no space\ndb2, db3 (unfit): db1 took writes alone\n");
+	overview.databases[0].nodes[0].said.data = TRI_NO;
 	assert_notes(&overview, "db1 (unfit): the server is not up: no space\ndb2, db3 (unfit): db1 took writes alone\n"
 				"systole give-up db1     # only if its disk is lost; else bring it back\n");
 	overview_clear(&overview);
@@ -256,16 +263,18 @@ TEST(prometheus_reads_what_each_node_is)
 	overview.databases[0].nodes[0].trouble_id = REASON_DISK_FAULT;
 	_cleanup_free_ char *text = metrics_text(&overview, NULL), *other = metrics_text(&overview, "shop");
 	static const char *const lines[] = {
-	    "systole_quorum{database=\"db\"} 1\n",
-	    "systole_spare_nodes{database=\"db\"} 0\n",
-	    "systole_primary{database=\"db\",node=\"db1\"} 1\nsystole_primary{database=\"db\",node=\"db2\"} 0\n",
-	    "systole_promotable{database=\"db\",node=\"db2\"} 0\nsystole_promotable{database=\"db\",node=\"db3\"} 1\n",
-	    "systole_trouble{database=\"db\",node=\"db1\"} 1\n",
-	    "systole_reason{database=\"db\",node=\"db1\",reason=\"disk-fault\",severity=\"problem\"} 1\n",
-	    "systole_commits_slowed{database=\"db\",node=\"db1\"} 0\n",
-	    "systole_state{database=\"db\",node=\"db1\",state=\"primary, its disk is full\"} 1\n",
-	    "systole_state{database=\"db\",node=\"db2\",state=\"provisioning\"} 1\n",
-	    "systole_state{database=\"db\",node=\"db3\",state=\"promoting\"} 1\n",
+	    "systole_quorum{cluster=\"systole@db1\",database=\"db\"} 1\n",
+	    "systole_spare_nodes{cluster=\"systole@db1\",database=\"db\"} 0\n",
+	    "systole_primary{cluster=\"systole@db1\",database=\"db\",node=\"db1\"} "
+	    "1\nsystole_primary{cluster=\"systole@db1\",database=\"db\",node=\"db2\"} 0\n",
+	    "systole_promotable{cluster=\"systole@db1\",database=\"db\",node=\"db2\"} "
+	    "0\nsystole_promotable{cluster=\"systole@db1\",database=\"db\",node=\"db3\"} 1\n",
+	    "systole_trouble{cluster=\"systole@db1\",database=\"db\",node=\"db1\"} 1\n",
+	    "systole_reason{cluster=\"systole@db1\",database=\"db\",node=\"db1\",reason=\"disk-fault\",severity=\"problem\"} 1\n",
+	    "systole_commits_slowed{cluster=\"systole@db1\",database=\"db\",node=\"db1\"} 0\n",
+	    "systole_state{cluster=\"systole@db1\",database=\"db\",node=\"db1\",state=\"primary, its disk is full\"} 1\n",
+	    "systole_state{cluster=\"systole@db1\",database=\"db\",node=\"db2\",state=\"provisioning\"} 1\n",
+	    "systole_state{cluster=\"systole@db1\",database=\"db\",node=\"db3\",state=\"promoting\"} 1\n",
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++)
 		if (!strstr(text, lines[i]))
@@ -309,6 +318,21 @@ TEST(a_backup_is_taken_from_a_replica_in_sync_and_from_the_primary_where_there_i
 	overview_clear(&overview);
 }
 
+TEST(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb)
+{
+	struct overview overview = overview_of(IS("clone-max", "5"), "", THREE);
+	struct database *database = &overview.databases[0];
+	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
+	database->nodes = mem_grow(database->nodes, 5, sizeof(*database->nodes));
+	database->nodes[3] = database->nodes[4] = database->nodes[1];
+	overview.members = overview.size = database->count = 5;
+	assert_sentence(&overview, "db: db1 is the primary since 16 min. 2 more nodes may fail.");
+	database->nodes[0].said.series = 1011;
+	assert_sentence(&overview, "db: db1 is the primary since 16 min. One more node may fail.");
+	database->count = 3;
+	overview_clear(&overview);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -325,6 +349,7 @@ int main(void)
 	    cmocka_unit_test(a_backup_is_taken_from_a_replica_in_sync_and_from_the_primary_where_there_is_none),
 	    cmocka_unit_test(prometheus_reads_what_each_node_is),
 	    cmocka_unit_test(what_is_no_cib_is_an_error),
+	    cmocka_unit_test(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

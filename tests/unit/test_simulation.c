@@ -2,7 +2,8 @@
  *
  *   tests/unit/test_simulation 17 2 adaptive        one seed, two voters: its trace
  *   tests/unit/test_simulation 1-100000 3 majority  as many, until a law is broken
- *   tests/unit/test_simulation 17 2 adaptive "hang leaves"   also with these kinds of faults, or "all" (simulation_faults.c) */
+ *   tests/unit/test_simulation 17 2 adaptive "hang leaves"   also with these kinds of faults, or "all" (simulation_faults.c)
+ *   tests/unit/test_simulation 17 5 adaptive "answers mariadb"   what `systole` allows is done, too; commits wait for one replica */
 #include "base/parse.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -90,7 +91,7 @@ TEST(what_people_give_up_is_all_that_is_lost)
  * place an old node voted; disks lost and not mounted within seconds of the very first promotion; nodes that came in the place of those that had
  * voted, and were taken for them; a third node that did not know of an epoch that one of two voters had alone; replicas that had
  * received all before they were connected, and acknowledged nothing; a diverged one of two that was three before, for whose mark nobody was left; an
- * only instance that was cut off when it became that. */
+ * only instance that was cut off when it became that; a primary whose last record reached nobody before it became a leaf. */
 TEST(seeds_that_have_broken_a_law_before_keep_them)
 {
 	static const struct {
@@ -128,6 +129,7 @@ TEST(seeds_that_have_broken_a_law_before_keep_them)
 	    {96080374, 4, DURABILITY_ASYNC, "all"},
 	    {101003281, 2, DURABILITY_ADAPTIVE, "all"},
 	    {110050881, 4, DURABILITY_ASYNC, NULL},
+	    {1417204129, 5, DURABILITY_ADAPTIVE, NULL},
 	    {46370041, 3, DURABILITY_ADAPTIVE, "all"},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(once); i++)
@@ -290,8 +292,22 @@ static int by_hand(const char *seeds, const char *voters, const char *durability
 	uint64_t seed = range ? search(first, last, (int)count, d, also) : first;
 	if (!range || seed <= last)
 		show(seed, (int)count, d, also);
+	if (answers.tried)
+		printf("%llu answers were tried\n", (unsigned long long)answers.tried);
 	puts(*world.violation ? world.violation : "all laws were kept");
 	return *world.violation != '\0';
+}
+
+TEST(what_systole_allows_can_be_done)
+{
+	for (int nodes = 2; nodes <= NODES_MAX; nodes++) {
+		laws_hold(nodes, 25, "answers");
+		laws_hold(nodes, 25, "answers mariadb");
+	}
+	assert_true(answers.tried > 3000);
+	answers.boast = true;
+	assert_true(search(1, 20, 5, DURABILITY_ADAPTIVE, "answers mariadb") <= 20);
+	answers.boast = false;
 }
 
 int main(int argc, char **argv)
@@ -305,6 +321,7 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(upkeep_and_servers_that_cannot_be_asked_change_nothing_of_that),
 	    cmocka_unit_test(a_server_that_hands_over_nothing_holds_nobody_up),
 	    cmocka_unit_test(without_any_one_of_these_rules_a_law_is_broken),
+	    cmocka_unit_test(what_systole_allows_can_be_done),
 	};
 	return argc >= 4 ? by_hand(argv[1], argv[2], argv[3], argv[4]) : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -24,6 +24,8 @@ enum warning {
 	WARNING_SYSVARS,
 	WARNING_RESTART, /* the name of a parameter that the server has not taken yet */
 	WARNING_ROOM,
+	WARNING_LOST, /* transactions that clients were told of */
+	WARNING_CHANNELS,
 	WARNING_NOTIFY,
 	WARNING_COLOCATION,
 	WARNING_COUNT

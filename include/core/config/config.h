@@ -61,6 +61,7 @@ struct config {
 	char *additional_parameters; /* NULL: none */
 	uint64_t max_lag_ms;
 	uint64_t max_backlog_ms; /* so long a failover may have to apply what was received; 0: for ever */
+	uint64_t disk_timeout_ms;
 	uint64_t lock_limit_ms;	 /* so long a client may keep all others from writing; 0: for ever */
 	uint64_t shutdown_timeout_ms;
 	enum provision provision;

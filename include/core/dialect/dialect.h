@@ -26,6 +26,19 @@ enum statement {
 	STATEMENT_COMMITTING,
 	STATEMENT_REPLICA_STATUS,  /* rows with the columns of struct dialect */
 	STATEMENT_USER_DATA,	   /* one row when there is a schema that is not the server's own */
+	STATEMENT_STOP_CHANNELS,   /* every replication connection */
+	STATEMENT_SKIP_NUMBERS,	   /* {number}: of this session's next transaction; NULL where that is not needed */
+	STATEMENT_LOADERS,	   /* a row for each client that is at work with sql_log_bin=0; NULL where that is not shown */
+	STATEMENT_TANGLED,   /* rows: id, of appliers that wait for an earlier one, and have locked the table that each commit writes to */
+	STATEMENT_KEYLESS,   /* one row: found, large tables without a key, or NULL */
+	STATEMENT_UNGUARDED, /* one row: found, plugin_dir where our plugin is not loaded, or NULL; no statement where none is needed */
+	STATEMENT_PASS_READ_ONLY, /* one row: found, accounts for other hosts that can write on a replica, or NULL; no statement where none can */
+	STATEMENT_CLONE_MISSING,    /* one row: found, unless the plugin is loaded */
+	STATEMENT_GRANTS,	    /* of the session's account and roles, one a row */
+	STATEMENT_ACCOUNTS_LAPSING, /* {one} {two} {three}: rows: user, host, of those that are locked, or whose password will expire */
+	STATEMENT_ACCOUNT_KEEP,	    /* {user} {host} */
+	STATEMENT_ACCOUNT_PASSWORD, /* {user} {host} {password} {hash} */
+	STATEMENT_ADMITTED,	    /* does nothing; NULL where a session that is let in may work */
 	STATEMENT_ACCOUNT_EXISTS,  /* {user}: one row when it does */
 	STATEMENT_ANONYMOUS,	   /* host: whoever comes from there has no name, whatever he says */
 	STATEMENT_SESSIONS,	   /* id of every session of a client; busy: it has a statement or a transaction under way */
@@ -92,7 +105,6 @@ enum statement {
 	STATEMENT_CLONE_LOSES,
 	STATEMENT_FILES_LOSE,
 	STATEMENT_DUMP_LOSES,	    /* {history}: 1 when the program dumps it */
-	STATEMENT_DUMP_DENIED,	    /* lost: the GRANT that this account needs for a dump */
 	STATEMENT_DUMP_LOCK,	    /* nothing commits until the next one */
 	STATEMENT_DUMP_UNLOCK,
 	STATEMENT_SCHEMAS_MADE,	    /* Value: how often CREATE DATABASE was run */
@@ -136,7 +148,7 @@ struct dialect {
 	const char *statements[STATEMENT_COUNT];
 	/* columns of STATEMENT_REPLICA_STATUS */
 	const char *receiver_running, *applier_running, *receiver_errno, *receiver_error, *applier_errno, *applier_error;
-	const char *source_host, *source_port, *received, *lag, *delay, *auto_position;
+	const char *source_host, *source_port, *received, *lag, *delay, *channel, *auto_position;
 	const char *relay_file, *relay_position; /* where the applier is; NULL where nobody needs it */
 	/* The option, and variable, that with 0 keeps the server from purging its binary logs by itself; what it counts in, 0 for a switch;
 	 * how old they become where the options say nothing, 0 for ever. */

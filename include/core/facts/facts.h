@@ -50,16 +50,29 @@ enum tail_state {
 	TAIL_OTHER, /* what it lacks does not stand at the end, or that cannot be seen */
 };
 
+/* What has happened to a server's transactions since the monitor before this one. */
+enum rewrite {
+	REWRITE_UNKNOWN = 0,
+	REWRITE_NONE,
+	REWRITE_BACK,  /* it has forgotten some: RESET MASTER */
+	REWRITE_AHEAD, /* it counts some that it has never logged: a dump has set gtid_purged */
+};
+
+#define SERIES_MARIADB 1000 /* from 10.0 on; MySQL's are below */
+
 /* What this server answers. */
 struct server_facts {
 	enum server_state state;
 	enum tri denied;	 /* YES: it lets in neither the administration account nor root */
+	enum tri refuses;	 /* YES: that, or it answers the agent with another error: it does not hang */
 	enum tri writable;	 /* clients may write */
 	enum tri agent_writable; /* MySQL: the agent may, super_read_only is off */
 	uint64_t server_id;	 /* of a server that is to be launched: the one that it will get */
 	char *uuid;		 /* MySQL's server_uuid; MariaDB's server_id as text */
 	uint64_t series;	 /* of its version: 1011 for 10.11, 907 for 9.7; 0: not known */
 	struct gtid_set *executed;
+	struct gtid_set *purged;   /* of that, what is in none of its binary logs */
+	uint64_t domain;	   /* MariaDB: of its own transactions */
 	struct gtid_set *received; /* NULL: unknown, or it never had a source: see has_source */
 	enum tri has_source;	   /* a source is configured, whether connected or not */
 	char *source_host;
@@ -70,6 +83,7 @@ struct server_facts {
 	enum tri receiver_denied; /* its source refuses the account */
 	char *applier_error;
 	char *filter;	  /* what a replication filter says; NULL: none, or it has no source, and so nothing goes through one */
+	char *channels;	  /* running replication connections that are not the cluster's, with commas between them; NULL: none */
 	uint64_t lag_s;	  /* behind its source, as the server says */
 	uint64_t delay_s; /* it applies nothing that is younger */
 	enum tri lagging; /* lag_s is beyond max_lag and the delay; UNKNOWN when the server cannot tell */
@@ -78,6 +92,8 @@ struct server_facts {
 	uint64_t still_ms; /* so long it has not become less than it was before */
 	enum tri lock_known;
 	char *lock;			/* that the applier waits for, and a client may hold; NULL: none */
+	char *keyless;		 /* large tables without a key, in which an applier searches for every row; NULL: none, or not asked for */
+	enum tri plugin_missing; /* of semi-sync */
 	enum tri source_on, replica_on; /* both sides of semi-sync */
 	uint64_t wait_count;		/* acknowledgements that a commit waits for */
 	enum tri lossless;		/* it waits before others see the commit, without end, and also while no replica is connected */
@@ -89,10 +105,12 @@ struct server_facts {
 	uint64_t waiting;		/* commits that wait for an acknowledgement now */
 	enum tri waiting_known;
 	uint64_t acknowledged; /* commits that were acknowledged by replicas since the server started */
+	uint64_t unheard;      /* and those that have ended without that */
 	uint64_t data_epoch;   /* the highest mark in what it has executed; 0: none, or not known */
 	enum tri data_epoch_known;
 	enum tri user_data;   /* a schema that is not the server's own */
 	enum tri accounts;    /* the configured accounts exist */
+	enum tri accounts_lapse; /* one of them is locked, or its password will expire */
 	enum tri copy_wanted; /* another node asks for a copy of this server's files */
 	uint64_t sessions;    /* of clients, that have done nothing new for a second; once writes are closed: those of before with a
 			       * statement or a transaction under way */
@@ -132,6 +150,9 @@ struct peer_facts {
 	enum tri diverged;    /* so it says, and keeps what it has */
 	enum tri worker;      /* its server is being brought back, or its data copied */
 	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
+	uint64_t generation;  /* see generation.h */
+	enum tri loading;     /* see struct facts */
+	char *channels;
 	char *source;	      /* see struct facts */
 	struct record record; /* the newest that it has stored */
 	enum tri clean;	      /* no member of the cluster, and fenced or properly left: runs nothing */
@@ -185,6 +206,7 @@ struct disk_facts {
 	uint64_t ms;		  /* the write took so long, or has waited for so long */
 	enum tri counted;	  /* the others are known */
 	uint64_t requests, bytes; /* that the disk has completed in that time, for everybody */
+	uint64_t limit_ms;	  /* the parameter disk_timeout */
 	uint64_t delayed_ms;	  /* the process that tries it had no processor for so long */
 };
 
@@ -196,6 +218,7 @@ struct grey_facts {
 	uint64_t still_ms;  /* no transaction has ended since */
 	enum tri idle;	    /* in that time, or for seconds, the server has done next to nothing, and not for want of a processor */
 	uint64_t lock_ms;   /* they wait for a lock that all writes need: so long; 0: they do not */
+	enum tri tangled;   /* an applier waits for an earlier one, and holds a lock that this one needs */
 	char *holder;	    /* the session that has it: its number, account and host; NULL: the server does not say */
 };
 
@@ -209,6 +232,13 @@ struct facts {
 	uint64_t promised;	/* highest epoch this node has promised */
 	uint64_t primary_epoch; /* the epoch in which it was opened */
 	struct record record;	/* the newest that this node has stored */
+	/* its history */
+	uint64_t generation; /* see generation.h */
+	enum rewrite rewrite;
+	enum rewrite rewritten;	  /* what has begun this generation, where that was here */
+	enum tri loading;	  /* and the session that did it may still write, past the binary log */
+	enum tri commits_escaped; /* since the monitor before this one some have ended that no replica had acknowledged: by a KILL */
+	enum tri written_here;	  /* a replica has executed something since then that it has not received */
 	/* the host */
 	enum tri datadir_empty;
 	char *stranger;	       /* a server that this resource has not started works there: what ends it; NULL: none */

@@ -41,6 +41,7 @@ enum step {
 	STEP_FOLLOW, /* replicate from verdict.target */
 	STEP_FORGET_SOURCE,
 	STEP_CUT_HOLDERS,     /* end the sessions of clients that may hold the lock for which the applier waits */
+	STEP_UNTANGLE,	      /* end appliers that wait for each other; they are started again */
 	STEP_CUT_OUTSIDERS,   /* end the sessions of replicas that acknowledge and are no nodes of the cluster */
 	STEP_SEMISYNC_SOURCE, /* wait for verdict.number acknowledgements, or for none and off when it is 0 */
 	/* the role */
@@ -54,6 +55,8 @@ enum step {
 	STEP_MARK,	      /* the first transaction of epoch verdict.number, written while clients may not write yet */
 	STEP_OPEN_WRITES,     /* destructive: from now on clients may write here, in epoch verdict.number */
 	STEP_RELEASE_COMMITS, /* destructive: from now on commits are acknowledged that only this node has */
+	STEP_NEW_GENERATION,  /* see generation.h; destructive: for it nodes are copied anew */
+	STEP_KEEP_ACCOUNTS,   /* the agent's are unlocked and never expire; not in the binary log */
 	/* what others see */
 	STEP_PROMISE, /* raise the promise to verdict.number, durably */
 	STEP_REPORT,  /* publish the report of the round */

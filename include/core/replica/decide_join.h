@@ -35,5 +35,8 @@ bool follows(const struct facts *facts, const struct peer_facts *primary, const 
 /* Whether it has transactions that the primary, which was asked, lacks. STEP_NONE: no. */
 struct verdict decide_own(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			  const struct gtid_set *held);
+/* Of a replica that is connected. STEP_NONE: the primary can send it all that it lacks. */
+struct verdict decide_unsent(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
+			     const struct gtid_set *held);
 
 #endif

@@ -25,6 +25,8 @@ struct change {
 	char *from, *to;
 	char *cause; /* NULL, as the others: not known */
 	char *by;    /* who decided it */
+	bool closed; /* the old primary was not fenced */
+	bool brief;  /* it has no cause, and another came after it */
 	uint64_t took_ms[PHASE_COUNT];
 };
 void change_clear(struct change *change);
@@ -44,9 +46,10 @@ struct ending {
 	bool left, gone;     /* its Pacemaker was stopped in order; it is no member of the cluster */
 	const char *ill;     /* why it ended no commits, for which the role was moved; NULL: it did */
 	bool back;	     /* it is the primary again */
+	bool started, booted; /* this node has followed no primary since its server was started; since it was booted */
 	const char *failure; /* of its instance, "ACTION: REASON"; NULL: none */
 };
-/* Sets cause and by, or leaves them unknown. change->from: NULL when there was no primary before. */
+/* Sets cause and by. change->from: NULL when there was no primary before. */
 void change_explain(struct change *change, const struct ending *ending);
 
 /* Without writes altogether; PHASE_UNKNOWN when its beginning or its end is not known. */

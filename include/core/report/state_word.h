@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+#include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
 
@@ -11,5 +12,7 @@
 const char *state_word(const struct facts *facts, const struct verdict *verdict);
 /* Of such a word: what the node holds, if anything, is not what the primary holds, and it acknowledges nothing. */
 bool state_is_diverged(const char *word);
+/* Whether a failover may rely on this node: it receives, and could hand over what it has. */
+bool replica_counts(const struct config *config, const struct facts *facts, const struct verdict *verdict);
 
 #endif

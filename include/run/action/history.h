@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_RUN_ACTION_HISTORY_H
 #define SYSTOLE_RUN_ACTION_HISTORY_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error.h"
@@ -20,7 +21,7 @@ void history_begun(struct context *ctx, const struct facts *facts);
 /* The candidate's notification has ended. */
 void history_elected(const struct context *ctx);
 /* Clients may write here since ctx->opened_ms. The rest is another process's work. */
-void history_opened(struct context *ctx, uint64_t epoch, uint64_t promoting_ms);
+void history_opened(struct context *ctx, uint64_t epoch, uint64_t promoting_ms, bool booted);
 /* The promotion is over, here or elsewhere. */
 void history_over(const struct context *ctx);
 

@@ -2,7 +2,10 @@
 #ifndef SYSTOLE_RUN_ACTION_WORKER_H
 #define SYSTOLE_RUN_ACTION_WORKER_H
 
+#include <stdbool.h>
+
 #include "base/error.h"
+#include "core/facts/facts.h"
 #include "run/node/context.h"
 
 /* The detached worker: brings the server back and fills it, then ends. Its data is the context. */
@@ -11,5 +14,10 @@ int worker_run(struct context *ctx);
 int worker_detach(struct context *ctx, struct error *err);
 
 int worker_kill(struct context *ctx, struct error *err);
+/* Pacemaker may demote a dead primary by its score alone, and then monitors nothing there until another is promoted. If that takes long, a worker
+ * brings the server back. */
+void worker_reserve(struct context *ctx, const struct facts *facts);
+/* Waits for one that is about to. */
+bool worker_has_ended(const struct context *ctx);
 
 #endif

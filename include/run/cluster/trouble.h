@@ -11,5 +11,7 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 /* What another node says is wrong there: "node2: SENTENCE"; NULL: nothing. The caller frees. */
 char *explain_others(struct context *ctx);
 void explain_no_more(struct context *ctx);
+/* Why a start has failed, of which Pacemaker keeps 128 bytes. It stands until one succeeds. */
+void explain_start(struct context *ctx, const struct verdict *verdict);
 
 #endif

@@ -40,11 +40,12 @@ struct context {
 	    *published_file, *reads_file, *released_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file,
 	    *silent_file, *slowed_file, *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file,
 	    *waiting_file, *word_file, *worker_marker;
-	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file, *reason_file, *remedy_file;
+	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file, *reason_file, *position_file, *loading_file,
+	    *rewritten_file, *receives_file, *failure_file, *uncounted_prefix, *first_file, *ending_file, *reserve_file, *remedy_file;
 	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file, *backup_count_file, *backup_notes_dir;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
-	char *hung_prefix, *aside_prefix;
+	char *generation_file, *escaped_file, *hung_prefix, *aside_prefix;
 	char *copy_dir, *filling_marker, *init_marker;				/* in the data directory */
 	uint64_t deadline_ms;							/* the action must have ended */
 	uint64_t moment_ms;   /* who takes part in a round at the same time has shown itself by then */
@@ -88,6 +89,7 @@ struct context {
 	char *killed_for;    /* why this action has killed the server; NULL: it has not */
 	char *loose_address; /* for clients, and on any node; NULL: none is seen */
 	char *options_said;  /* by the option file when the server was last asked, as one option file; NULL: it cannot read them */
+	bool accounts_kept;  /* this action has tried that */
 	bool options_refused; /* by the server, which has ended for it */
 	struct error last;   /* why the last step or look failed */
 };
@@ -107,6 +109,8 @@ void context_hurry(struct context *ctx, bool quorum);
 
 /* The administration connection, opened when needed. */
 enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, struct error *err);
+/* For what the administration account may not do. False: root has a password, and the connection is as it was. */
+bool context_as_root(struct context *ctx);
 void context_disconnect(struct context *ctx);
 
 /* Renders and runs a statement of the dialect on the administration connection. Arguments: name, text pairs, NULL at the end. */
@@ -118,6 +122,10 @@ enum sql_outcome context_query(struct context *ctx, struct sql *sql, enum statem
     __attribute__((sentinel));
 enum sql_outcome context_run_text(struct context *ctx, struct sql *sql, const char *text, const struct statement_arg *args, size_t count,
 				  struct error *err);
+/* The column "found" of a statement, where this server has it; NULL: nothing, or no answer. The caller frees. */
+char *context_found(struct context *ctx, struct sql *sql, enum statement statement);
+/* grants_missing() of the account of this session; NULL also without an answer. */
+char *context_lacks(struct context *ctx, struct sql *sql, const char *const *grants);
 /* The account by which this node replicates from that one, or from the other site. */
 const struct account *context_account(const struct context *ctx, const struct peer_facts *peer);
 /* A connection to its server with that account. */

@@ -16,5 +16,7 @@ void appliers_observe(struct context *ctx, struct facts *facts);    /* the same 
 bool appliers_hang(const struct context *ctx, struct facts *facts); /* of one that answers all but how far its replication is */
 /* Ends the sessions that have, or may have, the lock for which all writes wait. */
 int lockers_cut(struct context *ctx, const struct facts *facts, const char *reason, struct error *err);
+/* STEP_UNTANGLE. What they have not committed is applied again. */
+int appliers_untangle(struct context *ctx, struct error *err);
 
 #endif

@@ -29,5 +29,7 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 /* Destructive: what was loaded in part, into an empty server, is removed. */
 int half_give_up(struct context *ctx, struct error *err);
 int asides_drop(struct context *ctx, struct error *err);
+/* A sentence on transactions that were set aside although clients were told of them; NULL: there are none. The caller frees. */
+char *aside_lost(const struct context *ctx);
 
 #endif

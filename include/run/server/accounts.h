@@ -2,11 +2,19 @@
 #ifndef SYSTOLE_RUN_SERVER_ACCOUNTS_H
 #define SYSTOLE_RUN_SERVER_ACCOUNTS_H
 
+#include <stdbool.h>
+
 #include "base/error.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
 /* In a database that has none of the accounts: opens it for the agent, creates them and the table of marks, and closes it. */
 int bootstrap(struct context *ctx, const struct facts *facts, struct error *err);
+/* On the primary: creates those that are missing, and grants what they need. renew: they get the file's passwords, too. */
+int accounts_grant(struct context *ctx, bool renew, struct error *err);
+/* Whether one is locked, or its password will expire. Once an action. */
+enum tri accounts_lapse(struct context *ctx);
+/* Ends that, on this server only. A replica is left open to administrators, for the next step to close it. */
+int accounts_keep(struct context *ctx, struct error *err);
 
 #endif

@@ -16,6 +16,7 @@
 #include "base/str.h"
 #include "cli/query/gather.h"
 #include "cli/view/backup_source.h"
+#include "cli/view/judge.h"
 #include "cli/view/overview.h"
 #include "core/backup/backup.h"
 #include "core/binlog/gtid.h"
@@ -206,7 +207,21 @@ static char *node_here(struct error *err)
 	return rc ? NULL : name;
 }
 
-int backup(const struct database *database, const char *file, const char *rate)
+/* How old the data is, by what the primary had when the backup began. */
+static void age_print(const struct node_view *primary, const char *position)
+{
+	const struct gtid_set *then = primary ? primary->said.position : NULL;
+	_cleanup_gtid_ struct gtid_set *taken = then ? gtid_set_parse(gtid_set_flavour(then), position) : NULL;
+	if (!taken)
+		fputs("No primary has answered: newer data may exist.\n", stderr);
+	else if (gtid_set_count(taken) >= gtid_set_count(then))
+		fputs("It has all that the primary had when it began.\n", stderr);
+	else
+		fprintf(stderr, "It is %llu transactions older than the primary was when it began.\n",
+			(unsigned long long)(gtid_set_count(then) - gtid_set_count(taken)));
+}
+
+int backup(struct database *database, const char *file, const char *rate)
 {
 	struct error err = {0};
 	uint64_t limit = 0;
@@ -214,6 +229,7 @@ int backup(const struct database *database, const char *file, const char *rate)
 		fputs("--rate takes megabytes per second, a number from 1 on.\n", stderr);
 		return 2;
 	}
+	gather_positions(database);
 	char **env = environment_of(database);
 	_cleanup_free_ char *position = NULL;
 	const struct node_view *source = backup_source(database, env_get(env, "OCF_RESKEY_CRM_meta_on_node"));
@@ -224,6 +240,8 @@ int backup(const struct database *database, const char *file, const char *rate)
 		fprintf(stderr, "There is no backup: %s\n", err.sentence);
 	else
 		fprintf(stderr, "%s as of %s, from %s.\n", database->name, position, source->name);
+	if (rc == 0)
+		age_print(database_primary(database), position);
 	environment_clear(env);
 	return rc ? 1 : 0;
 }
@@ -237,7 +255,7 @@ static int runs_nowhere(const struct database *database, struct error *err)
 	int rc = cluster_nodes_query(database->name, &nodes, clock_now_ms() + ANSWER_MS, err);
 	for (size_t i = 0; i < nodes.count && rc == 0; i++)
 		if (!nodes.items[i].idle && !nodes.items[i].clean)
-			rc = error_set(err, OCF_ERR_GENERIC, "%s runs on %s, or may. First: pcs resource disable %s", database->name,
+			rc = error_set(err, OCF_ERR_GENERIC, "%s runs on %s, or may. First: pcs resource disable %s --wait", database->name,
 				       nodes.items[i].name, database->clone ? database->clone : database->name);
 	cluster_nodes_clear(&nodes);
 	cluster_close();

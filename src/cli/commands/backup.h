@@ -5,7 +5,7 @@
 #include "cli/view/overview.h"
 
 /* Each returns an exit status. rate: MiB/s, as it was typed; NULL for no limit. */
-int backup(const struct database *database, const char *file, const char *rate);
+int backup(struct database *database, const char *file, const char *rate);
 int restore(const struct database *database, const char *file);
 
 #endif

@@ -15,7 +15,10 @@
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
 #include "cli/view/rules.h"
+#include "cli/view/safety.h"
+#include "core/config/config.h"
 #include "core/dialect/dialect.h"
+#include "core/dialect/dialect_grants.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "io/clock.h"
@@ -47,6 +50,7 @@ enum {
 struct report {
 	struct libscols_table *table; /* for programs; NULL: people read it */
 	size_t passed, problems, unseen;
+	bool grants_seen; /* of the replication account of the database at hand */
 };
 
 static struct libscols_table *table_new(void)
@@ -181,6 +185,51 @@ static uint64_t data_size(struct context *ctx, struct sql *sql)
 	return bytes;
 }
 
+static void grants_check(struct report *report, const struct database *database, struct context *ctx, struct sql *sql, const char *user,
+			 const char *const *grants)
+{
+	_cleanup_free_ char *lacks = context_lacks(ctx, sql, grants), *present = str_printf("%s lacks %s", user, lacks ? lacks : "");
+	if (lacks)
+		problem(report, &(struct finding){.what = "grants",
+						  .where = database->name,
+						  .present = present,
+						  .command = "systole accounts     # on the primary",
+						  .reason = REASON_GRANTS_MISSING});
+}
+
+/* What is in the database, and will matter at a failover. */
+static void contents_check(struct report *report, const struct database *database, struct context *ctx)
+{
+	_cleanup_free_ char *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED),
+			    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS),
+			    *accounts = context_found(ctx, ctx->sql, STATEMENT_PASS_READ_ONLY),
+			    *command = str_printf("restart the server here, with systole_kill.so in %s", directory ? directory : "");
+	if (directory && ctx->config.durability != DURABILITY_ASYNC)
+		problem(report, &(struct finding){.what = "plugin systole_kill",
+						  .where = database->name,
+						  .present = "it is not loaded: a client's KILL can release a commit that no replica has",
+						  .command = command,
+						  .reason = REASON_PLUGIN_MISSING});
+	if (tables)
+		finding_print(report, "note",
+			      &(struct finding){.what = "large tables without a key",
+						.where = database->name,
+						.present = tables,
+						.right = "a primary key",
+						.why = "or a failover waits while replicas search for each changed row"});
+	if (accounts)
+		finding_print(report, "note",
+			      &(struct finding){.what = "accounts that can write on a replica",
+						.where = database->name,
+						.present = accounts,
+						.right = "none of an application",
+						.why = "or a switchover may cost a full copy",
+						.command = "REVOKE READ_ONLY ADMIN, SUPER ON *.* FROM ACCOUNT"});
+	if (ctx->credentials.administration.user)
+		grants_check(report, database, ctx, ctx->sql, ctx->credentials.administration.user,
+			     dialect_administration_grants(ctx->dialect));
+}
+
 /* --- From here to the others --- */
 
 /* Its agent says that clients and replicas find a server there. */
@@ -203,6 +252,11 @@ static void way_check(struct report *report, const struct database *database, st
 	switch (context_connect_peer(ctx, &peer, clock_now_ms() + ctx->answer_ms, &sql, &err)) {
 	case SQL_OK:
 		report->passed++;
+		/* All have the same accounts. */
+		if (ctx->dialect && !report->grants_seen)
+			grants_check(report, database, ctx, sql, ctx->credentials.replication.user,
+				     dialect_replication_grants(ctx->dialect));
+		report->grants_seen = true;
 		uint64_t its = data_size(ctx, sql);
 		*bytes = its > *bytes ? its : *bytes;
 		sql_close(sql);
@@ -283,6 +337,9 @@ static void ways_check(struct report *report, const struct database *database, s
 		problem_said(report, database, "account", &err);
 	else
 		bytes = data_size(ctx, ctx->sql);
+	if (ctx->sql)
+		contents_check(report, database, ctx);
+	report->grants_seen = false;
 	for (size_t i = 0; i < database->count && ctx->credentials.replication.user; i++)
 		if (!str_equal(database->nodes[i].name, ctx->config.instance.node))
 			way_check(report, database, ctx, &database->nodes[i], &bytes);
@@ -366,6 +423,8 @@ static void databases_check(struct report *report, const struct overview *chosen
 		node_check(report, &chosen->databases[i]);
 		versions_check(report, &chosen->databases[i]);
 		others_say(report, &chosen->databases[i]);
+		if (chosen->cib)
+			safety_check(chosen, &chosen->databases[i], problem, report);
 	}
 	if (chosen->count)
 		return;

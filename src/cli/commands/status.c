@@ -16,6 +16,7 @@
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
 #include "cli/view/rules.h"
+#include "cli/view/safety.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -75,7 +76,7 @@ static void row_add(struct libscols_table *table, bool json, const struct databa
 {
 	const struct node_view *primary = database_primary(database);
 	_cleanup_free_ char *state = node_state(node), *behind = behind_text(primary, node), *since = age_text(node->since, now),
-			    *unfit = node_unfit(node),
+			    *unfit = node_unfit(database, node),
 			    *promotion = unfit ? str_printf("no: %s", unfit) : str_dup(node == primary ? "-" : "yes");
 	/* People read the reasons below the table. */
 	if (!json) {
@@ -164,7 +165,7 @@ int status(const struct request *request, struct overview *overview)
 static void why_print(const struct database *database, const struct node_view *node, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
-	_cleanup_free_ char *unfit = node_unfit(node), *age = primary ? age_text(primary->since, now) : NULL,
+	_cleanup_free_ char *unfit = node_unfit(database, node), *age = primary ? age_text(primary->since, now) : NULL,
 			    *since = primary && primary->since ? str_printf(" since %s", age) : str_dup("");
 	if (node == primary)
 		printf("%s is the primary%s.\n", node->name, since);
@@ -189,6 +190,7 @@ int why(const struct request *request, struct overview *overview)
 	int64_t now = time(NULL);
 	if (!database || (request->node && !one))
 		return 2;
+	gather_positions(database);
 	if (!one && !database_primary(database)) {
 		_cleanup_free_ char *sentence = database_sentence(overview, database, now);
 		line_print(sentence);
@@ -215,6 +217,7 @@ int may_stop(const struct request *request, struct overview *overview)
 	if (!node)
 		return 2;
 	enum tri may;
+	gather_positions(database);
 	_cleanup_free_ char *sentence = node_may_stop(overview, database, node, &may);
 	puts(sentence);
 	return may == TRI_YES ? 0 : may == TRI_NO ? 1 : 2;

@@ -41,7 +41,7 @@ static const struct node_view *target_choose(const struct database *database, co
 	uint64_t least = UINT64_MAX;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		_cleanup_free_ char *unfit = node_unfit(node);
+		_cleanup_free_ char *unfit = node_unfit(database, node);
 		uint64_t behind = gtid_set_missing_count(primary->said.position, node->said.position);
 		if (node == primary || unfit || (best && behind >= least))
 			continue;
@@ -190,11 +190,17 @@ int switchover(struct database *database, const char *to)
 	}
 	gather_positions(database);
 	const struct node_view *target = to ? database_node(database, to) : target_choose(database, primary);
-	_cleanup_free_ char *unfit = target ? node_unfit(target)
+	_cleanup_free_ char *unfit = target ? node_unfit(database, target)
 					    : str_dup(to ? "there is no such node" : "no other node can be promoted: systole why"),
 			    *reason = NULL;
 	if (!target || unfit) {
 		printf("%s%s%s\n", to ? to : "", to ? ": " : "", unfit);
+		return 1;
+	}
+	if (target != primary && primary->said.channels) {
+		printf("Refused: it would end the replication of %s from outside of the cluster, by %s.\nStop that first, and set it up on "
+		       "the new primary afterwards.\n",
+		       primary->name, primary->said.channels);
 		return 1;
 	}
 	if (target == primary) {

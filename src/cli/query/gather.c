@@ -77,6 +77,19 @@ static void note_take(struct node_view *node, const char *value)
 	str_set(&node->note, value);
 }
 
+/* The epoch in which a monitor saw that. */
+static void receives_take(struct node_view *node, const char *value)
+{
+	node->receives = str_empty(value) ? TRI_UNKNOWN : tri_of(number_or(value, UINT64_MAX) == node->said.promised);
+}
+
+/* A monitor has run since: a released agent has started it, or somebody by hand. */
+static void failure_take(struct node_view *node, const char *value)
+{
+	str_set(&node->failure,
+		str_empty(value) || node->receives || str_in_list("primary replica leaf", node->state ? node->state : "-") ? NULL : value);
+}
+
 static void asides_take(struct node_view *node, const char *value)
 {
 	str_set(&node->asides, value);
@@ -126,6 +139,8 @@ int gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:unfit", unfit_take, deadline_ms);
 		attributes_read(database, "systole-%:reason", reason_take, deadline_ms);
 		attributes_read(database, "systole-%:note", note_take, deadline_ms);
+		attributes_read(database, "systole-%:receives", receives_take, deadline_ms);
+		attributes_read(database, "systole-%:failure", failure_take, deadline_ms);
 		attributes_read(database, "systole-%:aside", asides_take, deadline_ms);
 	}
 	cluster_close();
@@ -144,12 +159,14 @@ struct database *gather_again(const struct database *database, struct overview *
 	return NULL;
 }
 
-struct sql *server_open(struct context *ctx, const struct node_view *node)
+static struct sql *server_try(struct context *ctx, const struct node_view *node, enum sql_outcome *ret_outcome)
 {
 	struct sql *sql = NULL;
 	struct server_version version;
 	struct error ignored;
-	if (!node->said.address || context_connect_peer(ctx, &node->said, clock_now_ms() + ctx->answer_ms, &sql, &ignored) != SQL_OK)
+	*ret_outcome =
+	    node->said.address ? context_connect_peer(ctx, &node->said, clock_now_ms() + ctx->answer_ms, &sql, &ignored) : SQL_UNKNOWN;
+	if (*ret_outcome != SQL_OK)
 		return NULL;
 	const char *info = sql_server_info(sql);
 	ctx->dialect = info && server_version_parse(info, &version) ? dialect_for(&version) : NULL;
@@ -159,10 +176,21 @@ struct sql *server_open(struct context *ctx, const struct node_view *node)
 	return NULL;
 }
 
+struct sql *server_open(struct context *ctx, const struct node_view *node)
+{
+	enum sql_outcome ignored;
+	return server_try(ctx, node, &ignored);
+}
+
+/* One that is late may only be busy. */
 static void position_ask(struct context *ctx, struct node_view *node)
 {
 	struct error ignored;
-	struct sql *sql = server_open(ctx, node);
+	enum sql_outcome outcome;
+	struct sql *sql = server_try(ctx, node, &outcome);
+	if (outcome == SQL_UNREACHABLE)
+		node->said.asked = TRI_NO;
+	node->said.denied = tri_of(outcome == SQL_DENIED);
 	if (sql && peer_ask(ctx, sql, 0, &node->said, &ignored) == 0)
 		node->said.asked = TRI_YES;
 	sql_close(sql);

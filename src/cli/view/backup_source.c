@@ -13,16 +13,19 @@ static bool in_sync(const struct node_view *node)
 	       said->diverged != TRI_YES && said->worker != TRI_YES && str_empty(node->trouble);
 }
 
+/* A voter first: others may replicate from one that is late. */
+static int rank(const struct database *database, const struct node_view *node, const char *here)
+{
+	if (!in_sync(node) || (node->late && node->said.role == ROLE_LEAF) || (node->receives == TRI_NO && database_primary(database)))
+		return 0;
+	return (node->said.role == ROLE_REPLICA ? 3 : 1) + str_equal(node->name, here);
+}
+
 const struct node_view *backup_source(const struct database *database, const char *here)
 {
-	const struct node_view *first = NULL;
-	for (size_t i = 0; i < database->count; i++) {
-		const struct node_view *node = &database->nodes[i];
-		if (!in_sync(node))
-			continue;
-		if (str_equal(node->name, here))
-			return node;
-		first = first ? first : node;
-	}
-	return first ? first : database_primary(database);
+	const struct node_view *best = NULL;
+	for (size_t i = 0; i < database->count; i++)
+		if (rank(database, &database->nodes[i], here) > (best ? rank(database, best, here) : 0))
+			best = &database->nodes[i];
+	return best ? best : database_primary(database);
 }

@@ -1,8 +1,8 @@
 #include "cli/view/judge.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-#include "base/error.h"
 #include "base/str.h"
 #include "cli/view/overview.h"
 #include "core/config/config.h"
@@ -10,6 +10,7 @@
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
+#include "core/facts/votes.h"
 
 char *age_text(int64_t since, int64_t now)
 {
@@ -29,7 +30,7 @@ const struct node_view *database_primary(const struct database *database)
 	const struct node_view *found = NULL;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		if (node->said.role == ROLE_PRIMARY && (!found || node->said.epoch > found->said.epoch))
+		if (node->online && !node->stopped && node->said.role == ROLE_PRIMARY && (!found || node->said.epoch > found->said.epoch))
 			found = node;
 	}
 	return found;
@@ -63,6 +64,8 @@ char *node_state(const struct node_view *node)
 		return str_dup("offline");
 	if (node->standby)
 		return str_dup("standby");
+	if (node->failure || node->stopped)
+		return str_dup(node->failure ? "start failed" : "not running");
 	if (str_empty(node->state) && (node->said.role == ROLE_UNKNOWN || node->said.role == ROLE_RECOVERING))
 		return str_dup(node->said.role == ROLE_RECOVERING ? "recovering" : "not running");
 	if (str_starts(node->state, STATE_STARTING))
@@ -78,122 +81,114 @@ static bool has_started(const struct node_view *node)
 	return !str_empty(node->state) && !str_starts(node->state, STATE_STARTING);
 }
 
-char *node_unfit(const struct node_view *node)
+static bool is_to_vote(const struct node_view *node)
+{
+	return !node->not_to_vote || node->trouble_id == REASON_TOO_FEW_VOTERS;
+}
+
+bool node_receives(const struct database *database, const struct node_view *node)
+{
+	const struct node_view *primary = database_primary(database);
+	const struct peer_facts *said = &node->said;
+	bool says = node->receives ? node->receives == TRI_YES : str_equal(node->state, "replica") && !is_ill(node);
+	return says && is_to_vote(node) && primary && node->online && !node->standby && !node->stopped && !node->failure &&
+	       said->role == ROLE_REPLICA && said->diverged != TRI_YES && said->ill != TRI_YES &&
+	       said->generation == primary->said.generation && said->promised == primary->said.epoch && said->asked != TRI_NO;
+}
+
+/* One that starts votes until it has heard that it does not. */
+static bool vote_changes(const struct node_view *node)
+{
+	return node->online && !node->stopped && !node->standby && is_to_vote(node) == (node->said.role == ROLE_LEAF);
+}
+
+/* The peers still belong to the overview. */
+static struct facts facts_of(const struct database *database, const struct node_view *primary)
+{
+	struct facts facts = {.record = database->record,
+			      .local_role = ROLE_PRIMARY,
+			      .primary_epoch = primary->said.epoch,
+			      .server.series = primary->said.series};
+	if (!record_newer(&facts.record, &primary->said.record))
+		facts.record = primary->said.record;
+	facts.peers = mem_alloc(database->count * sizeof(*facts.peers));
+	for (size_t i = 0; i < database->count; i++) {
+		const struct node_view *node = &database->nodes[i];
+		if (node != primary && node->online && node->said.name)
+			facts.peers[facts.peer_count++] = node->said;
+		/* An election without the primary goes by what the others have stored. */
+		if (node_receives(database, node) && node->said.record.voters > facts.record.voters)
+			facts.record.voters = node->said.record.voters;
+	}
+	return facts;
+}
+
+bool tally_take(const struct database *database, struct tally *ret)
+{
+	const struct node_view *primary = database_primary(database);
+	if (!primary || !database->durability)
+		return false;
+	struct config config = {.durability = database->durability, .instance.node = primary->name};
+	struct facts facts = facts_of(database, primary);
+	/* The record knows which nodes are banned, or do not vote, also of those that are off. */
+	config.instance.clone_max = facts.record.epoch ? facts.record.voters : database->instances;
+	*ret = (struct tally){.voters = facts_electors(&config, &facts),
+			      .acknowledgers = facts_acknowledgers(&config, &facts),
+			      .alone = facts_record(&facts)->mode == RECORD_ALONE,
+			      .changes = facts_superseding(&facts) != NULL,
+			      .may_go_alone = config.durability == DURABILITY_ADAPTIVE};
+	/* The survivor of two sees no replica. */
+	if (ret->voters == 2)
+		facts.peer_count = 0;
+	ret->reports = facts_reports_needed(&config, &facts);
+	for (size_t i = 0; i < database->count; i++) {
+		const struct node_view *node = &database->nodes[i];
+		ret->replicas += node_receives(database, node);
+		ret->changes = ret->changes || (node != primary && vote_changes(node));
+	}
+	if (primary->said.asked == TRI_YES && ret->acknowledgers && primary->said.clients < ret->replicas)
+		ret->gone = ret->replicas - primary->said.clients;
+	ret->replicas -= ret->gone;
+	free(facts.peers);
+	return true;
+}
+
+/* Of a replica whose agent has nothing against it. */
+static char *succession_refused(const struct database *database, const struct node_view *node)
+{
+	struct tally tally;
+	if (!tally_take(database, &tally))
+		return NULL;
+	if (tally.alone)
+		return str_printf("%s has writes that no replica has", database_primary(database)->name);
+	if (!node_receives(database, node))
+		return str_dup("it is not seen to receive from the primary");
+	uint64_t there = tally.replicas + is_to_vote(database_primary(database));
+	return there < tally.reports ? str_printf("only %llu of the %llu nodes that an election needs are in sync",
+						  (unsigned long long)there, (unsigned long long)tally.reports)
+				     : NULL;
+}
+
+char *node_unfit(const struct database *database, const struct node_view *node)
 {
 	if (!node->online)
 		return str_dup("its Pacemaker does not answer");
 	if (node->standby)
 		return str_dup("in standby");
-	if (node->said.role == ROLE_LEAF)
+	if (node->said.role == ROLE_LEAF || (node->said.role == ROLE_REPLICA && !is_to_vote(node)))
 		return str_dup("it does not vote");
+	if (node->failure || node->stopped)
+		return str_dup(node->failure ? "its start has failed" : "the server is not up");
 	if (!str_empty(node->unfit))
 		return str_dup(node->unfit);
 	if (node->said.role == ROLE_UNKNOWN && has_started(node))
 		return str_dup("it does not say what it is now");
-	return node->said.role == ROLE_REPLICA || node->said.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
+	if (node->said.role != ROLE_REPLICA)
+		return node->said.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
+	return node->barred ? str_dup(node->barred) : succession_refused(database, node);
 }
 
-/* Voters that are up and could report what they hold. */
-static uint64_t reporters(const struct database *database)
-{
-	uint64_t count = 0;
-	for (size_t i = 0; i < database->count; i++) {
-		const struct node_view *node = &database->nodes[i];
-		count += node->online && (node->said.role == ROLE_PRIMARY ||
-					  (node->said.role == ROLE_REPLICA && node->said.diverged != TRI_YES && node->said.ill != TRI_YES));
-	}
-	return count;
-}
-
-static uint64_t more_than(uint64_t there, uint64_t needed)
-{
-	return there > needed ? there - needed : 0;
-}
-
-static uint64_t voters(const struct database *database)
-{
-	return database->record.epoch ? database->record.voters : database->instances;
-}
-
-uint64_t database_spare(const struct overview *overview, const struct database *database)
-{
-	uint64_t n = voters(database), needed = n == 2 ? 1 : n / 2 + 1;
-	uint64_t spare = more_than(reporters(database), needed);
-	/* Of two nodes Corosync goes on with one, when it is told so, as README has it. */
-	uint64_t members = overview->size == 2 ? more_than(overview->members, 1) : more_than(overview->members, overview->size / 2 + 1);
-	if (!database_primary(database) || database->record.mode == RECORD_ALONE || !database->managed || !database->elects)
-		return 0;
-	return spare < members ? spare : members;
-}
-
-static char *safety(const struct overview *overview, const struct database *database)
-{
-	uint64_t spare = database_spare(overview, database);
-	if (database->record.mode == RECORD_ALONE && voters(database) > 1)
-		return str_dup("New commits are on it only, until enough replicas are back.");
-	if (!database->managed || !database->elects)
-		return str_dup("Nobody would take over from it now.");
-	if (spare == 0)
-		return str_dup("No other node may fail now.");
-	return spare == 1 ? str_dup("One more node may fail.") : str_printf("%llu more nodes may fail.", (unsigned long long)spare);
-}
-
-/* An instance runs there, by the CIB, and the node says nothing of itself: its attribute manager was restarted, or did not answer. */
-static bool is_silent(const struct node_view *node)
+bool node_is_silent(const struct node_view *node)
 {
 	return node->online && node->said.role == ROLE_UNKNOWN && has_started(node);
-}
-
-char *node_may_stop(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)
-{
-	const struct node_view *primary = database_primary(database);
-	uint64_t spare = database_spare(overview, database);
-	*ret_may = TRI_UNKNOWN;
-	/* Whoever is not seen here may be the primary over there. */
-	if (!overview->quorum)
-		return str_dup("Not known: this part of the cluster has no quorum. Ask on a node of the other one.");
-	if (is_silent(node) || (!primary && node->said.role == ROLE_UNKNOWN))
-		return str_printf("Not known: %s does not say what it is. Ask again in half a minute.", node->name);
-	*ret_may = TRI_NO;
-	if (node == primary)
-		return str_printf("No: %s is the primary. First: systole switchover", node->name);
-	if (node->online && node->said.role != ROLE_UNKNOWN && node->said.role != ROLE_LEAF && !spare)
-		return str_printf("No: without %s there would be no primary that takes writes safely. systole status says what is missing.",
-				  node->name);
-	*ret_may = TRI_YES;
-	if (!node->online || node->said.role == ROLE_UNKNOWN || node->said.role == ROLE_LEAF)
-		return str_printf("Yes: it takes no part in what keeps %s available.", database->name);
-	return str_printf("Yes. Until it is back, %s", spare > 1 ? "another node may still fail." : "no other node may fail.");
-}
-
-#define MARIADB_SERIES 1000 /* from 10.0 on; MySQL's are below */
-
-char *database_copies(const struct database *database)
-{
-	const struct node_view *primary = database_primary(database);
-	struct config config;
-	struct error ignored;
-	if (!primary || database->record.mode == RECORD_ALONE || config_load(database->parameters, &config, &ignored))
-		return NULL;
-	uint64_t others = config_acknowledgers(&config, voters(database), primary->said.series >= MARIADB_SERIES);
-	config_clear(&config);
-	return others ? str_printf("A commit is acknowledged when %llu nodes have it.", (unsigned long long)others + 1)
-		      : str_printf("A commit is acknowledged when %s has it.", primary->name);
-}
-
-char *database_sentence(const struct overview *overview, const struct database *database, int64_t now)
-{
-	const struct node_view *primary = database_primary(database);
-	if (!overview->quorum && !primary)
-		return str_printf("%s: no primary, for this part of the cluster has no quorum: %llu of %llu nodes are here.",
-				  database->name, (unsigned long long)overview->members, (unsigned long long)overview->size);
-	for (size_t i = 0; !primary && i < database->count; i++)
-		if (is_silent(&database->nodes[i]))
-			return str_printf("%s: the primary is not known, for %s does not say what it is.", database->name,
-					  database->nodes[i].name);
-	if (!primary)
-		return str_printf("%s: no primary, so nobody can write.", database->name);
-	_cleanup_free_ char *age = age_text(primary->since, now), *safe = safety(overview, database);
-	return str_printf("%s: %s is the primary%s%s. %s", database->name, primary->name, primary->since ? " since " : "",
-			  primary->since ? age : "", safe);
 }

@@ -7,6 +7,7 @@
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
+#include "cli/view/safety.h"
 #include "core/facts/reason.h"
 
 enum metric {
@@ -46,11 +47,11 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 	case METRIC_PRIMARY:
 		return database_primary(database) == node;
 	case METRIC_PROMOTABLE: {
-		_cleanup_free_ char *unfit = node_unfit(node);
+		_cleanup_free_ char *unfit = node_unfit(database, node);
 		return !unfit;
 	}
 	case METRIC_TROUBLE:
-		return !str_empty(node->trouble);
+		return !str_empty(node->trouble) || node->failure;
 	case METRIC_SLOWED:
 		return !str_empty(node->slowed);
 	case METRIC_STATE:
@@ -64,7 +65,7 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 /* Without what counts: each number would be a time series of its own. */
 static char *state_label(const struct node_view *node)
 {
-	char *state = node->online && !str_empty(node->state) ? str_dup(node->state) : node_state(node);
+	char *state = node->online && !node->failure && !str_empty(node->state) ? str_dup(node->state) : node_state(node);
 	size_t n = strcspn(state, ":0123456789");
 	while (n && state[n - 1] == ' ')
 		n--;
@@ -88,6 +89,8 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 	if (metric == METRIC_REASON && !reason)
 		return;
 	strbuf_addf(out, "%s{", metrics[metric].name);
+	label_add(out, "cluster", overview->cluster);
+	strbuf_add(out, ",");
 	label_add(out, "database", database->name);
 	if (node) {
 		strbuf_add(out, ",");
@@ -106,7 +109,9 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 char *metrics_text(const struct overview *overview, const char *name)
 {
 	struct strbuf out = {0};
-	for (enum metric metric = 0; metric < METRIC_COUNT; metric++) {
+	strbuf_addf(&out, "# HELP systole_up Whether Pacemaker answers on this node.\n# TYPE systole_up gauge\nsystole_up %d\n",
+		    overview != NULL);
+	for (enum metric metric = 0; overview && metric < METRIC_COUNT; metric++) {
 		strbuf_addf(&out, "# HELP %s %s\n# TYPE %s gauge\n", metrics[metric].name, metrics[metric].help, metrics[metric].name);
 		for (size_t i = 0; i < overview->count; i++) {
 			const struct database *database = &overview->databases[i];

@@ -4,7 +4,7 @@
 
 #include "cli/view/overview.h"
 
-/* name: of one database; NULL: all. The caller frees. */
+/* name: of one database; NULL: all. The caller frees. overview: NULL where Pacemaker does not answer. */
 char *metrics_text(const struct overview *overview, const char *name);
 
 #endif

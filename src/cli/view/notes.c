@@ -6,6 +6,8 @@
 #include "base/str.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
+#include "cli/view/refusals.h"
+#include "cli/view/safety.h"
 #include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -41,13 +43,22 @@ static bool is_up(const struct node_view *node)
 	return node->said.role == ROLE_PRIMARY || node->said.role == ROLE_REPLICA || node->said.role == ROLE_LEAF;
 }
 
-/* The other nodes are let in. */
-static char *copy_credentials(const struct database *database, const struct node_view *node)
+static bool another_is_let_in(const struct database *database)
+{
+	for (size_t i = 0; i < database->count; i++)
+		if (node_receives(database, &database->nodes[i]))
+			return true;
+	return false;
+}
+
+static char *credentials_advice(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
 	const char *path = env_get(database->parameters, "OCF_RESKEY_credentials"), *name = path ? strrchr(path, '/') : NULL;
-	if (!primary || node == primary || !name)
+	if (!primary || !name)
 		return NULL;
+	if (node == primary || !another_is_let_in(database))
+		return str_printf("systole accounts     # on %s, when all nodes have the same %s", primary->name, name + 1);
 	return str_printf("scp -p %s:%s %.*s     # on %s", primary->name, path, (int)(name + 1 - path), path, node->name);
 }
 
@@ -57,29 +68,43 @@ enum reason node_reason(const struct node_view *node)
 													 : node->trouble_id;
 }
 
+/* What loses data is never offered for a node that is there. */
+static bool may_be_lost(const struct node_view *node)
+{
+	return !node || !node->online || node->said.data == TRI_NO;
+}
+
 static char *advice_of(const struct database *database, const struct node_view *node, char *text)
 {
-	const struct record *record = &database->record;
+	const struct record *record = database_record(database);
 	enum reason reason = node_reason(node);
+	if (node->unclean && database_unfenced(database))
+		return str_printf("stonith_admin --confirm %s     # only when you have seen that it is off", node->name);
 	if (!node->online)
 		return str_printf("systemctl start pacemaker     # on %s, when it is switched on", node->name);
 	if (node->standby)
 		return str_printf("crm_standby --node %s --delete", node->name);
-	if (reason == REASON_PRIMARY_RAN_ALONE)
+	if (node->failure)
+		return str_printf("crm_resource --cleanup --resource %s     # when that is mended", database->name);
+	if (reason == REASON_PRIMARY_RAN_ALONE && may_be_lost(database_node(database, record->primary)))
 		return str_printf("systole give-up %s     # only if its disk is lost; else bring it back", record->primary);
 	if (reason == REASON_SWITCHOVER_REFUSED)
 		return str_printf("systole switchover --to %s     # when that is over", node->name);
 	if (reason == REASON_REPLICATION_DENIED || reason == REASON_REPLICATION_PASSWORD_CHANGED || reason == REASON_ADMINISTRATION_DENIED)
-		return copy_credentials(database, node);
+		return credentials_advice(database, node);
 	return advice_take(text, node->name);
 }
 
 /* What the agent says comes first; of a server that is not up, its last failure says why. */
-static char *text_of(const struct node_view *node)
+static char *text_of(const struct database *database, const struct node_view *node)
 {
-	_cleanup_free_ char *unfit = node_unfit(node);
+	_cleanup_free_ char *unfit = node_unfit(database, node);
 	if (str_starts(node->state, STATE_PROMOTING))
 		return str_dup(node->state);
+	if (node->unclean && database_unfenced(database))
+		return str_dup("it is lost and cannot be fenced: Pacemaker promotes nobody until it is");
+	if (node->online && !node->standby && node->failure)
+		return str_printf("%s: %s", unfit, node->failure);
 	if (!node->online || node->standby || node->said.role == ROLE_LEAF)
 		return node->said.role == ROLE_LEAF ? str_dup(node->trouble ? node->trouble : node->note) : str_dup(unfit);
 	if (node->trouble_id == REASON_NOT_PROMOTABLE && node->unfit)
@@ -88,7 +113,7 @@ static char *text_of(const struct node_view *node)
 		return str_dup(node->trouble);
 	if (str_starts(node->state, STATE_STARTING ": "))
 		return str_dup(node->state + strlen(STATE_STARTING ": "));
-	if (!is_up(node) && !str_empty(node->result))
+	if (!is_up(node) && !str_empty(node->result) && node->result_at > node->since)
 		return str_printf("%s: %s%s", unfit ? unfit : "the server is not up", node->result,
 				  strlen(node->result) == PACEMAKER_CUTS ? "..." : "");
 	return str_dup(unfit ? unfit : node->note);
@@ -96,7 +121,7 @@ static char *text_of(const struct node_view *node)
 
 static void note_add(struct notes *notes, const struct database *database, const struct node_view *node)
 {
-	_cleanup_free_ char *said = text_of(node), *unfit = node_unfit(node);
+	_cleanup_free_ char *said = text_of(database, node), *unfit = node_unfit(database, node);
 	if (str_empty(said))
 		return;
 	char *text = text_of_agent(said, node->name), *advice = advice_of(database, node, text);

@@ -8,37 +8,11 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/view/fencing.h"
+#include "cli/view/xpath.h"
+#include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
-
-/* What the expression finds, seen from this element, as text; NULL for "". The caller frees. */
-static char *text_at(xmlXPathContext *xpath, xmlNode *from, const char *expression)
-{
-	xmlXPathSetContextNode(from, xpath);
-	xmlXPathObject *found = xmlXPathEvalExpression(BAD_CAST expression, xpath);
-	xmlChar *text = found ? xmlXPathCastToString(found) : NULL;
-	char *copy = text && *text ? str_dup((const char *)text) : NULL;
-	xmlFree(text);
-	xmlXPathFreeObject(found);
-	return copy;
-}
-
-static bool is_true(xmlXPathContext *xpath, xmlNode *from, const char *expression)
-{
-	_cleanup_free_ char *text = text_at(xpath, from, expression);
-	return str_equal(text, "true");
-}
-
-/* Calls back for every element that is found. */
-static void each(xmlXPathContext *xpath, xmlNode *from, const char *expression, void (*take)(xmlXPathContext *, xmlNode *, void *),
-		 void *data)
-{
-	xmlXPathSetContextNode(from, xpath);
-	xmlXPathObject *found = xmlXPathEvalExpression(BAD_CAST expression, xpath);
-	for (int i = 0; found && found->nodesetval && i < found->nodesetval->nodeNr; i++)
-		take(xpath, found->nodesetval->nodeTab[i], data);
-	xmlXPathFreeObject(found);
-}
 
 static void parameter_add(struct database *database, const char *name, const char *value)
 {
@@ -52,7 +26,7 @@ static void parameter_add(struct database *database, const char *name, const cha
 
 static void parameter_take(xmlXPathContext *xpath, xmlNode *pair, void *data)
 {
-	_cleanup_free_ char *name = text_at(xpath, pair, "string(@name)"), *value = text_at(xpath, pair, "string(@value)");
+	_cleanup_free_ char *name = xpath_text(xpath, pair, "string(@name)"), *value = xpath_text(xpath, pair, "string(@value)");
 	if (!name)
 		return;
 	_cleanup_free_ char *variable = str_printf("OCF_RESKEY_%s", name);
@@ -63,16 +37,17 @@ static char *attribute(xmlXPathContext *xpath, xmlNode *state, const struct data
 {
 	_cleanup_free_ char *expression =
 	    str_printf("string(transient_attributes/instance_attributes/nvpair[@name='%s%s']/@value)", database->name, suffix);
-	return text_at(xpath, state, expression);
+	return xpath_text(xpath, state, expression);
 }
 
 /* Of an action's record. */
 static void result_take(xmlXPathContext *xpath, xmlNode *action, void *data)
 {
 	struct node_view *node = data;
-	_cleanup_free_ char *reason = text_at(xpath, action, "string(@exit-reason)"), *code = text_at(xpath, action, "string(@rc-code)"),
-			    *changed = text_at(xpath, action, "string(@last-rc-change)"),
-			    *what = text_at(xpath, action, "string(@operation)");
+	_cleanup_free_ char *reason = xpath_text(xpath, action, "string(@exit-reason)"),
+			    *code = xpath_text(xpath, action, "string(@rc-code)"),
+			    *changed = xpath_text(xpath, action, "string(@last-rc-change)"),
+			    *what = xpath_text(xpath, action, "string(@operation)");
 	uint64_t at;
 	if (!changed || !parse_u64(changed, 0, INT64_MAX, &at))
 		return;
@@ -91,17 +66,42 @@ struct reading {
 
 static bool is_online(xmlXPathContext *xpath, xmlNode *state)
 {
-	_cleanup_free_ char *crmd = text_at(xpath, state, "string(@crmd)"), *member = text_at(xpath, state, "string(@in_ccm)"),
-			    *join = text_at(xpath, state, "string(@join)");
+	_cleanup_free_ char *crmd = xpath_text(xpath, state, "string(@crmd)"), *member = xpath_text(xpath, state, "string(@in_ccm)"),
+			    *join = xpath_text(xpath, state, "string(@join)");
 	/* Since when it is so, or 0; before 2.1.7 words. */
 	return str_equal(join, "member") && crmd && !str_in_list("0 offline false", crmd) && member && !str_in_list("0 false", member);
+}
+
+static void instance_read(xmlXPathContext *xpath, xmlNode *state, const struct database *database, struct node_view *node)
+{
+	_cleanup_free_ char *instance = str_printf("lrm/lrm_resources/lrm_resource[@id='%s' or starts-with(@id, '%s:')]", database->name,
+						   database->name),
+			    *actions = str_printf("%s/lrm_rsc_op", instance),
+			    *stopped = str_printf(
+				"%s/" LAST_ACTION
+				"[@operation='stop' or (@operation='start' and @rc-code != 0) or @rc-code = 7] and not(%s[@call-id < 0])",
+				instance, actions);
+	xpath_each(xpath, state, actions, result_take, node);
+	node->stopped = xpath_is(xpath, state, stopped);
+}
+
+static const char *bar_of(xmlXPathContext *xpath, xmlNode *from, const struct database *database, const struct node_view *node)
+{
+	_cleanup_free_ char *banned =
+	    str_printf("boolean(/cib/configuration/constraints/rsc_location[@rsc='%s' or @rsc='%s'][@node='%s'][@score='-INFINITY'])",
+		       database->name, database->clone ? database->clone : "", node->name);
+	if (!database->managed || node->maintenance)
+		return "in maintenance mode, or unmanaged";
+	if (!database->elects)
+		return "no election is held without notify=true";
+	return xpath_is(xpath, from, banned) ? "a location constraint bans it" : NULL;
 }
 
 static void node_take(xmlXPathContext *xpath, xmlNode *one, void *data)
 {
 	struct reading *reading = data;
 	struct database *database = reading->database;
-	struct node_view node = {.name = text_at(xpath, one, "string(@uname)")};
+	struct node_view node = {.name = xpath_text(xpath, one, "string(@uname)")};
 	if (!node.name || strchr(node.name, '\'')) {
 		free(node.name);
 		return;
@@ -110,58 +110,88 @@ static void node_take(xmlXPathContext *xpath, xmlNode *one, void *data)
 	xmlXPathSetContextNode(one, xpath);
 	xmlXPathObject *found = xmlXPathEvalExpression(BAD_CAST path, xpath);
 	xmlNode *state = found && found->nodesetval && found->nodesetval->nodeNr > 0 ? found->nodesetval->nodeTab[0] : NULL;
-	node.maintenance = is_true(xpath, one, "string(instance_attributes/nvpair[@name='maintenance']/@value)");
-	_cleanup_free_ char *standby = text_at(xpath, one, "string(instance_attributes/nvpair[@name='standby']/@value)");
+	node.maintenance = xpath_is(xpath, one, "string(instance_attributes/nvpair[@name='maintenance']/@value)");
+	_cleanup_free_ char *standby = xpath_text(xpath, one, "string(instance_attributes/nvpair[@name='standby']/@value)");
 	node.standby = str_in_list("on true", standby ? standby : "-");
+	_cleanup_free_ char *late =
+	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-delay'][@value!='' and @value!='0'])", database->name);
+	_cleanup_free_ char *leaf =
+	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-source'][@value!=''])", database->name);
+	node.not_to_vote = xpath_is(xpath, one, leaf);
+	node.late = xpath_is(xpath, one, late);
+	fencing_read(xpath, one, &node);
 	if (state) {
-		_cleanup_free_ char *actions = str_printf("lrm/lrm_resources/lrm_resource[@id='%s' or starts-with(@id, '%s:')]/lrm_rsc_op",
-							  database->name, database->name);
 		node.online = is_online(xpath, state);
 		node.state = attribute(xpath, state, database, "-state");
 		node.slowed = attribute(xpath, state, database, "-slowed");
-		each(xpath, state, actions, result_take, &node);
+		node.unclean =
+		    node.fencing != FENCING_OFF && xpath_is(xpath, state, "@expected='member' and (@in_ccm='false' or @in_ccm='0')");
+		instance_read(xpath, state, database, &node);
 	}
 	xmlXPathFreeObject(found);
 	database->nodes = mem_grow(database->nodes, database->count + 1, sizeof(*database->nodes));
 	database->nodes[database->count++] = node;
 }
 
+static void durability_read(struct database *database)
+{
+	struct config config;
+	struct error ignored;
+	if (config_load(database->parameters, &config, &ignored))
+		return;
+	database->durability = config.durability;
+	config_clear(&config);
+}
+
 static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data)
 {
 	struct reading *reading = data;
 	struct overview *overview = reading->overview;
-	struct database database = {.name = text_at(xpath, primitive, "string(@id)")};
+	struct database database = {.name = xpath_text(xpath, primitive, "string(@id)")};
 	if (!database.name || strchr(database.name, '\'')) {
 		free(database.name);
 		return;
 	}
-	database.clone = text_at(xpath, primitive, "string(ancestor::*[self::clone or self::master][1]/@id)");
+	database.clone = xpath_text(xpath, primitive, "string(ancestor::*[self::clone or self::master][1]/@id)");
 	parameter_add(&database, "OCF_RESOURCE_INSTANCE", database.name);
-	each(xpath, primitive, "instance_attributes[not(rule)]/nvpair", parameter_take, &database);
+	xpath_each(xpath, primitive, "instance_attributes[not(rule)]/nvpair", parameter_take, &database);
+	durability_read(&database);
 	reading->database = &database;
-	each(xpath, primitive, "/cib/configuration/nodes/node[not(@type='remote')]", node_take, reading);
-	_cleanup_free_ char *most = text_at(xpath, primitive, "string(ancestor::*/meta_attributes/nvpair[@name='clone-max']/@value)"),
+	xpath_each(xpath, primitive, "/cib/configuration/nodes/node[not(@type='remote')]", node_take, reading);
+	_cleanup_free_ char *most = xpath_text(xpath, primitive, "string(ancestor::*/meta_attributes/nvpair[@name='clone-max']/@value)"),
 			    *record_path =
 				str_printf("string(/cib/configuration/crm_config//nvpair[@name='systole-%s']/@value)", database.name),
-			    *record = text_at(xpath, primitive, record_path),
+			    *record = xpath_text(xpath, primitive, record_path),
 			    *tie_path = str_printf("string(/cib/configuration/constraints/rsc_location[starts-with(@id, 'cli-prefer-') and "
 						   "(@rsc='%s' or @rsc='%s')]/@node)",
 						   database.name, database.clone ? database.clone : "");
-	database.tied_to = text_at(xpath, primitive, tie_path);
+	database.tied_to = xpath_text(xpath, primitive, tie_path);
 	database.managed =
-	    !is_true(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
-	    !is_true(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
-	    !is_true(xpath, primitive,
-		     "string(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed' and @value='false']/@value='false')");
+	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
+	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
+	    !xpath_is(xpath, primitive,
+		      "string(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed' and @value='false']/@value='false')");
 	database.elects =
-	    !database.clone || is_true(xpath, primitive,
-				       "string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"
-				       "/meta_attributes/nvpair[@name='notify']/@value)");
+	    !database.clone || xpath_is(xpath, primitive,
+					"string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"
+					"/meta_attributes/nvpair[@name='notify']/@value)");
 	if (!most || !parse_u64(most, 1, 64, &database.instances))
 		database.instances = database.count;
+	for (size_t i = 0; i < database.count; i++)
+		database.nodes[i].barred = bar_of(xpath, primitive, &database, &database.nodes[i]);
 	(void)record_parse(record, &database.record);
 	overview->databases = mem_grow(overview->databases, overview->count + 1, sizeof(*overview->databases));
 	overview->databases[overview->count++] = database;
+}
+
+/* `systole setup` gives all clusters one name, and so do distributions. */
+static char *cluster_name(xmlXPathContext *xpath, xmlNode *root)
+{
+	_cleanup_free_ char *name = xpath_text(xpath, root, "string(/cib/configuration/crm_config//nvpair[@name='cluster-name']/@value)"),
+			    *node = xpath_text(xpath, root, "string(/cib/configuration/nodes/node[not(@id > ../node/@id)]/@uname)");
+	if (name && !str_in_list("systole debian hacluster", name))
+		return str_dup(name);
+	return str_printf("%s@%s", name ? name : "systole", node ? node : "");
 }
 
 int overview_read(const char *cib, struct overview *ret, struct error *err)
@@ -176,10 +206,11 @@ int overview_read(const char *cib, struct overview *ret, struct error *err)
 		return error_set(err, OCF_ERR_GENERIC, "what Pacemaker says cannot be read");
 	}
 	xmlNode *root = xmlDocGetRootElement(document);
-	_cleanup_free_ char *quorum = text_at(xpath, root, "string(/cib/@have-quorum)");
+	_cleanup_free_ char *quorum = xpath_text(xpath, root, "string(/cib/@have-quorum)");
+	ret->cluster = cluster_name(xpath, root);
 	ret->quorum = str_in_list("1 true", quorum ? quorum : "-");
-	each(xpath, root, "/cib/configuration/resources//primitive[@class='ocf' and @provider='systole' and @type='mysql']", database_take,
-	     &reading);
+	xpath_each(xpath, root, "/cib/configuration/resources//primitive[@class='ocf' and @provider='systole' and @type='mysql']",
+		   database_take, &reading);
 	xmlXPathFreeContext(xpath);
 	xmlFreeDoc(document);
 	if (ret->count)
@@ -191,7 +222,8 @@ int overview_read(const char *cib, struct overview *ret, struct error *err)
 
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name, node->state, node->slowed, node->trouble, node->unfit, node->note, node->asides, node->result};
+	char *owned[] = {node->name, node->state,  node->slowed, node->trouble, node->unfit,
+			 node->note, node->asides, node->result, node->device,	node->failure};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	/* As a set of facts has it. */
@@ -216,6 +248,7 @@ void overview_clear(struct overview *overview)
 	}
 	free(overview->databases);
 	free(overview->cib);
+	free(overview->cluster);
 	*overview = (struct overview){0};
 }
 

@@ -7,14 +7,31 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
+
+enum fencing {
+	FENCING_MISSING = 0, /* Pacemaker would wait for it, and no device is known */
+	FENCING_FAILED,
+	FENCING_WORKS,
+	FENCING_OFF,
+};
 
 struct node_view {
 	char *name;
 	bool online; /* Pacemaker works there */
 	bool standby, maintenance;
+	bool unclean;		  /* it is lost, and Pacemaker waits until it is fenced */
+	bool stopped;		  /* by Pacemaker's last action there, no instance runs */
+	enum fencing fencing;	  /* of this node */
+	char *device;		  /* that is to do it */
+	const char *barred;	  /* why Pacemaker would not promote it, whatever its agent says; NULL: it would */
+	enum tri receives;	  /* see replica_counts(); UNKNOWN: a released agent, or no monitor has run yet */
+	char *failure;		  /* of its last start; NULL: that has succeeded */
+	bool not_to_vote;	  /* by its node attribute, of which its agent may not have heard yet */
+	bool late;		  /* on purpose, by its node attribute */
 	char *state;		  /* the attribute db-state; NULL: it runs no instance, or not yet */
 	char *slowed;		  /* db-slowed */
 	char *trouble;		  /* what is wrong with it now; NULL: nothing, or it does not say */
@@ -34,6 +51,7 @@ struct database {
 	bool elects;	    /* the clone has notifications, in which elections run */
 	uint64_t instances; /* that there should be */
 	char **parameters;  /* as an action's environment has them */
+	enum durability durability; /* by those; 0: they are not valid */
 	struct record record;
 	struct node_view *nodes;
 	size_t count;
@@ -41,6 +59,7 @@ struct database {
 
 struct overview {
 	char *cib; /* that it was made from; NULL: the caller has it */
+	char *cluster; /* tells it from others */
 	bool quorum;
 	uint64_t members, size; /* nodes that are in the cluster now, and all */
 	struct database *databases;

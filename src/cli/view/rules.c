@@ -8,7 +8,9 @@
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/view/fencing.h"
 #include "cli/view/overview.h"
+#include "cli/view/safety.h"
 #include "core/config/metadata.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
@@ -23,6 +25,7 @@ enum scope {
 
 struct view {
 	const struct rules_texts *texts;
+	const struct overview *overview;
 	const struct database *database; /* NULL: the rules of the cluster */
 	xmlXPathContext *xpath;
 	const struct rule *rule;
@@ -214,16 +217,11 @@ static char *waits_not_for_all(struct view *view)
 	CONFIGURATION "/resources//primitive[@class='stonith'][not(meta_attributes/nvpair[@name='target-role' and @value='Stopped'])]"
 #define DEVICE_SAYS(name) "string(" CONFIGURATION "/resources//primitive[@id=$one]/instance_attributes/nvpair[@name='" name "']/@value)"
 
-/* One that names no nodes asks its device. "node1:3;node2:4", "node1,node2" */
 static bool device_covers(struct view *view, const char *device, const char *node)
 {
 	variable_set(view, "one", device);
-	_cleanup_free_ char *list = text_of(view, DEVICE_SAYS("pcmk_host_list")), *map = text_of(view, DEVICE_SAYS("pcmk_host_map")),
-			    *names = str_printf("%s %s", list ? list : "", map ? map : "");
-	for (char *c = names; *c; c++)
-		if (strchr(",;:=\t\n", *c))
-			*c = ' ';
-	return (!list && !map) || str_in_list(names, node);
+	_cleanup_free_ char *list = text_of(view, DEVICE_SAYS("pcmk_host_list")), *map = text_of(view, DEVICE_SAYS("pcmk_host_map"));
+	return fencing_covers(list, map, node);
 }
 
 static char *node_without_fencing(struct view *view)
@@ -249,6 +247,15 @@ static char *node_without_fencing(struct view *view)
 	}
 	view->detail = str_dup("NODE");
 	return *devices ? NULL : str_dup("none");
+}
+
+static char *device_failed(struct view *view)
+{
+	const struct node_view *node = view->overview->count ? database_unfenced(&view->overview->databases[0]) : NULL;
+	if (!node || node->fencing != FENCING_FAILED)
+		return NULL;
+	view->detail = str_dup(node->device);
+	return str_printf("%s has failed", node->device);
 }
 
 static char *fences_at_once(struct view *view)
@@ -438,6 +445,9 @@ static const struct rule rules[] = {
     {FINDING_FENCING_DEVICE, SCOPE_CLUSTER, node_without_fencing, NULL, "one for each node",
      "or nobody takes over from one that does not answer", "pcs stonith create fence-{detail} AGENT ... pcmk_host_list={detail}",
      "crm configure primitive fence-{detail} stonith:AGENT params ... pcmk_host_list={detail}"},
+    {"fencing", SCOPE_CLUSTER, device_failed, NULL, "a device that works",
+     "or nobody takes over from a node that does not answer; crm_mon says why it has failed",
+     "pcs stonith cleanup {detail}     # when that is mended", "crm_resource --cleanup --resource {detail}     # when that is mended"},
     {"fencing delay", SCOPE_CLUSTER, fences_at_once, NULL, "one of two nodes has one",
      "or they switch each other off when they lose each other", "pcs stonith update {detail} pcmk_delay_base={value}",
      "crm_resource --resource {detail} --set-parameter pcmk_delay_base --parameter-value {value}"},
@@ -494,7 +504,7 @@ static const struct rule rules[] = {
      "crm_resource --clear --resource {clone} --node {detail}", "crm_resource --clear --resource {clone} --node {detail}"},
 };
 
-#define NOW "maintenance-mode is-managed notify role" /* see struct finding */
+#define NOW "maintenance-mode is-managed notify role fencing" /* see struct finding */
 
 static char *as_it_is(void *context, const char *text)
 {
@@ -562,7 +572,7 @@ size_t rules_check(const struct rules_texts *texts, const struct overview *overv
 {
 	xmlDoc *document =
 	    xmlReadMemory(texts->cib, (int)strlen(texts->cib), NULL, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
-	struct view view = {.texts = texts, .xpath = document ? xmlXPathNewContext(document) : NULL};
+	struct view view = {.texts = texts, .overview = overview, .xpath = document ? xmlXPathNewContext(document) : NULL};
 	size_t right = view.xpath ? view_check(&view, tell, data) : 0;
 	for (size_t i = 0; view.xpath && i < overview->count; i++) {
 		view.database = &overview->databases[i];

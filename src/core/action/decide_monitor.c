@@ -12,6 +12,7 @@
 #include "core/election/decide_record.h"
 #include "core/election/decide_score.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -86,8 +87,14 @@ static uint64_t acknowledging(const struct facts *facts)
 		return 0;
 	if (facts_outsiders(facts) == TRI_YES && facts->server.ours < connected)
 		connected = facts->server.ours;
-	for (size_t i = 0; i < facts->peer_count; i++)
-		replicas += facts->peers[i].role == ROLE_REPLICA;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		/* Until it has noticed, it may acknowledge what it passes over. */
+		if (peer->role == ROLE_REPLICA && peer_is_outdated(facts, peer) && peer->diverged != TRI_YES &&
+		    facts->record.mode == RECORD_ALONE)
+			return 0;
+		replicas += peer->role == ROLE_REPLICA && !peer_is_outdated(facts, peer);
+	}
 	return facts->peers_known == TRI_YES && replicas < connected ? replicas : connected;
 }
 
@@ -282,6 +289,27 @@ static struct verdict decide_only_instance(const struct config *config, const st
 	return verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
 }
 
+/* Rule 15. What no replica has is bound to this node first. STEP_NONE: nothing has got past the replicas. */
+static struct verdict decide_only_copy(const struct config *config, const struct facts *facts, uint64_t k)
+{
+	bool escaped = facts->commits_escaped == TRI_YES && facts_marked(facts) != TRI_YES;
+	const char *cause = facts->rewrite > REWRITE_NONE ? rewrite_cause(facts->rewrite) : "a KILL has ended the wait of commits";
+	if ((escaped || facts->rewrite > REWRITE_NONE) && k > 0 && facts->primary_epoch && facts->record.mode != RECORD_ALONE) {
+		struct record record = record_next(config, facts, RECORD_ALONE);
+		return verdict_record(&record, cause);
+	}
+	return facts->rewrite > REWRITE_NONE ? verdict_step(STEP_NEW_GENERATION, "%s", cause) : (struct verdict){0};
+}
+
+/* In place of what follows from it. */
+static struct verdict say_rewritten(const struct facts *facts, struct verdict verdict)
+{
+	if (facts->rewritten <= REWRITE_NONE || (verdict.id != REASON_NO_REPLICA_ACKNOWLEDGES && verdict.id != REASON_COMMITS_WAIT))
+		return verdict;
+	return verdict_because(REASON_HISTORY_REWRITTEN, OCF_DEGRADED_PROMOTED, "the only copy: %s; %s", rewrite_cause(facts->rewritten),
+			       verdict.id == REASON_COMMITS_WAIT ? "commits wait until a replica is rebuilt" : "replicas are rebuilt");
+}
+
 static struct verdict decide_monitor_primary(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -295,7 +323,7 @@ static struct verdict decide_monitor_primary(const struct config *config, const 
 	if (!config->instance.clustered)
 		return verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
 	if (facts_lone(config))
-		return decide_only_instance(config, facts);
+		return facts->rewrite > REWRITE_NONE ? decide_only_copy(config, facts, 0) : decide_only_instance(config, facts);
 	const struct peer_facts *later = facts_superseding(facts);
 	const struct record *record = facts_superseding_record(config, facts);
 	if (later)
@@ -312,13 +340,16 @@ static struct verdict decide_monitor_primary(const struct config *config, const 
 				       (unsigned long long)facts->promised, (unsigned long long)facts->primary_epoch);
 	if (server->waiting_known != TRI_YES)
 		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED, "whether commits wait for an acknowledgement is not known");
+	struct verdict only = decide_only_copy(config, facts, k);
+	if (only.step != STEP_NONE)
+		return only;
 	/* While all is well the others are looked at now and then only. */
 	if (facts->peers_known != TRI_YES &&
 	    (acknowledging(facts) < k || facts->stalled == TRI_YES || facts->published == TRI_NO || facts->record.mode == RECORD_ALONE))
 		return facts->patience_over != TRI_YES
 			   ? verdict_look(LOOK_PEERS)
 			   : verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED, "%s", ATTRIBUTES_UNREADABLE);
-	return k > 0 ? decide_primary_waits(config, facts, k) : decide_primary_unheard(config, facts);
+	return k > 0 ? say_rewritten(facts, decide_primary_waits(config, facts, k)) : decide_primary_unheard(config, facts);
 }
 
 static bool follows_the_primary(const struct config *config, const struct facts *facts)
@@ -376,13 +407,19 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 							   : server->replica_on == TRI_YES
 							       ? "a leaf acknowledges nothing"
 							       : "too few others acknowledge, and the record still counts this leaf");
+	if (facts->rewrite > REWRITE_NONE && server->receiver == THREAD_RUNNING && !facts_on_site(facts))
+		return verdict_step(STEP_NEW_GENERATION, "%s", rewrite_cause(facts->rewrite));
+	if (facts_outdated(facts) && (facts->peers_known != TRI_YES || facts_primary(facts))) {
+		struct verdict join = decide_follow(config, facts);
+		return join.step == STEP_DONE ? verdict_as(OCF_DEGRADED, join) : join;
+	}
 	/* An applier that has come to the torn end of an old relay log has applied all that is there: it may follow. */
 	if (server->applier_error && !(server->receiver == THREAD_STOPPED && server_drained(server) == TRI_YES))
 		return decide_broken(config, facts);
 	/* Now and then, whether it is the primary that it receives from; and as long as its record binds it to a primary that is alone. */
 	bool unsettled = facts->record.mode == RECORD_ALONE || facts->record.mode == RECORD_UNMARKED;
 	/* One that has diverged stays so until it is seen to be well: its word and its score would come and go. */
-	bool compared = facts->published == TRI_NO || facts->diverged_before == TRI_YES;
+	bool compared = facts->published == TRI_NO || facts->diverged_before == TRI_YES || facts->written_here == TRI_YES;
 	if ((compared || unsettled) && facts->peers_known != TRI_YES)
 		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE)
 						       : verdict_look(LOOK_PEERS);
@@ -403,6 +440,8 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		return verdict_step(STEP_DROP_ASIDE, "the node is in sync without it");
 	if (replaced && facts->crowded == TRI_YES)
 		return verdict_step(STEP_DROP_ASIDE, "the node replicates without it, and its disk is nearly full");
+	if (facts->grey.tangled == TRI_YES)
+		return verdict_step(STEP_UNTANGLE, "its appliers wait for each other");
 	struct verdict grey = decide_grey_replica(facts);
 	/* Its lock has been named before: whoever has asked for a switchover waits for the answer. */
 	if (follows && grey.step != STEP_NONE && !(facts->switchover_refused && facts_replica_locked(facts)))
@@ -463,6 +502,8 @@ static struct verdict decide_monitor_up(const struct config *config, const struc
 	if (grey.step != STEP_NONE && config->instance.interval_ms)
 		return grey;
 	/* With nothing more urgent to do. */
+	if (facts->server.accounts_lapse == TRI_YES && !facts_disk_ill(facts))
+		return verdict_step(STEP_KEEP_ACCOUNTS, "an account of Systole's is locked, or its password would expire");
 	struct verdict binlogs = decide_binlogs(config, facts);
 	return binlogs.step == STEP_NONE ? v : binlogs;
 }

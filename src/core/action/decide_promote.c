@@ -153,10 +153,11 @@ static struct verdict prepare(const struct config *config, const struct facts *f
 				return verdict_because(REASON_REPLICATION_STOPPED, OCF_ERR_GENERIC, "broken: replication stopped: %.400s",
 						       server->applier_error);
 			return stands_still(config, facts)
-				   ? verdict_because(
-					 REASON_APPLIER_HANGS, OCF_ERR_GENERIC,
-					 "has applied nothing for %llu s of %llu transactions that it has received: another node is ready",
-					 (unsigned long long)server->still_ms / 1000, (unsigned long long)server_left(server))
+				   ? verdict_because(REASON_APPLIER_HANGS, OCF_ERR_GENERIC,
+						     "has applied nothing for %llu s of %llu transactions that it has received: another "
+						     "node is ready%s%.200s",
+						     (unsigned long long)server->still_ms / 1000, (unsigned long long)server_left(server),
+						     server->keyless ? "; without a key: " : "", server->keyless ? server->keyless : "")
 				   : decide_drain(facts);
 		case TRI_YES:
 			return verdict_step(STEP_FORGET_SOURCE, "%s", "");

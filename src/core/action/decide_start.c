@@ -244,6 +244,9 @@ struct verdict decide_stop(const struct config *config, const struct facts *fact
 	}
 	if (facts->deadline_near == TRI_YES)
 		return verdict_step(STEP_KILL_SERVER, "it has not shut down in time");
+	/* The next election waits for this, and a shutdown for the transaction at which its promotion has failed. */
+	if (facts->promotions_failed && facts->server.applier == THREAD_RUNNING && server_left(&facts->server))
+		return verdict_step(STEP_KILL_SERVER, "its promotion has failed, and it is still applying");
 	if (facts->shutdown_sent != TRI_YES)
 		return verdict_step(STEP_SHUTDOWN, "%s", "");
 	return verdict_step(STEP_WAIT, "%s", "");

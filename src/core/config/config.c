@@ -166,6 +166,14 @@ const struct param param_table[] = {
      .longdesc = "Where systemd runs, /usr, /boot and /etc are read-only for the server, and /home, /root and /run/user are hidden, as in "
 		 "MariaDB's own unit. One in which a parameter or an option has the server's files stays as it is. It counts from the "
 		 "server's next start."},
+    {.name = "disk_timeout",
+     .type = PARAM_DURATION,
+     .fallback = "4s",
+     .offset = FIELD(disk_timeout_ms),
+     .reloadable = true,
+     .shortdesc = "How long the primary's disk may take no write",
+     .longdesc = "After this time another node takes over. Raise it above the longest freeze of a virtual machine's backup, or the path "
+		 "failover of a SAN. Less than the default counts as the default."},
     {.name = "lock_limit",
      .type = PARAM_DURATION,
      .fallback = "0",

@@ -486,8 +486,9 @@ static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
 {
 	static const char *const older[] = {"semisync_master.so", "semisync_slave.so", "auth_socket.so", NULL};
 	static const char *const newer[] = {"semisync_source.so", "semisync_replica.so", "mysql_clone.so", "auth_socket.so", NULL};
-	const char *const *plugin = dialect->says_source ? newer : older;
-	for (; dialect->from.flavour == GTID_FLAVOUR_MYSQL && *plugin; plugin++)
+	static const char *const mariadb[] = {"systole_kill.so", NULL};
+	const char *const *plugin = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? mariadb : dialect->says_source ? newer : older;
+	for (; *plugin; plugin++)
 		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
 }
 

@@ -149,13 +149,6 @@
 #define MYSQL_FILES_LOSE                                                                                        \
 	"SELECT " LOST_TABLES("file_name") " FROM information_schema.files WHERE file_type = 'TABLESPACE' AND " \
 					   "file_name LIKE '/%' AND tablespace_name <> 'innodb_system'"
-/* mysqldump passes over what it is not shown, without a word. */
-#define MYSQL_DUMP_DENIED                                                                                                               \
-	"SELECT IF(COUNT(*) = 5, NULL, CONCAT('GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO ', " MYSQL_GRANTEE             \
-	")) AS lost FROM "                                                                                                              \
-	"information_schema.user_privileges WHERE grantee = " MYSQL_GRANTEE " AND privilege_type IN ('SELECT', 'RELOAD', 'SHOW VIEW', " \
-	"'TRIGGER', 'EVENT')"
-#define MYSQL_GRANTEE "CONCAT(QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', 1)), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))"
 /* InnoDB's are taken in from there, see copy_make(). */
 #define MARIADB_FILES_LOSE                                                                                                               \
 	"SELECT " LOST_TABLES(                                                                                                           \
@@ -174,25 +167,35 @@
 							     "c.table_name = t.table_name AND c.generation_expression = 'ROW " \
 							     "START' AND c.data_type = 'bigint')))"
 
+/* By InnoDB's statistics, for which no table is opened and no privilege on it is needed. */
+#define KEYLESS                                                                                                      \
+	"SELECT GROUP_CONCAT(database_name, '.', table_name ORDER BY stat_value DESC SEPARATOR ', ') AS found FROM " \
+	"mysql.innodb_index_stats WHERE index_name = 'GEN_CLUST_INDEX' AND stat_name = 'n_diff_pfx01' AND stat_value >= 10000"
+/* MySQL would take all channels, or refuse. */
+#define OURS " FOR CHANNEL ''"
+#define KEEP_ACCOUNT "ALTER USER {user}@{host} ACCOUNT UNLOCK PASSWORD EXPIRE NEVER"
+#define PLUGIN_MISSING(name) \
+	"NOT EXISTS (SELECT 1 FROM information_schema.plugins WHERE plugin_name = '" name "' AND plugin_status = 'ACTIVE')"
+
 /* The columns of STATEMENT_REPLICA_STATUS, and what else rows have in common. */
 #define MYSQL_57_COLUMNS                                                                                                              \
 	.receiver_running = "Slave_IO_Running", .applier_running = "Slave_SQL_Running", .receiver_errno = "Last_IO_Errno",            \
 	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                      \
 	.source_host = "Master_Host", .source_port = "Master_Port", .received = "Retrieved_Gtid_Set", .lag = "Seconds_Behind_Master", \
-	.delay = "SQL_Delay", .auto_position = "Auto_Position"
+	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name"
 
 #define MYSQL_80_COLUMNS                                                                                                              \
 	.receiver_running = "Replica_IO_Running", .applier_running = "Replica_SQL_Running", .receiver_errno = "Last_IO_Errno",        \
 	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                      \
 	.source_host = "Source_Host", .source_port = "Source_Port", .received = "Retrieved_Gtid_Set", .lag = "Seconds_Behind_Source", \
-	.delay = "SQL_Delay", .auto_position = "Auto_Position", .has_clone = true, .says_source = true
+	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name", .has_clone = true, .says_source = true
 
 #define MARIADB_COLUMNS                                                                                                         \
 	.receiver_running = "Slave_IO_Running", .applier_running = "Slave_SQL_Running", .receiver_errno = "Last_IO_Errno",      \
 	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                \
 	.source_host = "Master_Host", .source_port = "Master_Port", .received = "Gtid_IO_Pos", .lag = "Seconds_Behind_Master",  \
 	.delay = "SQL_Delay", .auto_position = "Using_Gtid", .relay_file = "Relay_Log_File", .relay_position = "Relay_Log_Pos", \
-	.waits_for_one = true
+	.channel = "Connection_name", .waits_for_one = true
 
 /* MySQL 5.7.8 to 8.0.25: all of this is still valid in every 8.0, where the new words came one by one (8.0.22 SHOW REPLICA STATUS,
  * 8.0.23 CHANGE REPLICATION SOURCE, 8.0.26 the semi-sync plugins' names). */
@@ -240,25 +243,24 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
 		"MASTER_AUTO_POSITION = 1, MASTER_SSL = {tls:raw}, MASTER_CONNECT_RETRY = 1, MASTER_RETRY_COUNT = 0, "
-		"MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}",
+		"MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
 	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}",
 	    [STATEMENT_RESUME_REPLICATION] = "START SLAVE",
-	    [STATEMENT_START_REPLICATION] = "START SLAVE",
+	    [STATEMENT_START_REPLICATION] = "START SLAVE" OURS,
 	    [STATEMENT_STOP_RECEIVER] = "STOP SLAVE IO_THREAD",
-	    [STATEMENT_START_APPLIER] = "START SLAVE SQL_THREAD",
-	    [STATEMENT_CLOSE_GAPS] = "START SLAVE SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS",
+	    [STATEMENT_START_APPLIER] = "START SLAVE SQL_THREAD" OURS,
+	    [STATEMENT_CLOSE_GAPS] = "START SLAVE SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS" OURS,
 	    [STATEMENT_STOP_APPLIER] = "STOP SLAVE SQL_THREAD",
 	    [STATEMENT_STOP_REPLICATION] = "STOP SLAVE",
 	    [STATEMENT_APPLIER] = "SELECT processlist_id AS id FROM performance_schema.threads WHERE name IN ('thread/sql/slave_sql', "
 				  "'thread/sql/replica_sql')",
-	    [STATEMENT_FORGET_SOURCE] = "RESET SLAVE ALL",
+	    [STATEMENT_FORGET_SOURCE] = "RESET SLAVE ALL" OURS,
 	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",
 	    /* Of a server without binary logs. By it MySQL also knows from where it replicates. */
 	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_purged = {set}",
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_sys_tablespaces",
 	    [STATEMENT_FILES_LOSE] = MYSQL_FILES_LOSE,
 	    [STATEMENT_DUMP_LOSES] = MYSQL_CLONE_LOSES " AND table_schema NOT IN ('mysql', 'information_schema')",
-	    [STATEMENT_DUMP_DENIED] = MYSQL_DUMP_DENIED,
 	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
 	    [STATEMENT_DUMP_UNLOCK] = "UNLOCK TABLES",
 	    [STATEMENT_SCHEMAS_MADE] = "SHOW GLOBAL STATUS LIKE 'Com\\_create\\_db'",
@@ -276,6 +278,18 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_BY_ROWS] = "DO 0",
 	    [STATEMENT_NOTE] = MARK_INSERT MARK_VALUES, /* super_read_only refuses it */
 	    SESSION_STATEMENTS,
+	    [STATEMENT_STOP_CHANNELS] = "STOP SLAVE",
+	    [STATEMENT_LOADERS] =
+		"SELECT processlist_id AS id, processlist_user AS user FROM performance_schema.variables_by_thread JOIN "
+		"performance_schema.threads USING (thread_id) WHERE variable_name = 'sql_log_bin' AND variable_value = 'OFF' AND "
+		"processlist_command IN ('Query', 'Execute', 'Sleep') AND (processlist_command <> 'Sleep' OR processlist_time < 300)",
+	    [STATEMENT_KEYLESS] = KEYLESS,
+	    [STATEMENT_GRANTS] = "SHOW GRANTS",
+	    [STATEMENT_ACCOUNTS_LAPSING] =
+		"SELECT user AS user, host AS host FROM mysql.user WHERE user IN ({one}, {two}, {three}) AND user NOT IN ('', 'root') AND "
+		"(account_locked = 'Y' OR IFNULL(password_lifetime, @@GLOBAL.default_password_lifetime) > 0)",
+	    [STATEMENT_ACCOUNT_KEEP] = KEEP_ACCOUNT,
+	    [STATEMENT_ACCOUNT_PASSWORD] = "ALTER USER {user}@{host} IDENTIFIED BY {password}",
 	},
     MYSQL_57_COLUMNS,
     .expiry = "expire_logs_days",
@@ -301,7 +315,7 @@ static const struct dialect mysql_8011 = {
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
 		"MASTER_AUTO_POSITION = 1, MASTER_SSL = {tls:raw}, GET_MASTER_PUBLIC_KEY = 1, MASTER_CONNECT_RETRY = 1, "
-		"MASTER_RETRY_COUNT = 0, MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}",
+		"MASTER_RETRY_COUNT = 0, MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
 	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds", KEPT_SECONDS),
 	},
     MYSQL_57_COLUMNS,
@@ -358,18 +372,18 @@ static const struct dialect mysql_80 = {
 	    [STATEMENT_SEMISYNC_SOURCE_OFF] = "SET GLOBAL rpl_semi_sync_source_enabled = OFF",
 	    /* The account is given at START, so nothing of it is kept in the server's tables; GET_SOURCE_PUBLIC_KEY serves caching_sha2
 		 * without TLS. RETRY_COUNT 0 is for ever. */
-	    [STATEMENT_SET_SOURCE] = MYSQL_80_RECEIVER ", SOURCE_AUTO_POSITION = 1, SOURCE_DELAY = {delay:raw}",
-	    [STATEMENT_SET_RECEIVER] = MYSQL_80_RECEIVER,
-	    [STATEMENT_START_RECEIVER] = "START REPLICA IO_THREAD USER = {user} PASSWORD = {password}",
+	    [STATEMENT_SET_SOURCE] = MYSQL_80_RECEIVER ", SOURCE_AUTO_POSITION = 1, SOURCE_DELAY = {delay:raw}" OURS,
+	    [STATEMENT_SET_RECEIVER] = MYSQL_80_RECEIVER OURS,
+	    [STATEMENT_START_RECEIVER] = "START REPLICA IO_THREAD USER = {user} PASSWORD = {password}" OURS,
 	    [STATEMENT_MOVE_SOURCE] = "CHANGE REPLICATION SOURCE TO SOURCE_HOST = {host}, SOURCE_PORT = {port:raw}",
 	    [STATEMENT_RESUME_REPLICATION] = "START REPLICA",
-	    [STATEMENT_START_REPLICATION] = "START REPLICA USER = {user} PASSWORD = {password}",
+	    [STATEMENT_START_REPLICATION] = "START REPLICA USER = {user} PASSWORD = {password}" OURS,
 	    [STATEMENT_STOP_RECEIVER] = "STOP REPLICA IO_THREAD",
-	    [STATEMENT_START_APPLIER] = "START REPLICA SQL_THREAD",
-	    [STATEMENT_CLOSE_GAPS] = "START REPLICA SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS",
+	    [STATEMENT_START_APPLIER] = "START REPLICA SQL_THREAD" OURS,
+	    [STATEMENT_CLOSE_GAPS] = "START REPLICA SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS" OURS,
 	    [STATEMENT_STOP_APPLIER] = "STOP REPLICA SQL_THREAD",
 	    [STATEMENT_STOP_REPLICATION] = "STOP REPLICA",
-	    [STATEMENT_FORGET_SOURCE] = "RESET REPLICA ALL",
+	    [STATEMENT_FORGET_SOURCE] = "RESET REPLICA ALL" OURS,
 	    [STATEMENT_CLONE_DONOR] = "SET GLOBAL clone_valid_donor_list = {donor}",
 	    /* Each is for one of the two sides, of which only this one is asked. */
 	    [STATEMENT_CLONE_RATE] = "SET GLOBAL clone_max_data_bandwidth = {rate:raw}, GLOBAL clone_max_network_bandwidth = {rate:raw}",
@@ -379,6 +393,8 @@ static const struct dialect mysql_80 = {
 	    [STATEMENT_CLONE_LOSES] = MYSQL_CLONE_LOSES,
 	    [STATEMENT_CLONE_PROGRESS] =
 		"SELECT FLOOR(100 * SUM(data) / GREATEST(SUM(estimate), 1)) AS percent FROM performance_schema.clone_progress",
+	    [STATEMENT_STOP_CHANNELS] = "STOP REPLICA",
+	    [STATEMENT_CLONE_MISSING] = "SELECT IF(" PLUGIN_MISSING("clone") ", 'mysql_clone.so', NULL) AS found",
 	},
     MYSQL_80_COLUMNS,
     .expiry = "binlog_expire_logs_seconds",
@@ -427,7 +443,7 @@ static const struct dialect mariadb_105 = {
 		"SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.read_only AS super_read_only, @@GLOBAL.server_id AS server_id, "
 		"@@GLOBAL.server_id AS server_uuid, CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, "
 		"'')) AS executed, "
-		"'' AS purged, " LAWS
+		"'' AS purged, @@GLOBAL.gtid_domain_id AS domain, " LAWS
 		"@@GLOBAL.replicate_events_marked_for_skip AS replicate_events_marked_for_skip, IS_USED_LOCK(" COPY_LOCK ") AS copy_wanted",
 	    [STATEMENT_SEMISYNC] =
 		"SELECT @@GLOBAL.rpl_semi_sync_master_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_slave_enabled AS replica_enabled, "
@@ -435,7 +451,7 @@ static const struct dialect mariadb_105 = {
 		"@@GLOBAL.rpl_semi_sync_master_wait_no_slave AS wait_without, @@GLOBAL.rpl_semi_sync_master_timeout AS timeout",
 	    [STATEMENT_SEMISYNC_STATUS] = "SHOW GLOBAL STATUS LIKE 'Rpl\\_semi\\_sync\\_%'",
 	    [STATEMENT_LOGGED] = "SHOW GLOBAL STATUS LIKE 'Binlog\\_bytes\\_written'",
-	    [STATEMENT_REPLICA_STATUS] = "SHOW SLAVE STATUS",
+	    [STATEMENT_REPLICA_STATUS] = "SHOW ALL SLAVES STATUS",
 	    [STATEMENT_USER_DATA] =
 		"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS " LIMIT 1",
 	    [STATEMENT_ACCOUNT_EXISTS] = "SELECT 1 AS found FROM mysql.global_priv WHERE User = {user} LIMIT 1",
@@ -446,8 +462,8 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_DUMPS] = "SELECT id AS id, user AS user, host AS host FROM information_schema.processlist WHERE " DUMPS,
 	    [STATEMENT_WATCH] = WATCH("time_ms >= 150"),
 	    [STATEMENT_LOCKERS] = LOCKERS,
-	    /* HARD is MariaDB's default word for KILL; a session that waits for an acknowledgement would commit: never used on those. */
-	    [STATEMENT_KILL_SESSION] = "KILL {id:raw}",
+	    /* HARD is MariaDB's default word for KILL, by which a session that waits for an acknowledgement would commit. */
+	    [STATEMENT_KILL_SESSION] = "KILL SOFT {id:raw}",
 	    [STATEMENT_SESSION_LIST] = "SHOW PROCESSLIST",
 	    [STATEMENT_ENGINE] = "SHOW ENGINE INNODB STATUS",
 	    [STATEMENT_CLOSE_WRITES] = "SET GLOBAL read_only = ON",
@@ -508,6 +524,23 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_BY_ROWS] = "SET SESSION binlog_format = ROW",
 	    [STATEMENT_NOTE] = MARK_INSERT "SELECT {epoch:raw}, {node}, {reason} FROM DUAL WHERE @@GLOBAL.read_only = 0",
 	    SESSION_STATEMENTS,
+	    [STATEMENT_STOP_CHANNELS] = "STOP ALL SLAVES",
+	    [STATEMENT_SKIP_NUMBERS] = "SET SESSION gtid_seq_no = {number:raw}",
+	    [STATEMENT_TANGLED] = "SELECT id AS id FROM information_schema.processlist WHERE command = 'Slave_worker' AND state = 'Waiting "
+				  "for prior transaction to commit' AND info LIKE '%gtid_slave_pos%'",
+	    [STATEMENT_KEYLESS] = KEYLESS,
+	    [STATEMENT_UNGUARDED] = "SELECT IF(" PLUGIN_MISSING("systole_kill") ", @@GLOBAL.plugin_dir, NULL) AS found",
+	    [STATEMENT_PASS_READ_ONLY] = "SELECT GROUP_CONCAT(DISTINCT grantee SEPARATOR ', ') AS found FROM "
+					 "information_schema.user_privileges WHERE privilege_type = 'READ_ONLY ADMIN' AND "
+					 "SUBSTRING_INDEX(grantee, '@', -1) NOT IN (QUOTE('localhost'), QUOTE('127.0.0.1'), QUOTE('::1'))",
+	    [STATEMENT_GRANTS] = "SHOW GRANTS",
+	    [STATEMENT_ACCOUNTS_LAPSING] =
+		"SELECT User AS user, Host AS host FROM mysql.global_priv WHERE User IN ({one}, {two}, {three}) AND User NOT IN ('', "
+		"'root') AND (JSON_VALUE(Priv, '$.account_locked') IN ('1', 'true') OR IFNULL(NULLIF(JSON_VALUE(Priv, "
+		"'$.password_lifetime'), '-1'), @@GLOBAL.default_password_lifetime) > 0)",
+	    [STATEMENT_ACCOUNT_KEEP] = KEEP_ACCOUNT,
+	    [STATEMENT_ACCOUNT_PASSWORD] = "ALTER USER {user}@{host} IDENTIFIED BY PASSWORD {hash}",
+	    [STATEMENT_ADMITTED] = "DO 0",
 	},
     MARIADB_COLUMNS,
     .expiry = "expire_logs_days",

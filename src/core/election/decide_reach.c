@@ -7,6 +7,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
@@ -127,6 +128,8 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 	const struct peer_facts *left_out = NULL, *late = NULL;
 	uint64_t all = 1, with_data = 1;
 	struct verdict verdict = empty ? (struct verdict){0} : decide_bound(config, facts);
+	if (verdict.step == STEP_NONE && facts_outdated(facts))
+		verdict = verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC, "%s", OUTDATED);
 	for (size_t i = 0; verdict.step == STEP_NONE && i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		/* A leaf has no report, but it says whether there is anything on it. */
@@ -141,6 +144,12 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 						   ? "this node has schemas but no GTID and %s may have data too: they cannot be compared"
 						   : "this node is empty and %s may have data",
 					       peer->name);
+		/* All that an older generation has acknowledged is in this one. What a spoilt one has, nobody can tell. */
+		if (peer_is_outdated(facts, peer)) {
+			all++;
+			with_data += peer->generation != GENERATION_SPOILT;
+			continue;
+		}
 		bool may_lack = relation == GTID_BEHIND || (relation == GTID_DIVERGED && !last_primary);
 		if (may_leave_out && may_lack && never_reached(facts, peer, held, relation)) {
 			left_out = peer;

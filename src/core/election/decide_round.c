@@ -9,6 +9,7 @@
 #include "core/config/config.h"
 #include "core/election/decide_reach.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -258,6 +259,8 @@ static struct verdict decide_voter(const struct config *config, const struct fac
 {
 	const struct server_facts *server = &facts->server;
 	const struct peer_facts *peer = facts_find(facts, candidate);
+	if (peer && !gtid_set_empty(held) && peer_is_outdated(facts, peer))
+		return verdict_done(OCF_SUCCESS, "does not attach to %s: " OUTDATED, candidate);
 	struct verdict cut = decide_held_up(server);
 	if (cut.step != STEP_NONE && facts->patience_over != TRI_YES && writes_wait_for_it(config, facts, peer, held))
 		return cut;

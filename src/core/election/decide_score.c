@@ -8,6 +8,7 @@
 #include "core/config/config.h"
 #include "core/election/decide_reach.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -122,7 +123,7 @@ static enum score score_server(const struct config *config, const struct facts *
 	/* The first primary of all, before those that are filled from it: a better score of theirs would move the role at once. */
 	if (facts->opened_now == TRI_YES)
 		return SCORE_GOOD;
-	if (server->state == SERVER_BUSY && facts->local_role == ROLE_PRIMARY)
+	if ((server->state == SERVER_BUSY || server->refuses == TRI_YES) && facts->local_role == ROLE_PRIMARY)
 		return SCORE_GOOD;
 	if (server->state != SERVER_UP || !server->executed)
 		return none(reason, REASON_NOT_KNOWN, "the server does not answer");
@@ -143,6 +144,8 @@ static enum score score_server(const struct config *config, const struct facts *
 			 bound->primary, (unsigned long long)bound->epoch);
 		return SCORE_NONE;
 	}
+	if (facts_outdated(facts))
+		return none(reason, REASON_LACKS_TRANSACTIONS, OUTDATED);
 	if (facts_lone(config)) {
 		struct verdict first = decide_first(facts);
 		return first.step == STEP_NONE ? SCORE_GOOD : none(reason, first.id, first.reason);

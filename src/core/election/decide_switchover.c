@@ -104,6 +104,10 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 	/* What does not end there holds nothing up: it ends with this. */
 	if (primary->ill == TRI_YES)
 		return verdict_done(OCF_SUCCESS, "%s", "");
+	if (primary->channels)
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC,
+				       "it would end the replication of %.128s from outside of the cluster, by %.128s: stop that first",
+				       primary->name, primary->channels);
 	/* A primary that cannot answer is no reason to stay with it. */
 	if (primary->obstacle)
 		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "on %.128s %.256s", primary->name, primary->obstacle);

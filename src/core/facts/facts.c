@@ -11,6 +11,7 @@
 
 static const char *const tri_names[] = {"unknown", "no", "yes", NULL};
 static const char *const preference_names[] = {"unknown", "never", "avoid", "neutral", "prefer", NULL};
+static const char *const rewrite_names[] = {"unknown", "none", "back", "ahead", NULL};
 static const char *const role_names[] = {"unknown", "replica", "primary", "recovering", "leaf", NULL};
 static const char *const state_names[] = {"unknown", "dead", "starting", "up", "busy", "frozen", "killed", NULL};
 static const char *const tail_names[] = {"unknown", "none", "cut", "other", NULL};
@@ -85,6 +86,14 @@ static const struct fact_row own_rows[] = {
     {"server.receiver_denied", FACT_NAMES, SERVER(receiver_denied), tri_names},
     {"server.receiver_error", FACT_TEXT, SERVER(receiver_error), NULL},
     {"server.applier_error", FACT_TEXT, SERVER(applier_error), NULL},
+    {"server.refuses", FACT_NAMES, SERVER(refuses), tri_names},
+    {"server.domain", FACT_NUMBER, SERVER(domain), NULL},
+    {"server.channels", FACT_TEXT, SERVER(channels), NULL},
+    {"server.keyless", FACT_TEXT, SERVER(keyless), NULL},
+    {"server.plugin_missing", FACT_NAMES, SERVER(plugin_missing), tri_names},
+    {"server.unheard", FACT_NUMBER, SERVER(unheard), NULL},
+    {"server.accounts_lapse", FACT_NAMES, SERVER(accounts_lapse), tri_names},
+    {"server.purged", FACT_SET, SERVER(purged), NULL},
     {"server.denied", FACT_NAMES, SERVER(denied), tri_names},
     {"server.filter", FACT_TEXT, SERVER(filter), NULL},
     {"server.lag_s", FACT_NUMBER, SERVER(lag_s), NULL},
@@ -185,6 +194,14 @@ static const struct fact_row own_rows[] = {
     {"sessions_left", FACT_NUMBER, OWN(sessions_left), NULL},
     {"stalled", FACT_NAMES, OWN(stalled), tri_names},
     {"stuck", FACT_NAMES, OWN(stuck), tri_names},
+    {"generation", FACT_NUMBER, OWN(generation), NULL},
+    {"loading", FACT_NAMES, OWN(loading), tri_names},
+    {"commits_escaped", FACT_NAMES, OWN(commits_escaped), tri_names},
+    {"written_here", FACT_NAMES, OWN(written_here), tri_names},
+    {"disk.limit_ms", FACT_NUMBER, OWN(disk.limit_ms), NULL},
+    {"rewrite", FACT_NAMES, OWN(rewrite), rewrite_names},
+    {"rewritten", FACT_NAMES, OWN(rewritten), rewrite_names},
+    {"grey.tangled", FACT_NAMES, OWN(grey.tangled), tri_names},
     {"outsiders_cut", FACT_NAMES, OWN(outsiders_cut), tri_names},
     {"outsider", FACT_TEXT, OWN(outsider), NULL},
     {"applier_tried", FACT_NAMES, OWN(applier_tried), tri_names},
@@ -240,6 +257,9 @@ static const struct fact_row peer_rows[] = {
     {"committing", FACT_NAMES, PEER(committing), tri_names},
     {"clients", FACT_NUMBER, PEER(clients), NULL},
     {"obstacle", FACT_TEXT, PEER(obstacle), NULL},
+    {"generation", FACT_NUMBER, PEER(generation), NULL},
+    {"loading", FACT_NAMES, PEER(loading), tri_names},
+    {"channels", FACT_TEXT, PEER(channels), NULL},
     {"denied", FACT_NAMES, PEER(denied), tri_names},
     {"ask_error", FACT_TEXT, PEER(ask_error), NULL},
 };

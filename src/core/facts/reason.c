@@ -79,6 +79,9 @@ static const struct {
 	"another version of the agent\"",
 	"The server is not installed here, its disk is not mounted, or the parameter is wrong. The agent and its modules "
 	"must be of one version."},
+    [REASON_PLUGIN_MISSING] = {"plugin-missing", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PARAMETERS,
+	"\"a semi-sync plugin is not loaded ..., the plugin systole_kill is not loaded\"",
+	"Put the plugin's file into the server's `plugin_dir`, and restart the server on that node."},
     [REASON_DATADIR_OWNER] = {"datadir-owner", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PARAMETERS,
 	"\"parameter datadir: ... belongs to user id N and not to mysql\"",
 	"The sentence has the chown that mends it."},
@@ -97,6 +100,9 @@ static const struct {
 	"\"Access denied to new connections: correct [replication] in FILE\"",
 	"This replica is still connected, but the primary refuses what `[replication]` says now. Copy the file from "
 	"there."},
+    [REASON_GRANTS_MISSING] = {"grants-missing", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CREDENTIALS,
+	"\"ACCOUNT lacks ...\"",
+	"Run `systole accounts` on the primary."},
     [REASON_CREDENTIALS_QUOTING] = {"credentials-quoting", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CREDENTIALS,
 	"\"credentials FILE line N: put the value in quotes, and comments on lines of their own\", \"... choose a value "
 	"without a backslash ...\"",
@@ -150,6 +156,14 @@ static const struct {
 	"\"commits wait for no replica, though one is connected: there was one instance only when it was promoted. Do a "
 	"switchover\"",
 	"New commits are on this node only, until `systole switchover`."},
+    [REASON_ACKNOWLEDGED_AND_LOST] = {"acknowledged-and-lost", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_SERVERS,
+	"\"acknowledged and lost: ...\"",
+	"A KILL released commits that no replica had, and another node was promoted. Read them with `mariadb-binlog` in the "
+	"directory that is named, repeat what is needed, and remove the file `lost` there."},
+    [REASON_HISTORY_REWRITTEN] = {"history-rewritten", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_SERVERS,
+	"\"the only copy: its binary logs were reset ..., a dump has bypassed the binary log ...\"",
+	"The replicas are rebuilt one after the other; with `provision=manual`, by `systole rebuild NODE`. Do not stop the "
+	"primary until then. See [Dumps and RESET MASTER](dumps.md)."},
     [REASON_EXTERNAL_REPLICA_ACKNOWLEDGES] = {"external-replica-acknowledges", SEVERITY_WARNING, CONDITION_NONE, TOPIC_SERVERS,
 	"\"a replica outside of the cluster acknowledges commits: HOST (account USER) ...\"",
 	"An external replica has semi-sync on, and is cut off each time. There, and in its option file: `SET GLOBAL "
@@ -248,6 +262,9 @@ static const struct {
     [REASON_NO_QUORUM] = {"no-quorum", SEVERITY_WARNING, CONDITION_NONE, TOPIC_ELECTIONS,
 	"\"Corosync says that this node has no quorum\"",
 	"The other half of the cluster decides. Repair the network."},
+    [REASON_NO_PRIMARY] = {"no-primary", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_ELECTIONS,
+	"\"no primary, so nobody can write\"",
+	"`systole why` says what keeps each node from being promoted."},
     [REASON_NOT_CONNECTED] = {"not-connected", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_REPLICATION,
 	"\"not connected to the primary: ...\"",
 	"The text is the server's: a wrong password (both accounts must be the same on all nodes), a firewall on the "
@@ -277,6 +294,10 @@ static const struct {
     [REASON_TOO_FEW_VOTERS] = {"too-few-voters", SEVERITY_WARNING, CONDITION_NONE, TOPIC_REPLICATION,
 	"\"votes, although its node attribute systole-db-source makes it a leaf: ...\"",
 	"Add a voting node, or delete the attribute."},
+    [REASON_OTHER_REPLICATION] = {"other-replication", SEVERITY_WARNING, CONDITION_NONE, TOPIC_REPLICATION,
+	"\"replicates from outside of the cluster, by ...\"",
+	"Systole does not move such a connection to the next primary. A switchover is refused while it runs, and a failover "
+	"ends it. Stop it before, and set it up on the new primary afterwards."},
     [REASON_EXTERNAL_REPLICA] = {"external-replica", SEVERITY_WARNING, CONDITION_NONE, TOPIC_REPLICATION,
 	"\"follower HOST port N: ...\"",
 	"One of the parameter `followers`. It is tried again four times a minute; what replicates by the virtual IP need "

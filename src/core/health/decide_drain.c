@@ -4,6 +4,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
@@ -12,6 +13,8 @@
 #define STILL_MS 500
 /* Nothing that passes by itself. */
 #define STANDS_MS 1500
+/* Longer than any node takes to report. */
+#define STANDS_LONG_MS 5000
 /* What a second election costs, and what the estimates are worth. */
 #define ELECTION_MS 3000
 
@@ -42,6 +45,8 @@ struct verdict decide_drain(const struct facts *facts)
 	struct verdict wait =
 	    left_s ? verdict_step(STEP_WAIT, "applies what it has received: %llu transactions left, about %llu s", left, left_s)
 		   : verdict_step(STEP_WAIT, "applies what it has received: %llu transactions left", left);
+	if (server->keyless && server->still_ms >= STANDS_MS)
+		wait = verdict_step(STEP_WAIT, "%.200s; tables without a key are slow: %.200s", wait.reason, server->keyless);
 	wait.number = pause_ms(server);
 	return wait;
 }
@@ -57,7 +62,14 @@ static bool may_take_over(const struct config *config, const struct facts *facts
 {
 	return peer->role == ROLE_REPLICA && peer->report_epoch == facts->promised &&
 	       str_equal(peer->report_candidate, config->instance.node) && peer->broken != TRI_YES && peer->reluctant != TRI_YES &&
-	       gtid_set_contains(peer->held, held);
+	       !peer_is_outdated(facts, peer) && gtid_set_contains(peer->held, held);
+}
+
+/* The last primary has come up since the reports were made: it has nothing to apply. */
+static bool has_come_back(const struct facts *facts, const struct peer_facts *peer)
+{
+	return peer->role == ROLE_REPLICA && peer->report_epoch < facts->promised && str_equal(facts_record(facts)->primary, peer->name) &&
+	       peer->data == TRI_YES && peer->diverged != TRI_YES && peer->ill != TRI_YES && !peer->source;
 }
 
 const struct peer_facts *facts_ready_sooner(const struct config *config, const struct facts *facts)
@@ -72,6 +84,8 @@ const struct peer_facts *facts_ready_sooner(const struct config *config, const s
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		uint64_t theirs = gtid_set_missing_count(peer->held, peer->applied);
+		if (server->still_ms >= STANDS_LONG_MS && has_come_back(facts, peer))
+			return peer;
 		if (!may_take_over(config, facts, peer, held) || theirs >= left)
 			continue;
 		/* It is taken to be as fast as this one, and to need twice as long as that. */

@@ -76,6 +76,11 @@ static uint64_t waited_ms(const struct disk_facts *disk)
 	return disk->ms > delayed_ms ? disk->ms - delayed_ms : 0;
 }
 
+static uint64_t grace_ms(const struct disk_facts *disk)
+{
+	return disk->limit_ms > DEAD_MS ? disk->limit_ms - DEAD_MS : 0;
+}
+
 static enum cause cause_of_disk(const struct disk_facts *disk)
 {
 	switch (disk->state) {
@@ -154,7 +159,7 @@ bool facts_disk_ill(const struct facts *facts)
 bool facts_disk_hangs(const struct facts *facts)
 {
 	const struct disk_facts *disk = &facts->disk;
-	return cause_of_disk(disk) == CAUSE_HANGS && disk->counted == TRI_YES && waited_ms(disk) >= DEAD_MS;
+	return cause_of_disk(disk) == CAUSE_HANGS && disk->counted == TRI_YES && waited_ms(disk) >= DEAD_MS + grace_ms(disk);
 }
 
 bool facts_engine_hangs(const struct facts *facts)
@@ -169,7 +174,8 @@ static bool lasts(const struct facts *facts, enum cause cause, uint64_t longer_m
 		return false;
 	if (cause == CAUSE_ENGINE)
 		return grey->still_ms >= WEDGED_MS + longer_ms;
-	return grey->ill_looks >= LOOKS && grey->ill_ms >= causes[cause].ill_ms + longer_ms;
+	return grey->ill_looks >= LOOKS &&
+	       grey->ill_ms >= causes[cause].ill_ms + longer_ms + (cause == CAUSE_SLOW ? grace_ms(&facts->disk) : 0);
 }
 
 /* Without this node's report nobody would be elected. The others are looked at before the role is offered, for that changes what is published. */

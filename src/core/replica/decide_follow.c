@@ -25,7 +25,10 @@ struct verdict decide_errant(const struct config *config, const struct facts *fa
 		return (struct verdict){0};
 	if (primary->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
-	return primary->asked == TRI_YES && primary->position ? decide_own(config, facts, primary, held) : (struct verdict){0};
+	if (primary->asked != TRI_YES || !primary->position)
+		return (struct verdict){0};
+	struct verdict own = decide_own(config, facts, primary, held);
+	return own.step != STEP_NONE ? own : decide_unsent(config, facts, primary, held);
 }
 
 bool facts_fill_possible(const struct config *config, const struct facts *facts)

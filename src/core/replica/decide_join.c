@@ -10,6 +10,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -61,7 +62,7 @@ static bool replicates_from(const struct facts *facts, const struct peer_facts *
 
 bool follows(const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *source)
 {
-	return facts->promised == primary->epoch && replicates_from(facts, source) && facts_delays_rightly(facts);
+	return facts->promised == primary->epoch && !facts_outdated(facts) && replicates_from(facts, source) && facts_delays_rightly(facts);
 }
 
 static char *fill_command(const struct config *config)
@@ -99,6 +100,10 @@ static struct verdict provision(const struct config *config, const struct facts 
 						       (unsigned long long)facts->copies_failed, COPIES_MAX,
 						       facts->copy_error ? facts->copy_error : "not known"),
 				       facts->copy_error, facts->copy_remedy);
+	if (primary->loading == TRI_YES)
+		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED,
+				       "diverged: a session on %s writes with sql_log_bin=0; it is copied when that is over",
+				       primary->name);
 	/* The copy is to hold what the primary has now, and what only this node has is kept. */
 	if (primary->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
@@ -114,9 +119,9 @@ static bool is_whole(const struct peer_facts *peer)
 }
 
 /* It can take this node's place in an election, too. */
-static bool is_fit(const struct peer_facts *peer)
+static bool is_fit(const struct peer_facts *peer, const struct peer_facts *primary)
 {
-	return is_whole(peer) && peer->diverged != TRI_YES;
+	return is_whole(peer) && peer->diverged != TRI_YES && peer->generation == primary->generation;
 }
 
 const struct peer_facts *facts_without_data(const struct facts *facts)
@@ -135,7 +140,7 @@ bool facts_others_have_all(const struct config *config, const struct facts *fact
 	if (primary->record.epoch != primary->epoch)
 		return false;
 	for (size_t i = 0; i < facts->peer_count; i++)
-		fit += is_fit(&facts->peers[i]);
+		fit += is_fit(&facts->peers[i], primary);
 	/* Of two, whoever is promoted has all that was acknowledged; its mark may wait for this very node. */
 	bool marked = primary->record.mode == RECORD_MAJORITY || facts_voters(config, facts) == 2;
 	return primary->record.mode == RECORD_ALONE || (marked && fit >= facts_reports_needed(config, facts));
@@ -152,7 +157,7 @@ static bool is_next(const struct config *config, const struct facts *facts, cons
 		if (!is_whole(peer))
 			continue;
 		whole++;
-		fit += is_fit(peer);
+		fit += is_fit(peer, primary);
 		first = first && (peer->diverged != TRI_YES || strcmp(config->instance.node, peer->name) < 0);
 	}
 	/* Where there are fewer than there were, nobody else will come. */
@@ -221,6 +226,7 @@ static bool is_divergence(uint64_t number)
 	    1062,		    /* the row is there already */
 	    1146,		    /* no such table */
 	    1396,		    /* accounts */
+	    1942,		    /* MariaDB: a dump has replaced mysql.gtid_slave_pos */
 	    1950,		    /* MariaDB: out of the order of GTIDs */
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
@@ -249,10 +255,11 @@ static bool may_have_passed(uint64_t number)
 	return false;
 }
 
-/* An applier that waited for another one to commit first: 1964 on MariaDB, 3030 on MySQL. The cause is that other one's. */
+/* An applier that waited for another one to commit first: 1964 on MariaDB, 3030 on MySQL. The cause is that other one's. Or one that was
+ * killed: 1927. */
 static bool is_aftermath(uint64_t number)
 {
-	return number == 1964 || number == 3030;
+	return number == 1964 || number == 3030 || number == 1927;
 }
 
 struct verdict decide_broken(const struct config *config, const struct facts *facts)
@@ -383,6 +390,18 @@ struct verdict decide_own(const struct config *config, const struct facts *facts
 	return decide_diverged(config, facts, primary, missing ? missing : "an unknown position");
 }
 
+/* A server compares that with what a replica has only when it connects. */
+struct verdict decide_unsent(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
+			     const struct gtid_set *held)
+{
+	_cleanup_free_ char *unsent = gtid_set_missing(primary->purged, held);
+	if (str_empty(unsent) || server_drained(&facts->server) != TRI_YES || !replicates_from(facts, primary))
+		return (struct verdict){0};
+	_cleanup_free_ char *what = str_printf("lacks %.160s which is in no binary log of %s", unsent, primary->name);
+	return facts->diverged_twice == TRI_YES ? give_up(config, facts, primary, what)
+						: verdict_with(CONDITION_DIFFERS, verdict_step(STEP_WAIT, "%s; looking again", what));
+}
+
 struct verdict decide_join(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			   const struct peer_facts *source)
 {
@@ -398,6 +417,10 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 	if (!held)
 		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED,
 				       "its own position is not known, so it cannot be compared with the primary %s", primary->name);
+	if (primary != &facts->site && facts_outdated(facts))
+		return server->has_source == TRI_YES && server->receiver != THREAD_STOPPED
+			   ? verdict_step(STEP_STOP_RECEIVER, "%s", OUTDATED)
+			   : give_up(config, facts, primary, OUTDATED);
 	if (gtid_set_empty(held))
 		return decide_empty(config, facts, primary);
 	/* It has not come to the new primary itself, and may hold what that one lacks. */

@@ -3,6 +3,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/topology.h"
 #include "core/health/decide_grey.h"
 
@@ -43,6 +44,8 @@ static enum tri replica_reads(const struct config *config, const struct facts *f
 	if (!server->executed)
 		return facts->reads_before;
 	if (server->applier == THREAD_STOPPED || server->applier_error || server->filter || gtid_set_empty(server->executed))
+		return TRI_NO;
+	if (facts->diverged_twice == TRI_YES || facts_outdated(facts))
 		return TRI_NO;
 	if (config->max_lag_ms == 0)
 		return TRI_YES;

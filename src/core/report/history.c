@@ -85,11 +85,18 @@ void change_explain(struct change *change, const struct ending *ending)
 		cause = str_printf("%s was lost", from);
 	else if ((asked = ending->moved))
 		cause = str_printf("switchover from %s", from);
-	else if (ending->back)
+	else if (ending->back && !ending->booted)
 		cause = str_printf("%s was away, and is back", from);
+	else if (ending->booted)
+		cause = str_dup("start after a reboot or a power cut");
+	else if (ending->started)
+		cause = str_dup("start after the database was stopped");
+	else
+		cause = str_printf("%s was demoted, and no failure is on record", from);
+	change->closed = !ending->fenced;
 	free(change->cause);
 	change->cause = cause;
-	str_set(&change->by, !cause ? NULL : asked ? "administrator" : "Pacemaker");
+	str_set(&change->by, asked ? "administrator" : "Pacemaker");
 }
 
 uint64_t change_pause(const struct change *change)
@@ -130,13 +137,16 @@ char *change_story(const struct change *change, size_t width)
 {
 	struct strbuf out = {0};
 	const char *mark = "\n";
-	strbuf_add(&out, change->cause ? change->cause : "not known");
+	strbuf_add(&out, change->cause	 ? change->cause
+			 : change->brief ? "not written down: it failed or ended within seconds, or the agent kept no history"
+					 : "not written down yet");
 	if (change->by)
 		strbuf_addf(&out, " (decided by %s)", str_equal(change->by, "administrator") ? "an administrator" : change->by);
 	for (size_t i = 0; i < PHASE_COUNT; i++) {
 		if (change->took_ms[i] == PHASE_UNKNOWN)
 			continue;
-		strbuf_addf(&out, "%s%s%c%llu%cms", mark, phase_names[i], TIE, (unsigned long long)change->took_ms[i], TIE);
+		strbuf_addf(&out, "%s%s%c%llu%cms", mark, i == PHASE_FENCED && change->closed ? "closed" : phase_names[i], TIE,
+			    (unsigned long long)change->took_ms[i], TIE);
 		mark = ", ";
 	}
 	char *text = strbuf_take(&out);
@@ -179,6 +189,8 @@ char *change_format(const struct change *change)
 			strbuf_addf(&out, " %s=%llu", phase_names[i], (unsigned long long)change->took_ms[i]);
 	if (change->from)
 		strbuf_addf(&out, " from=%.64s", change->from);
+	if (change->closed)
+		strbuf_add(&out, " closed=yes");
 	if (change->by)
 		strbuf_addf(&out, " by=%s", change->by);
 	strbuf_addf(&out, ": %s", change->cause ? change->cause : "");
@@ -197,6 +209,7 @@ static void change_parse(struct change *change, const char *text)
 				change->took_ms[i] = PHASE_UNKNOWN;
 		}
 		str_set(&change->from, fields_get(&fields, "from"));
+		change->closed = fields_get(&fields, "closed");
 		str_set(&change->by, fields_get(&fields, "by"));
 		str_set(&change->cause, cause && cause[2] ? cause + 2 : NULL);
 	}
@@ -246,6 +259,7 @@ void history_end(struct history *history)
 {
 	for (size_t i = history->count; i-- > 1;) {
 		struct change *change = &history->items[i - 1];
+		change->brief = !change->cause;
 		if (!has_failed(change, change + 1))
 			continue;
 		change_clear(change);

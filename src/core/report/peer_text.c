@@ -14,7 +14,7 @@
 static enum role role_now(const struct facts *facts, bool leaves_known)
 {
 	/* Busy is not dead. */
-	if (facts->server.state == SERVER_BUSY && facts->local_role == ROLE_PRIMARY)
+	if ((facts->server.state == SERVER_BUSY || facts->server.refuses == TRI_YES) && facts->local_role == ROLE_PRIMARY)
 		return ROLE_PRIMARY;
 	if (facts->server.state != SERVER_UP || facts->worker == TRI_YES || facts->detached == TRI_YES || facts->filling == TRI_YES)
 		return ROLE_RECOVERING;
@@ -43,14 +43,29 @@ static enum tri data_now(const struct facts *facts)
 	return facts->server.user_data;
 }
 
+/* What is said only where it is so. */
+static char *rare_fields(const struct facts *facts)
+{
+	struct strbuf out = {0};
+	if (facts->generation)
+		strbuf_addf(&out, " generation=%llu", (unsigned long long)facts->generation);
+	if (facts->loading == TRI_YES)
+		strbuf_add(&out, " loading=yes");
+	if (facts->server.channels)
+		strbuf_addf(&out, " channels=%.128s", facts->server.channels);
+	return strbuf_take(&out);
+}
+
 char *state_text(const struct config *config, const struct facts *facts, bool leaves_known)
 {
 	const char *address = config_address(config);
 	enum role role = role_now(facts, leaves_known);
 	/* Who has stored a record confirms it, which is for voters only, and for those that know what they have promised. */
 	bool confirms = facts->local_role == ROLE_PRIMARY || (leaves_known && !facts_leaf(facts) && facts->promised > 0);
-	_cleanup_free_ char *record = confirms ? record_fields(&facts->record) : NULL;
-	return str_printf("v=1 role=%s epoch=%llu promised=%llu address=%s port=%llu server_id=%llu series=%llu data=%s%s%s%s%s%s",
+	/* Its last one as the primary may have reached nobody before it became a leaf. */
+	bool own = str_equal(facts->record.primary, config->instance.node);
+	_cleanup_free_ char *record = confirms || own ? record_fields(&facts->record) : NULL, *rare = rare_fields(facts);
+	return str_printf("v=1 role=%s epoch=%llu promised=%llu address=%s port=%llu server_id=%llu series=%llu data=%s%s%s%s%s%s%s",
 			  role_name(role),
 			  (unsigned long long)(role != ROLE_PRIMARY	      ? 0
 					       : facts->opened_now == TRI_YES ? facts->promised
@@ -59,7 +74,7 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 			  (unsigned long long)facts->server.server_id, (unsigned long long)facts->server.series, tri_name(data_now(facts)),
 			  facts->reads_before == TRI_YES ? " reads=yes" : "", facts->diverged_before == TRI_YES ? " diverged=yes" : "",
 			  facts->worker == TRI_YES || facts->detached == TRI_YES ? " worker=yes" : "",
-			  is_ill(config, facts) ? " ill=yes" : "", record ? record : "");
+			  is_ill(config, facts) ? " ill=yes" : "", rare, record ? record : "");
 }
 
 char *report_text(const struct facts *facts, const char *candidate)
@@ -111,6 +126,9 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->diverged = tri_of(str_equal(fields_get(fields, "diverged"), "yes"));
 	peer->worker = tri_of(str_equal(fields_get(fields, "worker"), "yes"));
 	peer->ill = tri_of(str_equal(fields_get(fields, "ill"), "yes"));
+	peer->generation = field_number(fields, "generation");
+	peer->loading = tri_of(str_equal(fields_get(fields, "loading"), "yes"));
+	str_set(&peer->channels, fields_get(fields, "channels"));
 	str_set(&peer->address, fields_get(fields, "address"));
 	if (str_empty(peer->address) || peer->port == 0 || peer->port > 65535)
 		peer->role = ROLE_UNKNOWN;

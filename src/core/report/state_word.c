@@ -5,10 +5,14 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
+#include "core/facts/votes.h"
 #include "core/health/decide_grey.h"
 
 bool state_is_diverged(const char *word)
@@ -47,4 +51,15 @@ const char *state_word(const struct facts *facts, const struct verdict *verdict)
 	if ((facts->disconnected_before == TRI_YES || never_began) && !facts_receives(facts))
 		return "not connected";
 	return facts->server.lagging == TRI_YES ? "catching up" : facts_leaf(facts) ? "leaf" : "replica";
+}
+
+bool replica_counts(const struct config *config, const struct facts *facts, const struct verdict *verdict)
+{
+	const struct server_facts *server = &facts->server;
+	bool applies = server->applier == THREAD_RUNNING && !server->applier_error && !server->filter && !facts_replica_ill(facts);
+	/* It has yet to hear that another one does not vote. */
+	if (facts->record.epoch && facts_members(config, facts) > facts->record.voters)
+		return false;
+	return facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO && server->receiver == THREAD_RUNNING && applies &&
+	       verdict->condition == CONDITION_NONE && !facts_outdated(facts);
 }

@@ -116,15 +116,21 @@ static struct verdict start_server(struct context *ctx)
 	return verdict;
 }
 
+#define SCORE_MS 1000
+
 static struct verdict start(struct context *ctx)
 {
 	struct verdict verdict = start_server(ctx);
 	if (verdict.code != OCF_SUCCESS && parameters_go_back(ctx, verdict.reason)) {
 		struct verdict again = start_server(ctx);
 		if (again.code == OCF_SUCCESS)
-			return again;
-		parameters_try_anew(ctx);
+			verdict = again;
+		else
+			parameters_try_anew(ctx);
 	}
+	if (ctx->deadline_ms < clock_now_ms() + SCORE_MS)
+		ctx->deadline_ms = clock_now_ms() + SCORE_MS;
+	explain_start(ctx, &verdict);
 	if (verdict.code != OCF_SUCCESS)
 		linger(ctx);
 	return verdict;
@@ -151,8 +157,6 @@ static struct verdict stop(struct context *ctx)
 	}
 	return verdict;
 }
-
-#define SCORE_MS 1000
 
 static struct verdict promote(struct context *ctx)
 {
@@ -188,7 +192,7 @@ static struct verdict promote(struct context *ctx)
 		store_remove(ctx->refused_file);
 		/* A change costs a moment, but the score of one that was behind would give the role away again. */
 		publish_score(ctx, &facts);
-		history_opened(ctx, facts.primary_epoch, began_ms);
+		history_opened(ctx, facts.primary_epoch, began_ms, facts.same_boot == TRI_NO);
 	}
 	facts_clear(&facts);
 	return verdict;

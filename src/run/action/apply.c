@@ -10,6 +10,7 @@
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -34,6 +35,7 @@
 #include "run/provision/files.h"
 #include "run/provision/provision.h"
 #include "run/replication/replication.h"
+#include "run/replication/rewrite.h"
 #include "run/server/accounts.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
@@ -69,6 +71,11 @@ static void row_waiters_cut(void *data)
 
 static int close_writes(struct context *ctx, const struct facts *facts, struct error *err)
 {
+	/* read_only does not stop them, and no other node would get what they bring. */
+	if (facts->server.channels && facts->local_role == ROLE_PRIMARY && !ctx->close_failures) {
+		log_warning("stops replication from outside of the cluster: %s", facts->server.channels);
+		(void)context_do(ctx, STATEMENT_STOP_CHANNELS, err, NULL);
+	}
 	int cutting = facts->local_role == ROLE_PRIMARY ? proc_meanwhile(row_waiters_cut, ctx, ROW_AWAITED_MS) : -1;
 	/* It waits behind commits and locks, and already reads ON meanwhile; after the session's lock_wait_timeout it gives up and reverts. */
 	int rc = context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL);
@@ -182,6 +189,14 @@ static int record_keep(struct context *ctx, const struct facts *facts, const str
 {
 	struct local_state local;
 	struct facts now = *facts;
+	bool own = facts->local_role == ROLE_PRIMARY && record->epoch == facts->primary_epoch;
+	if (own && record->mode == RECORD_ALONE && facts->commits_escaped == TRI_YES) {
+		log_warning("a KILL has released commits that no replica had: this node is their only copy, until one has");
+		(void)store_write_durably(ctx, ctx->escaped_file, "", NULL);
+	} else if (own && record->mode == RECORD_MAJORITY) {
+		store_remove(ctx->escaped_file);
+		store_remove(ctx->rewritten_file);
+	}
 	if (record_tell(ctx, record, err) || local_keep_record(ctx, record, err) || local_read(ctx, &local, err))
 		return -1;
 	now.record = local.record;
@@ -303,6 +318,10 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	if (step_is_destructive(verdict->step))
 		log_warning("%s%s%s%s%s", step_name(verdict->step), *verdict->target ? " from " : "", verdict->target,
 			    *verdict->reason ? ": " : "", verdict->reason);
+	if (facts->server.plugin_missing == TRI_YES && (verdict->step == STEP_SEMISYNC_REPLICA || verdict->step == STEP_SEMISYNC_SOURCE))
+		return error_because(err, REASON_PLUGIN_MISSING, OCF_ERR_GENERIC, "a semi-sync plugin is not loaded: plugin_dir needs %s",
+				     ctx->dialect->says_source ? "semisync_source.so and semisync_replica.so"
+							       : "semisync_master.so and semisync_slave.so");
 	switch (verdict->step) {
 	case STEP_NONE:
 	case STEP_DONE:
@@ -368,6 +387,12 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		return replication_forget(ctx, facts, err);
 	case STEP_CUT_HOLDERS:
 		return facts->local_role == ROLE_PRIMARY ? lockers_cut(ctx, facts, verdict->reason, err) : holders_cut(ctx, verdict->reason, err);
+	case STEP_NEW_GENERATION:
+		return generation_begin(ctx, facts, err);
+	case STEP_KEEP_ACCOUNTS:
+		return accounts_keep(ctx, err);
+	case STEP_UNTANGLE:
+		return appliers_untangle(ctx, err);
 	case STEP_CUT_OUTSIDERS:
 		return outsiders_cut(ctx, err);
 	case STEP_SEMISYNC_SOURCE:

@@ -89,6 +89,7 @@ struct begun {
 	struct moments moments;
 	char *from;
 	bool moved;
+	bool booted; /* this is the first promotion that the node hears of since then; not in the file */
 	char *ill; /* what kept the old primary from ending commits; NULL: nothing */
 };
 
@@ -294,6 +295,8 @@ static void ending_observe(struct context *ctx, struct change *change, const str
 	text = attr_values_get(&leaving, change->from);
 	bool leaves = text && !str_equal(text, "0");
 	ending.fenced = fenced >= since;
+	ending.started = !begun->moments.written_ms;
+	ending.booted = ending.started && begun->booted;
 	ending.back = str_equal(change->from, ctx->config.instance.node);
 	for (size_t i = 0; i < nodes.count; i++) {
 		const struct cluster_node *node = &nodes.items[i];
@@ -394,12 +397,13 @@ static void write_down(void *data)
 	cluster_close();
 }
 
-void history_opened(struct context *ctx, uint64_t epoch, uint64_t promoting_ms)
+void history_opened(struct context *ctx, uint64_t epoch, uint64_t promoting_ms, bool booted)
 {
 	struct later later = {.ctx = ctx, .epoch = epoch};
 	struct error err;
 	if (!ctx->opened_ms || !begun_read(ctx, &later.begun))
 		return;
+	later.begun.booted = booted;
 	later.begun.moments.promoting_ms = promoting_ms;
 	later.begun.moments.opened_ms = ctx->opened_ms;
 	later.begun.moments.applied_later_ms = drain_took(&ctx->drain);

@@ -14,6 +14,7 @@
 #include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/log.h"
+#include "io/sql.h"
 #include "run/action/apply.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/trouble.h"
@@ -38,6 +39,23 @@ static void trace(const struct context *ctx, decide_function *decide, const stru
 static bool works_in_vain(const struct context *ctx, const struct facts *facts, unsigned int failures)
 {
 	return ctx->detached && facts->server.state == SERVER_DEAD && failures >= WORKER_FAILURES_MAX;
+}
+
+/* The server has refused the step for a reason that no second attempt changes. */
+static bool is_hopeless(struct context *ctx, const struct error *err, unsigned int failures)
+{
+	switch (ctx->sql ? sql_errno(ctx->sql) : 0) {
+	case 1044: /* privileges: on a schema, on a table, global ones */
+	case 1142:
+	case 1227:
+		return failures || !context_as_root(ctx);
+	case 1064: /* syntax */
+	case 1193: /* no such variable */
+	case 1524: /* no such plugin */
+		return true;
+	default:
+		return err->reason == REASON_PLUGIN_MISSING;
+	}
 }
 
 static struct verdict timed_out(const struct verdict *last, const struct error *err)
@@ -104,7 +122,10 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 			break;
 		if (clock_now_ms() >= ctx->deadline_ms) {
 			/* The last look had no time left to see anything. */
-			verdict = before.step == STEP_WAIT || failures ? timed_out(&before, &last) : timed_out(&verdict, &ctx->last);
+			bool seen = before.step != STEP_NONE && before.step != STEP_LOOK;
+			if (seen && before.step != STEP_WAIT && !*before.reason)
+				snprintf(before.reason, sizeof(before.reason), "%s", step_words(before.step));
+			verdict = seen ? timed_out(&before, &last) : timed_out(&verdict, &ctx->last);
 			break;
 		}
 		divergence_note(ctx, &verdict);
@@ -136,8 +157,8 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 		ctx->last = err;
 		/* What is wrong by configuration does not mend itself; nor does a server that gives up again and again. */
 		if (ctx->options_refused || ctx->starts_failed >= STARTS_MAX || works_in_vain(ctx, &facts, failures) ||
-		    err.code == OCF_ERR_ARGS || err.code == OCF_ERR_INSTALLED || err.code == OCF_ERR_PERM ||
-		    err.code == OCF_ERR_CONFIGURED) {
+		    (!ctx->detached && is_hopeless(ctx, &err, failures)) || err.code == OCF_ERR_ARGS || err.code == OCF_ERR_INSTALLED ||
+		    err.code == OCF_ERR_PERM || err.code == OCF_ERR_CONFIGURED) {
 			verdict = verdict_of_error(&err);
 			break;
 		}

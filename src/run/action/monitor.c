@@ -20,12 +20,14 @@
 #include "io/proc.h"
 #include "run/action/loop.h"
 #include "run/action/warnings.h"
+#include "run/action/worker.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/tell.h"
 #include "run/cluster/trouble.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
+#include "run/observe/position.h"
 #include "run/provision/provision.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/group_commit.h"
@@ -113,6 +115,11 @@ static struct verdict monitor_loop(struct context *ctx, struct facts *facts)
 	credentials_retry(ctx);
 	unsigned int look = LOOK_SERVER | (ctx->config.instance.interval_ms ? LOOK_BINLOGS : 0u);
 	struct verdict verdict = run_loop(ctx, decide_monitor, look, facts);
+	/* A worker that has ended meanwhile has published what the node is now: that is not to be taken back. */
+	if (facts->worker == TRI_YES && worker_has_ended(ctx)) {
+		facts_clear(facts);
+		verdict = run_loop(ctx, decide_monitor, look, facts);
+	}
 	sessions_tell(ctx);
 	return verdict;
 }
@@ -150,8 +157,12 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 	hear_of_giving_up(ctx, facts);
 	if (facts->replaced && facts_in_sync(facts, verdict))
 		store_remove(ctx->replaced_file);
+	/* It has been compared with the primary since. */
+	if (facts->peers_known == TRI_YES && facts_in_sync(facts, verdict))
+		store_remove(ctx->escaped_file);
 	disconnected_note(ctx, facts);
 	if (ctx->config.instance.interval_ms) {
+		position_note(ctx, facts);
 		connections_tend(ctx, facts);
 		gather_tend(ctx, facts); /* first: the pace takes the delay that it finds for the configured one */
 		pace_tend(ctx, facts);

@@ -20,6 +20,7 @@
 #include "io/log.h"
 #include "run/action/history.h"
 #include "run/action/loop.h"
+#include "run/action/worker.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
@@ -57,6 +58,7 @@ static struct verdict notify_round(struct context *ctx)
 		(void)store_write(ctx, ctx->settled_file, ctx->config.instance.notify_promote, &ignored);
 	else if (!gives_way && facts.worker != TRI_YES)
 		publish_left(ctx);
+	worker_reserve(ctx, &facts);
 	facts_clear(&facts);
 	return verdict;
 }

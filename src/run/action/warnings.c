@@ -18,6 +18,7 @@
 #include "run/node/parameters.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
+#include "run/provision/aside.h"
 #include "run/provision/files.h"
 #include "run/replication/followers.h"
 #include "run/server/datadir.h"
@@ -129,6 +130,10 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 	if (verdict->code == OCF_RUNNING_PROMOTED || verdict->code == OCF_DEGRADED_PROMOTED)
 		warnings->of[WARNING_FOLLOWER] = followers_tend(ctx, facts->primary_epoch, verdict_is_well(verdict));
 	settings_gather(ctx, verdict, warnings);
+	warnings->of[WARNING_LOST] = aside_lost(ctx);
+	if (facts->server.channels)
+		warnings->of[WARNING_CHANNELS] = str_printf(
+		    "replicates from outside of the cluster, by %.200s: no other node would go on with that", facts->server.channels);
 	if (!facts_disk_ill(facts))
 		room_gather(ctx, verdict_is_well(verdict), warnings);
 }

@@ -11,6 +11,7 @@
 #include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/cluster.h"
+#include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/action/loop.h"
@@ -21,6 +22,8 @@
 
 /* Longer than a copy. */
 #define WORKER_MS (7ull * 86400 * 1000)
+#define RESERVE_MS 10000
+#define ENDING_MS 2000
 
 int worker_run(struct context *ctx)
 {
@@ -32,11 +35,15 @@ int worker_run(struct context *ctx)
 	ctx->patience_ms = now + 20000;
 	ctx->answer_ms = 5000;
 	log_open(ctx->config.instance.resource, "worker", NULL, NULL);
+	if (path_exists(ctx->reserve_file) == PRESENCE_YES)
+		clock_pause_ms(RESERVE_MS);
+	store_remove(ctx->reserve_file);
 	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);
 	log_info("worker: %s%s%s", verdict.code == OCF_SUCCESS ? "done" : "ends", *verdict.reason ? ": " : "", verdict.reason);
 	if (verdict.code == OCF_SUCCESS) {
 		struct error err;
 		store_remove(ctx->progress_file);
+		(void)store_write(ctx, ctx->ending_file, "", NULL);
 		ctx->deadline_ms = clock_now_ms() + 5000;
 		/* From now on this node can report. The score comes last: an election that it begins finds no worker here any more. */
 		facts.detached = TRI_NO;
@@ -64,13 +71,34 @@ int worker_detach(struct context *ctx, struct error *err)
 {
 	if (store_make(ctx, STORE_BOOT, err) || store_make(ctx, STORE_LASTING, err))
 		return -1;
+	store_remove(ctx->ending_file);
+	store_remove(ctx->position_file);
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
 	return proc_detach(ctx->worker_marker, ctx->worker_log, worker_main, ctx, err);
 }
 
+void worker_reserve(struct context *ctx, const struct facts *facts)
+{
+	struct error err;
+	bool died = facts->server.state == SERVER_DEAD && facts->local_role == ROLE_PRIMARY && !facts->killed_ms && !facts->stranger;
+	if (died && facts->worker == TRI_NO && (store_write(ctx, ctx->reserve_file, "", &err) || worker_detach(ctx, &err)))
+		log_warning("the server is not started before the election is over: %s", err.sentence);
+}
+
+bool worker_has_ended(const struct context *ctx)
+{
+	struct proc worker;
+	struct error ignored;
+	if (proc_marker_read(ctx->worker_marker, &worker, &ignored))
+		return false;
+	/* It publishes for a moment before its end. */
+	return !worker.pid || proc_wait_dead(&worker, clock_now_ms() + (path_exists(ctx->ending_file) == PRESENCE_YES ? ENDING_MS : 0));
+}
+
 int worker_kill(struct context *ctx, struct error *err)
 {
 	store_remove(ctx->progress_file);
+	store_remove(ctx->reserve_file);
 	return detached_kill(ctx, ctx->worker_marker, err) || detached_kill(ctx, ctx->donor_marker, err) ? -1 : 0;
 }

@@ -40,7 +40,9 @@ void uncommitted_observe(struct context *ctx, struct server_facts *server)
 	/* Until then a commit that is under way looks the same. */
 	if (server->applier != THREAD_STOPPED)
 		return;
-	str_set(&server->applier_error, UNCOMMITTED);
+	_cleanup_free_ char *both =
+	    server->applier_error ? str_printf(UNCOMMITTED ", after %s", server->applier_error) : str_dup(UNCOMMITTED);
+	str_set(&server->applier_error, both);
 	if (noted != PRESENCE_YES && store_write_durably(ctx, ctx->uncommitted_file, "", &err))
 		log_warning("%s", err.sentence);
 }

@@ -38,10 +38,12 @@ static void clone_ask(struct context *ctx)
 	uint64_t limit_ms = clock_now_ms() + 2000;
 	if (cluster_clone(ctx->config.instance.resource, &clone, limit_ms < ctx->deadline_ms ? limit_ms : ctx->deadline_ms, &ctx->last))
 		return;
-	_cleanup_free_ char *led = clone.led, *loose = clone.loose, *now = str_printf("%llu%s%s%s", (unsigned long long)clone.instances,
-								    clone.notified ? "" : SILENT, loose ? LOOSE : "", loose ? loose : "");
+	_cleanup_free_ char *first = clone.first, *led = clone.led, *loose = clone.loose,
+			    *now = str_printf("%llu%s%s%s", (unsigned long long)clone.instances, clone.notified ? "" : SILENT,
+					      loose ? LOOSE : "", loose ? loose : "");
 	ctx->instances_asked = true;
-	if (store_write(ctx, ctx->led_file, led ? led : "", &err) || store_write(ctx, ctx->instances_file, now, &err))
+	if (store_write(ctx, ctx->first_file, first ? first : "", &err) || store_write(ctx, ctx->led_file, led ? led : "", &err) ||
+	    store_write(ctx, ctx->instances_file, now, &err))
 		log_warning("%s", err.sentence);
 }
 

@@ -103,7 +103,7 @@ void peers_observe(struct context *ctx, struct facts *facts)
 	facts->peers_known = TRI_NO;
 	if (ctx->sources_known && peers_read(ctx, "", facts) == 0 && peers_read(ctx, "-report", facts) == 0 && synced_read(ctx, facts) == 0)
 		facts->peers_known = TRI_YES;
-	else if (!ctx->attributes_missed)
+	else if (!ctx->attributes_missed && clock_left_ms(ctx->deadline_ms))
 		log_warning("node attributes: %s", ctx->last.sentence);
 	ctx->attributes_missed = facts->peers_known != TRI_YES;
 }
@@ -200,7 +200,11 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 	enum sql_outcome outcome = context_connect_peer(ctx, peer, limit < ctx->deadline_ms ? limit : ctx->deadline_ms, &sql, &err);
 	if (peer->role == ROLE_PRIMARY && outcome == SQL_UNKNOWN && clock_now_ms() >= limit)
 		silence_note(ctx, peer, &err);
-	if (peer->role == ROLE_PRIMARY && outcome == SQL_DENIED)
+	static const char *const replicates[] = {"GRANT REPLICATION SLAVE ON *.* TO it", NULL};
+	_cleanup_free_ char *lacks = outcome == SQL_OK && ctx->config.instance.interval_ms ? context_lacks(ctx, sql, replicates) : NULL;
+	if (lacks)
+		error_set(&err, OCF_ERR_GENERIC, "it lacks %s", lacks);
+	if (peer->role == ROLE_PRIMARY && (outcome == SQL_DENIED || lacks))
 		(void)store_write(ctx, ctx->denied_file, err.sentence, NULL);
 	else if (outcome == SQL_OK)
 		store_remove(ctx->denied_file);

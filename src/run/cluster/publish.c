@@ -13,6 +13,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/report/peer_text.h"
+#include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -105,6 +106,7 @@ void published_forget(const struct context *ctx)
 	(void)file_write(ctx->trouble_file, "?", 0600, &ignored);
 	(void)file_write(ctx->reason_file, "?", 0600, &ignored);
 	(void)file_write(ctx->unfit_file, "?", 0600, &ignored);
+	(void)file_write(ctx->receives_file, "?", 0600, &ignored);
 	(void)file_write(ctx->asides_file, "?", 0600, &ignored);
 }
 
@@ -359,7 +361,7 @@ static void publish_attr(struct context *ctx, const char *suffix, const char *fi
 
 void publish_word(struct context *ctx, const char *word)
 {
-	publish_attr(ctx, "state", ctx->word_file, word, !*word || strcmp(word, STATE_ALONE) == 0);
+	publish_attr(ctx, "state", ctx->word_file, word, !*word || strcmp(word, STATE_ALONE) == 0 || state_is_diverged(word));
 }
 
 void publish_word_now(struct context *ctx, const char *word)

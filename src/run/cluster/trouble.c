@@ -11,6 +11,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/verdict.h"
+#include "core/report/state_word.h"
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -82,6 +83,11 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	say(ctx, "reason", ctx->reason_file, ids, renew);
 	say(ctx, "trouble", ctx->trouble_file, well ? "" : verdict->reason, renew);
 	say(ctx, "unfit", ctx->unfit_file, unfit.text, renew);
+	bool counts = replica_counts(&ctx->config, facts, verdict) && path_exists(ctx->denied_file) == PRESENCE_NO;
+	_cleanup_free_ char *epoch = counts ? str_printf("%llu", (unsigned long long)facts->promised) : str_dup("no"),
+			    *before = store_read(ctx->receives_file, 32);
+	if (renew || !str_equal(epoch, before))
+		say(ctx, "receives", ctx->receives_file, epoch, true);
 	say(ctx, "note", ctx->note_file, proc_is_replaced(&ctx->server) ? RESTART_PENDING : "", renew);
 	_cleanup_free_ char *asides = asides_list(ctx);
 	say(ctx, "aside", ctx->asides_file, asides, renew);
@@ -101,10 +107,17 @@ char *explain_others(struct context *ctx)
 	return text;
 }
 
+void explain_start(struct context *ctx, const struct verdict *verdict)
+{
+	if (ctx->config.instance.clustered)
+		say(ctx, "failure", ctx->failure_file, verdict->code == OCF_SUCCESS ? "" : verdict->reason, true);
+}
+
 void explain_no_more(struct context *ctx)
 {
 	say(ctx, "trouble", ctx->trouble_file, "", false);
 	say(ctx, "unfit", ctx->unfit_file, "", false);
 	say(ctx, "note", ctx->note_file, "", false);
+	say(ctx, "receives", ctx->receives_file, "", false);
 	say(ctx, "reason", ctx->reason_file, "", false);
 }

@@ -14,6 +14,7 @@
 #include "core/config/instance.h"
 #include "core/config/param.h"
 #include "core/dialect/dialect.h"
+#include "core/dialect/dialect_grants.h"
 #include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -162,6 +163,9 @@ static enum sql_outcome session_open(const struct sql_target *target, uint64_t d
 	const struct dialect *dialect = outcome == SQL_OK ? dialect_of(sql, &version) : NULL;
 	if (dialect)
 		outcome = sql_run(sql, dialect_statement(dialect, STATEMENT_SESSION), deadline_ms, err);
+	/* MariaDB lets an account whose password has expired in, and SET is all that it may. */
+	if (dialect && outcome == SQL_OK && dialect_statement(dialect, STATEMENT_ADMITTED))
+		outcome = sql_run(sql, dialect_statement(dialect, STATEMENT_ADMITTED), deadline_ms, err);
 	if (outcome == SQL_OK)
 		*ret = sql;
 	else
@@ -209,6 +213,18 @@ enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, stru
 			outcome = SQL_OK;
 	}
 	return outcome == SQL_OK ? dialect_of_connection(ctx, err) : outcome;
+}
+
+bool context_as_root(struct context *ctx)
+{
+	const struct sql_target target = {.socket = ctx->config.socket, .user = "root"};
+	struct sql *sql = NULL;
+	struct error ignored;
+	if (session_open(&target, clock_now_ms() + ctx->answer_ms, &sql, &ignored) != SQL_OK)
+		return false;
+	context_disconnect(ctx);
+	ctx->sql = sql;
+	return dialect_of_connection(ctx, &ignored) == SQL_OK;
 }
 
 const struct account *context_account(const struct context *ctx, const struct peer_facts *peer)
@@ -339,6 +355,29 @@ enum sql_outcome context_query(struct context *ctx, struct sql *sql, enum statem
 	if (text)
 		unlog(ctx, sql, args, count);
 	return text ? sql_query(sql, text, statement_deadline(ctx), ret, err) : SQL_REFUSED;
+}
+
+char *context_found(struct context *ctx, struct sql *sql, enum statement statement)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	if (dialect_statement(ctx->dialect, statement))
+		(void)context_query(ctx, sql, statement, &rows, &ignored, NULL);
+	char *found = str_dup(sql_value(&rows, 0, "found"));
+	sql_rows_clear(&rows);
+	if (found)
+		str_plain(found, '?');
+	return found;
+}
+
+char *context_lacks(struct context *ctx, struct sql *sql, const char *const *grants)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	bool shown = context_query(ctx, sql, STATEMENT_GRANTS, &rows, &ignored, NULL) == SQL_OK && rows.columns == 1;
+	char *missing = shown ? grants_missing(grants, rows.values, rows.rows) : NULL;
+	sql_rows_clear(&rows);
+	return missing;
 }
 
 /* Closed to writes on its command line, as we start servers; the system's own service, and others, do not do that. */

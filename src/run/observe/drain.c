@@ -65,6 +65,8 @@ static void lock_observe(struct context *ctx, struct server_facts *server)
 		if (session_may_hold(ctx, &rows, i))
 			str_set(&server->lock, sql_value(&rows, i, "awaited"));
 	sql_rows_clear(&rows);
+	if (outcome == SQL_OK && !server->lock && server->still_ms)
+		server->keyless = context_found(ctx, ctx->sql, STATEMENT_KEYLESS);
 }
 
 void drain_observe(struct context *ctx, unsigned int look, struct server_facts *server)

@@ -268,6 +268,24 @@ bool appliers_hang(const struct context *ctx, struct facts *facts)
 	return false;
 }
 
+static size_t tangled(struct context *ctx, bool cut, struct error *err)
+{
+	struct sql_rows rows = {0};
+	if (dialect_statement(ctx->dialect, STATEMENT_TANGLED))
+		(void)context_query(ctx, ctx->sql, STATEMENT_TANGLED, &rows, err, NULL);
+	size_t count = rows.rows;
+	for (size_t i = 0; cut && i < count; i++)
+		(void)context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", sql_value(&rows, i, "id"), NULL);
+	sql_rows_clear(&rows);
+	return count;
+}
+
+int appliers_untangle(struct context *ctx, struct error *err)
+{
+	log_warning("%zu appliers are ended, for they wait for each other", tangled(ctx, true, err));
+	return file_remove(ctx->appliers_file, err);
+}
+
 void appliers_observe(struct context *ctx, struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -284,6 +302,7 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 	disk_suspect(ctx, facts, true);
 	if (facts_disk_ill(facts) || context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ignored, NULL) != SQL_OK)
 		return;
+	grey->tangled = tri_of(tangled(ctx, false, &ignored));
 	const char *awaited = rows.rows ? sql_value(&rows, 0, "awaited") : NULL;
 	if (awaited && str_starts(awaited, "Waiting for") && !str_equal(awaited, AWAITS_A_ROW)) {
 		grey->lock_ms = grey->ms;

@@ -8,6 +8,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
+#include "core/health/decide_grey.h"
 #include "core/report/peer_text.h"
 #include "core/report/state_word.h"
 #include "io/clock.h"
@@ -27,6 +28,8 @@
 #include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/observe/observe_server.h"
+#include "run/observe/position.h"
+#include "run/server/accounts.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
 
@@ -93,12 +96,15 @@ static void observe_local(struct context *ctx, struct facts *facts)
 	uint64_t age_ms, promised;
 	/* Before the file that it writes: a worker that is gone has written all that it will. */
 	facts->worker = ctx->detached ? TRI_NO : is_alive(ctx->worker_marker);
+	if (facts->worker == TRI_YES && ctx->config.instance.interval_ms && path_exists(ctx->reserve_file) == PRESENCE_YES)
+		facts->worker = TRI_NO;
 	if (local_read(ctx, &local, &ctx->last) == 0) {
 		facts->local_role = local.role;
 		facts->promised = local.promised;
 		facts->primary_epoch = local.primary_epoch;
 		facts->record = local.record;
 	}
+	generation_observe(ctx, facts);
 	_cleanup_free_ char *record = record_format(&facts->record), *in_cib = record_told_format(&facts->record);
 	if (file_read(ctx->released_file, 512, &released, &ignored) == 0)
 		facts->released = tri_of(record && str_equal(released, record));
@@ -189,7 +195,10 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		datadir_note(ctx);
 		facts.datadir_empty = datadir_unfinished(ctx) ? TRI_YES : tri_presence(dir_is_empty(ctx->config.datadir));
 	} else if (ctx->server.pid != 0 && (look & LOOK_SERVER)) {
+		_cleanup_free_ char *noted = position_noted(ctx);
 		server_observe(ctx, look, &facts);
+		if (facts.server.state == SERVER_UP && ctx->sql)
+			position_compare(ctx, noted, &facts);
 	}
 	/* Whoever holds the mark of an epoch has promised it. */
 	if (facts.server.data_epoch > facts.promised)
@@ -221,6 +230,8 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 	bool due = facts.peers_known == TRI_YES || (ctx->config.instance.clone_max <= 1 && facts.published == TRI_NO);
 	if ((look & LOOK_BINLOGS) && due && facts.server.state == SERVER_UP && ctx->sql)
 		binlogs_observe(ctx, &facts.binlogs);
+	if ((look & LOOK_BINLOGS) && due && facts.server.state == SERVER_UP && ctx->sql && !facts_disk_ill(&facts))
+		facts.server.accounts_lapse = accounts_lapse(ctx);
 	if (ctx->reported) {
 		_cleanup_free_ char *now = report_text(&facts, ctx->config.instance.notify_promote);
 		facts.reported = tri_of(str_equal(now, ctx->reported));
@@ -238,8 +249,12 @@ void observe_others(struct context *ctx, unsigned int look, struct facts *facts)
 	struct server_facts server = facts->server;
 	struct grey_facts grey = facts->grey;
 	facts->server = (struct server_facts){0};
+	enum rewrite rewrite = facts->rewrite;
+	enum tri written_here = facts->written_here;
 	facts->grey = (struct grey_facts){0};
 	facts_clear(facts);
 	*facts = look_at(ctx, look & ~(unsigned int)LOOK_SERVER, server);
 	facts->grey = grey;
+	facts->rewrite = rewrite;
+	facts->written_here = written_here;
 }

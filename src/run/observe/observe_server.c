@@ -84,6 +84,8 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 	str_set(&server->uuid, sql_value(&rows, 0, "server_uuid"));
 	server->series = ctx->series;
 	server->executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
+	server->purged = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "purged"));
+	server->domain = number_or(sql_value(&rows, 0, "domain"), 0);
 	server->copy_wanted = tri_of(sql_value(&rows, 0, "copy_wanted") != NULL);
 	observe_laws(ctx, &rows, server);
 	sql_rows_clear(&rows);
@@ -106,6 +108,8 @@ static void observe_semisync(struct context *ctx, struct server_facts *server, b
 	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_SEMISYNC, &rows, &ctx->last, NULL);
 	if (outcome == SQL_REFUSED) /* 1193: the plugin is not loaded, so it is off */
 		server->source_on = server->replica_on = TRI_NO;
+	if (outcome == SQL_REFUSED && sql_errno(ctx->sql) == 1193)
+		server->plugin_missing = TRI_YES;
 	if (outcome == SQL_OK && rows.rows == 1) {
 		server->source_on = tri_on(sql_value(&rows, 0, "source_enabled"));
 		server->replica_on = tri_on(sql_value(&rows, 0, "replica_enabled"));
@@ -126,6 +130,8 @@ static void observe_semisync(struct context *ctx, struct server_facts *server, b
 			server->clients = number_or(value, 0);
 		if (length > 7 && strcasecmp(name + length - 7, "_yes_tx") == 0)
 			server->acknowledged = number_or(value, 0);
+		if (length > 6 && strcasecmp(name + length - 6, "_no_tx") == 0)
+			server->unheard = number_or(value, 0);
 		if (length > 14 && strcasecmp(name + length - 14, "_wait_sessions") == 0) {
 			server->waiting = number_or(value, UINT64_MAX);
 			server->waiting_known = TRI_YES;
@@ -216,14 +222,31 @@ static char *filter_of(const struct sql_rows *rows)
 	return NULL;
 }
 
+/* Names are their makers' text. */
+static char *channels_of(const struct dialect *d, const struct sql_rows *rows)
+{
+	struct strbuf out = {0};
+	for (size_t i = 0; i < rows->rows; i++) {
+		const char *name = sql_value(rows, i, d->channel);
+		if (str_empty(name) || thread_of(sql_value(rows, i, d->applier_running)) == THREAD_STOPPED)
+			continue;
+		strbuf_add(&out, out.length ? "," : "");
+		for (; *name; name++)
+			strbuf_addn(&out, *name > ' ' && *name < 0x7f && *name != '=' ? name : "?", 1);
+	}
+	return out.length ? strbuf_take(&out) : NULL;
+}
+
 static void observe_replication(struct context *ctx, struct server_facts *server)
 {
 	const struct dialect *d = ctx->dialect;
 	struct sql_rows rows = {0};
 	if (context_query(ctx, ctx->sql, STATEMENT_REPLICA_STATUS, &rows, &ctx->last, NULL) != SQL_OK)
 		return;
-	server->has_source = tri_of(rows.rows > 0);
-	if (rows.rows > 0) {
+	server->channels = channels_of(d, &rows);
+	/* The one without a name comes first. */
+	server->has_source = tri_of(rows.rows > 0 && str_empty(sql_value(&rows, 0, d->channel)));
+	if (server->has_source == TRI_YES) {
 		const char *lag = sql_value(&rows, 0, d->lag);
 		str_set(&server->source_host, sql_value(&rows, 0, d->source_host));
 		server->source_port = number_or(sql_value(&rows, 0, d->source_port), 0);
@@ -419,6 +442,8 @@ static bool look_once(struct context *ctx, struct facts *facts)
 	}
 	if (outcome == SQL_DENIED)
 		server->denied = TRI_YES;
+	if (outcome == SQL_DENIED || outcome == SQL_REFUSED)
+		server->refuses = TRI_YES;
 	log_trace("no answer: %s", ctx->last.sentence);
 	context_disconnect(ctx);
 	return false;
@@ -475,6 +500,8 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 		return;
 	if (server->has_source == TRI_YES)
 		observe_relay(ctx, server);
+	if (facts->local_role == ROLE_PRIMARY && server->applier == THREAD_RUNNING && !server->channels)
+		server->channels = str_dup("(default)");
 	uncommitted_observe(ctx, server);
 	drain_observe(ctx, look, server);
 	observe_semisync(ctx, server, facts->local_role == ROLE_PRIMARY);

@@ -1,5 +1,6 @@
 #include "run/provision/aside.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,7 @@
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/replica/decide_join.h"
@@ -191,6 +193,29 @@ static bool found_is_all(const struct search *search, const char *missing)
 	return search->whole && gtid_set_contains(search->found, wanted);
 }
 
+#define LOST "/lost"
+
+/* The server has undone what it had not committed: the rest was seen by clients. */
+static int lost_note(const struct context *ctx, const char *dir, const char *missing, struct error *err)
+{
+	_cleanup_free_ char *path = str_printf("%s" LOST, dir);
+	if (path_exists(ctx->escaped_file) == PRESENCE_NO)
+		return 0;
+	return file_write_durably(path, missing, 0600, err) || file_remove(ctx->escaped_file, err) ? -1 : 0;
+}
+
+char *aside_lost(const struct context *ctx)
+{
+	_cleanup_free_ char *pattern = str_printf("%s*" LOST, ctx->aside_prefix);
+	glob_t found = {0};
+	_cleanup_free_ char *gtids = glob(pattern, 0, NULL, &found) == 0 ? store_read(found.gl_pathv[0], GTID_TEXT_MAX) : NULL;
+	char *sentence =
+	    gtids ? str_printf("acknowledged and lost: transactions up to %.100s, which a KILL released: see %s", gtids, found.gl_pathv[0])
+		  : NULL;
+	globfree(&found);
+	return sentence;
+}
+
 /* ret_all: whether all of it stands in what was kept. Logs are purged, and lists of them may be of another server. */
 static int errant_set_aside(struct context *ctx, const struct errant *errant, bool *ret_all, struct error *err)
 {
@@ -202,7 +227,7 @@ static int errant_set_aside(struct context *ctx, const struct errant *errant, bo
 	struct search search = {.held = errant->held, .found = found};
 	int rc = dir_make(dir, 0700, 0, 0, err) || file_write_durably(list, errant->missing, 0600, err) ||
 			 (errant->received && logs_set_aside(ctx, &search, true, dir, &count, err)) ||
-			 logs_set_aside(ctx, &search, false, dir, &count, err)
+			 logs_set_aside(ctx, &search, false, dir, &count, err) || lost_note(ctx, dir, errant->missing, err)
 		     ? -1
 		     : 0;
 	/* It is tried again: what is half would fill the disk. */
@@ -266,7 +291,7 @@ int errant_forget(struct context *ctx, const struct facts *facts, const struct e
 {
 	bool replicates = facts->server.has_source == TRI_YES, mariadb = gtid_set_flavour(errant->held) == GTID_FLAVOUR_MARIADB;
 	*ret_done = false;
-	if (str_empty(errant->missing) || errant->received || facts->fill_asked == TRI_YES)
+	if (str_empty(errant->missing) || errant->received || facts->fill_asked == TRI_YES || facts_outdated(facts))
 		return 0;
 	_cleanup_free_ char *position = mariadb ? position_without(ctx, errant, err) : NULL;
 	if ((mariadb && str_empty(position)) || !is_harmless(ctx, errant, position, err))
@@ -333,8 +358,10 @@ static int turn_take(struct context *ctx, struct sql **ret_turn, struct error *e
 	facts_clear(&facts);
 	if (rc)
 		return -1;
-	observe(ctx, LOOK_SERVER | LOOK_PEERS, &facts);
-	const struct peer_facts *other = facts_without_data(&facts);
+	observe(ctx, LOOK_SERVER | LOOK_PEERS | LOOK_USER_DATA, &facts);
+	/* An empty server has nothing to keep, and two would wait for each other. */
+	bool empty = gtid_set_empty(facts.server.executed) && facts.server.user_data == TRI_NO;
+	const struct peer_facts *other = empty ? NULL : facts_without_data(&facts);
 	if (facts.peers_known != TRI_YES)
 		rc = error_set(err, OCF_ERR_GENERIC, "whether the others have their data is not known: this node's is kept");
 	else if (other)

@@ -32,7 +32,6 @@ static const struct loss {
      "would not be in a copy of the data directory: make them anew inside (CREATE TABLE ... LIKE)"},
     {COPY_STATEMENTS, GTID_FLAVOUR_MARIADB, STATEMENT_DUMP_LOSES,
      "would not be the same in a dump: install mariadb-backup on all nodes, or make them anew without that"},
-    {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_DUMP_DENIED, "on the primary: a dump needs that"},
     {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_DUMP_LOSES,
      "would not be of one moment in a dump: ALTER TABLE ... ENGINE=InnoDB, or install xtrabackup on all nodes"},
     {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_FILES_LOSE,
@@ -91,8 +90,30 @@ static int loss_check(struct context *ctx, const struct peer_facts *donor, const
 	return rc;
 }
 
+/* These ways begin when the old data is gone. */
+static int means_check(struct context *ctx, const struct peer_facts *donor, bool clones, struct error *err)
+{
+	const char *const needed[] = {
+	    clones ? "GRANT BACKUP_ADMIN ON *.* TO it" : "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO it", NULL};
+	struct sql *sql = NULL;
+	if (context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err) != SQL_OK)
+		return error_wrap(err, "%s cannot be asked for a copy", donor->name);
+	_cleanup_free_ char *lacks = context_lacks(ctx, sql, needed), *there = context_found(ctx, sql, STATEMENT_CLONE_MISSING),
+			    *here = ctx->sql ? context_found(ctx, ctx->sql, STATEMENT_CLONE_MISSING) : NULL;
+	sql_close(sql);
+	if (there || here)
+		return error_set(err, OCF_ERR_GENERIC, "the plugin %s is not loaded on %s", there ? there : here,
+				 there ? donor->name : "this node");
+	if (!lacks)
+		return 0;
+	error_set(err, OCF_ERR_GENERIC, "%s lacks %s", context_account(ctx, donor)->user, lacks);
+	return error_remedy(err, "On the primary: systole accounts");
+}
+
 int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err)
 {
+	if (way != COPY_FILES && means_check(ctx, donor, ctx->dialect->has_clone, err))
+		return -1;
 	for (const struct loss *loss = losses; loss < losses + ARRAY_LENGTH(losses); loss++)
 		if (loss->way == way && (!loss->flavour || loss->flavour == ctx->dialect->from.flavour) &&
 		    loss_check(ctx, donor, loss, err))

@@ -23,6 +23,7 @@
 #include "run/node/context.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
+#include "run/observe/position.h"
 #include "run/provision/aside.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
@@ -75,7 +76,8 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 	for (size_t n = 0; n < CURRENT_TRIES * facts->peer_count; n++) {
 		const struct peer_facts *peer = &facts->peers[(first + n) % facts->peer_count];
 		if ((peer->role == ROLE_REPLICA || peer->role == ROLE_LEAF) && peer->data == TRI_YES && peer->diverged != TRI_YES &&
-		    peer->address && is_current(ctx, peer, primary->position, ret_bytes))
+		    peer->address && (primary == &facts->site || peer->generation == primary->generation) &&
+		    is_current(ctx, peer, primary->position, ret_bytes))
 			return peer;
 		clock_pause_ms(100); /* it may be a commit behind */
 	}
@@ -207,6 +209,14 @@ static bool server_is_empty(const struct facts *facts)
 	return gtid_set_empty(facts->server.executed) && facts->server.user_data == TRI_NO;
 }
 
+/* Once the old data is gone. Of the time before the copy: a later one has it made again. */
+static int generation_take(const struct context *ctx, const struct facts *facts, const struct peer_facts *primary, struct error *err)
+{
+	bool gone = server_is_empty(facts) || filling_says(ctx, FILLING_WHOLE) || filling_says(ctx, FILLING_PLACED);
+	return gone && primary != &facts->site && primary->generation != facts->generation ? generation_store(ctx, primary->generation, err)
+											   : 0;
+}
+
 static int fill_from(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, const struct errant *errant,
 		     struct error *err)
 {
@@ -224,10 +234,12 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 	if (way_choose(ctx, primary, donor, &way, err))
 		return NOT_YET;
 	if (way == COPY_FILES)
-		return files_from(ctx, donor, bytes, errant, err);
+		return files_from(ctx, donor, bytes, errant, err) ? -1 : generation_take(ctx, facts, primary, err);
 	/* What comes up next is empty, and is filled in the next round. */
 	if (!empty)
 		return data_give_up(ctx, errant, err);
+	if (generation_take(ctx, facts, primary, err))
+		return -1;
 	return way == COPY_CLONE ? clone_from(ctx, donor, err) : dump_from(ctx, donor, err);
 }
 

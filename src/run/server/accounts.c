@@ -29,31 +29,41 @@ static char *password_hash(struct context *ctx, const struct account *account, s
 	return hash;
 }
 
-static int account_create(struct context *ctx, const struct account *account, const char *const *statements, struct error *err)
+static int account_create(struct context *ctx, const struct account *account, const char *host, const char *const *statements, bool renew,
+			  struct error *err)
 {
 	_cleanup_free_ char *hash = password_hash(ctx, account, err);
 	if (!hash)
 		return -1;
-	const struct statement_arg args[] = {
-	    {"user", account->user}, {"password", account->password}, {"hash", hash}, {"require", ctx->config.tls ? "REQUIRE SSL" : ""}};
+	const struct statement_arg args[] = {{"user", account->user},
+					     {"host", host},
+					     {"password", account->password},
+					     {"hash", hash},
+					     {"require", ctx->config.tls ? "REQUIRE SSL" : ""}};
 	for (; account->user && *statements; statements++)
 		if (context_run_text(ctx, ctx->sql, *statements, args, ARRAY_LENGTH(args), err) != SQL_OK)
 			return error_wrap(err, "creating the account %s", account->user);
+	const enum statement renewal[] = {STATEMENT_ACCOUNT_PASSWORD, STATEMENT_ACCOUNT_KEEP};
+	for (size_t i = 0; renew && account->user && i < ARRAY_LENGTH(renewal); i++)
+		if (context_run_text(ctx, ctx->sql, dialect_statement(ctx->dialect, renewal[i]), args, ARRAY_LENGTH(args), err) != SQL_OK)
+			return error_wrap(err, "setting the password of %s", account->user);
 	return 0;
 }
 
-static int accounts_create(struct context *ctx, struct error *err)
+static int accounts_create(struct context *ctx, bool renew, struct error *err)
 {
 	bool root = ctx->credentials.administration.user && strcmp(ctx->credentials.administration.user, "root") == 0;
-	if ((!root && account_create(ctx, &ctx->credentials.administration, dialect_administration_grants(ctx->dialect), err)) ||
-	    account_create(ctx, &ctx->credentials.replication, dialect_replication_grants(ctx->dialect), err) ||
-	    (ctx->credentials.site.user && account_create(ctx, &ctx->credentials.site, dialect_replication_grants(ctx->dialect), err)))
+	if ((!root &&
+	     account_create(ctx, &ctx->credentials.administration, "localhost", dialect_administration_grants(ctx->dialect), renew, err)) ||
+	    account_create(ctx, &ctx->credentials.replication, "%", dialect_replication_grants(ctx->dialect), renew, err) ||
+	    (ctx->credentials.site.user &&
+	     account_create(ctx, &ctx->credentials.site, "%", dialect_replication_grants(ctx->dialect), renew, err)))
 		return -1;
 	return 0;
 }
 
 /* With a password policy MariaDB takes no hash, of which it cannot see the password; but what it takes is to be in the binary log. */
-static int accounts_create_by_hash(struct context *ctx, struct error *err)
+static int accounts_create_by_hash(struct context *ctx, bool renew, struct error *err)
 {
 	struct sql_rows rows = {0};
 	struct error failed;
@@ -63,7 +73,7 @@ static int accounts_create_by_hash(struct context *ctx, struct error *err)
 	sql_rows_clear(&rows);
 	if (strict && context_do(ctx, STATEMENT_SET_PASSWORD_POLICY, err, "strict", "0", NULL))
 		return -1;
-	int rc = accounts_create(ctx, err);
+	int rc = accounts_create(ctx, renew, err);
 	if (strict && context_do(ctx, STATEMENT_SET_PASSWORD_POLICY, &failed, "strict", "1", NULL))
 		log_warning("strict_password_validation stays off until the server is restarted: %s", failed.sentence);
 	return rc;
@@ -84,13 +94,57 @@ static int anonymous_check(struct context *ctx, struct error *err)
 	return rc;
 }
 
+int accounts_grant(struct context *ctx, bool renew, struct error *err)
+{
+	(void)context_as_root(ctx); /* the administration account may grant nothing, unless it was made by hand */
+	return dialect_statement(ctx->dialect, STATEMENT_PASSWORD_HASH) ? accounts_create_by_hash(ctx, renew, err)
+									: accounts_create(ctx, renew, err);
+}
+
+static const char *name_of(const struct account *account)
+{
+	return account->user ? account->user : "";
+}
+
+static enum sql_outcome lapsing(struct context *ctx, struct sql_rows *ret, struct error *err)
+{
+	const struct credentials *c = &ctx->credentials;
+	return context_query(ctx, ctx->sql, STATEMENT_ACCOUNTS_LAPSING, ret, err, "one", name_of(&c->administration), "two",
+			     name_of(&c->replication), "three", name_of(&c->site), NULL);
+}
+
+enum tri accounts_lapse(struct context *ctx)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	enum tri lapse = !ctx->accounts_kept && lapsing(ctx, &rows, &ignored) == SQL_OK ? tri_of(rows.rows > 0) : TRI_UNKNOWN;
+	sql_rows_clear(&rows);
+	ctx->accounts_kept = lapse != TRI_YES;
+	return lapse;
+}
+
+int accounts_keep(struct context *ctx, struct error *err)
+{
+	struct sql_rows rows = {0};
+	ctx->accounts_kept = true;
+	bool failed = lapsing(ctx, &rows, err) != SQL_OK || context_do(ctx, STATEMENT_NO_BINLOG, err, NULL) ||
+		      context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL);
+	for (size_t i = 0; i < rows.rows && !failed; i++) {
+		log_info("the account %s is unlocked, and its password is never to expire", sql_value(&rows, i, "user"));
+		failed = context_do(ctx, STATEMENT_ACCOUNT_KEEP, err, "user", sql_value(&rows, i, "user"), "host",
+				    sql_value(&rows, i, "host"), NULL);
+	}
+	sql_rows_clear(&rows);
+	context_disconnect(ctx); /* a mark must be logged */
+	return failed ? -1 : 0;
+}
+
 int bootstrap(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	/* A cluster that has had a primary works with both. */
 	if (!facts->record.epoch && (credentials_certain(&ctx->credentials, err) || anonymous_check(ctx, err)))
 		return -1;
-	bool hashes = dialect_statement(ctx->dialect, STATEMENT_PASSWORD_HASH) != NULL;
-	if (context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || (hashes ? accounts_create_by_hash(ctx, err) : accounts_create(ctx, err)))
+	if (context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || accounts_grant(ctx, false, err))
 		return -1;
 	/* Now, while no commit waits: MySQL locks a schema that waits for its acknowledgement, and then no mark can be read. */
 	if (context_do(ctx, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(ctx, STATEMENT_MARK_TABLE, err, NULL))

@@ -124,10 +124,19 @@ static bool try_one(const struct errand *errand, struct trial *trial, const char
 	trial_write(errand->ctx, trial);
 	trial->counted = disk_of(trial->directory, &trial->disk) && disk_work(&trial->disk, &trial->requests, &trial->bytes) &&
 			 proc_delayed_ms(&trial->proc, &trial->delayed_ms);
-	trial_write(errand->ctx, trial);
+	_cleanup_free_ char *note = str_printf("%s%u:%u", errand->ctx->uncounted_prefix, trial->disk.major, trial->disk.minor);
+	struct trial begun = *trial;
+	begun.counted = trial->counted && path_exists(note) == PRESENCE_NO;
+	trial_write(errand->ctx, &begun);
 	trial->number = (uint64_t)disk_try(trial->directory, errand->uid, errand->gid);
 	trial->took_ms = clock_now_ms() - trial->began_ms;
 	trial->counted = work_since(trial, &trial->requests, &trial->bytes, &trial->delayed_ms);
+	/* Counters that a finished write has not moved say nothing, of the next one either. */
+	if (trial->counted && trial->requests)
+		store_remove(note);
+	else if (trial->counted && !trial->number)
+		(void)store_write(errand->ctx, note, "", NULL);
+	trial->counted = trial->counted && trial->requests;
 	trial->ended = true;
 	bool goes_on =
 	    next && trial->number == 0 && trial->took_ms < SLOW_MS && !(disk_of(next, &other) && disk_equal(&other, &trial->disk));
@@ -258,6 +267,7 @@ void disk_observe(const struct context *ctx, struct disk_facts *ret)
 					   .bytes = last.bytes,
 					   .delayed_ms = last.delayed_ms};
 	}
+	ret->limit_ms = ret->state ? ctx->config.disk_timeout_ms : 0;
 }
 
 /* By then a write that has not ended is an answer. */

@@ -36,8 +36,9 @@ static void newest_find(int datadir, const char *above, char **newest_name, int 
 	DIR *dir = dir_enter(datadir, above, &fd, NULL) == 0 && fd >= 0 ? fdopendir(fd) : NULL;
 	for (struct dirent *entry = dir ? readdir(dir) : NULL; entry; entry = readdir(dir)) {
 		int aside = -1;
-		if (*entry->d_name == '.' || (*newest_name && strcmp(entry->d_name, *newest_name) <= 0) ||
-		    dir_enter(fd, entry->d_name, &aside, NULL))
+		/* People put theirs there, too: "old" would come behind every time. */
+		if (strspn(entry->d_name, "0123456789") != strlen("20261227") ||
+		    (*newest_name && strcmp(entry->d_name, *newest_name) <= 0) || dir_enter(fd, entry->d_name, &aside, NULL))
 			continue;
 		if (*newest >= 0)
 			close(*newest);

@@ -49,10 +49,19 @@ static void pace_write(const struct context *ctx, const struct pace *pace)
 		log_warning("%s", err.sentence);
 }
 
+static bool may_catch_up(const struct peer_facts *peer, uint64_t generation)
+{
+	return peer->role == ROLE_REPLICA && peer->diverged != TRI_YES && peer->generation == generation;
+}
+
 /* Who votes, and where: as seen now, or by a monitor before this one. One that was missing then may be back, and keep up. */
 static void replicas_list(struct context *ctx, const struct facts *facts, const struct pace *before, struct pace *now)
 {
 	struct facts looked = {0};
+	uint64_t generation = facts->generation;
+	/* Nobody receives: what cannot arrive is no lag. */
+	if (facts->server.replicas_known == TRI_YES && !facts->server.ours)
+		return;
 	if (facts->peers_known != TRI_YES && before->count + 1 < ctx->config.instance.clone_max) {
 		peers_observe(ctx, &looked);
 		facts = &looked;
@@ -61,7 +70,7 @@ static void replicas_list(struct context *ctx, const struct facts *facts, const 
 		for (size_t i = 0; i < before->count; i++)
 			(void)pace_add(now, before->replicas[i].name, before->replicas[i].address, before->replicas[i].port);
 	for (size_t i = 0; i < facts->peer_count && facts->peers_known == TRI_YES; i++)
-		if (facts->peers[i].role == ROLE_REPLICA)
+		if (may_catch_up(&facts->peers[i], generation))
 			(void)pace_add(now, facts->peers[i].name, facts->peers[i].address, facts->peers[i].port);
 	facts_clear(&looked);
 }
@@ -82,7 +91,7 @@ static struct gtid_set *executed_ask(struct context *ctx, struct sql *sql)
 static bool replica_is_new(const struct facts *facts, const struct pace *before)
 {
 	for (size_t i = 0; i < facts->peer_count; i++)
-		if (facts->peers[i].role == ROLE_REPLICA && !pace_find(before, facts->peers[i].name))
+		if (may_catch_up(&facts->peers[i], facts->generation) && !pace_find(before, facts->peers[i].name))
 			return before->count > 0;
 	return false;
 }

@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from labkit import LabError, process
 from labkit.faults import FAULTS
 from labkit.shell import read_text, write_text
-from durabilitykit.look import BEFORE_CLUSTER
+from commandkit.ask import says
+from durabilitykit.look import BEFORE_CLUSTER, wait_acknowledging, words
+from rejoinkit.data import diverge, wait_refilled
 from topologykit.maintenance import START, STOP
 
 from .cluster import MAIN
@@ -199,6 +201,14 @@ def partition(scene, action):
     lasting(scene, action, "unplug")
 
 
+def island(scene, action):
+    """Its clients still reach it, and give up on their commits there."""
+    node = scene.node(action)
+    inject(scene, "block-replication", node)
+    lasting(scene, action, "block-cluster")
+    clear(scene, "block-replication", node)
+
+
 def one_way(scene, action):
     node = scene.node(action)
     peers = scene.others(node)
@@ -297,9 +307,9 @@ class AgentWatch:
     def running(self):
         for node in self.nodes:
             for pid in self.workers(node) if self.wanted == "worker" else self.children(node):
-                words = read_text(f"/proc/{pid}/cmdline", "").encode().split(b"\0")
+                argv = read_text(f"/proc/{pid}/cmdline", "").encode().split(b"\0")
                 who = process.identity(pid)
-                if who and words[0].endswith(AGENT) and (self.wanted == "worker" or words[1:2] == [self.wanted.encode()]):
+                if who and argv[0].endswith(AGENT) and (self.wanted == "worker" or argv[1:2] == [self.wanted.encode()]):
                     yield who
 
     def children(self, node):
@@ -498,6 +508,27 @@ def upkeep(scene, action):
 UPKEEP = {"optimize": "OPTIMIZE TABLE lab.ledger, lab.accounts", "analyze": "ANALYZE TABLE lab.ledger, lab.accounts", "flush": "FLUSH PRIVILEGES"}
 
 
+def mistake(scene, action):
+    """Over when the cluster has noticed what it must."""
+    lab, what = scene.lab, action.extra["what"]
+    primary = lab.node(scene.roles["primary"])
+    if what == "reset":
+        lab.sql(primary, "RESET MASTER" if "slave" in words(lab)["replica"] else "RESET BINARY LOGS AND GTIDS", timeout=60)
+        says(lab, primary, "RESET MASTER")
+    elif what == "password":
+        lab.sql(primary, "ALTER USER 'systole_repl'@'%' IDENTIFIED BY 'Another-1'")
+        says(lab, primary, "systole accounts")
+        primary.run("systole accounts --database db --yes", check=True)
+    elif what == "purge":
+        lab.sql(primary, "FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY", timeout=60)
+    elif what == "kill-all":
+        for (session,) in lab.sql(primary, "SELECT id FROM information_schema.processlist WHERE user IN ('app', 'systole_repl')"):
+            lab.sql(primary, f"KILL {session}", check=False)
+    else:
+        wait_refilled(lab, scene.roles["replica"], diverge(lab, scene.roles["replica"], noticed_at_once=False))
+    wait_acknowledging(lab)
+
+
 def await_true(predicate, timeout, otherwise):
     end = time.monotonic() + timeout
     while not predicate():
@@ -540,6 +571,7 @@ KINDS = {kind.name: kind for kind in (
     Kind("sick-disk", 6, sick_disk, "a data disk hangs, is full, slow or read-only, or gives errors", hold=(2, 25), bound=150,
          draw=lambda dice: {"fault": dice.choice(list(SICK))}),
     Kind("partition", 8, partition, "a node's cable is pulled", hold=(0.3, 8)),
+    Kind("island", 14, island, "a node is cut off from the other nodes, and not from its clients", hold=(2, 10)),
     Kind("one-way", 6, one_way, "packets between nodes pass in one direction only", hold=(0.5, 6), bound=120,
          draw=lambda dice: {"way": dice.choice(("in", "out")), "peers": dice.choice(("all", "one"))}),
     Kind("replication-cut", 7, replication_cut, "the databases cannot reach each other, all else can", hold=(0.5, 12),
@@ -553,6 +585,8 @@ KINDS = {kind.name: kind for kind in (
     Kind("pacemaker-stop", 5, pacemaker_stop, "Pacemaker alone is stopped in order, and started again", hold=(0.5, 12)),
     Kind("upkeep", 5, upkeep, "OPTIMIZE, ANALYZE or FLUSH by hand on replicas", bound=150,
          draw=lambda dice: {"what": dice.choice(list(UPKEEP)), "on": dice.choice(("one", "both"))}),
+    Kind("mistake", 14, mistake, "RESET MASTER, a changed password, purged logs, all sessions killed, a write on a replica", bound=150,
+         draw=lambda dice: {"what": dice.choice(("reset", "password", "purge", "kill-all", "errant"))}),
     Kind("daemon-kill", 6, daemon_kill, "kill -9 of Corosync or a daemon of Pacemaker",
          draw=lambda dice: {"daemon": dice.choice(DAEMONS)}),
 )}

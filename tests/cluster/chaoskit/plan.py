@@ -9,7 +9,7 @@ from .faults import KINDS
 
 MODES = {"single": 70, "together": 15, "recovery": 15}
 ROLES = {"primary": 55, "replica": 30, "other": 15}         # of the nodes as they are before the step; "other" is the second replica
-LONE = ("cold-start", "cold-cut", "late-disk")                                     # kinds that are never one of two
+LONE = ("cold-start", "cold-cut", "late-disk", "mistake")                          # kinds that are never one of two
 
 
 @dataclass(frozen=True)

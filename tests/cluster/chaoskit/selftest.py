@@ -2,6 +2,7 @@
 import traceback
 
 from . import client, plan
+from .audit import CHECKS, audit
 from .faults import KINDS
 from .history import Copy, Row, Write, judge, together
 
@@ -186,6 +187,28 @@ def a_kind_that_is_left_out_changes_no_other_step():
 def every_kind_is_drawn():
     drawn = {action.kind for number in range(1, 1000) for action in plan.step("7", number).actions}
     assert drawn == set(KINDS), set(KINDS) - drawn
+
+
+def shop_of(*numbers):
+    return {"0": [*numbers]}, {"0": [sum(numbers), -sum(numbers)]}
+
+
+@test
+def each_check_of_the_shop_fires_on_its_doctored_history_and_on_no_other():
+    notes = [["acked", "0", 1, 1.0, 1.1], ["acked", "0", 2, 2.0, 2.1], ["gave up", "KILL"]]
+
+    def fired(reads, *nodes):
+        return {name for name, _ in audit([*notes, *(["read", 5, 6, *read] for read in reads)], dict(enumerate(nodes)))}
+    assert not fired([shop_of(1), shop_of(1, 2, 3)], shop_of(1, 2, 3), shop_of(1, 2, 3))
+    doctored = [("lost", fired([], shop_of(1))),
+                ("vanished", fired([shop_of(1, 2, 3)], shop_of(1, 2, 4))),
+                ("order", fired([], shop_of(2, 1))),
+                ("order", fired([], shop_of(1, 2, 3, 3))),
+                ("order", fired([shop_of(1, 2, 4)], shop_of(1, 2, 3, 4))),
+                ("sums", fired([], ({"0": [1, 2]}, {"0": [3, -1]}))),
+                ("sums", fired([({"0": [1]}, {})], shop_of(1, 2))),
+                ("unequal", fired([], shop_of(1, 2), shop_of(1, 2, 3)))]
+    assert all({name} == found for name, found in doctored) and {name for name, _ in doctored} == set(CHECKS), doctored
 
 
 def main():

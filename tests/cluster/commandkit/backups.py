@@ -3,7 +3,7 @@ import contextlib
 import re
 import time
 
-from suite import check, wait_in_sync
+from suite import check, check_law, wait_in_sync
 from durabilitykit.look import others, wait_whole
 
 from .ask import plain, systole
@@ -63,7 +63,9 @@ def restored(lab):
         application.wait_for_ack()
         slow = slowly(lab, replica)
         taken(lab, replica, replica)
+        before = set(lab.rows(replica))
         position = taken(lab, primary, replica)       # its files come over
+        after = set(lab.rows(replica))
         application.wait_for_ack(after=time.monotonic())
     lab.node(primary).run(["mv", BACKUP, SHARED], check=True)
     lab.node(replica).run(["mv", SHARED, BACKUP], check=True)
@@ -92,6 +94,8 @@ def restored(lab):
     check(result.ok, result.stderr)
     target_role(lab, None)
     check(wait_whole(lab) == replica, f"{lab.primary()} is the primary, and {replica} has the backup")
+    rows = set(lab.rows(replica))
+    check_law(before <= rows <= after, f"the backup lacks {len(before - rows)} rows of before it, and has {len(rows - after)} of later")
     return f"as of {position}, then {now}; {slow}; {'; '.join(notes)}"
 
 

@@ -2,7 +2,7 @@
 import time
 
 from labkit.shell import read_text
-from suite import Trial, check, check_time
+from suite import Trial, check, check_law, check_time
 
 from .look import (DATADIR, PRIMARY_S, acknowledged_since, break_server, crm_mon, expect_nobody_open, expect_silence, marks, mend_all,
                    mend_server, mode, others, published_record, record, set_parameter, set_parameters, wait_acknowledging, wait_for_mode,
@@ -76,7 +76,7 @@ def alone_and_killed(lab):
             lab.wait_until(lambda: all(lab.node(name).mysqld() for name in others(lab, trial.before)), 30, "the replicas to be back")
             expect_silence(trial.application, 8, f"while {trial.before}, which was alone, was away")
             expect_nobody_open(lab, others(lab, trial.before), f"while {trial.before}, which was alone, was away")
-            check(acknowledged_since(trial.application, dead + 0.3) == 0, "writes were acknowledged without the node that was alone")
+            check_law(acknowledged_since(trial.application, dead + 0.3) == 0, "writes were acknowledged without the node that was alone")
             said = crm_mon(lab)
         finally:
             mend_all(lab)

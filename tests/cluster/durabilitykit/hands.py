@@ -3,7 +3,7 @@ import re
 import threading
 import time
 
-from suite import Trial, check, check_time, judge_data, read_log
+from suite import Trial, check, check_law, check_time, judge_data, read_log
 
 from .first import SERVER
 from .look import (DATADIR, PRIMARY_S, REPLICA_S, break_server, mend_all, others, set_parameters, wait_acknowledging, wait_for_sentence,
@@ -187,7 +187,7 @@ def received_not_applied(lab):
             lab.wait_until(lambda: lab.primary() in replicas, 60, "a replica to be promoted")
             trial.application.wait_for_ack(after=time.monotonic(), timeout=30)
             lost = log.lost(lab.rows(lab.wait_settled(60, nodes=replicas, failures_ok=True)))
-            check(not lost, f"{len(lost)} acknowledged writes are missing on the new primary: {lost[:5]}")
+            check_law(not lost, f"{len(lost)} acknowledged writes are missing on the new primary: {lost[:5]}")
         finally:
             mend_all(lab)
     return f"{trial.note}; {fewest} acknowledged writes were in relay logs only"

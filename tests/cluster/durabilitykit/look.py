@@ -3,7 +3,7 @@ import collections
 import re
 import time
 
-from suite import check, wait_in_sync
+from suite import check_law, wait_in_sync
 from labkit.shell import write_text
 
 LOCAL = "/var/lib/systole/db/local"
@@ -121,7 +121,7 @@ def expect_nobody_open(lab, names, why):
     """Pacemaker may try to promote, and says so; what counts is that no server takes writes."""
     for name in names:
         answer = lab.sql(name, "SELECT @@GLOBAL.read_only", check=False)
-        check(not answer.ok or answer.stdout.strip() == "1", f"{name} is open for writes, {why}")
+        check_law(not answer.ok or answer.stdout.strip() == "1", f"{name} is open for writes, {why}")
 
 
 # What is done to servers
@@ -178,4 +178,4 @@ def expect_silence(application, seconds, why):
     moment = time.monotonic()
     time.sleep(seconds)
     count = acknowledged_since(application, moment)
-    check(count == 0, f"{count} writes were acknowledged in {seconds} s, {why}")
+    check_law(count == 0, f"{count} writes were acknowledged in {seconds} s, {why}")

@@ -4,7 +4,7 @@ import threading
 import time
 
 from rejoinkit.data import diverge
-from suite import Trial, check, check_time, judge_data, wait_in_sync
+from suite import Trial, check, check_law, check_time, judge_data, wait_in_sync
 from topologykit.maintenance import START, STOP, wait_online
 
 from .alone import alone_and_back, alone_and_killed
@@ -84,7 +84,7 @@ def peer_boots_alone(lab):
         lab.node(peer).power_on()
         time.sleep(ALONE_FOR)
         said = crm_mon(lab)
-        check(not application.log().times(after=dark), f"{peer} acknowledges writes, but lacks what {primary} took alone")
+        check_law(not application.log().times(after=dark), f"{peer} acknowledges writes, but lacks what {primary} took alone")
         expect_nobody_open(lab, [peer], f"but lacks what {primary} took alone")
         lab.node(primary).power_on()
         wait_acknowledging(lab)
@@ -135,7 +135,7 @@ def one_and_two_again(lab):
         lab.fault("kill-node", primary)
         dark = time.monotonic()
         said = wait_for_sentence(lab, "took writes alone", 60, f"crm_mon to say why {peer} is not promoted")
-        check(not application.log().times(after=dark + 1), f"{peer} acknowledges writes, but lacks what {primary} took as the only instance")
+        check_law(not application.log().times(after=dark + 1), f"{peer} acknowledges writes, but lacks what {primary} took as the only instance")
         expect_nobody_open(lab, [peer], f"but lacks what {primary} took as the only instance")
         lab.node(primary).power_on()
         application.wait_for_ack(after=time.monotonic(), timeout=90)
@@ -162,7 +162,7 @@ def definition_undone(lab):
     finally:
         set_parameters(lab, durability=None)
     tables = {node.name: lab.sql(node.name, "SHOW TABLES FROM lab") for node in lab.nodes}
-    check(tables[trial.before] == tables[trial.after], f"the nodes have different tables: {tables}")
+    check_law(tables[trial.before] == tables[trial.after], f"the nodes have different tables: {tables}")
     check(copies(lab, trial.before) == copies_before, f"{trial.before} was filled again")
     return trial.note
 

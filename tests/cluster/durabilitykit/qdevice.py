@@ -1,7 +1,7 @@
 """Two nodes and a quorum device: one alone has quorum, also after it has booted alone; that is no proof that it has everything."""
 import time
 
-from suite import Trial, check, judge_data, wait_in_sync
+from suite import Trial, check, check_law, judge_data, wait_in_sync
 
 from .look import crm_mon, expect_nobody_open, others, wait_acknowledging
 from .pair import after_fencing, wait_over
@@ -64,7 +64,7 @@ def peer_boots_alone(lab):
         time.sleep(ALONE_FOR)
         said = crm_mon(lab)
         check(has_quorum(lab, peer), f"{peer} has lost the device's vote: the test shows nothing")
-        check(not application.log().times(after=dark), f"{peer} acknowledges writes, but lacks what {primary} took alone")
+        check_law(not application.log().times(after=dark), f"{peer} acknowledges writes, but lacks what {primary} took alone")
         expect_nobody_open(lab, [peer], f"but lacks what {primary} took alone")
         lab.node(primary).power_on()
         wait_acknowledging(lab)

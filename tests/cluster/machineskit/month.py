@@ -2,7 +2,7 @@
 import re
 import time
 
-from suite import check
+from suite import check, check_law
 from commandkit.ask import says, systole
 from durabilitykit.look import others, wait_whole
 from labkit.paths import PYTHON
@@ -200,7 +200,7 @@ def removed(lab):
     check("systole-db" not in typed(last, "cibadmin --query --scope configuration"), "the cluster still has something of it")
     everywhere(lab, "apt-get purge resource-agents-systole")
     typed(last, commands(page, "### Where the database is to live on"))
-    check(lab.rows(last) == rows, "the rows are not the same")
+    check_law(lab.rows(last) == rows, "the rows are not the same")
     left = lab.sql(last, "SELECT user FROM mysql.user WHERE user LIKE 'systole%'; SHOW DATABASES LIKE 'systole'")
     check(not left, f"the database still has {left}")
     with lab.start_writers(host=last.address) as application:

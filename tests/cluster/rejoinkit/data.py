@@ -4,7 +4,7 @@ import re
 import time
 import xml.etree.ElementTree as ElementTree
 
-from suite import LabError, check, wait_in_sync
+from suite import LabError, check, check_law, wait_in_sync
 from durabilitykit.hands import copies
 from durabilitykit.look import DATADIR, others, wait_acknowledging, words
 
@@ -35,7 +35,7 @@ def bulk_of(lab, name):
 def expect_everything(lab):
     """All nodes have the same large rows, too."""
     found = {node.name: tuple(bulk_of(lab, node.name)) for node in lab.nodes}
-    check(len(set(found.values())) == 1, f"the large tables differ (rows, checksum): {found}")
+    check_law(len(set(found.values())) == 1, f"the large tables differ (rows, checksum): {found}")
 
 
 def data_mb(lab, name):

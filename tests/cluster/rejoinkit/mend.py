@@ -3,7 +3,7 @@ import os
 import re
 import time
 
-from suite import Trial, check
+from suite import Trial, check, check_law
 from durabilitykit.hands import copies
 from durabilitykit.look import DATADIR, others, set_parameters, wait_acknowledging, wait_whole
 
@@ -37,7 +37,7 @@ def clash(lab, name, trial, number):
     wait_acknowledging(lab, COPY_S)
     took = time.monotonic() - started
     rows = [lab.sql(node, "SELECT id, who FROM lab.clash ORDER BY id") for node in lab.nodes]
-    check(all(found == rows[0] for found in rows), f"lab.clash differs: {rows}")
+    check_law(all(found == rows[0] for found in rows), f"lab.clash differs: {rows}")
     check(f"error {number}" in worker_log(lab, name), f"{name} was filled again, but not for error {number}: {worker_log(lab, name)[-500:]}")
     return took
 

@@ -1,5 +1,5 @@
 """A copy is complete, or it is refused by name while this node still has its data."""
-from suite import Trial, check
+from suite import Trial, check, check_law
 from durabilitykit.hands import copies
 from durabilitykit.look import others, wait_acknowledging, wait_whole
 
@@ -25,7 +25,7 @@ def foreign_tables(lab):
             lab.sql(trial.before, "ALTER TABLE lab.foreign_rows ENGINE=InnoDB")
             wait_refilled(lab, name, schema)
         rows = lab.sql(name, "SELECT COUNT(*) FROM lab.foreign_rows")[0][0]
-        check(rows == "1", f"{name} has {rows} rows of a table that has one")
+        check_law(rows == "1", f"{name} has {rows} rows of a table that has one")
         lab.sql(trial.before, "DROP TABLE lab.foreign_rows")
     lab.sql(lab.primary(), f"GRANT REFERENCES ON *.* TO '{account}'@'%'")
     return trial.note
@@ -44,7 +44,7 @@ def history(lab):
         wait_acknowledging(lab, COPY_S)
     check(copies(lab, name) > before, f"{name} came back without a copy")
     found = [lab.sql(node, "SELECT id, a, row_start, row_end FROM lab.versions FOR SYSTEM_TIME ALL ORDER BY a") for node in (trial.before, name)]
-    check(len(found[0]) == 2 and found[0] == found[1], f"the history of {trial.before} and {name} differs: {found}")
+    check_law(len(found[0]) == 2 and found[0] == found[1], f"the history of {trial.before} and {name} differs: {found}")
     lab.sql(lab.primary(), "DROP TABLE lab.versions")
     return trial.note
 

@@ -6,7 +6,7 @@ import signal
 import subprocess
 import time
 
-from suite import Trial, check, wait_in_sync
+from suite import Trial, check, check_law, wait_in_sync
 from durabilitykit.look import others, set_parameters, wait_for_sentence
 from labkit.query import answers
 from labkit.shell import LabError, run
@@ -175,7 +175,7 @@ def make_anew_those_ahead(lab, followers, primary, dead, log):
     kept = {row[0] for row in lab.sql(primary, "SELECT id FROM lab.writes")}
     for one in ahead:
         tail = {row[0] for row in one.sql("SELECT id FROM lab.writes")} - kept
-        check(not tail & {str(row) for row in log.acked}, f"{one} has what {primary} lacks, and it was acknowledged: {sorted(tail)[:5]}")
+        check_law(not tail & {str(row) for row in log.acked}, f"{one} has what {primary} lacks, and it was acknowledged: {sorted(tail)[:5]}")
         one.end()
         shutil.rmtree(one.directory)
     if ahead:

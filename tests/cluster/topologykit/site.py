@@ -2,7 +2,7 @@
 than whether a ticket is granted."""
 import time
 
-from suite import check, check_time
+from suite import check, check_law, check_time
 from labkit import resources
 from topologykit import instances, reads
 from topologykit.instances import DIRECTORY, PORT, SOCKET, servers
@@ -47,7 +47,7 @@ def primary(lab, db="db"):
 def complete(lab, db, name, log):
     """Nothing that this application was told of is missing there."""
     lost = log.lost(rows(lab, db, name))
-    check(not lost, f"{name} of {db} lacks {len(lost)} of {len(log.acked)} acknowledged writes, {lost[:1]} first")
+    check_law(not lost, f"{name} of {db} lacks {len(lost)} of {len(log.acked)} acknowledged writes, {lost[:1]} first")
 
 
 def source(lab, db, name):
@@ -190,7 +190,7 @@ def disaster(lab):
     finally:
         log = writes.stop()
     for node in lab.nodes:
-        check(not alone.lost(rows(lab, "db2", node.name)), f"{node.name} has given up what db2 has acknowledged")
+        check_law(not alone.lost(rows(lab, "db2", node.name)), f"{node.name} has given up what db2 has acknowledged")
     back = time.monotonic()
     for node in lab.nodes:
         lab.on_live_node(["crm_attribute", "--node", node.name, "--lifetime", "reboot", "--name", "systole-db2-fill", "--update", "yes"])

@@ -5,7 +5,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from suite import Trial, check
+from suite import Trial, check, check_law
 from commandkit.ask import says, systole
 from durabilitykit.look import others, set_parameter, set_parameters, wait_whole, words
 from labkit.node import BINLOGS
@@ -128,7 +128,7 @@ def rebuilt(lab):
         schema = diverge_at_once(lab, node.name)
         wait_refilled(lab, node.name, schema)
     found, wanted = (lab.sql(name, OBJECTS_SEEN) for name in (node, primary))
-    check(found == wanted, f"{node.name} has {found}, and the primary {wanted}")
+    check_law(found == wanted, f"{node.name} has {found}, and the primary {wanted}")
     lab.wait_until(lambda: node.run(["grep", "-rl", schema, BINLOGS]).stdout or True, 30, "the old binary logs to be removed")
     node.run(f"grep -rq {schema} /var/lib/systole/db/set-aside-* && rm {BINLOGS}/other.000001", check=True)
     return trial.note
@@ -161,7 +161,7 @@ def older_account(lab):
     lab.sql(primary, grant.replace("GRANT", "REVOKE").replace(" TO ", " FROM "))
     lab.wait_in_sync()
     schema = diverge_at_once(lab, name)
-    says(lab, primary, grant)
+    says(lab, primary, "lacks SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT")
     check(schema_is_there(lab, name, schema), f"{name} has given its data up")
     lab.sql(primary, grant)
     wait_refilled(lab, name, schema)

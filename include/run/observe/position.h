@@ -1,0 +1,21 @@
+/* position.h - compares what a server has executed with what it had at the monitor before. */
+#ifndef SYSTOLE_RUN_OBSERVE_POSITION_H
+#define SYSTOLE_RUN_OBSERVE_POSITION_H
+
+#include <stdint.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Read before the server is asked, for two monitors may run at once. The caller frees; NULL: there is none. */
+char *position_noted(const struct context *ctx);
+void position_compare(struct context *ctx, const char *noted, struct facts *facts);
+/* For the next monitor. A rewrite stays to be seen until a step has dealt with it. */
+void position_note(const struct context *ctx, const struct facts *facts);
+/* See sequence_own(). */
+uint64_t position_sequence(const struct context *ctx, const struct facts *facts);
+void generation_observe(const struct context *ctx, struct facts *facts);
+int generation_store(const struct context *ctx, uint64_t generation, struct error *err);
+
+#endif

@@ -1,0 +1,58 @@
+#include "cli/view/fencing.h"
+
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/view/overview.h"
+#include "cli/view/xpath.h"
+
+#define PROPERTIES "/cib/configuration/crm_config//nvpair"
+#define DISABLED "ancestor-or-self::*/meta_attributes/nvpair[@name='target-role' and (@value='Stopped' or @value='stopped')]"
+
+bool fencing_covers(const char *list, const char *map, const char *node)
+{
+	_cleanup_free_ char *names = str_printf("%s %s", list ? list : "", map ? map : "");
+	for (char *c = names; *c; c++)
+		if (strchr(",;:=\t\n", *c))
+			*c = ' ';
+	return (!list && !map) || str_in_list(names, node);
+}
+
+/* Pacemaker uses one that is not started, too. */
+static bool has_failed(xmlXPathContext *xpath, xmlNode *device, const char *id)
+{
+	_cleanup_free_ char *results = str_printf("/cib/status/node_state[@join='member']/lrm/lrm_resources/lrm_resource[@id='%s']", id),
+			    *failed = str_printf("%s/lrm_rsc_op[@call-id > 0 and @rc-code != 0 and @rc-code != 7] and "
+						 "not(%s[" LAST_ACTION "][not(" LAST_ACTION "[@operation='stop' or @rc-code != 0])])",
+						 results, results);
+	return xpath_is(xpath, device, failed);
+}
+
+static void device_take(xmlXPathContext *xpath, xmlNode *device, void *data)
+{
+	struct node_view *node = data;
+	_cleanup_free_ char *id = xpath_text(xpath, device, "string(@id)"),
+			    *list = xpath_text(xpath, device, "string(instance_attributes/nvpair[@name='pcmk_host_list']/@value)"),
+			    *map = xpath_text(xpath, device, "string(instance_attributes/nvpair[@name='pcmk_host_map']/@value)");
+	if (!id || strchr(id, '\'') || node->fencing == FENCING_WORKS || !fencing_covers(list, map, node->name))
+		return;
+	node->fencing = has_failed(xpath, device, id) ? FENCING_FAILED : FENCING_WORKS;
+	str_set(&node->device, id);
+}
+
+void fencing_read(xmlXPathContext *xpath, xmlNode *from, struct node_view *node)
+{
+	_cleanup_free_ char *enabled = xpath_text(xpath, from,
+						  "string(" PROPERTIES "[@name='stonith-enabled' or @name='fencing-enabled']/@value)"),
+			    *watchdog = xpath_text(xpath, from,
+						   "string(" PROPERTIES
+						   "[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']/@value)");
+	bool on = true;
+	if (enabled && parse_bool(enabled, &on) && !on)
+		node->fencing = FENCING_OFF;
+	else if (watchdog && !str_in_list("0 0s", watchdog))
+		node->fencing = FENCING_WORKS;
+	else
+		xpath_each(xpath, from, "/cib/configuration/resources//primitive[@class='stonith'][not(" DISABLED ")]", device_take, node);
+}

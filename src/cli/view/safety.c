@@ -1,0 +1,172 @@
+#include "cli/view/safety.h"
+
+#include "base/str.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "cli/view/rules.h"
+#include "core/facts/facts.h"
+#include "core/facts/reason.h"
+
+const struct node_view *database_unfenced(const struct database *database)
+{
+	for (size_t i = 0; i < database->count; i++) {
+		const struct node_view *node = &database->nodes[i];
+		if ((node->online || node->unclean) && (node->fencing == FENCING_MISSING || node->fencing == FENCING_FAILED))
+			return node;
+	}
+	return NULL;
+}
+
+/* Of two nodes Corosync goes on with one, when it is told so, as README has it. */
+static bool quorum_stays(const struct overview *overview, uint64_t gone)
+{
+	return overview->quorum && overview->members >= gone + (overview->size == 2 ? 1 : overview->size / 2 + 1);
+}
+
+static bool commits_go_on(const struct tally *tally, uint64_t replicas)
+{
+	return replicas >= tally->acknowledgers || (tally->voters == 2 && tally->may_go_alone);
+}
+
+static uint64_t successors(const struct database *database, const struct tally *tally)
+{
+	uint64_t count = 0;
+	for (size_t i = 0; i < database->count; i++) {
+		const struct node_view *node = &database->nodes[i];
+		_cleanup_free_ char *unfit = node_unfit(database, node);
+		if (!node->online || node->said.role != ROLE_REPLICA)
+			continue;
+		/* Pacemaker may choose one that the others do not reach, whose commits would wait for them. */
+		if (tally->acknowledgers && !tally->may_go_alone && str_empty(node->unfit) && !node->barred &&
+		    !node_receives(database, node))
+			return 0;
+		count += !unfit;
+	}
+	return count > tally->gone ? count - tally->gone : 0;
+}
+
+/* At worst they are the primary and those that could succeed it. */
+static bool survives(const struct overview *overview, const struct tally *tally, uint64_t gone)
+{
+	return quorum_stays(overview, gone) && tally->replicas + 1 - gone >= tally->reports && commits_go_on(tally, tally->replicas - gone);
+}
+
+static bool is_watched(const struct database *database)
+{
+	return database->managed && database->elects && !database_primary(database)->maintenance;
+}
+
+/* Its server is gone, or would let no replica connect anew; monitors see that later. */
+static bool primary_refuses(const struct database *database)
+{
+	const struct peer_facts *said = &database_primary(database)->said;
+	return said->asked == TRI_NO || said->denied == TRI_YES;
+}
+
+uint64_t database_spare(const struct overview *overview, const struct database *database)
+{
+	struct tally tally;
+	uint64_t spare = 0;
+	if (!tally_take(database, &tally) || tally.alone || tally.changes || !is_watched(database) || database_unfenced(database) ||
+	    primary_refuses(database) || (tally.voters == 2 && database_primary(database)->fencing == FENCING_OFF))
+		return 0;
+	while (spare < successors(database, &tally) && survives(overview, &tally, spare + 1))
+		spare++;
+	return spare;
+}
+
+static char *safety(const struct overview *overview, const struct database *database)
+{
+	struct tally tally;
+	uint64_t spare = database_spare(overview, database);
+	if (tally_take(database, &tally) && tally.alone && tally.voters > 1)
+		return str_dup("New commits are on it only, until enough replicas are back.");
+	if (!is_watched(database))
+		return str_dup("Nobody would take over from it now.");
+	if (database_unfenced(database))
+		return str_dup("No node may fail now: fencing does not work.");
+	if (spare == 0)
+		return str_dup("No other node may fail now.");
+	return spare == 1 ? str_dup("One more node may fail.") : str_printf("%llu more nodes may fail.", (unsigned long long)spare);
+}
+
+static bool goes_on_without(const struct overview *overview, const struct database *database, const struct node_view *node)
+{
+	struct tally tally;
+	if (!quorum_stays(overview, 1) || !tally_take(database, &tally) || tally.changes)
+		return false;
+	/* It may be asked to vote again while others are missing. */
+	if (node->said.role == ROLE_LEAF)
+		return tally.replicas >= tally.acknowledgers;
+	uint64_t left = tally.replicas - (tally.replicas && node_receives(database, node));
+	return tally.voters == 1 || (!tally.alone && is_watched(database) && !primary_refuses(database) && commits_go_on(&tally, left));
+}
+
+char *node_may_stop(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)
+{
+	const struct node_view *primary = database_primary(database);
+	uint64_t spare = database_spare(overview, database);
+	*ret_may = TRI_UNKNOWN;
+	/* Whoever is not seen here may be the primary over there. */
+	if (!overview->quorum)
+		return str_dup("Not known: this part of the cluster has no quorum. Ask on a node of the other one.");
+	if (node_is_silent(node) || (!primary && node->said.role == ROLE_UNKNOWN))
+		return str_printf("Not known: %s does not say what it is. Ask again in half a minute.", node->name);
+	*ret_may = TRI_NO;
+	if (node == primary)
+		return str_printf("No: %s is the primary. First: systole switchover", node->name);
+	if (node->online && !goes_on_without(overview, database, node))
+		return str_printf("No: without %s there would be no primary that takes writes safely. systole status says what is missing.",
+				  node->name);
+	*ret_may = TRI_YES;
+	if (!node->online || node->said.role == ROLE_UNKNOWN || node->said.role == ROLE_LEAF)
+		return str_printf("Yes: it takes no part in what keeps %s available.", database->name);
+	return str_printf("Yes. Until it is back, %s",
+			  spare > node_receives(database, node) ? "another node may still fail." : "no other node may fail.");
+}
+
+char *database_copies(const struct database *database)
+{
+	const struct node_view *primary = database_primary(database);
+	struct tally tally;
+	if (!tally_take(database, &tally) || tally.alone)
+		return NULL;
+	uint64_t others = tally.acknowledgers;
+	return others ? str_printf("A commit is acknowledged when %llu nodes have it.", (unsigned long long)others + 1)
+		      : str_printf("A commit is acknowledged when %s has it.", primary->name);
+}
+
+char *database_sentence(const struct overview *overview, const struct database *database, int64_t now)
+{
+	const struct node_view *primary = database_primary(database);
+	if (!overview->quorum && !primary)
+		return str_printf("%s: no primary, for this part of the cluster has no quorum: %llu of %llu nodes are here.",
+				  database->name, (unsigned long long)overview->members, (unsigned long long)overview->size);
+	for (size_t i = 0; !primary && i < database->count; i++)
+		if (node_is_silent(&database->nodes[i]))
+			return str_printf("%s: the primary is not known, for %s does not say what it is.", database->name,
+					  database->nodes[i].name);
+	if (!primary)
+		return str_printf("%s: no primary, so nobody can write.", database->name);
+	_cleanup_free_ char *age = age_text(primary->since, now), *safe = safety(overview, database);
+	return str_printf("%s: %s is the primary%s%s. %s", database->name, primary->name, primary->since ? " since " : "",
+			  primary->since ? age : "", safe);
+}
+
+void safety_check(const struct overview *overview, const struct database *database, void (*tell)(void *data, const struct finding *finding),
+		  void *data)
+{
+	for (size_t i = 0; i < database->count; i++) {
+		const struct node_view *node = &database->nodes[i];
+		_cleanup_free_ char *what = str_printf("start on %s", node->name);
+		if (node->online && node->failure)
+			tell(data, &(struct finding){.what = what, .where = database->name, .present = node->failure});
+	}
+	if (!database_primary(database))
+		tell(data, &(struct finding){.what = "primary",
+					     .where = database->name,
+					     .present = overview->quorum ? "there is none, so nobody can write"
+									 : "there is none here, without quorum",
+					     .command = "systole why",
+					     .reason = REASON_NO_PRIMARY});
+}

@@ -1,0 +1,75 @@
+#include "core/facts/generation.h"
+
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+
+uint64_t sequence_own(const struct gtid_set *set, const struct server_facts *server)
+{
+	_cleanup_free_ char *text = gtid_set_format(set), *list = str_printf(",%s", text ? text : ""),
+			    *own = str_printf(",%llu-%llu-", (unsigned long long)server->domain, (unsigned long long)server->server_id);
+	const char *at = strstr(list, own);
+	uint64_t sequence = 0;
+	if (at)
+		at += strlen(own);
+	return at && parse_digits(&at, &sequence) ? sequence : 0;
+}
+
+/* Its own may have been written, sent and purged between two looks, and so may those of another source. */
+static bool has_jumped(const struct gtid_set *before, const struct server_facts *now)
+{
+	_cleanup_free_ char *unlogged = gtid_set_missing(now->purged, before);
+	if (!unlogged || str_empty(now->uuid) || now->has_source != TRI_NO || now->channels)
+		return false;
+	for (const char *at = unlogged; *at; at += strspn(at, ",")) {
+		if (!str_starts(at, now->uuid))
+			return true;
+		at += strcspn(at, ",");
+	}
+	return false;
+}
+
+enum rewrite rewrite_since(const struct gtid_set *before, const struct server_facts *now)
+{
+	if (!before || !now->executed)
+		return REWRITE_UNKNOWN;
+	/* Old domains may be deleted, and gtid_slave_pos be set. */
+	if (gtid_set_flavour(before) == GTID_FLAVOUR_MARIADB)
+		return sequence_own(now->executed, now) < sequence_own(before, now) ? REWRITE_BACK : REWRITE_NONE;
+	if (has_jumped(before, now))
+		return REWRITE_AHEAD;
+	return gtid_set_contains(now->executed, before) ? REWRITE_NONE : REWRITE_BACK;
+}
+
+const char *rewrite_cause(enum rewrite rewrite)
+{
+	return rewrite == REWRITE_AHEAD ? "a dump has bypassed the binary log (use --set-gtid-purged=OFF)"
+					: "its binary logs were reset (RESET MASTER; use PURGE BINARY LOGS)";
+}
+
+bool facts_outdated(const struct facts *facts)
+{
+	const struct peer_facts *primary = facts_primary(facts);
+	if (facts->local_role == ROLE_PRIMARY || (gtid_set_empty(facts->server.executed) && facts->server.user_data != TRI_YES))
+		return false;
+	if (facts->generation == GENERATION_SPOILT)
+		return true;
+	if (primary)
+		return primary->generation != facts->generation;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer->generation > facts->generation && peer->generation != GENERATION_SPOILT && peer->role == ROLE_REPLICA &&
+		    peer->data == TRI_YES && peer->diverged != TRI_YES)
+			return true;
+	}
+	return false;
+}
+
+bool peer_is_outdated(const struct facts *facts, const struct peer_facts *peer)
+{
+	return peer->data == TRI_YES && peer->generation != facts->generation;
+}

@@ -1,0 +1,62 @@
+#include "kill_text.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <string.h>
+#include <strings.h>
+
+static bool begins(const char *at, const char *end, const char *start)
+{
+	return (size_t)(end - at) >= strlen(start) && strncasecmp(at, start, strlen(start)) == 0;
+}
+
+static bool is_word(const char *at, const char *end, const char *word)
+{
+	size_t length = strlen(word);
+	return begins(at, end, word) && (at + length == end || !(isalnum((unsigned char)at[length]) || at[length] == '_'));
+}
+
+static const char *behind(const char *at, const char *end, const char *mark)
+{
+	const char *found = memmem(at, (size_t)(end - at), mark, strlen(mark));
+	return found ? found + strlen(mark) : end;
+}
+
+static bool is_executed_comment(const char *at, const char *end)
+{
+	return begins(at, end, "/*!") || begins(at, end, "/*M!");
+}
+
+static const char *next_word(const char *at, const char *end)
+{
+	while (at < end && !isalpha((unsigned char)*at)) {
+		if (isspace((unsigned char)*at))
+			at++;
+		else if (begins(at, end, "/*") && !is_executed_comment(at, end))
+			at = behind(at + 2, end, "*/");
+		else if (*at == '#' || begins(at, end, "-- "))
+			at = behind(at, end, "\n");
+		else
+			break;
+	}
+	return at;
+}
+
+enum kill_kind kill_read(const char *text, size_t length, const char **ret_rest)
+{
+	const char *end = text + length, *at = next_word(text, end);
+	if (!is_word(at, end, "KILL"))
+		return KILL_HARMLESS;
+	at = *ret_rest = next_word(at + strlen("KILL"), end);
+	size_t left = (size_t)(end - at);
+	if (memchr(at, ';', left) || is_word(at, end, "HARD"))
+		return KILL_HARD;
+	/* Clients send the word QUERY in a comment that only newer servers execute. */
+	if (is_executed_comment(at, end)) {
+		for (at = behind(at, end, "!"); at < end && isdigit((unsigned char)*at);)
+			at++;
+		at = next_word(at, end);
+		return is_word(at, end, "SOFT") || is_word(at, end, "HARD") ? KILL_HARD : KILL_PLAIN;
+	}
+	return is_word(at, end, "SOFT") ? KILL_HARMLESS : KILL_PLAIN;
+}

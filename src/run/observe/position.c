@@ -1,0 +1,107 @@
+#include "run/observe/position.h"
+
+#include <string.h>
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/config/instance.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/generation.h"
+#include "io/files.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/node/store.h"
+#include "run/observe/drain.h"
+
+/* The file: this line, how many commits were not acknowledged, and the set. */
+static char *heading(const struct context *ctx, const struct facts *facts)
+{
+	return str_printf("%d %llu %s %llu\n", (int)ctx->server.pid, (unsigned long long)ctx->server.start_time,
+			  role_name(facts->local_role), (unsigned long long)facts->primary_epoch);
+}
+
+/* NULL: it is of another process, or role. */
+static struct gtid_set *note_parse(const struct context *ctx, const struct facts *facts, const char *noted, uint64_t *ret_unheard)
+{
+	_cleanup_free_ char *head = heading(ctx, facts);
+	const char *at = noted && str_starts(noted, head) ? noted + strlen(head) : NULL;
+	return at && parse_digits(&at, ret_unheard) && *at == '\n' ? gtid_set_parse(ctx->dialect->from.flavour, at + 1) : NULL;
+}
+
+char *position_noted(const struct context *ctx)
+{
+	const struct instance *in = &ctx->config.instance;
+	return in->clustered && in->interval_ms && !ctx->detached ? store_read(ctx->position_file, GTID_TEXT_MAX) : NULL;
+}
+
+/* One that cannot be asked may be there. */
+static bool loader_is_there(struct context *ctx)
+{
+	struct sql_rows rows = {0};
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_LOADERS, &rows, &ctx->last, NULL);
+	bool there = outcome != SQL_OK && outcome != SQL_REFUSED;
+	for (size_t i = 0; i < rows.rows; i++)
+		there = there || session_may_hold(ctx, &rows, i);
+	sql_rows_clear(&rows);
+	return there;
+}
+
+void position_compare(struct context *ctx, const char *noted, struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	uint64_t unheard = 0;
+	if (facts->loading == TRI_YES && !loader_is_there(ctx))
+		store_remove(ctx->loading_file);
+	_cleanup_gtid_ struct gtid_set *before = facts->worker == TRI_NO ? note_parse(ctx, facts, noted, &unheard) : NULL;
+	if (!before || !server->executed)
+		return;
+	/* A replica of MariaDB has its position elsewhere, too. */
+	if (facts->local_role == ROLE_PRIMARY || gtid_set_flavour(before) == GTID_FLAVOUR_MYSQL)
+		facts->rewrite = rewrite_since(before, server);
+	if (facts->local_role == ROLE_PRIMARY)
+		facts->commits_escaped = tri_of(server->source_on == TRI_YES && server->unheard > unheard && facts->released != TRI_YES);
+	else if (gtid_set_add(before, server->received))
+		facts->written_here = tri_of(!gtid_set_contains(before, server->executed));
+}
+
+void position_note(const struct context *ctx, const struct facts *facts)
+{
+	bool primary = facts->local_role == ROLE_PRIMARY;
+	if (facts->worker != TRI_NO || !facts->server.executed || (primary && facts->server.waiting_known != TRI_YES) ||
+	    (facts->rewrite > REWRITE_NONE && (primary || facts->managed == TRI_NO)))
+		return;
+	_cleanup_free_ char *head = heading(ctx, facts), *set = gtid_set_format(facts->server.executed), *before = position_noted(ctx),
+			    *text = str_printf("%s%llu\n%s", head, (unsigned long long)facts->server.unheard, set);
+	if (!str_equal(text, before))
+		(void)store_write(ctx, ctx->position_file, text, NULL);
+}
+
+uint64_t position_sequence(const struct context *ctx, const struct facts *facts)
+{
+	uint64_t unheard;
+	_cleanup_free_ char *noted = position_noted(ctx);
+	_cleanup_gtid_ struct gtid_set *before = note_parse(ctx, facts, noted, &unheard);
+	return sequence_own(before, &facts->server);
+}
+
+void generation_observe(const struct context *ctx, struct facts *facts)
+{
+	_cleanup_free_ char *text = NULL;
+	/* As for the local file. Taken for 0 on a primary, it would have all replicas copied anew. */
+	if (file_read(ctx->generation_file, 32, &text, NULL) || (text && !parse_u64(text, 0, UINT64_MAX / 2, &facts->generation)))
+		facts->local_role = ROLE_UNKNOWN;
+	if (!facts->generation || facts->local_role != ROLE_PRIMARY)
+		return;
+	_cleanup_free_ char *how = store_read(ctx->rewritten_file, 16);
+	facts->rewritten = !how ? REWRITE_NONE : str_equal(how, "ahead") ? REWRITE_AHEAD : REWRITE_BACK;
+	facts->loading = tri_of(path_exists(ctx->loading_file) != PRESENCE_NO);
+}
+
+int generation_store(const struct context *ctx, uint64_t generation, struct error *err)
+{
+	_cleanup_free_ char *text = str_printf("%llu", (unsigned long long)generation);
+	return store_write_durably(ctx, ctx->generation_file, text, err);
+}

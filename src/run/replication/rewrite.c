@@ -1,0 +1,65 @@
+#include "run/replication/rewrite.h"
+
+#include "base/error.h"
+#include "base/str.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/generation.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/node/store.h"
+#include "run/observe/drain.h"
+#include "run/observe/position.h"
+
+enum {
+	UNSEEN_MAX = 1000000, /* transactions between the last monitor and the reset */
+	ROW_MS = 300,	      /* nobody acknowledges it */
+};
+
+/* They look at the other nodes once they have lost their source, and are refused when they come again. */
+static void replicas_cut(struct context *ctx)
+{
+	struct sql_rows rows = {0};
+	struct error ignored;
+	(void)context_query(ctx, ctx->sql, STATEMENT_DUMPS, &rows, &ignored, NULL);
+	for (size_t i = 0; i < rows.rows; i++)
+		session_cut(ctx, &rows, i);
+	sql_rows_clear(&rows);
+}
+
+/* A server without a GTID passes for an empty one. MariaDB goes on behind its old numbers, of which gtid_slave_pos still has one. */
+static void history_resume(struct context *ctx, const struct facts *facts)
+{
+	struct error err;
+	uint64_t answer_ms = ctx->answer_ms;
+	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)position_sequence(ctx, facts) + UNSEEN_MAX),
+			    *epoch = str_printf("%llu", (unsigned long long)facts->primary_epoch);
+	(void)context_as_root(ctx);
+	if (dialect_statement(ctx->dialect, STATEMENT_SKIP_NUMBERS) &&
+	    context_do(ctx, STATEMENT_SKIP_NUMBERS, &err, "number", number, NULL))
+		log_warning("old GTIDs are given again: %s", err.sentence);
+	ctx->answer_ms = ROW_MS;
+	(void)context_do(ctx, STATEMENT_MARK, &err, "epoch", epoch, "node", ctx->config.instance.node, "reason",
+			 rewrite_cause(REWRITE_BACK), NULL);
+	ctx->answer_ms = answer_ms;
+	context_disconnect(ctx); /* it waits on in the server */
+}
+
+int generation_begin(struct context *ctx, const struct facts *facts, struct error *err)
+{
+	bool primary = facts->local_role == ROLE_PRIMARY, ahead = facts->rewrite == REWRITE_AHEAD;
+	uint64_t now = clock_wall_s(), least = facts->generation + GENERATION_SPOILT + 1;
+	if (primary &&
+	    (store_write(ctx, ctx->rewritten_file, ahead ? "ahead" : "back", err) || store_write(ctx, ctx->loading_file, "", err)))
+		return -1;
+	if (generation_store(ctx, !primary ? GENERATION_SPOILT : now > least ? now : least, err))
+		return -1;
+	if (primary)
+		replicas_cut(ctx);
+	if (primary && !ahead)
+		history_resume(ctx, facts);
+	return file_remove(ctx->position_file, err);
+}

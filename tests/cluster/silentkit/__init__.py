@@ -1,0 +1,1 @@
+"""The tests of tests/cluster/silent: (title, test), or (title, test, the one server that it is for)."""

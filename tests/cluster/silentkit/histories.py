@@ -1,0 +1,130 @@
+"""A history that changes under connected replicas."""
+import time
+import uuid
+
+from suite import Trial, check, check_law
+from commandkit.ask import says, systole
+from durabilitykit.hands import copies
+from durabilitykit.look import others, set_parameter, set_parameters, wait_acknowledging, wait_whole, words
+from machineskit.manual import commands
+from rejoinkit.data import diverge, wait_refilled
+
+
+def reset(lab, name):
+    if not lab.sql(name, "RESET BINARY LOGS AND GTIDS", check=False).ok:
+        lab.sql(name, "RESET MASTER")
+
+
+def fails_over(lab, fault="kill-mysqld"):
+    says(lab, wait_whole(lab), "One more node may fail")
+    with Trial(lab, expect_move=True) as trial:
+        lab.fault(fault, trial.before)
+    return wait_whole(lab)
+
+
+def wait_copied(lab, before):
+    lab.wait_until(lambda: all(copies(lab, name) > count for name, count in before.items()), 60, f"{' and '.join(before)} to be copied")
+    wait_acknowledging(lab)
+
+
+def under_writes(lab):
+    primary = fails_over(lab)           # it has been a replica
+    before = {name: copies(lab, name) for name in others(lab, primary)}
+    with Trial(lab, expect_move=False) as trial:
+        reset(lab, primary)
+        says(lab, primary, "RESET MASTER")
+        wait_copied(lab, before)
+    donors = {name: copies(lab, name) - count for name, count in before.items()}
+    check(set(donors.values()) == {1}, f"copies: {donors}")
+    lost = trial.log.lost(lab.rows(fails_over(lab)))
+    check_law(not lost, f"{len(lost)} acknowledged writes are gone after the failover")
+    return trial.note
+
+
+def then_crash(lab):
+    """The replicas' old numbers are higher."""
+    wait_whole(lab)
+    set_parameters(lab, provision="manual")
+    with Trial(lab, expect_move=False) as trial:
+        reset(lab, trial.before)
+        says(lab, trial.before, "replicas are rebuilt")
+        check(systole(lab, trial.before, "check")[0] == 1, "systole check has no problem")
+        trial.application.wait_for_ack(after=time.monotonic())
+        lab.fault("kill-node", trial.before)
+        trial.application.wait_for_ack(after=time.monotonic() + 1, timeout=120)
+        set_parameter(lab, "provision", None)
+        wait_acknowledging(lab)
+    return trial.note
+
+
+def dump_loaded(lab):
+    """As mysqldump writes it: the GTIDs first, and the rows for a long time after."""
+    primary = wait_whole(lab)
+    before = {name: copies(lab, name) for name in others(lab, primary)}
+    with Trial(lab, expect_move=False) as trial:
+        with lab.session(primary) as session:
+            run = session.cursor().execute
+            run("SET @@SESSION.SQL_LOG_BIN = 0")
+            if lab.facts["server"] == "mysql57":        # it takes such a dump only after a reset
+                reset(lab, primary)
+            run(f"SET @@GLOBAL.GTID_PURGED = /*!80000 '+'*/ '{uuid.uuid4()}:1-500000'")
+            run("CREATE TABLE lab.dumped (id INT PRIMARY KEY)")
+            says(lab, primary, "--set-gtid-purged=OFF")
+            text = says(lab, primary, "it is copied when that is over")
+            check(lab.sql(primary, "SELECT @@binlog_group_commit_sync_delay") == [["0"]], f"commits are throttled: {text}")
+            run("INSERT INTO lab.dumped VALUES (1)")
+        wait_copied(lab, before)
+    check_law(lab.sql(fails_over(lab), "SELECT id FROM lab.dumped") == [["1"]], "the dump is gone after the failover")
+    return trial.note
+
+
+def replica_reset(lab):
+    name = others(lab, wait_whole(lab))[0]
+    says(lab, name, "One more node may fail")
+    before = {name: copies(lab, name)}
+    with Trial(lab, expect_move=False):
+        lab.sql(name, words(lab)["open"])
+        reset(lab, name)
+        wait_copied(lab, before)
+
+
+def purged(lab):
+    primary = wait_whole(lab)
+    before = [copies(lab, node.name) for node in lab.nodes]
+    with Trial(lab, expect_move=False):
+        for _ in range(10):
+            lab.sql(primary, "FLUSH BINARY LOGS; FLUSH STATUS; DO SLEEP(0.3); PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY")
+    says(lab, primary, "One more node may fail")
+    check([copies(lab, node.name) for node in lab.nodes] == before, "a node was copied")
+
+
+def errant(lab):
+    name = others(lab, wait_whole(lab))[0]
+    set_parameters(lab, provision="manual")
+    schema = diverge(lab, name, noticed_at_once=False)
+    says(lab, name, f"systole rebuild {name}")
+    lab.wait_until(lambda: 'value="0"' in lab.node(name).run("attrd_updater --query --name db-reads").stdout, 10, "it to serve no reads")
+    set_parameter(lab, "provision", None)
+    wait_refilled(lab, name, schema)
+
+
+def compared(lab):
+    """As the manual has it."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    lab.sql(primary, "CREATE DATABASE shop; CREATE TABLE shop.a (id INT PRIMARY KEY); CREATE TABLE shop.b LIKE shop.a; INSERT INTO shop.a VALUES (1); "
+                     "SET sql_log_bin = 0; INSERT INTO shop.b VALUES (1)")
+    lab.node(primary).run(commands("doc/dumps.md", "for the schema shop"), timeout=120, check=True)
+    lab.wait_in_sync()
+    found = lab.node(name).run(commands("doc/dumps.md", "lists the tables that differ"), check=True).stdout.split()
+    lab.sql(primary, "DROP DATABASE shop; DROP DATABASE percona")
+    check(found == ["shop", "b"], f"it names {found}")
+
+
+TESTS = [("RESET MASTER under writes: each replica is copied once, and a failover loses nothing", under_writes),
+         ("after a reset the primary's node dies, and is waited for", then_crash),
+         ("a dump that sets GTID_PURGED reaches all nodes", dump_loaded, "mysql"),
+         ("a replica that was reset is copied", replica_reset, "mysql"),
+         ("purging the binary logs is no such thing", purged),
+         ("a row written on a replica ends its reads", errant),
+         ("pt-table-checksum finds what no GTID shows", compared, "mariadb")]

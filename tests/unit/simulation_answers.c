@@ -1,0 +1,179 @@
+/* `systole` is asked in every state, and what it allows is done in a copy of the world. Nobody helps there: what was broken stays so. */
+#include <string.h>
+
+#include "base/str.h"
+#include "cli/view/judge.h"
+#include "cli/view/safety.h"
+#include "simulation.h"
+
+/* An answer is as old as the last monitors: see doc/status.md. */
+#define SEEN_AFTER (6 * SECOND)
+/* Of transactions that can be told apart, for the marks of elections and one of a client. */
+#define ROOM 12
+
+struct answers answers;
+
+struct screen {
+	struct overview overview;
+	struct database database;
+	struct node_view nodes[NODES_MAX];
+};
+
+/* What the CIB, the attributes and the servers say to a node of the majority. */
+static struct node_view view_of(struct node *node)
+{
+	struct node_view view = {.name = node->name, .online = is_member(node), .fencing = world.fencing ? FENCING_WORKS : FENCING_OFF};
+	if (!view.online)
+		return view;
+	view.said = node->shown;
+	view.said.series = world.series;
+	view.said.ill = tri_of(node->mute);
+	view.said.asked = node->facts.server.state == SERVER_DEAD ? TRI_NO : node->hung ? TRI_UNKNOWN : TRI_YES;
+	for (const struct node *other = world.nodes; other < world.end; other++)
+		view.said.clients += other->source == node && other->facts.server.receiver == THREAD_RUNNING &&
+				     other->facts.server.replica_on == TRI_YES && server_reached(other, node);
+	view.stopped = node->resource == STOPPED && node->action.kind != START;
+	view.barred = node->absence == BANNED ? "banned" : NULL;
+	view.receives = tri_of(node->counts && node->counts == node->shown.promised);
+	view.not_to_vote = leaves_of(world.leaves, world.clone_max) >> (node - world.nodes) & 1;
+	view.unfit = node->unfit;
+	return view;
+}
+
+static void screen_take(struct screen *screen)
+{
+	static char name[] = "db";
+	screen->database = (struct database){.name = name,
+					     .managed = true,
+					     .elects = true,
+					     .instances = world.clone_max,
+					     .durability = world.durability,
+					     .record = world.property,
+					     .nodes = screen->nodes,
+					     .count = (size_t)world.count};
+	screen->overview = (struct overview){.size = (uint64_t)world.count, .databases = &screen->database, .count = 1};
+	for (int i = 0; i < world.count; i++) {
+		screen->nodes[i] = view_of(&world.nodes[i]);
+		screen->overview.members += screen->nodes[i].online;
+	}
+	screen->overview.quorum = screen->overview.members > 0;
+}
+
+static void stays_off(struct node *node)
+{
+	power_fails(node);
+	node->boots_at = NEVER;
+}
+
+/* True: it is done. */
+static bool fails(struct node *node)
+{
+	stays_off(node);
+	return true;
+}
+
+static bool is_stopped(struct node *node)
+{
+	node->absence = LEFT;
+	return has_left(node) && !node->action.kind && fails(node);
+}
+
+static bool is_promoted(struct node *node)
+{
+	world.wanted = node;
+	return node->resource == PROMOTED && node->facts.server.writable == TRI_YES;
+}
+
+static struct node *writable(void)
+{
+	for (struct node *node = world.nodes; node < world.end; node++)
+		if (is_member(node) && node->facts.server.writable == TRI_YES)
+			return node;
+	return NULL;
+}
+
+/* The laws are judged on the way. */
+static bool writes_go_on(unsigned int nodes, bool (*happens)(struct node *node))
+{
+	int done_at = world.now, written_at = 0;
+	for (int end = world.now + 240 * SECOND; world.now < end && !*world.violation; tick()) {
+		for (int i = 0; i < world.count; i++)
+			if (nodes >> i & 1 && happens(&world.nodes[i])) {
+				nodes &= ~(1u << i);
+				done_at = world.now;
+			}
+		if (!nodes && world.acknowledged_at > done_at)
+			return true;
+		struct node *open = writable();
+		if (!nodes && world.now > done_at && open && !open->hung && (!written_at || world.now > written_at + 30 * SECOND)) {
+			server_write(open, 0);
+			written_at = world.now;
+		}
+	}
+	return false;
+}
+
+static void try_out(const char *answer, unsigned int nodes, bool (*happens)(struct node *node))
+{
+	const struct world before = world;
+	trace("? %s: nodes %#x", answer, nodes);
+	world.settled = world.now;
+	world.trying = true;
+	for (struct node *node = world.nodes; node < world.end; node++)
+		node->boots_at = NEVER;
+	if (!writes_go_on(nodes, happens)) {
+		violated("`systole` said \"%s\" of the nodes %#x at %.2f s, and nobody can write", answer, nodes,
+			 before.now / (double)SECOND);
+		return;
+	}
+	gtids_forget(before.written);
+	world = before;
+	answers.tried++;
+}
+
+static void problem_count(void *data, const struct finding *finding)
+{
+	*(int *)data += finding->reason == REASON_NO_PRIMARY;
+}
+
+static struct allowed allowed_by(const struct screen *screen)
+{
+	const struct database *database = &screen->database;
+	struct allowed allowed = {.spare = (unsigned int)database_spare(&screen->overview, database), .faults = world.faults};
+	for (int i = 0; i < world.count && database_primary(database); i++) {
+		const struct node_view *node = &screen->nodes[i];
+		enum tri may;
+		_cleanup_free_ char *sentence = node_may_stop(&screen->overview, database, node, &may), *unfit = node_unfit(database, node);
+		allowed.online |= (unsigned int)node->online << i;
+		allowed.stop |= (unsigned int)(node->online && may == TRI_YES) << i;
+		allowed.promote |= (unsigned int)(!unfit && node != database_primary(database)) << i;
+	}
+	allowed.spare += answers.boast && allowed.spare;
+	return allowed;
+}
+
+void answers_try(void)
+{
+	struct screen screen;
+	int problems = 0;
+	if (world.now % (SECOND / 2) || world.now < world.struck_at + SEEN_AFTER || world.written > TRANSACTIONS_MAX - ROOM)
+		return;
+	screen_take(&screen);
+	safety_check(&screen.overview, &screen.database, problem_count, &problems);
+	world.unserved = writable() || problems ? 0 : world.unserved + SECOND / 2;
+	if (world.unserved > SEEN_AFTER)
+		violated("there is no primary, and `systole check` has no problem");
+	const struct allowed allowed = allowed_by(&screen);
+	if (memcmp(&allowed, &world.allowed, sizeof(allowed)) == 0)
+		return;
+	world.allowed = allowed;
+	for (unsigned int nodes = 1; nodes < 1u << world.count && !*world.violation; nodes++) {
+		unsigned int count = (unsigned int)__builtin_popcount(nodes);
+		if (count == allowed.spare && !(nodes & ~allowed.online))
+			try_out("may fail", nodes, fails);
+		if (count == 1 && nodes & allowed.stop)
+			try_out("may be stopped", nodes, is_stopped);
+		if (count == 1 && nodes & allowed.promote)
+			try_out("can be promoted", nodes, is_promoted);
+	}
+}
