@@ -1,7 +1,7 @@
 # Makes the cluster on machines that have the packages of README's step 2. It needs ansible-core alone, and a second run changes nothing.
 # To run it: ansible-playbook -i node1,node2,node3 -e @secrets.yml ansible.yml
 # secrets.yml, made by ansible-vault, has hacluster_password, administration_password and replication_password, and two answers of `systole setup`:
-#     fencing: fence_ipmilan ip=10.0.0.{101,102,103} username=admin password=secret lanplus=1
+#     fencing: none         # or: fence_ipmilan ip=10.0.0.{101,102,103} username=admin password=secret lanplus=1
 #     address: 10.0.0.50/24
 # Where you do not log in as root, add --become.
 # It stops the system's own database servers without a question.

@@ -12,6 +12,8 @@ EXTRA_DIST += \
 	doc/existing-data.md \
 	doc/external-replicas.md \
 	doc/faulty-disks.md \
+	doc/failover-time.md \
+	doc/without-fencing.md \
 	doc/fencing-and-quorum.md \
 	doc/files.md \
 	doc/glossary.md \

@@ -41,6 +41,7 @@ UNIT_TESTS = \
 	tests/unit/test_options \
 	tests/unit/test_origins \
 	tests/unit/test_overview \
+	tests/unit/test_guard \
 	tests/unit/test_silent \
 	tests/unit/test_pace \
 	tests/unit/test_proc \
@@ -131,6 +132,7 @@ tests_unit_test_options_LDADD = $(CORE_LDADD)
 tests_unit_test_decisions_SOURCES = $(CLI_SOURCES) tests/unit/test_decisions.c
 tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_guard_LDADD = $(CORE_LDADD)
 tests_unit_test_silent_SOURCES = src/plugin/kill_text.c tests/unit/test_silent.c
 tests_unit_test_silent_LDADD = $(CORE_LDADD)
 tests_unit_test_overview_SOURCES = $(CLI_SOURCES) tests/unit/test_overview.c
@@ -142,7 +144,7 @@ tests_unit_test_voters_LDADD = $(CORE_LDADD)
 tests_unit_test_setup_LDADD = $(CORE_LDADD)
 tests_unit_test_restore_SOURCES = src/run/backup/backup.c tests/unit/test_restore.c
 tests_unit_test_restore_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
-tests_unit_test_rules_SOURCES = $(CLI_SOURCES) tests/unit/test_rules.c
+tests_unit_test_rules_SOURCES = $(CLI_SOURCES) src/cli/setup/forecast.c tests/unit/test_rules.c
 tests_unit_test_rules_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_rules_LDADD = $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_simulation_SOURCES = \

@@ -12,6 +12,9 @@
 
 #include "base/error.h"
 
+/* Pacemaker writes its configuration there when it changes. */
+#define CLUSTER_CIB_FILE "/var/lib/pacemaker/cib/cib.xml"
+
 enum quorum {
 	QUORUM_UNKNOWN = 0, /* Corosync did not answer */
 	QUORUM_YES,
@@ -68,6 +71,7 @@ struct cluster_clone {
 	char *loose;	    /* an address for clients that nothing ties to the primary; NULL: there is none. The caller frees */
 	char *led;	    /* the addresses that go with the primary, with spaces between them; "": none. The caller frees */
 	char *first;	    /* of all databases in the CIB. The caller frees */
+	bool unfenced;	    /* nobody switches off a node that has lost its quorum, and it is not meant to go on */
 };
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
 /* The local node's attribute; value NULL deletes it. Success: a query on this node has seen the new value. Failure does not mean that
@@ -81,7 +85,7 @@ int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_
 int cluster_score_mend(const char *resource, const char *node, uint64_t deadline_ms, struct error *err);
 /* Whether Pacemaker is to act on this primitive, by its meta attributes, those of the resources around it, or their defaults: *ret_managed is
  * false when an administrator has said that he does it himself, or has just switched maintenance on, for all or for this node, which ends the
- * recurring monitors a moment later. */
+ * recurring monitors a moment later. Where Pacemaker does not run, by the configuration that it has stored. */
 int cluster_managed(const char *resource, const char *node, bool *ret_managed, uint64_t deadline_ms, struct error *err);
 /* Corosync itself is asked. Never fails: what cannot be known is QUORUM_UNKNOWN. */
 enum quorum cluster_quorum(uint64_t deadline_ms);

@@ -9,7 +9,7 @@
 
 /* The one symbol that the module exports: a const struct cluster_module. */
 #define CLUSTER_MODULE_SYMBOL "systole_cluster_module"
-#define CLUSTER_MODULE_VERSION 12
+#define CLUSTER_MODULE_VERSION 13
 
 /* Results as in cluster.h; every call may block for ever. Pacemaker has it that an attribute without a value and one that was never
  * set are the same. */

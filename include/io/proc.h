@@ -46,6 +46,10 @@ bool proc_works_in(const struct proc *proc, const char *dir);
 bool proc_works_elsewhere(const struct proc *proc, const char *dir);
 /* A database server that works in this directory, whoever has started it; ret->pid 0: none. */
 int proc_find_server(const char *dir, struct proc *ret, struct error *err);
+/* A daemon of this machine, and of no container on it, by its program's name: the oldest that root or this user runs. pid 0: none. */
+struct proc proc_find_daemon(const char *name, const char *user);
+/* Destructive: takes these addresses, which have spaces between them, off the interfaces that have them. Returns how many there were. */
+unsigned int proc_drop_addresses(const char *addresses);
 /* The value of an option that it was started with, "--read_only"; "" where it has none; NULL: it was not. The caller frees. */
 char *proc_option(const struct proc *proc, const char *option);
 /* The file of its program was replaced or removed since it began, as by an upgrade. */

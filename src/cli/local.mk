@@ -37,6 +37,8 @@ src_cli_systole_SOURCES = \
 	src/cli/commands/check.h \
 	src/cli/commands/command.c \
 	src/cli/commands/command.h \
+	src/cli/commands/drill.c \
+	src/cli/commands/drill.h \
 	src/cli/commands/explain.c \
 	src/cli/commands/explain.h \
 	src/cli/commands/give_up.c \
@@ -53,6 +55,10 @@ src_cli_systole_SOURCES = \
 	src/cli/query/gather.h \
 	src/cli/query/offline.c \
 	src/cli/query/offline.h \
+	src/cli/query/probe.c \
+	src/cli/query/probe.h \
+	src/cli/setup/forecast.c \
+	src/cli/setup/forecast.h \
 	src/cli/setup/setup.c \
 	src/cli/setup/setup.h \
 	src/cli/setup/setup_look.c \

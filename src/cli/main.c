@@ -12,6 +12,7 @@
 #include "cli/commands/backup.h"
 #include "cli/commands/check.h"
 #include "cli/commands/command.h"
+#include "cli/commands/drill.h"
 #include "cli/commands/explain.h"
 #include "cli/commands/give_up.h"
 #include "cli/commands/history.h"
@@ -93,6 +94,7 @@ static const struct command commands[] = {
     {"may-stop", "NODE", "whether a node can be switched off now; the exit status is 1 when not", may_stop},
     {"history", "[--json]", "every change of the primary: why, and how long nobody could write", history},
     {"switchover", "[--to NODE]", "moves the role of the primary, waits for the end, and leaves no constraint behind", move},
+    {"drill", "[--node] [--yes]", "crashes the primary's server, or its node, and measures the failover", drill_command},
     {"check", "[--json] [FILE]", "what must be mended, before the first start or later, and how; FILE: a CIB that is yet to be pushed",
      check},
     {"give-up", "NODE [--yes]", "a destroyed node took writes alone: the others go on without those, once you have agreed", give},
@@ -168,6 +170,7 @@ int main(int argc, char **argv)
 	    {"help", no_argument, NULL, 'h'},
 	    {"generate", required_argument, NULL, 'g'},
 	    {"yes", no_argument, NULL, 'y'},
+	    {"node", no_argument, NULL, 'n'},
 	    {"watch", no_argument, NULL, 'w'},
 	    {"version", no_argument, NULL, 'v'},
 	    {NULL, 0, NULL, 0},
@@ -189,6 +192,8 @@ int main(int argc, char **argv)
 			watched = true;
 		else if (letter == 'y')
 			request.yes = true;
+		else if (letter == 'n')
+			request.whole_node = true;
 		else if (letter == 'd')
 			request.database = optarg;
 		else if (letter == 't')

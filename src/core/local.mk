@@ -18,6 +18,7 @@ libcore_a_SOURCES = \
 	include/core/config/options.h \
 	include/core/config/options_check.h \
 	include/core/config/param.h \
+	include/core/config/totem.h \
 	include/core/dialect/dialect.h \
 	include/core/dialect/dialect_grants.h \
 	include/core/dialect/dialect_text.h \
@@ -35,6 +36,7 @@ libcore_a_SOURCES = \
 	include/core/facts/votes.h \
 	include/core/health/decide_drain.h \
 	include/core/health/decide_grey.h \
+	include/core/health/decide_guard.h \
 	include/core/health/throttle.h \
 	include/core/replica/decide_binlogs.h \
 	include/core/replica/decide_follow.h \
@@ -48,7 +50,9 @@ libcore_a_SOURCES = \
 	include/core/setup/setup.h \
 	include/core/setup/setup_answers.h \
 	include/core/setup/setup_braces.h \
+	include/core/setup/setup_fencing.h \
 	include/core/setup/setup_words.h \
+	include/core/setup/timing.h \
 	src/core/action/decide_demote.c \
 	src/core/action/decide_monitor.c \
 	src/core/action/decide_promote.c \
@@ -72,6 +76,7 @@ libcore_a_SOURCES = \
 	src/core/config/options.c \
 	src/core/config/options_check.c \
 	src/core/config/param.c \
+	src/core/config/totem.c \
 	src/core/dialect/dialect.c \
 	src/core/dialect/dialect_grants.c \
 	src/core/dialect/dialect_text.c \
@@ -89,6 +94,7 @@ libcore_a_SOURCES = \
 	src/core/facts/votes.c \
 	src/core/health/decide_drain.c \
 	src/core/health/decide_grey.c \
+	src/core/health/decide_guard.c \
 	src/core/health/throttle.c \
 	src/core/replica/decide_binlogs.c \
 	src/core/replica/decide_follow.c \
@@ -102,4 +108,6 @@ libcore_a_SOURCES = \
 	src/core/setup/setup.c \
 	src/core/setup/setup_answers.c \
 	src/core/setup/setup_braces.c \
-	src/core/setup/setup_words.c
+	src/core/setup/setup_fencing.c \
+	src/core/setup/setup_words.c \
+	src/core/setup/timing.c

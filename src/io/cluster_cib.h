@@ -13,5 +13,7 @@ char *xml_attribute(xmlNode *xml, const char *name);
 void cib_nodes(xmlNode *status, const char *resource, struct cluster_nodes *nodes);
 /* configuration: of the CIB. The node: on which the question is asked. */
 bool cib_managed(xmlNode *configuration, const char *resource, const char *node);
+/* See struct cluster_clone; false also when the resource is gone. */
+bool cib_unfenced(xmlNode *configuration, const char *resource);
 
 #endif

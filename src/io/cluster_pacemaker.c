@@ -11,6 +11,7 @@
 #include <crm/common/results.h>
 #include <errno.h>
 #include <glib.h>
+#include <libxml/parser.h>
 #include <libxml/tree.h>
 #include <stdlib.h>
 
@@ -140,12 +141,24 @@ static int pacemaker_attr_permanent(const char *name, struct attr_values *ret_va
 	return 0;
 }
 
+/* Pacemaker may have been stopped a moment after maintenance was switched on. */
+static int stored_managed(const char *resource, const char *node, bool *ret_managed)
+{
+	xmlDoc *stored = xmlReadFile(CLUSTER_CIB_FILE, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+
+	if (stored == NULL)
+		return -1;
+	*ret_managed = cib_managed(xmlFirstElementChild(xmlDocGetRootElement(stored)), resource, node);
+	xmlFreeDoc(stored);
+	return 0;
+}
+
 static int pacemaker_managed(const char *resource, const char *node, bool *ret_managed, struct error *err)
 {
 	xmlNode *configuration = NULL;
 
 	if (cib_find("/cib/configuration", &configuration, err) < 0)
-		return -1;
+		return stored_managed(resource, node, ret_managed);
 	*ret_managed = cib_managed(configuration, resource, node);
 	xmlFreeNode(configuration);
 	return 0;
@@ -296,6 +309,7 @@ static int pacemaker_clone(const char *resource, struct cluster_clone *ret, stru
 		ret->instances = instances_wanted(configuration, resource, &ret->notified);
 		ret->loose = address_loose(configuration, resource);
 		ret->first = database_first(configuration);
+		ret->unfenced = cib_unfenced(configuration, resource);
 		ret->led = addresses_led(configuration, resource);
 	}
 	xmlFreeNode(configuration);

@@ -100,6 +100,7 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		message_put(reply, clone.loose);
 		message_put(reply, clone.led);
 		message_put(reply, clone.first);
+		message_put(reply, clone.unfenced ? "unfenced" : NULL);
 		free(clone.first);
 		free(clone.loose);
 		free(clone.led);

@@ -32,6 +32,7 @@ libio_a_SOURCES = \
 	src/io/proc.c \
 	src/io/proc_child.c \
 	src/io/proc_child.h \
+	src/io/proc_daemon.c \
 	src/io/proc_diag.c \
 	src/io/proc_diag.h \
 	src/io/proc_filter.c \

@@ -1,6 +1,8 @@
 librun_a_SOURCES = \
 	include/run/action/apply.h \
+	include/run/action/drill.h \
 	include/run/action/first_start.h \
+	include/run/action/guard.h \
 	include/run/action/history.h \
 	include/run/action/loop.h \
 	include/run/action/monitor.h \
@@ -60,6 +62,7 @@ librun_a_SOURCES = \
 	include/run/server/server.h \
 	include/run/server/server_options.h \
 	include/run/system/confinement.h \
+	include/run/system/corosync.h \
 	include/run/system/sandbox.h \
 	include/run/system/units.h \
 	include/run/traffic/connections.h \
@@ -69,7 +72,9 @@ librun_a_SOURCES = \
 	include/run/traffic/throttle.h \
 	src/run/action/actions.c \
 	src/run/action/apply.c \
+	src/run/action/drill.c \
 	src/run/action/first_start.c \
+	src/run/action/guard.c \
 	src/run/action/history.c \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
@@ -128,6 +133,7 @@ librun_a_SOURCES = \
 	src/run/server/server.c \
 	src/run/server/server_options.c \
 	src/run/system/confinement.c \
+	src/run/system/corosync.c \
 	src/run/system/sandbox.c \
 	src/run/system/units.c \
 	src/run/traffic/connections.c \

@@ -77,6 +77,7 @@ class Trial:
         if self.expect_move:
             self.lab.wait_until(lambda: self.lab.primary() not in (None, self.before), self.settle, "another node to be promoted")
         self.application.wait_for_ack(after=time.monotonic(), timeout=self.settle)
+        self.lab.revive()
         self.after = self.lab.wait_settled(self.settle, nodes=self.nodes, failures_ok=True)
         self.application.wait_for_ack(after=time.monotonic(), timeout=self.settle)
         recovered = time.monotonic() - self.at

@@ -113,6 +113,8 @@ VERSIONS = ("crash", "switchover", "rebuild", "backup and restore")
 
 SILENT = ("no KILL", "every KILL", "RESET MASTER")
 
+FENCING = ("Corosync is frozen", "drill crashes the server")
+
 BOTH = ("mariadb", "mysql")
 
 SUITES = [
@@ -136,6 +138,10 @@ SUITES = [
             suite("cluster/machines", "--debian", debian), 25, rare=True) for debian in ("bookworm", "trixie")),
     *(Suite("silent-" + server, "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
             suite("cluster/silent", "--server", server), 6, SILENT, rare=server == "mysql") for server in BOTH),
+    *(Suite("fencing-" + server, "without fencing, an old primary that lives keeps neither clients nor address; drills",
+            suite("cluster/fencing", "--server", server), 5, FENCING, rare=server == "mysql") for server in BOTH),
+    *(Suite("unfenced-" + server, "random faults without fencing",
+            program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
     *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 5,
@@ -174,7 +180,8 @@ SUITES = [
       for debian in ("bookworm", "trixie", "sid")),
     Suite("lab", "the lab fences, partitions, measures, and leaves nothing behind", program("lab/selftest"), 1),
     *(Suite("failover-" + server, "a real cluster under load: killed, stopped, cut off, moved",
-            suite("cluster/failover", "--server", server, "--failovers", "3"), 5, FAILOVER[server]) for server in BOTH),
+            suite("cluster/failover", "--server", server, "--failovers", "3", *(["--without-fencing"] if server == "mariadb" else [])), 5,
+            FAILOVER[server]) for server in BOTH),
     *(Suite("durability-" + server, "replicas, power and whole nodes taken away: what was acknowledged stays",
             suite("cluster/durability", "--server", server), 6, DURABILITY[server]) for server in BOTH),
 ]

@@ -9,6 +9,7 @@
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
+#include "core/health/decide_grey.h"
 #include "core/replica/decide_follow.h"
 #include "world.h"
 
@@ -863,6 +864,9 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 	case STEP_FOLLOW:
 		return follow_law(decision, v);
 	case STEP_DEFER:
+		/* No server could be started now. */
+		if (decision == START && (facts.server.state == SERVER_KILLED || facts_disk_hangs(&facts)))
+			return NULL;
 		/* What only this node may have is brought back at once. */
 		LAW(decision != START || newest()->mode != RECORD_ALONE);
 		LAW(decision != START || facts.same_boot == TRI_YES || config.power_safe || facts.damaged == TRI_YES);

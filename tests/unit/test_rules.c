@@ -2,8 +2,10 @@
  * below makes one thing wrong in it. */
 #include <stdio.h>
 
+#include "cli/setup/forecast.h"
 #include "cli/view/overview.h"
 #include "cli/view/rules.h"
+#include "core/report/history.h"
 #include "unit.h"
 
 #define THREE_NODES "nodelist {\n  node {\n    ring0_addr: a\n  }\n  node {\n    ring0_addr: b\n  }\n  node {\n    ring0_addr: c\n  }\n}\n"
@@ -71,16 +73,18 @@ TEST(what_readme_and_the_lab_have_is_right)
 	"<rsc_colocation rsc=\"vip\" with-rsc=\"db-clone\" score=\"INFINITY\" rsc-role=\"Started\" with-rsc-role=\"Promoted\" " \
 	"id=\"colocation-vip-db-clone-INFINITY\"/>"
 
+#define UNFENCED                                                                                       \
+	"db a stop that fails: blocks -> pcs resource update db op stop timeout=120s on-fail=ignore\n" \
+	"db arp_count_refresh: not set -> pcs resource update vip arp_count_refresh=1     # restarts the address\n"
+
 /* In what README's pcs commands have made. */
 static const struct {
 	const char *from, *to, *found;
 } cases[] = {
     {"<cluster_property_set id=\"cib-bootstrap-options\">",
-     "<cluster_property_set id=\"cib-bootstrap-options\">" PROPERTY("stonith-enabled", "FALSE"),
-     "stonith-enabled: FALSE -> pcs property set stonith-enabled=true\n"},
+     "<cluster_property_set id=\"cib-bootstrap-options\">" PROPERTY("stonith-enabled", "FALSE"), UNFENCED},
     {"<cluster_property_set id=\"cib-bootstrap-options\">",
-     "<cluster_property_set id=\"cib-bootstrap-options\">" PROPERTY("fencing-enabled", "off"),
-     "fencing-enabled: off -> pcs property set fencing-enabled=true\n"},
+     "<cluster_property_set id=\"cib-bootstrap-options\">" PROPERTY("fencing-enabled", "off"), UNFENCED},
     {"<cluster_property_set id=\"cib-bootstrap-options\">",
      "<cluster_property_set id=\"cib-bootstrap-options\">" PROPERTY("no-quorum-policy", "ignore"),
      "no-quorum-policy: ignore -> pcs property set no-quorum-policy=stop\n"},
@@ -228,6 +232,38 @@ TEST(before_there_is_a_resource_the_cluster_is_looked_at)
 				   "start-failure-is-fatal: not set -> pcs property set start-failure-is-fatal=false\n");
 }
 
+#define OPTIONS "<cluster_property_set id=\"cib-bootstrap-options\">"
+
+TEST(two_voters_and_other_resources_need_fencing)
+{
+	_cleanup_free_ char *fenced = cib_read("readme-pcs"), *cib = changed(fenced, OPTIONS, OPTIONS PROPERTY("stonith-enabled", "false")),
+			    *pair = changed(cib, META("notify", "true"), META("notify", "true") META("clone-max", "2")),
+			    *other = changed(cib, "<clone ", "<primitive id=\"disk\" class=\"ocf\" type=\"Filesystem\"/><clone "),
+			    *of_pair = findings(pair, NULL, true), *of_other = findings(other, NULL, true);
+	assert_string_equal(of_pair, "stonith-enabled: false -> pcs property set stonith-enabled=true\n" UNFENCED);
+	assert_true(str_starts(of_other, "resources without fencing: disk -> "));
+}
+
+TEST(the_forecast_has_each_setting_and_what_shortens_it)
+{
+	_cleanup_free_ char *usual = cib_read("readme-pcs"),
+			    *ours =
+				changed(usual, OPTIONS, OPTIONS PROPERTY("stonith-enabled", "false") PROPERTY("transition-delay", "100ms"));
+	const struct rules_texts watchdog = {
+	    .cib = "<cib><configuration><crm_config>" PROPERTY("stonith-watchdog-timeout", "12") "</crm_config></configuration></cib>"};
+	_cleanup_(forecast_clear) struct forecast slow = forecast_make(&(struct rules_texts){.cib = usual, .pcs = true},
+								       totem_of_file(THREE_NODES), 15000),
+						  quick =
+						      forecast_make(&(struct rules_texts){.cib = ours}, (struct totem){1000, 1200}, 15000),
+						  reset = forecast_make(&watchdog, (struct totem){1000, 1200}, PHASE_UNKNOWN);
+	_cleanup_free_ char *advice = forecast_text(&slow), *none = forecast_text(&quick);
+	assert_int_equal(slow.ms, 3650 + 4380 + 15000 + slow.parts[FORECAST_SCHEDULER].ms + slow.parts[FORECAST_PROMOTION].ms);
+	assert_int_equal(quick.ms, 2300 + quick.parts[FORECAST_PROMOTION].ms);
+	assert_int_equal(reset.parts[FORECAST_FENCING].ms, 12000);
+	assert_true(strstr(advice, "update totem token=1000") && strstr(advice, "--name transition-delay"));
+	assert_null(strstr(none, "To shorten"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -239,6 +275,8 @@ int main(void)
 	    cmocka_unit_test(two_nodes_need_what_three_must_not_have),
 	    cmocka_unit_test(one_device_for_two_nodes_delays_one_of_them),
 	    cmocka_unit_test(before_there_is_a_resource_the_cluster_is_looked_at),
+	    cmocka_unit_test(two_voters_and_other_resources_need_fencing),
+	    cmocka_unit_test(the_forecast_has_each_setting_and_what_shortens_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

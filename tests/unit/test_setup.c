@@ -115,7 +115,9 @@ static const struct {
     {SETUP_NODES, "node1 --apply", "--apply is no name"},
     {SETUP_NODES, "node1 $(reboot)", "is no name of a node"},
     {SETUP_NODES, "node1 \"node2", "a quote \" is not closed"},
-    {SETUP_FENCING, " ", "or the word without-fencing"},
+    {SETUP_FENCING, " ", "none, watchdog, or a fencing agent"},
+    {SETUP_FENCING, "device", "name its agent"},
+    {SETUP_TIMING, "1000", "default, fast and patient"},
     {SETUP_FENCING, "ip=10.0.0.1 fence_ipmilan", "the agent's name comes first"},
     {SETUP_FENCING, "fence_ipmilan 10.0.0.1", "only options like"},
     {SETUP_FENCING, "fence_ipmilan ip=10.0.0.{101,102}", "one value for each of the 3 nodes"},
@@ -225,6 +227,7 @@ TEST(without_fencing_it_is_switched_off_and_said)
 			    *commands = commands_of(&setup, &(struct setup_way){.cib = NO_CIB, .file = "f"});
 	has(meaning, "Without fencing");
 	has(commands, "stonith-enabled=false");
+	has(commands, "on-fail=ignore");
 	lacks(commands, "stonith create");
 }
 
@@ -253,7 +256,7 @@ TEST(pcs_makes_a_cluster_where_there_is_none)
 {
 	_cleanup_free_ char *commands = pcs_of(NODES, IPMI, "none", NULL);
 	has(commands, "pcs host auth -u hacluster node1 node2 node3\n"
-		      "pcs cluster setup systole node1 node2 node3 --enable --start --wait=120\n"
+		      "pcs cluster setup systole node1 node2 node3 totem token=1000 token_coefficient=0 --enable --start --wait=120\n"
 		      "pcs cluster cib f\n");
 }
 
@@ -336,6 +339,47 @@ TEST(random_braces_give_one_device_or_one_for_each_node_or_a_sentence)
 	setup_clear(&setup);
 }
 
+TEST(only_a_new_cluster_gets_a_timing)
+{
+	struct setup setup = answered(NODES, "None\r\n", "none");
+	struct error err = {0};
+	assert_int_equal(setup_take(&setup, SETUP_TIMING, " Fast\n", &err), 0);
+	_cleanup_free_ char *made = commands_of(&setup, &(struct setup_way){.file = "f"}), *there = pcs_of(NODES, "none", "none", NO_CIB);
+	has(made, "totem token=500 token_coefficient=0");
+	has(made, "transition-delay=");
+	lacks(there, "token");
+	lacks(there, "transition-delay");
+}
+
+TEST(a_watchdog_is_alone_or_behind_a_device)
+{
+	_cleanup_free_ char *alone = pcs_of(NODES, "watchdog", "none", NULL), *behind = pcs_of(NODES, IPMI " watchdog", "none", NULL);
+	has(alone, "--enable\npcs stonith sbd enable");
+	has(alone, "stonith-watchdog-timeout=10");
+	lacks(alone, "stonith create");
+	has(behind, "level add 1 node2 fence-node2\npcs -f f stonith level add 2 node2 watchdog\n");
+	lacks(behind, "lanplus=1 watchdog");
+}
+
+TEST(a_way_to_fence_that_is_unsafe_here_is_refused)
+{
+	static const char other[] = "<primitive id=\"web\" class=\"ocf\"/>";
+	static const struct {
+		const char *nodes, *fencing, *cib, *said;
+	} rows[] = {
+	    {NODES, "none", other, "has other resources"},
+	    {NODES, WITHOUT_FENCING, other, "stonith-enabled=false"},
+	    {"a b", "watchdog", NULL, "needs three votes"},
+	    {"a b", "fence_pve ip=10.0.0.9 watchdog", NULL, "needs three votes"},
+	    {NODES, "watchdog", "<nvpair name=\"have-watchdog\" value=\"false\"/>", "sbd does not run"},
+	    {NODES, "watchdog", "<nvpair name=\"have-watchdog\" value=\"true\"/>", "stonith-watchdog-timeout=10"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *said = pcs_of(rows[i].nodes, rows[i].fencing, "none", rows[i].cib);
+		has(said, rows[i].said);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -357,6 +401,9 @@ int main(void)
 	    cmocka_unit_test(only_empty_passwords_are_filled_in),
 	    cmocka_unit_test(braces_are_read_as_a_shell_reads_them),
 	    cmocka_unit_test(random_braces_give_one_device_or_one_for_each_node_or_a_sentence),
+	    cmocka_unit_test(only_a_new_cluster_gets_a_timing),
+	    cmocka_unit_test(a_watchdog_is_alone_or_behind_a_device),
+	    cmocka_unit_test(a_way_to_fence_that_is_unsafe_here_is_refused),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

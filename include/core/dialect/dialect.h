@@ -39,6 +39,11 @@ enum statement {
 	STATEMENT_ACCOUNT_KEEP,	    /* {user} {host} */
 	STATEMENT_ACCOUNT_PASSWORD, /* {user} {host} {password} {hash} */
 	STATEMENT_ADMITTED,	    /* does nothing; NULL where a session that is let in may work */
+	STATEMENT_DRILL_TABLE,	    /* of the probes of `systole drill` */
+	STATEMENT_DRILL_GRANT,	    /* {user} */
+	STATEMENT_DRILL_FORGET,	    /* the probes of earlier drills */
+	STATEMENT_DRILL_PROBE,	    /* {drill} {number} */
+	STATEMENT_DRILL_PROBES,	    /* {drill}: number, in their order */
 	STATEMENT_ACCOUNT_EXISTS,  /* {user}: one row when it does */
 	STATEMENT_ANONYMOUS,	   /* host: whoever comes from there has no name, whatever he says */
 	STATEMENT_SESSIONS,	   /* id of every session of a client; busy: it has a statement or a transaction under way */

@@ -52,6 +52,8 @@ struct ending {
 /* Sets cause and by. change->from: NULL when there was no primary before. */
 void change_explain(struct change *change, const struct ending *ending);
 
+/* How long it took to fence a primary that was lost; PHASE_UNKNOWN: it is no such change. */
+uint64_t change_fencing(const struct change *change);
 /* Without writes altogether; PHASE_UNKNOWN when its beginning or its end is not known. */
 uint64_t change_pause(const struct change *change);
 /* Why, by whose decision, and the phases, in lines of at most so many characters, as far as words allow. The caller frees. */

@@ -13,6 +13,7 @@ enum setup_question {
 	SETUP_NODES,
 	SETUP_FENCING, /* needs the nodes */
 	SETUP_ADDRESS,
+	SETUP_TIMING,
 	SETUP_PARAMETERS,
 	SETUP_QUESTIONS
 };
@@ -22,6 +23,8 @@ struct setup_row {
 	bool needed; /* it is asked for when it was not given */
 };
 extern const struct setup_row setup_rows[SETUP_QUESTIONS];
+/* What each answer to SETUP_FENCING costs, and who needs it: lines for a screen. */
+extern const char setup_fencing_ways[];
 
 /* An answer to SETUP_FENCING, and an option of its own; and one to SETUP_ADDRESS. */
 #define WITHOUT_FENCING "without-fencing"
@@ -37,6 +40,7 @@ enum setup_fencing {
 	FENCING_DEVICES, /* of setup.devices */
 	FENCING_THERE,	 /* the cluster has it */
 	FENCING_NONE,
+	FENCING_WATCHDOG, /* and no device */
 };
 
 struct setup {
@@ -44,6 +48,10 @@ struct setup {
 	enum setup_fencing fencing;
 	struct words *devices; /* each: name, agent, options */
 	size_t device_count;
+	bool watchdog; /* alone, or for when a device does not answer */
+	bool insists;  /* on no fencing, whatever else runs in the cluster */
+	size_t timing; /* of timings */
+	bool timing_given;
 	char *ip, *prefix, *nic; /* NULL: not given; ip: clients have no address that moves */
 	struct words parameters; /* beside those that are recommended */
 };
@@ -60,10 +68,11 @@ struct command_lines {
 struct setup_way {
 	bool crmsh;	  /* and not pcs */
 	const char *cib;  /* of the cluster as it is: what was set there stays; NULL: there is no cluster yet, and pcs makes it */
+	bool arbiter;	  /* that cluster has a quorum device */
 	const char *file; /* in which pcs prepares the configuration */
 	bool hide;	  /* passwords are not in the commands, for setup_reveal() */
 };
-/* -1: the cluster has one of its resources, and nothing of that may be changed. */
+/* -1: the cluster has one of its resources, and nothing of that may be changed; or this way to fence is not safe in it. */
 int setup_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *ret, struct error *err);
 void command_lines_clear(struct command_lines *lines);
 /* The same for people, with stars for the passwords that are hidden. The caller frees. */

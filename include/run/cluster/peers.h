@@ -7,6 +7,8 @@
 #include "run/node/context.h"
 
 void peers_observe(struct context *ctx, struct facts *facts);
+/* Their states alone, and nothing is published or stored. */
+void peers_glance(struct context *ctx, struct facts *facts);
 /* What this server answers: position, purged, uuid, and how many commits wait. */
 int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct peer_facts *peer, struct error *err);
 void clean_observe(struct context *ctx, struct facts *facts);

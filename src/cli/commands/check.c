@@ -10,7 +10,9 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "cli/commands/command.h"
+#include "cli/commands/history.h"
 #include "cli/query/gather.h"
+#include "cli/setup/forecast.h"
 #include "cli/term/fold.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
@@ -21,6 +23,7 @@
 #include "core/dialect/dialect_grants.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
+#include "core/report/history.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -30,6 +33,7 @@
 #include "run/provision/provision.h"
 #include "run/server/preflight.h"
 #include "run/system/confinement.h"
+#include "run/system/corosync.h"
 #include "run/system/units.h"
 
 enum {
@@ -41,7 +45,6 @@ enum {
 
 /* As Pacemaker has stored it here, where it does not run. */
 #define STORED_CIB "/var/lib/pacemaker/cib/cib.xml"
-#define COROSYNC_CONF "/etc/corosync/corosync.conf"
 /* As README has it: where there is no resource yet. */
 #define CREDENTIALS "/etc/systole/credentials"
 
@@ -50,6 +53,7 @@ enum {
 struct report {
 	struct libscols_table *table; /* for programs; NULL: people read it */
 	size_t passed, problems, unseen;
+	uint64_t fenced_ms; /* see forecast_make() */
 	bool grants_seen; /* of the replication account of the database at hand */
 };
 
@@ -339,6 +343,8 @@ static void ways_check(struct report *report, const struct database *database, s
 		bytes = data_size(ctx, ctx->sql);
 	if (ctx->sql)
 		contents_check(report, database, ctx);
+	if (ctx->sql && report->fenced_ms == PHASE_UNKNOWN)
+		report->fenced_ms = history_fencing(ctx, ctx->sql);
 	report->grants_seen = false;
 	for (size_t i = 0; i < database->count && ctx->credentials.replication.user; i++)
 		if (!str_equal(database->nodes[i].name, ctx->config.instance.node))
@@ -432,6 +438,14 @@ static void databases_check(struct report *report, const struct overview *chosen
 	node_check(report, &(struct database){.parameters = parameters, .instances = 2});
 }
 
+/* Not for programs: those that take each row for something to look at would have one for ever. */
+static void forecast_print(const struct report *report, const struct rules_texts *texts)
+{
+	_cleanup_(forecast_clear) struct forecast forecast = forecast_make(texts, corosync_totem(), report->fenced_ms);
+	_cleanup_free_ char *text = forecast_text(&forecast);
+	fputs(text, stdout);
+}
+
 static int report_end(const struct report *report)
 {
 	if (report->table)
@@ -445,7 +459,7 @@ static int report_end(const struct report *report)
 
 int check(const struct request *request, struct overview *overview)
 {
-	struct report report = {.table = request->json ? table_new() : NULL};
+	struct report report = {.table = request->json ? table_new() : NULL, .fenced_ms = PHASE_UNKNOWN};
 	struct error err = {0};
 	_cleanup_free_ char *corosync = NULL;
 	signal(SIGALRM, late);
@@ -465,6 +479,8 @@ int check(const struct request *request, struct overview *overview)
 	fflush(stdout); /* whatever hangs from here on */
 	databases_check(&report, &chosen);
 	cluster_close();
+	if (!report.table && cib && corosync && chosen.count && chosen.databases[0].instances > 1)
+		forecast_print(&report, &texts);
 	if (!report.table && chosen.count && chosen.databases[0].count > 1)
 		puts("Only the ways from this node were tried: run it on the others, too.");
 	return report_end(&report);

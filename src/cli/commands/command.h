@@ -9,7 +9,7 @@
 struct request {
 	const char *database; /* NULL: all */
 	const char *node, *to, *rate; /* node: or a file, as the command has it */
-	bool json, yes;
+	bool json, yes, whole_node;
 };
 
 struct command {

@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/view/judge.h"
 #include "cli/view/overview.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
@@ -21,6 +22,7 @@
 #include "run/cluster/peers.h"
 #include "run/node/context.h"
 #include "run/node/parameters.h"
+#include "run/system/corosync.h"
 
 enum {
 	CIB_MS = 1500,
@@ -114,6 +116,14 @@ static void attributes_read(struct database *database, const char *format, void 
 	attr_values_clear(&values);
 }
 
+static void losses_date(struct database *database)
+{
+	for (size_t i = 0; i < database->count; i++) {
+		int64_t at = database->nodes[i].unclean ? corosync_changed_at() : 0;
+		database->nodes[i].lost = at ? age_text(at, (int64_t)clock_wall_s()) : NULL;
+	}
+}
+
 int gather(const char *only, struct overview *ret, struct error *err)
 {
 	_cleanup_free_ char *cib = NULL;
@@ -142,6 +152,7 @@ int gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:receives", receives_take, deadline_ms);
 		attributes_read(database, "systole-%:failure", failure_take, deadline_ms);
 		attributes_read(database, "systole-%:aside", asides_take, deadline_ms);
+		losses_date(database);
 	}
 	cluster_close();
 	return known ? 0 : error_set(err, OCF_ERR_ARGS, "there is no resource %s of type ocf:systole:mysql", only);

@@ -17,19 +17,21 @@
 #include "cli/view/overview.h"
 #include "cli/view/rules.h"
 #include "core/config/credentials.h"
+#include "core/config/totem.h"
 #include "core/setup/setup.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
+#include "core/setup/timing.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
+#include "run/system/corosync.h"
 
 enum {
 	CIB_MS = 5000,
 	CIB_MAX = 64 << 20,
 	SECRETS = 2,
 };
-#define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define PREPARED "/run/systole-setup.cib"
 #define CREDENTIALS "/etc/systole/credentials"
 #define NO_CREDENTIALS "[administration]\nuser=systole\npassword=\n\n[replication]\nuser=systole_repl\npassword=\n"
@@ -56,6 +58,7 @@ static int usage(FILE *out)
 		_cleanup_free_ char *line =
 		    str_printf("--%s: %s. Example: '%s'", setup_rows[i].option, setup_rows[i].asks, setup_rows[i].example);
 		say(out, line);
+		fputs(i == SETUP_FENCING ? setup_fencing_ways : "", out);
 	}
 	fputs("\nWhat is needed and not given is asked for. --apply runs the commands, else they are only printed.\n"
 	      "--ssh prepares the other nodes as well, as root, where keys let you in.\n"
@@ -75,7 +78,7 @@ static void fencing_note(void *data, const struct finding *finding)
 
 static bool is_fenced(const char *cib)
 {
-	const struct rules_texts texts = {.cib = cib};
+	const struct rules_texts texts = {.cib = cib, .wants_fencing = true};
 	struct overview overview = {0};
 	struct error ignored;
 	bool lacks = overview_read(cib, &overview, &ignored) != 0;
@@ -130,6 +133,8 @@ static int cluster_look(struct run *run, struct error *err)
 		    "this machine is a cluster of its own, as its package has made it. On each node: pcs cluster destroy; then again");
 	if (cluster_cib(&run->cib, clock_now_ms() + CIB_MS, err))
 		return error_wrap(err, "%s is there, and Pacemaker does not answer: pcs cluster start --all", COROSYNC_CONF);
+	_cleanup_free_ char *arbiter = corosync_value(corosync, "device");
+	run->way.arbiter = arbiter;
 	run->way.cib = run->cib;
 	if (nodes_know(&run->setup, err))
 		return -1;
@@ -191,7 +196,7 @@ static int ask(struct run *run, enum setup_question question)
 				    *text = str_printf("%s%s%s. Example: %s", setup_rows[question].asks, *names ? ". The nodes are" : "",
 						       names, setup_rows[question].example);
 		say(stderr, text);
-		fputs("> ", stderr);
+		fprintf(stderr, "%s> ", question == SETUP_FENCING ? setup_fencing_ways : "");
 		if (getline(&line, &room, stdin) < 0) {
 			fprintf(stderr, "\nAn answer is missing: --%s\n", setup_rows[question].option);
 			break;
@@ -436,6 +441,22 @@ static int mask(struct run *run, char *const *given)
 	return units_mask(&run->setup, run->apply, &err) ? refuse(&err, 1) : 0;
 }
 
+/* Other resources may rely on it. */
+static void timing_advise(const struct run *run)
+{
+	const struct timing *timing = &timings[run->setup.timing];
+	uint64_t token_ms = corosync_totem().token_ms;
+	bool differs = run->setup.timing_given ? token_ms != timing->token_ms : token_ms > timing->token_ms,
+	     sleeps = !strstr(run->cib, " name=\"transition-delay\"");
+	_cleanup_free_ char *command = timing_totem_command(timing, !run->way.crmsh);
+	if (differs || sleeps)
+		fprintf(stderr, "The timing of this cluster stays as it is. For the %s timing, type:\n", timing->name);
+	if (differs)
+		fprintf(stderr, "    %s\n", command);
+	if (sleeps)
+		fputs("    " TIMING_DELAY_COMMAND "\n", stderr);
+}
+
 static int go(struct run *run, char *const *given)
 {
 	struct error err = {0};
@@ -456,6 +477,8 @@ static int go(struct run *run, char *const *given)
 		*end = '\0';
 		say(stderr, at);
 	}
+	if (run->cib)
+		timing_advise(run);
 	return (run->apply ? apply : print)(run, &err) ? refuse(&err, 1) : 0;
 }
 

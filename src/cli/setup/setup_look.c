@@ -31,6 +31,9 @@ static const char free_for_a_cluster[] =
 	   "[ -z \"$resources\" ] || refuse 'its own cluster has resources:' $resources. 'If they may go, run there: pcs cluster destroy'\n"
 	   "command -v pcs > /dev/null || refuse 'pcs is not installed there'\n";
 
+static const char has_watchdog[] = REFUSE "command -v sbd > /dev/null || refuse 'sbd is not installed there'\n"
+					  "[ -c /dev/watchdog ] || refuse 'there is no /dev/watchdog: see \"A watchdog\" in the guide'\n";
+
 /* $remedy: names the units. A server's working directory is its data directory. */
 static const char schemas_in_use[] =
     "for name in $(grep -lsx 'mysqld\\|mariadbd' /proc/[0-9]*/comm); do\n"
@@ -73,6 +76,9 @@ static int device_try(const struct setup *setup, size_t number, const char *tria
 int look_at_devices(const struct setup *setup, bool ssh, struct error *err)
 {
 	int rc = 0;
+	for (size_t i = 0; setup->watchdog && i < setup->nodes.count; i++)
+		if ((ssh || node_is_here(setup->nodes.items[i])) && node_run(setup->nodes.items[i], has_watchdog, NULL, err))
+			return error_wrap(err, "Nothing was changed");
 	for (size_t i = 0; rc == 0 && i < setup->device_count; i++) {
 		_cleanup_free_ char *trial = setup_device_trial(&setup->devices[i]);
 		if (!trial)

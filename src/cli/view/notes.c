@@ -7,7 +7,6 @@
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
 #include "cli/view/refusals.h"
-#include "cli/view/safety.h"
 #include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -78,7 +77,7 @@ static char *advice_of(const struct database *database, const struct node_view *
 {
 	const struct record *record = database_record(database);
 	enum reason reason = node_reason(node);
-	if (node->unclean && database_unfenced(database))
+	if (node->unclean)
 		return str_printf("stonith_admin --confirm %s     # only when you have seen that it is off", node->name);
 	if (!node->online)
 		return str_printf("systemctl start pacemaker     # on %s, when it is switched on", node->name);
@@ -95,14 +94,23 @@ static char *advice_of(const struct database *database, const struct node_view *
 	return advice_take(text, node->name);
 }
 
+static char *fencing_awaited(const struct node_view *node)
+{
+	_cleanup_free_ char *lost = node->lost ? str_printf("it was lost %s ago", node->lost) : str_dup("it is lost");
+	if (node->fencing != FENCING_WORKS)
+		return str_printf("%s and cannot be fenced: Pacemaker promotes nobody until it is", lost);
+	return str_printf("%s, and Pacemaker promotes nobody until %s has fenced it. Attempts that have failed: stonith_admin --history %s",
+			  lost, node->device ? node->device : "its watchdog or device", node->name);
+}
+
 /* What the agent says comes first; of a server that is not up, its last failure says why. */
 static char *text_of(const struct database *database, const struct node_view *node)
 {
 	_cleanup_free_ char *unfit = node_unfit(database, node);
 	if (str_starts(node->state, STATE_PROMOTING))
 		return str_dup(node->state);
-	if (node->unclean && database_unfenced(database))
-		return str_dup("it is lost and cannot be fenced: Pacemaker promotes nobody until it is");
+	if (node->unclean)
+		return fencing_awaited(node);
 	if (node->online && !node->standby && node->failure)
 		return str_printf("%s: %s", unfit, node->failure);
 	if (!node->online || node->standby || node->said.role == ROLE_LEAF)

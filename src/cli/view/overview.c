@@ -222,8 +222,8 @@ int overview_read(const char *cib, struct overview *ret, struct error *err)
 
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name, node->state,  node->slowed, node->trouble, node->unfit,
-			 node->note, node->asides, node->result, node->device,	node->failure};
+	char *owned[] = {node->name,   node->state,  node->slowed, node->trouble, node->unfit, node->note,
+			 node->asides, node->result, node->device, node->failure, node->lost};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	/* As a set of facts has it. */

@@ -24,6 +24,7 @@ struct node_view {
 	bool online; /* Pacemaker works there */
 	bool standby, maintenance;
 	bool unclean;		  /* it is lost, and Pacemaker waits until it is fenced */
+	char *lost;		  /* for how long, "12 s"; NULL: it is not, or that is not known */
 	bool stopped;		  /* by Pacemaker's last action there, no instance runs */
 	enum fencing fencing;	  /* of this node */
 	char *device;		  /* that is to do it */

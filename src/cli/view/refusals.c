@@ -8,6 +8,7 @@
 #include "base/str.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
+#include "cli/view/safety.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -160,4 +161,20 @@ char *rebuild_refused(const struct overview *overview, const struct database *da
 				  "into standby, empty its data directory, and end the standby",
 				  node->name);
 	return is_needed(database, node);
+}
+
+char *drill_refused(const struct overview *overview, const struct database *database)
+{
+	if (!database_primary(database))
+		return str_dup("there is no primary: systole why");
+	if (database->durability == DURABILITY_ASYNC)
+		return str_dup("with durability=async a crash loses the last writes of your clients");
+	if (database->tied_to)
+		return str_printf("a constraint pins the primary to %s: systole check", database->tied_to);
+	for (size_t i = 0; i < database->count; i++) {
+		const struct node_view *node = &database->nodes[i];
+		if (!node->online || !str_empty(node->trouble))
+			return str_printf("%s: %s", node->name, node->online ? node->trouble : "it is offline");
+	}
+	return database_spare(overview, database) ? NULL : str_dup("the cluster cannot survive the loss of a node now: systole status");
 }

@@ -21,5 +21,7 @@ const struct node_view *record_missed(const struct database *database, const str
 /* Its data is not the primary's, or not there, by any of the things that it says: they arrive one after another. */
 bool node_unfilled(const struct node_view *node);
 char *rebuild_refused(const struct overview *overview, const struct database *database, const struct node_view *node);
+/* Every node is there and well, and one may fail. */
+char *drill_refused(const struct overview *overview, const struct database *database);
 
 #endif

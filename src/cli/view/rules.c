@@ -12,6 +12,7 @@
 #include "cli/view/overview.h"
 #include "cli/view/safety.h"
 #include "core/config/metadata.h"
+#include "core/config/totem.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 
@@ -166,30 +167,6 @@ static char *is_no_clone(struct view *view)
 
 /* --- Corosync --- */
 
-/* The value in corosync.conf of the last line with this key; for a section "{"; NULL: there is none. */
-static char *corosync_value(const char *text, const char *key)
-{
-	char *value = NULL;
-	for (const char *line = text ? text : ""; *line; line += strcspn(line, "\n"), line += *line == '\n') {
-		const char *at = line + strspn(line, " \t");
-		if (!str_starts(at, key) || !strchr(" \t:{", at[strlen(key)]))
-			continue;
-		at += strlen(key);
-		at += strspn(at, " \t:");
-		free(value);
-		value = str_ndup(at, strcspn(at, " \t\r\n"));
-	}
-	return value;
-}
-
-static size_t corosync_nodes(const char *text)
-{
-	size_t count = 0;
-	for (const char *at = text ? text : ""; (at = strstr(at, "ring0_addr")); at++)
-		count++;
-	return count;
-}
-
 /* Of these only one can go on without the other by itself. */
 static bool is_lone_pair(const struct view *view)
 {
@@ -217,6 +194,54 @@ static char *waits_not_for_all(struct view *view)
 	CONFIGURATION "/resources//primitive[@class='stonith'][not(meta_attributes/nvpair[@name='target-role' and @value='Stopped'])]"
 #define DEVICE_SAYS(name) "string(" CONFIGURATION "/resources//primitive[@id=$one]/instance_attributes/nvpair[@name='" name "']/@value)"
 
+static bool is_unfenced(struct view *view)
+{
+	_cleanup_free_ char *value =
+	    text_of(view, "string(" CONFIGURATION "/crm_config//nvpair[@name='stonith-enabled' or @name='fencing-enabled']/@value)");
+	bool on;
+	return value && parse_bool(value, &on) && !on;
+}
+
+/* Of an only instance nobody takes over. */
+static char *pair_is_unfenced(struct view *view)
+{
+	bool needed = !view->overview->count && is_there(view, "count(" CONFIGURATION "/nodes/node) = 2");
+	for (size_t i = 0; i < view->overview->count; i++) {
+		const struct database *database = &view->overview->databases[i];
+		uint64_t leaves = 0;
+		for (size_t n = 0; n < database->count; n++)
+			leaves += database->nodes[n].not_to_vote;
+		needed = needed || (database->instances > 1 && database->instances < leaves + 3);
+	}
+	return needed ? property_differs(view) : NULL;
+}
+
+/* A clone runs on all nodes anyway. Two nodes that answer for an address do no harm to any data. */
+static char *others_are_unfenced(struct view *view)
+{
+	if (!is_unfenced(view))
+		return NULL;
+	_cleanup_free_ char *others =
+	    words_of(view, CONFIGURATION "/resources//primitive[not(@class='stonith' or @provider='systole' or " IS_ADDRESS
+					 ")][not(ancestor::clone[not(meta_attributes/nvpair[@name='promotable'])])]/@id");
+	return *others ? str_dup(others) : NULL;
+}
+
+static char *failed_stop_blocks(struct view *view)
+{
+	view->detail = text_of(view, "string(" PRIMITIVE "/operations/op[@name='stop']/@timeout)");
+	if (!view->detail)
+		view->detail = str_dup("120s");
+	return is_unfenced(view) && !is_there(view, PRIMITIVE "/operations/op[@name='stop'][@on-fail='ignore']") ? str_dup("blocks") : NULL;
+}
+
+static char *is_announced_once(struct view *view)
+{
+	view->detail = text_of(view, "string(" CONFIGURATION "/resources//primitive[" IS_ADDRESS "][ancestor-or-self::*/@id=$address]"
+				     "[not(instance_attributes/nvpair[@name='arp_count_refresh'][@value > 0])]/@id)");
+	return is_unfenced(view) && view->detail ? str_dup("not set") : NULL;
+}
+
 static bool device_covers(struct view *view, const char *device, const char *node)
 {
 	variable_set(view, "one", device);
@@ -229,7 +254,8 @@ static char *node_without_fencing(struct view *view)
 	_cleanup_free_ char *devices = words_of(view, DEVICES "/@id"),
 			    *nodes = words_of(view, CONFIGURATION "/nodes/node[not(@type='remote')]/@uname"),
 			    *watchdog = property(view, "stonith-watchdog-timeout"), *dog = property(view, "fencing-watchdog-timeout");
-	if ((watchdog && !str_in_list("0 0s", watchdog)) || (dog && !str_in_list("0 0s", dog)))
+	if ((watchdog && !str_in_list("0 0s", watchdog)) || (dog && !str_in_list("0 0s", dog)) ||
+	    (is_unfenced(view) && !view->texts->wants_fencing))
 		return NULL;
 	const char *at = nodes;
 	for (char *node = word_take(&at); node; node = word_take(&at)) {
@@ -440,8 +466,10 @@ static char *is_supervised_twice(struct view *view)
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 
 static const struct rule rules[] = {
-    {"stonith-enabled", SCOPE_CLUSTER, property_differs, "true", "true", "or two machines may answer for one address", MENDS_PROPERTY},
-    {"fencing-enabled", SCOPE_CLUSTER, property_differs, "true", "true", "or two machines may answer for one address", MENDS_PROPERTY},
+    {"stonith-enabled", SCOPE_CLUSTER, pair_is_unfenced, "true", "true", "or two voting nodes both take writes when they lose each other",
+     MENDS_PROPERTY},
+    {"fencing-enabled", SCOPE_CLUSTER, pair_is_unfenced, "true", "true", "or two voting nodes both take writes when they lose each other",
+     MENDS_PROPERTY},
     {FINDING_FENCING_DEVICE, SCOPE_CLUSTER, node_without_fencing, NULL, "one for each node",
      "or nobody takes over from one that does not answer", "pcs stonith create fence-{detail} AGENT ... pcmk_host_list={detail}",
      "crm configure primitive fence-{detail} stonith:AGENT params ... pcmk_host_list={detail}"},
@@ -451,6 +479,9 @@ static const struct rule rules[] = {
     {"fencing delay", SCOPE_CLUSTER, fences_at_once, NULL, "one of two nodes has one",
      "or they switch each other off when they lose each other", "pcs stonith update {detail} pcmk_delay_base={value}",
      "crm_resource --resource {detail} --set-parameter pcmk_delay_base --parameter-value {value}"},
+    {"resources without fencing", SCOPE_CLUSTER, others_are_unfenced, NULL, "a watchdog or a device",
+     "or they may run on two nodes at once; see \"Fencing\" in the guide", "pcs property set stonith-enabled=true     # when there is one",
+     "crm_attribute --name stonith-enabled --update true     # when there is one"},
     {"no-quorum-policy", SCOPE_CLUSTER, quorum_is_ignored, "stop", "stop", "or both halves of a cluster that is cut in two go on",
      MENDS_PROPERTY},
     {"two_node", SCOPE_CLUSTER, two_node_differs, NULL, "1 for two nodes without a quorum device, and else not there",
@@ -487,6 +518,12 @@ static const struct rule rules[] = {
      "crm configure monitor {db}:Unpromoted {detail}:20s"},
     {"timeouts", SCOPE_DATABASE, timeouts_are_short, NULL, "those of the agent", "or Pacemaker ends what would have been done in time",
      "pcs resource update {db}{detail}", "crm configure edit {db}, and there:{detail}"},
+    {"a stop that fails", SCOPE_DATABASE, failed_stop_blocks, NULL, "on-fail=ignore",
+     "or without fencing a disk that hangs blocks every promotion", "pcs resource update {db} op stop timeout={detail} on-fail=ignore",
+     "crm configure edit {db}, and there: op stop timeout={detail} on-fail=ignore"},
+    {"arp_count_refresh", SCOPE_ADDRESS, is_announced_once, NULL, "1", "or without fencing clients may go on sending to the old primary",
+     "pcs resource update {detail} {what}={right}     # restarts the address",
+     "crm_resource --resource {detail} --set-parameter {what} --parameter-value {right}     # restarts the address"},
     {"other supervisor", SCOPE_DATABASE, is_supervised_twice, NULL, "none", "for two supervisors of one server fight",
      "pcs resource delete {detail}", "crm resource stop {detail}; crm configure delete {detail}"},
     {"colocation of the address", SCOPE_ADDRESS, address_is_loose, NULL, "with the primary", "or clients reach a replica",

@@ -11,6 +11,7 @@
 struct rules_texts {
 	const char *cib;      /* that the overview was made from */
 	const char *corosync; /* corosync.conf; NULL: it is not known */
+	bool wants_fencing;   /* devices are looked for also where fencing is switched off */
 	bool pcs;	      /* commands are to be those of pcs; else Pacemaker's own, and crmsh's */
 };
 

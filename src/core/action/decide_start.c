@@ -168,6 +168,11 @@ struct verdict decide_start(const struct config *config, const struct facts *fac
 	if (facts->server.denied == TRI_YES && facts->filling == TRI_NO)
 		return verdict_because(REASON_ADMINISTRATION_DENIED, OCF_ERR_GENERIC,
 				       "access denied (1045) to [administration] and to root: see \"Root has a password\" in the guide");
+	/* Pacemaker does nothing on any node until a start has ended. */
+	bool held = facts->server.state != SERVER_UP && facts_disk_hangs(facts);
+	if (config->instance.clustered && (held || (facts->server.state == SERVER_KILLED && facts->patience_over == TRI_YES)))
+		return verdict_step(facts->detached == TRI_YES ? STEP_WAIT : STEP_DEFER, "%s",
+				    held ? "its disk does not answer" : KILLED_NOT_ENDED);
 	switch (facts->server.state) {
 	case SERVER_DEAD:
 		return decide_start_dead(config, facts);
@@ -206,7 +211,7 @@ static struct verdict decide_stop_waiting(const struct facts *facts)
 			    "whether commits wait for an acknowledgement is not known");
 }
 
-/* Only fencing ends one whose disk hangs, and that comes when this has failed. */
+/* Only fencing ends one whose disk hangs, and that comes when this has failed. Without fencing, on-fail=ignore lets Pacemaker go on. */
 struct verdict decide_end(const struct facts *facts)
 {
 	if (facts_disk_hangs(facts))

@@ -101,7 +101,16 @@
 #define MARK_INSERT "INSERT INTO systole.mark (epoch, node, reason) "
 #define MARK_VALUES "VALUES ({epoch:raw}, {node}, {reason})"
 
-/* The table of marks, the same everywhere. Its schema is named after us and holds nothing else. */
+#define DRILL_STATEMENTS                                                                                               \
+	[STATEMENT_DRILL_TABLE] =                                                                                      \
+	    "CREATE TABLE IF NOT EXISTS systole.drill (drill BIGINT UNSIGNED NOT NULL, number INT UNSIGNED NOT NULL, " \
+	    "PRIMARY KEY (drill, number)) ENGINE=InnoDB",                                                              \
+	[STATEMENT_DRILL_GRANT] = "GRANT INSERT, DELETE ON systole.drill TO {user}@'%'",                               \
+	[STATEMENT_DRILL_FORGET] = "DELETE FROM systole.drill WHERE drill > 0",                                        \
+	[STATEMENT_DRILL_PROBE] = "INSERT INTO systole.drill VALUES ({drill:raw}, {number:raw})",                      \
+	[STATEMENT_DRILL_PROBES] = "SELECT number AS number FROM systole.drill WHERE drill = {drill:raw} ORDER BY number"
+
+/* The table of marks, the same everywhere. Its schema is named after us and holds nothing of anybody else's. */
 #define MARK_STATEMENTS                                                                                                          \
 	[STATEMENT_DATA_EPOCH] = "SELECT MAX(epoch) AS epoch FROM systole.mark", [STATEMENT_MARK] = MARK_INSERT MARK_VALUES,     \
 	[STATEMENT_MARK_SCHEMA] = "CREATE DATABASE IF NOT EXISTS systole",                                                       \
@@ -109,7 +118,8 @@
 				 "BIGINT UNSIGNED NOT NULL, node VARCHAR(255) NOT NULL, reason VARCHAR(255) NOT NULL, at "       \
 				 "TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY (id), KEY (epoch)) ENGINE=InnoDB",   \
 	[STATEMENT_MARKS] = "SELECT epoch AS epoch, node AS node, reason AS reason, UNIX_TIMESTAMP(at) AS at FROM systole.mark " \
-			    "ORDER BY id DESC LIMIT 5000"
+			    "ORDER BY id DESC LIMIT 5000",                                                                       \
+	DRILL_STATEMENTS
 
 /* What keeps a server from purging its binary logs; the lists of their files, and of those of its relay log. kept_s: 0 is for ever. */
 #define EXPIRY_STATEMENTS(variable, kept_s)                                                                                      \

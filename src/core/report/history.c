@@ -61,6 +61,14 @@ void change_measure(struct change *change, const struct moments *moments)
 	change->took_ms[PHASE_ADDRESS] = between(m.opened_ms, m.served_ms);
 }
 
+/* In rows of format 2 nothing else tells it. */
+#define WAS_FENCED " failed and was fenced"
+
+uint64_t change_fencing(const struct change *change)
+{
+	return change->cause && strstr(change->cause, WAS_FENCED) ? change->took_ms[PHASE_FENCED] : PHASE_UNKNOWN;
+}
+
 void change_explain(struct change *change, const struct ending *ending)
 {
 	const char *from = change->from, *failure = ending->failure ? strstr(ending->failure, ": ") : NULL;
@@ -74,7 +82,7 @@ void change_explain(struct change *change, const struct ending *ending)
 	else if (ending->ill) /* what came of it, also a server that could not be ended, is no cause */
 		cause = str_printf("%s: %.*s", from, (int)strcspn(ending->ill, ":;"), ending->ill);
 	else if (ending->fenced)
-		cause = str_printf("%s failed and was fenced", from);
+		cause = str_printf("%s" WAS_FENCED, from);
 	else if (failure)
 		cause = str_printf("%s%.*s", from, (int)strcspn(failure, ";"), failure);
 	else if ((asked = ending->standby))

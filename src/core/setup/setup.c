@@ -6,7 +6,9 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/config/metadata.h"
+#include "core/setup/setup_fencing.h"
 #include "core/setup/setup_words.h"
+#include "core/setup/timing.h"
 
 /* --- What is recommended; doc/cluster.md has the reasons --- */
 
@@ -44,6 +46,11 @@ static const struct {
     {KIND_ADDRESS_OPERATION, "monitor interval=5s timeout=20s"},
 };
 
+/* Without fencing a stop that fails would block every promotion; and clients may have learnt the address from a primary that was cut off. */
+#define UNFENCED_STOP "on-fail=ignore"
+#define UNFENCED_ADDRESS "arp_count_refresh=1"
+#define DELAY_PROPERTY "transition-delay=" TRANSITION_DELAY
+
 /* Those that Pacemaker does once; pcs takes their times from the metadata by itself, crmsh does not. */
 static void actions_each(void (*take)(void *data, const char *text), void *data)
 {
@@ -66,6 +73,11 @@ char *setup_recommended(void)
 	actions_each(operation_line, &out);
 	for (size_t i = 0; i < ARRAY_LENGTH(recommended); i++)
 		strbuf_addf(&out, "%s %s\n", kind_names[recommended[i].kind], recommended[i].text);
+	strbuf_add(&out, "timing-property " DELAY_PROPERTY "\nunfenced-stop " UNFENCED_STOP "\nunfenced-address " UNFENCED_ADDRESS "\n");
+	for (size_t i = 0; i < TIMINGS; i++) {
+		_cleanup_free_ char *totem = timing_totem(&timings[i]);
+		strbuf_addf(&out, "totem-%s %s\n", timings[i].name, totem);
+	}
 	return strbuf_take(&out);
 }
 
@@ -115,6 +127,7 @@ static void address_add(struct words *words, const struct setup *setup)
 		if (parameters[i].value)
 			words_add_one(words, word);
 	}
+	words_add(words, setup->fencing == FENCING_NONE ? UNFENCED_ADDRESS : "");
 }
 
 #define HIDDEN "@hidden-%zu@"
@@ -220,6 +233,9 @@ static void properties_add(struct words *words, const struct setup *setup, const
 {
 	words_add(words, setup->fencing == FENCING_NONE ? "stonith-enabled=false" : "stonith-enabled=true");
 	recommended_add(words, KIND_PROPERTY, "", cib);
+	words_add(words, cib ? "" : DELAY_PROPERTY);
+	if (setup->watchdog && !is_set(cib, WATCHDOG_PROPERTY))
+		words_add(words, WATCHDOG_PROPERTY);
 }
 
 /* The next one, to which words are added. */
@@ -253,7 +269,57 @@ static void cluster_make(const struct setup *setup, struct command_lines *out)
 	out->items[out->count - 1].by_hand = true;
 	struct words *words = line_new(out, "pcs cluster setup systole");
 	nodes_add(words, setup);
-	words_add(words, "--enable --start --wait=120");
+	_cleanup_free_ char *totem = timing_totem(&timings[setup->timing]);
+	words_add(words, "totem");
+	words_add(words, totem);
+	words_add(words, setup->watchdog ? "--enable" : "--enable --start --wait=120");
+	if (setup->watchdog) {
+		line_new(out, WATCHDOG_ENABLE);
+		line_new(out, "pcs cluster start --all --wait=120");
+	}
+}
+
+struct operations {
+	struct words *words;
+	bool all, unfenced;
+};
+
+static void action_add(void *data, const char *text)
+{
+	const struct operations *to = data;
+	bool ignored = to->unfenced && str_starts(text, "stop ");
+	if (!to->all && !ignored)
+		return;
+	words_add(to->words, "op");
+	words_add(to->words, text);
+	words_add(to->words, ignored ? UNFENCED_STOP : "");
+}
+
+static const char *device_of(const struct setup *setup, size_t node)
+{
+	return setup->devices[setup->device_count > 1 ? node : 0].items[0];
+}
+
+/* The watchdog is waited for when the device has failed. */
+static void pcs_levels(const struct setup *setup, const char *file, struct command_lines *out)
+{
+	pcs_new(out, file, "stonith create watchdog fence_watchdog");
+	for (size_t i = 0; i < setup->nodes.count; i++) {
+		_cleanup_free_ char *first = str_printf("stonith level add 1 %s %s", setup->nodes.items[i], device_of(setup, i)),
+				    *second = str_printf("stonith level add 2 %s watchdog", setup->nodes.items[i]);
+		pcs_new(out, file, first);
+		pcs_new(out, file, second);
+	}
+}
+
+static void crm_levels(const struct setup *setup, struct command_lines *out)
+{
+	line_new(out, "primitive watchdog stonith:fence_watchdog");
+	struct words *levels = line_new(out, "fencing_topology");
+	for (size_t i = 0; i < setup->nodes.count; i++) {
+		_cleanup_free_ char *text = str_printf("%s: %s watchdog", setup->nodes.items[i], device_of(setup, i));
+		words_add(levels, text);
+	}
 }
 
 static void pcs_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *out)
@@ -264,11 +330,15 @@ static void pcs_commands(const struct setup *setup, const struct setup_way *way,
 	words_add_one(line_new(out, "pcs cluster cib"), file);
 	for (size_t i = 0; i < setup->device_count; i++)
 		device_add(pcs_new(out, file, "stonith create"), setup, i, 0, way->hide);
-	properties_add(pcs_new(out, file, "property set"), setup, way->cib);
+	if (setup->watchdog && setup->device_count)
+		pcs_levels(setup, file, out);
+	/* pcs asks no sbd for a file, and takes a delay in seconds only. */
+	properties_add(pcs_new(out, file, way->cib && !setup->watchdog ? "property set" : "property set --force"), setup, way->cib);
 	if (!is_set(way->cib, "resource-stickiness"))
 		recommended_add(pcs_new(out, file, "resource defaults update"), KIND_DEFAULT, "", NULL);
 	struct words *database = pcs_new(out, file, "resource create db ocf:systole:mysql");
 	parameters_add(database, setup);
+	actions_each(action_add, &(struct operations){database, false, setup->fencing == FENCING_NONE});
 	recommended_add(database, KIND_OPERATION, "op", NULL);
 	words_add(database, "promotable");
 	recommended_add(pcs_new(out, file, "resource meta db-clone"), KIND_META, "", NULL);
@@ -285,12 +355,6 @@ static void pcs_commands(const struct setup *setup, const struct setup_way *way,
 	words_add(push, "--config");
 }
 
-static void action_add(void *data, const char *text)
-{
-	words_add(data, "op");
-	words_add(data, text);
-}
-
 static void crm_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *out)
 {
 	struct command_lines lines = {0};
@@ -302,12 +366,14 @@ static void crm_commands(const struct setup *setup, const struct setup_way *way,
 		words_add(device, "params");
 		device_add(device, setup, i, 2, way->hide);
 	}
+	if (setup->watchdog && setup->device_count)
+		crm_levels(setup, &lines);
 	properties_add(line_new(&lines, "property"), setup, way->cib);
 	if (!is_set(way->cib, "resource-stickiness"))
 		recommended_add(line_new(&lines, "rsc_defaults"), KIND_DEFAULT, "", NULL);
 	struct words *database = line_new(&lines, "primitive db ocf:systole:mysql params");
 	parameters_add(database, setup);
-	actions_each(action_add, database);
+	actions_each(action_add, &(struct operations){database, true, setup->fencing == FENCING_NONE});
 	recommended_add(database, KIND_OPERATION, "op", NULL);
 	recommended_add(line_new(&lines, "clone db-clone db meta promotable=true"), KIND_META, "", NULL);
 	if (setup->ip) {
@@ -344,6 +410,8 @@ int setup_commands(const struct setup *setup, const struct setup_way *way, struc
 	for (size_t i = 0; i < setup->device_count; i++)
 		if (is_free(way->cib, setup->devices[i].items[0], err))
 			return -1;
+	if (setup_fencing_check(setup, way, err) || (setup->watchdog && setup->device_count && is_free(way->cib, "watchdog", err)))
+		return -1;
 	(way->crmsh ? crm_commands : pcs_commands)(setup, way, &lines);
 	*ret = lines;
 	return 0;

@@ -11,20 +11,33 @@
 #include "core/setup/setup.h"
 #include "core/setup/setup_braces.h"
 #include "core/setup/setup_words.h"
+#include "core/setup/timing.h"
 
 const struct setup_row setup_rows[SETUP_QUESTIONS] = {
     [SETUP_NODES] = {"nodes", "Names of the nodes in the cluster", "node1 node2 node3", true},
     [SETUP_FENCING] = {"fencing",
-		       "Fencing agent and its options. What differs from node to node stands in braces, in the order of the nodes; "
-		       "\"" WITHOUT_FENCING "\" for none",
+		       "Fencing: none, watchdog, or a device's agent and options. What differs from node to node stands in braces, in the "
+		       "order of the nodes",
 		       "fence_ipmilan ip=10.0.0.{101,102,103} username=admin password=secret lanplus=1", true},
     [SETUP_ADDRESS] =
 	{"address",
 	 "Address that leads clients to the primary, with the length of its network's prefix; behind it the interface, where the "
 	 "routes do not tell; \"" WITHOUT_ADDRESS "\" for none",
 	 "10.0.0.50/24", true},
+    [SETUP_TIMING] =
+	{"timing",
+	 "How soon a silent node is given up: default (1 s, for servers and virtual machines in one building), fast (0.5 s, for "
+	 "dedicated machines) or patient (5 s, for clouds and machines that are paused at times)",
+	 "patient", false},
     [SETUP_PARAMETERS] = {"parameters", "Further parameters of ocf:systole:mysql", "datadir=/srv/mysql durability=majority", false},
 };
+
+const char setup_fencing_ways[] = "  none      Needs three nodes and no hardware, and has the shortest failover.\n"
+				  "            Not for two nodes, other resources, or a vendor's support.\n"
+				  "  watchdog  A lost node resets itself (sbd, /dev/watchdog): 10 s more for a\n"
+				  "            failover. Protects other resources, too. Needs three votes.\n"
+				  "  a device  Switches a lost node off, and the failover waits for its answer.\n"
+				  "            For two nodes. Add the word watchdog, in case it has no power.\n";
 
 #define BLANKS " \t\r\n"
 #define NODE_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:"
@@ -81,7 +94,7 @@ static int options_check(const struct words *words, struct error *err)
 			return error_set(err, OCF_ERR_ARGS,
 					 "behind the agent only options like ip=10.0.0.101 belong, and in quotes what has blanks");
 	}
-	return words->count ? 0 : error_set(err, OCF_ERR_ARGS, "a fencing agent is needed, or the word " WITHOUT_FENCING);
+	return words->count ? 0 : error_set(err, OCF_ERR_ARGS, "none, watchdog, or a fencing agent is needed");
 }
 
 /* Agents of a machine's own management board: whatever node they are told to fence, they switch that machine. */
@@ -164,7 +177,11 @@ static int devices_make(struct setup *setup, const char *text, struct error *err
 	bool each = true;
 	for (size_t node = 0; each && node < setup->nodes.count; node++) {
 		_cleanup_(words_clear) struct words typed = {0};
-		if (braces_deal(text, node, setup->nodes.count, &typed, &each, err) || options_check(&typed, err))
+		if (braces_deal(text, node, setup->nodes.count, &typed, &each, err))
+			return -1;
+		if (setup->watchdog)
+			free(typed.items[--typed.count]);
+		if (options_check(&typed, err))
 			return -1;
 		device_make(setup, &typed, node, each);
 	}
@@ -179,7 +196,14 @@ static int fencing_take(struct setup *setup, const char *text, struct error *err
 	if (words_split(text, BLANKS, &typed, err))
 		return -1;
 	int rc = 0;
-	if (typed.count == 1 && str_equal(typed.items[0], WITHOUT_FENCING)) {
+	const char *word = typed.count == 1 ? typed.items[0] : "";
+	setup->watchdog = typed.count && strcasecmp(typed.items[typed.count - 1], "watchdog") == 0;
+	setup->insists = str_equal(word, WITHOUT_FENCING);
+	if (setup->watchdog && typed.count == 1) {
+		setup->fencing = FENCING_WATCHDOG;
+	} else if (strcasecmp(word, "device") == 0) {
+		rc = error_set(err, OCF_ERR_ARGS, "name its agent and options, such as: %s", setup_rows[SETUP_FENCING].example);
+	} else if (setup->insists || strcasecmp(word, "none") == 0) {
 		/* Each would take the other for dead. */
 		if (setup->nodes.count == 2)
 			rc = error_set(
@@ -267,6 +291,20 @@ static int parameters_take(struct setup *setup, const char *text, struct error *
 	return -1;
 }
 
+static int timing_take(struct setup *setup, const char *text, struct error *err)
+{
+	_cleanup_(words_clear) struct words typed = {0};
+	if (words_split(text, BLANKS, &typed, err))
+		return -1;
+	for (size_t i = 0; typed.count == 1 && i < TIMINGS; i++)
+		if (is_among(&typed, timings[i].name)) {
+			setup->timing = i;
+			setup->timing_given = true;
+			return 0;
+		}
+	return error_set(err, OCF_ERR_ARGS, "one of default, fast and patient is wanted");
+}
+
 int setup_take(struct setup *setup, enum setup_question question, const char *text, struct error *err)
 {
 	switch (question) {
@@ -277,6 +315,8 @@ int setup_take(struct setup *setup, enum setup_question question, const char *te
 		return fencing_take(setup, text, err);
 	case SETUP_ADDRESS:
 		return address_take(setup, text, err);
+	case SETUP_TIMING:
+		return timing_take(setup, text, err);
 	case SETUP_PARAMETERS:
 		words_clear(&setup->parameters);
 		return parameters_take(setup, text, err);
@@ -290,10 +330,9 @@ char *setup_meaning(const struct setup *setup)
 {
 	struct strbuf out = {0};
 	if (setup->fencing == FENCING_NONE)
-		strbuf_add(
-		    &out,
-		    "Without fencing, a node that does not answer may still run: clients of the virtual IP may reach two machines, and "
-		    "read what is old. Acknowledged writes are safe with three nodes. See \"Fencing\" in the guide.\n");
+		strbuf_add(&out, "Without fencing, a primary that is cut off acknowledges nothing, and gives up its server and the virtual "
+				 "IP by itself. "
+				 "Other resources have no such protection. See \"Without fencing\" in the guide.\n");
 	if (setup->nodes.count == 2)
 		strbuf_add(
 		    &out,

@@ -21,6 +21,7 @@
 #include "io/proc.h"
 #include "run/action/apply.h"
 #include "run/action/first_start.h"
+#include "run/action/guard.h"
 #include "run/action/history.h"
 #include "run/action/loop.h"
 #include "run/action/monitor.h"
@@ -146,6 +147,7 @@ static struct verdict stop(struct context *ctx)
 	(void)context_read_credentials(ctx, &ignored);
 	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, NULL);
 	if (verdict.code == OCF_SUCCESS) {
+		guard_end(ctx);
 		store_remove(ctx->server_marker);
 		store_remove(ctx->binlog_list_file);
 		parameters_try_anew(ctx);
@@ -193,6 +195,7 @@ static struct verdict promote(struct context *ctx)
 		/* A change costs a moment, but the score of one that was behind would give the role away again. */
 		publish_score(ctx, &facts);
 		history_opened(ctx, facts.primary_epoch, began_ms, facts.same_boot == TRI_NO);
+		guard_tend(ctx, true);
 	}
 	facts_clear(&facts);
 	return verdict;

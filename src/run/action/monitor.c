@@ -18,6 +18,8 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
+#include "run/action/drill.h"
+#include "run/action/guard.h"
 #include "run/action/loop.h"
 #include "run/action/warnings.h"
 #include "run/action/worker.h"
@@ -191,6 +193,10 @@ struct verdict action_monitor(struct context *ctx)
 	if (ctx->config.instance.interval_ms)
 		explain(ctx, &facts, &last);
 	const struct verdict told = tell(ctx, facts.local_role, last);
+	if (ctx->config.instance.interval_ms) {
+		guard_tend(ctx, found.code == OCF_RUNNING_PROMOTED || found.code == OCF_DEGRADED_PROMOTED);
+		drill_tend(ctx, &facts);
+	}
 	warnings_clear(&warnings);
 	facts_clear(&facts);
 	return told;

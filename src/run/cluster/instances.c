@@ -16,14 +16,13 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 
-/* Pacemaker writes its configuration there when it changes. After a promotion clients wait for the processor that the question costs. */
-#define CONFIGURATION "/var/lib/pacemaker/cib/cib.xml"
+/* After a promotion clients wait for the processor that the question costs. */
 #define SETTLED_MS 3000
 
 static bool configuration_changed(const struct context *ctx)
 {
 	uint64_t changed_ms, seen_ms, led_ms;
-	return ctx->config.instance.interval_ms && file_age_ms(CONFIGURATION, &changed_ms) && changed_ms > SETTLED_MS &&
+	return ctx->config.instance.interval_ms && file_age_ms(CLUSTER_CIB_FILE, &changed_ms) && changed_ms > SETTLED_MS &&
 	       (!file_age_ms(ctx->instances_file, &seen_ms) || changed_ms < seen_ms || !file_age_ms(ctx->led_file, &led_ms));
 }
 
@@ -42,6 +41,10 @@ static void clone_ask(struct context *ctx)
 			    *now = str_printf("%llu%s%s%s", (unsigned long long)clone.instances, clone.notified ? "" : SILENT,
 					      loose ? LOOSE : "", loose ? loose : "");
 	ctx->instances_asked = true;
+	if (!clone.unfenced)
+		store_remove(ctx->unfenced_file);
+	else if (store_write(ctx, ctx->unfenced_file, "", &err))
+		log_warning("%s", err.sentence);
 	if (store_write(ctx, ctx->first_file, first ? first : "", &err) || store_write(ctx, ctx->led_file, led ? led : "", &err) ||
 	    store_write(ctx, ctx->instances_file, now, &err))
 		log_warning("%s", err.sentence);

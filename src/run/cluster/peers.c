@@ -72,6 +72,16 @@ static int peers_read(struct context *ctx, const char *suffix, struct facts *fac
 	return rc;
 }
 
+void peers_glance(struct context *ctx, struct facts *facts)
+{
+	_cleanup_free_ char *name = state_name(ctx);
+	struct attr_values values = {0};
+	(void)cluster_attr_query(name, &values, ctx->deadline_ms, &ctx->last);
+	for (size_t i = 0; i < values.count; i++)
+		(void)peer_read(ctx, "", &values.items[i], facts);
+	attr_values_clear(&values);
+}
+
 static int synced_read(struct context *ctx, struct facts *facts)
 {
 	_cleanup_free_ char *name = attr_name(ctx, "-synced");

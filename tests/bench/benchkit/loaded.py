@@ -65,6 +65,7 @@ def under(lab: Lab, load: Load, primary: Node | None = None) -> Iterator[None]:
 
 def recover(lab: Lab) -> None:
     """The next trial begins as this one did: nobody is behind, and the disks have room, which five minutes of binary logs take much of."""
+    lab.revive()
     lab.wait_settled(PATIENCE_S, failures_ok=True)
     lab.wait_in_sync(PATIENCE_S)
     for node in lab.nodes:

@@ -16,7 +16,7 @@ from labkit.install import install                              # noqa: E402
 from labkit.lab import require_root                             # noqa: E402
 from labkit.shell import run                                    # noqa: E402
 
-SERVER, NODES, TOKEN = "mariadb", 3, 1000
+SERVER, NODES = "mariadb", 3
 NEEDED = ("bc",)            # ocf:heartbeat:mariadb calls it, and the resource-agents package does not depend on it
 STARTS = 2                  # first starts in a row that may fail before the contestant is given up
 QUICK_FAULTS = ["kill-mysqld", "kill-node", "move"]
@@ -56,7 +56,7 @@ class Run:
             raise LabError("it has not started before")
         self.failed_starts += 1
         self.lab.down()
-        self.lab.up(server=SERVER, nodes=NODES, token=TOKEN)
+        self.lab.up(server=SERVER, nodes=NODES)
         started = time.monotonic()
         contestants.start(self.lab, self.contestant, self.options.property)
         self.failed_starts = 0
@@ -132,7 +132,7 @@ def head():
             f"Pacemaker {version(['pacemakerd', '--version'], r'Pacemaker ([0-9.]+)')}, "
             f"Corosync {version(['corosync', '-v'], r'([0-9]+[.][0-9.]+[0-9])')}, "
             f"MariaDB {version(['mariadbd', '--version'], r'Ver ([0-9.]+)')}, resource-agents {agents}, "
-            f"{NODES} nodes, token {TOKEN} ms, monitors every 1 s (promoted) and 2 s (unpromoted)")
+            f"{NODES} nodes, the default timing, monitors every 1 s (promoted) and 2 s (unpromoted)")
 
 
 def print_report(options, results):

@@ -60,7 +60,8 @@ def add_report(lab):
     spec = replace(resources.systole(lab.flavour, config="/etc/mysql/report.cnf", datadir=REPORT.datadir, socket=REPORT.socket, port=REPORT.port,
                                      pid="/run/mysqld/report.pid", log="/var/log/mysql/report.log"), id=REPORT.resource)
     top = ElementTree.Element("configuration")
-    ElementTree.SubElement(top, "resources").extend([resources.clone(spec), resources.virtual_ip(REPORT.vip(lab), REPORT.address, lab.address)])
+    ElementTree.SubElement(top, "resources").extend([resources.clone(spec, lab.fenced),
+                                                     resources.virtual_ip(REPORT.vip(lab), REPORT.address, lab.address, lab.fenced)])
     top.append(resources.constraints(spec, REPORT.address))
     lab.on_live_node(["cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe"],
                      stdin=ElementTree.tostring(top, encoding="unicode"))

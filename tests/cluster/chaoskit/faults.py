@@ -131,6 +131,13 @@ def node_freeze(scene, action):
     node.cgroup.freeze(False)           # a group outlives the node: what is in it next must run
 
 
+def node_pause(scene, action):
+    node = scene.node(action)
+    life = inject(scene, "pause", node)
+    during(node, life, action.hold)
+    clear(scene, "pause", node)
+
+
 def cold_start(scene, action):
     """All nodes die at once. With unsynced data lost, the old primary is one of the first two to return, for the reason above."""
     primary = scene.roles["primary"]
@@ -484,6 +491,10 @@ def daemon_kill(scene, action):
         await_power(scene, node, 1.0)
 
 
+def daemon_freeze(scene, action):
+    lasting(scene, action, "freeze-daemon", action.extra["daemon"])
+
+
 def pacemaker_stop(scene, action):
     """In order, as for an update; Corosync and what else runs on the node stay. Started again where nobody has booted the node meanwhile."""
     node = scene.node(action)
@@ -563,6 +574,7 @@ KINDS = {kind.name: kind for kind in (
     Kind("node-blink", 4, node_blink, "a node dies and is back soon, perhaps unnoticed", hold=(0.1, 3)),
     Kind("node-fence", 4, node_fence, "stonith_admin --reboot"),
     Kind("node-freeze", 4, node_freeze, "every process of a node stands still", hold=(0.3, 6)),
+    Kind("node-pause", 10, node_pause, "the same for longer, and its network is silent", hold=(2, 15)),
     Kind("power-cut", 8, power_cut, "a node dies, and what it had not synced is lost"),
     Kind("cold-start", 2, cold_start, "all nodes die at once and return one by one", bound=120, draw=draw_return),
     Kind("cold-cut", 3, cold_start, "the same, and what they had not synced is lost", bound=120, draw=draw_return),
@@ -587,6 +599,8 @@ KINDS = {kind.name: kind for kind in (
          draw=lambda dice: {"what": dice.choice(list(UPKEEP)), "on": dice.choice(("one", "both"))}),
     Kind("mistake", 14, mistake, "RESET MASTER, a changed password, purged logs, all sessions killed, a write on a replica", bound=150,
          draw=lambda dice: {"what": dice.choice(("reset", "password", "purge", "kill-all", "errant"))}),
+    Kind("daemon-freeze", 12, daemon_freeze, "Corosync, Pacemaker or its controller stands still", hold=(2, 30), bound=120,
+         draw=lambda dice: {"daemon": dice.choice(("corosync", "corosync", "pacemaker", "pacemaker-controld"))}),
     Kind("daemon-kill", 6, daemon_kill, "kill -9 of Corosync or a daemon of Pacemaker",
          draw=lambda dice: {"daemon": dice.choice(DAEMONS)}),
 )}

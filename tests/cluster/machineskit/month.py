@@ -49,9 +49,17 @@ def rebooted(whom):
 
 
 def primary_loses_power(lab):
-    """Its board switches it on again when it is fenced."""
-    with watched(lab, expect_move=True) as trial:
+    """Its board switches it on again when it is fenced; without fencing somebody does."""
+    forecast = float(re.search(r"pause for ([\d.]+) s", lab.node(1).run("systole check").stdout)[1])
+    with watched(lab, expect_move=True, longest=1.2 * forecast) as trial:
         lab.node(trial.before).power_off()
+    return f"{trial.note}; the forecast was {forecast} s"
+
+
+def corosync_crashes(lab):
+    """systemd starts Pacemaker again, and Corosync for it."""
+    with watched(lab, expect_move=True) as trial:
+        typed(lab.node(trial.before), "systemctl kill --signal KILL corosync")
     return trial.note
 
 
@@ -209,6 +217,7 @@ def removed(lab):
 
 
 REBOOT = ("the primary's machine is rebooted", rebooted(lambda lab, primary: [primary]))
+POWER = ("the primary loses its power", primary_loses_power)
 UPGRADE = ("Systole's package is upgraded", agent_upgraded)
 TESTS = [("the server has a scope of its own, and what the distribution's unit gives", own_scope),
          ("a replica's machine is rebooted", rebooted(lambda lab, primary: others(lab, primary)[:1])),
@@ -217,7 +226,8 @@ TESTS = [("the server has a scope of its own, and what the distribution's unit g
          ("the server's package is upgraded", server_upgraded),
          UPGRADE,
          ("all machines are rebooted at once", rebooted(lambda lab, primary: lab.nodes)),
-         ("the primary loses its power", primary_loses_power),
+         POWER,
+         ("the primary's Corosync crashes", corosync_crashes),
          ("all machines lose their power", all_lose_power),
          ("logs are rotated", logs_rotated),
          ("the health socket answers without privileges, also beside a crowd", health),

@@ -36,14 +36,19 @@ def no_resource(lab):
 def no_keys(lab):
     with nothing_changes(lab, 1, "mv .ssh/known_hosts .", "mv known_hosts .ssh"):
         said = refused(lab.node(1), SETUP, "Host key verification failed", "ssh-copy-id root@node2", answers=answers(lab))
-    check("Fencing agent" not in said and "All nodes get" not in said, f"it went on before it had looked: {said}")
+    check("Fencing:" not in said and "All nodes get" not in said, f"it went on before it had looked: {said}")
 
 
-def refusal(node, mistake, undone, *words, fencing=("", "")):
+def refusal(node, mistake, undone, *words, fencing=None):
     def test(lab):
         with nothing_changes(lab, node, mistake, undone):
-            return refused(lab.node(1), SETUP, *words, answers=answers(lab, lab.fencing.replace(*fencing))).rpartition("> ")[2]
+            return refused(lab.node(1), SETUP, *words, answers=answers(lab, lab.fencing.replace(*fencing) if fencing else "none")).rpartition("> ")[2]
     return test
+
+
+def no_watchdog(lab):
+    with nothing_changes(lab, 1, "test ! -e /usr/sbin/sbd", ":"):
+        refused(lab.node(1), SETUP, "sbd is not installed", answers=answers(lab, "watchdog"))
 
 
 REFUSALS = [
@@ -52,21 +57,24 @@ REFUSALS = [
     ("a name that leads to 127.0.1.1 is refused", refusal(2, "sed -i '1a 127.0.1.1 node2' /etc/hosts", "sed -i 2d /etc/hosts", "127.0.1.1 node2", "/etc/hosts")),
     ("a machine's own cluster with a resource is not destroyed",
      refusal(3, "pcs resource create web ocf:heartbeat:Dummy", "cibadmin --delete --xml-text '<primitive id=\"web\"/>'", "node3", "resources", "web")),
-    ("one board for three machines is refused", refusal(1, ":", ":", "would switch off", fencing=("{101..103}", "101"))),
-    ("a fencing agent that lacks ipmitool on one node is named", refusal(3, "mv /usr/bin/ipmitool .", "mv ipmitool /usr/bin", "node3", "pmitool")),
-    ("a board that refuses the password is named", refusal(1, ":", ":", "fence-node", "does not work", fencing=("secret", "wrong"))),
+    ("a watchdog that is not there is named", no_watchdog),
     ("a node with other passwords is named", refusal(3, f"sed -i 's/^password=$/&other/' {CREDENTIALS}", f"sed -i 's/=other$/=/' {CREDENTIALS}", "node3", "other passwords")),
     ("a server with data is not stopped without a question",
      refusal(2, "mariadb -e 'CREATE DATABASE shop'", "mariadb -e 'DROP DATABASE shop'", "node2", "shop", "--yes")),
+]
+OF_DEVICES = [
+    ("one board for three machines is refused", refusal(1, ":", ":", "would switch off", fencing=("{101..103}", "101"))),
+    ("a fencing agent that lacks ipmitool on one node is named", refusal(3, "mv /usr/bin/ipmitool .", "mv ipmitool /usr/bin", "node3", "pmitool", fencing=("", ""))),
+    ("a board that refuses the password is named", refusal(1, ":", ":", "fence-node", "does not work", fencing=("secret", "wrong"))),
 ]
 
 
 def by_readme(lab):
     everywhere(lab, "systemctl enable mariadb.socket")          # as the first boot of an image leaves it, by systemd's presets
-    said = typed(lab.node(1), SETUP, answers(lab))
+    lab.write_facts(fenced=False)
+    said = typed(lab.node(1), SETUP, answers(lab, "none"))
     shown = typed(lab.node(1), "systole")
     check("is the primary" in plain(shown), f"it was done without a primary: {shown}")
-    check("@hidden" not in said and "password=secret" not in said.rpartition("> ")[2], f"of passwords it shows: {said}")
     check(said.index("resource create db") < said.find("systemctl mask"), f"the servers were not stopped last: {said}")
     note = first_writes(lab)
     everywhere(lab, "systole check")
@@ -82,7 +90,8 @@ def by_hand(lab):
         typed(first, copy)
     refused(first, setup, "pcs host auth", answers=answers(lab))
     typed(first, "pcs host auth node1 node2 node3 -u hacluster", "the-same-everywhere\n")
-    typed(first, setup, answers(lab))
+    said = typed(first, setup, answers(lab))
+    check("@hidden" not in said and "password=secret" not in said.rpartition("> ")[2], f"of passwords it shows: {said}")
     note = first_writes(lab)
     everywhere(lab, "systole check")
     return note

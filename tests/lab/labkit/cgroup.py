@@ -39,6 +39,14 @@ class Cgroup:
             except OSError:
                 return
 
+    def adopt(self, pid):
+        """One that was started from outside."""
+        for path in self.directories():
+            try:
+                write(path + "/cgroup.procs", str(pid))
+            except ProcessLookupError:
+                return
+
     def freeze(self, frozen):
         directory = self.directory("freezer")
         if not directory:

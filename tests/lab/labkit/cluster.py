@@ -15,17 +15,7 @@ COROSYNC = """totem {{
     crypto_cipher: none
     crypto_hash: none
     seqno_unchanged_const: 3
-    token: {token}
-    token_retransmits_before_loss_const: 5
-    token_coefficient: 0
-    join: 50
-    interface {{
-        linknumber: 0
-        knet_ping_interval: 100
-        knet_ping_timeout: 400
-        knet_pong_count: 1
-    }}
-}}
+{totem}}}
 nodelist {{
 {nodes}}}
 quorum {{
@@ -60,7 +50,7 @@ SEED = """<cib crm_feature_set="{features}" validate-with="{schema}" epoch="1" n
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
-        <nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="1s"/>
+        <nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="1s"/>{properties}
       </cluster_property_set>
     </crm_config>
     <nodes/>
@@ -72,17 +62,18 @@ SEED = """<cib crm_feature_set="{features}" validate-with="{schema}" epoch="1" n
 """
 
 
-def corosync_conf(cluster, nodes, token, device=None):
+def corosync_conf(cluster, nodes, totem, device=None):
     """corosync.conf for [(number, name, address)]; `device`: the address of a quorum device, whose vote replaces two_node."""
     entries = "".join(f"    node {{\n        nodeid: {number}\n        name: {name}\n        ring0_addr: {address}\n    }}\n"
                       for number, name, address in nodes)
     votes = DEVICE.format(host=device) if device else "    two_node: 1\n" if len(nodes) == 2 else ""
-    return COROSYNC.format(cluster=cluster, token=token, nodes=entries, votes=votes)
+    return COROSYNC.format(cluster=cluster, totem="".join(f"    {name}: {value}\n" for name, value in totem.items()), nodes=entries, votes=votes)
 
 
-def seed_cib(base):
+def seed_cib(base, properties):
     """A first CIB that Pacemaker of the root `base` accepts: with it, the first election takes one second, not twenty."""
-    return SEED.format(features=feature_set(base), schema=newest_schema(base))
+    pairs = "".join(f'<nvpair id="cib-bootstrap-options-{name}" name="{name}" value="{value}"/>' for name, value in properties.items())
+    return SEED.format(properties=pairs, features=feature_set(base), schema=newest_schema(base))
 
 
 def feature_set(base):

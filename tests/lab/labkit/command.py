@@ -12,6 +12,7 @@ from labkit.faults import FAULTS                                        # noqa: 
 from labkit.lab import SETTINGS, all_labs, prepare, require_root        # noqa: E402
 from labkit.install import install                                      # noqa: E402
 from labkit.machines import Machines                                    # noqa: E402
+from labkit.resources import TIMINGS                                    # noqa: E402
 from labkit.shell import say                                            # noqa: E402
 
 
@@ -35,7 +36,7 @@ def do_build(options):
 
 def do_up(options):
     started = time.monotonic()
-    lab = Lab(options.name).up(server=options.server, nodes=options.nodes, token=options.token,
+    lab = Lab(options.name).up(server=options.server, nodes=options.nodes, timing=options.timing, fenced=not options.without_fencing,
                                agent=not options.no_agent, disk_mib=options.disk_size, in_memory=options.in_memory,
                                in_cluster=not options.no_cluster, qdevice=options.qdevice)
     say(f"{len(lab.nodes)} nodes with {options.server} are up after {time.monotonic() - started:.1f} s; "
@@ -146,7 +147,8 @@ def parser():
     server(up)
     up.add_argument("--nodes", type=int, default=3, help="how many nodes, 1 to 9 (3)")
     up.add_argument("--qdevice", action="store_true", help="a quorum device votes too (corosync-qnetd beside the client)")
-    up.add_argument("--token", type=int, default=1000, help="Corosync's token timeout in ms (1000)")
+    up.add_argument("--timing", choices=TIMINGS, default="default", help="as `systole setup` has it")
+    up.add_argument("--without-fencing", action="store_true")
     up.add_argument("--disk-size", type=int, default=2048, metavar="MIB", help="size of a node's data disk in MiB (2048)")
     up.add_argument("--in-memory", action="store_true", help="the data disks are in memory: the nodes do not wait for each other's flushes")
     up.add_argument("--no-agent", action="store_true", help="do not build the project; only other agents are there")

@@ -10,6 +10,7 @@ from . import process
 from .paths import HERE, PYTHON
 from .shell import LabError, read_text, run, write_text
 
+PACEMAKER = ("pacemakerd", *(f"pacemaker-{name}" for name in ("controld", "schedulerd", "attrd", "execd", "fenced", "based")))
 FILLER = ".lab-filler"
 
 
@@ -57,11 +58,25 @@ def powercut(lab, node):
 
 def freeze(lab, node):
     require_on(node)
+    # A test may have started Pacemaker again, and that the others.
+    for pid, _ in node.processes("mysqld", "mariadbd", "systole-guard", *(name[:15] for name in PACEMAKER)):
+        node.cgroup.adopt(pid)
     node.cgroup.freeze(True)
 
 
 def thaw(lab, node):
     node.cgroup.freeze(False)
+
+
+def pause(lab, node):
+    """As a virtual machine: its kernel answers nobody, either."""
+    unplug(lab, node)
+    freeze(lab, node)
+
+
+def resume(lab, node):
+    thaw(lab, node)
+    plug(lab, node)
 
 
 def unplug(lab, node):
@@ -112,13 +127,22 @@ def clear_block_cluster(lab, node):
     clear_filter(node, "lab_cluster")
 
 
-def kill_daemon(lab, node, name):
-    """SIGKILL to a daemon of the cluster: corosync, or one of Pacemaker's, which pacemakerd starts again."""
-    found = node.processes(name[:15])           # what the kernel keeps of a name
+def kill_daemon(lab, node, name, number=signal.SIGKILL):
+    """SIGKILL to a daemon of the cluster: corosync, or one of Pacemaker's, which pacemakerd starts again. "pacemaker": to all of those."""
+    found = node.processes(*(one[:15] for one in (PACEMAKER if name == "pacemaker" else [name])))           # what the kernel keeps of a name
     if not found:
         raise LabError(f"no {name} is running on {node.name}")
     for who in found:
-        process.send(who, signal.SIGKILL)
+        process.send(who, number)
+
+
+def freeze_daemon(lab, node, name):
+    kill_daemon(lab, node, name, signal.SIGSTOP)
+
+
+def thaw_daemons(lab, node):
+    for who in node.processes("corosync", *(one[:15] for one in PACEMAKER)):
+        process.send(who, signal.SIGCONT)
 
 
 def loss(lab, node, percent="20"):
@@ -264,12 +288,14 @@ FAULTS = {
     "kill-node": Fault(kill_node, lambda lab, node: node.power_on(), "", "the node loses its power; fencing finds out"),
     "powercut": Fault(powercut, lambda lab, node: node.power_on(), "", "the same, and unsynced data are lost"),
     "freeze": Fault(freeze, thaw, "", "every process of the node stands still"),
+    "pause": Fault(pause, resume, "", "the same, and its network is silent"),
     "unplug": Fault(unplug, plug, "", "the node's network cable is pulled"),
     "block-peer": Fault(block_peer, clear_block_peer, "PEER [in|out]", "no packets between the node and one other"),
     "block-replication": Fault(block_replication, clear_block_replication, "[PEER...]",
                                "no TCP port 3306 between the node and others"),
     "block-cluster": Fault(block_cluster, clear_block_cluster, "", "no packets of Corosync; all others pass"),
     "kill-daemon": Fault(kill_daemon, None, "NAME", "SIGKILL to corosync, pacemaker-controld, pacemaker-attrd ..."),
+    "freeze-daemon": Fault(freeze_daemon, thaw_daemons, "NAME", "SIGSTOP to corosync, to one of Pacemaker's daemons, or to all: pacemaker"),
     "loss": Fault(loss, clear_loss, "[PERCENT]", "incoming packets are lost (20 %)"),
     "slow-replication": Fault(slow_replication, clear_slow_replication, "[MB/S]", "replication from other nodes is slowed (8 MB per second)"),
     "disk-full": Fault(disk_full, clear_disk_full, "", "the data disk is filled up"),

@@ -70,7 +70,7 @@ class Lab:
 
     @property
     def facts(self):
-        """What `up` wrote down: server, nodes, subnet, token, qdevice, lower, disk_mib, in_memory, agent, owner,
+        """What `up` wrote down: server, nodes, subnet, timing, fenced, qdevice, lower, disk_mib, in_memory, agent, owner,
         complete."""
         if self._facts is None:
             text = read_text(self.directory + "/lab.json")
@@ -86,6 +86,10 @@ class Lab:
     @property
     def flavour(self):
         return FLAVOURS[self.facts["server"]]
+
+    @property
+    def fenced(self):
+        return self.facts.get("fenced", True)
 
     @property
     def lower(self):
@@ -154,8 +158,8 @@ class Lab:
 
     # Up
 
-    def up(self, server="mariadb", nodes=3, token=1000, agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
-           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False):
+    def up(self, server="mariadb", nodes=3, timing="default", agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
+           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=True):
         """Makes the lab and, unless told otherwise, waits until all nodes are online with a DC (and a quorum device votes). Returns the Lab.
 
         in_memory: the data disks are files in memory, for tests that measure: three nodes that flush to one disk wait for each other,
@@ -163,6 +167,7 @@ class Lab:
         agent: False for none, or the commit that it is built from, where it is not this one.
         names: of the nodes, where they are not node1 and so on; ipv6: by which they know each other; outside: so many of them, the last ones, run
         no Corosync; binlog_disk: the binary logs have a disk of their own, which the faults of disks are about then.
+        timing: of resources.TIMINGS, as `systole setup` gives it to a new cluster; fenced: False for its `--fencing none`.
         old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS.
         """
         require_root()
@@ -174,7 +179,7 @@ class Lab:
             raise LabError("a quorum device is for an even number of nodes: its algorithm ffsplit breaks the tie of two halves")
         base, installed = prepare(server, agent)
         with locked(lock_of("boot"), "another lab that boots"):         # nine servers that begin at once are too much for a small machine
-            self.boot(server=server, nodes=nodes, token=token, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
+            self.boot(server=server, nodes=nodes, timing=timing, fenced=fenced, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
                       outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel)
             if wait and in_cluster:
@@ -234,12 +239,13 @@ class Lab:
         write_text(self.network.hosts, hosts)
         base = self.facts["base"]
         device = self.network.client_address if self.facts["qdevice"] else None
+        totem = resources.settings("totem-" + self.facts["timing"])
         accounts = {"administration": ("systole", secrets.token_hex(16)),
                     "replication": ("systole_repl", secrets.token_hex(16)),
                     "site": ("systole_site", secrets.token_hex(16))}
         files = {"/etc/hosts": hosts,
-                 "/etc/corosync/corosync.conf": cluster.corosync_conf(self.name, names[:len(self.members)], self.facts["token"], device),
-                 "/etc/systole-lab/cib.xml": cluster.seed_cib(base),
+                 "/etc/corosync/corosync.conf": cluster.corosync_conf(self.name, names[:len(self.members)], totem, device),
+                 "/etc/systole-lab/cib.xml": cluster.seed_cib(base, resources.settings("timing-property") if totem else {}),
                  "/etc/mysql/lab.cnf": LAB_CNF + (MYSQL_CNF if self.flavour.name == "mysql" else "") +
                  self.flavour.options +
                  (f"log_bin = {BINLOGS}/binlog\n" if self.facts["binlog_disk"] else "")}
@@ -380,7 +386,7 @@ class Lab:
     def configure(self, spec, properties=None, stickiness=resources.STICKINESS):
         """Pushes fencing, the promotable resource of an AgentSpec and the VIP into the CIB, in one step."""
         names = [node.name for node in self.members]
-        xml = resources.configuration(spec, names, self.vip, properties, stickiness, self.address)
+        xml = resources.configuration(spec, names, self.vip, properties, stickiness, self.address, self.fenced)
         self.on_live_node(["cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe"], stdin=xml)
 
     def resource(self, stateful=False, properties=None, stickiness=resources.STICKINESS, **params):
@@ -506,6 +512,13 @@ class Lab:
     def fault(self, name, node, *arguments):
         """Injects a fault (see faults.FAULTS), or ends one: fault('clear-NAME', node)."""
         faults.inject(self, name, self.node(node), *arguments)
+
+    def revive(self):
+        """What somebody does where no fencing boots a node: once the others have missed it, he switches it on."""
+        for node in [] if self.fenced else self.nodes:
+            if not node.alive():
+                self.wait_until(lambda node=node: node.name not in self.state().online, 60, f"{node.name} to be missed")
+                node.power_on()
 
     def client(self, command, timeout=30.0, stdin=None, check=False):
         """Runs a program of this machine in the client's network."""

@@ -84,11 +84,7 @@ class Machines(Lab):
 
     def deliver(self, debian, cached, server="mariadb"):
         """Boots three machines. They reach no mirror: `cached` are the packages that apt can install there."""
-        require_root()
-        install.install([*OUTSIDE, "systemd-container", "openipmi"])
-        cgroups = run(["findmnt", "--first-only", "--noheadings", "--types", "cgroup2", "--output", "TARGET"], check=False).stdout.strip()
-        if not cgroups:
-            raise LabError("machines with systemd need control groups of version 2 mounted, and Linux 5.14")
+        cgroups = prepare_host()
         base = otherroot.ensure(debian, INSTALLED, "systemd-")
         self.boot(agent=None, base=f"{apt_cache(debian, base, cached)}:{base}", server=server, nodes=3, in_memory=True, cgroups=cgroups)
         for node in self.nodes:
@@ -133,6 +129,16 @@ class Machines(Lab):
         for node in self.live_nodes():
             write_text(f"{directory}/{node.name}/journal", node.run("journalctl --merge --no-pager").stdout)
         return super().collect_logs(directory)
+
+
+def prepare_host():
+    """Returns where its control groups are."""
+    require_root()
+    install.install([*OUTSIDE, "systemd-container", "openipmi"])
+    cgroups = run(["findmnt", "--first-only", "--noheadings", "--types", "cgroup2", "--output", "TARGET"], check=False).stdout.strip()
+    if not cgroups:
+        raise LabError("machines with systemd need control groups of version 2 mounted, and Linux 5.14")
+    return cgroups
 
 
 def apt_cache(debian, base, packages):

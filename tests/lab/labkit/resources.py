@@ -46,6 +46,7 @@ def recommended_operations(kind):
 # Two for each role: Pacemaker 2.1.5 and 3.0.3 lose a monitor that they have cancelled for a switchover which is then called off, when its
 # last result that was no success is still in the CIB.
 MONITORS = tuple(operation for operation in recommended_operations("operation") if operation[0] == "monitor")
+TIMINGS = ("default", "fast", "patient", "as-installed")        # of `systole setup`; the last: Corosync's and Pacemaker's own
 STICKINESS = settings("default")["resource-stickiness"]
 
 STATEFUL = AgentSpec("ocf", "pacemaker", "Stateful", meta={"notify": "true", "interleave": "true"}, ops=MONITORS)
@@ -60,18 +61,18 @@ def systole(flavour, **params):
         meta=settings("meta"), properties=settings("property"), ops=recommended_operations("operation"))
 
 
-def configuration(spec, node_names, vip, properties=None, stickiness=STICKINESS, address="heartbeat"):
+def configuration(spec, node_names, vip, properties=None, stickiness=STICKINESS, address="heartbeat", fenced=True):
     """The <configuration> to merge into the CIB. `spec` None: fencing only. `address`: whose agent of ADDRESSES the virtual IP has."""
     top = ElementTree.Element("configuration")
     config = ElementTree.SubElement(top, "crm_config")
     options = ElementTree.SubElement(config, "cluster_property_set", id="cib-bootstrap-options")
-    for name, value in {"stonith-enabled": "true", **(spec.properties if spec else {}), **(properties or {})}.items():
+    for name, value in {"stonith-enabled": str(fenced).lower(), **(spec.properties if spec else {}), **(properties or {})}.items():
         ElementTree.SubElement(options, "nvpair", id=f"cib-bootstrap-options-{name}", name=name, value=value)
     resources = ElementTree.SubElement(top, "resources")
-    resources.append(fencing(node_names))
+    resources.extend([fencing(node_names)] if fenced else [])
     if spec:
-        resources.append(clone(spec))
-        resources.append(virtual_ip(vip, provider=address))
+        resources.append(clone(spec, fenced))
+        resources.append(virtual_ip(vip, provider=address, fenced=fenced))
         top.append(constraints(spec))
     defaults = ElementTree.SubElement(top, "rsc_defaults")
     nvpairs(defaults, "meta_attributes", "rsc_defaults-options", {"resource-stickiness": stickiness})
@@ -86,19 +87,21 @@ def fencing(node_names):
     return element
 
 
-def clone(spec):
+def clone(spec, fenced=True):
     element = ElementTree.Element("clone", id=spec.id + "-clone")
     nvpairs(element, "meta_attributes", spec.id + "-clone-meta", {"promotable": "true", **spec.meta})
     agent = agent_attributes(spec.id, spec.standard, spec.provider, spec.type)
     primitive = ElementTree.SubElement(element, "primitive", agent)
     nvpairs(primitive, "instance_attributes", spec.id + "-params", spec.params)
     operations(primitive, spec.id, spec.ops)
+    for stop in [] if fenced else primitive.findall("operations/op[@name='stop']"):
+        stop.attrib.update(settings("unfenced-stop"))
     return element
 
 
-def virtual_ip(address, name="vip", provider="heartbeat"):
+def virtual_ip(address, name="vip", provider="heartbeat", fenced=True):
     element = ElementTree.Element("primitive", agent_attributes(name, "ocf", provider, ADDRESSES[provider]))
-    nvpairs(element, "instance_attributes", name + "-params", {"ip": address, "cidr_netmask": "24"})
+    nvpairs(element, "instance_attributes", name + "-params", {"ip": address, "cidr_netmask": "24", **({} if fenced else settings("unfenced-address"))})
     operations(element, name, (("start", "0s", "20s"), ("stop", "0s", "20s"), *recommended_operations("address-operation")))
     return element
 

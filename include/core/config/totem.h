@@ -1,0 +1,22 @@
+/* totem.h - how long Corosync takes to give a node up. Pure. */
+#ifndef SYSTOLE_CORE_CONFIG_TOTEM_H
+#define SYSTOLE_CORE_CONFIG_TOTEM_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct totem {
+	uint64_t token_ms;     /* of silence, after which it takes a node for lost */
+	uint64_t consensus_ms; /* that it then waits for that node to take part in a new membership */
+};
+
+/* The value in corosync.conf of the last line with this key; for a section "{"; NULL: there is none. The caller frees. */
+char *corosync_value(const char *text, const char *key);
+size_t corosync_nodes(const char *text);
+/* What a Corosync would have that is started with this file. */
+struct totem totem_of_file(const char *text);
+/* Of what `corosync-cmapctl runtime.config.totem` prints. False: it does not say. */
+bool totem_of_cmap(const char *text, struct totem *ret);
+
+#endif

@@ -1,0 +1,29 @@
+/* timing.h - how soon a silent node is given up: the values of `systole setup --timing`. Pure. */
+#ifndef SYSTOLE_CORE_SETUP_TIMING_H
+#define SYSTOLE_CORE_SETUP_TIMING_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct timing {
+	const char *name;
+	uint64_t token_ms;
+};
+enum {
+	TIMING_DEFAULT,
+	TIMING_FAST,
+	TIMING_PATIENT,
+	TIMINGS
+};
+extern const struct timing timings[TIMINGS];
+
+/* Without it Pacemaker's controller finds its own writes to the CIB unconfirmed when a node has left, and sleeps for a second, or two. */
+#define TRANSITION_DELAY "100ms"
+
+/* The options of Corosync's section totem. The caller frees, here and below. */
+char *timing_totem(const struct timing *timing);
+/* What gives them to a cluster that runs. */
+char *timing_totem_command(const struct timing *timing, bool pcs);
+#define TIMING_DELAY_COMMAND "crm_attribute --name transition-delay --update " TRANSITION_DELAY
+
+#endif

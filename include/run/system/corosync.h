@@ -1,0 +1,16 @@
+/* corosync.h - what this node's Corosync runs with. */
+#ifndef SYSTOLE_RUN_SYSTEM_COROSYNC_H
+#define SYSTOLE_RUN_SYSTEM_COROSYNC_H
+
+#include <stdint.h>
+
+#include "core/config/totem.h"
+
+#define COROSYNC_CONF "/etc/corosync/corosync.conf"
+
+/* As it says; where it does not answer, by its file. */
+struct totem corosync_totem(void);
+/* Seconds since 1970, when a node last came or went; 0: not known. */
+int64_t corosync_changed_at(void);
+
+#endif

@@ -1,0 +1,87 @@
+#include "cli/query/probe.h"
+
+#include <stdlib.h>
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "io/clock.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+
+enum {
+	CONNECT_MS = 300, /* a node that is off does not refuse */
+	COMMIT_MS = 1000,
+	VERIFY_MS = 10000,
+};
+
+static bool probe_connect(struct probe *probe)
+{
+	const struct database *database = probe->database;
+	struct peer_facts to = probe->address
+				   ? (struct peer_facts){.address = probe->address, .port = database_primary(database)->said.port}
+				   : database->nodes[probe->tries++ % database->count].said;
+	struct sql_rows rows = {0};
+	if (!to.address || context_connect_peer(probe->ctx, &to, clock_now_ms() + CONNECT_MS, &probe->sql, &probe->err) != SQL_OK ||
+	    context_query(probe->ctx, probe->sql, STATEMENT_DATA_EPOCH, &rows, &probe->err, NULL) != SQL_OK)
+		return false;
+	probe->epoch = number_or(sql_value(&rows, 0, "epoch"), 0);
+	sql_rows_clear(&rows);
+	return true;
+}
+
+static bool row_send(struct probe *probe)
+{
+	_cleanup_free_ char *number = str_printf("%zu", probe->sent);
+	bool done = context_run(probe->ctx, probe->sql, STATEMENT_DRILL_PROBE, &probe->err, "drill", probe->drill, "number", number,
+				NULL) == SQL_OK;
+	probe->acknowledged = mem_grow(probe->acknowledged, probe->sent + 1, sizeof(*probe->acknowledged));
+	probe->acknowledged[probe->sent++] = done;
+	return done;
+}
+
+bool probe_write(struct probe *probe)
+{
+	probe->ctx->answer_ms = COMMIT_MS;
+	probe->ctx->deadline_ms = clock_now_ms() + VERIFY_MS;
+	if ((!probe->sql && !probe_connect(probe)) || !row_send(probe)) {
+		sql_close(probe->sql);
+		probe->sql = NULL;
+		return false;
+	}
+	uint64_t now_ms = clock_now_ms();
+	if (probe->count++ && now_ms - probe->last_ms > probe->pause_ms)
+		probe->pause_ms = now_ms - probe->last_ms;
+	probe->last_ms = now_ms;
+	return true;
+}
+
+int probe_verify(struct probe *probe, size_t *ret_lost, struct error *err)
+{
+	struct sql_rows rows = {0};
+	probe->ctx->answer_ms = VERIFY_MS;
+	probe->ctx->deadline_ms = clock_now_ms() + VERIFY_MS;
+	if (context_query(probe->ctx, probe->sql, STATEMENT_DRILL_PROBES, &rows, err, "drill", probe->drill, NULL) != SQL_OK)
+		return -1;
+	*ret_lost = probe->count;
+	for (size_t i = 0; i < rows.rows; i++) {
+		uint64_t number = number_or(sql_value(&rows, i, "number"), UINT64_MAX);
+		*ret_lost -= number < probe->sent && probe->acknowledged[number];
+	}
+	sql_rows_clear(&rows);
+	if (!*ret_lost)
+		(void)context_run(probe->ctx, probe->sql, STATEMENT_DRILL_FORGET, &probe->err, NULL);
+	return 0;
+}
+
+void probe_clear(struct probe *probe)
+{
+	sql_close(probe->sql);
+	free(probe->acknowledged);
+	free(probe->address);
+	free(probe->drill);
+}

@@ -1,0 +1,99 @@
+#include "cli/setup/forecast.h"
+
+#include <libxml/parser.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/view/rules.h"
+#include "cli/view/xpath.h"
+#include "core/config/totem.h"
+#include "core/report/history.h"
+#include "core/setup/timing.h"
+
+/* tests/bench/failover holds these against what it measures. */
+enum {
+	SLEEPS_MS = 1500, /* see TRANSITION_DELAY */
+	PROMOTION_MS = 700,
+	DEVICE_MS = 5000,    /* a guess */
+	WATCHDOG_MS = 10000, /* where Pacemaker is to take twice that of sbd */
+	ARBITER_MS = 6000,
+};
+
+#define PROPERTY(condition) "string(/cib/configuration/crm_config//nvpair[" condition "]/@value)"
+
+static struct forecast_part scheduler_part(xmlXPathContext *xpath, xmlNode *root)
+{
+	_cleanup_free_ char *delay = xpath_text(xpath, root, PROPERTY("@name='transition-delay'"));
+	uint64_t ms = 0;
+	if (!delay || !parse_duration_ms(delay, &ms) || !ms)
+		return (struct forecast_part){SLEEPS_MS, "Pacemaker sleeps, without a transition-delay", str_dup(TIMING_DELAY_COMMAND)};
+	return (struct forecast_part){ms, "Pacemaker's transition-delay", ms >= 1000 ? str_dup(TIMING_DELAY_COMMAND) : NULL};
+}
+
+static struct forecast_part fencing_part(xmlXPathContext *xpath, xmlNode *root, uint64_t fenced_ms)
+{
+	_cleanup_free_ char *enabled = xpath_text(xpath, root, PROPERTY("@name='stonith-enabled' or @name='fencing-enabled'")),
+			    *watchdog =
+				xpath_text(xpath, root, PROPERTY("@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout'"));
+	bool on,
+	    device = xpath_is(xpath, root, "boolean(/cib/configuration/resources//primitive[@class='stonith'][@type!='fence_watchdog'])");
+	uint64_t ms;
+	if (enabled && parse_bool(enabled, &on) && !on)
+		return (struct forecast_part){.what = "no fencing"};
+	if (!device && watchdog && !str_in_list("0 0s", watchdog))
+		return (struct forecast_part){.ms = parse_duration_ms(watchdog, &ms) ? ms : WATCHDOG_MS,
+					      .what = "Pacemaker waits for the watchdog"};
+	if (fenced_ms == PHASE_UNKNOWN)
+		return (struct forecast_part){.ms = DEVICE_MS, .what = "fencing: a guess, until `systole drill --node` has measured it"};
+	return (struct forecast_part){.ms = fenced_ms, .what = "fencing, as long as it took last time; see \"Fencing\" in the guide"};
+}
+
+struct forecast forecast_make(const struct rules_texts *texts, struct totem totem, uint64_t fenced_ms)
+{
+	const struct timing *usual = &timings[TIMING_DEFAULT];
+	_cleanup_free_ char *arbiter = corosync_value(texts->corosync, "device");
+	xmlDoc *document =
+	    xmlReadMemory(texts->cib, (int)strlen(texts->cib), NULL, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+	xmlXPathContext *xpath = xmlXPathNewContext(document);
+	xmlNode *root = xmlDocGetRootElement(document);
+	bool slow = totem.token_ms + totem.consensus_ms > usual->token_ms * 11 / 5;
+	struct forecast forecast = {
+	    .parts = {
+		[FORECAST_TOKEN] = {totem.token_ms, "Corosync misses the node (token)",
+				    slow ? timing_totem_command(usual, texts->pcs) : NULL},
+		[FORECAST_CONSENSUS] = {totem.consensus_ms + (arbiter ? ARBITER_MS : 0),
+					arbiter ? "the others agree on that (consensus), and the quorum device votes"
+						: "the others agree on that (consensus)",
+					NULL},
+		[FORECAST_SCHEDULER] = scheduler_part(xpath, root),
+		[FORECAST_FENCING] = fencing_part(xpath, root, fenced_ms),
+		[FORECAST_PROMOTION] = {PROMOTION_MS, "election, promotion and virtual IP", NULL},
+	    }};
+	for (size_t i = 0; i < FORECAST_PARTS; i++)
+		forecast.ms += forecast.parts[i].ms;
+	xmlXPathFreeContext(xpath);
+	xmlFreeDoc(document);
+	return forecast;
+}
+
+char *forecast_text(const struct forecast *forecast)
+{
+	struct strbuf out = {0};
+	const char *heading = "To shorten it:\n";
+	strbuf_addf(&out, "If the primary's node dies, expect writes to pause for %.1f s:\n", (double)forecast->ms / 1000);
+	for (size_t i = 0; i < FORECAST_PARTS; i++)
+		strbuf_addf(&out, "%6.1f s  %s\n", (double)forecast->parts[i].ms / 1000, forecast->parts[i].what);
+	for (size_t i = 0; i < FORECAST_PARTS; i++)
+		if (forecast->parts[i].shorter) {
+			strbuf_addf(&out, "%s    %s\n", heading, forecast->parts[i].shorter);
+			heading = "";
+		}
+	return strbuf_take(&out);
+}
+
+void forecast_clear(struct forecast *forecast)
+{
+	for (size_t i = 0; i < FORECAST_PARTS; i++)
+		str_set(&forecast->parts[i].shorter, NULL);
+}

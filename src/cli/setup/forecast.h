@@ -1,0 +1,34 @@
+/* forecast.h - how long writes will pause when the primary's node dies, by the settings in force. Pure. */
+#ifndef SYSTOLE_CLI_SETUP_FORECAST_H
+#define SYSTOLE_CLI_SETUP_FORECAST_H
+
+#include <stdint.h>
+
+#include "cli/view/rules.h"
+#include "core/config/totem.h"
+
+enum forecast_kind {
+	FORECAST_TOKEN,
+	FORECAST_CONSENSUS,
+	FORECAST_SCHEDULER,
+	FORECAST_FENCING,
+	FORECAST_PROMOTION,
+	FORECAST_PARTS
+};
+
+struct forecast {
+	struct forecast_part {
+		uint64_t ms;
+		const char *what;
+		char *shorter; /* a command; NULL: there is none */
+	} parts[FORECAST_PARTS];
+	uint64_t ms;
+};
+
+/* fenced_ms: what the last fencing of a primary took; PHASE_UNKNOWN: there was none. */
+struct forecast forecast_make(const struct rules_texts *texts, struct totem totem, uint64_t fenced_ms);
+/* Lines for a screen. The caller frees. */
+char *forecast_text(const struct forecast *forecast);
+void forecast_clear(struct forecast *forecast);
+
+#endif

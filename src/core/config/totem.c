@@ -1,0 +1,59 @@
+#include "core/config/totem.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+
+/* corosync.conf(5), from 3.1 on. */
+enum {
+	TOKEN_MS = 3000,
+	COEFFICIENT_MS = 650,
+	LONGEST_MS = 3600000,
+};
+
+char *corosync_value(const char *text, const char *key)
+{
+	char *value = NULL;
+	for (const char *line = text ? text : ""; *line; line += strcspn(line, "\n"), line += *line == '\n') {
+		const char *at = line + strspn(line, " \t");
+		if (!str_starts(at, key) || !strchr(" \t:{", at[strlen(key)]))
+			continue;
+		at += strlen(key);
+		at += strspn(at, " \t:");
+		free(value);
+		value = str_ndup(at, strcspn(at, " \t\r\n"));
+	}
+	return value;
+}
+
+size_t corosync_nodes(const char *text)
+{
+	size_t count = 0;
+	for (const char *at = text ? text : ""; (at = strstr(at, "ring0_addr")); at++)
+		count++;
+	return count;
+}
+
+static uint64_t time_of(const char *text, const char *key, uint64_t fallback_ms)
+{
+	_cleanup_free_ char *value = corosync_value(text, key);
+	uint64_t ms;
+	return value && parse_u64(value, 0, LONGEST_MS, &ms) ? ms : fallback_ms;
+}
+
+struct totem totem_of_file(const char *text)
+{
+	size_t nodes = corosync_nodes(text);
+	uint64_t token_ms =
+	    time_of(text, "token", TOKEN_MS) + (nodes > 2 ? nodes - 2 : 0) * time_of(text, "token_coefficient", COEFFICIENT_MS);
+	return (struct totem){token_ms, time_of(text, "consensus", token_ms * 6 / 5)};
+}
+
+bool totem_of_cmap(const char *text, struct totem *ret)
+{
+	*ret = (struct totem){time_of(text, "runtime.config.totem.token (u32) =", 0),
+			      time_of(text, "runtime.config.totem.consensus (u32) =", 0)};
+	return ret->token_ms && ret->consensus_ms;
+}

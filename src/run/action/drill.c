@@ -1,0 +1,136 @@
+#include "run/action/drill.h"
+
+#include <signal.h>
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/config/totem.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "core/facts/record.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/log.h"
+#include "io/proc.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/node/local.h"
+#include "run/node/store.h"
+#include "run/server/server.h"
+#include "run/system/corosync.h"
+
+enum {
+	ANSWER_MS = 2000,
+	PROBES_MS = 10000,
+	LOOK_MS = 500,
+	AWAY_MS = 10000, /* after the others have given the node up */
+};
+
+struct drill {
+	struct context *ctx;
+	const char *number;
+	uint64_t epoch;
+	bool node;
+};
+
+static char *request_name(const struct context *ctx)
+{
+	return str_printf("systole-%s:drill", ctx->config.instance.resource);
+}
+
+int drill_ask(const struct context *ctx, const char *drill, uint64_t epoch, bool node, struct error *err)
+{
+	_cleanup_free_ char *name = request_name(ctx), *text = drill ? str_printf("drill=%s epoch=%llu crash=%s", drill,
+										  (unsigned long long)epoch, node ? "node" : "server")
+								     : NULL;
+	return cluster_attr_set(name, text, ATTR_PRIVATE, clock_now_ms() + ANSWER_MS, err);
+}
+
+/* Where root has a password, an administrator grants it. */
+static int probes_allow(struct context *ctx, struct error *err)
+{
+	if (context_connect(ctx, clock_now_ms() + ANSWER_MS, err) != SQL_OK || context_do(ctx, STATEMENT_DRILL_TABLE, err, NULL))
+		return -1;
+	(void)context_as_root(ctx);
+	(void)context_do(ctx, STATEMENT_DRILL_GRANT, err, "user", ctx->credentials.replication.user, NULL);
+	return 0;
+}
+
+static int probes_await(const struct drill *drill, struct error *err)
+{
+	struct context *ctx = drill->ctx;
+	for (size_t before = 0; clock_left_ms(ctx->deadline_ms) > LOOK_MS; clock_pause_ms(LOOK_MS)) {
+		struct sql_rows rows = {0};
+		if (context_query(ctx, ctx->sql, STATEMENT_DRILL_PROBES, &rows, err, "drill", drill->number, NULL) != SQL_OK)
+			return -1;
+		bool arrive = before && rows.rows > before;
+		before = rows.rows;
+		sql_rows_clear(&rows);
+		if (arrive)
+			return 0;
+	}
+	return error_set(err, OCF_ERR_GENERIC, "no probes arrive");
+}
+
+/* Destructive: kills the server. To the others a Corosync that stands still is a machine without power. */
+static int strike(const struct drill *drill, struct error *err)
+{
+	const struct proc corosync = drill->node ? proc_find_daemon("corosync", "root") : (struct proc){0};
+	const struct totem totem = corosync_totem();
+	struct local_state local;
+	if (local_read(drill->ctx, &local, err))
+		return -1;
+	if (local.role != ROLE_PRIMARY || local.primary_epoch != drill->epoch || local.record.mode != RECORD_MAJORITY)
+		return error_set(err, OCF_ERR_GENERIC, "the cluster has changed since it was asked for");
+	if (drill->node && (!corosync.pid || proc_signal(&corosync, SIGSTOP, err)))
+		return error_set(err, OCF_ERR_GENERIC, "Corosync's process is not found");
+	int rc = server_kill(drill->ctx, "systole drill", err);
+	if (!drill->node)
+		return rc;
+	clock_pause_ms(totem.token_ms + totem.consensus_ms + AWAY_MS);
+	return proc_signal(&corosync, SIGCONT, err) ? -1 : rc;
+}
+
+static int drill_main(void *data)
+{
+	const struct drill *drill = data;
+	struct error err = {0};
+	drill->ctx->deadline_ms = clock_now_ms() + PROBES_MS;
+	log_open(drill->ctx->config.instance.resource, "drill", NULL, NULL);
+	if (probes_allow(drill->ctx, &err) || probes_await(drill, &err) || strike(drill, &err))
+		log_warning("the drill is called off: %s", err.sentence);
+	return 0;
+}
+
+static void request_take(struct context *ctx, uint64_t epoch, const struct fields *request)
+{
+	struct drill drill = {ctx, fields_get(request, "drill"), epoch, str_equal(fields_get(request, "crash"), "node")};
+	_cleanup_free_ char *last = store_read(ctx->drilled_file, 32);
+	struct error err;
+	if (number_or(drill.number, 0) <= number_or(last, 0) || number_or(fields_get(request, "epoch"), 0) != epoch)
+		return;
+	context_disconnect(ctx); /* a connection is not shared with a child */
+	cluster_close();
+	if (store_write(ctx, ctx->drilled_file, drill.number, &err) ||
+	    proc_detach(ctx->drill_marker, ctx->worker_log, drill_main, &drill, &err))
+		log_warning("the drill is called off: %s", err.sentence);
+}
+
+void drill_tend(struct context *ctx, const struct facts *facts)
+{
+	if (facts->peers_known != TRI_YES || facts->local_role != ROLE_PRIMARY || !facts->primary_epoch ||
+	    facts->server.writable != TRI_YES)
+		return;
+	_cleanup_free_ char *name = request_name(ctx);
+	struct attr_values requests = {0};
+	struct error ignored;
+	(void)cluster_attr_query(name, &requests, clock_now_ms() + ANSWER_MS, &ignored);
+	for (size_t i = 0; i < requests.count; i++) {
+		struct fields request = {0};
+		if (fields_parse(requests.items[i].value, &request))
+			request_take(ctx, facts->primary_epoch, &request);
+		fields_clear(&request);
+	}
+	attr_values_clear(&requests);
+}

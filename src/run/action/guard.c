@@ -1,0 +1,259 @@
+#include "run/action/guard.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "core/config/credentials.h"
+#include "core/config/instance.h"
+#include "core/config/totem.h"
+#include "core/facts/facts.h"
+#include "core/facts/topology.h"
+#include "core/facts/votes.h"
+#include "core/health/decide_guard.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/proc.h"
+#include "run/cluster/peers.h"
+#include "run/node/context.h"
+#include "run/node/local.h"
+#include "run/node/store.h"
+#include "run/system/corosync.h"
+
+enum {
+	LOOK_MS = 250,
+	ANSWER_MS = 500,
+	PEERS_MS = 1000,
+	CONTROLLER_MS = 5000,
+	TOTEM_MS = 60000,
+	RESETS_MS = 300, /* clients hear of the server's end as long as the address is here */
+};
+
+#define CONTROLLER "pacemaker-controld"
+#define PACEMAKER_USER "hacluster"
+
+struct guard {
+	struct context *ctx;
+	struct guard_facts facts;
+	bool needed;
+	char *addresses, *cib_state, *totem_state;
+	struct totem totem;
+	uint64_t epoch;	    /* of the last promotion that it has seen */
+	struct proc opened; /* by that; a later server may have the role in the local file, and is closed */
+	struct proc controller;
+	uint64_t ticks; /* of that one */
+	uint64_t peers_ms, controller_ms, totem_ms;
+};
+
+static bool is_due(uint64_t *next_ms, uint64_t every_ms)
+{
+	if (clock_now_ms() < *next_ms)
+		return false;
+	*next_ms = clock_now_ms() + every_ms;
+	return true;
+}
+
+static bool is_alive(const struct proc *proc)
+{
+	return proc->pid && proc_state(proc) != PROC_DEAD;
+}
+
+/* What cannot be read stays as it was. */
+static void configuration_look(struct guard *guard)
+{
+	const struct instance *in = &guard->ctx->config.instance;
+	_cleanup_free_ char *state = file_state(CLUSTER_CIB_FILE);
+	uint64_t deadline_ms = clock_now_ms() + ANSWER_MS;
+	struct cluster_clone clone;
+	struct error ignored;
+	bool managed;
+	if (str_equal(state, guard->cib_state) || cluster_managed(in->resource, in->node, &managed, deadline_ms, &ignored))
+		return;
+	guard->facts.managed = tri_of(managed);
+	if (cluster_clone(in->resource, &clone, deadline_ms, &ignored))
+		return;
+	guard->needed = clone.unfenced && clone.instances != 1;
+	str_set(&guard->addresses, clone.led);
+	str_set(&guard->cib_state, state);
+	free(clone.led);
+	free(clone.loose);
+	free(clone.first);
+}
+
+/* A script may have switched it on and stopped Pacemaker, which stores its configuration a moment later. */
+static void maintenance_look(struct guard *guard)
+{
+	clock_pause_ms(LOOK_MS);
+	str_set(&guard->cib_state, NULL);
+	configuration_look(guard);
+}
+
+/* Corosync reads its file when it is told to, which is after it was changed. */
+static void totem_look(struct guard *guard)
+{
+	_cleanup_free_ char *state = file_state(COROSYNC_CONF);
+	if (guard->totem_state && !str_equal(state, guard->totem_state))
+		guard->totem_ms = clock_now_ms() + CONTROLLER_MS;
+	str_set(&guard->totem_state, state);
+	if (is_due(&guard->totem_ms, TOTEM_MS))
+		guard->totem = corosync_totem();
+}
+
+static bool quorum_is_late(uint64_t limit_ms, enum quorum *ret)
+{
+	uint64_t deadline_ms = clock_now_ms() + limit_ms;
+	*ret = cluster_quorum(deadline_ms);
+	return *ret == QUORUM_UNKNOWN && clock_left_ms(deadline_ms) == 0;
+}
+
+/* Twice: it may have been this process that stood still. */
+static void quorum_look(struct guard *guard)
+{
+	enum quorum quorum;
+	guard->facts.corosync_hangs =
+	    quorum_is_late(guard->totem.token_ms + guard->totem.consensus_ms, &quorum) && quorum_is_late(ANSWER_MS, &quorum);
+	guard->facts.quorum = quorum == QUORUM_UNKNOWN ? TRI_UNKNOWN : tri_of(quorum == QUORUM_YES);
+	guard->facts.unsure_ms = quorum == QUORUM_UNKNOWN ? guard->facts.unsure_ms + LOOK_MS : 0;
+}
+
+/* Busy is not dead. */
+static bool controller_works(struct guard *guard)
+{
+	_cleanup_free_ char *name = NULL;
+	struct proc_usage usage;
+	struct error ignored;
+	uint64_t before = guard->ticks, id;
+	if (!guard->controller.pid || proc_usage(&guard->controller, &usage, &ignored))
+		return true;
+	guard->ticks = usage.cpu_ticks;
+	return usage.wants || usage.cpu_ticks != before || cluster_node_local(&name, &id, clock_now_ms() + ANSWER_MS, &ignored) == 0;
+}
+
+static void pacemaker_look(struct guard *guard)
+{
+	guard->facts.pacemaker_gone = guard->controller.pid && !is_alive(&guard->controller);
+	if (!is_alive(&guard->controller)) {
+		struct proc next = proc_find_daemon(CONTROLLER, PACEMAKER_USER);
+		guard->controller = next.pid ? next : guard->controller;
+	}
+	if (guard->facts.quorum != TRI_YES || guard->facts.pacemaker_gone)
+		guard->facts.frozen_ms = 0;
+	else if (is_due(&guard->controller_ms, CONTROLLER_MS))
+		guard->facts.frozen_ms = controller_works(guard) ? 0 : guard->facts.frozen_ms + CONTROLLER_MS;
+}
+
+/* The others first: in a switchover they promise when this node has given up the role. */
+static void role_look(struct guard *guard)
+{
+	struct context *ctx = guard->ctx;
+	struct facts others = {0};
+	struct local_state local;
+	struct error ignored;
+	ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
+	if (guard->opened.pid && guard->facts.quorum == TRI_YES && is_due(&guard->peers_ms, PEERS_MS))
+		peers_glance(ctx, &others);
+	bool known = local_read(ctx, &local, &ignored) == 0;
+	if (known && local.role != ROLE_PRIMARY)
+		guard->opened.pid = 0;
+	else if (known && local.primary_epoch != guard->epoch && proc_marker_read(ctx->server_marker, &guard->opened, &ignored) == 0)
+		guard->epoch = local.primary_epoch;
+	others.primary_epoch = guard->epoch;
+	guard->facts.superseded = guard->epoch && is_alive(&guard->opened) && facts_superseding(&others);
+	facts_clear(&others);
+}
+
+/* Destructive. A kill releases no commit that waits, and is as safe as any crash. The log comes last: its disk may hang. */
+static void step_down(struct guard *guard, const char *why)
+{
+	struct error ignored;
+	bool open = is_alive(&guard->opened) && !proc_is_killed(&guard->opened);
+	if (open) {
+		(void)store_write(guard->ctx, guard->ctx->killed_file, why, &ignored);
+		(void)proc_signal(&guard->opened, SIGKILL, &ignored);
+		(void)proc_wait_dead(&guard->opened, clock_now_ms() + RESETS_MS);
+	}
+	guard->opened.pid = 0;
+	if (proc_drop_addresses(guard->addresses))
+		log_warning("%s, and there is no fencing: removes the virtual IP %s", why, guard->addresses);
+	if (open)
+		log_warning("%s, and there is no fencing: has killed the primary's server", why);
+}
+
+/* Destructive. The others see the node leave, and systemd starts Pacemaker again. */
+static void pacemaker_end(void)
+{
+	static const char *const names[] = {"pacemakerd",      CONTROLLER,	   "pacemaker-schedulerd", "pacemaker-attrd",
+					    "pacemaker-execd", "pacemaker-fenced", "pacemaker-based"};
+	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+		struct proc daemon = proc_find_daemon(names[i], PACEMAKER_USER);
+		struct error ignored;
+		if (daemon.pid)
+			(void)proc_signal(&daemon, SIGKILL, &ignored);
+	}
+	log_warning("Pacemaker is frozen, and there is no fencing: has killed its daemons");
+}
+
+/* It ends when another has taken its place, and after an upgrade: the next monitor starts the new program's. */
+static bool is_in_charge(const struct context *ctx)
+{
+	struct proc named;
+	struct error ignored;
+	return proc_marker_read(ctx->guard_marker, &named, &ignored) == 0 && named.pid == getpid() && !proc_is_replaced(&named);
+}
+
+static int guard_main(void *data)
+{
+	struct guard *guard = data;
+	prctl(PR_SET_NAME, "systole-guard");
+	(void)setpriority(PRIO_PROCESS, 0, PRIO_MIN);
+	credentials_clear(&guard->ctx->credentials);
+	log_open(guard->ctx->config.instance.resource, "guard", NULL, NULL);
+	for (; is_in_charge(guard->ctx); clock_pause_ms(LOOK_MS)) {
+		totem_look(guard);
+		configuration_look(guard);
+		if (!guard->needed)
+			break;
+		quorum_look(guard);
+		pacemaker_look(guard);
+		role_look(guard);
+		if (guard->facts.pacemaker_gone && guard->facts.managed != TRI_NO)
+			maintenance_look(guard);
+		struct guard_verdict verdict = decide_guard(&guard->facts);
+		if (verdict.why)
+			step_down(guard, verdict.why);
+		if (verdict.ends_pacemaker)
+			pacemaker_end();
+	}
+	cluster_close();
+	return 0;
+}
+
+void guard_tend(struct context *ctx, bool open)
+{
+	struct local_state local;
+	struct proc running;
+	struct error err;
+	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts_lone(&ctx->config) ||
+	    path_exists(ctx->unfenced_file) != PRESENCE_YES ||
+	    (proc_marker_read(ctx->guard_marker, &running, &err) == 0 && is_alive(&running)) || local_read(ctx, &local, &err))
+		return;
+	struct guard guard = {.ctx = ctx, .needed = true, .addresses = store_read(ctx->led_file, 4096), .epoch = local.primary_epoch};
+	if (open)
+		guard.opened = ctx->server;
+	context_disconnect(ctx); /* a connection is not shared with a child */
+	cluster_close();
+	if (store_make(ctx, STORE_LASTING, &err) || proc_detach(ctx->guard_marker, ctx->worker_log, guard_main, &guard, &err))
+		log_warning("nothing stands in for fencing here: %s", err.sentence);
+	free(guard.addresses);
+}
+
+void guard_end(struct context *ctx)
+{
+	store_remove(ctx->guard_marker);
+}

@@ -1,0 +1,57 @@
+"""MariaDB's Galera on the nodes of a lab."""
+import time
+
+from labkit import Lab, application, resources
+from labkit.install import install
+from labkit.node import Node
+
+TUNED = ("evs.suspect_timeout=PT1S;evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.2S;evs.inactive_timeout=PT3S;"
+         "evs.install_timeout=PT3S")
+OPTIONS = """user = mysql
+datadir = /var/lib/mysql/data
+socket = {socket}
+log_error = /var/log/mysql/error.log
+binlog_format = ROW
+innodb_autoinc_lock_mode = 2
+wsrep_on = ON
+wsrep_provider = /usr/lib/galera/libgalera_smm.so
+wsrep_provider_options = "gcache.size=16M;{tuning}"
+wsrep_cluster_address = gcomm://{members}
+wsrep_node_address = {node.address}
+"""
+INSTALL = f"""install -d -o mysql /var/lib/mysql/data
+mariadb-install-db --no-defaults --user=mysql --datadir=/var/lib/mysql/data --skip-test-db && cat >> {resources.LAB_CNF}"""
+PATIENCE_S = 120
+
+
+def launch(lab: Lab, node: Node, option: str = "") -> None:
+    lab.wait_until(lambda: node.processes("sleep"), 10, f"{node.name} to have booted")
+    node.run(f"setsid mariadbd --defaults-file={resources.LAB_CNF} {option} > /dev/null 2>&1 < /dev/null &", check=True)
+    lab.wait_until(lambda: "Synced" in lab.sql(node, "SHOW STATUS LIKE 'wsrep_local_state_comment'", check=False).stdout, PATIENCE_S,
+                   f"{node.name} to be in the cluster")
+
+
+def pause(lab: Lab) -> float:
+    """From the death of the node that is written to, to the first write on the next one, which no proxy delays."""
+    first, second, _ = lab.nodes
+    with lab.start_writers(host=first.address) as writers:
+        writers.wait_for_ack()
+        time.sleep(2)
+        at = time.monotonic()
+        lab.fault("kill-node", first)
+    with lab.start_writers(host=second.address, writers=1, period_ms=20) as writers:
+        took = writers.wait_for_ack(after=at, timeout=PATIENCE_S) - at
+    first.power_on()
+    launch(lab, first)
+    return took
+
+
+def pauses(name: str, tuning: str, rounds: int) -> list[float]:
+    install(["galera-4", "rsync", "lsof"])
+    with Lab(name).up(server="mariadb", agent=False, in_cluster=False, in_memory=True) as lab:
+        members = ",".join(node.address for node in lab.nodes)
+        for node in lab.nodes:
+            node.run(INSTALL, stdin=OPTIONS.format(node=node, socket=resources.SOCKET, members=members, tuning=tuning), timeout=PATIENCE_S, check=True)
+            launch(lab, node, "--wsrep-new-cluster" if node.number == 1 else "")
+        lab.sql(1, application.SETUP)
+        return [pause(lab) for _ in range(rounds)]
