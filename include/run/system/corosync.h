@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_RUN_SYSTEM_COROSYNC_H
 #define SYSTOLE_RUN_SYSTEM_COROSYNC_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/config/totem.h"
@@ -12,5 +13,7 @@
 struct totem corosync_totem(void);
 /* Seconds since 1970, when a node last came or went; 0: not known. */
 int64_t corosync_changed_at(void);
+/* Starts it where systemd says that it has failed, and so never one that somebody has stopped. True: it did. */
+bool corosync_revive(void);
 
 #endif

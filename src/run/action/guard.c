@@ -32,6 +32,8 @@ enum {
 	PEERS_MS = 1000,
 	CONTROLLER_MS = 5000,
 	TOTEM_MS = 60000,
+	CRASHED_MS = 3000, /* the others elect first */
+	REVIVE_MS = 30000,
 	RESETS_MS = 300, /* clients hear of the server's end as long as the address is here */
 };
 
@@ -48,7 +50,7 @@ struct guard {
 	struct proc opened; /* by that; a later server may have the role in the local file, and is closed */
 	struct proc controller;
 	uint64_t ticks; /* of that one */
-	uint64_t peers_ms, controller_ms, totem_ms;
+	uint64_t peers_ms, controller_ms, totem_ms, revived_ms;
 };
 
 static bool is_due(uint64_t *next_ms, uint64_t every_ms)
@@ -229,6 +231,9 @@ static int guard_main(void *data)
 			step_down(guard, verdict.why);
 		if (verdict.ends_pacemaker)
 			pacemaker_end();
+		/* Its unit does not restart it, and Pacemaker waits for that. */
+		if (verdict.why && guard->facts.unsure_ms >= CRASHED_MS && is_due(&guard->revived_ms, REVIVE_MS) && corosync_revive())
+			log_warning("Corosync has crashed, and there is no fencing: has started it again");
 	}
 	cluster_close();
 	return 0;

@@ -36,3 +36,17 @@ int64_t corosync_changed_at(void)
 	globfree(&found);
 	return newest_ms / 1000 < clock_wall_s() ? (int64_t)(clock_wall_s() - newest_ms / 1000) : 0;
 }
+
+static bool systemctl(const char *verb)
+{
+	char *const argv[] = {(char *)"/usr/bin/env", (char *)"systemctl", (char *)"--no-block", (char *)verb, (char *)"corosync", NULL};
+	struct error ignored;
+	int status = 0;
+	return proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, &status, NULL, NULL, &ignored) == 0 &&
+	       status == 0;
+}
+
+bool corosync_revive(void)
+{
+	return systemctl("is-failed") && systemctl("start");
+}

@@ -57,7 +57,6 @@ def primary_loses_power(lab):
 
 
 def corosync_crashes(lab):
-    """systemd starts Pacemaker again, and Corosync for it."""
     with watched(lab, expect_move=True) as trial:
         typed(lab.node(trial.before), "systemctl kill --signal KILL corosync")
     return trial.note
