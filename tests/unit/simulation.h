@@ -112,7 +112,7 @@ struct node {
 	int monitor_at, score;
 	char said[256]; /* by its last monitor */
 	/* what `systole` is told */
-	uint64_t counts; /* in this epoch; 0: in none */
+	uint64_t counts; /* see counts_stamp(); 0: it does not */
 	char unfit[256];
 	/* the machine */
 	bool up, isolated, replication_cut;

@@ -361,7 +361,7 @@ static void writes_open(struct node *node, const struct verdict *verdict)
 		node->facts.record = verdict->record;
 	if (node->clone_max == 1)
 		property_set(node);
-	if (chance(40)) {
+	if (chance(40) && !world.trying) {
 		action_kill(node);
 		return;
 	}
@@ -390,7 +390,7 @@ static void mark_end(struct node *node, uint64_t mark)
 static void promise(struct node *node, uint64_t epoch)
 {
 	node->facts.promised = epoch;
-	if (chance(60)) {
+	if (chance(60) && !world.trying) {
 		action_kill(node);
 		return;
 	}
@@ -674,7 +674,9 @@ void action_step(struct node *node, struct action *action)
 	trace_step(node, action->kind, &verdict);
 	/* A connection that is cut has timed out when `systole` is asked. */
 	if (verdict.step == STEP_DONE && (action->kind == MONITOR || action->kind == STOP))
-		node->counts = replica_counts(&config, &facts, &verdict) && server_reached(node, node->source) ? facts.promised : 0;
+		node->counts = replica_counts(&config, &facts, &verdict) && server_reached(node, node->source)
+				   ? counts_stamp(facts.promised, &facts.record)
+				   : 0;
 	if (verdict.step == STEP_DONE || world.now - action->begun >= actions[action->kind].deadline) {
 		action_end(node, action, &config, &facts, verdict.step == STEP_DONE ? verdict.code : OCF_ERR_GENERIC);
 		return;

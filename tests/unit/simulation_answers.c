@@ -4,6 +4,7 @@
 #include "base/str.h"
 #include "cli/view/judge.h"
 #include "cli/view/safety.h"
+#include "core/report/state_word.h"
 #include "simulation.h"
 
 /* An answer is as old as the last monitors: see doc/status.md. */
@@ -34,7 +35,7 @@ static struct node_view view_of(struct node *node)
 				     other->facts.server.replica_on == TRI_YES && server_reached(other, node);
 	view.stopped = node->resource == STOPPED && node->action.kind != START;
 	view.barred = node->absence == BANNED ? "banned" : NULL;
-	view.receives = tri_of(node->counts && node->counts == node->shown.promised);
+	view.receives = tri_of(node->counts && node->counts == counts_stamp(node->shown.promised, &node->shown.record));
 	view.not_to_vote = leaves_of(world.leaves, world.clone_max) >> (node - world.nodes) & 1;
 	view.unfit = node->unfit;
 	return view;

@@ -3,9 +3,11 @@
 #define SYSTOLE_CORE_REPORT_STATE_WORD_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/record.h"
 #include "core/facts/verdict.h"
 
 /* What crm_mon shows of a node, from a recurring monitor's verdict: only what lasts; "": nothing worth a word. */
@@ -14,5 +16,7 @@ const char *state_word(const struct facts *facts, const struct verdict *verdict)
 bool state_is_diverged(const char *word);
 /* Whether a failover may rely on this node: it receives, and could hand over what it has. */
 bool replica_counts(const struct config *config, const struct facts *facts, const struct verdict *verdict);
+/* That holds for one epoch and one number of voters: both as one number. */
+uint64_t counts_stamp(uint64_t promised, const struct record *record);
 
 #endif

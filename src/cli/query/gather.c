@@ -15,6 +15,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/report/peer_text.h"
+#include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/proc.h"
@@ -79,10 +80,11 @@ static void note_take(struct node_view *node, const char *value)
 	str_set(&node->note, value);
 }
 
-/* The epoch in which a monitor saw that. */
+/* When a monitor saw that. */
 static void receives_take(struct node_view *node, const char *value)
 {
-	node->receives = str_empty(value) ? TRI_UNKNOWN : tri_of(number_or(value, UINT64_MAX) == node->said.promised);
+	node->receives =
+	    str_empty(value) ? TRI_UNKNOWN : tri_of(number_or(value, UINT64_MAX) == counts_stamp(node->said.promised, &node->said.record));
 }
 
 /* A monitor has run since: a released agent has started it, or somebody by hand. */

@@ -123,6 +123,15 @@ static struct facts facts_of(const struct database *database, const struct node_
 	return facts;
 }
 
+/* An election without the primary goes by the record that this one has stored. */
+static bool knows_the_voters(const struct database *database, const struct node_view *node)
+{
+	for (size_t i = 0; *node->said.record.named && i < database->count; i++)
+		if (node_receives(database, &database->nodes[i]) && !record_names(&node->said.record, database->nodes[i].name))
+			return false;
+	return true;
+}
+
 bool tally_take(const struct database *database, struct tally *ret)
 {
 	const struct node_view *primary = database_primary(database);
@@ -144,7 +153,8 @@ bool tally_take(const struct database *database, struct tally *ret)
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
 		ret->replicas += node_receives(database, node);
-		ret->changes = ret->changes || (node != primary && vote_changes(node));
+		ret->changes = ret->changes || (node != primary && vote_changes(node)) ||
+			       (node_receives(database, node) && !knows_the_voters(database, node));
 	}
 	if (primary->said.asked == TRI_YES && ret->acknowledgers && primary->said.clients < ret->replicas)
 		ret->gone = ret->replicas - primary->said.clients;

@@ -63,3 +63,8 @@ bool replica_counts(const struct config *config, const struct facts *facts, cons
 	return facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO && server->receiver == THREAD_RUNNING && applies &&
 	       verdict->condition == CONDITION_NONE && !facts_outdated(facts);
 }
+
+uint64_t counts_stamp(uint64_t promised, const struct record *record)
+{
+	return promised * 100 + record->voters;
+}

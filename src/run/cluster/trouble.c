@@ -84,10 +84,11 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	say(ctx, "trouble", ctx->trouble_file, well ? "" : verdict->reason, renew);
 	say(ctx, "unfit", ctx->unfit_file, unfit.text, renew);
 	bool counts = replica_counts(&ctx->config, facts, verdict) && path_exists(ctx->denied_file) == PRESENCE_NO;
-	_cleanup_free_ char *epoch = counts ? str_printf("%llu", (unsigned long long)facts->promised) : str_dup("no"),
+	_cleanup_free_ char *stamp = counts ? str_printf("%llu", (unsigned long long)counts_stamp(facts->promised, &facts->record))
+					    : str_dup("no"),
 			    *before = store_read(ctx->receives_file, 32);
-	if (renew || !str_equal(epoch, before))
-		say(ctx, "receives", ctx->receives_file, epoch, true);
+	if (renew || !str_equal(stamp, before))
+		say(ctx, "receives", ctx->receives_file, stamp, true);
 	say(ctx, "note", ctx->note_file, proc_is_replaced(&ctx->server) ? RESTART_PENDING : "", renew);
 	_cleanup_free_ char *asides = asides_list(ctx);
 	say(ctx, "aside", ctx->asides_file, asides, renew);
