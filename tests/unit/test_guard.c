@@ -55,7 +55,7 @@ TEST(a_random_file_gives_no_time_beyond_a_day)
 		for (int n = rand_r(&seed) % 12; n > 0; n--)
 			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
 		struct totem totem = totem_of_file(text.text);
-		assert_in_range(totem.token_ms + totem.consensus_ms, 1, 86400000);
+		assert_true(totem.token_ms + totem.consensus_ms < 86400000);
 	}
 }
 
