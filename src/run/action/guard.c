@@ -175,6 +175,7 @@ static void step_down(struct guard *guard, const char *why)
 {
 	struct error ignored;
 	bool open = is_alive(&guard->opened) && !proc_is_killed(&guard->opened);
+	(void)store_write(guard->ctx, guard->ctx->outside_file, "", &ignored);
 	if (open) {
 		(void)store_write(guard->ctx, guard->ctx->killed_file, why, &ignored);
 		(void)proc_signal(&guard->opened, SIGKILL, &ignored);

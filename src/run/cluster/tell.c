@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/verdict.h"
@@ -59,6 +60,17 @@ static enum teller teller_now(const struct context *ctx, enum role role)
 	return other ? TELLER_LOST : TELLER_THIS;
 }
 
+/* A monitor that has failed when its node joins has no entry that could be deleted, either (see below), and no node is promoted for half a
+ * minute. So of a primary that the guard has killed, only the missing score tells until the node has joined: Pacemaker demotes it for that. */
+#define JOINS_MS 5000
+
+static bool is_told_later(const struct context *ctx)
+{
+	const char *role = env_get(ctx->env, "OCF_RESKEY_CRM_meta_role");
+	uint64_t age_ms;
+	return role && str_in_list("Promoted Master", role) && file_age_ms(ctx->outside_file, &age_ms) && age_ms < JOINS_MS;
+}
+
 /* Pacemaker takes a recurring monitor's sentence only when its code changes, and crm_mon keeps it until a cleanup. So each thing is told once,
  * and then all is well: of a monitor whose last result was a degraded one it keeps no entry that could be deleted, and when another DC has
  * begun that monitor, a promotion waits half a minute for its end. And a promotion that is called off ends the monitor that was degraded
@@ -77,7 +89,11 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 	bool promoted = verdict.code == OCF_DEGRADED_PROMOTED || verdict.code == OCF_RUNNING_PROMOTED;
 	bool degraded = verdict.code == OCF_DEGRADED_PROMOTED || verdict.code == OCF_DEGRADED;
 	struct verdict well = verdict_done(promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS, "%s", "");
-	if (!ctx->config.instance.interval_ms || ctx->config.instance.by_hand || (!degraded && verdict.code != well.code))
+	if (!ctx->config.instance.interval_ms || ctx->config.instance.by_hand)
+		return verdict;
+	if (verdict.code != well.code && is_told_later(ctx))
+		return verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
+	if (!degraded && verdict.code != well.code)
 		return verdict;
 	enum teller teller = teller_now(ctx, role);
 	if (teller == TELLER_OTHER)

@@ -86,6 +86,24 @@ def cut_off(direction):
     return broken
 
 
+def stalls(lab):
+    return [node.run("grep -c 'did not send cancel result' /var/log/pacemaker/pacemaker.log").stdout for node in lab.nodes]
+
+
+def rejoined(lab):
+    """Its monitors were begun by a DC that is none any more."""
+    dc, before = lab.state().dc, stalls(lab)
+    if wait_whole(lab) != dc:
+        lab.move(dc)
+        lab.wait_until(lambda: lab.primary() == dc, 30, "the DC to be the primary")
+        lab.clear()
+    wait_whole(lab)
+    with Trial(lab, expect_move=True) as trial, contextlib.contextmanager(corosync_frozen)(lab, lab.node(dc)):
+        time.sleep(27)          # a monitor ends by then, without Corosync
+    check(stalls(lab) == before, "Pacemaker has waited for the end of a monitor until its timeout")
+    return trial.note
+
+
 def misled(lab):
     """As a router that has asked while two nodes answered, and keeps the wrong answer for hours."""
     wrong = lab.node(others(lab, wait_whole(lab))[0]).run("ip -brief link show eth0", check=True).stdout.split()[2]
@@ -160,6 +178,7 @@ TESTS = [("no fencing is no problem", no_problem),
          ("it hears no other node", replaced(cut_off("in"))),
          ("no other node hears it", replaced(cut_off("out"))),
          ("the machine is paused for a minute", replaced(paused)),
+         ("an old primary that rejoins does not hold Pacemaker up", rejoined),
          ("a neighbour that has learnt the wrong machine is corrected", misled),
          ("a stop that fails on a hung disk blocks no promotion", hung),
          ("in maintenance the address stays, without Pacemaker and Corosync", maintained),
