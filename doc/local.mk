@@ -13,6 +13,7 @@ EXTRA_DIST += \
 	doc/external-replicas.md \
 	doc/faulty-disks.md \
 	doc/failover-time.md \
+	doc/restarts.md \
 	doc/without-fencing.md \
 	doc/fencing-and-quorum.md \
 	doc/files.md \

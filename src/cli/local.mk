@@ -69,6 +69,12 @@ src_cli_systole_SOURCES = \
 	src/cli/setup/setup_wait.h \
 	src/cli/term/prompt.c \
 	src/cli/term/prompt.h \
+	src/cli/upkeep/job.c \
+	src/cli/upkeep/job.h \
+	src/cli/upkeep/passwords.c \
+	src/cli/upkeep/passwords.h \
+	src/cli/upkeep/restart.c \
+	src/cli/upkeep/restart.h \
 	src/cli/help.c \
 	src/cli/help.h \
 	src/cli/main.c

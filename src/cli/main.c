@@ -23,6 +23,8 @@
 #include "cli/query/gather.h"
 #include "cli/query/offline.h"
 #include "cli/setup/setup.h"
+#include "cli/upkeep/passwords.h"
+#include "cli/upkeep/restart.h"
 #include "cli/view/metrics.h"
 #include "cli/view/overview.h"
 #include "config.h"
@@ -102,6 +104,9 @@ static const struct command commands[] = {
      explain_command},
     {"rebuild", "NODE [--yes]", "has a node that has diverged filled again; what only it has is set aside", fill},
     {"accounts", "[--yes]", "on the primary: gives Systole's accounts their grants, and the passwords of the credentials file", accounts},
+    {"restart", "[--set NAME=VALUE]", "restarts all servers, one at a time; --run COMMAND --ssh: runs that on each node meanwhile",
+     restart_command},
+    {"passwords", "--ssh", "gives Systole's accounts new passwords, on all nodes", passwords},
     {"backup", "FILE [--rate MB]", "a copy of the data, on a replica that is in sync; FILE -: standard output; MB: per second", save},
     {"metrics", "[FILE]", "the states of all nodes, as Prometheus reads them from a text file", measure},
     {"setup", "[--apply [--ssh]]", "asks what it must know, and prints the commands that configure the cluster, or runs them", NULL},
@@ -160,20 +165,41 @@ static int version_print(void)
 	return library ? 0 : 1;
 }
 
+static bool option_take(struct request *request, int letter)
+{
+	const struct {
+		int letter;
+		bool *flag;
+		const char **value;
+	} options[] = {
+	    {'j', &request->json, NULL}, {'y', &request->yes, NULL},	  {'n', &request->whole_node, NULL}, {'D', &request->dry_run, NULL},
+	    {'S', &request->ssh, NULL},	 {'d', NULL, &request->database}, {'t', NULL, &request->to},	     {'r', NULL, &request->rate},
+	    {'R', NULL, &request->run},	 {'s', NULL, &request->set},
+	};
+	if ((letter == 's' && request->set) || (letter == 'R' && request->run)) {
+		fputs("Give --set and --run once each: --set 'a=1 b=2'\n", stderr);
+		return false;
+	}
+	for (size_t i = 0; i < ARRAY_LENGTH(options); i++) {
+		if (options[i].letter != letter)
+			continue;
+		if (options[i].flag)
+			*options[i].flag = true;
+		else
+			*options[i].value = optarg;
+		return true;
+	}
+	return false;
+}
+
 int main(int argc, char **argv)
 {
 	static const struct option known[] = {
-	    {"json", no_argument, NULL, 'j'},
-	    {"database", required_argument, NULL, 'd'},
-	    {"to", required_argument, NULL, 't'},
-	    {"rate", required_argument, NULL, 'r'},
-	    {"help", no_argument, NULL, 'h'},
-	    {"generate", required_argument, NULL, 'g'},
-	    {"yes", no_argument, NULL, 'y'},
-	    {"node", no_argument, NULL, 'n'},
-	    {"watch", no_argument, NULL, 'w'},
-	    {"version", no_argument, NULL, 'v'},
-	    {NULL, 0, NULL, 0},
+	    {"json", no_argument, NULL, 'j'},	    {"database", required_argument, NULL, 'd'}, {"to", required_argument, NULL, 't'},
+	    {"rate", required_argument, NULL, 'r'}, {"help", no_argument, NULL, 'h'},		{"generate", required_argument, NULL, 'g'},
+	    {"yes", no_argument, NULL, 'y'},	    {"node", no_argument, NULL, 'n'},		{"dry-run", no_argument, NULL, 'D'},
+	    {"ssh", no_argument, NULL, 'S'},	    {"run", required_argument, NULL, 'R'},	{"set", required_argument, NULL, 's'},
+	    {"watch", no_argument, NULL, 'w'},	    {"version", no_argument, NULL, 'v'},	{NULL, 0, NULL, 0},
 	};
 	struct request request = {0};
 	bool watched = false;
@@ -186,27 +212,20 @@ int main(int argc, char **argv)
 			exit(help_print(commands, command_count, letter == 'g' ? optarg : "", stdout));
 		if (letter == 'v')
 			exit(version_print());
-		if (letter == 'j')
-			request.json = true;
-		else if (letter == 'w')
+		if (letter == 'w')
 			watched = true;
-		else if (letter == 'y')
-			request.yes = true;
-		else if (letter == 'n')
-			request.whole_node = true;
-		else if (letter == 'd')
-			request.database = optarg;
-		else if (letter == 't')
-			request.to = optarg;
-		else if (letter == 'r')
-			request.rate = optarg;
-		else
+		else if (!option_take(&request, letter))
 			exit(2);
 	}
 	const struct command *command = command_find(optind < argc ? argv[optind] : "status");
 	request.node = optind + 1 < argc ? argv[optind + 1] : NULL;
 	if (!command || !command->run || optind + 2 < argc) {
 		(void)help_print(commands, command_count, "", stderr);
+		exit(2);
+	}
+	/* Another command would do what it was to show. */
+	if (request.dry_run && !str_in_list("restart passwords", command->name)) {
+		fprintf(stderr, "systole %s has no --dry-run\n", command->name);
 		exit(2);
 	}
 	if (geteuid() != 0) {

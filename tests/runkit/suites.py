@@ -142,6 +142,8 @@ SUITES = [
             suite("cluster/fencing", "--server", server), 5, FENCING, rare=server == "mysql") for server in BOTH),
     *(Suite("unfenced-" + server, "random faults without fencing",
             program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
+    *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",
+            suite("cluster/upkeep", "--server", server), 5, ("parameter that needs", "die after"), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
     *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 5,

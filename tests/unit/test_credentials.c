@@ -112,6 +112,19 @@ TEST(sections_are_found_as_editors_and_people_write_them)
 	credentials_clear(&c);
 }
 
+TEST(new_passwords_leave_all_else_as_it_was)
+{
+	_cleanup_free_ char *text = credentials_renewed(
+				"\xef\xbb\xbf# ours\r\n[Replication]\r\n  Password = 'a#b'\r\nuser=r\r\n[site]\nuser=s\npassword=c\n"
+				"[administration]\nuser=a\npassword=d",
+				"one", "two"),
+			    *root = credentials_renewed("[administration]\npassword=d\nuser=root\n", "one", "two");
+	assert_string_equal(
+	    text, "# ours\n[Replication]\npassword=two\nuser=r\n[site]\nuser=s\npassword=c\n[administration]\nuser=a\npassword=one\n");
+	assert_string_equal(root, "[administration]\npassword=d\nuser=root\n");
+	assert_null(credentials_renewed("password=d\n", "one", "two"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -119,6 +132,7 @@ int main(void)
 	    cmocka_unit_test(a_wrong_credentials_file_is_refused_without_showing_what_is_in_it),
 	    cmocka_unit_test(a_value_that_the_servers_programs_read_otherwise_is_read_as_ever_and_in_doubt),
 	    cmocka_unit_test(sections_are_found_as_editors_and_people_write_them),
+	    cmocka_unit_test(new_passwords_leave_all_else_as_it_was),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,6 +8,7 @@
 struct account {
 	char *user;	/* NULL: not configured */
 	char *password; /* "" : unix socket authentication */
+	char *other;	/* while passwords are changed, the one to try when that is refused; else NULL */
 };
 struct credentials {
 	struct account administration;
@@ -18,6 +19,13 @@ struct credentials {
 };
 /* text: an option file with the sections [administration], [replication], [followers] and [site], each with user= and password=. */
 int credentials_parse(const char *path, const char *text, struct credentials *ret, struct error *err);
+/* Beside the credentials file while `systole passwords` is at work: the same with the new passwords. */
+#define CREDENTIALS_NEXT ".next"
+/* Takes those as the other ones. */
+void credentials_expect(struct credentials *credentials, const struct credentials *next);
+/* The text with these passwords for administration, unless that is root, and replication. The caller wipes and frees. */
+char *credentials_renewed(const char *text, const char *administration, const char *replication);
+void account_swap(struct account *account);
 void credentials_clear(struct credentials *credentials);
 /* 0, or -1 with the doubt: accounts that exist go on, and none is created before that is cleared up. */
 int credentials_certain(const struct credentials *credentials, struct error *err);

@@ -21,6 +21,8 @@ int words_split(const char *text, const char *separators, struct words *ret, str
 const char *word_secret(const char *word);
 /* In quotes, where a shell needs them. The caller frees. */
 char *word_quoted(const char *word);
+/* As the value of an attribute. The caller frees. */
+char *word_as_xml(const char *text);
 void words_clear(struct words *words);
 
 /* As a shell reads it, folded. The caller frees. */

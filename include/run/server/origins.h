@@ -7,5 +7,7 @@
 
 /* Notes of each option where it stands. */
 void origins_find(const struct config *config, struct user_options *options);
+/* The lines of all those files that are for the server, without comments. The caller frees. */
+char *origins_lines(const struct config *config);
 
 #endif

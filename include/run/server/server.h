@@ -14,5 +14,7 @@ int server_kill(struct context *ctx, const char *reason, struct error *err); /* 
 
 /* At a launch: how long they are kept by these options, for the monitors to know. */
 void binlogs_note(struct context *ctx, const struct user_options *options);
+/* Whether its option files have changed since it was started, in ctx->edited_file. */
+void server_edits_note(const struct context *ctx);
 
 #endif

@@ -47,6 +47,12 @@ static int repair(struct context *ctx, const struct node_view *primary, struct e
 	server_facts_clear(&server);
 	if (!open)
 		return error_set(err, OCF_ERR_GENERIC, "this node is the primary no more");
+	/* Whichever password has let it in, it sets those of `systole passwords` when that is under way. */
+	credentials_clear(&ctx->credentials);
+	if (context_read_credentials(ctx, err))
+		return -1;
+	account_swap(&ctx->credentials.administration);
+	account_swap(&ctx->credentials.replication);
 	if (accounts_grant(ctx, true, err) ||
 	    (ctx->credentials.replication.user && context_connect_peer(ctx, &primary->said, ctx->deadline_ms, &sql, err) != SQL_OK))
 		return -1;

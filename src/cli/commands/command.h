@@ -9,7 +9,8 @@
 struct request {
 	const char *database; /* NULL: all */
 	const char *node, *to, *rate; /* node: or a file, as the command has it */
-	bool json, yes, whole_node;
+	const char *run, *set;
+	bool json, yes, whole_node, dry_run, ssh;
 };
 
 struct command {

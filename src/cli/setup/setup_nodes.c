@@ -13,6 +13,7 @@
 #include "core/config/config.h"
 #include "core/setup/setup.h"
 #include "core/setup/setup_answers.h"
+#include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
@@ -20,6 +21,7 @@
 
 enum {
 	COMMAND_MS = 300000, /* a cluster is made, and waited for */
+	TYPED_MS = 86400000,
 	KNOWN_MS = 60000,    /* pcsd has just been started */
 	SECRET_BYTES = 16,
 };
@@ -41,7 +43,7 @@ static int input_open(const char *text, struct error *err)
 	return error_set(err, OCF_ERR_GENERIC, "there is no memory for the input of a command");
 }
 
-static int program_ask(char *const *argv, const char *input, bool loud, char **ret_output, struct error *err)
+static int program_ask(char *const *argv, const char *input, bool loud, uint64_t limit_ms, char **ret_output, struct error *err)
 {
 	_cleanup_free_ char *out = NULL, *said = NULL;
 	int status = 0, fd = -1;
@@ -51,7 +53,7 @@ static int program_ask(char *const *argv, const char *input, bool loud, char **r
 			return -1;
 	}
 	const struct proc_helper helper = {.argv = argv, .input = fd};
-	int rc = proc_help(&helper, clock_now_ms() + COMMAND_MS, &status, &out, &said, err);
+	int rc = proc_help(&helper, clock_now_ms() + limit_ms, &status, &out, &said, err);
 	if (fd >= 0)
 		close(fd);
 	if (rc)
@@ -70,7 +72,7 @@ static int program_ask(char *const *argv, const char *input, bool loud, char **r
 
 int program_run(char *const *argv, const char *input, bool loud, struct error *err)
 {
-	return program_ask(argv, input, loud, NULL, err);
+	return program_ask(argv, input, loud, COMMAND_MS, NULL, err);
 }
 
 bool node_is_here(const char *node)
@@ -80,7 +82,7 @@ bool node_is_here(const char *node)
 	return str_equal(node, own);
 }
 
-int node_run(const char *node, const char *script, char **ret_output, struct error *err)
+static int script_run(const char *node, const char *script, bool typed, char **ret_output, struct error *err)
 {
 	const char *agent = getenv("SSH_AUTH_SOCK");
 	bool here = node_is_here(node);
@@ -89,7 +91,19 @@ int node_run(const char *node, const char *script, char **ret_output, struct err
 	    (char *)"/usr/bin/env", (char *)"HOME=/root",	 keys, (char *)"ssh", (char *)"-o", (char *)"BatchMode=yes",
 	    (char *)"-o",	    (char *)"ConnectTimeout=10", to,   (char *)"sh",  NULL};
 	char *const local[] = {(char *)"/usr/bin/env", (char *)"HOME=/root", (char *)"sh", NULL};
-	return program_ask(here ? local : over, script, false, ret_output, err) ? error_wrap(err, "%s%s", here ? "" : "ssh ", node) : 0;
+	return program_ask(here ? local : over, script, typed, typed ? TYPED_MS : COMMAND_MS, ret_output, err)
+		   ? error_wrap(err, "%s%s", here ? "" : "ssh ", node)
+		   : 0;
+}
+
+int node_run(const char *node, const char *script, char **ret_output, struct error *err)
+{
+	return script_run(node, script, false, ret_output, err);
+}
+
+int node_run_long(const char *node, const char *script, struct error *err)
+{
+	return script_run(node, script, true, NULL, err);
 }
 
 static int each_node(const struct setup *setup, const char *script, struct error *err)
@@ -135,6 +149,21 @@ static void wipe(char *text)
 	if (text)
 		explicit_bzero(text, strlen(text));
 	free(text);
+}
+
+int node_put(const char *node, const char *path, const char *text, struct error *err)
+{
+	_cleanup_free_ char *file = word_quoted(path);
+	/* printf is the shell's own: the text is in no command line. */
+	char *quoted = word_quoted(text),
+	     *script =
+		 str_printf("set -e\numask 077\nfile=%s\nmkdir -p \"${file%%/*}\"\nprintf %%s %s > \"$file.new\"\nsync \"$file.new\"\n"
+			    "mv \"$file.new\" \"$file\"\nsync \"${file%%/*}\"\n",
+			    file, quoted);
+	int rc = node_run(node, script, NULL, err);
+	wipe(script);
+	wipe(quoted);
+	return rc;
 }
 
 int nodes_prepare(const struct setup *setup, const char *credentials, bool bare, struct error *err)

@@ -13,6 +13,10 @@ int program_run(char *const *argv, const char *input, bool loud, struct error *e
 bool node_is_here(const char *node);
 /* A script for sh, on this node or over ssh as root. ret_output: may be NULL; the caller frees. */
 int node_run(const char *node, const char *script, char **ret_output, struct error *err);
+/* The same for what people have typed: it may take hours, and what it says is shown. */
+int node_run_long(const char *node, const char *script, struct error *err);
+/* Puts a file for root only in place there, whole or not at all. */
+int node_put(const char *node, const char *path, const char *text, struct error *err);
 
 /* A new password; the caller wipes and frees. */
 char *secret_make(void);

@@ -143,6 +143,12 @@ static void durability_read(struct database *database)
 	config_clear(&config);
 }
 
+static char *restart_of(xmlXPathContext *xpath, xmlNode *from, const char *name)
+{
+	_cleanup_free_ char *path = str_printf("string(/cib/configuration/constraints/rsc_location[@id='" RESTART_ID "%s']//@value)", name);
+	return xpath_text(xpath, from, path);
+}
+
 static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data)
 {
 	struct reading *reading = data;
@@ -166,6 +172,7 @@ static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data
 						   "(@rsc='%s' or @rsc='%s')]/@node)",
 						   database.name, database.clone ? database.clone : "");
 	database.tied_to = xpath_text(xpath, primitive, tie_path);
+	database.restarts = restart_of(xpath, primitive, database.name);
 	database.managed =
 	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
 	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
@@ -245,6 +252,7 @@ void overview_clear(struct overview *overview)
 		free(database->name);
 		free(database->clone);
 		free(database->tied_to);
+		free(database->restarts);
 	}
 	free(overview->databases);
 	free(overview->cib);

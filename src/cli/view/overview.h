@@ -48,6 +48,7 @@ struct node_view {
 struct database {
 	char *name, *clone; /* the resource, and the clone around it */
 	char *tied_to;	    /* a move that was not cleared ties the role to this node; NULL: none */
+	char *restarts;	    /* `systole restart` keeps the server of this node down; NULL: of none */
 	bool managed;
 	bool elects;	    /* the clone has notifications, in which elections run */
 	uint64_t instances; /* that there should be */
@@ -66,6 +67,9 @@ struct overview {
 	struct database *databases;
 	size_t count;
 };
+
+/* With the resource's name behind it: the id of that constraint, and how those of the parameters for single nodes begin. */
+#define RESTART_ID "systole-restart-"
 
 /* cib: what `cibadmin --query` prints. */
 int overview_read(const char *cib, struct overview *ret, struct error *err);

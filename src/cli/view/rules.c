@@ -429,6 +429,15 @@ static char *leaves_too_early(struct view *view)
 		   : order_replaced(view, "string(" ORDER("demote") "/@id)", "one that is mandatory");
 }
 
+static char *restart_is_unfinished(struct view *view)
+{
+	if (view->database->restarts)
+		return str_printf("it keeps the server of %s down", view->database->restarts);
+	return is_there(view, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")
+		   ? str_dup("it has changed parameters on some nodes")
+		   : NULL;
+}
+
 static char *is_tied(struct view *view)
 {
 	view->detail = str_dup(view->database->tied_to);
@@ -537,11 +546,13 @@ static const struct rule rules[] = {
      "for clients see their sessions end, and the address leaves also when the demotion has failed",
      "{detail}pcs constraint order demote {clone} then stop {address} kind=Optional symmetrical=false",
      "{detail}crm configure order {address}-after-demotion Optional: {clone}:demote {address}:stop symmetrical=false"},
+    {"restart", SCOPE_CLONE, restart_is_unfinished, NULL, "finished", "so run it again if it was interrupted",
+     "systole restart     # with the same options", "systole restart     # with the same options"},
     {"role", SCOPE_CLONE, is_tied, NULL, "free to move", "for what a move has left draws it back there",
      "crm_resource --clear --resource {clone} --node {detail}", "crm_resource --clear --resource {clone} --node {detail}"},
 };
 
-#define NOW "maintenance-mode is-managed notify role fencing" /* see struct finding */
+#define NOW "maintenance-mode is-managed notify role fencing restart" /* see struct finding */
 
 static char *as_it_is(void *context, const char *text)
 {

@@ -187,10 +187,57 @@ int credentials_certain(const struct credentials *credentials, struct error *err
 	return credentials->doubt ? error_because(err, REASON_CREDENTIALS_QUOTING, OCF_ERR_ARGS, "%s", credentials->doubt) : 0;
 }
 
+static void account_expect(struct account *account, const struct account *next)
+{
+	if (str_equal(account->user, next->user) && !str_equal(account->password, next->password))
+		str_set(&account->other, next->password);
+}
+
+void credentials_expect(struct credentials *credentials, const struct credentials *next)
+{
+	account_expect(&credentials->administration, &next->administration);
+	account_expect(&credentials->replication, &next->replication);
+}
+
+void account_swap(struct account *account)
+{
+	if (account->other)
+		*account = (struct account){.user = account->user, .password = account->other, .other = account->password};
+}
+
+char *credentials_renewed(const char *text, const char *administration, const char *replication)
+{
+	_cleanup_(credentials_clear) struct credentials c = {0};
+	struct strbuf out = {0};
+	struct error ignored;
+	const char *secret = NULL;
+	if (credentials_parse("", text, &c, &ignored))
+		return NULL;
+	for (const char *at = text + (str_starts(text, "\xef\xbb\xbf") ? 3 : 0); *at;) {
+		size_t n = strcspn(at, "\r\n");
+		_cleanup_free_ char *line = trimmed(at, n, BLANKS);
+		const struct account *section = *line == '[' ? section_find(line, &c) : NULL;
+		if (section)
+			secret = section == &c.replication					     ? replication
+				 : section == &c.administration && !str_equal(section->user, "root") ? administration
+												     : NULL;
+		if (secret && strncasecmp(line, "password", strlen("password")) == 0)
+			strbuf_addf(&out, "password=%s\n", secret);
+		else
+			strbuf_addf(&out, "%.*s\n", (int)n, at);
+		at += n;
+		at += *at == '\r' && at[1] == '\n' ? 2 : *at != '\0';
+	}
+	return strbuf_take(&out);
+}
+
 static void account_clear(struct account *account)
 {
 	if (account->password)
 		explicit_bzero(account->password, strlen(account->password));
+	if (account->other)
+		explicit_bzero(account->other, strlen(account->other));
+	free(account->other);
 	free(account->user);
 	free(account->password);
 	*account = (struct account){0};

@@ -143,14 +143,6 @@ static void device_add(struct words *words, const struct setup *setup, size_t nu
 	}
 }
 
-static char *xml_text(const char *text)
-{
-	struct strbuf out = {0};
-	for (const char *c = text; *c; c++)
-		strbuf_addf(&out, strchr("&<>\"'", *c) ? "&#%d;" : "%c", *c);
-	return strbuf_take(&out);
-}
-
 char *setup_reveal(const struct setup *setup, const char *text, bool xml)
 {
 	char *whole = str_dup(text);
@@ -161,7 +153,7 @@ char *setup_reveal(const struct setup *setup, const char *text, bool xml)
 			const char *at = secret ? strstr(whole, hidden) : NULL;
 			if (!at)
 				continue;
-			_cleanup_free_ char *value = xml ? xml_text(secret) : word_quoted(secret);
+			_cleanup_free_ char *value = xml ? word_as_xml(secret) : word_quoted(secret);
 			char *next = str_printf("%.*s%s%s", (int)(at - whole), whole, value, at + strlen(hidden));
 			explicit_bzero(value, strlen(value));
 			explicit_bzero(whole, strlen(whole));

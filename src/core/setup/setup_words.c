@@ -127,3 +127,11 @@ char *command_text(const struct command_line *line)
 		strbuf_addf(&out, " <<'END'\n%sEND", line->input);
 	return strbuf_take(&out);
 }
+
+char *word_as_xml(const char *text)
+{
+	struct strbuf out = {0};
+	for (const char *c = text; *c; c++)
+		strbuf_addf(&out, strchr("&<>\"'\n", *c) ? "&#%d;" : "%c", *c);
+	return strbuf_take(&out);
+}

@@ -66,7 +66,12 @@ static char *asides_list(const struct context *ctx)
 	return strbuf_take(&out);
 }
 
-#define RESTART_PENDING "restart pending: the server still runs the program that an upgrade has replaced; see \"The server\" in the guide"
+static const char *restart_pending(const struct context *ctx)
+{
+	if (proc_is_replaced(&ctx->server))
+		return "restart pending: the server still runs the program that an upgrade has replaced; run systole restart";
+	return path_exists(ctx->edited_file) == PRESENCE_YES ? "restart pending: its option file has changed; run systole restart" : "";
+}
 
 void explain(struct context *ctx, const struct facts *facts, const struct verdict *verdict)
 {
@@ -89,7 +94,7 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 			    *before = store_read(ctx->receives_file, 32);
 	if (renew || !str_equal(stamp, before))
 		say(ctx, "receives", ctx->receives_file, stamp, true);
-	say(ctx, "note", ctx->note_file, proc_is_replaced(&ctx->server) ? RESTART_PENDING : "", renew);
+	say(ctx, "note", ctx->note_file, restart_pending(ctx), renew);
 	_cleanup_free_ char *asides = asides_list(ctx);
 	say(ctx, "aside", ctx->asides_file, asides, renew);
 }

@@ -39,6 +39,18 @@ static void deadlines_set(struct context *ctx)
 	ctx->answer_ms = timeout / 3 < 5000 ? timeout / 3 : 5000;
 }
 
+static void next_credentials_read(struct context *ctx)
+{
+	_cleanup_free_ char *path = str_printf("%s" CREDENTIALS_NEXT, ctx->config.credentials), *text = NULL;
+	_cleanup_(credentials_clear) struct credentials next = {0};
+	struct error ignored;
+	if (file_read_secret(path, 65536, &text, &ignored) || !text)
+		return;
+	if (credentials_parse(path, text, &next, &ignored) == 0)
+		credentials_expect(&ctx->credentials, &next);
+	explicit_bzero(text, strlen(text));
+}
+
 int context_read_credentials(struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *text = NULL;
@@ -56,6 +68,8 @@ int context_read_credentials(struct context *ctx, struct error *err)
 				     ctx->config.credentials);
 	int rc = credentials_parse(ctx->config.credentials, text, &ctx->credentials, err);
 	explicit_bzero(text, strlen(text));
+	if (rc == 0)
+		next_credentials_read(ctx);
 	const char *missing = NULL;
 	if (rc == 0 && ctx->config.instance.clone_max > 1 && !ctx->credentials.replication.user)
 		missing = "[replication] section: user= and password= of the replication account";
@@ -173,6 +187,20 @@ static enum sql_outcome session_open(const struct sql_target *target, uint64_t d
 	return outcome;
 }
 
+/* Of two passwords, the one that the server has taken is the account's from here on. */
+static enum sql_outcome session_open_as(struct account *account, struct sql_target *target, uint64_t deadline_ms, struct sql **ret,
+					struct error *err)
+{
+	enum sql_outcome outcome = session_open(target, deadline_ms, ret, err);
+	if (outcome != SQL_DENIED || !account->other)
+		return outcome;
+	target->password = account->other;
+	outcome = session_open(target, deadline_ms, ret, err);
+	if (outcome == SQL_OK)
+		account_swap(account);
+	return outcome;
+}
+
 static enum sql_outcome dialect_of_connection(struct context *ctx, struct error *err)
 {
 	struct server_version version;
@@ -191,12 +219,12 @@ static enum sql_outcome dialect_of_connection(struct context *ctx, struct error 
 
 enum sql_outcome context_connect(struct context *ctx, uint64_t deadline_ms, struct error *err)
 {
-	const struct account *account = &ctx->credentials.administration;
+	struct account *account = &ctx->credentials.administration;
 	struct sql_target target = {
 	    .socket = ctx->config.socket, .user = account->user ? account->user : "root", .password = account->password};
 	if (ctx->sql)
 		return SQL_OK;
-	enum sql_outcome outcome = session_open(&target, deadline_ms, &ctx->sql, err);
+	enum sql_outcome outcome = session_open_as(account, &target, deadline_ms, &ctx->sql, err);
 	/* One connection is kept free for administrators, but everybody who is turned away holds it for a moment. */
 	uint64_t patience_ms = clock_now_ms() + CROWD_MS;
 	while (outcome == SQL_BUSY && clock_now_ms() < patience_ms && clock_left_ms(deadline_ms) > 0) {
@@ -235,7 +263,8 @@ const struct account *context_account(const struct context *ctx, const struct pe
 enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_facts *peer, uint64_t deadline_ms, struct sql **ret,
 				      struct error *err)
 {
-	const struct account *account = context_account(ctx, peer);
+	struct account *account =
+	    context_account(ctx, peer) == &ctx->credentials.site ? &ctx->credentials.site : &ctx->credentials.replication;
 	struct sql_target target = {.host = peer->address,
 				    .port = (unsigned int)peer->port,
 				    .user = account->user,
@@ -245,7 +274,7 @@ enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_fac
 		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "no replication account is configured");
 		return SQL_DENIED;
 	}
-	enum sql_outcome outcome = session_open(&target, deadline_ms, ret, err);
+	enum sql_outcome outcome = session_open_as(account, &target, deadline_ms, ret, err);
 	if (outcome == SQL_DENIED && ctx->credentials.doubt)
 		error_wrap(err, "%s", ctx->credentials.doubt);
 	return outcome;

@@ -95,6 +95,8 @@ static const struct {
     {OWN(drill_marker), STORE_BOOT, "drill", "the process that carries out a drill"},
     {OWN(drilled_file), STORE_BOOT, "drilled", "the last drill that was asked for"},
     {OWN(outside_file), STORE_BOOT, "outside", "when the guard last saw this node outside of the cluster"},
+    {OWN(lines_file), STORE_BOOT, "option-lines", "the option files as the server was started with them"},
+    {OWN(edited_file), STORE_BOOT, "edited", "is there while they say something else"},
     {OWN(remedy_file), STORE_BOOT, "copy-remedy", "how many bytes at the end of copies-failed say what to do"},
     {OWN(round_file), STORE_BOOT, "round", "the epoch of the election under way in which this node is the candidate"},
     {OWN(said_file), STORE_BOOT, "said", "the sentence that crm_mon shows of this node"},

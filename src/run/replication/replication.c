@@ -119,9 +119,19 @@ static int position_set(struct context *ctx, struct error *err)
 	return context_do(ctx, STATEMENT_SET_POSITION, err, "set", position ? position : "", NULL);
 }
 
+/* The receiver tries one password only. */
+static const struct account *account_for(struct context *ctx, const struct peer_facts *peer)
+{
+	struct sql *sql = NULL;
+	struct error ignored;
+	if (context_account(ctx, peer)->other && context_connect_peer(ctx, peer, clock_now_ms() + ctx->answer_ms, &sql, &ignored) == SQL_OK)
+		sql_close(sql);
+	return context_account(ctx, peer);
+}
+
 static int replicate(struct context *ctx, const struct peer_facts *peer, uint64_t delay_s, struct error *err)
 {
-	const struct account *account = context_account(ctx, peer);
+	const struct account *account = account_for(ctx, peer);
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port),
 			    *delay = str_printf("%llu", (unsigned long long)delay_s);
 	if (context_do(ctx, STATEMENT_SET_SOURCE, err, "host", peer->address, "port", port, "user", account->user, "password",
@@ -180,7 +190,7 @@ static bool applier_stays(const struct context *ctx, const struct facts *facts, 
 
 static int receiver_move(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, struct error *err)
 {
-	const struct account *account = context_account(ctx, peer);
+	const struct account *account = account_for(ctx, peer);
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port);
 	if ((facts->server.receiver != THREAD_STOPPED && replication_stop_receiver(ctx, facts, err)) ||
 	    semisync_for(ctx, facts, peer, err) ||

@@ -18,6 +18,7 @@ enum {
 
 struct search {
 	struct user_options *options;
+	struct strbuf *lines; /* wanted instead */
 	unsigned int files;
 };
 
@@ -74,6 +75,9 @@ static void file_search(struct search *search, const char *path)
 			served = group_is_served(line + 1);
 		} else if (str_starts(line, "!include")) {
 			included_search(search, line);
+		} else if (served && search->lines) {
+			if (!strchr("#;", *line))
+				strbuf_addf(search->lines, "%.*s\n", (int)strcspn(line, "\r"), line);
 		} else if (served) {
 			_cleanup_free_ char *said = str_printf("--%.*s", (int)strcspn(line, BLANKS "=#;"), line);
 			origin_note(search->options, said, path);
@@ -87,4 +91,11 @@ void origins_find(const struct config *config, struct user_options *options)
 	file_search(&search, config->config);
 	if (config->additional_parameters)
 		origin_note(options, config->additional_parameters, "parameter additional_parameters");
+}
+
+char *origins_lines(const struct config *config)
+{
+	struct strbuf lines = {0};
+	file_search(&(struct search){.lines = &lines}, config->config);
+	return strbuf_take(&lines);
 }

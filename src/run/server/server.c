@@ -23,6 +23,7 @@
 #include "run/server/idle.h"
 #include "run/server/initialise.h"
 #include "run/server/node_files.h"
+#include "run/server/origins.h"
 #include "run/server/preflight.h"
 #include "run/server/server_options.h"
 #include "run/system/sandbox.h"
@@ -144,6 +145,9 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	if (rc)
 		return rc;
 	parameters_launched(ctx);
+	_cleanup_free_ char *lines = origins_lines(&ctx->config);
+	(void)store_write(ctx, ctx->lines_file, lines, NULL);
+	store_remove(ctx->edited_file);
 	log_info("%s was started as process %d", ctx->config.binary, (int)ctx->server.pid);
 	ctx->sysvars_set = ctx->shutdown_sent = false;
 	store_remove(ctx->killed_file);
@@ -179,6 +183,15 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 		}
 	}
 	return error_set(err, OCF_ERR_GENERIC, "%s does not listen yet", ctx->config.binary);
+}
+
+void server_edits_note(const struct context *ctx)
+{
+	_cleanup_free_ char *then = store_read(ctx->lines_file, 1 << 20), *now = then ? origins_lines(&ctx->config) : NULL;
+	if (str_equal(then, now))
+		store_remove(ctx->edited_file);
+	else
+		(void)store_write(ctx, ctx->edited_file, "", NULL);
 }
 
 int server_shutdown(struct context *ctx, struct error *err)

@@ -1,0 +1,45 @@
+/* job.h - what the commands share that change a running cluster step by step: they check, show their plan, ask, and wait for each step. */
+#ifndef SYSTOLE_CLI_UPKEEP_JOB_H
+#define SYSTOLE_CLI_UPKEEP_JOB_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/error.h"
+#include "cli/commands/command.h"
+#include "cli/view/overview.h"
+
+struct job {
+	const struct request *request;
+	struct overview *overview; /* of the last look */
+	struct database *database; /* in that: each look replaces it, and its nodes */
+	bool agreed;
+	struct error err;
+};
+
+/* Runs a command's work, and says how it has ended. Returns an exit status. */
+int job_run(const struct request *request, struct overview *overview, int (*work)(struct job *job));
+/* Prints the plan. False: it is a dry run, or nobody agrees; the work returns -1 then. */
+bool job_agreed(struct job *job, const char *plan);
+void job_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/* A script for sh on this node. Names in it are the CIB's, which job_run() has seen to be plain. */
+int job_do(struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Root gets into that node. */
+int job_reaches(struct job *job, const char *node);
+/* What an XPath expression finds in the CIB; NULL: nothing. The caller frees. */
+char *job_find(const struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* What is not so yet; NULL: it is. The caller frees. */
+typedef char *job_condition(const struct job *job, const struct node_view *node);
+/* Looks until that is so, and shows each change. It gives up after so long, not counting a recovery, a copy or catching up. */
+int job_await(struct job *job, const char *node, job_condition *missing, uint64_t patience_ms);
+/* It is the primary, or replicates without any trouble. */
+char *job_in_sync(const struct job *job, const struct node_view *node);
+char *job_may_stop(const struct job *job, const struct node_view *node);
+char *job_stopped(const struct job *job, const struct node_view *node);
+
+enum {
+	JOB_SOON_MS = 60000, /* monitors look at everything twice in this time */
+};
+
+#endif
