@@ -304,7 +304,8 @@ TEST(what_systole_allows_can_be_done)
 		laws_hold(nodes, 25, "answers");
 		laws_hold(nodes, 25, "answers mariadb");
 	}
-	/* A replica has yet to learn who votes. */
+	/* A replica has yet to learn who votes, or that the primary has replicas again. */
+	assert_true(search(1670, 1670, 3, DURABILITY_ADAPTIVE, "answers mariadb") > 1670);
 	assert_true(search(859, 859, 3, DURABILITY_ADAPTIVE, "answers") > 859);
 	assert_true(search(2019, 2019, 4, DURABILITY_ASYNC, "answers") > 2019);
 	assert_true(answers.tried > 3000);

@@ -124,8 +124,10 @@ static struct facts facts_of(const struct database *database, const struct node_
 }
 
 /* An election without the primary goes by the record that this one has stored. */
-static bool knows_the_voters(const struct database *database, const struct node_view *node)
+static bool has_the_record(const struct database *database, const struct node_view *node)
 {
+	if (node->said.record.mode == RECORD_ALONE && record_newer(&database_primary(database)->said.record, &node->said.record))
+		return false;
 	for (size_t i = 0; *node->said.record.named && i < database->count; i++)
 		if (node_receives(database, &database->nodes[i]) && !record_names(&node->said.record, database->nodes[i].name))
 			return false;
@@ -154,7 +156,7 @@ bool tally_take(const struct database *database, struct tally *ret)
 		const struct node_view *node = &database->nodes[i];
 		ret->replicas += node_receives(database, node);
 		ret->changes = ret->changes || (node != primary && vote_changes(node)) ||
-			       (node_receives(database, node) && !knows_the_voters(database, node));
+			       (node_receives(database, node) && !has_the_record(database, node));
 	}
 	if (primary->said.asked == TRI_YES && ret->acknowledgers && primary->said.clients < ret->replicas)
 		ret->gone = ret->replicas - primary->said.clients;
