@@ -8,6 +8,7 @@ from durabilitykit.look import others, wait_whole
 from .drills import drilled
 
 DEVICE_S = 15
+AWAITED = r"{0}: it was lost \d+ s ago.*stonith_admin --confirm {0}"
 
 
 def awaited(lab):
@@ -18,7 +19,7 @@ def awaited(lab):
         lab.fault("kill-node", trial.before)
         text = says(lab, asked, "until fence has fenced it")
     lab.set("fencing-takes", 0)
-    check(re.search(rf"{trial.before}: it was lost \d+ s ago.*stonith_admin --confirm {trial.before}", plain(text)), text)
+    check(re.search(AWAITED.format(trial.before), plain(text)), text)
     forecast = says(lab, asked, "as long as it took last time", "check")
     check(float(re.search(r"([\d.]+) s  fencing", forecast)[1]) > DEVICE_S / 2, forecast)
     return f"{trial.note}\n{text}{forecast}"
