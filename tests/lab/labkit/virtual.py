@@ -11,11 +11,13 @@ from .shell import read_text, write_text
 
 PACKAGES = (*INSTALLED, "linux-image-amd64", "udev", "e2fsprogs", "mariadb-server", "mariadb-client", "mariadb-backup", "pacemaker",
             "pacemaker-cli-utils", "pcs", "resource-agents", "fence-agents", "ipmitool", "sbd")
-# Runs where no service may start.
+# Runs where no service may start. Emulated, the scripts of init.d take pcs more than its minute.
 IMAGE = """cp -r /mnt/etc /; rm /usr/sbin/policy-rc.d /etc/hostname; : > /etc/machine-id
 mkdir -p /root/.ssh; cd /root/.ssh; ssh-keygen -q -t ed25519 -N '' -f id_ed25519; cp id_ed25519.pub authorized_keys
 echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" > known_hosts
 systemctl enable systemd-networkd; systemctl disable mariadb corosync pacemaker
+rm -f /etc/init.d/* /etc/rc?.d/* /lib/systemd/system-generators/* /etc/corosync/corosync.conf
+sed -i 's/^default_request_timeout = .*/default_request_timeout = 300/; s/^pcsd_worker_count = .*/pcsd_worker_count = 1/' /usr/lib/python3/dist-packages/pcs/settings.py
 cp -L id_ed25519 known_hosts /vmlinuz /initrd.img /mnt
 mount --bind / /media; mke2fs -q -t ext4 -d /media /mnt/disk 6G"""
 
