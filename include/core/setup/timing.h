@@ -17,8 +17,9 @@ enum {
 };
 extern const struct timing timings[TIMINGS];
 
-/* Without it Pacemaker's controller finds its own writes to the CIB unconfirmed when a node has left, and sleeps for a second, or two. */
-#define TRANSITION_DELAY "100ms"
+/* Without it Pacemaker's controller finds its own writes to the CIB unconfirmed when a node has left, and sleeps for a second, or two.
+ * Corosync takes no message while it forms the new membership, and Pacemaker sends those again after 210 ms: the delay must be longer. */
+#define TRANSITION_DELAY "250ms"
 
 /* The options of Corosync's section totem. The caller frees, here and below. */
 char *timing_totem(const struct timing *timing);
