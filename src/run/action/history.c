@@ -255,8 +255,9 @@ static int fenced_at(const char *node, uint64_t *ret_at)
 	return 0;
 }
 
-/* Of what has failed on a node Pacemaker keeps the last only, and a server that is brought back says so at its first monitor. The caller frees. */
-static char *failure_of(const struct context *ctx, const char *node, uint64_t *ret_at)
+/* Of what has failed on a node Pacemaker keeps the last only, and a server that is brought back says so at its first monitor; and a node
+ * that nobody fences may be back within seconds. The caller frees. */
+static char *failure_of(const struct context *ctx, const char *node, uint64_t *ret_at, bool *ret_lost)
 {
 	struct cluster_nodes nodes = {0};
 	struct error ignored;
@@ -268,17 +269,17 @@ static char *failure_of(const struct context *ctx, const char *node, uint64_t *r
 		if (str_equal(nodes.items[i].name, node)) {
 			failure = str_dup(nodes.items[i].failure);
 			*ret_at = nodes.items[i].failed_at;
+			*ret_lost = !nodes.items[i].member && !nodes.items[i].clean;
 		}
 	cluster_nodes_clear(&nodes);
 	return failure;
 }
 
-/* since: seconds since 1970. What is older has nothing to do with it. failure: the last one as it was seen at once; NULL: none. */
-static void ending_observe(struct context *ctx, struct change *change, const struct begun *begun, uint64_t since, const char *failure)
+/* since: seconds since 1970. What is older has nothing to do with it. ending: what was seen at once. */
+static void ending_observe(struct context *ctx, struct change *change, const struct begun *begun, uint64_t since, struct ending ending)
 {
 	struct cluster_nodes nodes = {0};
 	struct attr_values standby = {0}, leaving = {0};
-	struct ending ending = {.moved = begun->moved, .ill = begun->ill, .failure = failure};
 	struct error ignored;
 	uint64_t fenced = 0, limit_ms = clock_now_ms() + PACEMAKER_MS;
 	bool is = false;
@@ -303,7 +304,7 @@ static void ending_observe(struct context *ctx, struct change *change, const str
 		if (!str_equal(node->name, change->from))
 			continue;
 		ending.left = leaves || node->clean;
-		ending.gone = !node->member;
+		ending.gone = ending.gone || !node->member;
 		if (node->failure && node->failed_at >= since)
 			ending.failure = node->failure;
 	}
@@ -380,7 +381,8 @@ static void write_down(void *data)
 	struct change change = {.from = later->begun.from};
 	begin(ctx);
 	uint64_t failed_at = 0;
-	_cleanup_free_ char *failure = change.from ? failure_of(ctx, change.from, &failed_at) : NULL;
+	struct ending ending = {.moved = later->begun.moved, .ill = later->begun.ill};
+	_cleanup_free_ char *failure = change.from ? failure_of(ctx, change.from, &failed_at, &ending.gone) : NULL;
 	moments->served_ms = client_wait(ctx);
 	change_measure(&change, moments);
 	if (change.from)
@@ -388,7 +390,8 @@ static void write_down(void *data)
 	uint64_t promoted = change.from ? promoted_at(ctx, change.from) : 0,
 		 since = clock_wall_s() - (clock_now_ms() - moments->begun_ms) / 1000 - RECENT_S;
 	since = promoted > since ? promoted : since;
-	ending_observe(ctx, &change, &later->begun, since, failed_at >= since ? failure : NULL);
+	ending.failure = failed_at >= since ? failure : NULL;
+	ending_observe(ctx, &change, &later->begun, since, ending);
 	_cleanup_free_ char *reason = change_format(&change);
 	_cleanup_free_ char *sentence = change_sentence(&change, ctx->config.instance.node);
 	row_write(ctx, later->epoch, ctx->config.instance.node, reason);

@@ -169,6 +169,18 @@ def no_problem(lab):
     check("no fencing" in text and "To shorten it" not in text, text)
 
 
+def back_at_once(lab):
+    """Before the new primary has written the change down."""
+    wait_whole(lab)
+    with Trial(lab, expect_move=True) as trial:
+        lab.fault("kill-node", trial.before)
+        taken_over(lab, trial)
+        lab.node(trial.before).power_on()
+    says(lab, trial.after, f"{trial.before} was lost", "history")
+    check("no failure is on record" not in systole(lab, trial.after, "history")[1].rpartition(f" {trial.after} ")[2], "the history has no cause for it")
+    return trial.note
+
+
 TESTS = [("no fencing is no problem", no_problem),
          ("Corosync is frozen", replaced(corosync_frozen)),
          ("Corosync has crashed", replaced(corosync_crashed)),
@@ -179,6 +191,7 @@ TESTS = [("no fencing is no problem", no_problem),
          ("no other node hears it", replaced(cut_off("out"))),
          ("the machine is paused for a minute", replaced(paused)),
          ("an old primary that rejoins does not hold Pacemaker up", rejoined),
+         ("the history names a lost node that is back at once", back_at_once),
          ("a neighbour that has learnt the wrong machine is corrected", misled),
          ("a stop that fails on a hung disk blocks no promotion", hung),
          ("in maintenance the address stays, without Pacemaker and Corosync", maintained),
