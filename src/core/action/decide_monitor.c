@@ -413,6 +413,9 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		struct verdict join = decide_follow(config, facts);
 		return join.step == STEP_DONE ? verdict_as(OCF_DEGRADED, join) : join;
 	}
+	/* Also after an error: the others would wait for ever to end. */
+	if (facts->grey.tangled == TRI_YES)
+		return verdict_step(STEP_UNTANGLE, "its appliers wait for each other");
 	/* An applier that has come to the torn end of an old relay log has applied all that is there: it may follow. */
 	if (server->applier_error && !(server->receiver == THREAD_STOPPED && server_drained(server) == TRI_YES))
 		return decide_broken(config, facts);
@@ -440,8 +443,6 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		return verdict_step(STEP_DROP_ASIDE, "the node is in sync without it");
 	if (replaced && facts->crowded == TRI_YES)
 		return verdict_step(STEP_DROP_ASIDE, "the node replicates without it, and its disk is nearly full");
-	if (facts->grey.tangled == TRI_YES)
-		return verdict_step(STEP_UNTANGLE, "its appliers wait for each other");
 	struct verdict grey = decide_grey_replica(facts);
 	/* Its lock has been named before: whoever has asked for a switchover waits for the answer. */
 	if (follows && grey.step != STEP_NONE && !(facts->switchover_refused && facts_replica_locked(facts)))

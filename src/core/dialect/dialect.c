@@ -536,8 +536,10 @@ static const struct dialect mariadb_105 = {
 	    SESSION_STATEMENTS,
 	    [STATEMENT_STOP_CHANNELS] = "STOP ALL SLAVES",
 	    [STATEMENT_SKIP_NUMBERS] = "SET SESSION gtid_seq_no = {number:raw}",
-	    [STATEMENT_TANGLED] = "SELECT id AS id FROM information_schema.processlist WHERE command = 'Slave_worker' AND state = 'Waiting "
-				  "for prior transaction to commit' AND info LIKE '%gtid_slave_pos%'",
+	    /* Earlier transactions wait for its lock on that table, whether it has the lock or is next in line. */
+	    [STATEMENT_TANGLED] = "SELECT id AS id FROM information_schema.processlist WHERE command = 'Slave_worker' AND state IN ("
+				  "'Waiting for prior transaction to commit', 'Waiting for table metadata lock') AND info LIKE "
+				  "'%gtid_slave_pos%'",
 	    [STATEMENT_KEYLESS] = KEYLESS,
 	    [STATEMENT_UNGUARDED] = "SELECT IF(" PLUGIN_MISSING("systole_kill") ", @@GLOBAL.plugin_dir, NULL) AS found",
 	    [STATEMENT_PASS_READ_ONLY] = "SELECT GROUP_CONCAT(DISTINCT grantee SEPARATOR ', ') AS found FROM "
