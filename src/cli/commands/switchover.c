@@ -179,6 +179,15 @@ static int outcome_print(enum outcome outcome, const char *to, const char *reaso
 	return 1;
 }
 
+/* A former primary with a failure on record counts as promoted again until Pacemaker has restarted it, and Pacemaker 3 moves nothing then. */
+static int move_ask(char *const *argv, struct error *err)
+{
+	for (uint64_t end_ms = clock_now_ms() + ANSWER_MS; pacemaker_run(argv, ANSWER_MS, NULL, err); clock_pause_ms(500))
+		if (interrupted || clock_left_ms(end_ms) == 0)
+			return -1;
+	return 0;
+}
+
 int switchover(struct database *database, const char *to)
 {
 	const struct node_view *primary = database_primary(database);
@@ -234,7 +243,7 @@ int switchover(struct database *database, const char *to)
 	printf("%s hands over to %s ...\n", primary->name, target->name);
 	fflush(stdout);
 	uint64_t began_ms = clock_now_ms();
-	int rc = pacemaker_run(begin, ANSWER_MS, NULL, &err);
+	int rc = move_ask(begin, &err);
 	enum outcome outcome = rc ? OUTCOME_WAITS : wait_moved(database, &watch, primary->name, target->name, &reason);
 	uint64_t took_ms = clock_now_ms() - began_ms;
 	if (rc)
