@@ -50,6 +50,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Commits of {{ $labels.database }} are slowed, for a replica cannot keep up. There: systole"
+      - alert: CertificateExpires
+        expr: min by (cluster, database, node) (systole_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The TLS certificate of {{ $labels.node }} expires within 30 days. On any node: systole certificates --ssh"
       - alert: PacemakerDoesNotAnswer
         expr: systole_up == 0
         for: 1m

@@ -37,6 +37,7 @@ EXTRA_DIST += \
 	doc/switchover.md \
 	doc/systems.md \
 	doc/systole-reads \
+	doc/tls.md \
 	doc/troubleshooting.md \
 	doc/upgrades.md
 

@@ -27,6 +27,7 @@ struct sql_target {
 	const char *user;
 	const char *password; /* NULL or "": none (unix socket authentication) */
 	bool tls_required;    /* over host and port only */
+	const char *ca;	      /* file of those of whom the server must have a certificate for host; NULL: nothing is checked */
 };
 
 /* A result held in memory, at most 64 MiB in all. NULL values are NULL pointers. */

@@ -16,6 +16,11 @@ void rate_keep(uint64_t rate, uint64_t count, uint64_t since_ms);
 int pack(char **args);
 int unpack(char **args);
 
+/* certificates.c: those of the servers. */
+int authority(char **args);
+int certify(char **args);
+int inspect(char **args);
+
 /* seal.c */
 int seal(char **args);
 

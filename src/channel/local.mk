@@ -3,6 +3,7 @@ channeldir = $(libdir)/systole
 channel_PROGRAMS = src/channel/channel
 src_channel_channel_SOURCES = \
 	src/channel/archive.c \
+	src/channel/certificates.c \
 	src/channel/channel.h \
 	src/channel/main.c \
 	src/channel/seal.c

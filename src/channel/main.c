@@ -9,6 +9,9 @@
  *   channel pack LINE SECONDS RATE COUNT                    standard input becomes the data of a backup, on standard output; LINE: its first one
  *   channel unpack LINE SECONDS COUNT                       the other way round; what follows LINE is read
  *   channel seal KEY SECRET                                 prints four digits that are the same where both files are
+ *   channel authority                                       prints the certificate and the key of a new CA
+ *   channel certify AUTHORITY NAMES                         prints a server's certificate and key; AUTHORITY: a file with the above
+ *   channel inspect CA CERTIFICATE KEY NAME                 prints until when a client that trusts CA takes that server for NAME
  *
  * IDENTITY: a file with what the first one printed. PEER: the other's fingerprint. SECONDS: how long the other may take to be there, and what
  * is read from a backup or a backup program may be silent. */
@@ -509,8 +512,8 @@ static const struct {
 	int (*run)(char **args);
 	int count;
 } verbs[] = {
-    {"identity", identity, 0}, {"port", port_print, 0}, {"send", send_copy, 6}, {"receive", receive_copy, 5},
-    {"pack", pack, 4},	       {"unpack", unpack, 3},	{"seal", seal, 2},
+    {"identity", identity, 0}, {"port", port_print, 0}, {"send", send_copy, 6},	     {"receive", receive_copy, 5}, {"pack", pack, 4},
+    {"unpack", unpack, 3},     {"seal", seal, 2},	{"authority", authority, 0}, {"certify", certify, 2},	   {"inspect", inspect, 4},
 };
 
 int main(int argc, char **argv)

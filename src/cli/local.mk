@@ -61,6 +61,8 @@ src_cli_systole_SOURCES = \
 	src/cli/setup/forecast.h \
 	src/cli/setup/setup.c \
 	src/cli/setup/setup.h \
+	src/cli/setup/setup_certificates.c \
+	src/cli/setup/setup_certificates.h \
 	src/cli/setup/setup_look.c \
 	src/cli/setup/setup_look.h \
 	src/cli/setup/setup_nodes.c \
@@ -69,8 +71,12 @@ src_cli_systole_SOURCES = \
 	src/cli/setup/setup_wait.h \
 	src/cli/term/prompt.c \
 	src/cli/term/prompt.h \
+	src/cli/upkeep/certificates.c \
+	src/cli/upkeep/certificates.h \
 	src/cli/upkeep/job.c \
 	src/cli/upkeep/job.h \
+	src/cli/upkeep/nodes.c \
+	src/cli/upkeep/nodes.h \
 	src/cli/upkeep/passwords.c \
 	src/cli/upkeep/passwords.h \
 	src/cli/upkeep/restart.c \

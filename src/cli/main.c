@@ -23,6 +23,8 @@
 #include "cli/query/gather.h"
 #include "cli/query/offline.h"
 #include "cli/setup/setup.h"
+#include "cli/upkeep/certificates.h"
+#include "cli/upkeep/nodes.h"
 #include "cli/upkeep/passwords.h"
 #include "cli/upkeep/restart.h"
 #include "cli/view/metrics.h"
@@ -107,6 +109,9 @@ static const struct command commands[] = {
     {"restart", "[--set NAME=VALUE]", "restarts all servers, one at a time; --run COMMAND --ssh: runs that on each node meanwhile",
      restart_command},
     {"passwords", "--ssh", "gives Systole's accounts new passwords, on all nodes", passwords},
+    {"certificates", "--ssh", "makes or renews the TLS certificates of the servers, and has the nodes verify them", certificates},
+    {"add", "NODE --ssh", "adds a machine to the cluster, or replaces a destroyed one of that name", add_command},
+    {"remove", "NODE", "takes a node out of the cluster; its data stay on it", remove_command},
     {"backup", "FILE [--rate MB]", "a copy of the data, on a replica that is in sync; FILE -: standard output; MB: per second", save},
     {"metrics", "[FILE]", "the states of all nodes, as Prometheus reads them from a text file", measure},
     {"setup", "[--apply [--ssh]]", "asks what it must know, and prints the commands that configure the cluster, or runs them", NULL},
@@ -224,7 +229,7 @@ int main(int argc, char **argv)
 		exit(2);
 	}
 	/* Another command would do what it was to show. */
-	if (request.dry_run && !str_in_list("restart passwords", command->name)) {
+	if (request.dry_run && !str_in_list("restart passwords certificates add remove", command->name)) {
 		fprintf(stderr, "systole %s has no --dry-run\n", command->name);
 		exit(2);
 	}

@@ -11,6 +11,7 @@ libcore_a_SOURCES = \
 	include/core/binlog/binlog.h \
 	include/core/binlog/gtid.h \
 	include/core/binlog/tail.h \
+	include/core/config/certificates.h \
 	include/core/config/config.h \
 	include/core/config/credentials.h \
 	include/core/config/instance.h \
@@ -70,6 +71,7 @@ libcore_a_SOURCES = \
 	src/core/binlog/gtid_private.h \
 	src/core/binlog/tail.c \
 	src/core/config/about_mysql.c \
+	src/core/config/certificates.c \
 	src/core/config/config.c \
 	src/core/config/credentials.c \
 	src/core/config/instance.c \

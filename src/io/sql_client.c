@@ -99,12 +99,12 @@ static int socket_of(MYSQL *mysql)
 	return (int)mysql_get_socket(mysql);
 }
 
-static void set_driver_options(MYSQL *mysql, bool tls)
+static void set_driver_options(MYSQL *mysql, bool tls, bool verify)
 {
 	my_bool on = 1, off = 0;
 
 	mysql_options(mysql, MYSQL_OPT_NONBLOCK, 0);
-	mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &off);
+	mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, verify ? &on : &off);
 	if (tls)
 		mysql_options(mysql, MYSQL_OPT_SSL_ENFORCE, &on);
 }
@@ -175,9 +175,9 @@ static bool drive_fetch(MYSQL *mysql, MYSQL_RES *result, MYSQL_ROW *ret_row, con
 	return true;
 }
 
-static void set_driver_options(MYSQL *mysql, bool tls)
+static void set_driver_options(MYSQL *mysql, bool tls, bool verify)
 {
-	unsigned int mode = tls ? SSL_MODE_REQUIRED : SSL_MODE_DISABLED;
+	unsigned int mode = verify ? SSL_MODE_VERIFY_IDENTITY : tls ? SSL_MODE_REQUIRED : SSL_MODE_DISABLED;
 	bool on = true;
 
 	mysql_options(mysql, MYSQL_OPT_SSL_MODE, &mode);
@@ -241,7 +241,9 @@ static struct sql *prepare(const struct sql_target *target)
 	mysql_options(sql->mysql, MYSQL_OPT_LOCAL_INFILE, &off);
 	mysql_options(sql->mysql, MYSQL_SET_CHARSET_NAME, "utf8mb4");
 	mysql_options(sql->mysql, MYSQL_OPT_MAX_ALLOWED_PACKET, &largest);
-	set_driver_options(sql->mysql, !target->socket && target->tls_required);
+	if (target->ca)
+		mysql_options(sql->mysql, MYSQL_OPT_SSL_CA, target->ca);
+	set_driver_options(sql->mysql, !target->socket && target->tls_required, target->ca != NULL);
 	return sql;
 }
 
@@ -289,6 +291,9 @@ static enum sql_outcome client_open(const struct sql_target *target, uint64_t de
 	if (target->socket)
 		return open_one(target, NULL, &budget, ret, err);
 	count = resolve_host(target->host, deadline_ms, addresses, err);
+	/* The library compares the certificate with the name that it connects to, so it resolves that once more. */
+	if (count > 0 && target->ca)
+		return open_one(target, target->host, &budget, ret, err);
 	for (int i = 0; i < count; i++) {
 		outcome = open_one(target, addresses[i].text, &budget, ret, err);
 		if (outcome != SQL_UNREACHABLE)

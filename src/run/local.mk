@@ -51,6 +51,7 @@ librun_a_SOURCES = \
 	include/run/replication/replication.h \
 	include/run/replication/rewrite.h \
 	include/run/server/accounts.h \
+	include/run/server/certificates.h \
 	include/run/server/datadir.h \
 	include/run/server/disk.h \
 	include/run/server/hang_report.h \
@@ -122,6 +123,7 @@ librun_a_SOURCES = \
 	src/run/replication/replication.c \
 	src/run/replication/rewrite.c \
 	src/run/server/accounts.c \
+	src/run/server/certificates.c \
 	src/run/server/datadir.c \
 	src/run/server/disk.c \
 	src/run/server/hang_report.c \

@@ -1,4 +1,5 @@
 #include "core/binlog/gtid.h"
+#include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/config/options.h"
 #include "core/config/options_check.h"
@@ -120,6 +121,31 @@ TEST(a_variable_that_was_set_against_a_law_is_told_with_what_to_do)
 	/* Nobody's, and the agent's own: what it sets it looks at by itself. */
 	assert_contradiction("max_connections", "0", NULL);
 	assert_contradiction("read_only", "0", NULL);
+}
+
+TEST(tls_verify_has_certificates_without_being_told_where)
+{
+	char *const verify[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_tls=Verify", NULL};
+	char *const encrypt[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_tls=yes", (char *)"OCF_RESKEY_certificates=/c",
+				 NULL};
+	_cleanup_(config_clear) struct config first = {0}, second = {0};
+	struct error err;
+
+	assert_int_equal(config_load(verify, &first, &err), 0);
+	assert_int_equal(config_load(encrypt, &second, &err), 0);
+	_cleanup_free_ char *ca = certificates_ca(&first);
+	assert_string_equal(ca, "/etc/systole-tls/ca.pem");
+	assert_null(certificates_ca(&second));
+}
+
+TEST(a_certificate_is_named_thirty_days_before_its_end)
+{
+	const uint64_t now = 1800000000, day = 86400;
+	_cleanup_free_ char *soon = certificate_warning(now + 30 * day - 1, now), *over = certificate_warning(now - day, now);
+
+	assert_null(certificate_warning(now + 30 * day, now));
+	assert_non_null(strstr(soon, "in 29 days"));
+	assert_non_null(strstr(over, "in 0 days"));
 }
 
 TEST(a_server_that_requires_tls_is_refused_where_the_nodes_have_none)
@@ -589,6 +615,8 @@ int main(void)
 	    cmocka_unit_test(a_file_that_contradicts_a_law_is_an_error_that_says_why),
 	    cmocka_unit_test(an_option_that_breaks_a_promise_is_refused_by_any_of_its_names),
 	    cmocka_unit_test(a_variable_that_was_set_against_a_law_is_told_with_what_to_do),
+	    cmocka_unit_test(tls_verify_has_certificates_without_being_told_where),
+	    cmocka_unit_test(a_certificate_is_named_thirty_days_before_its_end),
 	    cmocka_unit_test(a_server_that_requires_tls_is_refused_where_the_nodes_have_none),
 	    cmocka_unit_test(what_a_file_may_not_bring_in_is_overruled),
 	    cmocka_unit_test(a_file_that_agrees_or_is_of_the_other_server_is_fine),

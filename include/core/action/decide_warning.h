@@ -26,6 +26,7 @@ enum warning {
 	WARNING_ROOM,
 	WARNING_LOST, /* transactions that clients were told of */
 	WARNING_CHANNELS,
+	WARNING_CERTIFICATE,
 	WARNING_NOTIFY,
 	WARNING_COLOCATION,
 	WARNING_COUNT

@@ -69,7 +69,8 @@ struct config {
 	uint64_t provision_rate;   /* MiB per second; 0: no limit */
 	uint64_t binlog_keep_ms;   /* for members that are missing; 0: not at all */
 	uint64_t binlog_keep_size; /* bytes; 0: no limit */
-	bool tls;
+	enum tls tls;
+	char *certificates;	    /* their directory; NULL: the server has its own, or none */
 	struct followers followers; /* that the primary points to itself */
 	struct follower other_site; /* where this cluster replicates from while it has no primary; host NULL: there is none */
 	char *doubt;		    /* what the administrator should write otherwise, and is told; NULL: nothing */

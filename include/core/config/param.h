@@ -13,12 +13,19 @@ enum param_type {
 	PARAM_PORT,	/* uint64_t */
 	PARAM_DURATION, /* uint64_t, milliseconds */
 	PARAM_BOOL,	/* bool */
+	PARAM_TLS,	/* enum tls */
 	PARAM_CHOICE,	/* an enum, one of the row's words */
 	PARAM_SYSVARS,	/* struct sysvars */
 	PARAM_NUMBER,	/* uint64_t, up to a million */
 	PARAM_SIZE,	/* uint64_t, bytes */
 	PARAM_HOSTS,	/* struct followers */
 	PARAM_HOST,	/* struct follower */
+};
+
+enum tls {
+	TLS_OFF = 0,
+	TLS_ENCRYPT, /* "true": whoever answers is believed */
+	TLS_VERIFY,
 };
 
 struct param {

@@ -71,9 +71,10 @@ enum statement {
 	STATEMENT_SEMISYNC_SOURCE_OFF,
 	STATEMENT_MOVE_SOURCE,	      /* {host} {port}: all else stays */
 	STATEMENT_RESUME_REPLICATION, /* with the account that it has */
-	STATEMENT_SET_SOURCE,	      /* {host} {port} {user} {password} {tls} */
+	STATEMENT_RELOAD_TLS,	      /* NULL: it reads its certificate only when it starts */
+	STATEMENT_SET_SOURCE,	      /* {host} {port} {user} {password} {tls} {ca} {verify} {delay} */
 	STATEMENT_START_REPLICATION,  /* {user} {password} */
-	STATEMENT_SET_RECEIVER,	      /* {host} {port} {tls}: while the applier runs; NULL where it must be stopped for that */
+	STATEMENT_SET_RECEIVER,	      /* {host} {port} {tls} {ca} {verify}: while the applier runs; NULL where it must be stopped for that */
 	STATEMENT_START_RECEIVER,     /* {user} {password} */
 	STATEMENT_STOP_RECEIVER,
 	STATEMENT_START_APPLIER,

@@ -99,6 +99,11 @@ static void asides_take(struct node_view *node, const char *value)
 	str_set(&node->asides, value);
 }
 
+static void certificate_take(struct node_view *node, const char *value)
+{
+	node->certified_until = number_or(value, 0);
+}
+
 static void attributes_read(struct database *database, const char *format, void (*take)(struct node_view *, const char *),
 			    uint64_t deadline_ms)
 {
@@ -154,6 +159,7 @@ int gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:receives", receives_take, deadline_ms);
 		attributes_read(database, "systole-%:failure", failure_take, deadline_ms);
 		attributes_read(database, "systole-%:aside", asides_take, deadline_ms);
+		attributes_read(database, "systole-%:certificate", certificate_take, deadline_ms);
 		losses_date(database);
 	}
 	cluster_close();

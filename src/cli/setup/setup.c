@@ -9,6 +9,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "cli/setup/setup_certificates.h"
 #include "cli/setup/setup_look.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/setup/setup_wait.h"
@@ -16,6 +17,8 @@
 #include "cli/term/prompt.h"
 #include "cli/view/overview.h"
 #include "cli/view/rules.h"
+#include "core/config/certificates.h"
+#include "core/config/config.h"
 #include "core/config/credentials.h"
 #include "core/config/totem.h"
 #include "core/setup/setup.h"
@@ -394,13 +397,48 @@ static int outage_agree(const struct run *run, struct error *err)
 				       : error_set(err, OCF_ERR_GENERIC, "For whose data are taken, see \"Data that exists already\" in the guide.");
 }
 
+/* Keys reach the nodes by ssh only. False also where the administrator has chosen, or has certificates of another CA. */
+static bool will_verify(struct run *run, const struct config *config)
+{
+	struct error why = {0};
+	if (words_find(&run->setup.parameters, "tls=") || config->certificates)
+		return false;
+	if (!run->ssh || certificates_may_be_ours(&run->setup.nodes, config, &why)) {
+		_cleanup_free_ char *text = str_printf("Replication will not be encrypted%s%s. See \"TLS\" in the guide.",
+						       run->ssh ? ": " : " without --ssh", why.sentence);
+		say(stdout, text);
+		return false;
+	}
+	words_add(&run->setup.parameters, "tls=verify");
+	return true;
+}
+
+static int certificates_bring(const struct setup *setup, const struct config *config, struct error *err)
+{
+	_cleanup_(authority_clear) struct authority authority = {0};
+	printf("Making TLS certificates in " CERTIFICATES_DIRECTORY " on all nodes ...\n");
+	fflush(stdout);
+	if (authority_find(&setup->nodes, config, &authority, err))
+		return -1;
+	for (size_t i = 0; i < setup->nodes.count; i++) {
+		_cleanup_free_ char *names = str_printf("%s %s", setup->nodes.items[i], setup->ip ? setup->ip : "");
+		if (node_certify(setup->nodes.items[i], names, config, &authority, err))
+			return -1;
+	}
+	return 0;
+}
+
 static int apply(struct run *run, struct error *err)
 {
+	_cleanup_(config_clear) struct config config = {0};
+	if (setup_config(&run->setup, &config, err))
+		return -1;
+	bool verifies = will_verify(run, &config);
 	struct command_lines lines = {0};
 	run->way.file = PREPARED;
 	run->way.hide = true;
 	if (setup_commands(&run->setup, &run->way, &lines, err) || look_at_devices(&run->setup, run->ssh, err) || outage_agree(run, err) ||
-	    credentials_bring(run, err)) {
+	    credentials_bring(run, err) || (verifies && certificates_bring(&run->setup, &config, err))) {
 		command_lines_clear(&lines);
 		return -1;
 	}

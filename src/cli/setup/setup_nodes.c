@@ -144,6 +144,13 @@ char *secret_make(void)
 	return strbuf_take(&text);
 }
 
+void secret_free(char **text)
+{
+	if (*text)
+		explicit_bzero(*text, strlen(*text));
+	str_set(text, NULL);
+}
+
 static void wipe(char *text)
 {
 	if (text)
@@ -186,7 +193,10 @@ int nodes_prepare(const struct setup *setup, const char *credentials, bool bare,
 				  credentials, secret, end, text, line, end, bare ? prepare : "");
 	int rc = each_node(setup, compare, err);
 	if (rc == 0) {
-		printf("Copying %s to all nodes%s ...\n", credentials, bare ? ", and preparing them for pcs" : "");
+		printf("Copying %s to %s%s ...\n", credentials, setup->nodes.count > 1 ? "all nodes" : setup->nodes.items[0],
+		       !bare			? ""
+		       : setup->nodes.count > 1 ? ", and preparing them for pcs"
+						: ", and preparing it for pcs");
 		fflush(stdout);
 		rc = each_node(setup, script, err);
 	}

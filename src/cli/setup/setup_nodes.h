@@ -20,6 +20,8 @@ int node_put(const char *node, const char *path, const char *text, struct error 
 
 /* A new password; the caller wipes and frees. */
 char *secret_make(void);
+/* Wipes and frees, and leaves NULL. */
+void secret_free(char **text);
 
 /* Brings the credentials file of this node to all of them; when one has other passwords, none is touched. bare: they are no cluster yet, so the
  * cluster that Debian's packages have made of each machine alone is destroyed, pcsd runs, and the nodes know each other. */

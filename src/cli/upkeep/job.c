@@ -59,6 +59,13 @@ int job_reaches(struct job *job, const char *node)
 	return node_run(node, ":", NULL, &job->err) ? error_wrap(&job->err, "root needs a key for %s (ssh-copy-id)", node) : 0;
 }
 
+int job_knows(struct job *job, const char *node, const char *command)
+{
+	_cleanup_free_ char *script =
+	    str_printf("systole --help 2>&1 | grep -q '^  %s ' || { echo 'install or upgrade Systole there first' >&2; exit 1; }", command);
+	return node_run(node, script, NULL, &job->err);
+}
+
 char *job_find(const struct job *job, const char *format, ...)
 {
 	va_list arguments;
@@ -106,7 +113,8 @@ int job_await(struct job *job, const char *node, job_condition *missing, uint64_
 
 char *job_in_sync(const struct job *job, const struct node_view *node)
 {
-	if (node->failure || (node->online && !node->stopped && !str_empty(node->trouble)))
+	bool troubled = !str_empty(node->trouble) && node->trouble_id != REASON_CERTIFICATE;
+	if (node->failure || (node->online && !node->stopped && troubled))
 		return str_dup(node->failure ? node->failure : node->trouble);
 	bool leaf = node->online && !node->stopped && node->said.role == ROLE_LEAF && str_equal(node->state, "leaf");
 	if (leaf || node == database_primary(job->database) || node_receives(job->database, node))
@@ -137,7 +145,7 @@ bool job_agreed(struct job *job, const char *plan)
 	return job->agreed;
 }
 
-static bool job_name_is_plain(const char *name)
+bool job_name_is_plain(const char *name)
 {
 	return *name && *name != '-' && !name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_")];
 }

@@ -14,6 +14,7 @@ struct job {
 	struct overview *overview; /* of the last look */
 	struct database *database; /* in that: each look replaces it, and its nodes */
 	bool agreed;
+	uint64_t wanted; /* for a condition that waits for a number */
 	struct error err;
 };
 
@@ -24,8 +25,12 @@ bool job_agreed(struct job *job, const char *plan);
 void job_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* A script for sh on this node. Names in it are the CIB's, which job_run() has seen to be plain. */
 int job_do(struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Of letters, digits and .-_ only: it may stand in a script. */
+bool job_name_is_plain(const char *name);
 /* Root gets into that node. */
 int job_reaches(struct job *job, const char *node);
+/* Systole is installed there, and is new enough to have that command. */
+int job_knows(struct job *job, const char *node, const char *command);
 /* What an XPath expression finds in the CIB; NULL: nothing. The caller frees. */
 char *job_find(const struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
 

@@ -29,13 +29,6 @@ struct renewal {
 	struct words nodes, absent;
 };
 
-static void secret_free(char **text)
-{
-	if (*text)
-		explicit_bzero(*text, strlen(*text));
-	str_set(text, NULL);
-}
-
 static void renewal_clear(struct renewal *renewal)
 {
 	secret_free(&renewal->text);
@@ -48,13 +41,10 @@ static void renewal_clear(struct renewal *renewal)
 /* What an earlier run has begun is finished: a server may have those passwords already. */
 static int node_look(struct renewal *renewal, const char *node)
 {
-	_cleanup_free_ char *next = word_quoted(renewal->next),
-			    *script = str_printf(
-				"systole --help | grep -q '^  passwords' || { echo 'upgrade Systole there first' >&2; exit 1; }\n"
-				"[ ! -e %s ] || cat %s",
-				next, next);
+	_cleanup_free_ char *next = word_quoted(renewal->next), *script = str_printf("[ ! -e %s ] || cat %s", next, next);
 	_cleanup_(secret_free) char *begun = NULL;
-	if (job_reaches(renewal->job, node) || node_run(node, script, &begun, &renewal->job->err))
+	if (job_reaches(renewal->job, node) || job_knows(renewal->job, node, "passwords") ||
+	    node_run(node, script, &begun, &renewal->job->err))
 		return -1;
 	if (str_empty(begun))
 		return 0;

@@ -25,6 +25,7 @@
 
 struct restart {
 	struct job *job;
+	const char *set;
 	struct setup changed; /* its parameters */
 	struct words order;
 	char *id;
@@ -64,7 +65,7 @@ static int restart_check(struct restart *restart)
 	struct job *job = restart->job;
 	if (job->request->node)
 		return error_set(&job->err, OCF_ERR_ARGS, "it restarts all servers, and takes no name");
-	if (job->request->set && setup_take(&restart->changed, SETUP_PARAMETERS, job->request->set, &job->err))
+	if (restart->set && setup_take(&restart->changed, SETUP_PARAMETERS, restart->set, &job->err))
 		return -1;
 	if (restart->order.count < 2 || job->database->tied_to || database_primary(job->database)->said.channels)
 		return error_set(&job->err, OCF_ERR_GENERIC, "the primary could not hand over: systole check");
@@ -175,7 +176,7 @@ static char *has_successor(const struct job *job, const struct node_view *node)
 	return str_dup("no other node can be promoted");
 }
 
-static int role_hand_over(struct job *job, const char *node)
+int role_hand_over(struct job *job, const char *node)
 {
 	if (job_await(job, node, has_successor, JOB_SOON_MS))
 		return -1;
@@ -212,17 +213,40 @@ static int node_restart(struct restart *restart, const char *node)
 	return 0;
 }
 
+static int restart_prepare(struct restart *restart)
+{
+	restart->id = str_printf(RESTART_ID "%s", restart->job->database->name);
+	order_make(restart);
+	return restart_check(restart);
+}
+
+static int restart_do(struct restart *restart)
+{
+	for (size_t i = 0; i < restart->order.count; i++)
+		if (node_restart(restart, restart->order.items[i]))
+			return -1;
+	return parameters_settle(restart);
+}
+
+int restart_possible(struct job *job)
+{
+	_cleanup_(restart_clear) struct restart restart = {.job = job};
+	return restart_prepare(&restart);
+}
+
+int restart_servers(struct job *job, const char *set)
+{
+	_cleanup_(restart_clear) struct restart restart = {.job = job, .set = set};
+	return restart_prepare(&restart) ? -1 : restart_do(&restart);
+}
+
 static int restart_all(struct job *job)
 {
-	_cleanup_(restart_clear) struct restart restart = {.job = job, .id = str_printf(RESTART_ID "%s", job->database->name)};
-	order_make(&restart);
-	_cleanup_free_ char *plan = plan_of(&restart);
-	if (restart_check(&restart) || !job_agreed(job, plan))
+	_cleanup_(restart_clear) struct restart restart = {.job = job, .set = job->request->set};
+	if (restart_prepare(&restart))
 		return -1;
-	for (size_t i = 0; i < restart.order.count; i++)
-		if (node_restart(&restart, restart.order.items[i]))
-			return -1;
-	if (parameters_settle(&restart))
+	_cleanup_free_ char *plan = plan_of(&restart);
+	if (!job_agreed(job, plan) || restart_do(&restart))
 		return -1;
 	job_say("Done: all servers were restarted.");
 	return 0;

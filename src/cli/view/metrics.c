@@ -17,6 +17,7 @@ enum metric {
 	METRIC_PROMOTABLE,
 	METRIC_TROUBLE,
 	METRIC_SLOWED,
+	METRIC_CERTIFICATE,
 	METRIC_STATE,
 	METRIC_REASON,
 	METRIC_COUNT
@@ -32,6 +33,7 @@ static const struct {
     [METRIC_PROMOTABLE] = {"systole_promotable", "Whether the node can take over, or is the primary.", true},
     [METRIC_TROUBLE] = {"systole_trouble", "Whether something is wrong with the node: systole says what.", true},
     [METRIC_SLOWED] = {"systole_commits_slowed", "Whether commits are slowed for replicas that cannot keep up.", true},
+    [METRIC_CERTIFICATE] = {"systole_certificate_expiry_timestamp_seconds", "When the TLS certificate of the node expires.", true},
     [METRIC_STATE] = {"systole_state", "1 for the state that the node is in.", true},
     [METRIC_REASON] = {"systole_reason", "1 for the id of what is wrong with the node, or of why it cannot be promoted.", true},
 };
@@ -54,6 +56,8 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 		return !str_empty(node->trouble) || node->failure;
 	case METRIC_SLOWED:
 		return !str_empty(node->slowed);
+	case METRIC_CERTIFICATE:
+		return node->certified_until;
 	case METRIC_STATE:
 	case METRIC_REASON:
 	case METRIC_COUNT:
@@ -86,7 +90,7 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 		       const struct node_view *node)
 {
 	enum reason reason = metric == METRIC_REASON ? node_reason(node) : REASON_NONE;
-	if (metric == METRIC_REASON && !reason)
+	if ((metric == METRIC_REASON && !reason) || (metric == METRIC_CERTIFICATE && !node->certified_until))
 		return;
 	strbuf_addf(out, "%s{", metrics[metric].name);
 	label_add(out, "cluster", overview->cluster);

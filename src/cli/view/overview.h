@@ -42,6 +42,7 @@ struct node_view {
 	char *asides;		  /* when it has set something aside that is still there; NULL: never, or it does not say */
 	char *result;		  /* of its actions the newest that was not good: it may be over */
 	int64_t result_at, since; /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */
+	uint64_t certified_until; /* the same, of its server's TLS certificate */
 	struct peer_facts said;
 };
 

@@ -9,6 +9,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "config.h"
+#include "core/config/certificates.h"
 #include "core/config/instance.h"
 #include "core/config/options.h"
 #include "core/config/param.h"
@@ -234,11 +235,21 @@ const struct param param_table[] = {
      .longdesc = "While all binary logs of a server together are larger than this, the expiry of the option file counts although a node is "
 		 "missing. In bytes, or with K, M, G or T. 0: no limit."},
     {.name = "tls",
-     .type = PARAM_BOOL,
+     .type = PARAM_TLS,
      .fallback = "false",
      .offset = FIELD(tls),
      .shortdesc = "Require TLS for replication",
-     .longdesc = "Replication connections and copies use TLS or fail; the replication account is created so that it demands it."},
+     .longdesc = "true: replication connections and copies are encrypted or fail, and no certificate is checked. verify: the other "
+		 "server's certificate must also come from a CA in ca.pem of the parameter certificates, and name that server. With "
+		 "either, the replication account is created so that it demands TLS."},
+    {.name = "certificates",
+     .type = PARAM_PATH,
+     .fallback = "",
+     .offset = FIELD(certificates),
+     .shortdesc = "Directory of the TLS certificates",
+     .longdesc = "A directory with ca.pem, and this node's cert.pem and key.pem. The server presents that certificate, to clients too. "
+		 "Replaced files are checked and loaded within half a minute. systole certificates makes them. With tls=verify the "
+		 "default is " CERTIFICATES_DIRECTORY "."},
     {.name = "followers",
      .type = PARAM_HOSTS,
      .fallback = "",
@@ -370,6 +381,8 @@ static int param_store(const struct param *param, const char *value, struct conf
 	if (param->offset == FIELD(credentials) && !*value && config->instance.clone_max > 1)
 		return error_because(err, REASON_PARAMETER_INVALID, OCF_ERR_CONFIGURED,
 				     "parameter credentials is not set: more than one node needs a file with a [replication] section");
+	if (param->offset == FIELD(certificates) && !*value && config->tls == TLS_VERIFY)
+		str_set(field, CERTIFICATES_DIRECTORY);
 	if (param->type == PARAM_SYSVARS)
 		return sysvars_parse(param, value, field, err);
 	if (param->type == PARAM_HOSTS)

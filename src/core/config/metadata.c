@@ -24,6 +24,7 @@ static const char *type_name(enum param_type type)
 	case PARAM_STRING:
 	case PARAM_PATH:
 	case PARAM_DURATION:
+	case PARAM_TLS:
 	case PARAM_CHOICE:
 	case PARAM_SYSVARS:
 	case PARAM_SIZE:

@@ -8,6 +8,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/reason.h"
@@ -492,6 +493,17 @@ static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
 		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
 }
 
+static void argv_add_certificates(struct argv *argv, const struct config *config, const struct dialect *dialect)
+{
+	if (!config->certificates)
+		return;
+	argv_add(argv, str_printf("--ssl-cert=%s/" CERTIFICATE_FILE, config->certificates));
+	argv_add(argv, str_printf("--ssl-key=%s/" CERTIFICATE_KEY, config->certificates));
+	/* CLONE checks the CA and no name: the agent's own session to the donor, just before, has done that. */
+	if (config->tls == TLS_VERIFY && dialect_statement(dialect, STATEMENT_CLONE))
+		argv_add(argv, str_printf("--loose-clone-ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
+}
+
 char **server_argv(const struct config *config, const struct dialect *dialect, const struct user_options *options, enum launch_as as)
 {
 	struct argv argv = {0};
@@ -508,6 +520,7 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	argv_add_plugins(&argv, dialect);
 	argv_add(&argv, str_printf("--server-id=%lu", server_id_choose(config, options)));
 	argv_add_rows(&argv, dialect, options);
+	argv_add_certificates(&argv, config, dialect);
 	if (config->power_safe)
 		argv_add(&argv, str_dup("--sync-relay-log=1"));
 	/* Without these files MariaDB throws its relay log away, which may be the second copy of what it has acknowledged. MySQL keeps them in

@@ -44,6 +44,15 @@ static int choice_find(const char *choices, const char *word)
 	return 0;
 }
 
+static bool tls_parse(const char *value, enum tls *ret)
+{
+	bool on = false, verify = strcasecmp(value, "verify") == 0;
+	if (!verify && !parse_bool(value, &on))
+		return false;
+	*ret = verify ? TLS_VERIFY : on ? TLS_ENCRYPT : TLS_OFF;
+	return true;
+}
+
 int param_parse(const struct param *param, const char *value, void *field, struct error *err)
 {
 	int choice;
@@ -66,6 +75,8 @@ int param_parse(const struct param *param, const char *value, void *field, struc
 						       : param_error(param, value, "a time such as 30s, 500ms, 2min or 7d is wanted", err);
 	case PARAM_BOOL:
 		return parse_bool(value, field) ? 0 : param_error(param, value, "true or false is wanted", err);
+	case PARAM_TLS:
+		return tls_parse(value, field) ? 0 : param_error(param, value, "verify, true or false is wanted", err);
 	case PARAM_CHOICE:
 		choice = choice_find(param->choices, value);
 		if (!choice) {

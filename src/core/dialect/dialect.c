@@ -177,6 +177,8 @@
 							     "c.table_name = t.table_name AND c.generation_expression = 'ROW " \
 							     "START' AND c.data_type = 'bigint')))"
 
+#define MASTER_TLS "MASTER_SSL = {tls:raw}, MASTER_SSL_CA = {ca}, MASTER_SSL_VERIFY_SERVER_CERT = {verify:raw}"
+
 /* By InnoDB's statistics, for which no table is opened and no privilege on it is needed. */
 #define KEYLESS                                                                                                      \
 	"SELECT GROUP_CONCAT(database_name, '.', table_name ORDER BY stat_value DESC SEPARATOR ', ') AS found FROM " \
@@ -252,7 +254,7 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_SEMISYNC_SOURCE_OFF] = "SET GLOBAL rpl_semi_sync_master_enabled = OFF",
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
-		"MASTER_AUTO_POSITION = 1, MASTER_SSL = {tls:raw}, MASTER_CONNECT_RETRY = 1, MASTER_RETRY_COUNT = 0, "
+		"MASTER_AUTO_POSITION = 1, " MASTER_TLS ", MASTER_CONNECT_RETRY = 1, MASTER_RETRY_COUNT = 0, "
 		"MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
 	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}",
 	    [STATEMENT_RESUME_REPLICATION] = "START SLAVE",
@@ -324,8 +326,9 @@ static const struct dialect mysql_8011 = {
 	    /* GET_MASTER_PUBLIC_KEY: accounts have caching_sha2_password, which without TLS asks for it. */
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
-		"MASTER_AUTO_POSITION = 1, MASTER_SSL = {tls:raw}, GET_MASTER_PUBLIC_KEY = 1, MASTER_CONNECT_RETRY = 1, "
+		"MASTER_AUTO_POSITION = 1, " MASTER_TLS ", GET_MASTER_PUBLIC_KEY = 1, MASTER_CONNECT_RETRY = 1, "
 		"MASTER_RETRY_COUNT = 0, MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
+	    [STATEMENT_RELOAD_TLS] = "ALTER INSTANCE RELOAD TLS", /* refused before 8.0.16 */
 	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds", KEPT_SECONDS),
 	},
     MYSQL_57_COLUMNS,
@@ -337,6 +340,7 @@ static const struct dialect mysql_8011 = {
 /* What belongs to the receiver alone, and may be set while the applier runs. */
 #define MYSQL_80_RECEIVER                                                                                       \
 	"CHANGE REPLICATION SOURCE TO SOURCE_HOST = {host}, SOURCE_PORT = {port:raw}, SOURCE_SSL = {tls:raw}, " \
+	"SOURCE_SSL_CA = {ca}, SOURCE_SSL_VERIFY_SERVER_CERT = {verify:raw}, "                                  \
 	"GET_SOURCE_PUBLIC_KEY = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 0, SOURCE_HEARTBEAT_PERIOD = 2"
 
 /* Milliseconds are in the statement's own row, where the administrator has not switched those off. */
@@ -488,8 +492,9 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_SEMISYNC_SOURCE_OFF] = "SET GLOBAL rpl_semi_sync_master_enabled = OFF",
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
-		"MASTER_USE_GTID = slave_pos, MASTER_SSL = {tls:raw}, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 2, "
-		"MASTER_DELAY = {delay:raw}, MASTER_SSL_VERIFY_SERVER_CERT = 0", /* the default until 11.3 */
+		"MASTER_USE_GTID = slave_pos, " MASTER_TLS ", MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 2, "
+		"MASTER_DELAY = {delay:raw}",
+	    [STATEMENT_RELOAD_TLS] = "FLUSH LOCAL SSL",
 	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USE_GTID = slave_pos",
 	    [STATEMENT_RESUME_REPLICATION] = "START SLAVE",
 	    [STATEMENT_START_REPLICATION] = "START SLAVE",

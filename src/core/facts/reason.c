@@ -123,6 +123,11 @@ static const struct {
     [REASON_TLS_REQUIRED] = {"tls-required", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_OPTIONS,
 	"\"FILE says require_secure_transport=ON, and the nodes replicate without TLS: set tls=true\"",
 	"Or remove the line: replicas would be refused as if their password were wrong."},
+    [REASON_CERTIFICATE] = {"certificate", SEVERITY_WARNING, CONDITION_NONE, TOPIC_OPTIONS,
+	"\"the TLS certificate expires in N days: ...\", \"the TLS certificate is not valid: ...\", \"restart pending: the server has the "
+	"old TLS certificate ...\", \"parameter certificates: FILE is not there: ...\"",
+	"With `tls=verify` no node replicates from a server whose certificate has expired. Renew it with `systole certificates --ssh`,"
+	" or replace the files if the CA is yours. A running server keeps its old certificate while the files are not valid."},
     [REASON_PERSISTED_VARIABLE] = {"persisted-variable", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_OPTIONS,
 	"\"mysqld-auto.cnf holds NAME, which the resource agent manages\"",
 	"Somebody used SET PERSIST. Start the server by hand, RESET PERSIST NAME, stop it, clean up."},

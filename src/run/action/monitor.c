@@ -31,6 +31,7 @@
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
 #include "run/provision/provision.h"
+#include "run/server/certificates.h"
 #include "run/server/server.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/group_commit.h"
@@ -165,8 +166,10 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		store_remove(ctx->escaped_file);
 	disconnected_note(ctx, facts);
 	/* Twice a minute, while all is well. */
-	if (facts->published != TRI_YES)
+	if (facts->published != TRI_YES) {
 		server_edits_note(ctx);
+		certificates_tend(ctx);
+	}
 	if (ctx->config.instance.interval_ms) {
 		position_note(ctx, facts);
 		connections_tend(ctx, facts);

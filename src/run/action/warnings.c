@@ -106,6 +106,8 @@ static void settings_gather(const struct context *ctx, const struct verdict *ver
 	warnings->of[WARNING_PARAMETER] = str_dup(ctx->config.doubt);
 	warnings->of[ctx->shut_out ? WARNING_SHUT_OUT : WARNING_VARIABLE] = str_dup(ctx->contradiction);
 	warnings->of[WARNING_SYSVARS] = store_read(ctx->sysvars_file, 1024);
+	if (ctx->config.certificates)
+		warnings->of[WARNING_CERTIFICATE] = store_read(ctx->tls_trouble_file, 1024);
 	warnings->of[WARNING_LOGIN] = store_read(ctx->denied_file, 1024);
 	if (ctx->config.instance.clustered && verdict->code == OCF_SUCCESS)
 		warnings->of[WARNING_RESTART] = str_dup(parameter_stale(ctx));

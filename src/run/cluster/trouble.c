@@ -95,6 +95,9 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	if (renew || !str_equal(stamp, before))
 		say(ctx, "receives", ctx->receives_file, stamp, true);
 	say(ctx, "note", ctx->note_file, restart_pending(ctx), renew);
+	_cleanup_free_ char *until = renew && ctx->config.certificates ? store_read(ctx->tls_until_file, 32) : NULL;
+	if (renew)
+		say(ctx, "certificate", ctx->tls_said_file, until ? until : "", true);
 	_cleanup_free_ char *asides = asides_list(ctx);
 	say(ctx, "aside", ctx->asides_file, asides, renew);
 }

@@ -9,6 +9,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/config/credentials.h"
 #include "core/config/instance.h"
@@ -265,11 +266,13 @@ enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_fac
 {
 	struct account *account =
 	    context_account(ctx, peer) == &ctx->credentials.site ? &ctx->credentials.site : &ctx->credentials.replication;
+	_cleanup_free_ char *ca = certificates_ca(&ctx->config);
 	struct sql_target target = {.host = peer->address,
 				    .port = (unsigned int)peer->port,
 				    .user = account->user,
 				    .password = account->password,
-				    .tls_required = ctx->config.tls};
+				    .tls_required = ctx->config.tls,
+				    .ca = ca};
 	if (!target.user) {
 		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "no replication account is configured");
 		return SQL_DENIED;
@@ -283,11 +286,13 @@ enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_fac
 enum sql_outcome context_connect_follower(struct context *ctx, const struct follower *follower, uint64_t deadline_ms, struct error *err)
 {
 	const struct account *account = &ctx->credentials.followers;
+	_cleanup_free_ char *ca = certificates_ca(&ctx->config);
 	struct sql_target target = {.host = follower->host,
 				    .port = (unsigned int)follower->port,
 				    .user = account->user,
 				    .password = account->password,
-				    .tls_required = ctx->config.tls};
+				    .tls_required = ctx->config.tls,
+				    .ca = ca};
 	if (!target.user) {
 		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
 			      "credentials %s has no [followers] section: user= and password= of an account there are needed",

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/config/certificates.h"
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -63,7 +64,8 @@ static int dump_load(struct context *ctx, const struct peer_facts *peer, struct 
 			    *port = str_printf("--port=%llu", (unsigned long long)peer->port),
 			    *socket = str_printf("--socket=%s", ctx->config.socket),
 			    *begin = str_printf("--init-command=%s, sql_log_bin = 0, lock_wait_timeout = 86400",
-						dialect_statement(ctx->dialect, STATEMENT_SESSION));
+						dialect_statement(ctx->dialect, STATEMENT_SESSION)),
+			    *ca = certificates_ca(&ctx->config), *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL;
 	char *remote_secret = option_file(ANY_SERVER, remote->user, remote->password), *local_secret = option_file(ANY_SERVER, "root", "");
 	/* gtid: the copy sets gtid_slave_pos to where it was taken. The accounts come with the tables of the mysql schema. */
 	char *const from[] = {dump,
@@ -83,6 +85,8 @@ static int dump_load(struct context *ctx, const struct peer_facts *peer, struct 
 			      (char *)"--default-character-set=utf8mb4",
 			      (char *)"--max-allowed-packet=1G",
 			      ctx->config.tls ? (char *)"--ssl" : NULL,
+			      trusted,
+			      (char *)"--ssl-verify-server-cert", /* behind NULL where nothing is checked */
 			      NULL};
 	char *const to[] = {client, (char *)"--defaults-file=@SECRET@",	       socket,
 			    begin,  (char *)"--default-character-set=utf8mb4", (char *)"--max-allowed-packet=1G",

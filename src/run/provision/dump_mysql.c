@@ -1,6 +1,7 @@
 /* Releases of mysqldump differ in when they read the position, and it is not always that of their snapshot. So it is read here, under a lock on
  * the donor that lasts until the first statement of the dump has arrived. */
 #include "run/provision/dump_mysql.h"
+#include "core/config/certificates.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -119,7 +120,8 @@ static int statements_pipe(struct snapshot *snapshot, const struct peer_facts *d
 			    *socket = str_printf("--socket=%s", ctx->config.socket),
 			    *begin = str_printf("--init-command=%s, sql_log_bin = 0, lock_wait_timeout = 86400",
 						dialect_statement(ctx->dialect, STATEMENT_SESSION)),
-			    *secret = option_file("", remote->user, remote->password);
+			    *secret = option_file("", remote->user, remote->password), *ca = certificates_ca(&ctx->config),
+			    *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL;
 	/* The tables that are left out are each server's own, or are filled by the statements that make routines and events. */
 	const char *const from[] = {dump,
 				    "--defaults-file=@SECRET@",
@@ -141,7 +143,10 @@ static int statements_pipe(struct snapshot *snapshot, const struct peer_facts *d
 				    "--ignore-table=mysql.event",
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
-				    ctx->config.tls ? "--ssl-mode=REQUIRED" : NULL,
+				    ca		      ? "--ssl-mode=VERIFY_IDENTITY"
+				    : ctx->config.tls ? "--ssl-mode=REQUIRED"
+						      : NULL,
+				    trusted,
 				    NULL};
 	const char *const to[] = {client,
 				  "--no-defaults",

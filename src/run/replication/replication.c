@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/config/certificates.h"
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -133,9 +134,10 @@ static int replicate(struct context *ctx, const struct peer_facts *peer, uint64_
 {
 	const struct account *account = account_for(ctx, peer);
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port),
-			    *delay = str_printf("%llu", (unsigned long long)delay_s);
+			    *delay = str_printf("%llu", (unsigned long long)delay_s), *ca = certificates_ca(&ctx->config);
 	if (context_do(ctx, STATEMENT_SET_SOURCE, err, "host", peer->address, "port", port, "user", account->user, "password",
-		       account->password, "tls", ctx->config.tls ? "1" : "0", "delay", delay, NULL))
+		       account->password, "tls", ctx->config.tls ? "1" : "0", "ca", ca ? ca : "", "verify", ca ? "1" : "0", "delay", delay,
+		       NULL))
 		return -1;
 	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, NULL);
 }
@@ -191,10 +193,11 @@ static bool applier_stays(const struct context *ctx, const struct facts *facts, 
 static int receiver_move(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, struct error *err)
 {
 	const struct account *account = account_for(ctx, peer);
-	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port);
+	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port), *ca = certificates_ca(&ctx->config);
 	if ((facts->server.receiver != THREAD_STOPPED && replication_stop_receiver(ctx, facts, err)) ||
 	    semisync_for(ctx, facts, peer, err) ||
-	    context_do(ctx, STATEMENT_SET_RECEIVER, err, "host", peer->address, "port", port, "tls", ctx->config.tls ? "1" : "0", NULL))
+	    context_do(ctx, STATEMENT_SET_RECEIVER, err, "host", peer->address, "port", port, "tls", ctx->config.tls ? "1" : "0", "ca",
+		       ca ? ca : "", "verify", ca ? "1" : "0", NULL))
 		return -1;
 	return context_do(ctx, STATEMENT_START_RECEIVER, err, "user", account->user, "password", account->password, NULL);
 }

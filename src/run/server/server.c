@@ -18,6 +18,7 @@
 #include "run/node/context.h"
 #include "run/node/parameters.h"
 #include "run/node/store.h"
+#include "run/server/certificates.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
 #include "run/server/idle.h"
@@ -145,6 +146,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	if (rc)
 		return rc;
 	parameters_launched(ctx);
+	certificates_loaded(ctx);
 	_cleanup_free_ char *lines = origins_lines(&ctx->config);
 	(void)store_write(ctx, ctx->lines_file, lines, NULL);
 	store_remove(ctx->edited_file);

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/config/options.h"
 #include "core/config/options_check.h"
@@ -108,12 +109,25 @@ static int paths_check(const struct context *ctx, uid_t uid, struct error *err)
 	return 0;
 }
 
+static int certificates_there(const struct config *config, struct error *err)
+{
+	static const char *const names[] = {CERTIFICATE_CA, CERTIFICATE_FILE, CERTIFICATE_KEY};
+	for (size_t i = 0; config->certificates && i < ARRAY_LENGTH(names); i++) {
+		_cleanup_free_ char *path = str_printf("%s/%s", config->certificates, names[i]);
+		if (path_exists(path) != PRESENCE_YES)
+			return error_because(err, REASON_CERTIFICATE, OCF_ERR_ARGS,
+					     "parameter certificates: %s is not there: systole certificates --ssh", path);
+	}
+	return 0;
+}
+
 int server_validate(struct context *ctx, struct error *err)
 {
 	struct user_options options = {0};
 	uid_t uid;
 	gid_t gid;
-	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || paths_check(ctx, uid, err) || sql_load(err))
+	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || paths_check(ctx, uid, err) ||
+	    certificates_there(&ctx->config, err) || sql_load(err))
 		return -1;
 	if (context_read_credentials(ctx, err) || context_find_dialect(ctx, err) || server_options(ctx, &options, err))
 		return -1;

@@ -28,7 +28,8 @@ static bool leads_below(const char *path, const char *top)
 static bool is_needed(const struct config *config, const struct user_options *options, const char *top, bool to_write)
 {
 	const char *const written[] = {config->datadir, config->socket, config->pid, config->log};
-	bool needed = !to_write && (leads_below(config->binary, top) || leads_below(config->config, top));
+	bool needed =
+	    !to_write && (leads_below(config->binary, top) || leads_below(config->config, top) || leads_below(config->certificates, top));
 	for (size_t i = 0; i < ARRAY_LENGTH(written); i++)
 		needed = needed || leads_below(written[i], top);
 	for (size_t i = 0; i < options->count; i++) {

@@ -82,14 +82,22 @@ class SystemdNode(Node):
 class Machines(Lab):
     node_class = SystemdNode
 
-    def deliver(self, debian, cached, server="mariadb"):
-        """Boots three machines. They reach no mirror: `cached` are the packages that apt can install there."""
+    def deliver(self, debian, cached, server="mariadb", nodes=3):
+        """Boots the machines. They reach no mirror: `cached` are the packages that apt can install there."""
         cgroups = prepare_host()
         base = otherroot.ensure(debian, INSTALLED, "systemd-")
-        self.boot(agent=None, base=f"{apt_cache(debian, base, cached)}:{base}", server=server, nodes=3, in_memory=True, cgroups=cgroups)
+        self.boot(agent=None, base=f"{apt_cache(debian, base, cached)}:{base}", server=server, nodes=nodes, in_memory=True, cgroups=cgroups)
         for node in self.nodes:
-            node.wait_booted()
-            node.run("rm /usr/sbin/policy-rc.d; systemctl enable --now systemd-networkd", check=True)
+            self.finish_delivery(node)
+
+    def finish_delivery(self, node):
+        node.wait_booted()
+        node.run("rm /usr/sbin/policy-rc.d; systemctl enable --now systemd-networkd", check=True)
+
+    def look_at(self, count):
+        """From now on `nodes` are the first so many machines. The others stay as they are."""
+        self.write_facts(nodes=count)
+        self._nodes = None
 
     @property
     def fencing(self):
@@ -105,10 +113,10 @@ class Machines(Lab):
             node.power_on()
         self.write_facts(complete=True)
 
-    def write_files(self):
+    def write_files(self, only=None):
         hosts = "127.0.0.1 localhost\n" + "".join(f"{node.address} {node.name}\n" for node in self.nodes)
         write_text(self.network.hosts, hosts)
-        for node in self.nodes:
+        for node in only or self.nodes:
             files = {"hostname": node.name + "\n", "hosts": hosts, "machine-id": secrets.token_hex(16) + "\n", "resolv.conf": "",
                      "systemd/network/eth0.network": f"[Match]\nName=eth0\n[Network]\nAddress={node.address}/24\nLinkLocalAddressing=no\n",
                      "apt/apt.conf.d/91yes": 'APT::Get::Assume-Yes "true";\n'}

@@ -1,0 +1,116 @@
+"""`systole add` and `systole remove`. pcs needs systemd for them: five machines, of which README makes the first three a cluster."""
+import re
+import shutil
+
+from suite import Trial, check
+from commandkit.ask import says
+from durabilitykit.look import wait_whole
+from durabilitykit.voters import wait_for_names
+from machineskit import manual, site
+
+from .command import ends, killed_at, moves
+
+DEBIAN, MACHINES = "bookworm", 5
+INSTALLATION = manual.installation(DEBIAN, "mariadb", devices=False)
+
+
+def admit(lab, node):
+    """Root of the first machine gets in."""
+    site.typed(node, "mkdir -p .ssh; cat > .ssh/authorized_keys", site.typed(lab.node(1), "cat .ssh/id_ed25519.pub"))
+    site.typed(lab.node(1), f"ssh-keygen -R {node.name}; ssh-keyscan {node.name} >> .ssh/known_hosts")
+
+
+def begin(lab):
+    lab.deliver(DEBIAN, [*re.findall(r"[\w-]+", INSTALLATION.partition(".deb")[2]), "pacemaker-cli-utils", "libmariadb3"], nodes=MACHINES)
+    lab.write_facts(fenced=False, package=manual.package(DEBIAN))
+    site.exchange_keys(lab)
+    site.bring(lab, lab.facts["package"])
+    site.everywhere(lab, INSTALLATION)
+    for node in lab.nodes[3:]:
+        admit(lab, node)
+    lab.look_at(3)
+    site.typed(lab.node(1), manual.commands("README", "3. Make the cluster"), site.answers(lab, "none"))
+    site.first_writes(lab)
+
+
+def expect_voters(lab):
+    wait_whole(lab)
+    wait_for_names(lab, [node.name for node in lab.nodes])
+    configuration = site.typed(lab.node(1), "cat /etc/corosync/corosync.conf; cibadmin --query --scope constraints")
+    check(configuration.count("ring0_addr") == len(lab.nodes) and "cli-ban" not in configuration, configuration)
+
+
+def refused(lab):
+    wait_whole(lab)
+    spare = lab.node_class(lab, 4)
+    before = site.typed(lab.node(1), "cat /etc/corosync/corosync.conf")
+    ends(lab, 1, 1, "add --ssh", "add", "node4", "--yes")
+    ends(lab, 1, 1, "name the node", "add", "--ssh", "--yes")
+    ends(lab, 1, 1, "name the node", "add", "node4;reboot", "--ssh", "--yes")
+    ends(lab, 1, 0, "Then 4 nodes", "add", "node4", "--ssh", "--dry-run")
+    site.typed(spare, "mariadb -e 'CREATE DATABASE shop'")
+    ends(lab, 1, 1, "its data would be replaced", "add", "node4", "--ssh", "--yes")
+    site.typed(spare, "mariadb -e 'DROP DATABASE shop'")
+    ends(lab, 1, 1, "they need a fencing device", "remove", "node3", "--yes")
+    ends(lab, 1, 1, "no node node4", "remove", "node4", "--yes")
+    ends(lab, 1, 1, "on another one", "remove", "node1", "--yes")
+    check(site.typed(lab.node(1), "cat /etc/corosync/corosync.conf") == before and not spare.run("test -e /etc/systole-tls").ok, "it has changed something")
+
+
+def grown(lab):
+    """The second time the command is killed in the middle."""
+    with Trial(lab, expect_move=False) as trial:
+        text = ends(lab, 1, 0, "Done", "add", "node4", "--ssh", "--yes")
+        killed_at(lab, 1, "node5: [^j]", "add node5 --ssh --yes")
+        ends(lab, 1, 0, "5 nodes run the database", "add", "node5", "--ssh", "--yes")
+        lab.look_at(5)
+    expect_voters(lab)
+    site.everywhere(lab, "systole check")
+    return f"{trial.note}\n{text}"
+
+
+def shrunk(lab):
+    """First the primary, then a node that is off."""
+    site.typed(lab.node(1), "systole switchover --to node5")
+    wait_whole(lab)
+    last, fourth = lab.node(5), lab.node(4)
+    with Trial(lab, expect_move=True) as trial:
+        text = ends(lab, 1, 0, "4 nodes run the database", "remove", "node5", "--yes")
+        lab.look_at(4)
+    check(moves(trial.log) == 1, f"the role has moved {moves(trial.log)} times")
+    site.typed(last, "test -d /var/lib/mysql/lab; ! pidof corosync mysqld mariadbd")
+    with Trial(lab) as second:
+        fourth.power_off()
+        says(lab, 1, "offline")
+        says(lab, 1, "is the primary")
+        lab.wait_settled(120, nodes=["node1", "node2", "node3"], failures_ok=True)
+        text += ends(lab, 1, 0, "3 nodes run the database", "remove", "node4", "--yes")
+        lab.look_at(3)
+    expect_voters(lab)
+    return f"{trial.note}; {second.note}\n{text}"
+
+
+def replaced(lab):
+    node = lab.node(3)
+    with Trial(lab) as trial:
+        node.power_off()
+        says(lab, 1, "offline")
+        shutil.rmtree(node.upper)
+        lab.write_files([node])
+        node.power_on()
+        lab.finish_delivery(node)
+        shutil.copy(lab.facts["package"], node.path("/root"))
+        site.typed(node, INSTALLATION)
+        admit(lab, node)
+        text = ends(lab, 1, 0, "takes the place of the old machine", "add", "node3", "--ssh", "--yes")
+    expect_voters(lab)
+    site.typed(lab.node(1), "systole switchover --to node3")
+    with Trial(lab, expect_move=True):
+        node.power_off()
+    return f"{trial.note}\n{text}"
+
+
+TESTS = [("adding and removing a node are refused before anything changes", refused),
+         ("three nodes become five", grown),
+         ("five nodes become three", shrunk),
+         ("a destroyed machine is replaced under its old name", replaced)]
