@@ -493,12 +493,16 @@ static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
 		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
 }
 
-static void argv_add_certificates(struct argv *argv, const struct config *config, const struct dialect *dialect)
+static void argv_add_certificates(struct argv *argv, const struct config *config, const struct dialect *dialect,
+				  const struct user_options *options)
 {
 	if (!config->certificates)
 		return;
 	argv_add(argv, str_printf("--ssl-cert=%s/" CERTIFICATE_FILE, config->certificates));
 	argv_add(argv, str_printf("--ssl-key=%s/" CERTIFICATE_KEY, config->certificates));
+	/* MySQL 9 loads no renewed certificate that its own ssl_ca does not vouch for. The user's may be for clients' certificates. */
+	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && !user_options_get(options, "ssl_ca"))
+		argv_add(argv, str_printf("--ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
 	/* CLONE checks the CA and no name: the agent's own session to the donor, just before, has done that. */
 	if (config->tls == TLS_VERIFY && dialect_statement(dialect, STATEMENT_CLONE))
 		argv_add(argv, str_printf("--loose-clone-ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
@@ -520,7 +524,7 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	argv_add_plugins(&argv, dialect);
 	argv_add(&argv, str_printf("--server-id=%lu", server_id_choose(config, options)));
 	argv_add_rows(&argv, dialect, options);
-	argv_add_certificates(&argv, config, dialect);
+	argv_add_certificates(&argv, config, dialect, options);
 	if (config->power_safe)
 		argv_add(&argv, str_dup("--sync-relay-log=1"));
 	/* Without these files MariaDB throws its relay log away, which may be the second copy of what it has acknowledged. MySQL keeps them in
