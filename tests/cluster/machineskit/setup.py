@@ -130,8 +130,10 @@ def told_by_upgrade(package):
                 check(advice, f"the upgrade does not name the socket: {said}")
                 refused(node, "systole check", advice[0].strip())
                 typed(node, advice[0].strip())
-                typed(node, "systole check")
+                left = refused(node, "systole check", "plugin systole_kill", "passed, 1 problem")         # the old agent has started this server
+                check("mariadb.socket" not in left, left)
             check(lab.primary() == trial.before, "the role has moved for it")
             reboot(lab, [lab.node(trial.before)])
+        typed(lab.node(trial.before), "systole check")
         return trial.note
     return test
