@@ -36,7 +36,7 @@ def servers(lab):
 
 
 def expect_verified(lab):
-    statement = "SHOW SLAVE STATUS" if lab.facts["server"] in ("mariadb", "mariadb11", "mysql57") else "SHOW REPLICA STATUS"
+    statement = "SHOW SLAVE STATUS" if lab.flavour.name == "mariadb" else "SHOW REPLICA STATUS"
     for name in others(lab, ready(lab)):
         with lab.session(name) as session, session.cursor() as cursor:
             cursor.execute(statement)
