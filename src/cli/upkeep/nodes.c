@@ -57,7 +57,7 @@ static int others_check(struct change *change)
 	struct job *job = change->job;
 	_cleanup_strbuf_ struct strbuf names = {0};
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (str_equal(node->name, change->name) || (node->online && node->barred && node->stopped))
+		if (str_equal(node->name, change->name) || (node->barred && (node->stopped || !node->online)))
 			continue;
 		_cleanup_free_ char *why = job_in_sync(job, node);
 		if (why)
@@ -289,6 +289,7 @@ static int instance_remove(struct change *change)
 	return voters_await(change, false);
 }
 
+/* The ban stays: Pacemaker may put a removed node back into the CIB, from a cache, and it would count as a voter again. */
 static int remove_node(struct job *job)
 {
 	_cleanup_(change_clear) struct change change = {.job = job, .name = job->request->node};
@@ -310,7 +311,8 @@ static int remove_node(struct job *job)
 		return -1;
 	job_say("%s: leaving the cluster ...", change.name);
 	if ((change.listed && job_do(job, "pcs cluster node remove %s%s", change.name, online ? "" : " --skip-offline --force")) ||
-	    (device && job_name_is_plain(device) && job_do(job, "pcs stonith delete %s", device)) || ban_lift(&change))
+	    (!change.listed && job_do(job, "crm_node --force --remove %s", change.name)) ||
+	    (device && job_name_is_plain(device) && job_do(job, "pcs stonith delete %s", device)))
 		return -1;
 	job_say("Done: %zu nodes run the database.", change.others.count);
 	if (!online)

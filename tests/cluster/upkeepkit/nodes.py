@@ -5,7 +5,7 @@ import shutil
 from suite import Trial, check
 from commandkit.ask import says
 from durabilitykit.look import wait_whole
-from durabilitykit.voters import wait_for_names
+from durabilitykit.voters import wait_for_names, wait_for_voters
 from machineskit import manual, site
 
 from .command import ends, killed_at, moves
@@ -37,7 +37,9 @@ def expect_voters(lab):
     wait_whole(lab)
     wait_for_names(lab, [node.name for node in lab.nodes])
     configuration = site.typed(lab.node(1), "cat /etc/corosync/corosync.conf; cibadmin --query --scope constraints")
-    check(configuration.count("ring0_addr") == len(lab.nodes) and "cli-ban" not in configuration, configuration)
+    banned = set(re.findall(r"cli-ban-db-clone-on-(\w+)", configuration))
+    check(configuration.count("ring0_addr") == len(lab.nodes) and not banned & {node.name for node in lab.nodes}, configuration)
+    wait_for_voters(lab, [node.name for node in lab.nodes], len(lab.nodes))
 
 
 def refused(lab):
@@ -78,11 +80,12 @@ def shrunk(lab):
         text = ends(lab, 1, 0, "4 nodes run the database", "remove", "node5", "--yes")
         lab.look_at(4)
     check(moves(trial.log) == 1, f"the role has moved {moves(trial.log)} times")
+    site.typed(lab.node(1), "systole switchover --to node1")
+    wait_whole(lab)
     site.typed(last, "test -d /var/lib/mysql/lab; ! pidof corosync mysqld mariadbd")
     with Trial(lab) as second:
         fourth.power_off()
         says(lab, 1, "offline")
-        says(lab, 1, "is the primary")
         lab.wait_settled(120, nodes=["node1", "node2", "node3"], failures_ok=True)
         text += ends(lab, 1, 0, "3 nodes run the database", "remove", "node4", "--yes")
         lab.look_at(3)
