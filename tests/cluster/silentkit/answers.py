@@ -88,7 +88,9 @@ def needs_a_chown(lab):
     primary = wait_whole(lab)
     lab.fault("block-replication", primary)
     with lab.start_writers():
-        text = says(lab, primary, "took writes alone")
+        says(lab, primary, "commits are acknowledged that only this node has")
+        lab.wait_until(lambda: not promotable(lab, primary), 90, "both replicas to be out of the question")
+        text = systole(lab, primary)[1] + systole(lab, primary, "why")[1]
     check("give-up" not in text, text)
     break_server(lab, primary)
     text = says(lab, primary, "chown")
