@@ -138,7 +138,7 @@ TEST(tls_verify_has_certificates_without_being_told_where)
 	assert_null(certificates_ca(&second));
 }
 
-static bool mysql_is_given_our_ca(const char *said)
+static bool is_given_our_ca(const struct dialect *server, const char *said)
 {
 	char *const env[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_certificates=/c", NULL};
 	_cleanup_(config_clear) struct config config = {0};
@@ -147,17 +147,17 @@ static bool mysql_is_given_our_ca(const char *said)
 	bool given = false;
 
 	assert_int_equal(config_load(env, &config, &err), 0);
-	char **argv = server_argv(&config, dialect_for(&(struct server_version){GTID_FLAVOUR_MYSQL, 9, 7, 0}), &list, LAUNCH_PLAIN);
+	char **argv = server_argv(&config, server, &list, LAUNCH_PLAIN);
 	for (char **one = argv; *one; one++)
 		given = given || str_equal(*one, "--ssl-ca=/c/ca.pem");
 	argv_free(argv);
 	return given;
 }
 
-TEST(mysql_gets_the_ca_of_its_certificate_unless_it_has_one)
+TEST(a_server_gets_the_ca_of_its_certificate_unless_it_has_one)
 {
-	assert_true(mysql_is_given_our_ca(""));
-	assert_false(mysql_is_given_our_ca("--ssl-ca=/etc/clients.pem"));
+	assert_true(is_given_our_ca(MYSQL84, "") && is_given_our_ca(MARIADB, ""));
+	assert_false(is_given_our_ca(MYSQL84, "--ssl-ca=/etc/clients.pem"));
 }
 
 TEST(a_certificate_is_named_thirty_days_before_its_end)
@@ -638,7 +638,7 @@ int main(void)
 	    cmocka_unit_test(an_option_that_breaks_a_promise_is_refused_by_any_of_its_names),
 	    cmocka_unit_test(a_variable_that_was_set_against_a_law_is_told_with_what_to_do),
 	    cmocka_unit_test(tls_verify_has_certificates_without_being_told_where),
-	    cmocka_unit_test(mysql_gets_the_ca_of_its_certificate_unless_it_has_one),
+	    cmocka_unit_test(a_server_gets_the_ca_of_its_certificate_unless_it_has_one),
 	    cmocka_unit_test(a_certificate_is_named_thirty_days_before_its_end),
 	    cmocka_unit_test(a_server_that_requires_tls_is_refused_where_the_nodes_have_none),
 	    cmocka_unit_test(what_a_file_may_not_bring_in_is_overruled),

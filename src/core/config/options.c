@@ -500,8 +500,9 @@ static void argv_add_certificates(struct argv *argv, const struct config *config
 		return;
 	argv_add(argv, str_printf("--ssl-cert=%s/" CERTIFICATE_FILE, config->certificates));
 	argv_add(argv, str_printf("--ssl-key=%s/" CERTIFICATE_KEY, config->certificates));
-	/* MySQL 9 loads no renewed certificate that its own ssl_ca does not vouch for. The user's may be for clients' certificates. */
-	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && !user_options_get(options, "ssl_ca"))
+	/* MySQL 9 loads no renewed certificate that its own ssl_ca does not vouch for, and MariaDB's clients from 11.4 on take a CA that they do
+	 * not know only when the server sends it along. The user's may be for clients' certificates. */
+	if (!user_options_get(options, "ssl_ca"))
 		argv_add(argv, str_printf("--ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
 	/* CLONE checks the CA and no name: the agent's own session to the donor, just before, has done that. */
 	if (config->tls == TLS_VERIFY && dialect_statement(dialect, STATEMENT_CLONE))
