@@ -420,6 +420,19 @@ TEST(each_server_gets_its_own_words)
 	argv_free(mariadb);
 }
 
+TEST(semisync_under_its_first_names_gives_way)
+{
+	char **plain = argv_of(MYSQL84, "", NULL, LAUNCH_PLAIN),
+	     **named = argv_of(MYSQL84, "--rpl-semi-sync-master-timeout=1000", NULL, LAUNCH_PLAIN),
+	     **old = argv_of(dialect(GTID_FLAVOUR_MYSQL, 5, 7), "--rpl-semi-sync-master-timeout=1000", NULL, LAUNCH_PLAIN);
+	assert_true(has(plain, "--loose-rpl_semi_sync_master=OFF") && !has(plain, "--plugin-load-add=semisync_master.so"));
+	assert_true(has(named, "--loose-rpl_semi_sync_slave=OFF") && has(named, "--plugin-load-add=semisync_master.so"));
+	assert_false(has(old, "--loose-rpl_semi_sync_master=OFF"));
+	argv_free(plain);
+	argv_free(named);
+	argv_free(old);
+}
+
 TEST(what_a_file_may_not_bring_in_is_overruled)
 {
 	char **mysql = argv_of(MYSQL84, "--init-file=/x.sql --performance-schema=OFF --plugin-load-add=semisync_source.so",
@@ -641,6 +654,7 @@ int main(void)
 	    cmocka_unit_test(a_server_gets_the_ca_of_its_certificate_unless_it_has_one),
 	    cmocka_unit_test(a_certificate_is_named_thirty_days_before_its_end),
 	    cmocka_unit_test(a_server_that_requires_tls_is_refused_where_the_nodes_have_none),
+	    cmocka_unit_test(semisync_under_its_first_names_gives_way),
 	    cmocka_unit_test(what_a_file_may_not_bring_in_is_overruled),
 	    cmocka_unit_test(a_file_that_agrees_or_is_of_the_other_server_is_fine),
 	    cmocka_unit_test(what_the_agent_sets_nobody_else_does),

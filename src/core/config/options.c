@@ -261,6 +261,14 @@ const char *user_options_get(const struct user_options *options, const char *nam
 	return NULL;
 }
 
+bool user_options_begin(const struct user_options *options, const char *prefix)
+{
+	for (size_t i = 0; i < options->count; i++)
+		if (str_starts(options->items[i].name, prefix))
+			return true;
+	return false;
+}
+
 const char *user_option_origin(const struct config *config, const struct user_options *options, const char *name)
 {
 	for (size_t i = options->count; i > 0; i--)
@@ -493,6 +501,14 @@ static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
 		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
 }
 
+/* Semi-sync under its first names, from INSTALL PLUGIN or from the file, would keep ours from loading. It is there for its variables only. */
+static void argv_add_rivals(struct argv *argv, const struct user_options *options)
+{
+	argv_add_words(argv, "--loose-rpl_semi_sync_master=OFF --loose-rpl_semi_sync_slave=OFF");
+	if (user_options_begin(options, "rpl_semi_sync_master_") || user_options_begin(options, "rpl_semi_sync_slave_"))
+		argv_add_words(argv, "--plugin-load-add=semisync_master.so --plugin-load-add=semisync_slave.so");
+}
+
 static void argv_add_certificates(struct argv *argv, const struct config *config, const struct dialect *dialect,
 				  const struct user_options *options)
 {
@@ -523,6 +539,8 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	/* The user's own options come before ours: where both say something, ours count. */
 	argv_add_words(&argv, config->additional_parameters);
 	argv_add_plugins(&argv, dialect);
+	if (dialect->says_source)
+		argv_add_rivals(&argv, options);
 	argv_add(&argv, str_printf("--server-id=%lu", server_id_choose(config, options)));
 	argv_add_rows(&argv, dialect, options);
 	argv_add_certificates(&argv, config, dialect, options);

@@ -118,7 +118,7 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 		return error_set(err, OCF_ERR_INSTALLED, "mariadb-install-db is not installed: it initialises data directories");
 	if (server_options(ctx, &options, err))
 		return -1;
-	bool plugins = !mariadb && (user_options_get(&options, "plugin_load") || user_options_get(&options, "plugin_load_add"));
+	bool plugins = !mariadb && (user_options_begin(&options, "plugin_load") || user_options_begin(&options, "rpl_semi_sync"));
 	if (plugins && options_loosen(ctx, err)) {
 		user_options_clear(&options);
 		return -1;
