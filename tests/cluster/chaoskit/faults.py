@@ -254,6 +254,8 @@ def inject(scene, fault, node, *arguments):
         scene.lab.fault(fault, node, *arguments)
     except LabError as failed:
         raise Missed(str(failed)) from None
+    except FileNotFoundError as failed:
+        raise Missed(f"{node.name} has not mounted its disks yet: {failed}") from None
     return life
 
 
