@@ -33,7 +33,7 @@ void user_options_parse(const char *printed, struct user_options *ret);
 char *option_file_of(const char *printed);
 void user_options_clear(struct user_options *options);
 const char *user_options_get(const struct user_options *options, const char *name); /* the last one counts; NULL: not set */
-bool user_options_begin(const struct user_options *options, const char *prefix);     /* some option's name does */
+bool user_options_begin(const struct user_options *options, const char *prefix);    /* some option's name does */
 /* For a sentence: the file or parameter that says it, else the option file. */
 const char *user_option_origin(const struct config *config, const struct user_options *options, const char *name);
 
