@@ -12,6 +12,9 @@ struct module_head {
 	uint32_t size;	  /* of the whole struct */
 };
 
+/* The bytes of the structs that its calls pass are part of a version: a field that is added to one of them raises it. */
+#define MODULE_VERSION(number, bytes) ((uint32_t)((number) + (((bytes) + sizeof(struct error)) << 8)))
+
 /* A package manager replaces one file after the other: for a moment the agent is new already, and a module is not, or not there yet. */
 enum {
 	MODULE_REPLACED_MS = 1000
