@@ -151,6 +151,7 @@ SUITES = [
     *(Suite("saturation-" + server, "an hour of more than a cluster can do moves nothing, restarts nothing, and is not said wrongly",
             program("cluster/saturation", "--server", server), 65, rare=True) for server in BOTH),
     Suite("commands", "every command that the manual names is run by a test", program("commands"), 1),
+    Suite("laws", "no test that compares rows can be tried away", program("laws"), 1),
     Suite("alert", "what the alert agent sends, and to whom", program("alert"), 1),
     *(Suite("situations-" + server, "what systole says in twelve situations, as a reviewer has read it",
             suite("cluster/situations", "--server", server), 7, rare=True) for server in BOTH),

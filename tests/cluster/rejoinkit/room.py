@@ -2,7 +2,7 @@
 import re
 import time
 
-from suite import check
+from suite import check, check_law
 from labkit.faults import FILLER
 from durabilitykit.look import DATADIR, wait_for_sentence, wait_whole
 
@@ -37,7 +37,7 @@ def too_small(lab):
         check(tables(lab, name) == files, f"{name}'s data directory has changed though the copy was refused")
         check(lab.node(name).mysqld() == server, f"the server of {name} was restarted or ended though the copy was refused")
         check(not asides(lab, name), f"{name} has {asides(lab, name)} though the copy was refused")
-        check(bulk_of(lab, name) == bulk and schema_is_there(lab, name, schema), f"data of {name} is gone though the copy was refused")
+        check_law(bulk_of(lab, name) == bulk and schema_is_there(lab, name, schema), f"data of {name} is gone though the copy was refused")
         check(copies(lab, name) == before, f"a copy was begun on {name} though there is no room for it")
     finally:
         lab.fault("clear-disk-full", name)
