@@ -1,5 +1,6 @@
 """What `systole` says in a situation, and that what it allows can be done."""
 import json
+import re
 import time
 
 from suite import Trial, check
@@ -36,6 +37,18 @@ def healthy(lab):
     primary = wait_whole(lab)
     says(lab, primary, "One more node may fail")
     stops_as_allowed(lab, primary, others(lab, primary))
+
+
+def as_many_as_said(lab):
+    """Five nodes. On MariaDB one replica acknowledges a commit, so that an election needs four."""
+    primary = wait_whole(lab)
+    said = re.search(r"(One|\d) more nodes? may fail", plain(says(lab, primary, " more node")))[1]
+    failing = [primary, *others(lab, primary)][:1 if said == "One" else int(said)]
+    with Trial(lab, expect_move=True):
+        for name in failing:
+            lab.fault("kill-node", name)
+        lab.wait_until(lambda: lab.primary() not in (None, primary), 90, f"a primary after {len(failing)} nodes have failed, as `systole` allowed")
+    check(len(failing) == {"mariadb": 1, "mysql": 2}[lab.flavour.name], f"it has allowed only {len(failing)}")
 
 
 def asked_under_load(lab):
@@ -177,6 +190,7 @@ def metrics_stopped(lab):
 
 
 TESTS = [("what is allowed on a healthy cluster is done", healthy),
+         ("of five nodes as many fail as it allows", as_many_as_said),
          ("no false no in ten minutes of asking under load", asked_under_load),
          ("a replica that is not connected does not count", unconnected),
          ("a start that fails is failed: whole, and no longer when it is over", start_fails),

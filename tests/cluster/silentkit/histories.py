@@ -1,4 +1,5 @@
 """A history that changes under connected replicas."""
+import re
 import time
 import uuid
 
@@ -7,7 +8,7 @@ from commandkit.ask import says, systole
 from durabilitykit.hands import copies
 from durabilitykit.look import others, set_parameter, set_parameters, wait_acknowledging, wait_whole, words
 from machineskit.manual import commands
-from rejoinkit.data import diverge, wait_refilled
+from rejoinkit.data import STOP_RECEIVER, diverge, wait_refilled, worker_log
 
 
 def reset(lab, name):
@@ -39,6 +40,21 @@ def under_writes(lab):
     lost = trial.log.lost(lab.rows(fails_over(lab)))
     check_law(not lost, f"{len(lost)} acknowledged writes are gone after the failover")
     return trial.note
+
+
+def stale_donor(lab):
+    """By its numbers the other replica has all that the primary has."""
+    primary = wait_whole(lab)
+    before = {name: copies(lab, name) for name in others(lab, primary)}
+    name = min(before)
+    with Trial(lab, expect_move=False):
+        reset(lab, primary)
+        lab.sql(name, STOP_RECEIVER[lab.flavour.name], check=False)
+        lab.wait_until(lambda: copies(lab, name) > before[name], 120, f"{name} to be copied")
+        donor = re.findall(r"provisioning: copies from (\w+)", worker_log(lab, name))[-1]
+        check(donor == primary or copies(lab, donor) > before[donor], f"{name} is copied from {donor}, which has the history of before the reset")
+        wait_copied(lab, before)
+    return f"from {donor}"
 
 
 def then_crash(lab):
@@ -122,6 +138,7 @@ def compared(lab):
 
 
 TESTS = [("RESET MASTER under writes: each replica is copied once, and a failover loses nothing", under_writes),
+         ("after a reset no replica with the old history is a donor", stale_donor),
          ("after a reset the primary's node dies, and is waited for", then_crash),
          ("a dump that sets GTID_PURGED reaches all nodes", dump_loaded, "mysql"),
          ("a replica that was reset is copied", replica_reset, "mysql"),
