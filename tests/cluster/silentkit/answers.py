@@ -45,10 +45,14 @@ def as_many_as_said(lab):
     said = re.search(r"(One|\d) more nodes? may fail", plain(says(lab, primary, " more node")))[1]
     failing = [primary, *others(lab, primary)][:1 if said == "One" else int(said)]
     with Trial(lab, expect_move=True):
+        lab.set("reboot-after", "never")
         for name in failing:
             lab.fault("kill-node", name)
-        lab.wait_until(lambda: lab.primary() not in (None, primary), 90, f"a primary after {len(failing)} nodes have failed, as `systole` allowed")
-    check(len(failing) == {"mariadb": 1, "mysql": 2}[lab.flavour.name], f"it has allowed only {len(failing)}")
+        lab.wait_until(lambda: lab.primary() not in (None, primary), 60, f"a primary after {len(failing)} nodes have failed, as `systole` allowed")
+        lab.set("reboot-after", "1")
+        for name in failing:
+            lab.node(name).power_on()
+    check(len(failing) == {"mariadb": 1, "mysql": 2}[lab.flavour.name], f"it has allowed {len(failing)}")
 
 
 def asked_under_load(lab):
