@@ -12,6 +12,7 @@ EXTRA_DIST += \
 # --- Tests: neither root nor a server is needed, and it takes seconds ---
 UNIT_TESTS = \
 	tests/unit/test_address \
+	tests/unit/test_adopt \
 	tests/unit/test_backup \
 	tests/unit/test_base \
 	tests/unit/test_binlog \
@@ -110,6 +111,7 @@ endif
 # The pure core is tested with nothing beside it.
 CORE_LDADD = libcore.a libbase.a $(ZLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_address_LDADD = $(CORE_LDADD)
+tests_unit_test_adopt_LDADD = $(CORE_LDADD)
 tests_unit_test_binlog_LDADD = $(CORE_LDADD)
 tests_unit_test_config_LDADD = $(CORE_LDADD)
 tests_unit_test_credentials_LDADD = $(CORE_LDADD)

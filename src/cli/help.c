@@ -11,7 +11,7 @@ static void usage(const struct command *commands, size_t command_count, FILE *ou
 	for (size_t i = 0; i < command_count; i++)
 		fprintf(out, "  %-12s %-18s %s\n", commands[i].name, commands[i].arguments, commands[i].does);
 	fputs("\nWithout a command: status. As root, on any node of the cluster.\n"
-	      "restart, passwords, certificates, add and remove show a plan and ask; --yes does not ask, --dry-run only shows it.\n"
+	      "adopt, restart, passwords, certificates, add and remove show a plan and ask; --yes does not ask, --dry-run only shows it.\n"
 	      "--version: of this program, and of the client library.\n",
 	      out);
 }
@@ -28,7 +28,7 @@ static void manual(const struct command *commands, size_t command_count, FILE *o
 	fputs(".TH SYSTOLE 8\n.SH NAME\nsystole \\- shows, explains and moves the databases of a Pacemaker cluster\n.SH SYNOPSIS\n"
 	      ".B systole\n[COMMAND] [\\-\\-database NAME]\n.SH DESCRIPTION\n"
 	      "Run it as root on any node of the cluster. Without a command it is\n.BR status .\n"
-	      "Nothing is changed but by\n.BR switchover ,\n.BR drill ,\n.BR restart ,\n.BR passwords ,\n.BR certificates ,\n.BR add "
+	      "Nothing is changed but by\n.BR switchover ,\n.BR drill ,\n.BR adopt ,\n.BR restart ,\n.BR passwords ,\n.BR certificates ,\n.BR add "
 	      ",\n.BR remove ,\n.BR "
 	      "accounts ,\n.BR \"setup \\-\\-apply\" ,\n.BR give\\-up ,\n.B "
 	      "rebuild\nand\n.BR restore .\n"
@@ -56,7 +56,9 @@ static void completion(const struct command *commands, size_t command_count, FIL
 	fputs("complete -W '", out);
 	for (size_t i = 0; i < command_count; i++)
 		fprintf(out, "%s ", commands[i].name);
-	fputs("--database --dry-run --json --node --rate --run --set --ssh --to --version --watch --yes' systole\n", out);
+	fputs("--back --database --dry-run --finish --json --lost --node --rate --run --set --ssh --to --user --version --watch --yes' "
+	      "systole\n",
+	      out);
 }
 
 int help_print(const struct command *commands, size_t command_count, const char *what, FILE *out)

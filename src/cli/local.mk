@@ -29,6 +29,18 @@ if HAVE_SMARTCOLS
 sbin_PROGRAMS = src/cli/systole
 src_cli_systole_SOURCES = \
 	$(CLI_SOURCES) \
+	src/cli/adopt/adopt.c \
+	src/cli/adopt/adopt.h \
+	src/cli/adopt/cutover.c \
+	src/cli/adopt/cutover.h \
+	src/cli/adopt/follow.c \
+	src/cli/adopt/follow.h \
+	src/cli/adopt/machine.c \
+	src/cli/adopt/machine.h \
+	src/cli/adopt/outside.c \
+	src/cli/adopt/outside.h \
+	src/cli/adopt/survey.c \
+	src/cli/adopt/survey.h \
 	src/cli/commands/accounts.c \
 	src/cli/commands/accounts.h \
 	src/cli/commands/backup.c \

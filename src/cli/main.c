@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "cli/adopt/adopt.h"
 #include "cli/commands/accounts.h"
 #include "cli/commands/backup.h"
 #include "cli/commands/check.h"
@@ -115,6 +116,8 @@ static const struct command commands[] = {
     {"backup", "FILE [--rate MB]", "a copy of the data, on a replica that is in sync; FILE -: standard output; MB: per second", save},
     {"metrics", "[FILE]", "the states of all nodes, as Prometheus reads them from a text file", measure},
     {"setup", "[--apply [--ssh]]", "asks what it must know, and prints the commands that configure the cluster, or runs them", NULL},
+    {"adopt", "--user NAME [HOST]", "after setup --adopt: the nodes follow the old primary; --finish [--lost]: one takes over; --back",
+     adopt_command},
     {"restore", "FILE", "puts a backup into this node's empty data directory, while the database runs nowhere", bring_back},
 };
 static const size_t command_count = ARRAY_LENGTH(commands);
@@ -179,7 +182,8 @@ static bool option_take(struct request *request, int letter)
 	} options[] = {
 	    {'j', &request->json, NULL}, {'y', &request->yes, NULL},	  {'n', &request->whole_node, NULL}, {'D', &request->dry_run, NULL},
 	    {'S', &request->ssh, NULL},	 {'d', NULL, &request->database}, {'t', NULL, &request->to},	     {'r', NULL, &request->rate},
-	    {'R', NULL, &request->run},	 {'s', NULL, &request->set},
+	    {'R', NULL, &request->run},	 {'s', NULL, &request->set},	  {'F', &request->finish, NULL},     {'B', &request->back, NULL},
+	    {'L', &request->lost, NULL}, {'U', NULL, &request->user},
 	};
 	if ((letter == 's' && request->set) || (letter == 'R' && request->run)) {
 		fputs("Give --set and --run once each: --set 'a=1 b=2'\n", stderr);
@@ -200,11 +204,25 @@ static bool option_take(struct request *request, int letter)
 int main(int argc, char **argv)
 {
 	static const struct option known[] = {
-	    {"json", no_argument, NULL, 'j'},	    {"database", required_argument, NULL, 'd'}, {"to", required_argument, NULL, 't'},
-	    {"rate", required_argument, NULL, 'r'}, {"help", no_argument, NULL, 'h'},		{"generate", required_argument, NULL, 'g'},
-	    {"yes", no_argument, NULL, 'y'},	    {"node", no_argument, NULL, 'n'},		{"dry-run", no_argument, NULL, 'D'},
-	    {"ssh", no_argument, NULL, 'S'},	    {"run", required_argument, NULL, 'R'},	{"set", required_argument, NULL, 's'},
-	    {"watch", no_argument, NULL, 'w'},	    {"version", no_argument, NULL, 'v'},	{NULL, 0, NULL, 0},
+	    {"finish", no_argument, NULL, 'F'},
+	    {"back", no_argument, NULL, 'B'},
+	    {"lost", no_argument, NULL, 'L'},
+	    {"user", required_argument, NULL, 'U'},
+	    {"json", no_argument, NULL, 'j'},
+	    {"database", required_argument, NULL, 'd'},
+	    {"to", required_argument, NULL, 't'},
+	    {"rate", required_argument, NULL, 'r'},
+	    {"help", no_argument, NULL, 'h'},
+	    {"generate", required_argument, NULL, 'g'},
+	    {"yes", no_argument, NULL, 'y'},
+	    {"node", no_argument, NULL, 'n'},
+	    {"dry-run", no_argument, NULL, 'D'},
+	    {"ssh", no_argument, NULL, 'S'},
+	    {"run", required_argument, NULL, 'R'},
+	    {"set", required_argument, NULL, 's'},
+	    {"watch", no_argument, NULL, 'w'},
+	    {"version", no_argument, NULL, 'v'},
+	    {NULL, 0, NULL, 0},
 	};
 	struct request request = {0};
 	bool watched = false;
@@ -229,7 +247,7 @@ int main(int argc, char **argv)
 		exit(2);
 	}
 	/* Another command would do what it was to show. */
-	if (request.dry_run && !str_in_list("restart passwords certificates add remove", command->name)) {
+	if (request.dry_run && !str_in_list("adopt restart passwords certificates add remove", command->name)) {
 		fprintf(stderr, "systole %s has no --dry-run\n", command->name);
 		exit(2);
 	}

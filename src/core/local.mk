@@ -21,6 +21,7 @@ libcore_a_SOURCES = \
 	include/core/config/param.h \
 	include/core/config/totem.h \
 	include/core/dialect/dialect.h \
+	include/core/dialect/dialect_adopt.h \
 	include/core/dialect/dialect_grants.h \
 	include/core/dialect/dialect_text.h \
 	include/core/election/decide_reach.h \
@@ -48,6 +49,8 @@ libcore_a_SOURCES = \
 	include/core/report/history.h \
 	include/core/report/peer_text.h \
 	include/core/report/state_word.h \
+	include/core/setup/adopt.h \
+	include/core/setup/adopt_constraints.h \
 	include/core/setup/setup.h \
 	include/core/setup/setup_answers.h \
 	include/core/setup/setup_braces.h \
@@ -107,6 +110,8 @@ libcore_a_SOURCES = \
 	src/core/report/history.c \
 	src/core/report/peer_text.c \
 	src/core/report/state_word.c \
+	src/core/setup/adopt.c \
+	src/core/setup/adopt_constraints.c \
 	src/core/setup/setup.c \
 	src/core/setup/setup_answers.c \
 	src/core/setup/setup_braces.c \

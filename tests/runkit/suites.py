@@ -144,6 +144,10 @@ SUITES = [
             program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
     *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",
             suite("cluster/upkeep", "--server", server), 5, ("parameter that needs", "die after"), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
+    *(Suite("adopt-" + server, "databases that run come under Systole, and go back, under writes",
+            suite("cluster/adopt", "--server", server), 20, ("semi-synchronous",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
+    Suite("adopt-mysql57", "the same for replicas of MySQL 5.7 without GTIDs",
+          program("cluster/adopt", "--server", "mysql57", "--only", "without GTIDs"), 3, rare=True),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
     *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 5,

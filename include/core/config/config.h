@@ -73,6 +73,7 @@ struct config {
 	char *certificates;	    /* their directory; NULL: the server has its own, or none */
 	struct followers followers; /* that the primary points to itself */
 	struct follower other_site; /* where this cluster replicates from while it has no primary; host NULL: there is none */
+	struct follower old_primary; /* the same, of a database that `systole adopt` takes over; it comes first */
 	char *doubt;		    /* what the administrator should write otherwise, and is told; NULL: nothing */
 	bool overruled;		    /* a parameter has its value of before */
 	uint32_t checksum;	    /* of the parameters as they were given: another one when one of them was changed */

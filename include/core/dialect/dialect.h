@@ -139,6 +139,17 @@ enum statement {
 	STATEMENT_MARKS,   /* epoch, node, reason, at in seconds since 1970: the newest first */
 	STATEMENT_BY_ROWS, /* for this session, before the next one */
 	STATEMENT_NOTE,	   /* {epoch} {node} {reason}: a mark, unless the server is closed by now */
+	/* Of servers that Systole does not run, see dialect_adopt.h. */
+	STATEMENT_ADOPT_OBSERVE,   /* one row: log_bin, relays, gtid_mode, datadir, pid_file, manager, events */
+	STATEMENT_ADOPT_TURN,	   /* one row: taken, 1 when no other session is at it */
+	STATEMENT_ADOPT_LOSES,	   /* one row: lost, tables without transactions */
+	STATEMENT_ADOPT_PASSING,   /* one row: found, who else can write although it is read-only; NULL where nobody can */
+	STATEMENT_ADOPT_BINLOG,	   /* one row: Binlog_Do_DB, Binlog_Ignore_DB */
+	STATEMENT_ADOPT_ANONYMOUS, /* one row: Value, transactions without a GTID that are under way; NULL where all have one */
+	STATEMENT_ADOPT_PERSIST,   /* {name} {value}: also for the next start; NULL where only the option file can say that */
+	STATEMENT_ADOPT_WAITS,	   /* no row, or Variable_name: what makes commits wait for semi-synchronous replicas */
+	STATEMENT_ADOPT_CLONE,	   /* installs the plugin */
+	STATEMENT_ADOPT_ACCOUNT,   /* {user} {password}: the replica keeps them; NULL where STATEMENT_SET_SOURCE sees to that */
 	STATEMENT_COUNT
 };
 

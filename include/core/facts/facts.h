@@ -119,6 +119,8 @@ struct server_facts {
 
 /* In place of a node's name: what the parameter of this name says. */
 #define SITE_NAME "other_site"
+#define OLD_PRIMARY_NAME "old_primary" /* stands where the other site does */
+#define OUTSIDE_NAMES SITE_NAME " " OLD_PRIMARY_NAME
 
 /* In place of a node's name: whichever is the primary. */
 #define SOURCE_PRIMARY "primary"

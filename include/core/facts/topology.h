@@ -11,6 +11,10 @@
 const struct peer_facts *facts_primary(const struct facts *facts);
 /* This node replicates from the other site. */
 bool facts_on_site(const struct facts *facts);
+/* In the other site's place is the old primary of a database that is being adopted. Its commits may wait for these nodes. */
+bool facts_adopts(const struct facts *facts);
+/* Which of the two, for a sentence. */
+const char *facts_site_words(const struct facts *facts);
 /* It receives from a primary, or from the other site: not from a candidate that may have failed as well. */
 bool facts_receives(const struct facts *facts);
 /* Whom this node is to replicate from: the primary; for a leaf the node that its attribute names, while that one may serve reads, else the one

@@ -107,6 +107,7 @@ typedef struct verdict decide_function(const struct config *config, const struct
 #define STATE_PROMOTING "promoting" /* and what it waits for */
 #define STATE_STARTING "starting"   /* and what is wrong at a first start */
 #define STATE_SECOND "replica of the other site"
+#define STATE_ADOPTS "replica of the old primary"
 #define STATE_DIVERGED "diverged"
 #define STATE_NOT_FILLED "not filled"
 
@@ -136,6 +137,7 @@ struct verdict verdict_target(enum step step, const char *target, const char *fm
 
 #define LEAF_DOES_NOT_VOTE "by its node attribute it is a leaf, and does not vote"
 #define NEVER_PROMOTED "it is never to be promoted, by its node attribute"
+#define FILLED_FROM_OLD "empty: it is provisioned from the old primary"
 #define FILLED_FROM_SITE "empty: with the parameter other_site it is filled from there, and never begun anew"
 #define HAS_A_FILTER "its replication leaves something out, and it may lack what others have"
 #define NOT_SYNCED "it has not heard of the other node since it joined the cluster, and does not know what that one took alone"

@@ -80,6 +80,10 @@ char *command_shown(const struct command_line *line);
 /* The text with the passwords that were hidden: the file of pcs, which is XML, or the input of crmsh. The caller wipes and frees. */
 char *setup_reveal(const struct setup *setup, const char *text, bool xml);
 
+#define OLD_PRIMARY_WORD "old_primary="
+/* Of the parameters: the database is to be adopted from there, and nothing starts before `systole adopt`. NULL: it is not. */
+const char *setup_old_primary(const struct setup *setup);
+
 /* Its option "ip=..."; NULL: it has none. */
 const char *setup_device_address(const struct words *device);
 /* A script for sh that asks a device on the network whether it works, and switches nothing. NULL: a device of another kind, which may need

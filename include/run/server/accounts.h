@@ -12,6 +12,8 @@
 int bootstrap(struct context *ctx, const struct facts *facts, struct error *err);
 /* On the primary: creates those that are missing, and grants what they need. renew: they get the file's passwords, too. */
 int accounts_grant(struct context *ctx, bool renew, struct error *err);
+/* The same by the session that the context has. */
+int accounts_make(struct context *ctx, bool renew, struct error *err);
 /* Whether one is locked, or its password will expire. Once an action. */
 enum tri accounts_lapse(struct context *ctx);
 /* Ends that, on this server only. A replica is left open to administrators, for the next step to close it. */

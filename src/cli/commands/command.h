@@ -10,6 +10,8 @@ struct request {
 	const char *database; /* NULL: all */
 	const char *node, *to, *rate; /* node: or a file, as the command has it */
 	const char *run, *set;
+	const char *user;
+	bool finish, back, lost; /* of adopt */
 	bool json, yes, whole_node, dry_run, ssh;
 };
 

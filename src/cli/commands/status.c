@@ -65,17 +65,19 @@ static struct libscols_table *table_new(bool json)
 }
 
 /* Transactions of the primary that it has not applied. The caller frees. */
-static char *behind_text(const struct node_view *primary, const struct node_view *node)
+static char *behind_text(const struct database *database, const struct node_view *node)
 {
-	if (!primary || node == primary || !primary->said.position || !node->said.position)
+	const struct node_view *primary = database_primary(database);
+	const struct gtid_set *position = primary ? primary->said.position : database->old_position;
+	if (node == primary || !position || !node->said.position)
 		return str_dup(node == primary ? "-" : "?");
-	return str_printf("%llu", (unsigned long long)gtid_set_missing_count(primary->said.position, node->said.position));
+	return str_printf("%llu", (unsigned long long)gtid_set_missing_count(position, node->said.position));
 }
 
 static void row_add(struct libscols_table *table, bool json, const struct database *database, const struct node_view *node, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
-	_cleanup_free_ char *state = node_state(node), *behind = behind_text(primary, node), *since = age_text(node->since, now),
+	_cleanup_free_ char *state = node_state(node), *behind = behind_text(database, node), *since = age_text(node->since, now),
 			    *unfit = node_unfit(database, node),
 			    *promotion = unfit ? str_printf("no: %s", unfit) : str_dup(node == primary ? "-" : "yes");
 	/* People read the reasons below the table. */

@@ -10,6 +10,8 @@
 #include "base/str.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
@@ -215,6 +217,17 @@ static void position_ask(struct context *ctx, struct node_view *node)
 	sql_close(sql);
 }
 
+static void old_ask(struct context *ctx, struct database *database)
+{
+	const struct follower *old = &ctx->config.old_primary;
+	struct node_view node = {.said = {.name = old->host, .address = old->host, .port = old->port}};
+	position_ask(ctx, &node);
+	gtid_set_free(database->old_position);
+	database->old_position = node.said.position;
+	gtid_set_free(node.said.purged);
+	free(node.said.uuid);
+}
+
 void gather_positions(struct database *database)
 {
 	struct context ctx;
@@ -226,6 +239,8 @@ void gather_positions(struct database *database)
 		for (size_t i = 0; i < database->count; i++)
 			if (database->nodes[i].online)
 				position_ask(&ctx, &database->nodes[i]);
+	if (database->adopts)
+		old_ask(&ctx, database);
 	context_close(&ctx);
 }
 

@@ -43,6 +43,7 @@ struct run {
 	struct setup setup;
 	struct setup_way way;
 	char *cib;
+	const char *adopt;
 	bool apply, ssh, yes, mask;
 };
 
@@ -54,7 +55,7 @@ static void say(FILE *out, const char *text)
 
 static int usage(FILE *out)
 {
-	fputs("usage: systole setup [--apply [--ssh] [--yes]] [--crmsh] [--OPTION ANSWER]...\n"
+	fputs("usage: systole setup [--apply [--ssh] [--yes]] [--crmsh] [--adopt HOST] [--OPTION ANSWER]...\n"
 	      "       systole setup --mask-units [--apply] [--parameters ANSWER]\n\n",
 	      out);
 	for (size_t i = 0; i < SETUP_QUESTIONS; i++) {
@@ -66,6 +67,8 @@ static int usage(FILE *out)
 	fputs("\nWhat is needed and not given is asked for. --apply runs the commands, else they are only printed.\n"
 	      "--ssh prepares the other nodes as well, as root, where keys let you in.\n"
 	      "--yes stops servers that run with data, without a question.\n"
+	      "--adopt names the primary of a database that runs: no server is stopped or\n"
+	      "started, and `systole adopt` goes on from there.\n"
 	      "--mask-units only stops this node's own server, and keeps systemd from starting it.\n",
 	      out);
 	return out == stderr ? 2 : 0;
@@ -332,7 +335,8 @@ static int credentials_bring(const struct run *run, struct error *err)
 
 static int line_run(const struct setup *setup, const struct command_line *line, struct error *err)
 {
-	_cleanup_free_ char *program = str_printf("/usr/sbin/%s", line->words.items[0]);
+	_cleanup_free_ char *program =
+	    str_printf("/usr/%s/%s", str_equal(line->words.items[0], "env") ? "bin" : "sbin", line->words.items[0]);
 	/* crmsh makes directories at home, which helpers have none of. */
 	char *const start[] = {(char *)"/usr/bin/env", (char *)"HOME=/root", program};
 	_cleanup_free_ char **argv = mem_alloc((line->words.count + ARRAY_LENGTH(start)) * sizeof(*argv));
@@ -374,7 +378,7 @@ static int lines_run(const struct run *run, const struct command_lines *lines, s
 		if (i == lines->count - 1 && !line->input && secrets_insert(setup, err))
 			return -1;
 		/* The last one starts the database: the old servers have served until now. */
-		if (i == lines->count - 1 && nodes_mask(setup, run->ssh, err))
+		if (i == lines->count - 1 && !setup_old_primary(setup) && nodes_mask(setup, run->ssh, err))
 			return -1;
 		puts(text);
 		fflush(stdout);
@@ -387,12 +391,13 @@ static int lines_run(const struct run *run, const struct command_lines *lines, s
 
 static int outage_agree(const struct run *run, struct error *err)
 {
-	bool serving;
-	if (look_at_servers(&run->setup, run->ssh, &serving, err))
+	bool serving = false;
+	if (!setup_old_primary(&run->setup) && look_at_servers(&run->setup, run->ssh, &serving, err))
 		return -1;
 	if (!serving)
 		return 0;
 	puts("The last step stops such a server, and its clients have no database until Pacemaker has promoted a node.");
+	puts("To take it over while it runs, add: --adopt HOST");
 	return person_agrees(run->yes) ? 0
 				       : error_set(err, OCF_ERR_GENERIC, "For whose data are taken, see \"Data that exists already\" in the guide.");
 }
@@ -403,6 +408,12 @@ static bool will_verify(struct run *run, const struct config *config)
 	struct error why = {0};
 	if (words_find(&run->setup.parameters, "tls=") || config->certificates)
 		return false;
+	if (setup_old_primary(&run->setup)) {
+		say(stdout,
+		    "Replication will not be encrypted, because the old primary has no certificate of this cluster. After the adoption, "
+		    "see \"TLS\" in the guide.");
+		return false;
+	}
 	if (!run->ssh || certificates_may_be_ours(&run->setup.nodes, config, &why)) {
 		_cleanup_free_ char *text = str_printf("Replication will not be encrypted%s%s. See \"TLS\" in the guide.",
 						       run->ssh ? ": " : " without --ssh", why.sentence);
@@ -446,6 +457,10 @@ static int apply(struct run *run, struct error *err)
 	struct error ignored;
 	(void)file_remove(PREPARED, &ignored);
 	command_lines_clear(&lines);
+	if (rc == 0 && setup_old_primary(&run->setup)) {
+		puts("Done: the cluster is configured, and no server was touched. Next:\n    systole adopt --user NAME --ssh");
+		return 0;
+	}
 	return rc ? rc : setup_wait(&run->setup, err);
 }
 
@@ -495,6 +510,18 @@ static void timing_advise(const struct run *run)
 		fputs("    " TIMING_DELAY_COMMAND "\n", stderr);
 }
 
+static int adoption_take(struct run *run, struct error *err)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	if (!run->adopt)
+		return 0;
+	_cleanup_free_ char *word = str_printf(OLD_PRIMARY_WORD "%s", run->adopt);
+	if (!*run->adopt || words_find(&run->setup.parameters, OLD_PRIMARY_WORD))
+		return error_set(err, OCF_ERR_ARGS, "--adopt: name the old primary, and only once");
+	words_add_one(&run->setup.parameters, word);
+	return setup_config(&run->setup, &config, err) ? error_wrap(err, "--adopt") : 0;
+}
+
 static int go(struct run *run, char *const *given)
 {
 	struct error err = {0};
@@ -508,7 +535,7 @@ static int go(struct run *run, char *const *given)
 		return refuse(&err, 1);
 	if (answers_take(run, given, SETUP_FENCING, SETUP_PARAMETERS))
 		return 2;
-	if (names_check(&run->setup, &err))
+	if (adoption_take(run, &err) || names_check(&run->setup, &err))
 		return refuse(&err, 2);
 	_cleanup_free_ char *meaning = setup_meaning(&run->setup);
 	for (char *at = meaning, *end; (end = strchr(at, '\n')); at = end + 1) {
@@ -529,13 +556,14 @@ int setup(int argc, char **argv)
 		YES,
 		MASK,
 		NO_FENCING,
+		ADOPT,
 		HELP
 	};
 	struct option known[HELP + 2] = {
 	    [CRMSH] = {"crmsh", no_argument, NULL, CRMSH},    [APPLY] = {"apply", no_argument, NULL, APPLY},
 	    [SSH] = {"ssh", no_argument, NULL, SSH},	      [YES] = {"yes", no_argument, NULL, YES},
 	    [MASK] = {"mask-units", no_argument, NULL, MASK}, [NO_FENCING] = {WITHOUT_FENCING, no_argument, NULL, NO_FENCING},
-	    [HELP] = {"help", no_argument, NULL, HELP},
+	    [HELP] = {"help", no_argument, NULL, HELP},	      [ADOPT] = {"adopt", required_argument, NULL, ADOPT},
 	};
 	char *given[SETUP_QUESTIONS] = {0};
 	struct run run = {.way = {.crmsh = path_exists("/usr/sbin/pcs") == PRESENCE_NO, .file = "systole.cib"}};
@@ -555,6 +583,8 @@ int setup(int argc, char **argv)
 			run.yes = true;
 		else if (option == MASK)
 			run.mask = true;
+		else if (option == ADOPT)
+			run.adopt = optarg;
 		else if (option == NO_FENCING)
 			str_set(&given[SETUP_FENCING], WITHOUT_FENCING);
 		else if (option >= 0 && option < SETUP_QUESTIONS)

@@ -80,7 +80,7 @@ char *job_find(const struct job *job, const char *format, ...)
 	return found;
 }
 
-static bool job_look(struct job *job)
+bool job_look(struct job *job)
 {
 	struct overview now;
 	struct database *database = gather_again(job->database, &now);
@@ -150,11 +150,11 @@ bool job_name_is_plain(const char *name)
 	return *name && *name != '-' && !name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_")];
 }
 
-static int job_check(struct job *job)
+static int job_check(struct job *job, bool needs_primary)
 {
 	const struct database *database = job->database;
 	int lock;
-	if (!database->clone || !database_primary(database))
+	if (!database->clone || (needs_primary && !database_primary(database)))
 		return error_set(&job->err, OCF_ERR_GENERIC, "there is no primary: systole why");
 	for (size_t i = 0; i < database->count; i++) {
 		if (!job_name_is_plain(database->nodes[i].name))
@@ -166,13 +166,13 @@ static int job_check(struct job *job)
 	return proc_lock(LOCK, &lock, &job->err) ? error_wrap(&job->err, "another such command is at work on this node") : 0;
 }
 
-int job_run(const struct request *request, struct overview *overview, int (*work)(struct job *job))
+static int job_go(const struct request *request, struct overview *overview, int (*work)(struct job *job), bool needs_primary)
 {
 	struct job job = {.request = request, .overview = overview, .database = chosen(request, overview)};
 	if (!job.database)
 		return 2;
 	gather_positions(job.database);
-	if (job_check(&job) == 0 && work(&job) == 0)
+	if (job_check(&job, needs_primary) == 0 && work(&job) == 0)
 		return 0;
 	if (!*job.err.sentence)
 		return request->dry_run ? 0 : 1;
@@ -181,4 +181,14 @@ int job_run(const struct request *request, struct overview *overview, int (*work
 	if (job.agreed)
 		job_say("When that is fixed, run the command again.");
 	return 1;
+}
+
+int job_run(const struct request *request, struct overview *overview, int (*work)(struct job *job))
+{
+	return job_go(request, overview, work, true);
+}
+
+int job_run_without_primary(const struct request *request, struct overview *overview, int (*work)(struct job *job))
+{
+	return job_go(request, overview, work, false);
 }

@@ -20,6 +20,9 @@ struct job {
 
 /* Runs a command's work, and says how it has ended. Returns an exit status. */
 int job_run(const struct request *request, struct overview *overview, int (*work)(struct job *job));
+int job_run_without_primary(const struct request *request, struct overview *overview, int (*work)(struct job *job));
+/* Asks the cluster anew. False: it does not answer, and the last look stands. */
+bool job_look(struct job *job);
 /* Prints the plan. False: it is a dry run, or nobody agrees; the work returns -1 then. */
 bool job_agreed(struct job *job, const char *plan);
 void job_say(const char *format, ...) __attribute__((format(printf, 1, 2)));

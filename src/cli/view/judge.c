@@ -64,6 +64,8 @@ char *node_state(const struct node_view *node)
 		return str_dup("offline");
 	if (node->standby)
 		return str_dup("standby");
+	if (node->waits)
+		return str_dup("not adopted yet");
 	if (node->failure || node->stopped)
 		return str_dup(node->failure ? "start failed" : "not running");
 	if (str_empty(node->state) && (node->said.role == ROLE_UNKNOWN || node->said.role == ROLE_RECOVERING))
@@ -187,6 +189,8 @@ char *node_unfit(const struct database *database, const struct node_view *node)
 		return str_dup("its Pacemaker does not answer");
 	if (node->standby)
 		return str_dup("in standby");
+	if (node->waits)
+		return str_dup(node->barred);
 	if (node->said.role == ROLE_LEAF || (node->said.role == ROLE_REPLICA && !is_to_vote(node)))
 		return str_dup("it does not vote");
 	if (node->failure || node->stopped)

@@ -13,6 +13,7 @@
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
+#include "core/setup/adopt_constraints.h"
 
 static void parameter_add(struct database *database, const char *name, const char *value)
 {
@@ -90,6 +91,8 @@ static const char *bar_of(xmlXPathContext *xpath, xmlNode *from, const struct da
 	_cleanup_free_ char *banned =
 	    str_printf("boolean(/cib/configuration/constraints/rsc_location[@rsc='%s' or @rsc='%s'][@node='%s'][@score='-INFINITY'])",
 		       database->name, database->clone ? database->clone : "", node->name);
+	if (node->waits || database->adopts)
+		return node->waits ? "it is not adopted yet" : "the adoption is not finished";
 	if (!database->managed || node->maintenance)
 		return "in maintenance mode, or unmanaged";
 	if (!database->elects)
@@ -119,6 +122,9 @@ static void node_take(xmlXPathContext *xpath, xmlNode *one, void *data)
 	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-source'][@value!=''])", database->name);
 	node.not_to_vote = xpath_is(xpath, one, leaf);
 	node.late = xpath_is(xpath, one, late);
+	_cleanup_free_ char *ban = adopt_ban_id(database->name, node.name),
+			    *waits = str_printf("boolean(/cib/configuration/constraints/rsc_location[@id='%s'])", ban);
+	node.waits = xpath_is(xpath, one, waits);
 	fencing_read(xpath, one, &node);
 	if (state) {
 		node.online = is_online(xpath, state);
@@ -182,6 +188,9 @@ static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	    !database.clone || xpath_is(xpath, primitive,
 					"string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"
 					"/meta_attributes/nvpair[@name='notify']/@value)");
+	_cleanup_free_ char *bar =
+	    str_printf("boolean(/cib/configuration/constraints/rsc_location[@id='" ADOPT_BAR_ID "%s'])", database.name);
+	database.adopts = xpath_is(xpath, primitive, bar);
 	if (!most || !parse_u64(most, 1, 64, &database.instances))
 		database.instances = database.count;
 	for (size_t i = 0; i < database.count; i++)
@@ -253,6 +262,7 @@ void overview_clear(struct overview *overview)
 		free(database->clone);
 		free(database->tied_to);
 		free(database->restarts);
+		gtid_set_free(database->old_position);
 	}
 	free(overview->databases);
 	free(overview->cib);

@@ -32,6 +32,7 @@ struct node_view {
 	enum tri receives;	  /* see replica_counts(); UNKNOWN: a released agent, or no monitor has run yet */
 	char *failure;		  /* of its last start; NULL: that has succeeded */
 	bool not_to_vote;	  /* by its node attribute, of which its agent may not have heard yet */
+	bool waits;		  /* `systole adopt` has yet to let an instance run there */
 	bool late;		  /* on purpose, by its node attribute */
 	char *state;		  /* the attribute db-state; NULL: it runs no instance, or not yet */
 	char *slowed;		  /* db-slowed */
@@ -50,6 +51,8 @@ struct database {
 	char *name, *clone; /* the resource, and the clone around it */
 	char *tied_to;	    /* a move that was not cleared ties the role to this node; NULL: none */
 	char *restarts;	    /* `systole restart` keeps the server of this node down; NULL: of none */
+	bool adopts;	    /* `systole adopt` keeps all nodes from being promoted */
+	struct gtid_set *old_position; /* of the old primary then; NULL: not asked, or no answer */
 	bool managed;
 	bool elects;	    /* the clone has notifications, in which elections run */
 	uint64_t instances; /* that there should be */

@@ -4,8 +4,10 @@
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
 #include "cli/view/rules.h"
+#include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
+#include "core/facts/verdict.h"
 
 const struct node_view *database_unfenced(const struct database *database)
 {
@@ -136,6 +138,18 @@ char *database_copies(const struct database *database)
 		      : str_printf("A commit is acknowledged when %s has it.", primary->name);
 }
 
+static char *adoption_sentence(const struct database *database)
+{
+	const char *old = env_get(database->parameters, "OCF_RESKEY_old_primary");
+	size_t following = 0;
+	for (size_t i = 0; i < database->count; i++)
+		following += database->nodes[i].online && str_equal(database->nodes[i].state, STATE_ADOPTS);
+	return str_printf(
+	    "%s is being adopted: %zu of %zu nodes follow the old primary %s%s. There is no failover before `systole adopt --finish`.",
+	    database->name, following, database->count, old ? old : "",
+	    following && !database->old_position ? ", which does not answer" : "");
+}
+
 char *database_sentence(const struct overview *overview, const struct database *database, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
@@ -146,6 +160,8 @@ char *database_sentence(const struct overview *overview, const struct database *
 		if (node_is_silent(&database->nodes[i]))
 			return str_printf("%s: the primary is not known, for %s does not say what it is.", database->name,
 					  database->nodes[i].name);
+	if (!primary && database->adopts)
+		return adoption_sentence(database);
 	if (!primary)
 		return str_printf("%s: no primary, so nobody can write.", database->name);
 	_cleanup_free_ char *age = age_text(primary->since, now), *safe = safety(overview, database);
@@ -162,7 +178,13 @@ void safety_check(const struct overview *overview, const struct database *databa
 		if (node->online && node->failure)
 			tell(data, &(struct finding){.what = what, .where = database->name, .present = node->failure});
 	}
-	if (!database_primary(database))
+	if (!database_primary(database) && database->adopts)
+		tell(data, &(struct finding){.what = "adoption",
+					     .where = database->name,
+					     .present = "it is not finished, so there is no failover",
+					     .command = "systole adopt --finish --user NAME",
+					     .reason = REASON_NO_PRIMARY});
+	else if (!database_primary(database))
 		tell(data, &(struct finding){.what = "primary",
 					     .where = database->name,
 					     .present = overview->quorum ? "there is none, so nobody can write"

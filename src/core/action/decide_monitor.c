@@ -402,11 +402,11 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		return verdict_look(LOOK_PEERS);
 	/* An election would wait for what a late voter has not applied: the delay goes first. */
 	if (facts_acknowledging_wrongly(config, facts) && (facts->source || facts_delays_rightly(facts)))
-		return verdict_step(STEP_SEMISYNC_REPLICA, facts_on_site(facts) ? "a replica of the other site acknowledges nothing"
-							   : !facts->source	? "semi-sync was switched off on this replica"
-							   : server->replica_on == TRI_YES
-							       ? "a leaf acknowledges nothing"
-							       : "too few others acknowledge, and the record still counts this leaf");
+		return verdict_step(STEP_SEMISYNC_REPLICA,
+				    facts_on_site(facts) && !facts_adopts(facts) ? "a replica of the other site acknowledges nothing"
+				    : !facts->source				 ? "semi-sync was switched off on this replica"
+				    : server->replica_on == TRI_YES		 ? "a leaf acknowledges nothing"
+								    : "too few others acknowledge, and the record still counts this leaf");
 	if (facts->rewrite > REWRITE_NONE && server->receiver == THREAD_RUNNING && !facts_on_site(facts))
 		return verdict_step(STEP_NEW_GENERATION, "%s", rewrite_cause(facts->rewrite));
 	if (facts_outdated(facts) && (facts->peers_known != TRI_YES || facts_primary(facts))) {
@@ -479,7 +479,7 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	    decide_score(config, facts, &unfit) == SCORE_NONE)
 		return verdict_because(REASON_NOT_PROMOTABLE, OCF_DEGRADED, "not to be promoted: %s", unfit.text);
 	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts_on_site(facts))
-		return verdict_because(REASON_SITE_UNREACHABLE, OCF_DEGRADED, "not connected to the other site: %.400s",
+		return verdict_because(REASON_SITE_UNREACHABLE, OCF_DEGRADED, "not connected to %s: %.400s", facts_site_words(facts),
 				       server->receiver_error ? server->receiver_error : "connecting");
 	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts->site.asked == TRI_NO)
 		return verdict_as(OCF_DEGRADED, follow);

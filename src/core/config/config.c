@@ -271,6 +271,15 @@ const struct param param_table[] = {
 	 "ticket or a constraint forbids it, its nodes replicate from there with the account of the section [site] of the credentials "
 	 "file, "
 	 "acknowledge nothing, and are filled from there when they are empty. Nobody is promoted by it, here or there."},
+    {.name = "old_primary",
+     .type = PARAM_HOST,
+     .fallback = "",
+     .offset = FIELD(old_primary),
+     .reloadable = true,
+     .shortdesc = "Primary of a database that is being adopted",
+     .longdesc = "HOST or HOST:PORT of a server that Systole does not run. While this cluster has no primary, its nodes replicate from "
+		 "there and acknowledge its commits, and empty ones are provisioned. systole setup --adopt sets it, with the constraints "
+		 "that keep the nodes from being promoted, and systole adopt --finish removes it."},
 };
 const size_t param_count = ARRAY_LENGTH(param_table);
 

@@ -2,6 +2,7 @@
 
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/dialect/dialect_adopt.h"
 
 /* Without those that are nobody's client: replication's own threads, the event scheduler, and we. */
 #define SESSIONS_WITH(columns, others)                                                                                     \
@@ -290,6 +291,7 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_BY_ROWS] = "DO 0",
 	    [STATEMENT_NOTE] = MARK_INSERT MARK_VALUES, /* super_read_only refuses it */
 	    SESSION_STATEMENTS,
+	    ADOPT_MYSQL_57,
 	    [STATEMENT_STOP_CHANNELS] = "STOP SLAVE",
 	    [STATEMENT_LOADERS] =
 		"SELECT processlist_id AS id, processlist_user AS user FROM performance_schema.variables_by_thread JOIN "
@@ -319,6 +321,7 @@ static const struct dialect mysql_8011 = {
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_tablespaces",
 	    [STATEMENT_HOLDERS] = MYSQL_HOLDERS,
 	    [STATEMENT_LOCKERS] = MYSQL_LOCKERS,
+	    ADOPT_MYSQL_8011,
 	    [STATEMENT_APPLYING] = "SELECT COUNT(*) AS applying FROM performance_schema.replication_applier_status_by_worker WHERE "
 				   "applying_transaction <> ''",
 	    [STATEMENT_SWAP_GROUP_WAIT] = "SET GLOBAL binlog_group_commit_sync_delay = IF(@@GLOBAL.binlog_group_commit_sync_delay = "
@@ -407,6 +410,7 @@ static const struct dialect mysql_80 = {
 	    [STATEMENT_CLONE_LOSES] = MYSQL_CLONE_LOSES,
 	    [STATEMENT_CLONE_PROGRESS] =
 		"SELECT FLOOR(100 * SUM(data) / GREATEST(SUM(estimate), 1)) AS percent FROM performance_schema.clone_progress",
+	    ADOPT_MYSQL_80,
 	    [STATEMENT_STOP_CHANNELS] = "STOP REPLICA",
 	    [STATEMENT_CLONE_MISSING] = "SELECT IF(" PLUGIN_MISSING("clone") ", 'mysql_clone.so', NULL) AS found",
 	},
@@ -438,6 +442,7 @@ static const struct dialect mysql_84 = {
     .statements =
 	{
 	    [STATEMENT_RESET_BINLOG] = "RESET BINARY LOGS AND GTIDS",
+	    ADOPT_MYSQL_84,
 	},
     MYSQL_80_COLUMNS,
     .expiry = "binlog_expire_logs_auto_purge",
@@ -539,6 +544,7 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_BY_ROWS] = "SET SESSION binlog_format = ROW",
 	    [STATEMENT_NOTE] = MARK_INSERT "SELECT {epoch:raw}, {node}, {reason} FROM DUAL WHERE @@GLOBAL.read_only = 0",
 	    SESSION_STATEMENTS,
+	    ADOPT_MARIADB,
 	    [STATEMENT_STOP_CHANNELS] = "STOP ALL SLAVES",
 	    [STATEMENT_SKIP_NUMBERS] = "SET SESSION gtid_seq_no = {number:raw}",
 	    /* Earlier transactions wait for its lock on that table, whether it has the lock or is next in line. */

@@ -85,7 +85,7 @@ static enum score score_election(const struct config *config, const struct facts
 	if (facts_voters(config, facts) == 2 && facts->synced != TRI_YES)
 		return none(reason, REASON_TOO_FEW_NODES, NOT_SYNCED);
 	if (empty && facts->site.name)
-		return none(reason, REASON_LACKS_TRANSACTIONS, FILLED_FROM_SITE);
+		return none(reason, REASON_LACKS_TRANSACTIONS, facts_adopts(facts) ? FILLED_FROM_OLD : FILLED_FROM_SITE);
 	if (known < needed) {
 		reason->id = REASON_TOO_FEW_NODES;
 		snprintf(reason->text, sizeof(reason->text), "no primary: %llu of %llu nodes that must report are up%s",

@@ -416,9 +416,9 @@ static bool field_store(struct facts *facts, const char *key, const char *value,
 		if (strcmp(peer_rows[i].name, dot + 1) != 0)
 			continue;
 		_cleanup_free_ char *name = str_ndup(key, (size_t)(dot - key));
-		if (strcmp(name, SITE_NAME) != 0)
+		if (!str_in_list(OUTSIDE_NAMES, name))
 			return row_store(&peer_rows[i], facts_peer(facts, name), value, flavour);
-		str_set(&facts->site.name, SITE_NAME);
+		str_set(&facts->site.name, name);
 		return row_store(&peer_rows[i], &facts->site, value, flavour);
 	}
 	return false;

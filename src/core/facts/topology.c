@@ -67,6 +67,16 @@ bool facts_on_site(const struct facts *facts)
 	       server->source_port == facts->site.port;
 }
 
+bool facts_adopts(const struct facts *facts)
+{
+	return str_equal(facts->site.name, OLD_PRIMARY_NAME);
+}
+
+const char *facts_site_words(const struct facts *facts)
+{
+	return facts_adopts(facts) ? "the old primary" : "the other site";
+}
+
 bool facts_receives(const struct facts *facts)
 {
 	return facts->server.receiver == THREAD_RUNNING && (facts->record.epoch == facts->promised || facts_on_site(facts));

@@ -58,7 +58,7 @@ static bool enough_vote(const struct config *config, const struct facts *facts, 
  * there for those that should acknowledge in its place, and comes back for them. */
 enum tri facts_acknowledges(const struct config *config, const struct facts *facts)
 {
-	if (facts_on_site(facts))
+	if (facts_on_site(facts) && !facts_adopts(facts))
 		return TRI_NO;
 	if (!facts->source)
 		return TRI_YES;

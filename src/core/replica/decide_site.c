@@ -36,21 +36,20 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 	if (site->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
 	if (site->asked == TRI_NO || !site->position || site->data_epoch_known != TRI_YES)
-		return verdict_because(REASON_SITE_UNREACHABLE, OCF_SUCCESS,
-				       "there is no primary, and the other site, %s, cannot be asked: %.300s", site->address,
-				       site->ask_error ? site->ask_error : "no answer");
+		return verdict_because(REASON_SITE_UNREACHABLE, OCF_SUCCESS, "there is no primary, and %s, %s, cannot be asked: %.300s",
+				       facts_site_words(facts), site->address, site->ask_error ? site->ask_error : "no answer");
 	/* Else this cluster's own last primary was the last one of both. */
 	const struct record *own = facts_record(facts);
 	if (site->data_epoch <= own->epoch && gtid_set_empty(server->executed))
 		return verdict_remedy(verdict_because(REASON_SITE_BEHIND, OCF_DEGRADED,
-						      "empty, and not filled from the other site, %s, which holds nothing later than epoch "
+						      "empty, and not filled from %s, %s, which holds nothing later than epoch "
 						      "%llu: %.64s was the primary here in epoch %llu",
-						      site->address, (unsigned long long)site->data_epoch, own->primary,
-						      (unsigned long long)own->epoch),
+						      facts_site_words(facts), site->address, (unsigned long long)site->data_epoch,
+						      own->primary, (unsigned long long)own->epoch),
 				      "If its data is gone for good, see \"A second site\" in the guide");
 	if (site->data_epoch <= own->epoch)
 		return verdict_because(REASON_SITE_BEHIND, OCF_SUCCESS,
-				       "there is no primary, and the other site, %s, holds nothing later than epoch %llu", site->address,
-				       (unsigned long long)site->data_epoch);
+				       "there is no primary, and %s, %s, holds nothing later than epoch %llu", facts_site_words(facts),
+				       site->address, (unsigned long long)site->data_epoch);
 	return decide_join(config, facts, site, site);
 }

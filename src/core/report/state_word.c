@@ -32,6 +32,8 @@ const char *state_word(const struct facts *facts, const struct verdict *verdict)
 	case OCF_SUCCESS:
 		if (facts->server.state != SERVER_UP)
 			return "";
+		if (facts_on_site(facts) && facts_adopts(facts))
+			return STATE_ADOPTS;
 		return facts_on_site(facts) ? STATE_SECOND : facts_leaf(facts) ? "leaf" : "replica";
 	case OCF_DEGRADED:
 		break;

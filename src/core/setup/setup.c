@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/config/metadata.h"
+#include "core/setup/adopt_constraints.h"
 #include "core/setup/setup_fencing.h"
 #include "core/setup/setup_words.h"
 #include "core/setup/timing.h"
@@ -314,6 +315,37 @@ static void crm_levels(const struct setup *setup, struct command_lines *out)
 	}
 }
 
+const char *setup_old_primary(const struct setup *setup)
+{
+	const char *word = words_find(&setup->parameters, OLD_PRIMARY_WORD);
+	return word && word[strlen(OLD_PRIMARY_WORD)] ? word + strlen(OLD_PRIMARY_WORD) : NULL;
+}
+
+/* They come with the resources: a probe would find the old servers, and their address. */
+static struct words adoption_constraints(const struct setup *setup)
+{
+	struct words all = {0};
+	if (!setup_old_primary(setup))
+		return all;
+	adopt_bars("db", "db-clone", setup->ip ? "vip" : NULL, &all);
+	for (size_t i = 0; i < setup->nodes.count; i++)
+		adopt_ban("db", "db-clone", setup->nodes.items[i], &all);
+	return all;
+}
+
+/* The versions of pcs do not agree on how a rule is written. */
+static void pcs_adoption(const struct setup *setup, const char *file, struct command_lines *out)
+{
+	_cleanup_(words_clear) struct words constraints = adoption_constraints(setup);
+	_cleanup_free_ char *variable = str_printf("CIB_file=%s", file);
+	for (size_t i = 0; i < constraints.count; i++) {
+		struct words *words = line_new(out, "env");
+		words_add_one(words, variable);
+		words_add(words, "cibadmin --create --scope constraints --xml-text");
+		words_add_one(words, constraints.items[i]);
+	}
+}
+
 static void pcs_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *out)
 {
 	const char *file = way->file;
@@ -342,6 +374,7 @@ static void pcs_commands(const struct setup *setup, const struct setup_way *way,
 		pcs_new(out, file, "constraint order promote db-clone then start vip symmetrical=false");
 		pcs_new(out, file, "constraint order demote db-clone then stop vip kind=Optional symmetrical=false");
 	}
+	pcs_adoption(setup, file, out);
 	struct words *push = line_new(out, "pcs cluster cib-push");
 	words_add_one(push, file);
 	words_add(push, "--config");
@@ -376,12 +409,15 @@ static void crm_commands(const struct setup *setup, const struct setup_way *way,
 		line_new(&lines, "order vip-after-promotion Mandatory: db-clone:promote vip:start symmetrical=false");
 		line_new(&lines, "order vip-after-demotion Optional: db-clone:demote vip:stop symmetrical=false");
 	}
-	line_new(&lines, "commit");
 	struct strbuf input = {0};
 	for (size_t i = 0; i < lines.count; i++) {
 		_cleanup_free_ char *text = command_text(&lines.items[i]);
 		strbuf_addf(&input, "%s\n", text);
 	}
+	_cleanup_(words_clear) struct words constraints = adoption_constraints(setup);
+	for (size_t i = 0; i < constraints.count; i++)
+		strbuf_addf(&input, "xml '%s'\n", constraints.items[i]);
+	strbuf_add(&input, "commit\n");
 	command_lines_clear(&lines);
 	line_new(out, "crm configure");
 	out->items[out->count - 1].input = strbuf_take(&input);

@@ -219,7 +219,7 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 	else if (outcome == SQL_OK)
 		store_remove(ctx->denied_file);
 	if (outcome == SQL_OK && peer_ask(ctx, sql, look, peer, &err) == 0 &&
-	    (!str_equal(peer->name, SITE_NAME) || site_ask(ctx, sql, peer, &err) == 0)) {
+	    (!str_in_list(OUTSIDE_NAMES, peer->name) || site_ask(ctx, sql, peer, &err) == 0)) {
 		peer->asked = TRI_YES;
 	} else {
 		peer->asked = TRI_NO;

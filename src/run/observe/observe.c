@@ -203,9 +203,11 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 	/* Whoever holds the mark of an epoch has promised it. */
 	if (facts.server.data_epoch > facts.promised)
 		facts.promised = facts.server.data_epoch;
-	if (ctx->config.instance.clustered && ctx->config.other_site.host) {
-		facts.site = (struct peer_facts){.name = str_dup(SITE_NAME), .port = ctx->config.other_site.port};
-		facts.site.address = str_dup(ctx->config.other_site.host);
+	const struct follower *outside = ctx->config.old_primary.host ? &ctx->config.old_primary : &ctx->config.other_site;
+	if (ctx->config.instance.clustered && outside->host) {
+		facts.site.name = str_dup(ctx->config.old_primary.host ? OLD_PRIMARY_NAME : SITE_NAME);
+		facts.site.address = str_dup(outside->host);
+		facts.site.port = outside->port;
 	}
 	if (ctx->config.instance.clustered)
 		sources_observe(ctx, look & LOOK_PEERS, &facts);

@@ -145,7 +145,7 @@ static int errant_find(const struct facts *facts, const struct peer_facts *prima
 /* Files are sent by a node of this cluster, which the recipient knows by what Corosync carries. */
 static bool comes_as_files(struct context *ctx, const struct peer_facts *donor)
 {
-	return files_possible(ctx) && !str_equal(donor->name, SITE_NAME);
+	return files_possible(ctx) && !str_in_list(OUTSIDE_NAMES, donor->name);
 }
 
 /* The backup program waits at its end for commits that are under way. Where those wait until a replica is there, and this node is to be it, it

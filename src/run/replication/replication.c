@@ -174,7 +174,7 @@ static int replicate_anyhow(struct context *ctx, const struct peer_facts *peer, 
 /* Nobody at the other site waits for this node, and at home it counts again. Else the monitor sees to it. */
 static int semisync_for(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, struct error *err)
 {
-	bool elsewhere = peer == &facts->site;
+	bool elsewhere = peer == &facts->site && !facts_adopts(facts);
 	enum tri wrong = elsewhere ? TRI_YES : TRI_NO;
 	if (facts->server.replica_on != wrong || (!elsewhere && facts->source))
 		return 0;
@@ -254,7 +254,7 @@ int replication_acknowledge(struct context *ctx, const struct facts *facts, stru
 	if ((runs && replication_stop_receiver(ctx, facts, err)) ||
 	    context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", on ? "ON" : "OFF", NULL))
 		return -1;
-	const struct account *account = facts_on_site(facts) ? &ctx->credentials.site : &ctx->credentials.replication;
+	const struct account *account = facts_on_site(facts) ? context_account(ctx, &facts->site) : &ctx->credentials.replication;
 	if (!runs)
 		return 0;
 	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, NULL);

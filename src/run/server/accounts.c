@@ -94,11 +94,16 @@ static int anonymous_check(struct context *ctx, struct error *err)
 	return rc;
 }
 
+int accounts_make(struct context *ctx, bool renew, struct error *err)
+{
+	return dialect_statement(ctx->dialect, STATEMENT_PASSWORD_HASH) ? accounts_create_by_hash(ctx, renew, err)
+									: accounts_create(ctx, renew, err);
+}
+
 int accounts_grant(struct context *ctx, bool renew, struct error *err)
 {
 	(void)context_as_root(ctx); /* the administration account may grant nothing, unless it was made by hand */
-	return dialect_statement(ctx->dialect, STATEMENT_PASSWORD_HASH) ? accounts_create_by_hash(ctx, renew, err)
-									: accounts_create(ctx, renew, err);
+	return accounts_make(ctx, renew, err);
 }
 
 static const char *name_of(const struct account *account)

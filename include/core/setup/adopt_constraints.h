@@ -1,0 +1,18 @@
+/* adopt_constraints.h - what keeps Pacemaker away from a database that is being adopted. They are all the state that an adoption has. Pure. */
+#ifndef SYSTOLE_CORE_SETUP_ADOPT_CONSTRAINTS_H
+#define SYSTOLE_CORE_SETUP_ADOPT_CONSTRAINTS_H
+
+#include "core/setup/setup.h"
+
+/* With the resource's name behind them. */
+#define ADOPT_BAR_ID "systole-adopt-role-"
+#define ADOPT_ADDRESS_ID "systole-adopt-address-"
+
+/* Each adds elements of the CIB's constraints. No node is promoted, and the resource `address`, if there is one, is not even probed. */
+void adopt_bars(const char *name, const char *clone, const char *address, struct words *out);
+/* That node runs no instance, and no probe. */
+void adopt_ban(const char *name, const char *clone, const char *node, struct words *out);
+/* The caller frees. */
+char *adopt_ban_id(const char *name, const char *node);
+
+#endif

@@ -1,0 +1,178 @@
+#include "cli/adopt/outside.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/setup/setup_nodes.h"
+#include "core/binlog/gtid.h"
+#include "core/config/credentials.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "io/clock.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+#include "run/observe/observe_server.h"
+#include "run/server/accounts.h"
+
+enum {
+	LOOK_MS = 10,
+	CLOSE_TRIES = 3, /* each waits a second for locks */
+	CONNECT_MS = 30000,
+	NO_SUCH_VARIABLE = 1193,
+	NO_SUCH_SESSION = 1094,
+};
+#define FOLLOWER "systole_follower"
+
+int outside_ask(struct context *link, enum statement statement, const char *column, char **value, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (!link->sql)
+		return error_set(err, OCF_ERR_GENERIC, "it does not answer");
+	if (dialect_statement(link->dialect, statement) &&
+	    context_query(link, link->sql, statement, &rows, err, "history", "1", NULL) != SQL_OK)
+		return -1;
+	str_set(value, str_empty(sql_value(&rows, 0, column)) ? NULL : sql_value(&rows, 0, column));
+	return 0;
+}
+
+char *outside_value(struct context *link, enum statement statement, const char *column)
+{
+	char *value = NULL;
+	struct error ignored;
+	(void)outside_ask(link, statement, column, &value, &ignored);
+	return value;
+}
+
+int outside_observe(struct context *link, struct server_facts *facts, struct error *err)
+{
+	server_facts_clear(facts);
+	*facts = (struct server_facts){0};
+	if (!link->sql)
+		return error_set(err, OCF_ERR_GENERIC, "it does not answer");
+	error_set(&link->last, OCF_ERR_GENERIC, "its position is not known");
+	if (follower_observe(link, facts) == SQL_OK && facts->executed && facts->writable && facts->has_source)
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC, "%s", link->last.sentence);
+}
+
+int outside_await(struct context *link, const struct gtid_set *wanted, uint64_t patience_ms, uint64_t limit_ms, struct error *err)
+{
+	_cleanup_(server_facts_clear) struct server_facts now = {0};
+	uint64_t began_ms = clock_now_ms(), moved_ms = began_ms, least = UINT64_MAX;
+	while (outside_observe(link, &now, err) == 0) {
+		if (gtid_set_contains(now.executed, wanted))
+			return 0;
+		uint64_t left = gtid_set_missing_count(wanted, now.executed), now_ms = clock_now_ms();
+		const char *why = now.applier_error ? now.applier_error : now.receiver_error;
+		moved_ms = left < least ? now_ms : moved_ms;
+		least = left < least ? left : least;
+		if (now.applier_error || now_ms > moved_ms + patience_ms || (limit_ms && now_ms > began_ms + limit_ms))
+			return error_set(err, OCF_ERR_GENERIC, "it has yet to apply %llu transactions%s%.300s", (unsigned long long)left,
+					 why ? ": " : "", why ? why : "");
+		clock_pause_ms(now_ms > began_ms + 2000 ? 20 * LOOK_MS : LOOK_MS);
+	}
+	return -1;
+}
+
+/* Until it is read-only, only those that have been at something for a second: they are what holds that up. */
+static int sessions_kill(struct context *link, bool all, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(link, link->sql, STATEMENT_SESSIONS, &rows, err, NULL) != SQL_OK)
+		return -1;
+	for (size_t i = 0; i < rows.rows; i++) {
+		const char *id = sql_value(&rows, i, "id");
+		bool due = all || (number_or(sql_value(&rows, i, "busy"), 0) && number_or(sql_value(&rows, i, "seconds"), 0));
+		if (due && number_or(id, 0) && context_do(link, STATEMENT_KILL_SESSION, err, "id", id, NULL) &&
+		    sql_errno(link->sql) != NO_SUCH_SESSION)
+			return -1;
+	}
+	return 0;
+}
+
+static int writable_check(struct context *link, enum tri wanted, struct error *err)
+{
+	_cleanup_(server_facts_clear) struct server_facts now = {0};
+	if (outside_observe(link, &now, err))
+		return -1;
+	return now.writable == wanted ? 0 : error_set(err, OCF_ERR_GENERIC, "something has set read_only back");
+}
+
+int outside_close(struct context *link, struct error *err)
+{
+	for (int tries = 1; context_do(link, STATEMENT_CLOSE_WRITES, err, NULL); tries++)
+		if (tries == CLOSE_TRIES || sessions_kill(link, false, err))
+			return -1;
+	return sessions_kill(link, true, err) ? -1 : writable_check(link, TRI_NO, err);
+}
+
+int outside_open(struct context *link, struct error *err)
+{
+	return context_do(link, STATEMENT_OPEN_WRITES, err, NULL) ? -1 : writable_check(link, TRI_YES, err);
+}
+
+int outside_mark(struct context *link, const char *name, uint64_t above, bool always, struct error *err)
+{
+	_cleanup_free_ char *has = outside_value(link, STATEMENT_DATA_EPOCH, "epoch");
+	uint64_t own = number_or(has, 0);
+	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)(own > above ? own : above) + 1);
+	if (own > above && !always)
+		return 0;
+	if (context_do(link, STATEMENT_AGENT_WRITES, err, NULL) ||
+	    (!has && (context_do(link, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(link, STATEMENT_MARK_TABLE, err, NULL))))
+		return -1;
+	return context_do(link, STATEMENT_MARK, err, "epoch", epoch, "node", name, "reason", "outside of the cluster", NULL);
+}
+
+/* It would wait for acknowledgements of what it applies, or be taken for a node. A plugin may have the old names, or the new ones. */
+static int semisync_off(struct context *link, struct error *err)
+{
+	static const char *const names[] = {"rpl_semi_sync_master_enabled", "rpl_semi_sync_slave_enabled", "rpl_semi_sync_source_enabled",
+					    "rpl_semi_sync_replica_enabled"};
+	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+		if (context_do(link, STATEMENT_SET_VARIABLE, err, "name", names[i], "value", "OFF", NULL) &&
+		    sql_errno(link->sql) != NO_SUCH_VARIABLE)
+			return -1;
+	return 0;
+}
+
+int outside_follow(struct context *link, const char *host, uint64_t port, const struct account *account, struct error *err)
+{
+	_cleanup_(server_facts_clear) struct server_facts now = {0};
+	if (context_do(link, STATEMENT_STOP_CHANNELS, err, NULL) || semisync_off(link, err) || outside_observe(link, &now, err))
+		return -1;
+	_cleanup_free_ char *position = gtid_set_position(now.executed), *number = str_printf("%llu", (unsigned long long)port);
+	if (!position)
+		return error_set(err, OCF_ERR_GENERIC, "its GTIDs are no position to replicate from");
+	return (now.has_source == TRI_YES && context_do(link, STATEMENT_FORGET_SOURCE, err, NULL)) ||
+		       (dialect_statement(link->dialect, STATEMENT_SET_POSITION) &&
+			context_do(link, STATEMENT_SET_POSITION, err, "set", position, NULL)) ||
+		       context_do(link, STATEMENT_SET_VARIABLE, err, "name", "slave_net_timeout", "value", "6", NULL) ||
+		       context_do(link, STATEMENT_SET_SOURCE, err, "host", host, "port", number, "user", account->user, "password",
+				  account->password, "tls", link->config.tls ? "1" : "0", "ca", "", "verify", "0", "delay", "0", NULL) ||
+		       (dialect_statement(link->dialect, STATEMENT_ADOPT_ACCOUNT) &&
+			context_do(link, STATEMENT_ADOPT_ACCOUNT, err, "user", account->user, "password", account->password, NULL)) ||
+		       context_do(link, STATEMENT_RESUME_REPLICATION, err, NULL)
+		   ? -1
+		   : 0;
+}
+
+int outside_attach(struct context *replica, struct context *primary, const char *host, uint64_t port, struct error *err)
+{
+	_cleanup_(server_facts_clear) struct server_facts source = {0};
+	char *secret = secret_make();
+	/* Replication takes 32 characters at most, and password policies want all kinds. */
+	_cleanup_(credentials_clear) struct credentials follower = {.replication = {str_dup(FOLLOWER), str_printf("%.28sAa1-", secret)}};
+	struct credentials own = primary->credentials;
+	explicit_bzero(secret, strlen(secret));
+	free(secret);
+	primary->credentials = follower;
+	int rc = accounts_make(primary, true, err);
+	primary->credentials = own;
+	return rc || outside_follow(replica, host, port, &follower.replication, err) || outside_observe(primary, &source, err)
+		   ? -1
+		   : outside_await(replica, source.executed, CONNECT_MS, 0, err);
+}

@@ -1,0 +1,367 @@
+#include "cli/adopt/survey.h"
+
+#include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/adopt/machine.h"
+#include "cli/adopt/outside.h"
+#include "cli/upkeep/job.h"
+#include "cli/view/overview.h"
+#include "core/config/config.h"
+#include "core/config/credentials.h"
+#include "core/config/param.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "core/facts/facts.h"
+#include "core/facts/reason.h"
+#include "core/setup/adopt.h"
+#include "core/setup/adopt_constraints.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/knock.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+
+enum {
+	CONNECT_MS = 5000,
+	KNOCK_MS = 1000,
+	ANSWER_MS = 15000, /* more than semi-sync waits by default */
+	TABLES_MS = 600000,
+	START_MS = 600000,
+	SERVERS_MAX = 64,
+};
+#define PARAMETER "OCF_RESKEY_old_primary"
+#define ADDRESS                                                                          \
+	"//primitive[@id=//rsc_colocation[@with-rsc='%s'][@with-rsc-role='Promoted' or " \
+	"@with-rsc-role='Master']/@rsc][*/nvpair/@name='ip']"
+#define HOST_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:"
+
+static bool hosts_meet(const char *one, const char *other)
+{
+	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+	struct addrinfo *first = NULL, *second = NULL;
+	bool same = strcasecmp(one, other) == 0;
+	if (!same && getaddrinfo(one, NULL, &hints, &first) == 0 && getaddrinfo(other, NULL, &hints, &second) == 0)
+		for (const struct addrinfo *a = first; a; a = a->ai_next)
+			for (const struct addrinfo *b = second; b; b = b->ai_next)
+				same = same || (a->ai_addrlen == b->ai_addrlen && memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen) == 0);
+	if (first)
+		freeaddrinfo(first);
+	if (second)
+		freeaddrinfo(second);
+	return same;
+}
+
+/* It goes to ssh. */
+static bool host_is_plain(const char *host)
+{
+	return *host && *host != '-' && !host[strspn(host, HOST_LETTERS)];
+}
+
+/* The number of the one at that host, which is added unless it is known. */
+static size_t server_add(struct survey *survey, const char *host, uint64_t port)
+{
+	struct adoption *seen = &survey->seen;
+	for (size_t i = 0; i < seen->count; i++)
+		if (hosts_meet(seen->servers[i].name, host))
+			return i;
+	seen->servers = mem_grow(seen->servers, seen->count + 1, sizeof(*seen->servers));
+	survey->links = mem_grow(survey->links, seen->count + 1, sizeof(struct context *));
+	seen->servers[seen->count] = (struct adopt_server){.name = str_dup(host), .port = port};
+	survey->links[seen->count] = mem_alloc(sizeof(struct context));
+	return seen->count++;
+}
+
+int survey_connect(struct survey *survey, size_t number)
+{
+	struct adopt_server *server = &survey->seen.servers[number];
+	struct context *link = survey->links[number];
+	struct error *err = &survey->job->err;
+	if (!link->config.datadir) {
+		if (context_open(link, survey->job->database->parameters, err) || context_read_credentials(link, err))
+			return -1;
+		str_set(&link->credentials.followers.user, survey->login.user);
+		str_set(&link->credentials.followers.password, survey->login.password);
+	}
+	link->deadline_ms = UINT64_MAX / 2;
+	link->answer_ms = ANSWER_MS;
+	enum sql_outcome outcome =
+	    context_connect_follower(link, &(struct follower){server->name, server->port}, clock_now_ms() + CONNECT_MS, err);
+	server->login = outcome == SQL_OK	     ? LOGIN_DONE
+			: outcome == SQL_UNREACHABLE ? LOGIN_NOBODY
+			: outcome == SQL_UNKNOWN     ? LOGIN_SILENT
+						     : LOGIN_REFUSED;
+	return outcome == SQL_OK ? 0 : -1;
+}
+
+static int variables_look(struct context *link, struct adopt_server *server, struct error *err)
+{
+	static const char *const needed[] = {"GRANT SELECT, INSERT, CREATE, RELOAD, PROCESS, CREATE USER, SUPER ON *.* TO it", NULL};
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0}, log = {0};
+	if (outside_observe(link, &server->facts, err) ||
+	    context_query(link, link->sql, STATEMENT_ADOPT_OBSERVE, &rows, err, NULL) != SQL_OK ||
+	    context_query(link, link->sql, STATEMENT_ADOPT_BINLOG, &log, err, NULL) != SQL_OK)
+		return -1;
+	(void)server_version_parse(sql_server_info(link->sql), &server->version);
+	server->log_bin = number_or(sql_value(&rows, 0, "log_bin"), 0);
+	server->relays = number_or(sql_value(&rows, 0, "relays"), 0);
+	server->has_gtids = str_equal(sql_value(&rows, 0, "gtid_mode"), "ON");
+	server->events = number_or(sql_value(&rows, 0, "events"), 0);
+	server->datadir = str_dup(sql_value(&rows, 0, "datadir"));
+	server->pid_file = str_dup(sql_value(&rows, 0, "pid_file"));
+	server->manager = str_dup(sql_value(&rows, 0, "manager"));
+	server->lacks = context_lacks(link, link->sql, needed);
+	for (size_t i = 0; log.rows && i < log.columns; i++)
+		if (strstr(log.names[i], "_DB") && !str_empty(log.values[i]) && !server->binlog_filter)
+			server->binlog_filter = str_printf("%s = %.100s", log.names[i], log.values[i]);
+	return 0;
+}
+
+/* The account that the nodes will use exists, and is somebody else's. */
+static char *account_taken(struct context *link, const struct adopt_server *old)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	const char *user = link->credentials.replication.user;
+	struct error ignored;
+	struct sql *sql = NULL;
+	if (!user || context_query(link, link->sql, STATEMENT_ACCOUNT_EXISTS, &rows, &ignored, "user", user, NULL) != SQL_OK || !rows.rows)
+		return NULL;
+	enum sql_outcome outcome =
+	    context_connect_peer(link, &(struct peer_facts){.name = old->name, .address = old->name, .port = old->port},
+				 clock_now_ms() + CONNECT_MS, &sql, &ignored);
+	sql_close(sql);
+	return outcome == SQL_DENIED ? str_dup(user) : NULL;
+}
+
+static int tables_look(struct context *link, struct adopt_server *old, struct error *err)
+{
+	const enum statement by_copy = old->version.flavour == GTID_FLAVOUR_MARIADB ? STATEMENT_DUMP_LOSES : STATEMENT_FILES_LOSE;
+	_cleanup_free_ char *bytes = NULL;
+	link->answer_ms = TABLES_MS;
+	bool failed = outside_ask(link, STATEMENT_ADOPT_LOSES, "lost", &old->lost, err) ||
+		      (!old->lost && !link->dialect->has_clone && outside_ask(link, by_copy, "lost", &old->lost, err)) ||
+		      outside_ask(link, STATEMENT_DATA_SIZE, "bytes", &bytes, err);
+	old->bytes = number_or(bytes, 0);
+	link->answer_ms = ANSWER_MS;
+	return failed ? -1 : 0;
+}
+
+/* An account that lacks privileges is an obstacle itself, and is not asked what it may not know. */
+static int old_look(struct context *link, struct adopt_server *old, bool for_copies, struct error *err)
+{
+	if (old->lacks)
+		return 0;
+	old->taken = account_taken(link, old);
+	return outside_ask(link, STATEMENT_ADOPT_PASSING, "found", &old->passing, err) ||
+		       outside_ask(link, STATEMENT_ANONYMOUS, "host", &old->anonymous, err) ||
+		       outside_ask(link, STATEMENT_OBSTACLE, "obstacle", &old->busy, err) || (for_copies && tables_look(link, old, err))
+		   ? -1
+		   : 0;
+}
+
+/* Its replicas are taken to listen on the same port. Those with Systole's account are nodes, perhaps by another network. */
+static void neighbours_add(struct survey *survey, size_t number)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct context *link = survey->links[number];
+	struct error ignored;
+	(void)context_query(link, link->sql, STATEMENT_DUMPS, &rows, &ignored, NULL);
+	for (size_t i = 0; i < rows.rows && survey->seen.count < SERVERS_MAX; i++) {
+		const char *from = sql_value(&rows, i, "host"), *colon = from ? strchr(from, ':') : NULL;
+		_cleanup_free_ char *host = colon && !strchr(colon + 1, ':') ? str_ndup(from, (size_t)(colon - from)) : str_dup(from);
+		if (host && host_is_plain(host) && !str_equal(sql_value(&rows, i, "user"), link->credentials.replication.user) &&
+		    !(survey->seen.address && hosts_meet(host, survey->seen.address)))
+			(void)server_add(survey, host, survey->seen.servers[number].port);
+	}
+	const struct server_facts *old = &survey->seen.servers[0].facts;
+	if (number == 0 && survey->job->database->adopts && old->receiver != THREAD_STOPPED && old->source_host &&
+	    host_is_plain(old->source_host)) {
+		size_t source = server_add(survey, old->source_host, old->source_port);
+		survey->seen.servers[source].is_source = true;
+	}
+}
+
+static bool directory_differs(const char *said, const char *wanted)
+{
+	_cleanup_free_ char *whole = str_printf("%s/", wanted);
+	return said && !str_equal(said, wanted) && !str_equal(said, whole) && path_same(said, wanted) != PRESENCE_YES;
+}
+
+static void server_look(struct survey *survey, size_t number)
+{
+	struct adopt_server *server = &survey->seen.servers[number];
+	struct error *err = &survey->job->err;
+	if (survey_connect(survey, number) || variables_look(survey->links[number], server, err)) {
+		server->login = server->login == LOGIN_DONE ? LOGIN_REFUSED : server->login;
+		server->error = str_dup(err->sentence);
+		context_disconnect(survey->links[number]);
+	}
+	server->elsewhere = server->is_node && directory_differs(server->datadir, survey->config.datadir);
+	machine_look(survey->job, &survey->config, survey->seen.address, server);
+	if (server->login == LOGIN_DONE)
+		neighbours_add(survey, number);
+}
+
+static int config_take(struct survey *survey)
+{
+	struct job *job = survey->job;
+	_cleanup_(words_clear) struct words env = {0};
+	const char *named = job->request->node ? job->request->node : env_get(job->database->parameters, PARAMETER);
+	if (str_empty(named))
+		return error_set(&job->err, OCF_ERR_ARGS, "name the old primary: systole adopt HOST");
+	survey->named = str_dup(named);
+	_cleanup_free_ char *variable = str_printf(PARAMETER "=%s", named);
+	words_add_one(&env, variable);
+	for (char **one = job->database->parameters; *one; one++)
+		if (!str_starts(*one, PARAMETER "="))
+			words_add_one(&env, *one);
+	env.items = mem_grow(env.items, env.count + 1, sizeof(*env.items));
+	env.items[env.count] = NULL;
+	if (config_load(env.items, &survey->config, &job->err))
+		return -1;
+	if (survey->config.other_site.host)
+		return error_set(&job->err, OCF_ERR_ARGS, "the resource has the parameter other_site: set up a second site afterwards");
+	return host_is_plain(survey->config.old_primary.host) ? 0 : error_set(&job->err, OCF_ERR_ARGS, "%.200s is no host's name", named);
+}
+
+bool survey_is_pair(const struct survey *survey)
+{
+	const struct database *database = survey->job->database;
+	for (size_t i = 0; database->count == 2 && i < database->count; i++)
+		if (database->nodes[i].waits && hosts_meet(database->nodes[i].name, survey->config.old_primary.host))
+			return true;
+	return false;
+}
+
+static void cluster_look(struct survey *survey)
+{
+	const struct job *job = survey->job;
+	const char *clone = job->database->clone, *old = survey->config.old_primary.host;
+	struct adoption *seen = &survey->seen;
+	struct error ignored;
+	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)survey->config.port);
+	survey->address_resource = job_find(job, "string(" ADDRESS "/@id)", clone);
+	survey->prefix = job_find(job, "string(" ADDRESS "/*/nvpair[@name='cidr_netmask']/@value)", clone);
+	seen->address = job_find(job, "string(" ADDRESS "/*/nvpair[@name='ip']/@value)", clone);
+	seen->old_resource = job_find(job, "string(//primitive[@provider='heartbeat'][@type='mysql' or @type='mariadb']/@id)");
+	seen->named_by_address = seen->address && hosts_meet(old, seen->address);
+	seen->address_answers = seen->address && knock(seen->address, port, clock_now_ms() + KNOCK_MS, &ignored) == 0;
+	(void)server_add(survey, old, survey->config.old_primary.port);
+	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
+		size_t number = server_add(survey, node->name, survey->config.port);
+		struct adopt_server *server = &seen->servers[number];
+		str_set(&server->name, node->name);
+		server->is_node = true;
+		server->online = node->online && !node->standby;
+		server->waits = node->waits;
+		bool excused = survey_is_pair(survey) && node->unfit_id == REASON_TOO_FEW_NODES;
+		server->unfit = str_empty(node->unfit) || node->said.role != ROLE_REPLICA || excused ? NULL : str_dup(node->unfit);
+	}
+}
+
+int survey_take(struct survey *survey)
+{
+	struct job *job = survey->job;
+	if (config_take(survey))
+		return -1;
+	cluster_look(survey);
+	for (size_t i = 0; i < survey->seen.count; i++) {
+		server_look(survey, i);
+		if (!survey->seen.servers[i].login)
+			return -1;
+	}
+	struct adopt_server *old = &survey->seen.servers[0];
+	if (old->login != LOGIN_DONE)
+		return 0;
+	_cleanup_free_ char *taken = outside_value(survey->links[0], STATEMENT_ADOPT_TURN, "taken");
+	if (!str_equal(taken, "1"))
+		return error_set(&job->err, OCF_ERR_GENERIC, "another systole adopt is at work on %s, or it does not answer", old->name);
+	if (old_look(survey->links[0], old, !job->request->finish && !job->request->back, &job->err))
+		return error_wrap(&job->err, "%s", old->name);
+	/* After its replicas: what they have of it, it has by now. */
+	return outside_observe(survey->links[0], &old->facts, &job->err) ? error_wrap(&job->err, "%s", old->name) : 0;
+}
+
+size_t survey_number(const struct survey *survey, const char *node)
+{
+	for (size_t i = 0; i < survey->seen.count; i++)
+		if (str_equal(survey->seen.servers[i].name, node))
+			return i;
+	return 0;
+}
+
+static void obstacles_print(const struct obstacles *obstacles, bool blocking, const char *heading)
+{
+	for (const struct obstacle *one = obstacles->items; one && one < obstacles->items + obstacles->count; one++) {
+		if (one->blocks != blocking)
+			continue;
+		fputs(heading, stdout);
+		heading = "";
+		job_say("%s", one->text);
+		printf("    %s\n", one->remedy);
+	}
+	fputs(*heading ? "" : "\n", stdout);
+}
+
+int survey_judge(struct survey *survey, enum adopt_stage stage)
+{
+	_cleanup_(obstacles_clear) struct obstacles found = adopt_obstacles(&survey->seen, stage);
+	obstacles_print(&found, false, "Worth knowing:\n");
+	obstacles_print(&found, true, "In the way:\n");
+	return !found.blocking ? 0
+			       : error_set(&survey->job->err, OCF_ERR_GENERIC, "%zu %s in the way", found.blocking,
+					   found.blocking == 1 ? "thing is" : "things are");
+}
+
+int survey_name(struct survey *survey, const char *value)
+{
+	struct job *job = survey->job;
+	_cleanup_free_ char *quoted = word_quoted(value ? value : "");
+	if (str_equal(value, env_get(job->database->parameters, PARAMETER)))
+		return 0;
+	return value
+		   ? job_do(job, "crm_resource --resource %s --set-parameter old_primary --parameter-value %s", job->database->name, quoted)
+		   : job_do(job, "crm_resource --resource %s --delete-parameter old_primary", job->database->name);
+}
+
+static char *has_started(const struct job *job, const struct node_view *node)
+{
+	(void)job;
+	return node->failure || (!node->stopped && node->said.role != ROLE_UNKNOWN) ? NULL : str_dup("its server is starting");
+}
+
+int survey_admit(struct survey *survey, size_t number, job_condition *missing)
+{
+	struct job *job = survey->job;
+	const struct adopt_server *server = &survey->seen.servers[number];
+	_cleanup_free_ char *ban = adopt_ban_id(job->database->name, server->name);
+	if (server->waits && server->machine.seen == TRI_YES) {
+		job_say("%s: %s ...", server->name, server->machine.serves ? "stopping its own server" : "masking the system's service");
+		if (machine_stop_server(&survey->config, server->name, &job->err))
+			return -1;
+	}
+	if (server->waits && job_do(job, "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", ban))
+		return -1;
+	return job_await(job, server->name, has_started, START_MS) ? -1 : job_await(job, server->name, missing, JOB_SOON_MS);
+}
+
+void survey_clear(struct survey *survey)
+{
+	for (size_t i = 0; i < survey->seen.count; i++) {
+		context_close(survey->links[i]);
+		free(survey->links[i]);
+	}
+	credentials_clear(&(struct credentials){.followers = survey->login});
+	adoption_clear(&survey->seen);
+	config_clear(&survey->config);
+	free(survey->links);
+	free(survey->named);
+	free(survey->address_resource);
+	free(survey->prefix);
+}
