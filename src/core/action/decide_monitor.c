@@ -355,8 +355,11 @@ static struct verdict decide_monitor_primary(const struct config *config, const 
 static bool follows_the_primary(const struct config *config, const struct facts *facts)
 {
 	const struct peer_facts *primary = facts_primary(facts), *source = facts_source(config, facts);
-	return !primary || (facts_delays_rightly(facts) && facts->promised == primary->epoch &&
-			    str_equal(facts->server.source_host, source->address) && facts->server.source_port == source->port);
+	/* A node that was demoted keeps its replicas, although the primary is outside of the cluster now. */
+	if (!primary)
+		return !facts->site.name || facts->peers_known != TRI_YES || facts_on_site(facts);
+	return facts_delays_rightly(facts) && facts->promised == primary->epoch && str_equal(facts->server.source_host, source->address) &&
+	       facts->server.source_port == source->port;
 }
 
 /* Where packets are dropped the server has no error for a long time. */
