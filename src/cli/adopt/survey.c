@@ -10,6 +10,7 @@
 #include "base/str.h"
 #include "cli/adopt/machine.h"
 #include "cli/adopt/outside.h"
+#include "cli/commands/switchover.h"
 #include "cli/upkeep/job.h"
 #include "cli/view/overview.h"
 #include "core/config/config.h"
@@ -325,9 +326,11 @@ int survey_name(struct survey *survey, const char *value)
 	_cleanup_free_ char *quoted = word_quoted(value ? value : "");
 	if (str_equal(value, env_get(job->database->parameters, PARAMETER)))
 		return 0;
-	return value
-		   ? job_do(job, "crm_resource --resource %s --set-parameter old_primary --parameter-value %s", job->database->name, quoted)
-		   : job_do(job, "crm_resource --resource %s --delete-parameter old_primary", job->database->name);
+	if (value ? job_do(job, "crm_resource --resource %s --set-parameter old_primary --parameter-value %s", job->database->name, quoted)
+		  : job_do(job, "crm_resource --resource %s --delete-parameter old_primary", job->database->name))
+		return -1;
+	reload_await();
+	return 0;
 }
 
 static char *has_started(const struct job *job, const struct node_view *node)

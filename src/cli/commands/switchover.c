@@ -188,6 +188,13 @@ static int move_ask(char *const *argv, struct error *err)
 	return 0;
 }
 
+void reload_await(void)
+{
+	char *const argv[] = {(char *)"/usr/sbin/crm_resource", (char *)"--wait", (char *)"--timeout", (char *)"5s", NULL};
+	struct error other_work;
+	(void)pacemaker_run(argv, ANSWER_MS, NULL, &other_work);
+}
+
 int switchover(struct database *database, const char *to)
 {
 	const struct node_view *primary = database_primary(database);
@@ -242,6 +249,7 @@ int switchover(struct database *database, const char *to)
 	signal(SIGPIPE, SIG_IGN);
 	printf("%s hands over to %s ...\n", primary->name, target->name);
 	fflush(stdout);
+	reload_await();
 	uint64_t began_ms = clock_now_ms();
 	int rc = move_ask(begin, &err);
 	enum outcome outcome = rc ? OUTCOME_WAITS : wait_moved(database, &watch, primary->name, target->name, &reason);

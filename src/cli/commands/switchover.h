@@ -4,6 +4,10 @@
 
 #include "cli/view/overview.h"
 
+/* From the reload of a parameter until it has promoted the primary once more, Pacemaker takes that for a replica: it would promote another node
+ * without a demotion, which is a failover. Waits some seconds at most. */
+void reload_await(void);
+
 /* to: a node, or NULL for the best one. Prints what comes of it; returns an exit status. */
 int switchover(struct database *database, const char *to);
 
