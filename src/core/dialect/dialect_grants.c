@@ -6,9 +6,11 @@
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 
-/* An older server than a comment names skips it: in 8.0 SUPER is no longer enough for xtrabackup, nor to cut the sessions of root. */
+/* On MySQL without IF NOT EXISTS: for an account that exists, 8.0 would write the password into the binary log as it was typed.
+ *
+ * An older server than a comment names skips it: in 8.0 SUPER is no longer enough for xtrabackup, nor to cut the sessions of root. */
 static const char *const mysql_57_administration[] = {
-    "CREATE USER IF NOT EXISTS {user}@'localhost' IDENTIFIED BY {password} PASSWORD EXPIRE NEVER",
+    "CREATE USER {user}@'localhost' IDENTIFIED BY {password} PASSWORD EXPIRE NEVER",
     "GRANT SUPER, PROCESS, RELOAD, LOCK TABLES, SHUTDOWN, CREATE USER, REPLICATION CLIENT, REPLICATION SLAVE /*!80011 , BACKUP_ADMIN */ "
     "/*!80016 , SYSTEM_USER */ ON *.* TO {user}@'localhost'",
     "GRANT SELECT ON mysql.* TO {user}@'localhost'",
@@ -18,7 +20,7 @@ static const char *const mysql_57_administration[] = {
 };
 /* SYSTEM_USER: without it the sessions of root and its like cannot be cut. */
 static const char *const mysql_80_administration[] = {
-    "CREATE USER IF NOT EXISTS {user}@'localhost' IDENTIFIED BY {password} PASSWORD EXPIRE NEVER",
+    "CREATE USER {user}@'localhost' IDENTIFIED BY {password} PASSWORD EXPIRE NEVER",
     "GRANT PROCESS, RELOAD, LOCK TABLES, SHUTDOWN, CREATE USER, SHOW DATABASES, REPLICATION CLIENT, REPLICATION SLAVE ON *.* TO "
     "{user}@'localhost'",
     "GRANT SYSTEM_VARIABLES_ADMIN, CONNECTION_ADMIN, REPLICATION_SLAVE_ADMIN, CLONE_ADMIN, BACKUP_ADMIN, BINLOG_ADMIN, "
@@ -41,14 +43,14 @@ static const char *const mariadb_administration[] = {
 /* PROCESS to say how large its data is, BACKUP_ADMIN for a donor of CLONE, and REFERENCES to be shown which tables that would leave empty; a
  * peer's position is read with no privilege at all. The other site asks for the marks. */
 static const char *const mysql_57_replication[] = {
-    "CREATE USER IF NOT EXISTS {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
+    "CREATE USER {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
     "GRANT REPLICATION SLAVE, PROCESS ON *.* TO {user}@'%'",
     "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO {user}@'%'", /* for a dump */
     "GRANT SELECT ON systole.* TO {user}@'%'",
     NULL,
 };
 static const char *const mysql_80_replication[] = {
-    "CREATE USER IF NOT EXISTS {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
+    "CREATE USER {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
     "GRANT REPLICATION SLAVE, BACKUP_ADMIN, PROCESS, REFERENCES ON *.* TO {user}@'%'",
     "GRANT SELECT ON systole.* TO {user}@'%'",
     NULL,

@@ -13,6 +13,8 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 
+#define ACCOUNT_EXISTS 1396 /* the answer to CREATE USER */
+
 /* MariaDB writes CREATE USER into the binary log as it stands: it gets the hash. MySQL does that itself. */
 static char *password_hash(struct context *ctx, const struct account *account, struct error *err)
 {
@@ -40,9 +42,12 @@ static int account_create(struct context *ctx, const struct account *account, co
 					     {"password", account->password},
 					     {"hash", hash},
 					     {"require", ctx->config.tls ? "REQUIRE SSL" : ""}};
-	for (; account->user && *statements; statements++)
-		if (context_run_text(ctx, ctx->sql, *statements, args, ARRAY_LENGTH(args), err) != SQL_OK)
+	for (size_t i = 0; account->user && statements[i]; i++) {
+		enum sql_outcome outcome = context_run_text(ctx, ctx->sql, statements[i], args, ARRAY_LENGTH(args), err);
+		bool exists = i == 0 && outcome == SQL_REFUSED && sql_errno(ctx->sql) == ACCOUNT_EXISTS;
+		if (outcome != SQL_OK && !exists)
 			return error_wrap(err, "creating the account %s", account->user);
+	}
 	const enum statement renewal[] = {STATEMENT_ACCOUNT_PASSWORD, STATEMENT_ACCOUNT_KEEP};
 	for (size_t i = 0; renew && account->user && i < ARRAY_LENGTH(renewal); i++)
 		if (context_run_text(ctx, ctx->sql, dialect_statement(ctx->dialect, renewal[i]), args, ARRAY_LENGTH(args), err) != SQL_OK)
