@@ -16,11 +16,13 @@
 #include "core/setup/setup.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
+#include "io/clock.h"
 
 /* By a rule: a plain ban would change the number of voters. The ids of rule and expression, and the node. */
 #define ON_NODE(score) \
 	"<rule id=\"%s-rule\" score=\"" score "\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"%s\"/></rule>"
 #define ACTION_MS 3600000 /* Pacemaker has its own limits for a stop and a start */
+#define MONITOR_MS 1000
 #define FROM_INPUT " --xml-pipe <<'END'\n"
 
 struct restart {
@@ -191,6 +193,15 @@ static char *has_started(const struct job *job, const struct node_view *node)
 	return node->failure || (!node->stopped && node->said.role != ROLE_UNKNOWN) ? NULL : str_dup("its server is starting");
 }
 
+/* The first monitor says that the server replicates, and a moment later what is wrong with it. */
+static int node_await(struct job *job, const char *node)
+{
+	if (job_await(job, node, has_started, ACTION_MS) || job_await(job, node, job_in_sync, JOB_SOON_MS))
+		return -1;
+	clock_pause_ms(MONITOR_MS);
+	return job_await(job, node, job_in_sync, JOB_SOON_MS);
+}
+
 static int node_restart(struct restart *restart, const char *node)
 {
 	struct job *job = restart->job;
@@ -206,8 +217,8 @@ static int node_restart(struct restart *restart, const char *node)
 		return -1;
 	if (job_await(job, node, job_stopped, ACTION_MS) || parameters_give(restart, node) ||
 	    (job->request->run && command_run(job, node)) ||
-	    job_do(job, "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", restart->id) ||
-	    job_await(job, node, has_started, ACTION_MS) || job_await(job, node, job_in_sync, JOB_SOON_MS) || tables_upgrade(job, node))
+	    job_do(job, "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", restart->id) || node_await(job, node) ||
+	    tables_upgrade(job, node))
 		return -1;
 	job_say("%s is back, and in sync.", node);
 	return 0;

@@ -35,7 +35,8 @@ static bool words_equal(const char *a, const char *b)
 static bool is_said(const char *file, const char *before, const char *sentence)
 {
 	uint64_t age_ms;
-	return str_equal(before, sentence) || (words_equal(before, sentence) && file_age_ms(file, &age_ms) && age_ms < NUMBERS_MS);
+	return str_equal(before, sentence) ||
+	       (*sentence && words_equal(before, sentence) && file_age_ms(file, &age_ms) && age_ms < NUMBERS_MS);
 }
 
 /* renew: the cluster may have forgotten it. */
