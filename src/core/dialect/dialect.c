@@ -375,7 +375,7 @@ static const struct dialect mysql_80 = {
 		"FROM performance_schema.threads "
 		"LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = processlist_id WHERE type = 'FOREGROUND' AND "
 		"processlist_id <> CONNECTION_ID() AND processlist_user IS NOT NULL AND processlist_command NOT IN ('Binlog Dump', 'Binlog "
-		"Dump GTID', 'Daemon')",
+		"Dump GTID', 'Daemon') AND SUBSTRING_INDEX(name, '_', 1) NOT IN ('thread/sql/replica', 'thread/sql/slave')",
 	    /* A replica that will acknowledge says so in a variable of its session. */
 	    [STATEMENT_DUMPS] = MYSQL_DUMPS("") MYSQL_IS_DUMP,
 	    [STATEMENT_WATCH] = MYSQL_DUMPS(", IF(" MYSQL_IS_DUMP ", NULL, t.processlist_state) AS awaited, t.processlist_time AS seconds")

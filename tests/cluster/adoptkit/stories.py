@@ -92,7 +92,8 @@ def behind_keepalived(lab):
 def from_heartbeat(lab):
     """That agent wants replicas that are set up, and finds its programs by these parameters."""
     with_replicas(lab, gtids=False)
-    lab.sql("node1", "CREATE USER keeper@'%' IDENTIFIED BY 'keeper'; CREATE USER keeper@localhost IDENTIFIED BY 'keeper'; "
+    plugin = "WITH mysql_native_password" if before.is_mysql(lab) else ""       # it replicates without TLS, and asks for no key
+    lab.sql("node1", f"CREATE USER keeper@'%' IDENTIFIED {plugin} BY 'keeper'; CREATE USER keeper@localhost IDENTIFIED BY 'keeper'; "
                      "GRANT SUPER, REPLICATION SLAVE, REPLICATION CLIENT, PROCESS, RELOAD ON *.* TO keeper@localhost; GRANT REPLICATION SLAVE ON *.* TO keeper@'%'"
                      + ("" if before.is_mysql(lab) else "; GRANT ALL ON *.* TO keeper@localhost"))
     lab.node("node1").run(f"ip address delete {lab.vip}/24 dev eth0", check=True)
@@ -102,8 +103,6 @@ def from_heartbeat(lab):
     for node in lab.nodes:
         before.end(lab, node.name)
     client = lab.flavour.client if before.is_mysql(lab) else "/usr/bin/mariadb"
-    for node in lab.nodes:      # its account has no key to log in with otherwise
-        before.options_add(lab, node.name, "default_authentication_plugin = mysql_native_password\n" if before.is_mysql(lab) else "")
     params = {"binary": lab.flavour.daemon, "client_binary": client, "config": LAB_CNF, "datadir": DATADIR, "socket": SOCKET, "pid": before.PID,
               "log": "/var/log/mysql/own.log", "replication_user": "keeper", "replication_passwd": "keeper"}
     ops = (("start", "0s", "120s"), ("stop", "0s", "120s"), ("promote", "0s", "120s"), ("notify", "0s", "90s"), ("monitor", "5s", "60s", "Promoted"), ("monitor", "7s", "60s", "Unpromoted"))
