@@ -129,7 +129,7 @@ static const struct command commands[] = {
 	.example = "systole backup --rate 50 /backup/monday", .page = "how-to/backup-restore.md"},
     {"backups", "[--json]", "list the backups, and the times that can be restored", backups_command,
 	.options = {OPTION_JSON, OPTION_FROM},
-	.exits = "0: listed. 1: the archive has no backup, or cannot be read.",
+	.exits = "0: listed. 1: the archive has no usable backup, or cannot be read.",
 	.example = "systole backups", .page = "how-to/point-in-time-restore.md"},
     {"find", "[TABLE] [--around TIME]", "find a DROP or TRUNCATE in the archive, with its GTID", find_command,
 	.more = "It shows the last one of TABLE, or of any table. Write TABLE with or without its schema.",

@@ -288,7 +288,7 @@ static int name_order(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-int dir_list(const char *path, struct names *names, struct error *err)
+int dir_list_unsorted(const char *path, struct names *names, struct error *err)
 {
 	_cleanup_(dir_closep) DIR *dir = opendir(path);
 	const struct dirent *entry;
@@ -298,8 +298,13 @@ int dir_list(const char *path, struct names *names, struct error *err)
 	while ((errno = 0, entry = readdir(dir)))
 		if (entry->d_name[0] != '.')
 			names_add(names, str_dup(entry->d_name));
-	if (errno)
-		return fail_errno(err, "read", path);
+	return errno ? fail_errno(err, "read", path) : 0;
+}
+
+int dir_list(const char *path, struct names *names, struct error *err)
+{
+	if (dir_list_unsorted(path, names, err))
+		return -1;
 	if (names->count)
 		qsort(names->items, names->count, sizeof(*names->items), name_order);
 	return 0;

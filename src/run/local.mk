@@ -17,6 +17,7 @@ librun_a_SOURCES = \
 	include/run/archive/replay.h \
 	include/run/archive/retention.h \
 	include/run/archive/round.h \
+	include/run/archive/spans.h \
 	include/run/backup/backup.h \
 	include/run/backup/backup_clone.h \
 	include/run/backup/backup_place.h \
@@ -99,6 +100,7 @@ librun_a_SOURCES = \
 	src/run/archive/replay.c \
 	src/run/archive/retention.c \
 	src/run/archive/round.c \
+	src/run/archive/spans.c \
 	src/run/backup/backup.c \
 	src/run/backup/backup_clone.c \
 	src/run/backup/backup_place.c \

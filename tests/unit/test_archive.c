@@ -12,6 +12,7 @@
 #include "run/archive/harvest.h"
 #include "run/archive/plan.h"
 #include "run/archive/retention.h"
+#include "run/archive/spans.h"
 #include "unit.h"
 
 #define NOON 1798459200u /* transaction N is of N seconds later */
@@ -142,6 +143,20 @@ static const char *planned(uint64_t until, const char *before)
 	return said;
 }
 
+/* "FROM-TO FROM-TO " */
+static const char *spanned(void)
+{
+	static char said[1024];
+	_cleanup_free_ struct span *spans = NULL;
+	size_t count;
+	*said = '\0';
+	assert_int_equal(spans_find(archive_newest(&archive), &spans, &count, &err), 0);
+	for (size_t i = 0; i < count; i++)
+		snprintf(said + strlen(said), sizeof(said) - strlen(said), "%d-%d ", (int)(spans[i].from_s - NOON),
+			 (int)(spans[i].to_s - NOON));
+	return said;
+}
+
 static void assert_has(const char *text, const char *part)
 {
 	if (!strstr(text, part))
@@ -246,8 +261,6 @@ TEST(the_newest_backup_before_the_moment_is_chosen)
 
 TEST(a_gap_or_damage_is_refused_only_where_it_is_in_the_way)
 {
-	struct span *spans;
-	size_t count;
 	pieces_make(6);
 	back_up(12, 12);
 	back_up(55, 55);
@@ -258,12 +271,80 @@ TEST(a_gap_or_damage_is_refused_only_where_it_is_in_the_way)
 	assert_has(planned(45, NULL), "gap: transactions up to 0-1-40 are missing");
 	assert_string_equal(planned(30, NULL), "0-1-12 0-1-29 17");
 	assert_string_equal(planned(0, NULL), "0-1-55 0-1-70 15");
-	assert_int_equal(spans_find(archive_newest(&archive), &spans, &count, &err), 0);
-	assert_true(count == 2 && spans[0].from_s == NOON + 13 && spans[0].to_s == NOON + 30 && spans[1].from_s == NOON + 56);
-	free(spans);
+	assert_string_equal(spanned(), "13-30 56-71 ");
 	assert_int_equal(unlink(names.items[5]), 0);
 	assert_string_equal(planned(0, NULL), "0-1-55 0-1-60 5 cut");
 	assert_has(planned(65, NULL), "lacks its last pieces");
+}
+
+TEST(a_span_begins_with_a_backup_that_its_pieces_go_on_from)
+{
+	pieces_make(6);
+	back_up(12, 12);
+	back_up(18, 35); /* of a replica that was late */
+	back_up(45, 45);
+	back_up(55, 55);
+	assert_string_equal(spanned(), "13-71 ");
+	_cleanup_(names_clear) struct names names = pieces();
+	assert_int_equal(unlink(names.items[0]), 0);
+	assert_has(planned(40, NULL), "gap");
+	assert_string_equal(spanned(), "46-71 ");
+	_cleanup_free_ char *backup = timeline_backup(archive_newest(&archive), NOON + 45);
+	assert_int_equal(truncate(backup, 100), 0);
+	assert_string_equal(spanned(), "56-71 ");
+}
+
+/* Into days of random length. Some are lost, and some are there twice, so that no count of files shows a gap. */
+static void pieces_scatter(unsigned int *seed)
+{
+	_cleanup_(names_clear) struct names names = pieces();
+	char stamp[STAMP_TEXT];
+	for (size_t i = 0, days = 0; i < names.count; i++, days += rand_r(seed) % 4 == 0) {
+		const char *file = strrchr(names.items[i], '/') + 1;
+		stamp_format(NOON - (names.count - days) * 86400, stamp);
+		_cleanup_free_ char *day = str_printf("%s/%.8s", archive_newest(&archive)->dir, stamp),
+				    *path = str_printf("%s/%s", day, file), *twin = str_printf("%s/%.28sx%s", day, file, file + 28);
+		(void)mkdir(day, 0700);
+		assert_int_equal(rename(names.items[i], path), 0);
+		int fate = rand_r(seed) % 7;
+		assert_int_equal(fate == 0 ? unlink(path) : fate == 1 ? link(path, twin) : 0, 0);
+	}
+}
+
+TEST(a_time_is_listed_just_when_it_can_be_restored)
+{
+	size_t seen[2] = {0};
+	for (unsigned int round = 1; round <= 20; round++) {
+		_cleanup_free_ struct span *spans = NULL;
+		unsigned int seed = round;
+		size_t count;
+		assert_int_equal(tear_down(NULL) || set_up(NULL), 0);
+		pieces_make(50);
+		for (uint64_t at = 13; at < 510; at += 10 * (1 + (uint64_t)rand_r(&seed) % 6))
+			back_up(at, at);
+		pieces_scatter(&seed);
+		assert_int_equal(spans_find(archive_newest(&archive), &spans, &count, &err), 0);
+		for (uint64_t until = 12; until < 520; until += 5) {
+			bool listed = false;
+			for (size_t i = 0; i < count; i++)
+				listed = listed || (spans[i].from_s <= NOON + until && NOON + until <= spans[i].to_s);
+			if (listed != str_starts(planned(until, NULL), "0-1-"))
+				fail_msg("seed %u, second %d, spans %s: %s", round, (int)until, spanned(), planned(until, NULL));
+			seen[listed]++;
+		}
+	}
+	assert_true(seen[false] > 100 && seen[true] > 100);
+}
+
+TEST(a_day_that_cannot_be_read_is_an_error_and_no_span)
+{
+	struct span *spans;
+	size_t count;
+	pieces_make(1);
+	back_up(12, 12);
+	assert_int_equal(archive_put_text(archive_newest(&archive)->dir, "20200101", "", &err), 0);
+	assert_int_equal(spans_find(archive_newest(&archive), &spans, &count, &err), -1);
+	assert_has(err.sentence, "20200101");
 }
 
 TEST(pieces_of_two_archivers_are_applied_once)
@@ -393,6 +474,7 @@ TEST(random_changes_are_read_or_refused)
 			refused++;
 		else
 			assert_int_equal(plan_read(&plan, transaction_look, &found, &err), 0);
+		(void)spanned();
 		assert_int_equal(unlink(path), 0);
 		file_put(files.items[which], good.text, good.length);
 	}
@@ -408,6 +490,9 @@ int main(void)
 	    IN_ARCHIVE(purged_files_are_missed_and_another_history_is_recognised),
 	    IN_ARCHIVE(the_newest_backup_before_the_moment_is_chosen),
 	    IN_ARCHIVE(a_gap_or_damage_is_refused_only_where_it_is_in_the_way),
+	    IN_ARCHIVE(a_span_begins_with_a_backup_that_its_pieces_go_on_from),
+	    IN_ARCHIVE(a_time_is_listed_just_when_it_can_be_restored),
+	    IN_ARCHIVE(a_day_that_cannot_be_read_is_an_error_and_no_span),
 	    IN_ARCHIVE(pieces_of_two_archivers_are_applied_once),
 	    IN_ARCHIVE(retention_removes_nothing_that_a_kept_backup_needs),
 	    IN_ARCHIVE(a_damaged_backup_costs_no_good_one_its_place),

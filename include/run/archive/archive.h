@@ -74,6 +74,10 @@ typedef int piece_visit(const struct shelved *piece, void *data, struct error *e
 /* In the order of their numbers, from the day of that time on; 0: all. */
 int pieces_forward(const struct timeline *timeline, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
 int pieces_backward(const struct timeline *timeline, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
+/* Adds the paths of its directories of pieces, the oldest first. */
+int timeline_days(const struct timeline *timeline, struct names *days, struct error *err);
+/* The pieces in one of those. Returns what the last visit has. */
+int day_visit(const char *day, bool forward, piece_visit *visit, void *data, struct error *err);
 
 struct opened_piece {
 	struct file_map map;

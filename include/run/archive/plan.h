@@ -42,10 +42,4 @@ typedef int plan_sink(const struct opened_piece *piece, bool begins, const struc
 /* Reads the plan's transactions once more, in their order. */
 int plan_read(const struct plan *plan, plan_sink *sink, void *data, struct error *err);
 
-struct span {
-	uint64_t from_s, to_s;
-};
-/* The times that a history can be restored to, by the names of its files alone. The caller frees. */
-int spans_find(const struct timeline *timeline, struct span **ret, size_t *ret_count, struct error *err);
-
 #endif

@@ -13,6 +13,7 @@
 #include "core/archive/deed.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
+#include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "run/archive/archive.h"
 
@@ -92,7 +93,7 @@ static void transaction_note(struct search *search, const struct binlog *binlog,
 		sighting_add(&search->after, binlog, time_s, words);
 }
 
-static void words_add(struct strbuf *words, const struct binlog_event *event)
+static void deed_add(struct strbuf *words, const struct binlog_event *event)
 {
 	_cleanup_free_ char *more = words->length < WORDS_MAX ? deed_words(event) : NULL;
 	if (more && !(words->length && (strstr(words->text, more) || event->ends)))
@@ -112,7 +113,7 @@ static int piece_search(const struct shelved *shelved, void *data, struct error 
 		return -1;
 	while (binlog_next(&opened.binlog, opened.map.bytes, opened.map.size, &opened.at, &event) == BINLOG_WHOLE) {
 		if (search->around_s)
-			words_add(&words, &event);
+			deed_add(&words, &event);
 		if (!event.ends)
 			continue;
 		transaction_note(search, &opened.binlog, &event, words.text);
@@ -124,10 +125,11 @@ static int piece_search(const struct shelved *shelved, void *data, struct error 
 static void command_print(const struct request *request, const struct timeline *timeline, const struct sightings *destroying)
 {
 	const struct sighting *last = &destroying->items[(destroying->count - 1) % SHOWN];
+	_cleanup_free_ char *from = request->from ? word_quoted(request->from) : NULL;
 	printf("To get the data as it was just before%s, beside the cluster:\n    systole restore --before %s --history %llu%s%s --to "
 	       "/var/tmp/restored\n",
-	       destroying->count > 1 ? " the last one" : "", last->gtid, (unsigned long long)timeline->number,
-	       request->from ? " --from " : "", request->from ? request->from : "");
+	       destroying->count > 1 ? " the last one" : "", last->gtid, (unsigned long long)timeline->number, from ? " --from " : "",
+	       from ? from : "");
 }
 
 static void search_print(const struct search *search)

@@ -7,9 +7,10 @@
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
 #include "cli/upkeep/job.h"
+#include "core/binlog/gtid.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
-#include "run/archive/plan.h"
+#include "run/archive/spans.h"
 
 #define GAP "  a gap: pieces are missing\n"
 
@@ -27,22 +28,42 @@ static uint64_t backup_bytes(const struct timeline *timeline, size_t i)
 	return bytes;
 }
 
+static bool backup_is_whole(const struct timeline *timeline, size_t i)
+{
+	_cleanup_gtid_ struct gtid_set *position = timeline_backup_position(timeline, timeline->backups[i], NULL);
+	return position != NULL;
+}
+
+/* since_s: of the first backup that is whole. */
+static void spans_print(const struct listed *listed, uint64_t since_s)
+{
+	for (size_t i = 0; i < listed->span_count; i++) {
+		const struct span *span = &listed->spans[i];
+		printf("%s  can be restored from %s to %s\n", i || span->from_s > since_s + 1 ? GAP : "", moment_format(span->from_s).text,
+		       moment_format(span->to_s).text);
+		since_s = span->to_s;
+	}
+	if (since_s < listed->timeline->until_s)
+		fputs(GAP, stdout);
+}
+
 static void text_print(const struct listed *listed)
 {
 	const struct timeline *timeline = listed->timeline;
+	uint64_t since_s = 0;
 	job_say("History %llu, since %s (%s)", (unsigned long long)timeline->number, moment_format(timeline->began_s).text,
 		origin_words(timeline->origin));
-	for (size_t i = 0; i < timeline->backup_count; i++)
-		printf("  backup of %s, %llu MB\n", moment_format(timeline->backups[i]).text,
-		       (unsigned long long)(backup_bytes(timeline, i) >> 20));
-	for (size_t i = 0; i < listed->span_count; i++)
-		printf("%s  can be restored from %s to %s\n", i ? GAP : "", moment_format(listed->spans[i].from_s).text,
-		       moment_format(listed->spans[i].to_s).text);
-	if (!timeline->backup_count)
-		puts("  no backup, so nothing can be restored");
-	else if (timeline->backups[0] < timeline->until_s &&
-		 (!listed->span_count || listed->spans[listed->span_count - 1].to_s < timeline->until_s))
-		fputs(GAP, stdout);
+	for (size_t i = 0; i < timeline->backup_count; i++) {
+		bool whole = backup_is_whole(timeline, i);
+		printf("  backup of %s, %llu MB%s\n", moment_format(timeline->backups[i]).text,
+		       (unsigned long long)(backup_bytes(timeline, i) >> 20), whole ? "" : ": damaged, or copied in part");
+		if (whole && !since_s)
+			since_s = timeline->backups[i];
+	}
+	if (since_s)
+		spans_print(listed, since_s);
+	else
+		printf("  no %sbackup, so nothing can be restored\n", timeline->backup_count ? "usable " : "");
 }
 
 static void json_print(const struct listed *listed, bool first)
@@ -52,8 +73,8 @@ static void json_print(const struct listed *listed, bool first)
 	       (unsigned long long)timeline->number, (unsigned long long)timeline->began_s, origin_name(timeline->origin),
 	       (unsigned long long)timeline->until_s);
 	for (size_t i = 0; i < timeline->backup_count; i++)
-		printf("%s{\"time\": %llu, \"bytes\": %llu}", i ? ", " : "", (unsigned long long)timeline->backups[i],
-		       (unsigned long long)backup_bytes(timeline, i));
+		printf("%s{\"time\": %llu, \"bytes\": %llu, \"damaged\": %s}", i ? ", " : "", (unsigned long long)timeline->backups[i],
+		       (unsigned long long)backup_bytes(timeline, i), backup_is_whole(timeline, i) ? "false" : "true");
 	fputs("], \"spans\": [", stdout);
 	for (size_t i = 0; i < listed->span_count; i++)
 		printf("%s{\"from\": %llu, \"to\": %llu}", i ? ", " : "", (unsigned long long)listed->spans[i].from_s,
@@ -80,7 +101,8 @@ int backups_command(const struct request *request, struct overview *overview)
 			json_print(&listed, i == 0);
 		else
 			text_print(&listed);
-		any = any || listed.timeline->backup_count;
+		for (size_t b = 0; !any && b < listed.timeline->backup_count; b++)
+			any = backup_is_whole(listed.timeline, b);
 		free(listed.spans);
 	}
 	if (request->json)

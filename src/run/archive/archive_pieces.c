@@ -19,7 +19,18 @@ static bool is_day(const char *name)
 	return strlen(name) == DAY_TEXT && strspn(name, "0123456789") == DAY_TEXT;
 }
 
-static int day_visit(const char *day, bool forward, piece_visit *visit, void *data, struct error *err)
+int timeline_days(const struct timeline *timeline, struct names *days, struct error *err)
+{
+	_cleanup_(names_clear) struct names names = {0};
+	if (dir_list(timeline->dir, &names, err))
+		return -1;
+	for (size_t i = 0; i < names.count; i++)
+		if (is_day(names.items[i]))
+			names_add(days, str_printf("%s/%s", timeline->dir, names.items[i]));
+	return 0;
+}
+
+int day_visit(const char *day, bool forward, piece_visit *visit, void *data, struct error *err)
 {
 	_cleanup_(names_clear) struct names files = {0};
 	int rc = dir_list(day, &files, err);
@@ -35,13 +46,12 @@ static int pieces_visit(const struct timeline *timeline, bool forward, uint64_t 
 {
 	_cleanup_(names_clear) struct names days = {0};
 	char from[STAMP_TEXT];
-	int rc = dir_list(timeline->dir, &days, err);
+	int rc = timeline_days(timeline, &days, err);
 	stamp_format(from_s, from);
 	for (size_t i = 0; i < days.count && rc == 0; i++) {
-		const char *name = days.items[forward ? i : days.count - 1 - i];
-		int order = from_s ? strncmp(name, from, DAY_TEXT) : 0;
-		_cleanup_free_ char *day = str_printf("%s/%s", timeline->dir, name);
-		if (is_day(name) && (forward ? order >= 0 : order <= 0))
+		const char *day = days.items[forward ? i : days.count - 1 - i];
+		int order = from_s ? strncmp(strrchr(day, '/') + 1, from, DAY_TEXT) : 0;
+		if (forward ? order >= 0 : order <= 0)
 			rc = day_visit(day, forward, visit, data, err);
 	}
 	return rc < 0 ? -1 : 0;

@@ -3,6 +3,7 @@ import glob
 import os
 import random
 import re
+import shlex
 import shutil
 import time
 
@@ -184,7 +185,7 @@ def moments(lab):
 
 
 def refusals(lab):
-    copy = ARCHIVE + "-copy"
+    copy = ARCHIVE + " copy"
 
     def refused(said, *words):
         ends(lab, 3, 1, said, "restore", *words, "--to", BESIDE)
@@ -211,6 +212,14 @@ def refusals(lab):
         refused("the archive has a gap", "--from", copy, "--latest")
         ends(lab, 3, 0, "a gap: pieces are missing", "backups", "--from", copy)
         ends(lab, 3, 0, "dry run", "restore", "--from", copy, "--until", f"@{int(lab.began) + 2}", "--to", BESIDE, "--dry-run")
+        ends(lab, 3, 0, f"--from {shlex.quote(copy)} --to", "find", "lab.writes", "--from", copy)
+        for path in pieces(lab, copy)[:-7]:
+            os.remove(path)
+        said = ends(lab, 3, 0, "a gap: pieces are missing", "backups", "--from", copy)
+        check("can be restored" not in said, said)
+        for path in glob.glob(outside(lab, copy) + "/*/*.backup"):
+            os.truncate(path, 1000)
+        ends(lab, 3, 1, "damaged, or copied in part", "backups", "--from", copy)
     finally:
         shutil.rmtree(outside(lab, copy))
     ends(lab, 3, 1, "is no empty directory", "restore", "--latest", "--to", "/etc")

@@ -1,0 +1,18 @@
+/* spans.h - the times that a history can be restored to. It finds the pieces that are missing, and never reads enough to find damaged ones. */
+#ifndef SYSTOLE_RUN_ARCHIVE_SPANS_H
+#define SYSTOLE_RUN_ARCHIVE_SPANS_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/error.h"
+#include "run/archive/archive.h"
+
+struct span {
+	uint64_t from_s, to_s;
+};
+
+/* The oldest first. The caller frees. */
+int spans_find(const struct timeline *timeline, struct span **ret, size_t *ret_count, struct error *err);
+
+#endif

@@ -1,0 +1,176 @@
+/* A year has a million pieces, and most of the time goes to the file system for their names. So several days are read at once, and only a day
+ * with a gap is sorted. */
+#include "run/archive/spans.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "core/archive/piece.h"
+#include "core/binlog/gtid.h"
+#include "io/files.h"
+#include "run/archive/archive.h"
+
+#define READERS 4
+
+/* --- Days at a glance --- */
+
+struct outline {
+	struct piece_name first, last;
+	char *file; /* of the first; NULL: the day has a gap, has no piece, or cannot be read */
+};
+
+/* Counting is not enough, because two pieces may have one number. */
+static bool is_unbroken(const uint64_t *numbers, size_t count, uint64_t first, uint64_t last)
+{
+	if (last - first >= count)
+		return false;
+	_cleanup_free_ bool *seen = mem_alloc(count * sizeof(*seen));
+	uint64_t different = 0;
+	for (size_t i = 0; i < count; i++) {
+		different += !seen[numbers[i] - first];
+		seen[numbers[i] - first] = true;
+	}
+	return different == last - first + 1;
+}
+
+static bool is_before(const struct piece_name *a, const struct piece_name *b)
+{
+	return a->number == b->number ? a->time_s < b->time_s : a->number < b->number;
+}
+
+static struct outline day_outline(const char *day)
+{
+	_cleanup_(names_clear) struct names files = {0};
+	struct outline outline = {0};
+	if (dir_list_unsorted(day, &files, NULL))
+		return outline;
+	_cleanup_free_ uint64_t *numbers = mem_alloc((files.count + 1) * sizeof(*numbers));
+	const char *first = NULL;
+	size_t count = 0;
+	for (size_t i = 0; i < files.count; i++) {
+		struct piece_name name;
+		if (!piece_name_parse(files.items[i], &name))
+			continue;
+		if (!first || is_before(&name, &outline.first)) {
+			outline.first = name;
+			first = files.items[i];
+		}
+		if (is_before(&outline.last, &name))
+			outline.last = name;
+		numbers[count++] = name.number;
+	}
+	if (is_unbroken(numbers, count, outline.first.number, outline.last.number))
+		outline.file = str_dup(first);
+	return outline;
+}
+
+struct reading {
+	const struct names *days;
+	struct outline *outlines;
+	atomic_size_t next;
+};
+
+static void *reader_run(void *data)
+{
+	struct reading *reading = data;
+	for (size_t i; (i = reading->next++) < reading->days->count;)
+		reading->outlines[i] = day_outline(reading->days->items[i]);
+	return NULL;
+}
+
+/* One for each day. This thread reads too, so the others need not start. */
+static struct outline *days_outline(const struct names *days)
+{
+	struct reading reading = {.days = days, .outlines = mem_alloc((days->count + 1) * sizeof(*reading.outlines))};
+	pthread_t others[READERS - 1];
+	size_t started = 0;
+	while (started < ARRAY_LENGTH(others) && pthread_create(&others[started], NULL, reader_run, &reading) == 0)
+		started++;
+	(void)reader_run(&reading);
+	while (started > 0)
+		pthread_join(others[--started], NULL);
+	return reading.outlines;
+}
+
+/* --- Runs of pieces without a gap --- */
+
+struct survey {
+	const struct timeline *timeline;
+	struct span *spans;
+	size_t count;
+	struct piece_name last; /* of the present run */
+	size_t backup;		/* the first that this run goes on from; a later run goes on from no earlier one */
+};
+
+/* By position, because a replica's backup may be far older than its name says. before NULL: any backup that is whole will do. */
+static void backup_find(struct survey *survey, const struct gtid_set *before)
+{
+	const struct timeline *timeline = survey->timeline;
+	for (; survey->backup < timeline->backup_count; survey->backup++) {
+		_cleanup_gtid_ struct gtid_set *position = timeline_backup_position(timeline, timeline->backups[survey->backup], NULL);
+		if (position && (!before || gtid_set_reaches(position, before)))
+			return;
+	}
+}
+
+static void run_end(struct survey *survey, uint64_t end_s)
+{
+	const struct timeline *timeline = survey->timeline;
+	if (survey->backup == timeline->backup_count || timeline->backups[survey->backup] >= end_s)
+		return;
+	survey->spans = mem_grow(survey->spans, survey->count + 1, sizeof(*survey->spans));
+	survey->spans[survey->count++] = (struct span){timeline->backups[survey->backup] + 1, end_s};
+}
+
+/* Takes the pieces from first to last, among which none is missing. False: they would begin a run, and the first cannot be read. */
+static bool run_add(struct survey *survey, const struct shelved *first, const struct piece_name *last)
+{
+	if (first->name.number > survey->last.number + 1) {
+		_cleanup_(piece_close) struct opened_piece opened = {0};
+		if (piece_open(first, false, &opened, NULL))
+			return false;
+		run_end(survey, survey->last.time_s);
+		backup_find(survey, opened.piece.before);
+	}
+	if (is_before(&survey->last, last))
+		survey->last = *last;
+	return true;
+}
+
+static int piece_add(const struct shelved *piece, void *data, struct error *err)
+{
+	(void)err;
+	(void)run_add(data, piece, &piece->name);
+	return 0;
+}
+
+static int days_survey(struct survey *survey, struct error *err)
+{
+	_cleanup_(names_clear) struct names days = {0};
+	int rc = timeline_days(survey->timeline, &days, err);
+	_cleanup_free_ struct outline *outlines = days_outline(&days);
+	for (size_t i = 0; i < days.count; i++) {
+		const struct shelved first = {.day = days.items[i], .file = outlines[i].file, .name = outlines[i].first};
+		if (rc == 0 && (!first.file || !run_add(survey, &first, &outlines[i].last)))
+			rc = day_visit(first.day, true, piece_add, survey, err);
+		free(outlines[i].file);
+	}
+	return rc;
+}
+
+int spans_find(const struct timeline *timeline, struct span **ret, size_t *ret_count, struct error *err)
+{
+	struct survey survey = {.timeline = timeline};
+	backup_find(&survey, NULL);
+	if (timeline->backup_count && days_survey(&survey, err)) {
+		free(survey.spans);
+		return -1;
+	}
+	run_end(&survey, survey.last.number < timeline->until_piece ? survey.last.time_s : timeline->until_s);
+	*ret = survey.spans;
+	*ret_count = survey.count;
+	return 0;
+}
