@@ -7,6 +7,7 @@ import time
 from suite import check, check_law
 from commandkit.ask import plain
 from durabilitykit.look import wait_whole
+from labkit.install import install
 from rejoinkit.purge import EXPIRY_S
 from upkeepkit import ssh
 from upkeepkit.command import ends
@@ -17,6 +18,7 @@ WITHIN_S = 4
 
 
 def begin(lab, server):
+    install(["dropbear-bin", "openssh-client"])
     lab.down()
     lab.up(server=server, in_memory=True, fenced=False)
     lab.server = server
