@@ -1,5 +1,6 @@
 librun_a_SOURCES = \
 	include/run/action/apply.h \
+	include/run/action/demote.h \
 	include/run/action/drill.h \
 	include/run/action/first_start.h \
 	include/run/action/guard.h \
@@ -83,6 +84,7 @@ librun_a_SOURCES = \
 	include/run/traffic/throttle.h \
 	src/run/action/actions.c \
 	src/run/action/apply.c \
+	src/run/action/demote.c \
 	src/run/action/drill.c \
 	src/run/action/first_start.c \
 	src/run/action/guard.c \

@@ -87,7 +87,7 @@ TOPOLOGY = ("Pacemaker and the agent", "when the resource is unmanaged", "anothe
             "second site", "reads have an address", "replication is broken")
 SWITCHOVER = {
     "mysql": ("was degraded", "Pacemaker forgets"),      # its root has the newer Pacemaker
-    "mariadb": ("is open", "banned", "in the middle", "another's row")}
+    "mariadb": ("is open", "banned", "in the middle", "another's row", "third node is away")}
 COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
 GREY = ("one write to a binary log", "locks a replica")
 LOAD = {

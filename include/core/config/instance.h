@@ -25,6 +25,7 @@ struct instance {
 	char *notify_demote;			    /* the same of the demotion */
 	bool notify_switchover;			    /* before a demotion: the one goes on as a replica, the other takes over */
 	char *notify_active;			    /* names of the nodes with a running instance, separated by blanks */
+	char *notify_unpromoted;		    /* those that Pacemaker took for replicas when its transition began */
 };
 
 /* Only the instance part, for stop with a configuration that is not valid. */

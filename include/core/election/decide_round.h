@@ -13,6 +13,8 @@
 
 /* pre-promote: the round of doc/internals/protocol.md, rules 2 to 6. The candidate is config->instance.notify_promote. */
 struct verdict decide_round(const struct config *config, const struct facts *facts);
+/* Before a round: clients write here, and Pacemaker, which takes this node for a replica, promotes another one. */
+bool round_needs_demotion(const struct config *config, const struct facts *facts);
 /* After a round, on the candidate: another node is to have its turn, see facts_ready_sooner(). */
 bool round_gives_way(const struct config *config, const struct facts *facts);
 /* After a round, on a voter: nothing is left for it to do when the candidate has been promoted. */

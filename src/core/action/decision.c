@@ -40,6 +40,7 @@ static const struct {
     {"notify_promote", META "notify_promote_uname", NULL},
     {"notify_demote", META "notify_demote_uname", NULL},
     {"notify_active", META "notify_active_uname", NULL},
+    {"notify_unpromoted", META "notify_unpromoted_uname", NULL},
     {"resource", "OCF_RESOURCE_INSTANCE", "db"},
     {"credentials", "OCF_RESKEY_credentials", "/etc/systole/credentials"},
 };

@@ -73,6 +73,7 @@ int instance_load(char *const *env, struct instance *ret, struct error *err)
 			       in.notify_promote && !str_equal(in.notify_demote, in.notify_promote) &&
 			       !str_in_list(env_get(env, "OCF_RESKEY_CRM_meta_notify_stop_uname"), in.notify_demote);
 	in.notify_active = str_dup(env_get(env, "OCF_RESKEY_CRM_meta_notify_active_uname"));
+	in.notify_unpromoted = str_dup(env_get(env, "OCF_RESKEY_CRM_meta_notify_unpromoted_uname"));
 	*ret = in;
 	return 0;
 }
@@ -84,5 +85,6 @@ void instance_clear(struct instance *in)
 	free(in->notify_promote);
 	free(in->notify_demote);
 	free(in->notify_active);
+	free(in->notify_unpromoted);
 	*in = (struct instance){0};
 }

@@ -331,6 +331,20 @@ static bool waits_in_vain(const struct facts *facts)
 	return true;
 }
 
+/* Pacemaker records a reload as a start, and then only the primary's monitors say that it is promoted. A move cancels those first: if its
+ * transition is aborted then, the next one has no demotion. */
+static bool is_forgotten(const struct config *config, const char *primary)
+{
+	const struct instance *in = &config->instance;
+	return in->notify_promote && !str_equal(in->notify_promote, primary) && str_in_list(in->notify_unpromoted, primary);
+}
+
+bool round_needs_demotion(const struct config *config, const struct facts *facts)
+{
+	return facts->local_role == ROLE_PRIMARY && facts->server.state == SERVER_UP && facts->server.writable == TRI_YES &&
+	       facts->worker == TRI_NO && is_forgotten(config, config->instance.node);
+}
+
 struct verdict decide_round(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -366,6 +380,10 @@ struct verdict decide_round(const struct config *config, const struct facts *fac
 	const struct peer_facts *chosen = facts_find(facts, candidate);
 	if (chosen && chosen->role == ROLE_PRIMARY && chosen->epoch >= facts->promised)
 		return verdict_done(OCF_SUCCESS, "%s is the primary already", candidate);
+	/* Its last commits need their acknowledgements, or its server is killed. */
+	const struct peer_facts *primary = facts_primary(facts);
+	if (primary && is_forgotten(config, primary->name) && facts->patience_over != TRI_YES)
+		return verdict_step(STEP_WAIT, "waits until %s is read-only", primary->name);
 	/* What it publishes says whether there is anything in it. */
 	if (server->user_data == TRI_UNKNOWN && gtid_set_empty(server->executed))
 		return verdict_look(LOOK_USER_DATA);

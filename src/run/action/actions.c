@@ -20,6 +20,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/action/apply.h"
+#include "run/action/demote.h"
 #include "run/action/first_start.h"
 #include "run/action/guard.h"
 #include "run/action/history.h"
@@ -39,8 +40,6 @@
 #include "run/server/initialise.h"
 #include "run/server/preflight.h"
 #include "run/server/server_options.h"
-#include "run/traffic/hold.h"
-#include "run/traffic/throttle.h"
 
 /* The file that Pacemaker's tools made writes; a quiet monitor says nothing at all. */
 static void outcome_log(const char *action, const struct verdict *verdict)
@@ -203,35 +202,6 @@ static struct verdict promote(struct context *ctx)
 	return verdict;
 }
 
-static struct verdict demote(struct context *ctx)
-{
-	struct error err = {0};
-	context_hurry(ctx, false);
-	ctx->answer_ms = ctx->answer_ms < 3000 ? ctx->answer_ms : 3000;
-	/* Without them it is tried as root, and a server that lets nobody in is killed: writes are closed in any case. */
-	(void)context_read_credentials(ctx, &err);
-	bool ran = context_find_server(ctx, &err) == 0 && ctx->server.pid != 0;
-	if (ran) {
-		pace_end(ctx);
-		clients_hold(ctx);
-	}
-	ctx->patience_ms = clock_now_ms() + 3000;
-	struct verdict verdict = run_loop(ctx, decide_demote, LOOK_SERVER | LOOK_SESSIONS, NULL);
-	sessions_tell(ctx);
-	_cleanup_free_ char *last = str_printf("%llu", (unsigned long long)ctx->last_session);
-	if (ctx->last_session && store_write(ctx, ctx->sessions_file, last, &err))
-		log_warning("idle client connections cannot be killed later: %s", err.sentence);
-	if (verdict.code == OCF_SUCCESS && ctx->server.pid && proc_is_killed(&ctx->server) &&
-	    store_write(ctx, ctx->killed_file, ctx->killed_for ? ctx->killed_for : "", &err))
-		log_warning("%s", err.sentence);
-	/* It was killed on the way: the instance is not the running replica that Pacemaker is about to take it for. Of a node's failures
-	 * Pacemaker keeps the last one only: so this one says what was wrong before. */
-	if (verdict.code == OCF_SUCCESS && ran && ctx->server.pid == 0)
-		return verdict_because(REASON_KILLED_AT_DEMOTION, OCF_ERR_GENERIC, "%s%s" KILLED_TO_CLOSE,
-				       ctx->killed_for ? ctx->killed_for : "", ctx->killed_for ? "; " : "");
-	return verdict;
-}
-
 static struct verdict validate_all(struct context *ctx)
 {
 	struct error err = {0};
@@ -285,7 +255,7 @@ static const struct action {
     {"stop", stop, true, true},
     {"monitor", action_monitor, false, false},
     {"promote", promote, false, true},
-    {"demote", demote, false, true},
+    {"demote", action_demote, false, true},
     {"notify", action_notify, false, true},
     {"validate-all", validate_all, false, true},
     {"reload-agent", reload_agent, false, true},

@@ -18,6 +18,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/action/demote.h"
 #include "run/action/history.h"
 #include "run/action/loop.h"
 #include "run/action/worker.h"
@@ -31,6 +32,26 @@
 
 /* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */
 #define SCORE_ARRIVES_MS 300
+
+/* The local file first: a replica's part in a failover must not wait for one more look at its server. */
+static void demotion_make_up(struct context *ctx)
+{
+	struct local_state local;
+	struct facts facts = {0};
+	struct error ignored;
+	const struct instance *in = &ctx->config.instance;
+	if (!str_in_list(in->notify_unpromoted, in->node) || local_read(ctx, &local, &ignored) || local.role != ROLE_PRIMARY)
+		return;
+	observe(ctx, LOOK_SERVER, &facts);
+	bool needed = round_needs_demotion(&ctx->config, &facts);
+	facts_clear(&facts);
+	if (!needed)
+		return;
+	log_info("Pacemaker promotes %s without demoting this node, which becomes read-only now", in->notify_promote);
+	struct verdict verdict = action_demote(ctx);
+	if (verdict.code != OCF_SUCCESS)
+		log_warning("demote: %s", verdict.reason);
+}
 
 static struct verdict notify_round(struct context *ctx)
 {
@@ -231,6 +252,7 @@ struct verdict action_notify(struct context *ctx)
 	if (round) {
 		store_remove(ctx->round_file);
 		store_remove(ctx->settled_file);
+		demotion_make_up(ctx);
 	}
 	verdict = round ? notify_round(ctx) : notify_follow(ctx);
 	/* Pacemaker ignores the code; a reason that is no failure is for the log. */
