@@ -80,6 +80,8 @@ void names_clear(struct names *names);
 /* Adds its entries, in the order of their bytes, but for those that begin with a dot. */
 int dir_list(const char *path, struct names *names, struct error *err);
 int dir_list_unsorted(const char *path, struct names *names, struct error *err);
+/* Only those that begin with a dot, "." and ".." too. */
+int dir_list_hidden(const char *path, struct names *names, struct error *err);
 /* A symbolic link to nowhere is UNKNOWN: its storage may not be mounted. */
 enum presence path_exists(const char *path);
 /* The same file or directory (device and inode)? UNKNOWN when one of them is not there. */

@@ -288,7 +288,7 @@ static int name_order(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-int dir_list_unsorted(const char *path, struct names *names, struct error *err)
+static int dir_read(const char *path, bool hidden, struct names *names, struct error *err)
 {
 	_cleanup_(dir_closep) DIR *dir = opendir(path);
 	const struct dirent *entry;
@@ -296,9 +296,19 @@ int dir_list_unsorted(const char *path, struct names *names, struct error *err)
 	if (!dir)
 		return fail_errno(err, "open", path);
 	while ((errno = 0, entry = readdir(dir)))
-		if (entry->d_name[0] != '.')
+		if ((entry->d_name[0] == '.') == hidden)
 			names_add(names, str_dup(entry->d_name));
 	return errno ? fail_errno(err, "read", path) : 0;
+}
+
+int dir_list_hidden(const char *path, struct names *names, struct error *err)
+{
+	return dir_read(path, true, names, err);
+}
+
+int dir_list_unsorted(const char *path, struct names *names, struct error *err)
+{
+	return dir_read(path, false, names, err);
 }
 
 int dir_list(const char *path, struct names *names, struct error *err)

@@ -1,6 +1,7 @@
 /* The archive in a real directory, from made-up binary logs of MariaDB: what is harvested, what is planned, and what is removed. */
 #include <stdio.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "core/archive/deed.h"
@@ -80,17 +81,22 @@ static void rotate(uint64_t before)
 	commit(1, before);
 }
 
+static void transaction_add(uint32_t domain, uint32_t server, uint64_t sequence, uint32_t time_s)
+{
+	struct strbuf body = {0};
+	number_add(&body, sequence, 8);
+	number_add(&body, domain, 4);
+	number_add(&body, GTID_STANDALONE, 1);
+	event_add(EVENT_GTID, time_s, server, &body);
+	number_add(&body, 0, QUERY_BYTES + 1);
+	strbuf_add(&body, "DROP TABLE t");
+	event_add(EVENT_QUERY, time_s, server, &body);
+}
+
 static void write_by(uint32_t server, uint64_t first, uint64_t last, uint32_t later_s)
 {
-	for (uint64_t n = first; n <= last; n++) {
-		struct strbuf body = {0};
-		number_add(&body, n, 8 + 4);
-		number_add(&body, GTID_STANDALONE, 1);
-		event_add(EVENT_GTID, (uint32_t)(NOON + n + later_s), server, &body);
-		number_add(&body, 0, QUERY_BYTES + 1);
-		strbuf_add(&body, "DROP TABLE t");
-		event_add(EVENT_QUERY, (uint32_t)(NOON + n + later_s), server, &body);
-	}
+	for (uint64_t n = first; n <= last; n++)
+		transaction_add(0, server, n, (uint32_t)(NOON + n + later_s));
 	commit(server, last);
 }
 
@@ -177,6 +183,24 @@ static struct names pieces(void)
 	return names;
 }
 
+static int piece_count(const struct shelved *piece, void *data, struct error *failed)
+{
+	_cleanup_(piece_close) struct opened_piece opened = {0};
+	struct binlog_event event;
+	assert_int_equal(piece_open(piece, true, &opened, failed), 0);
+	while (binlog_next(&opened.binlog, opened.map.bytes, opened.map.size, &opened.at, &event) == BINLOG_WHOLE)
+		*(size_t *)data += event.ends;
+	return 0;
+}
+
+/* As many transactions as mysqlbinlog would see. */
+static size_t archived(void)
+{
+	size_t count = 0;
+	assert_int_equal(pieces_forward(archive_newest(&archive), 0, piece_count, &count, &err), 0);
+	return count;
+}
+
 /* Ten transactions a piece, from 11 on. */
 static void pieces_make(uint64_t count)
 {
@@ -240,6 +264,94 @@ TEST(purged_files_are_missed_and_another_history_is_recognised)
 	rotate(15);
 	write_by(1, 16, 30, 3600);
 	assert_string_equal(reap(), "diverged");
+}
+
+TEST(a_new_primary_that_has_applied_domains_in_another_order_archives_nothing_twice)
+{
+	_cleanup_gtid_ struct gtid_set *other = gtid_set_parse(GTID_FLAVOUR_MARIADB, "7-1-1");
+	pieces_make(1);
+	names_clear(&crop.files);
+	str_set(&furrow.of, NULL);
+	rotate(10);
+	write_by(1, 11, 15, 0);
+	transaction_add(7, 1, 1, NOON + 20);
+	write_by(1, 16, 25, 0);
+	gtid_set_add(crop.limit, other);
+	assert_string_equal(reap(), "0-1-25,7-1-1");
+	assert_int_equal(archived(), 16);
+	_cleanup_(names_clear) struct names names = pieces();
+	assert_int_equal(names.count, 2);
+}
+
+TEST(a_replica_that_has_applied_domains_in_another_order_supplies_all_that_is_wanted)
+{
+	_cleanup_gtid_ struct gtid_set *other = gtid_set_parse(GTID_FLAVOUR_MARIADB, "7-1-1");
+	write_by(1, 11, 20, 0);
+	transaction_add(7, 1, 1, NOON + 20);
+	write_by(1, 21, 25, 0);
+	commit(1, 15);
+	gtid_set_add(crop.limit, other);
+	assert_string_equal(reap(), "0-1-15,7-1-1");
+	commit(1, 25);
+	gtid_set_add(crop.limit, other);
+	assert_string_equal(reap(), "0-1-25,7-1-1");
+	assert_int_equal(archived(), 16);
+}
+
+TEST(an_archiver_that_was_held_up_does_not_repeat_what_another_has_added)
+{
+	_cleanup_(tip_clear) struct tip stale = {0};
+	struct harvest reaped;
+	assert_int_equal(tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &stale, &err), 0);
+	pieces_make(1);
+	write_by(1, 21, 25, 0);
+	assert_int_equal(harvest(&crop, archive_newest(&archive), &stale, &furrow, &reaped, &err), -1);
+	assert_has(err.sentence, "another node");
+	assert_string_equal(reap(), "0-1-25");
+	assert_int_equal(archived(), 15);
+}
+
+/* In pieces of its own length, so that no two racers' have one name. */
+static void racer_run(uint64_t step, uint64_t last)
+{
+	for (unsigned int round = 0; round < 10 * last; round++) {
+		_cleanup_(tip_clear) struct tip tip = {0};
+		struct harvest reaped;
+		if (tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &tip, &err))
+			_exit(1);
+		uint64_t has = tip.number ? tip.piece.time_s - NOON : 10;
+		if (has == last)
+			break;
+		_cleanup_free_ char *limit = str_printf("0-1-%llu", (unsigned long long)(has + step));
+		crop.limit = gtid_set_parse(GTID_FLAVOUR_MARIADB, limit);
+		if (harvest(&crop, archive_newest(&archive), &tip, &furrow, &reaped, &err) && !strstr(err.sentence, "another node"))
+			_exit(1);
+	}
+	_exit(0);
+}
+
+TEST(archivers_that_race_archive_each_transaction_once)
+{
+	int status;
+	write_by(1, 11, 610, 0);
+	for (uint64_t step = 1; step <= 4; step++)
+		if (fork() == 0)
+			racer_run(step, 610);
+	while (wait(&status) > 0)
+		assert_int_equal(status, 0);
+	assert_int_equal(archived(), 600);
+}
+
+TEST(what_a_killed_archiver_has_left_goes_with_the_next_piece_and_nothing_else_does)
+{
+	_cleanup_free_ char *day = str_printf("%s/21000101", archive_newest(&archive)->dir);
+	pieces_make(1);
+	_cleanup_(names_clear) struct names days = {0};
+	assert_int_equal(timeline_days(archive_newest(&archive), &days, &err) || rename(days.items[0], day), 0);
+	assert_int_equal(archive_put_text(day, ".77-1f.unfinished", "", &err) || archive_put_text(day, ".notes.unfinished", "", &err), 0);
+	write_by(1, 21, 25, 0);
+	assert_string_equal(reap(), "0-1-25");
+	assert_true(!archive_has(day, ".77-1f.unfinished") && archive_has(day, ".notes.unfinished"));
 }
 
 TEST(the_newest_backup_before_the_moment_is_chosen)
@@ -488,6 +600,11 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    IN_ARCHIVE(what_waits_for_its_acknowledgement_is_not_archived),
 	    IN_ARCHIVE(purged_files_are_missed_and_another_history_is_recognised),
+	    IN_ARCHIVE(a_new_primary_that_has_applied_domains_in_another_order_archives_nothing_twice),
+	    IN_ARCHIVE(a_replica_that_has_applied_domains_in_another_order_supplies_all_that_is_wanted),
+	    IN_ARCHIVE(an_archiver_that_was_held_up_does_not_repeat_what_another_has_added),
+	    IN_ARCHIVE(archivers_that_race_archive_each_transaction_once),
+	    IN_ARCHIVE(what_a_killed_archiver_has_left_goes_with_the_next_piece_and_nothing_else_does),
 	    IN_ARCHIVE(the_newest_backup_before_the_moment_is_chosen),
 	    IN_ARCHIVE(a_gap_or_damage_is_refused_only_where_it_is_in_the_way),
 	    IN_ARCHIVE(a_span_begins_with_a_backup_that_its_pieces_go_on_from),

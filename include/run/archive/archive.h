@@ -52,9 +52,12 @@ int archive_create(const char *dir, const char *database, struct error *err);
 /* NULL: it has none. */
 const struct timeline *archive_newest(const struct archive *archive);
 /* A file in one of its directories, whole or not at all. */
-int archive_put(const char *dir, const char *name, const struct file_map *parts, size_t count, struct error *err);
 int archive_put_text(const char *dir, const char *name, const char *text, struct error *err);
 bool archive_has(const char *dir, const char *name);
+/* A file on its disk, under a name that readers ignore. Returns its path, which the caller frees; NULL, with the reason. */
+char *draft_write(const char *dir, const struct file_map *parts, size_t count, struct error *err);
+/* Destructive: all drafts in that directory but the one with that path. */
+int drafts_remove(const char *dir, const char *kept, struct error *err);
 
 int timeline_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start, struct error *err);
 int timeline_complete(const struct timeline *timeline, uint64_t until_s, uint64_t piece, struct error *err);
@@ -94,11 +97,12 @@ struct tip {
 	struct piece piece; /* of a history without any, only `after` */
 	uint64_t number;
 	char *day;
+	bool overtaken; /* tip_add() has failed because another archiver is at work */
 };
 int tip_read(const struct timeline *timeline, enum gtid_flavour flavour, struct tip *ret, struct error *err);
 /* The piece becomes the tip, which owns it then. head: see piece_begin(). */
 int tip_add(const struct timeline *timeline, struct tip *tip, struct piece *piece, const struct file_map *head,
-	    const struct file_map *transactions, struct error *err);
+	    const struct file_map *transactions, size_t count, struct error *err);
 void tip_clear(struct tip *tip);
 
 #endif

@@ -18,6 +18,7 @@
 #define TIMELINE_PREFIX "history-"
 #define ABOUT "about"
 #define UNTIL "until"
+#define DRAFT_SUFFIX ".unfinished"
 
 static const struct {
 	const char *name, *words;
@@ -56,21 +57,43 @@ bool archive_has(const char *dir, const char *name)
 	return path_exists(path) == PRESENCE_YES;
 }
 
-/* Nobody is made the owner of anything: on NFS with root_squash that is refused. */
-int archive_put(const char *dir, const char *name, const struct file_map *parts, size_t count, struct error *err)
+static int draft_fail(const char *dir, const char *draft, struct error *err)
 {
-	_cleanup_free_ char *path = str_printf("%s/%s", dir, name),
-			    *unfinished = str_printf("%s/.%d-%llx.unfinished", dir, (int)getpid(), (unsigned long long)clock_now_ms());
-	if (file_save(unfinished, parts, count, NULL) == 0 && file_claim(unfinished, path))
-		return 0;
 	error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", dir, strerror(errno));
-	(void)file_remove(unfinished, NULL);
+	(void)file_remove(draft, NULL);
 	return -1;
+}
+
+/* Nobody is made the owner of anything: on NFS with root_squash that is refused. */
+char *draft_write(const char *dir, const struct file_map *parts, size_t count, struct error *err)
+{
+	_cleanup_free_ char *draft = str_printf("%s/.%d-%llx" DRAFT_SUFFIX, dir, (int)getpid(), (unsigned long long)clock_now_ms());
+	if (file_save(draft, parts, count, NULL) == 0)
+		return str_dup(draft);
+	draft_fail(dir, draft, err);
+	return NULL;
+}
+
+int drafts_remove(const char *dir, const char *kept, struct error *err)
+{
+	_cleanup_(names_clear) struct names names = {0};
+	int rc = dir_list_hidden(dir, &names, err);
+	for (size_t i = 0; i < names.count && rc == 0; i++) {
+		const char *writer = names.items[i] + 1;
+		_cleanup_free_ char *path = str_printf("%s/%s", dir, names.items[i]);
+		if (str_equal(writer + strspn(writer, "0123456789abcdef-"), DRAFT_SUFFIX) && !str_equal(path, kept))
+			rc = file_remove(path, err);
+	}
+	return rc;
 }
 
 int archive_put_text(const char *dir, const char *name, const char *text, struct error *err)
 {
-	return archive_put(dir, name, &(struct file_map){(const uint8_t *)text, strlen(text)}, 1, err);
+	_cleanup_free_ char *path = str_printf("%s/%s", dir, name),
+			    *draft = draft_write(dir, &(struct file_map){(const uint8_t *)text, strlen(text)}, 1, err);
+	if (!draft)
+		return -1;
+	return file_claim(draft, path) ? 0 : draft_fail(dir, draft, err);
 }
 
 int archive_create(const char *dir, const char *database, struct error *err)

@@ -110,8 +110,38 @@ int tip_read(const struct timeline *timeline, enum gtid_flavour flavour, struct 
 	return 0;
 }
 
+static int tip_overtaken(struct tip *tip, struct error *err)
+{
+	tip->overtaken = true;
+	return error_set(err, OCF_ERR_GENERIC, "another node is archiving the same transactions");
+}
+
+static int tip_check(const struct timeline *timeline, struct tip *tip, struct error *err)
+{
+	_cleanup_(tip_clear) struct tip now = {0};
+	if (pieces_backward(timeline, 0, tip_take, &now, err))
+		return -1;
+	return now.number == tip->number ? 0 : tip_overtaken(tip, err);
+}
+
+/* Several archivers may go on from one tip, and a lock would stay with one that hangs. So each removes the others' drafts, and then looks at the
+ * tip again. Of two, the later one either removes the other's draft or sees the piece that it has become. One that has lost
+ * already leaves the winner's next draft alone. */
+static int piece_shelve(const struct timeline *timeline, struct tip *tip, const char *day, const char *draft, const char *name,
+			struct error *err)
+{
+	_cleanup_free_ char *path = str_printf("%s/%s", day, name);
+	if (path_exists(draft) == PRESENCE_NO)
+		return tip_overtaken(tip, err);
+	if (tip_check(timeline, tip, err) || drafts_remove(day, draft, err) || tip_check(timeline, tip, err))
+		return -1;
+	if (file_claim(draft, path))
+		return 0;
+	return errno == ENOENT ? tip_overtaken(tip, err) : error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", day, strerror(errno));
+}
+
 int tip_add(const struct timeline *timeline, struct tip *tip, struct piece *piece, const struct file_map *head,
-	    const struct file_map *transactions, struct error *err)
+	    const struct file_map *transactions, size_t count, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf begin = {0};
 	char now[STAMP_TEXT];
@@ -123,11 +153,19 @@ int tip_add(const struct timeline *timeline, struct tip *tip, struct piece *piec
 	if (mkdir(day, 0700) && errno != EEXIST)
 		return error_set(err, OCF_ERR_GENERIC, "cannot make %s: %s", day, strerror(errno));
 	piece_begin(piece, head->bytes, head->size, &begin);
-	const struct file_map parts[] = {{(const uint8_t *)begin.text, begin.length}, *transactions};
-	uint32_t sum = piece_sum(piece_sum(0, parts[0].bytes, parts[0].size), parts[1].bytes, parts[1].size);
-	_cleanup_free_ char *name = piece_name_format(piece, tip->number + 1, sum);
-	if (archive_put(day, name, parts, ARRAY_LENGTH(parts), err))
+	_cleanup_free_ struct file_map *parts = mem_alloc((1 + count) * sizeof(*parts));
+	uint32_t sum = 0;
+	for (size_t i = 0; i <= count; i++) {
+		parts[i] = i ? transactions[i - 1] : (struct file_map){(const uint8_t *)begin.text, begin.length};
+		sum = piece_sum(sum, parts[i].bytes, parts[i].size);
+	}
+	_cleanup_free_ char *name = piece_name_format(piece, tip->number + 1, sum), *draft = draft_write(day, parts, 1 + count, err);
+	if (!draft)
 		return -1;
+	if (piece_shelve(timeline, tip, day, draft, name, err)) {
+		(void)file_remove(draft, NULL);
+		return -1;
+	}
 	piece_clear(&tip->piece);
 	tip->piece = *piece;
 	*piece = (struct piece){0};

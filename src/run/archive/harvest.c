@@ -1,6 +1,7 @@
 #include "run/archive/harvest.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/error.h"
@@ -141,16 +142,31 @@ struct reaper {
 	struct tip *tip;
 	struct file_map map;
 	const struct gtid_set *before; /* that file */
-	struct piece piece; /* that is being gathered; `after` NULL: none */
-	size_t from, to;    /* its transactions in the file */
-	bool at_limit, diverged;
+	struct piece piece;	       /* that is being gathered; `after` NULL: none */
+	struct file_map *parts;	       /* its transactions in the file */
+	size_t part_count, bytes;
+	size_t seen_at; /* the end of the transaction before */
+	size_t done_at; /* no transaction in front of this place is left for later */
+	bool passed_over, at_limit, diverged;
 };
+
+static void part_add(struct reaper *reaper, size_t from, size_t to)
+{
+	struct file_map *last = reaper->part_count ? &reaper->parts[reaper->part_count - 1] : NULL;
+	reaper->bytes += to - from;
+	if (last && last->bytes + last->size == reaper->map.bytes + from) {
+		last->size += to - from;
+		return;
+	}
+	reaper->parts = mem_grow(reaper->parts, reaper->part_count + 1, sizeof(*reaper->parts));
+	reaper->parts[reaper->part_count++] = (struct file_map){reaper->map.bytes + from, to - from};
+}
 
 static int piece_end(struct reaper *reaper, struct error *err)
 {
-	const struct file_map head = {reaper->map.bytes, binlog_head(reaper->map.bytes, reaper->map.size)},
-			      transactions = {reaper->map.bytes + reaper->from, reaper->to - reaper->from};
-	return reaper->piece.after ? tip_add(reaper->timeline, reaper->tip, &reaper->piece, &head, &transactions, err) : 0;
+	const struct file_map head = {reaper->map.bytes, binlog_head(reaper->map.bytes, reaper->map.size)};
+	return reaper->piece.after ? tip_add(reaper->timeline, reaper->tip, &reaper->piece, &head, reaper->parts, reaper->part_count, err)
+				   : 0;
 }
 
 /* MariaDB gives a number again after a restore, and its server may be the same; but then it is younger than the archive. */
@@ -164,29 +180,41 @@ static bool replaces_tip(const struct reaper *reaper, const struct binlog_gtid *
 	return gtid_set_reaches(one, last) && (!gtid_set_contains(one, last) || time_s > newest_s + CLOCKS_S);
 }
 
+/* MariaDB's replicas apply domains in an order of their own. So among the transactions to take may stand some that the history has, and some
+ * beyond the limit. */
 static int transaction_take(struct reaper *reaper, const struct binlog *binlog, uint64_t time_s, size_t end, struct error *err)
 {
 	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&binlog->gtid);
 	struct piece *piece = &reaper->piece;
+	/* With what stands between two transactions, such as an incident. */
+	size_t from = piece->after ? reaper->seen_at : (size_t)binlog->begins_at;
+	reaper->seen_at = end;
 	if (!one)
 		return error_set(err, OCF_ERR_GENERIC, "the binary log has a transaction without a GTID");
-	reaper->at_limit = !gtid_set_reaches(reaper->crop->limit, one);
 	reaper->diverged = replaces_tip(reaper, &binlog->gtid, one, time_s);
-	if (reaper->at_limit || reaper->diverged)
+	if (reaper->diverged)
 		return 0;
-	reaper->to = end;
+	if (!gtid_set_reaches(reaper->crop->limit, one)) {
+		reaper->passed_over = true;
+		reaper->at_limit = binlog->gtid.flavour != GTID_FLAVOUR_MARIADB ||
+				   gtid_set_reaches(piece->after ? piece->after : reaper->tip->piece.after, reaper->crop->limit);
+		return 0;
+	}
+	if (!reaper->passed_over)
+		reaper->done_at = end;
 	if (gtid_set_reaches(reaper->tip->piece.after, one))
 		return 0;
 	if (!piece->after) {
 		*piece =
 		    (struct piece){.before = gtid_set_copy(reaper->tip->piece.after), .after = gtid_set_copy(reaper->tip->piece.after)};
 		binlog_gtid_format(&binlog->gtid, piece->first);
-		reaper->from = (size_t)binlog->begins_at;
+		reaper->part_count = reaper->bytes = 0;
 	}
+	part_add(reaper, from, end);
 	gtid_set_add(piece->after, one);
 	binlog_gtid_format(&binlog->gtid, piece->last);
 	piece->time_s = time_s;
-	return end - reaper->from >= PIECE_MAX ? piece_end(reaper, err) : 0;
+	return reaper->bytes >= PIECE_MAX ? piece_end(reaper, err) : 0;
 }
 
 /* Name and inode may come again after RESET MASTER. */
@@ -210,7 +238,7 @@ static int file_reap(struct reaper *reaper, const char *path, uint64_t end, stru
 	int rc = 0;
 	if (binlog_next(&binlog, reaper->map.bytes, size, &at, &event) == BINLOG_WHOLE && str_equal(name, furrow->of))
 		at = furrow->at;
-	reaper->from = reaper->to = at;
+	reaper->done_at = at;
 	while (rc == 0 && !reaper->at_limit && !reaper->diverged &&
 	       binlog_next(&binlog, reaper->map.bytes, size, &at, &event) == BINLOG_WHOLE)
 		rc = event.ends ? transaction_take(reaper, &binlog, event.time_s, at, err) : 0;
@@ -220,9 +248,11 @@ static int file_reap(struct reaper *reaper, const char *path, uint64_t end, stru
 	rc = rc || reaper->diverged ? rc : piece_end(reaper, err);
 	if (rc == 0) {
 		free(furrow->of);
-		*furrow = (struct furrow){.of = furrow_name(reaper, path), .at = reaper->to};
+		*furrow = (struct furrow){.of = furrow_name(reaper, path), .at = reaper->done_at};
 	}
 	piece_clear(&reaper->piece);
+	free(reaper->parts);
+	reaper->parts = NULL;
 	file_unmap(&reaper->map);
 	return rc;
 }

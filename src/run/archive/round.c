@@ -169,7 +169,7 @@ static int replica_round(struct round *round, struct error *err)
 	round->crop.limit = gtid_set_copy(wanted);
 	int rc = harvest(&round->crop, round->timeline, &round->tip, &round->archiver->furrow, &reaped, err);
 	gtid_set_free(reaped.missing);
-	return rc;
+	return round->tip.overtaken ? 0 : rc;
 }
 
 static void archive_note(const struct round *round, struct standing *standing)

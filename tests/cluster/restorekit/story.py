@@ -163,6 +163,8 @@ def plain_logs(lab):
                            f"{ARCHIVE}/history-000001/*/*.binlog > /tmp/read && grep -a -c '^### INSERT INTO `lab`.`writes`\\|^INSERT INTO lab.writes' /tmp/read",
                            timeout=120)
     check_law(read.ok and int(read.stdout) >= len(lab.had) and not read.stderr, f"{read.stdout} {read.stderr}")
+    gtids = lab.node(1).run(r"grep -aoE 'GTID [0-9]+-[0-9]+-[0-9]+|GTID_NEXT= \S+:[0-9]+' /tmp/read", check=True).stdout.splitlines()
+    check_law(len(gtids) == len(set(gtids)) >= len(lab.had), f"the pieces have {len(gtids)} transactions, and {len(set(gtids))} different ones")
     said = ends(lab, 2, 0, "TRUNCATE lab.gone", "find", "--around", f"@{int(lab.began) + 1}")
     check("secret" not in said and said.count("lab.writes") + said.count("other-one") >= 10, said)
     ends(lab, 2, 1, "no DROP or TRUNCATE of other-one", "find", "other-one")
