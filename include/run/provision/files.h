@@ -28,5 +28,7 @@ struct gtid_set *files_finish(const struct context *ctx, const char *dir, const 
 /* The parts of a copy that stand alone: see STEP_PLACE_COPY, STEP_COPY_POSITION, STEP_DROP_ASIDE (destructive), STEP_DONATE. */
 int copy_place(struct context *ctx, struct error *err);
 int copy_position(struct context *ctx, struct error *err);
+/* Where the copy stands that this server has been started on: noted, or further. NULL, with the reason: not known. The caller frees. */
+struct gtid_set *copy_position_found(struct context *ctx, const struct gtid_set *noted, struct error *err);
 
 #endif

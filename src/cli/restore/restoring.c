@@ -172,7 +172,9 @@ int restoring_make(void *context, const char *data, struct error *err)
 		*plan = (struct plan){.from = gtid_set_copy(position), .to = gtid_set_copy(position)};
 	if (gtid_set_compare(position, plan->from) != GTID_EQUAL)
 		return error_set(err, OCF_ERR_GENERIC, "the backup was replaced meanwhile");
-	return plan->count || restoring->replay.accounts || restoring->replay.checks ? archive_apply(restoring, data, err) : 0;
+	/* Only a server can tell that the backup has nothing of what is to be left out. */
+	bool needs_server = plan->count || *plan->next.gtid || restoring->replay.accounts || restoring->replay.checks;
+	return needs_server ? archive_apply(restoring, data, err) : 0;
 }
 
 void restoring_end_print(const struct restoring *restoring)

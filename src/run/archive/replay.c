@@ -13,6 +13,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/archive/piece.h"
+#include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
@@ -24,6 +25,7 @@
 #include "run/backup/beside.h"
 #include "run/node/context.h"
 #include "run/provision/copy.h"
+#include "run/provision/files.h"
 #include "run/server/accounts.h"
 
 #define ACCOUNT "systole_restore"
@@ -41,9 +43,11 @@ struct work {
 	struct replay *replay;
 	struct context on; /* of the second server */
 	char password[48];
+	struct gtid_set *from; /* where the backup really stands */
 	FILE *relay;
 	unsigned int relays;
 	uint64_t pieces, staged, relay_bytes;
+	bool unannounced; /* the relay log lacks the head of the present piece */
 	bool done;
 };
 
@@ -85,15 +89,20 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 {
 	struct work *work = data;
 	_cleanup_strbuf_ struct strbuf head = {0};
+	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&piece->binlog.gtid);
 	/* MySQL from 8.4 on looks the last file over, and cuts it off where an XID comes again, as those of two servers do. */
-	bool fresh = ++work->staged == work->replay->plan->count || (begins && (!work->relay || work->relay_bytes >= RELAY_MAX));
+	bool fresh = ++work->staged == work->replay->plan->count || !work->relay || (begins && work->relay_bytes >= RELAY_MAX);
+	work->unannounced = work->unannounced || begins;
+	if (gtid_set_reaches(work->from, one))
+		return 0;
 	if (fresh) {
 		_cleanup_free_ char *name = str_printf(RELAY, ++work->relays);
 		work->relay_bytes = 0;
 		if (file_end(&work->relay, work->beside.data, err) || !(work->relay = file_give(work, work->beside.data, name, err)))
 			return -1;
 	}
-	if (begins || fresh) {
+	if (work->unannounced || fresh) {
+		work->unannounced = false;
 		piece_as_relay(piece->map.bytes, piece->map.size, gtid_set_flavour(piece->piece.after), ++work->pieces, fresh, &head);
 		fwrite(head.text, 1, head.length, work->relay);
 	}
@@ -101,6 +110,19 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 	return fwrite(transaction->bytes, 1, transaction->size, work->relay) == transaction->size
 		   ? 0
 		   : file_end(&work->relay, work->beside.data, err);
+}
+
+static int relay_stage(struct work *work, struct error *err)
+{
+	const struct plan *plan = work->replay->plan;
+	if (!(work->from = copy_position_found(&work->on, plan->from, err)))
+		return -1;
+	if (*plan->next.gtid && !gtid_set_reaches(plan->to, work->from)) {
+		error_set(err, OCF_ERR_ARGS, "the backup has transactions from after that moment");
+		return error_remedy(err, "Move it away to restore from the one before");
+	}
+	int rc = plan->count ? plan_read(plan, transaction_stage, work, err) : 0;
+	return file_end(&work->relay, work->beside.data, rc ? NULL : err) ? -1 : rc;
 }
 
 /* In front of what the server has listed there, and in the same file: it keeps that open. */
@@ -122,7 +144,7 @@ static int relays_list(const struct work *work, struct error *err)
 static int relay_begin(struct work *work, struct error *err)
 {
 	struct context *on = &work->on;
-	_cleanup_free_ char *first = str_printf(RELAY, 1u), *position = gtid_set_position(work->replay->plan->from);
+	_cleanup_free_ char *first = str_printf(RELAY, 1u), *position = gtid_set_position(work->from);
 	if (context_do(on, STATEMENT_FORGET_SOURCE, err, NULL) ||
 	    (dialect_statement(on->dialect, STATEMENT_SET_POSITION) && context_do(on, STATEMENT_SET_POSITION, err, "set", position, NULL)))
 		return -1;
@@ -198,8 +220,10 @@ static int server_use(struct work *work, struct error *err)
 {
 	struct context *on = &work->on;
 	const struct replay *replay = work->replay;
-	if (replay->plan->count && (relay_begin(work, err) || relay_await(work, err) || context_do(on, STATEMENT_STOP_APPLIER, err, NULL) ||
-				    context_do(on, STATEMENT_FORGET_SOURCE, err, NULL)))
+	if (relay_stage(work, err))
+		return -1;
+	if (work->relays && (relay_begin(work, err) || relay_await(work, err) || context_do(on, STATEMENT_STOP_APPLIER, err, NULL) ||
+			     context_do(on, STATEMENT_FORGET_SOURCE, err, NULL)))
 		return -1;
 	on->credentials = work->beside.ctx->credentials;
 	if ((replay->checks && tables_check(work, err)) || (replay->accounts && accounts_make(on, true, err)))
@@ -282,8 +306,9 @@ int replay_run(struct context *ctx, struct replay *replay, struct error *err)
 	struct work work = {.beside = {.ctx = ctx, .dir = dir, .data = data, .socket = socket}, .replay = replay};
 	if (account_ids(ctx->config.user, ctx->config.group, &work.beside.uid, &work.beside.gid, err))
 		return -1;
-	int rc = replay->plan->count ? plan_read(replay->plan, transaction_stage, &work, err) : 0;
-	if (file_end(&work.relay, data, rc ? NULL : err) || rc || account_prepare(&work, err) || server_run(&work, err))
+	int rc = account_prepare(&work, err) ? -1 : server_run(&work, err);
+	gtid_set_free(work.from);
+	if (rc)
 		return -1;
 	return text_give(&work, data, COPY_INFO, note, err) ? -1 : dir_sync_all(data, err);
 }

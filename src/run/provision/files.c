@@ -285,9 +285,28 @@ int copy_place(struct context *ctx, struct error *err)
 	return rc;
 }
 
+/* mariadb-backup notes a variable that parallel appliers advance only after their commit, and its lock can stop them in between. The table of
+ * positions, which a server reads when it starts, is part of each commit. */
+struct gtid_set *copy_position_found(struct context *ctx, const struct gtid_set *noted, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (gtid_set_flavour(noted) != GTID_FLAVOUR_MARIADB)
+		return gtid_set_copy(noted);
+	if (context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, NULL) != SQL_OK)
+		return NULL;
+	_cleanup_gtid_ struct gtid_set *applied = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "position"));
+	if (gtid_set_reaches(noted, applied))
+		return gtid_set_copy(noted);
+	_cleanup_free_ char *furthest = gtid_set_add(applied, noted) ? gtid_set_position(applied) : NULL;
+	if (!furthest)
+		error_set(err, OCF_ERR_GENERIC, "the server on the copy does not say a valid gtid_slave_pos");
+	return gtid_set_parse(GTID_FLAVOUR_MARIADB, furthest);
+}
+
 int copy_position(struct context *ctx, struct error *err)
 {
-	_cleanup_gtid_ struct gtid_set *set = position_read(ctx, ctx->config.datadir, err);
+	_cleanup_gtid_ struct gtid_set *noted = position_read(ctx, ctx->config.datadir, err),
+				       *set = noted ? copy_position_found(ctx, noted, err) : NULL;
 	if (!set)
 		return -1;
 	_cleanup_free_ char *state = gtid_set_format(set), *position = gtid_set_position(set);
