@@ -148,8 +148,8 @@ SUITES = [
             suite("cluster/adopt", "--server", server), 20, ("semi-synchronous",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("restore-" + server, "the archive under faults, and restores to a point in time", suite("cluster/restore", "--server", server), 25, rare=True)
       for server in ("mariadb", "mysql80", "mysql")),
-    Suite("backup-position", "a MariaDB backup that has more than it says applies nothing twice",
-          program("cluster/restore", "--part", "mariadb-backup", "--name", "backup-position"), 2),
+    Suite("backup-position", "copies of a busy MariaDB replica start, and apply each transaction once",
+          program("cluster/restore", "--part", "mariadb-backup", "--name", "backup-position"), 3),
     Suite("adopt-mysql57", "the same for replicas of MySQL 5.7 without GTIDs",
           program("cluster/adopt", "--server", "mysql57", "--only", "without GTIDs"), 3, rare=True),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)

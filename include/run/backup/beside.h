@@ -22,6 +22,9 @@ struct beside {
 /* Runs it until it ends; it does not outlive this process. more: options, NULL at the end. meanwhile: see struct proc_helper; may be NULL. */
 int beside_run(const struct beside *beside, const char *const *more, int (*meanwhile)(void *, const struct proc *, struct error *),
 	       void *data, struct error *err);
+/* MariaDB's appliers prepare a transaction before it is their turn to commit. The backup program copies that, and no server starts on the result.
+ * This rolls them back: they are beyond the copy's position, and come again. What clients have prepared with XA stays. */
+int beside_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err);
 /* Starts it, read-only, to stay; returns when it answers. */
 int beside_launch(const struct beside *beside, struct error *err);
 /* Waits until it lets in the administration account of `on`, a copy of the context with that socket. */

@@ -48,6 +48,7 @@ struct context {
 	char *restore_lock, *restore_dir, *restore_count_file;
 	char *tls_loaded_file, *tls_until_file, *tls_said_file, *tls_trouble_file;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
+	char *rollback_prefix;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
 	char *generation_file, *escaped_file, *hung_prefix, *aside_prefix;
 	char *copy_dir, *filling_marker, *init_marker;				/* in the data directory */

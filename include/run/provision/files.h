@@ -23,7 +23,7 @@ int copy_dir_remove(const struct context *ctx, struct error *err);
 /* As files_read_noted(), of another node, whose agent reads them. They come in by a port that is free here, for this node's server runs on. */
 struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor, const struct proc_helper *writer, struct error *err);
 /* What has come into this directory becomes that of a server. programs NULL: it is one already. Returns where the copy was taken, or NULL. */
-struct gtid_set *files_finish(const struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid,
+struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid,
 			      struct error *err);
 /* The parts of a copy that stand alone: see STEP_PLACE_COPY, STEP_COPY_POSITION, STEP_DROP_ASIDE (destructive), STEP_DONATE. */
 int copy_place(struct context *ctx, struct error *err);

@@ -1,15 +1,19 @@
 #include "run/backup/beside.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/error.h"
 #include "base/str.h"
 #include "core/config/config.h"
 #include "core/config/options.h"
+#include "core/dialect/dialect.h"
 #include "io/clock.h"
+#include "io/files.h"
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/copy.h"
 #include "run/server/server_options.h"
 
@@ -18,16 +22,23 @@ enum {
 	LOOK_MS = 100,
 };
 
-/* What it writes, and where it stands, must be inside: the other server runs on. */
-static int options_judge(const struct context *ctx, const struct user_options *options, struct error *err)
+/* What it writes, and where it stands, must be inside: the other server runs on. MySQL notes such paths in its data; MariaDB can be told others. */
+static int places_add(const struct context *ctx, const struct user_options *options, char ***argv, struct error *err)
 {
-	static const char *const names[] = {"innodb_data_home_dir",   "innodb_log_group_home_dir",   "innodb_undo_directory",
-					    "innodb_doublewrite_dir", "innodb_temp_tablespaces_dir", "innodb_temp_data_file_path"};
+	static const char *const names[] = {
+	    "innodb_data_home_dir",	   "innodb_log_group_home_dir",	 "innodb_undo_directory", "innodb_doublewrite_dir",
+	    "innodb_temp_tablespaces_dir", "innodb_temp_data_file_path", "innodb_data_file_path", "aria_log_dir_path"};
+	bool mariadb = ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
+	_cleanup_free_ char *datadir = path_identity(ctx->config.datadir);
 	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
 		const char *value = user_options_get(options, names[i]);
-		if (value && *value == '/')
+		if (!value || *value != '/')
+			continue;
+		_cleanup_free_ char *place = path_identity(value), *inside = str_printf("--%s=./", names[i]);
+		if (!mariadb || !str_equal(place, datadir))
 			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.100s, and a second server cannot look at the copy with that",
 					 user_option_origin(&ctx->config, options, names[i]), names[i], value);
+		*argv = argv_append(*argv, inside);
 	}
 	return 0;
 }
@@ -55,14 +66,17 @@ static char **beside_argv(const struct beside *beside, const char *const *more, 
 	config.socket = beside->socket;
 	config.log = log;
 	config.pid = pid;
-	if (server_options(ctx, &options, err) || options_judge(ctx, &options, err))
+	if (server_options(ctx, &options, err))
 		return NULL;
 	char **argv = server_argv(&config, ctx->dialect, &options, LAUNCH_PLAIN);
 	for (size_t i = 0; i < ARRAY_LENGTH(always); i++)
 		argv = argv_append(argv, always[i]);
 	for (; *more; more++)
 		argv = argv_append(argv, *more);
-	return argv;
+	if (places_add(ctx, &options, &argv, err) == 0)
+		return argv;
+	argv_free(argv);
+	return NULL;
 }
 
 static int has_ended(const struct beside *beside, struct error *err)
@@ -80,6 +94,21 @@ int beside_run(const struct beside *beside, const char *const *more, int (*meanw
 	int status = 0, rc = argv ? proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, NULL, err) : -1;
 	argv_free(argv);
 	return rc || status == 0 ? rc : has_ended(beside, err);
+}
+
+int beside_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err)
+{
+	_cleanup_free_ char *dir = str_printf("%s%d", ctx->rollback_prefix, (int)getpid()), *data = str_dup(copy),
+			    *socket = str_printf("%s/socket", dir), *log = str_printf("%s/error.log", dir),
+			    *binlog = str_printf("--log-bin=%s/binlog", dir), *index = str_printf("--log-bin-index=%s/binlog.index", dir);
+	const struct beside beside = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid};
+	const char *const options[] = {"--tc-heuristic-recover=ROLLBACK", binlog, index, "--innodb-fast-shutdown=1", NULL};
+	if (store_remove_tree(dir, err) || dir_make(dir, 0700, uid, gid, err))
+		return -1;
+	/* With a binary log it ends by itself when it has done so, and calls that an error. */
+	bool done = beside_run(&beside, options, NULL, NULL, err) == 0 || log_says(log, "init tc log");
+	(void)store_remove_tree(dir, NULL);
+	return done ? 0 : -1;
 }
 
 /* A refusal is an answer, too. */

@@ -129,6 +129,7 @@ static const struct {
     {OWN(backup_count_file), STORE_BOOT, "backup-count", "bytes of the backup so far"},
     {OWN(backup_notes_dir), STORE_BOOT, "backup-notes", "where the backup program says that a backup was taken"},
     {OWN(donor_notes_dir), STORE_BOOT, "donor-notes", "the same of a copy for another node"},
+    {OWN(rollback_prefix), STORE_BOOT, "rollback-*", "has the log of the server that rolls back what a copy has only prepared"},
     {OWN(relay_prefix), STORE_BOOT, "relay-*", "the socket by which the backup program comes in as root"},
     {OWN(follower_prefix), STORE_BOOT, "follower-*", "what is wrong with an external replica"},
     {OWN(errand_prefix), STORE_BOOT, "errand-*", "the process that looks at it"},

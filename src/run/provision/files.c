@@ -19,6 +19,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
+#include "run/backup/beside.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
@@ -240,11 +241,15 @@ static struct gtid_set *position_read(const struct context *ctx, const char *dir
 	return set;
 }
 
-struct gtid_set *files_finish(const struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid,
+struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid,
 			      struct error *err)
 {
 	if (programs && (places_forget(dir, uid, gid, err) || prepare(dir, programs, uid, gid, err)))
 		return NULL;
+	/* Most copies have none, and start all the same. */
+	struct error why;
+	if (programs && ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB && beside_roll_back(ctx, dir, uid, gid, &why))
+		log_warning("prepared transactions in the copy are not rolled back: %s", why.sentence);
 	struct gtid_set *position = position_read(ctx, dir, err);
 	if (!position || dir_sync_all(dir, err) == 0)
 		return position;

@@ -44,11 +44,15 @@ def under_load(lab):
     return said
 
 
+def wrap(node, script):
+    node.run(f"test -e {PROGRAM}.real || cp {PROGRAM} {PROGRAM}.real", check=True)
+    write_text(node.path(PROGRAM), script)
+    node.run(["chmod", "755", PROGRAM], check=True)
+
+
 def restored(lab):
     for node in lab.nodes:
-        node.run(["cp", PROGRAM, PROGRAM + ".real"], check=True)
-        write_text(node.path(PROGRAM), WRAPPER)
-        node.run(["chmod", "755", PROGRAM], check=True)
+        wrap(node, WRAPPER)
     primary = wait_whole(lab)
     lab.sql(primary, "".join(f"INSERT INTO lab.writes VALUES ({row}, 0, 'before');" for row in range(1, 11)))
     had = set(lab.rows(wait_whole(lab)))
@@ -63,13 +67,17 @@ def restored(lab):
     return expect_complete(lab)
 
 
+def empty(lab, name):
+    standby(lab, name, True)
+    lab.wait_until(lambda: systole(lab, name, "restore", "--empty", "--yes")[0] == 0, 30, "its data to be moved aside")
+    lab.node(name).run(": > /var/lib/systole/db/worker.log", check=True)
+
+
 def seeded(lab):
     """As after any copy of files."""
     primary = wait_whole(lab)
     name = others(lab, primary)[0]
-    standby(lab, name, True)
-    lab.wait_until(lambda: systole(lab, name, "restore", "--empty", "--yes")[0] == 0, 30, "its data to be moved aside")
-    lab.node(name).run(": > /var/lib/systole/db/worker.log", check=True)
+    empty(lab, name)
     ends(lab, name, 0, "replicates the rest", "restore", noted(lab)[0])
     standby(lab, name, False)
     wait_acknowledging(lab, 30)
