@@ -22,7 +22,6 @@ librun_a_SOURCES = \
 	include/run/backup/backup.h \
 	include/run/backup/backup_clone.h \
 	include/run/backup/backup_place.h \
-	include/run/backup/beside.h \
 	include/run/binlog/binlogs.h \
 	include/run/binlog/relay.h \
 	include/run/binlog/tail.h \
@@ -50,6 +49,7 @@ librun_a_SOURCES = \
 	include/run/observe/stall.h \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
+	include/run/provision/beside.h \
 	include/run/provision/copy.h \
 	include/run/provision/copy_check.h \
 	include/run/provision/donate.h \
@@ -106,7 +106,6 @@ librun_a_SOURCES = \
 	src/run/backup/backup.c \
 	src/run/backup/backup_clone.c \
 	src/run/backup/backup_place.c \
-	src/run/backup/beside.c \
 	src/run/binlog/binlogs.c \
 	src/run/binlog/relay.c \
 	src/run/binlog/tail.c \
@@ -134,6 +133,7 @@ librun_a_SOURCES = \
 	src/run/observe/stall.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
+	src/run/provision/beside.c \
 	src/run/provision/copy.c \
 	src/run/provision/copy_check.c \
 	src/run/provision/donate.c \

@@ -21,7 +21,7 @@
 #include "run/archive/archive.h"
 #include "run/archive/retention.h"
 #include "run/backup/backup_place.h"
-#include "run/backup/beside.h"
+#include "run/provision/beside.h"
 
 #define NO_BACKUP "There is no backup"
 

@@ -22,7 +22,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "run/backup/backup.h"
-#include "run/backup/beside.h"
+#include "run/provision/beside.h"
 
 #define ANSWER_MS 10000 /* Pacemaker's */
 

@@ -1,4 +1,4 @@
-#include "run/backup/beside.h"
+#include "run/provision/beside.h"
 
 #include <stdlib.h>
 #include <unistd.h>

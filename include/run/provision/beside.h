@@ -1,6 +1,6 @@
 /* beside.h - a second server on this node, on a copy of the data. It has no network, and shares no file with the first one. */
-#ifndef SYSTOLE_RUN_BACKUP_BESIDE_H
-#define SYSTOLE_RUN_BACKUP_BESIDE_H
+#ifndef SYSTOLE_RUN_PROVISION_BESIDE_H
+#define SYSTOLE_RUN_PROVISION_BESIDE_H
 
 #include <sys/types.h>
 
