@@ -87,6 +87,8 @@ src_cli_systole_SOURCES = \
 	src/cli/restore/source.h \
 	src/cli/setup/forecast.c \
 	src/cli/setup/forecast.h \
+	src/cli/setup/local_node.c \
+	src/cli/setup/local_node.h \
 	src/cli/setup/setup.c \
 	src/cli/setup/setup.h \
 	src/cli/setup/setup_certificates.c \

@@ -94,6 +94,13 @@ TEST(units_of_other_servers_are_left_alone_and_a_local_one_is_disabled)
 	assert_units("systemctl disable --now shop", true);
 }
 
+TEST(the_unit_of_suse_is_masked)
+{
+	put(SHIPPED "mariadb.service", "[Service]\nExecStartPre=/usr/libexec/mysql/mysql-systemd-helper  install\n"
+				       "ExecStart=/usr/libexec/mysql/mysql-systemd-helper     start\n");
+	assert_units(MASK "mariadb mysql extra.socket mariadb.socket", false);
+}
+
 TEST(a_random_unit_is_named_only_with_the_server_in_it)
 {
 	static const char *const parts[] = {"ExecStart=", "\n", "\\", "\r", " ", "/mysqld", "--datadir=", "\"", "=", "#"};
@@ -165,6 +172,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    IN_ROOT(a_socket_starts_the_server_of_a_disabled_service_until_it_is_masked),
 	    IN_ROOT(units_of_other_servers_are_left_alone_and_a_local_one_is_disabled),
+	    IN_ROOT(the_unit_of_suse_is_masked),
 	    IN_ROOT(a_random_unit_is_named_only_with_the_server_in_it),
 	    IN_ROOT(an_enforced_profile_is_named_until_it_has_the_rules),
 	    IN_ROOT(selinux_counts_when_it_enforces),

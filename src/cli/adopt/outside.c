@@ -163,12 +163,8 @@ int outside_follow(struct context *link, const char *host, uint64_t port, const 
 int outside_attach(struct context *replica, struct context *primary, const char *host, uint64_t port, struct error *err)
 {
 	_cleanup_(server_facts_clear) struct server_facts source = {0};
-	char *secret = secret_make();
-	/* Replication takes 32 characters at most, and password policies want all kinds. */
-	_cleanup_(credentials_clear) struct credentials follower = {.replication = {str_dup(FOLLOWER), str_printf("%.28sAa1-", secret)}};
+	_cleanup_(credentials_clear) struct credentials follower = {.replication = {str_dup(FOLLOWER), secret_make()}};
 	struct credentials own = primary->credentials;
-	explicit_bzero(secret, strlen(secret));
-	free(secret);
 	primary->credentials = follower;
 	int rc = accounts_make(primary, true, err);
 	primary->credentials = own;

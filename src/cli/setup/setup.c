@@ -114,13 +114,6 @@ static int nodes_know(struct setup *setup, struct error *err)
 	return rc ? rc : setup_take(setup, SETUP_NODES, text, err);
 }
 
-/* Debian's package starts a cluster of this machine alone, which no other one can join. */
-static bool is_alone(const char *corosync)
-{
-	const char *first = strstr(corosync, "\tring0_addr:");
-	return first && !strstr(first + 1, "\tring0_addr:") && strstr(first, "127.0.0.1");
-}
-
 static int cluster_look(struct run *run, struct error *err)
 {
 	_cleanup_free_ char *corosync = NULL;
@@ -131,9 +124,9 @@ static int cluster_look(struct run *run, struct error *err)
 				 "there is no cluster here yet, and only pcs makes one without ssh: install pcs, or make it first");
 	if (!corosync)
 		return 0;
-	if (is_alone(corosync) && run->ssh)
+	if (corosync_is_alone(corosync) && run->ssh)
 		return 0;
-	if (is_alone(corosync))
+	if (corosync_is_alone(corosync))
 		return error_set(err, OCF_ERR_ARGS,
 				 "this machine is still the one-node cluster that its package set up. Run on each node: pcs cluster "
 				 "destroy; then run this again");

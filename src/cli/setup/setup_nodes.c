@@ -23,7 +23,7 @@ enum {
 	COMMAND_MS = 300000, /* a cluster is made, and waited for */
 	TYPED_MS = 86400000,
 	KNOWN_MS = 60000,    /* pcsd has just been started */
-	SECRET_BYTES = 16,
+	SECRET_LENGTH = 32,
 };
 
 static const char prepare[] = "if [ -e $conf ]; then pcs cluster destroy < /dev/null; fi\n"
@@ -73,13 +73,6 @@ static int program_ask(char *const *argv, const char *input, bool loud, uint64_t
 int program_run(char *const *argv, const char *input, bool loud, struct error *err)
 {
 	return program_ask(argv, input, loud, COMMAND_MS, NULL, err);
-}
-
-bool node_is_here(const char *node)
-{
-	char own[256] = "";
-	(void)gethostname(own, sizeof(own) - 1);
-	return str_equal(node, own);
 }
 
 static int script_run(const char *node, const char *script, bool typed, char **ret_output, struct error *err)
@@ -134,14 +127,17 @@ static int nodes_meet(const struct setup *setup, const char *secret, struct erro
 
 char *secret_make(void)
 {
-	unsigned char bytes[SECRET_BYTES];
-	struct strbuf text = {0};
-	if (getrandom(bytes, sizeof(bytes), 0) != (ssize_t)sizeof(bytes))
+	static const char *const classes[] = {"ABCDEFGHIJKLMNOPQRSTUVWXYZ", "0123456789", "abcdefghijklmnopqrstuvwxyz", "+-._"};
+	uint32_t numbers[SECRET_LENGTH];
+	char *text = mem_alloc(SECRET_LENGTH + 1);
+	if (getrandom(numbers, sizeof(numbers), 0) != (ssize_t)sizeof(numbers))
 		abort();
-	for (size_t i = 0; i < sizeof(bytes); i++)
-		strbuf_addf(&text, "%02x", bytes[i]);
-	explicit_bzero(bytes, sizeof(bytes));
-	return strbuf_take(&text);
+	for (size_t i = 0; i < SECRET_LENGTH; i++) {
+		const char *class = classes[i % ARRAY_LENGTH(classes)];
+		text[i] = class[numbers[i] % strlen(class)];
+	}
+	explicit_bzero(numbers, sizeof(numbers));
+	return text;
 }
 
 void secret_free(char **text)

@@ -6,11 +6,11 @@
 #include <stdbool.h>
 
 #include "base/error.h"
+#include "cli/setup/local_node.h"
 #include "core/setup/setup.h"
 
 /* Runs a program with this text as its input, and shows what it says; loud: also when all went well. Passwords belong into the text only. */
 int program_run(char *const *argv, const char *input, bool loud, struct error *err);
-bool node_is_here(const char *node);
 /* A script for sh, on this node or over ssh as root. ret_output: may be NULL; the caller frees. */
 int node_run(const char *node, const char *script, char **ret_output, struct error *err);
 /* The same for what people have typed: it may take hours, and what it says is shown. */
@@ -18,7 +18,8 @@ int node_run_long(const char *node, const char *script, struct error *err);
 /* Puts a file for root only in place there, whole or not at all. */
 int node_put(const char *node, const char *path, const char *text, struct error *err);
 
-/* A new password; the caller wipes and frees. */
+/* Returns a random password of 32 characters, the most that replication takes. Upper case, digits, lower case and punctuation alternate, so it
+ * has eight of each for a password policy and no dictionary word. It needs no quoting. The caller wipes and frees. */
 char *secret_make(void);
 /* Wipes and frees, and leaves NULL. */
 void secret_free(char **text);

@@ -14,7 +14,7 @@
 static const char *const directories[] = {LOCAL, "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system",
 					  "/run/systemd/generator.late"};
 
-#define PROGRAMS "mysqld mariadbd mysqld_safe mariadbd-safe mysql.server"
+#define PROGRAMS "mysqld mariadbd mysqld_safe mariadbd-safe mysql.server mysql-systemd-helper"
 #define SCRIPTS "/etc/init.d/mysql /etc/init.d/mariadb"
 #define BETWEEN_WORDS " \t\r\"';"
 
