@@ -1,0 +1,121 @@
+#include "io/proc_isolation.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdint.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/statvfs.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "proc_child.h"
+
+#ifndef SYS_mount_setattr
+#define SYS_mount_setattr 442
+#endif
+#ifndef AT_RECURSIVE
+#define AT_RECURSIVE 0x8000
+#endif
+
+/* Makes one mount read-only or writable. A remount would drop the restrictions that it does not repeat. */
+static bool remount(const char *path, unsigned long read_only)
+{
+	struct statvfs now;
+	if (statvfs(path, &now))
+		return false;
+	return mount(NULL, path, NULL, MS_BIND | MS_REMOUNT | read_only | (now.f_flag & (MS_NOSUID | MS_NODEV | MS_NOEXEC)), NULL) == 0;
+}
+
+/* Decodes a path of /proc/self/mounts in place. The kernel writes a blank as \040. */
+static void path_unescape(char *path)
+{
+	for (const char *from = path; (*path = *from++); path++)
+		if (*path == '\\' && strspn(from, "01234567") >= 3) {
+			*path = (char)((from[0] - '0') << 6 | (from[1] - '0') << 3 | (from[2] - '0'));
+			from += 3;
+		}
+}
+
+/* Tells whether a remount has failed because no path leads to the mount: it is covered by another one, stale, or private to a user. */
+static bool is_unreachable(int number)
+{
+	return number == ENOENT || number == ENOTDIR || number == EINVAL || number == ESTALE || number == ENOTCONN || number == EACCES;
+}
+
+/* Makes each mount of /proc/self/mounts read-only. An automounter's mount point holds no files, and a look at it would trigger it. */
+static bool listed_mounts_protect(void)
+{
+	_cleanup_close_ int list = open("/proc/self/mounts", O_RDONLY | O_CLOEXEC);
+	char line[8 * PATH_MAX], byte;
+	size_t length = 0;
+	ssize_t count;
+	while ((count = read(list, &byte, 1)) == 1) {
+		if (byte != '\n') {
+			line[length] = byte;
+			length += length < sizeof(line) - 1;
+			continue;
+		}
+		line[length] = '\0';
+		length = 0;
+		char *path = strchr(line, ' '), *type = path ? strchr(++path, ' ') : NULL;
+		if (!type) {
+			errno = ENAMETOOLONG;
+			return false;
+		}
+		*type++ = '\0';
+		path_unescape(path);
+		if (!str_starts(type, "autofs ") && !remount(path, MS_RDONLY) && !is_unreachable(errno))
+			return false;
+	}
+	return count == 0;
+}
+
+/* Makes all mounts read-only. From Linux 5.12 on that takes one call, which does not wait for a file server that hangs. */
+static bool mounts_protect(void)
+{
+	const struct {
+		uint64_t set, clear, propagation, user_namespace;
+	} attributes = {.set = MS_RDONLY};
+	return syscall(SYS_mount_setattr, AT_FDCWD, "/", AT_RECURSIVE, &attributes, sizeof(attributes)) == 0 ||
+	       (remount("/", MS_RDONLY) && listed_mounts_protect());
+}
+
+/* Leaves the machine's namespaces. The mounts are private, so a disk that is mounted later does not appear writable. */
+static bool namespaces_make(bool network)
+{
+	return unshare(CLONE_NEWNS | (network ? 0 : CLONE_NEWNET)) == 0 && mount(NULL, "/", NULL, MS_PRIVATE | MS_REC, NULL) == 0;
+}
+
+bool isolation_is_permitted(void)
+{
+	int status = 0;
+	signal(SIGCHLD, SIG_DFL);
+	pid_t pid = fork();
+	if (pid == 0)
+		_exit(!namespaces_make(false) && errno != ENOMEM);
+	while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR)
+		;
+	return status == 0;
+}
+
+bool isolation_enter(const struct isolation *isolation)
+{
+	if (!namespaces_make(isolation->network) || !mounts_protect())
+		return false;
+	for (size_t i = 0; i < ISOLATION_PATHS; i++) {
+		const char *dir = isolation->writable[i];
+		if (dir && (mount(dir, dir, NULL, MS_BIND, NULL) || !remount(dir, 0)))
+			return false;
+	}
+	for (size_t i = 0; i < ISOLATION_PATHS; i++) {
+		const struct substitute *file = &isolation->substitutes[i];
+		if (file->path && mount(file->by, file->path, NULL, MS_BIND, NULL) && errno != ENOENT)
+			return false;
+	}
+	return true;
+}
