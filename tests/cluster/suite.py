@@ -1,4 +1,5 @@
 """What every cluster test needs: a settled lab, an application that notes each acknowledgement, and the judgement afterwards."""
+import contextlib
 import os
 import sys
 import time
@@ -7,7 +8,7 @@ import traceback
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(os.path.dirname(HERE), "lab"))
 
-from labkit import ADDRESSES, FLAVOURS, PATIENCE, Lab, LabError, read_log      # noqa: E402,F401
+from labkit import ADDRESSES, FLAVOURS, PATIENCE, Lab, LabError, lived_in, read_log      # noqa: E402,F401
 from labkit.paths import lock_of       # noqa: E402
 from labkit.shell import locked         # noqa: E402
 
@@ -56,8 +57,11 @@ class Trial:
         self.before = self.lab.wait_settled(self.settle, nodes=self.nodes, failures_ok=True)
         wait_in_sync(self.lab, nodes=self.nodes)
         self.application = self.lab.start_writers(writers=self.writers, period_ms=100)
+        self.sessions = contextlib.ExitStack()
         try:
             self.application.wait_for_ack()
+            if lived_in.recorded(self.lab):
+                self.sessions.enter_context(lived_in.temporary_table(self.lab, self.before))
             time.sleep(0.5)
         except BaseException:
             self.application.stop()
@@ -70,6 +74,7 @@ class Trial:
             if kind is None:
                 self.judge()
         finally:
+            self.sessions.close()
             self.log = self.application.stop()
             self.application.stop()
 
@@ -80,6 +85,7 @@ class Trial:
         self.lab.revive()
         self.after = self.lab.wait_settled(self.settle, nodes=self.nodes, failures_ok=True)
         self.application.wait_for_ack(after=time.monotonic(), timeout=self.settle)
+        self.sessions.close()
         recovered = time.monotonic() - self.at
         self.log = self.application.stop()
         wait_in_sync(self.lab, nodes=self.nodes)
@@ -125,6 +131,26 @@ def judge_data(lab, log, nodes=None):
         lost = log.lost(lab.rows(name))
         check_law(not lost, f"{len(lost)} acknowledged writes are missing on {name}: {lost[:5]}")
     check_law(not log.doubles(), f"two servers acknowledged at the same time: {log.doubles()[:3]}")
+    if lived_in.recorded(lab):
+        judge_lived_in(lab, names)
+
+
+def judge_lived_in(lab, nodes=None, timeout=30, **where):
+    """Checks that the lived-in site's objects and rows are whole and equal on the nodes. `socket` names another server than the node's own."""
+    found = []
+
+    def whole():
+        found.clear()
+        try:
+            found.extend(lived_in.differences(lab, nodes, **where))
+        except LabError as failed:
+            return str(failed)
+        return not found
+    try:
+        lab.wait_until(whole, timeout, "the schema site to be readable")
+    except LabError:
+        check_law(not found, "; ".join(found))
+        raise
 
 
 class Suite:

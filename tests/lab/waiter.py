@@ -11,7 +11,7 @@ parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("host")
 parser.add_argument("--tls", action="store_true")
 options = parser.parse_args()
-connection = pymysql.connect(host=options.host, user="app", password="app-password", ssl=TLS if options.tls else None)
+connection = pymysql.connect(host=options.host, user="app", password="App-password-1", ssl=TLS if options.tls else None)
 with connection.cursor() as cursor:
     print("asks", flush=True)
     try:

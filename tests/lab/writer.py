@@ -33,7 +33,7 @@ ROWS_PER_RUN = 1_000_000_000
 SETUP = """CREATE DATABASE IF NOT EXISTS lab;
 CREATE TABLE IF NOT EXISTS lab.writes (id BIGINT PRIMARY KEY, writer INT NOT NULL, server VARCHAR(64) NOT NULL)
     ENGINE=InnoDB;
-CREATE USER IF NOT EXISTS 'app'@'%' IDENTIFIED BY 'app-password';
+CREATE USER IF NOT EXISTS 'app'@'%' IDENTIFIED BY 'App-password-1';
 GRANT SELECT, INSERT, UPDATE, DELETE ON lab.* TO 'app'@'%';"""
 
 
@@ -356,7 +356,7 @@ def main(kind=Writer):
     top.add_argument("--host", default="vip")
     top.add_argument("--port", type=int, default=3306)
     top.add_argument("--user", default="app")
-    top.add_argument("--password", default="app-password")
+    top.add_argument("--password", default="App-password-1")
     top.add_argument("--tls", action="store_true")
     top.add_argument("--writers", type=int, default=5)
     top.add_argument("--period", type=float, default=50, help="milliseconds between two writes of one writer")

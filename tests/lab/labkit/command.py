@@ -38,7 +38,7 @@ def do_up(options):
     started = time.monotonic()
     lab = Lab(options.name).up(server=options.server, nodes=options.nodes, timing=options.timing, fenced=not options.without_fencing,
                                agent=not options.no_agent, disk_mib=options.disk_size, in_memory=options.in_memory,
-                               in_cluster=not options.no_cluster, qdevice=options.qdevice)
+                               in_cluster=not options.no_cluster, qdevice=options.qdevice, lived_in=options.lived_in)
     say(f"{len(lab.nodes)} nodes with {options.server} are up after {time.monotonic() - started:.1f} s; "
         f"the virtual IP will be {lab.vip}; next: `lab resource`, `lab enter node1 crm_mon`, `lab down`")
 
@@ -89,6 +89,12 @@ def do_resource(options):
     if len(params) != len(options.parameter):
         raise LabError("parameters of the resource are given as name=value")
     lab_named(options.name).resource(stateful=options.stateful, **params)
+
+
+def do_populate(options):
+    lab = lab_named(options.name)
+    lab.wait_settled(180, failures_ok=True)
+    lab.set_up_application()
 
 
 def do_fault(options):
@@ -151,11 +157,13 @@ def parser():
     up.add_argument("--without-fencing", action="store_true")
     up.add_argument("--disk-size", type=int, default=2048, metavar="MIB", help="size of a node's data disk in MiB (2048)")
     up.add_argument("--in-memory", action="store_true", help="the data disks are in memory: the nodes do not wait for each other's flushes")
+    up.add_argument("--lived-in", action="store_true", help="long node names, data in /srv/mysql, a tuned option file, a password policy")
     up.add_argument("--no-agent", action="store_true", help="do not build the project; only other agents are there")
     up.add_argument("--no-cluster", action="store_true", help="start neither Corosync nor Pacemaker")
     resource = verb("resource", do_resource, "create fencing, the database and the virtual IP")
     resource.add_argument("--stateful", action="store_true", help="ocf:pacemaker:Stateful in place of the database")
     resource.add_argument("parameter", nargs="*", metavar="name=value", help="more parameters of the database")
+    verb("populate", do_populate, "create the application's table on the primary, and in a lived-in lab the schema `site`")
     verb("down", do_down, "remove a lab and all that it made").add_argument("--all", action="store_true", help="every lab")
     enter = verb("enter", do_enter, "run a command (a shell) in a node, or in the network of `client`")
     enter.add_argument("node", metavar="NODE")

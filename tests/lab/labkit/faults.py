@@ -95,11 +95,11 @@ def block_peer(lab, node, peer, direction="both"):
     require_direction(direction)
     rules = [f"add rule inet {{table}} in ip saddr {address} drop"] if direction != "out" else []
     rules += [f"add rule inet {{table}} out ip daddr {address} drop"] if direction != "in" else []
-    filter_rules(node, f"lab_peer_{lab.node(peer).name}", rules)
+    filter_rules(node, f"lab_peer_{lab.node(peer).port}", rules)
 
 
 def clear_block_peer(lab, node, peer):
-    clear_filter(node, f"lab_peer_{lab.node(peer).name}")
+    clear_filter(node, f"lab_peer_{lab.node(peer).port}")
 
 
 def block_replication(lab, node, *peers):

@@ -12,7 +12,7 @@ import signal
 import subprocess
 import time
 
-from . import application, build, cluster, faults, forge, install, otherroot, power, process, quorum, resources
+from . import application, build, cluster, faults, forge, install, lived_in as site, otherroot, power, process, quorum, resources
 from .flavours import FLAVOURS, FORGE
 from .network import Network, free_subnet
 from .node import BINLOGS, Node, loop_devices
@@ -92,6 +92,14 @@ class Lab:
         return self.facts.get("fenced", True)
 
     @property
+    def lived_in(self):
+        return self.facts.get("lived_in", False)
+
+    @property
+    def datadir(self):
+        return site.DATADIR if self.lived_in else resources.DATADIR
+
+    @property
     def lower(self):
         return self.facts["lower"]
 
@@ -129,11 +137,11 @@ class Lab:
         return self._nodes
 
     def node(self, which):
-        """A node by its number or its name; a Node stays what it is."""
+        """A node by its number, its name or its host's name; a Node stays what it is."""
         if isinstance(which, Node):
             return which
         for node in self.nodes:
-            if str(which) in (node.name, str(node.number)):
+            if str(which) in (node.name, node.hostname, str(node.number)):
                 return node
         raise LabError(f"lab {self.name!r} has no node {which!r}, only {', '.join(node.name for node in self.nodes)}")
 
@@ -159,7 +167,8 @@ class Lab:
     # Up
 
     def up(self, server="mariadb", nodes=3, timing="default", agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
-           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=True):
+           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=True,
+           lived_in=False):
         """Makes the lab and, unless told otherwise, waits until all nodes are online with a DC (and a quorum device votes). Returns the Lab.
 
         in_memory: the data disks are files in memory, for tests that measure: three nodes that flush to one disk wait for each other,
@@ -169,6 +178,7 @@ class Lab:
         no Corosync; binlog_disk: the binary logs have a disk of their own, which the faults of disks are about then.
         timing: of resources.TIMINGS, as `systole setup` gives it to a new cluster; fenced: False for its `--fencing none`.
         old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS.
+        lived_in: the nodes have the names, the data directory and the option file of lived_in.py, and set_up_application() adds its schema.
         """
         require_root()
         if server not in FLAVOURS:
@@ -177,11 +187,13 @@ class Lab:
             raise LabError("a lab has 1 to 9 nodes")
         if qdevice and nodes % 2:
             raise LabError("a quorum device is for an even number of nodes: its algorithm ffsplit breaks the tie of two halves")
+        if lived_in and not names:
+            names = [f"node{number}.{site.DOMAIN}" for number in range(1, nodes + 1)]
         base, installed = prepare(server, agent)
         with locked(lock_of("boot"), "another lab that boots"):         # nine servers that begin at once are too much for a small machine
             self.boot(server=server, nodes=nodes, timing=timing, fenced=fenced, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
-                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel)
+                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in)
             if wait and in_cluster:
                 self.wait_online()
         return self
@@ -234,20 +246,21 @@ class Lab:
     def write_files(self):
         """Writes what the nodes have of their own into their layers, before they boot."""
         names = [(node.number, node.name, node.ring_address) for node in self.nodes]
-        hosts = "127.0.0.1 localhost\n" + "".join(f"{address} {name}\n" for _, name, address in names)
+        hosts = "127.0.0.1 localhost\n" + "".join(f"{node.ring_address} {node.name}{' ' + node.hostname if self.lived_in else ''}\n"
+                                                  for node in self.nodes)
         hosts += f"{self.network.vip} vip\n{self.network.client_address} client\n"
         write_text(self.network.hosts, hosts)
         base = self.facts["base"]
         device = self.network.client_address if self.facts["qdevice"] else None
         totem = resources.settings("totem-" + self.facts["timing"])
-        accounts = {"administration": ("systole", secrets.token_hex(16)),
-                    "replication": ("systole_repl", secrets.token_hex(16)),
-                    "site": ("systole_site", secrets.token_hex(16))}
+        accounts = {"administration": ("systole", new_password()),
+                    "replication": ("systole_repl", new_password()),
+                    "site": ("systole_site", new_password())}
         files = {"/etc/hosts": hosts,
                  "/etc/corosync/corosync.conf": cluster.corosync_conf(self.name, names[:len(self.members)], totem, device),
                  "/etc/systole-lab/cib.xml": cluster.seed_cib(base, resources.settings("timing-property") if totem else {}),
                  "/etc/mysql/lab.cnf": LAB_CNF + (MYSQL_CNF if self.flavour.name == "mysql" else "") +
-                 self.flavour.options +
+                 self.flavour.options + (site.options(self.flavour) if self.lived_in else "") +
                  (f"log_bin = {BINLOGS}/binlog\n" if self.facts["binlog_disk"] else "")}
         if not self.facts["in_cluster"]:
             files["/etc/systole-lab/no-cluster"] = ""
@@ -258,7 +271,7 @@ class Lab:
             for directory in ("/etc/corosync", "/var/lib/corosync", "/var/lib/pacemaker", "/var/log/corosync",
                               "/var/log/pacemaker", "/var/log/mysql"):
                 hide_lower(node.upper + directory)
-            own = {"/etc/hostname": node.name + "\n", **({} if node.is_member else {"/etc/systole-lab/no-cluster": ""})}
+            own = {"/etc/hostname": node.hostname + "\n", **({} if node.is_member else {"/etc/systole-lab/no-cluster": ""})}
             for path, text in {**files, **own}.items():
                 write_text(node.upper + path, text)
             write_secrets(node.upper, accounts)
@@ -268,7 +281,7 @@ class Lab:
             install_file("fence_lab", node.upper + "/usr/sbin/fence_lab")
             install_file("init", node.upper + "/usr/lib/systole-lab/init")
             install_file("../writer.py", node.upper + "/usr/lib/systole-lab/writer.py")
-            os.makedirs(node.upper + "/var/lib/mysql")
+            hide_lower(node.upper + resources.DATADIR)
 
     def wait_online(self, timeout=60):
         """Waits until every node is online and one of them is the DC."""
@@ -386,12 +399,14 @@ class Lab:
     def configure(self, spec, properties=None, stickiness=resources.STICKINESS):
         """Pushes fencing, the promotable resource of an AgentSpec and the VIP into the CIB, in one step."""
         names = [node.name for node in self.members]
+        if spec and spec.provider == "systole" and resources.PARAMETERS:
+            spec = spec.known_to(self.answering_nodes()[0].run([resources.AGENT, "meta-data"], check=True).stdout)
         xml = resources.configuration(spec, names, self.vip, properties, stickiness, self.address, self.fenced)
         self.on_live_node(["cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe"], stdin=xml)
 
     def resource(self, stateful=False, properties=None, stickiness=resources.STICKINESS, **params):
         """The recommended configuration: ocf:systole:mysql with more parameters, or ocf:pacemaker:Stateful."""
-        spec = resources.STATEFUL if stateful else resources.systole(self.flavour)
+        spec = resources.STATEFUL if stateful else resources.systole(self.flavour, datadir=self.datadir)
         self.configure(spec.with_params(**params), properties, stickiness)
 
     def on_live_node(self, command, timeout=30.0, stdin=None):
@@ -418,7 +433,7 @@ class Lab:
 
     def unsettled(self, resource="db", nodes=None, failures_ok=False):
         """Why the cluster is not settled, in a few words; '' when it is."""
-        wanted = {node.name for node in self.nodes} if nodes is None else set(nodes)
+        wanted = {node.name for node in self.nodes} if nodes is None else {self.node(node).name for node in nodes}
         state = self.state()
         promoted, unpromoted = state.where(resource, "Promoted"), state.where(resource, "Unpromoted")
         reasons = [
@@ -459,7 +474,7 @@ class Lab:
             self.wait_until(lambda: self.is_idle(self.state().dc), 30, "the controller to be idle", patience=1)
         except LabError:
             pass
-        command = ["crm_resource", "--cleanup", *(["--node", node] if node else [])]
+        command = ["crm_resource", "--cleanup", *(["--node", self.node(node).name] if node else [])]
         try:
             self.on_live_node(command, timeout=20)
         except LabError:                # it waits for an answer that was lost with a node which has just left
@@ -467,7 +482,7 @@ class Lab:
 
     def move(self, target, resource="db"):
         """Wants the role on that node, as an operator does; returns at once."""
-        self.on_live_node(["crm_resource", "--move", "--promoted", "--resource", resource + "-clone", "--node", target])
+        self.on_live_node(["crm_resource", "--move", "--promoted", "--resource", resource + "-clone", "--node", self.node(target).name])
 
     def clear(self, resource="db"):
         """Takes back what a move, or a ban, has tied the role to."""
@@ -539,9 +554,14 @@ class Lab:
             raise LabError("the client that is to wait has no connection")
         return waiting
 
-    def set_up_application(self, timeout=90.0):
-        """Creates the table and the account that writers use, on the primary: may wait for its first replicas."""
-        self.sql(self.primary(), application.SETUP, timeout=timeout)
+    def set_up_application(self, timeout=90.0, without=()):
+        """Creates the table and the account that writers use, on the primary: may wait for its first replicas.
+
+        A lived-in lab gets its schema too, without those of lived_in.PARTS."""
+        primary = self.primary()
+        self.sql(primary, application.SETUP, timeout=timeout)
+        if self.lived_in:
+            site.populate(self, primary, without)
 
     def start_writers(self, at="client", host=None, writers=5, period_ms=50, log=None, program=None, port=3306):
         """Starts an application that writes through the VIP (or to `host`) from the client or from a node.
@@ -564,7 +584,7 @@ class Lab:
                            *glob.glob(node.upper + "/var/lib/systole/*/worker.log")):
                 copy_logs(source, target)
             if node.alive():
-                for path in glob.glob(node.path("/var/lib/mysql") + "/*.err"):
+                for path in glob.glob(node.path(self.datadir) + "/*.err"):
                     copy_logs(path, target)
         copy_logs(self.directory + "/power.log", directory)
         for name, command in (("crm_mon.txt", ["crm_mon", "-1", "-A", "-f", "-r"]), ("cib.xml", ["cibadmin", "-Q"])):
@@ -601,6 +621,11 @@ def hide_lower(directory):
     """An overlay directory that shows nothing of the layers below it."""
     os.makedirs(directory)
     os.setxattr(directory, "trusted.overlay.opaque", b"y")
+
+
+def new_password():
+    """Returns a random password that passes the servers' default policies."""
+    return "Aa1-" + secrets.token_hex(14)
 
 
 def write_secrets(upper, accounts):

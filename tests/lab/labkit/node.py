@@ -19,7 +19,7 @@ FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
 LOOP_GET_STATUS64 = 0x4C05
 LOOP_INFO64_SIZE = 232
 NO_LOG_FLUSH = 2            # drops what was not synced, as a power cut does
-DATA, BINLOGS = "/var/lib/mysql", "/var/lib/mysql-binlogs"
+BINLOGS = "/var/lib/mysql-binlogs"
 INSIDE = ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LANG=C.UTF-8"]
 
 
@@ -29,6 +29,7 @@ class Node:
         self.number = number
         self.port = f"node{number}"             # in the switch
         self.name = (lab.facts.get("names") or {}).get(str(number), self.port)
+        self.hostname = self.name.partition(".")[0] if lab.lived_in else self.name
         self.directory = f"{lab.directory}/nodes/{self.name}"
         self.upper = self.directory + "/upper"
         self.cgroup = Cgroup(lab.name, self.name)
@@ -48,7 +49,7 @@ class Node:
     @property
     def disks(self):
         """Where they are mounted, and the files that they are."""
-        names = {DATA: "", **({BINLOGS: "-binlogs"} if self.lab.facts.get("binlog_disk") else {})}
+        names = {self.lab.datadir: "", **({BINLOGS: "-binlogs"} if self.lab.facts.get("binlog_disk") else {})}
         return {mount: f"{self.lab.disks}/{self.name}{name}.img" for mount, name in names.items()}
 
     @property
@@ -92,7 +93,7 @@ class Node:
             make_disk(image, self.lab.disk_mib)
             self.wait_for_disk(image)
         command = [*self.lab.kernel, "unshare", "--fork", "--pid", "--mount", "--uts", "--ipc", "--net", "--", NODE_FILES + "/boot",
-                   self.lab.name, self.name, self.directory, self.lab.lower,
+                   self.lab.name, self.hostname, self.directory, self.lab.lower,
                    " ".join(f"{image}:{mount}" for mount, image in self.disks.items()),
                    f"{self.address}/24 {self.lab.network.address6(self.number)}/64",
                    self.lab.shared, *self.cgroup.create()]

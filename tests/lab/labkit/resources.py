@@ -5,6 +5,7 @@ from dataclasses import dataclass, field, replace
 from .paths import PROJECT
 from .shell import read_text
 
+AGENT = "/usr/lib/ocf/resource.d/systole/mysql"
 LAB_CNF = "/etc/mysql/lab.cnf"
 CREDENTIALS = "/etc/systole/credentials"
 DATADIR = "/var/lib/mysql"
@@ -27,6 +28,11 @@ class AgentSpec:
     def with_params(self, **params):
         return replace(self, params={**self.params, **params})
 
+    def known_to(self, metadata):
+        """Returns the spec without those recommended PARAMETERS that an older agent's metadata lacks."""
+        known = {parameter.get("name") for parameter in ElementTree.fromstring(metadata).iter("parameter")}
+        return replace(self, params={name: value for name, value in self.params.items() if name in known or name not in PARAMETERS})
+
 
 def recommended(kind):
     """What `systole setup` sets of this kind, each as a list of words."""
@@ -48,6 +54,8 @@ def recommended_operations(kind):
 MONITORS = tuple(operation for operation in recommended_operations("operation") if operation[0] == "monitor")
 TIMINGS = ("default", "fast", "patient", "as-installed")        # of `systole setup`; the last: Corosync's and Pacemaker's own
 STICKINESS = settings("default")["resource-stickiness"]
+# The lab has its own credentials, its nodes have no systemd, and its option file binds no address.
+PARAMETERS = {name: value for name, value in settings("parameter").items() if name not in ("credentials", "sandbox", "additional_parameters")}
 
 STATEFUL = AgentSpec("ocf", "pacemaker", "Stateful", meta={"notify": "true", "interleave": "true"}, ops=MONITORS)
 
@@ -57,7 +65,7 @@ def systole(flavour, **params):
     return AgentSpec(
         "ocf", "systole", "mysql",
         params={"binary": flavour.daemon, "config": LAB_CNF, "datadir": DATADIR, "credentials": CREDENTIALS,
-                "socket": SOCKET, **params},
+                "socket": SOCKET, **PARAMETERS, **params},
         meta=settings("meta"), properties=settings("property"), ops=recommended_operations("operation"))
 
 
