@@ -118,13 +118,14 @@ static const struct command commands[] = {
 	.more = "Without FILE, or with -, it writes to standard output.",
 	.exits = "0: written. 1: FILE could not be written. 2: Pacemaker does not answer, and only systole_up was written.",
 	.example = "systole metrics /var/lib/prometheus/node-exporter/systole.prom", .page = "how-to/monitoring.md"},
-    {"backup", "[FILE] [--rate MB] [--scheduled | --verify]", "take a backup while clients write, or verify one", backup_command,
+    {"backup", "[FILE] [--rate MB] [--scheduled | --verify | --take-over]", "take a backup while clients write, or verify one", backup_command,
 	.more = "The data comes from a replica that is in sync, if there is one. If FILE is -, it goes to standard output. Without FILE, "
 		"it goes into the archive, from which backups beyond backups_kept are then removed.",
 	.options = {{"--rate MB", "Copy at most this many megabytes a second."},
 		    {"--scheduled", "For a timer on all nodes: back up each database that has an archive, if this node is the best source."},
 		    {"--verify", "Take no backup. Restore FILE, or the newest backup and the archive, in TMPDIR or /var/tmp, and check all tables."},
-		    OPTION_FROM},
+		    {"--take-over", "First make this cluster the owner of the archive, after the cluster that wrote it was destroyed."},
+		    OPTION_FROM, OPTION_YES},
 	.exits = "0: the backup is complete, or verified. 1: it is not.",
 	.example = "systole backup --rate 50 /backup/monday", .page = "how-to/backup-restore.md"},
     {"backups", "[--json]", "list the backups, and the times that can be restored", backups_command,
@@ -294,6 +295,7 @@ static bool option_take(struct request *request, int letter)
 	    {'b', NULL, &request->before},  {'a', NULL, &request->around}, {'H', NULL, &request->history},
 	    {'f', NULL, &request->from},    {'l', &request->latest, NULL}, {'c', &request->cluster, NULL},
 	    {'e', &request->empty, NULL},   {'V', &request->verify, NULL}, {'T', &request->scheduled, NULL},
+	    {'O', &request->take_over, NULL},
 	};
 	if ((letter == 's' && request->set) || (letter == 'R' && request->run)) {
 		fputs("Give --set and --run once each: --set 'a=1 b=2'\n", stderr);
@@ -341,6 +343,7 @@ int main(int argc, char **argv)
 	    {"cluster", no_argument, NULL, 'c'},
 	    {"empty", no_argument, NULL, 'e'},
 	    {"verify", no_argument, NULL, 'V'},
+	    {"take-over", no_argument, NULL, 'O'},
 	    {"scheduled", no_argument, NULL, 'T'},
 	    {NULL, 0, NULL, 0},
 	};

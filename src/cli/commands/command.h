@@ -12,7 +12,7 @@ struct request {
 	const char *run, *set;
 	const char *user;
 	const char *until, *before, *around, *history, *from; /* of the archive */
-	bool latest, cluster, empty, verify, scheduled;
+	bool latest, cluster, empty, verify, scheduled, take_over;
 	bool finish, back, lost; /* of adopt */
 	bool json, yes, whole_node, dry_run, ssh;
 };
