@@ -1,4 +1,4 @@
-/* server.h - what the plugin needs of MariaDB's binary interface, which is the same from 10.5 to 11.8: one file serves them all. */
+/* server.h - what the plugin needs of MariaDB's binary interface, which is the same from 10.5 to 13: one file serves them all. */
 #ifndef SYSTOLE_PLUGIN_SERVER_H
 #define SYSTOLE_PLUGIN_SERVER_H
 
@@ -10,7 +10,9 @@ enum {
 	PLUGIN_OF_AUDIT = 5,
 	PLUGIN_GPL = 1,
 	PLUGIN_STABLE = 5,
-	AUDIT_INTERFACE = 0x0302,
+	/* A server accepts its own minor version and later ones, so this is the newest that was checked. MariaDB has 0x0302 up to 11.8.
+	 * 0x0303 and 0x0304 add members only behind those of struct audit_event. */
+	AUDIT_INTERFACE = 0x0304,
 	AUDIT_GENERAL = 0,
 	AUDIT_RECEIVED = 0, /* a command, before it is parsed */
 };
