@@ -53,6 +53,12 @@ enum sql_outcome sql_run(struct sql *sql, const char *statement, uint64_t deadli
 enum sql_outcome sql_query(struct sql *sql, const char *statement, uint64_t deadline_ms, struct sql_rows *ret, struct error *err);
 unsigned int sql_errno(const struct sql *sql); /* of the last refused statement, 0 otherwise */
 
+/* Tells whether the last statement, which had this outcome, was refused for a schema or a table that does not exist. */
+static inline bool sql_table_is_missing(const struct sql *sql, enum sql_outcome outcome)
+{
+	return outcome == SQL_REFUSED && (sql_errno(sql) == 1049 || sql_errno(sql) == 1146);
+}
+
 /* The value in a column given by its name (case is ignored); NULL when there is no such row or column, or it is NULL. */
 const char *sql_value(const struct sql_rows *rows, size_t row, const char *column);
 void sql_rows_clear(struct sql_rows *rows);

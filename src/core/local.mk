@@ -18,6 +18,7 @@ libcore_a_SOURCES = \
 	include/core/config/certificates.h \
 	include/core/config/config.h \
 	include/core/config/credentials.h \
+	include/core/config/events.h \
 	include/core/config/instance.h \
 	include/core/config/metadata.h \
 	include/core/config/options.h \
@@ -27,6 +28,7 @@ libcore_a_SOURCES = \
 	include/core/dialect/dialect.h \
 	include/core/dialect/dialect_adopt.h \
 	include/core/dialect/dialect_archive.h \
+	include/core/dialect/dialect_events.h \
 	include/core/dialect/dialect_grants.h \
 	include/core/dialect/dialect_text.h \
 	include/core/election/decide_reach.h \
@@ -36,6 +38,8 @@ libcore_a_SOURCES = \
 	include/core/election/decide_switchover.h \
 	include/core/facts/facts.h \
 	include/core/facts/generation.h \
+	include/core/facts/identity.h \
+	include/core/facts/ownership.h \
 	include/core/facts/reason.h \
 	include/core/facts/record.h \
 	include/core/facts/topology.h \
@@ -86,6 +90,7 @@ libcore_a_SOURCES = \
 	src/core/config/certificates.c \
 	src/core/config/config.c \
 	src/core/config/credentials.c \
+	src/core/config/events.c \
 	src/core/config/instance.c \
 	src/core/config/options.c \
 	src/core/config/options_check.c \
@@ -101,6 +106,8 @@ libcore_a_SOURCES = \
 	src/core/election/decide_switchover.c \
 	src/core/facts/facts.c \
 	src/core/facts/generation.c \
+	src/core/facts/identity.c \
+	src/core/facts/ownership.c \
 	src/core/facts/reason.c \
 	src/core/facts/record.c \
 	src/core/facts/topology.c \

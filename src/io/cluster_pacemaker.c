@@ -166,6 +166,8 @@ static int pacemaker_managed(const char *resource, const char *node, bool *ret_m
 
 /* A value's second word is another pair of the same set, "voters.NAME": whoever reads the first by its name finds what it always was. */
 #define SECOND "voters."
+/* The third word is "identity.NAME". The second one may be empty before it. */
+#define THIRD "identity."
 
 static char *pair_take(xmlNode *properties, const char *name)
 {
@@ -182,6 +184,7 @@ static int pacemaker_property_get(const char *name, char **ret_value, struct err
 {
 	_cleanup_free_ char *xpath = str_printf("//crm_config/cluster_property_set[@id='%s']", name);
 	_cleanup_free_ char *second_name = str_printf(SECOND "%s", name), *first = NULL, *second = NULL;
+	_cleanup_free_ char *third_name = str_printf(THIRD "%s", name), *third = NULL;
 	xmlNode *properties = NULL;
 
 	if (cib_find(xpath, &properties, err) < 0)
@@ -189,9 +192,13 @@ static int pacemaker_property_get(const char *name, char **ret_value, struct err
 	if (properties != NULL) {
 		first = pair_take(properties, name);
 		second = pair_take(properties, second_name);
+		third = pair_take(properties, third_name);
 	}
 	xmlFreeNode(properties);
-	*ret_value = first != NULL && !str_empty(second) ? str_printf("%s %s", first, second) : str_dup(first);
+	if (first != NULL && !str_empty(third))
+		*ret_value = str_printf("%s %s %s", first, second ? second : "", third);
+	else
+		*ret_value = first != NULL && !str_empty(second) ? str_printf("%s %s", first, second) : str_dup(first);
 	return 0;
 }
 
@@ -208,13 +215,16 @@ static int pacemaker_property_put(const char *name, const char *value, struct er
 {
 	size_t length = strcspn(value, " ");
 	_cleanup_free_ char *id = str_printf("%s-value", name), *first = str_ndup(value, length), *second = str_printf(SECOND "%s", name);
+	const char *rest = value + length + (value[length] != '\0'), *last = strchr(rest, ' ');
+	_cleanup_free_ char *middle = str_ndup(rest, strcspn(rest, " ")), *third = str_printf(THIRD "%s", name);
 	xmlNode *config = xmlNewNode(NULL, (const xmlChar *)"crm_config");
 	xmlNode *properties = xmlNewChild(config, NULL, (const xmlChar *)"cluster_property_set", NULL);
 	int rc;
 
 	xmlNewProp(properties, (const xmlChar *)"id", (const xmlChar *)name);
 	pair_add(properties, id, name, first);
-	pair_add(properties, second, second, value[length] ? value + length + 1 : "");
+	pair_add(properties, second, second, middle);
+	pair_add(properties, third, third, last ? last + 1 : "");
 	rc = cib_open(err) < 0 ? 1 : cib->cmds->modify(cib, "crm_config", config, cib_sync_call | cib_can_create);
 	xmlFreeNode(config);
 	return rc == pcmk_ok ? 0 : rc > 0 ? -1 : cib_fail(rc, "take a change", err);

@@ -5,6 +5,7 @@ librun_a_SOURCES = \
 	include/run/action/first_start.h \
 	include/run/action/guard.h \
 	include/run/action/history.h \
+	include/run/action/identity.h \
 	include/run/action/loop.h \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
@@ -37,12 +38,15 @@ librun_a_SOURCES = \
 	include/run/node/context.h \
 	include/run/node/contract.h \
 	include/run/node/local.h \
+	include/run/node/marks.h \
 	include/run/node/parameters.h \
+	include/run/node/rebuilds.h \
 	include/run/node/room.h \
 	include/run/node/standing.h \
 	include/run/node/store.h \
 	include/run/observe/drain.h \
 	include/run/observe/grey.h \
+	include/run/observe/identity.h \
 	include/run/observe/observe.h \
 	include/run/observe/observe_server.h \
 	include/run/observe/position.h \
@@ -50,6 +54,7 @@ librun_a_SOURCES = \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
 	include/run/provision/beside.h \
+	include/run/provision/cause.h \
 	include/run/provision/copy.h \
 	include/run/provision/copy_check.h \
 	include/run/provision/donate.h \
@@ -65,6 +70,7 @@ librun_a_SOURCES = \
 	include/run/server/certificates.h \
 	include/run/server/datadir.h \
 	include/run/server/disk.h \
+	include/run/server/events.h \
 	include/run/server/hang_report.h \
 	include/run/server/idle.h \
 	include/run/server/initialise.h \
@@ -89,6 +95,7 @@ librun_a_SOURCES = \
 	src/run/action/first_start.c \
 	src/run/action/guard.c \
 	src/run/action/history.c \
+	src/run/action/identity.c \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
@@ -121,12 +128,15 @@ librun_a_SOURCES = \
 	src/run/node/context.c \
 	src/run/node/contract.c \
 	src/run/node/local.c \
+	src/run/node/marks.c \
 	src/run/node/parameters.c \
+	src/run/node/rebuilds.c \
 	src/run/node/room.c \
 	src/run/node/standing.c \
 	src/run/node/store.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \
+	src/run/observe/identity.c \
 	src/run/observe/observe.c \
 	src/run/observe/observe_server.c \
 	src/run/observe/position.c \
@@ -134,6 +144,7 @@ librun_a_SOURCES = \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
 	src/run/provision/beside.c \
+	src/run/provision/cause.c \
 	src/run/provision/copy.c \
 	src/run/provision/copy_check.c \
 	src/run/provision/donate.c \
@@ -149,6 +160,7 @@ librun_a_SOURCES = \
 	src/run/server/certificates.c \
 	src/run/server/datadir.c \
 	src/run/server/disk.c \
+	src/run/server/events.c \
 	src/run/server/hang_report.c \
 	src/run/server/idle.c \
 	src/run/server/initialise.c \

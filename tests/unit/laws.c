@@ -953,6 +953,12 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 	case STEP_NEW_GENERATION:
 		LAW(facts.rewrite > REWRITE_NONE);
 		break;
+	case STEP_KEEP_IDENTITY:
+		LAW(facts_primary(&facts) && facts_primary(&facts)->identity.database);
+		break;
+	case STEP_STOP_SCHEDULER:
+		LAW(facts.server.scheduler == TRI_YES && facts.server.writable == TRI_NO);
+		break;
 	case STEP_KEEP_ACCOUNTS:
 		LAW(decision == MONITOR && facts.server.accounts_lapse == TRI_YES);
 		break;

@@ -562,6 +562,8 @@ static void apply(struct node *node, struct action *action, const struct facts *
 	case STEP_CUT_OUTSIDERS:
 	case STEP_NEW_GENERATION:
 	case STEP_KEEP_ACCOUNTS:
+	case STEP_KEEP_IDENTITY:
+	case STEP_STOP_SCHEDULER:
 	case STEP_UNTANGLE:
 	case STEP_KILL_SESSIONS:
 	case STEP_SYSVARS_PRIMARY:

@@ -65,7 +65,7 @@ struct config {
 	uint64_t lock_limit_ms;	 /* so long a client may keep all others from writing; 0: for ever */
 	uint64_t shutdown_timeout_ms;
 	enum provision provision;
-	bool keep_old_data, hold_connections, sandbox;
+	bool keep_old_data, hold_connections, sandbox, manage_events;
 	uint64_t provision_rate;   /* MiB per second; 0: no limit */
 	uint64_t binlog_keep_ms;   /* for members that are missing; 0: not at all */
 	uint64_t binlog_keep_size; /* bytes; 0: no limit */

@@ -139,6 +139,20 @@ enum statement {
 	STATEMENT_MARKS,   /* epoch, node, reason, at in seconds since 1970: the newest first */
 	STATEMENT_BY_ROWS, /* for this session, before the next one */
 	STATEMENT_NOTE,	   /* {epoch} {node} {reason}: a mark, unless the server is closed by now */
+	STATEMENT_IDENTITY, /* one row: written, the reason of the newest mark of epoch 0; derived, a hash of the oldest mark */
+	/* Of scheduled events, see dialect_events.h. */
+	STATEMENT_EVENTS,	    /* rows: name, quoted; status, created, altered, here, definer, mode, charset, collation_name */
+	STATEMENT_EVENTS_RUNNING,   /* one row: found, their names; NULL where no event can write on a replica */
+	STATEMENT_EVENTS_SCHEDULER, /* {on} */
+	STATEMENT_EVENTS_ENCODE,    /* one row: found, {value} in the character set {name} */
+	STATEMENT_EVENTS_SESSION,   /* {one} {two} {three}: an event's mode, charset and collation_name */
+	STATEMENT_EVENTS_ALTER,	    /* {user} {name} {value}: ENABLE or DISABLE */
+	STATEMENT_EVENTS_GRANT,	    /* {user} */
+	STATEMENT_EVENTS_TABLE,
+	STATEMENT_EVENTS_TABLE_GRANT, /* {user} */
+	STATEMENT_EVENTS_NOTED,	      /* rows: name, enabled, noted */
+	STATEMENT_EVENTS_NOTE,	      /* {name} {on} {seconds} */
+	STATEMENT_EVENTS_FORGET,      /* {name} */
 	/* Of servers that Systole does not run, see dialect_adopt.h. */
 	STATEMENT_ADOPT_OBSERVE,   /* one row: log_bin, relays, gtid_mode, datadir, pid_file, manager, events */
 	STATEMENT_ADOPT_TURN,	   /* one row: taken, 1 when no other session is at it */

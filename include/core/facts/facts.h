@@ -9,6 +9,7 @@
 
 #include "base/error.h"
 #include "core/binlog/gtid.h"
+#include "core/facts/identity.h"
 #include "core/facts/record.h"
 
 enum tri {
@@ -70,6 +71,12 @@ struct server_facts {
 	uint64_t server_id;	 /* of a server that is to be launched: the one that it will get */
 	char *uuid;		 /* MySQL's server_uuid; MariaDB's server_id as text */
 	uint64_t series;	 /* of its version: 1011 for 10.11, 907 for 9.7; 0: not known */
+	enum gtid_flavour flavour;
+	struct identity identity; /* in its data */
+	enum tri identity_known;
+	enum tri admitted;  /* this process was seen to be empty, or to have the cluster's data */
+	enum tri scheduler; /* the event scheduler runs */
+	enum tri unguarded; /* it lacks the plugin systole_kill, and needs it */
 	struct gtid_set *executed;
 	struct gtid_set *purged;   /* of that, what is in none of its binary logs */
 	uint64_t domain;	   /* MariaDB: of its own transactions */
@@ -147,6 +154,10 @@ struct peer_facts {
 	uint64_t port;
 	uint64_t server_id;
 	uint64_t series;
+	enum gtid_flavour flavour;     /* UNKNOWN: a released agent does not publish it */
+	struct identity identity;      /* of its cluster, by its local file */
+	struct identity data_identity; /* in its data */
+	enum tri accept_data, unguarded; /* see struct facts */
 	enum tri data;	      /* its server has transactions or schemas of its own */
 	enum tri reads;	      /* it may serve reads */
 	enum tri diverged;    /* so it says, and keeps what it has */
@@ -235,6 +246,9 @@ struct facts {
 	uint64_t promised;	/* highest epoch this node has promised */
 	uint64_t primary_epoch; /* the epoch in which it was opened */
 	struct record record;	/* the newest that this node has stored */
+	struct identity identity; /* of the cluster */
+	enum tri accept_data;	  /* a restore or a person has said that this node's data is to become the cluster's */
+	enum tri state_was_foreign; /* the data came together with another cluster's state */
 	/* its history */
 	uint64_t generation; /* see generation.h */
 	enum rewrite rewrite;
@@ -258,6 +272,9 @@ struct facts {
 	char *copy_error;	/* the last one's */
 	uint64_t copy_remedy;	/* of that, as in struct error */
 	uint64_t replaced;	/* how often its data was given up since it was in sync */
+	uint64_t rebuilds;	/* for divergence, see run/node/rebuilds.h */
+	uint64_t rebuilds_alike; /* of those, with the cause of the last one */
+	char *rebuild_cause;
 	enum tri copy_due;	/* so long ago that it may be tried again */
 	enum tri fill_asked;	/* an operator asks for a copy */
 	enum tri donating;	/* a process of ours hands out a copy */
@@ -318,6 +335,8 @@ struct facts {
 
 void facts_clear(struct facts *facts);
 void server_facts_clear(struct server_facts *server);
+/* Forgets all of a peer but its name and what the CIB says of its source. */
+void peer_facts_reset(struct peer_facts *peer);
 struct peer_facts *facts_peer(struct facts *facts, const char *name);		  /* added when it is new */
 const struct peer_facts *facts_find(const struct facts *facts, const char *name); /* the other site, too */
 
@@ -332,6 +351,10 @@ enum gtid_flavour facts_flavour(const struct facts *facts);
 const char *tri_name(enum tri value);
 const char *role_name(enum role value);
 enum role role_parse(const char *name);
+const char *flavour_id(enum gtid_flavour flavour);
+enum gtid_flavour flavour_of_id(const char *name);
+/* Reads a value of read_only: 0 or 1, and from MariaDB 12 on OFF, ON, NO_LOCK or NO_LOCK_NO_ADMIN. */
+enum tri tri_read_only(const char *value);
 static inline enum tri tri_of(bool value)
 {
 	return value ? TRI_YES : TRI_NO;

@@ -46,6 +46,7 @@ enum step {
 	STEP_SEMISYNC_SOURCE, /* wait for verdict.number acknowledgements, or for none and off when it is 0 */
 	/* the role */
 	STEP_CLOSE_WRITES,
+	STEP_STOP_SCHEDULER,
 	STEP_KILL_SESSIONS, /* and, up to verdict.number, those that are idle */
 	STEP_SEMISYNC_SOURCE_OFF,
 	STEP_FORGET_ROLE, /* the local file says replica */
@@ -63,6 +64,7 @@ enum step {
 	STEP_PUBLISH, /* publish role and address */
 	STEP_RECORD,  /* store verdict.record durably, and publish it */
 	STEP_TELL,    /* write this node's record into the CIB, for those that have no instance */
+	STEP_KEEP_IDENTITY, /* store the cluster's identity, as verdict.target has it */
 	STEP_SYNCED,  /* raise the promise to verdict.number, the other node's; publish that its record is stored here */
 	STEP_COUNT
 };

@@ -30,4 +30,7 @@ const char *grey_replica_word(const struct facts *facts);
 struct verdict decide_disk(const struct facts *facts, enum ocf_code code);
 struct verdict decide_disk_slow(const struct facts *facts, enum ocf_code code); /* the same of one that takes hardly any */
 
+/* Tells whether a write of the agent's on this primary would end soon. */
+bool facts_commits_flow(const struct facts *facts);
+
 #endif

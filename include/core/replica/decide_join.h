@@ -22,12 +22,19 @@ const struct peer_facts *facts_without_data(const struct facts *facts);
 
 /* Each copy costs its donor something, and what fails so often does not mend itself. */
 #define COPIES_MAX 5
+/* A node that diverges is rebuilt so often for one cause, and for all together. */
+#define REBUILDS_ALIKE_MAX 3
+#define REBUILDS_MAX 20
 /* Becomes a replica of source, unless what it holds is not within what the primary, or the other site, holds. */
 struct verdict decide_join(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			   const struct peer_facts *source);
 /* The applier has stopped with an error. */
 struct verdict decide_broken(const struct config *config, const struct facts *facts);
 struct verdict decide_server_id(const struct facts *facts); /* STEP_NONE: no other node has this one's */
+/* Refuses a server_uuid or an address that another running node has. Without a primary, the first node by name goes on. STEP_NONE: both are unique. */
+struct verdict decide_duplicate(const struct config *config, const struct facts *facts, const struct peer_facts *primary);
+/* Keeps data that is not the cluster's out of replication, until a person asks for a rebuild. primary may be NULL. */
+struct verdict decide_foreign(const struct config *config, const struct facts *facts, const struct peer_facts *primary);
 
 /* Since this epoch began: what it holds was compared with what the primary holds, when it promised it. */
 bool follows(const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *source);

@@ -14,4 +14,7 @@ char *warnings_of_loop(struct context *ctx, const struct facts *facts, struct wa
 /* The rest, which has time until the score is published. verdict: what is to be said so far. */
 void warnings_gather(struct context *ctx, struct facts *facts, const struct verdict *verdict, struct warnings *warnings);
 
+/* Makes the sentence of an error a warning. */
+void warning_set(struct warnings *warnings, enum warning warning, const struct error *why);
+
 #endif

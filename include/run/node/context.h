@@ -49,6 +49,7 @@ struct context {
 	char *tls_loaded_file, *tls_until_file, *tls_said_file, *tls_trouble_file;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *rollback_prefix;
+	char *admitted_file, *accept_file, *foreign_prefix, *foreign_file, *rebuilds_file, *scheduler_file, *resumed_file, *guarded_file;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
 	char *generation_file, *escaped_file, *hung_prefix, *aside_prefix;
 	char *copy_dir, *filling_marker, *init_marker;				/* in the data directory */

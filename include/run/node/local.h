@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "core/facts/facts.h"
+#include "core/facts/identity.h"
 #include "core/facts/record.h"
 #include "run/node/context.h"
 
@@ -15,12 +16,14 @@ struct local_state {
 	uint64_t primary_epoch; /* in which this node was promoted last */
 	enum role role;		/* primary: it was promoted, and has not been demoted */
 	struct record record;	/* the newest seen */
+	struct identity identity;
 };
 int local_read(const struct context *ctx, struct local_state *ret, struct error *err);
 
 /* Each returns once it is on the disk. */
 int local_promise(const struct context *ctx, uint64_t epoch, struct error *err);
 int local_keep_record(const struct context *ctx, const struct record *record, struct error *err); /* if it is newer */
+int local_keep_identity(const struct context *ctx, const struct identity *identity, struct error *err);
 /* record: of this promotion, or one of epoch 0: none. Refused when a newer one is stored. */
 int local_take_role(const struct context *ctx, uint64_t epoch, const struct record *record, struct error *err);
 int local_drop_role(const struct context *ctx, struct error *err);

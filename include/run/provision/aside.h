@@ -15,6 +15,8 @@ struct errant {
 	char *missing;		     /* "": nothing; owned */
 	bool received;		     /* some of it may never have been applied: after a restart, or by a leaf with a delay */
 	const struct gtid_set *held; /* by the primary */
+	bool foreign;		     /* the data is not shown to be the cluster's: all of it is kept for good */
+	const char *cause;	     /* see cause.h; NULL: this rebuild does not count towards the limit */
 };
 /* When all of that are statements that change no data (OPTIMIZE, FLUSH, what a server writes by itself), the server forgets their numbers, and
  * keeps its data. *ret_done: false when it needs a copy. */

@@ -14,6 +14,7 @@
 #include "cli/view/overview.h"
 #include "cli/view/refusals.h"
 #include "core/binlog/gtid.h"
+#include "core/config/options.h"
 #include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -42,6 +43,16 @@ static void own_print(const struct database *database, const struct node_view *n
 	_cleanup_free_ char *plan = str_printf("The node's data is replaced by a copy. Its errant transactions are first saved there, "
 					       "as binary logs in /var/lib/systole/%s/set-aside-TIME.",
 					       database->name);
+	line_print(plan);
+}
+
+/* Prints the plan for a node whose data is not the cluster's. */
+static void foreign_print(const struct database *database, const struct node_view *node)
+{
+	_cleanup_free_ char *plan =
+	    str_printf("%s has data that is not this cluster's. That data is moved to " OWN_DAMAGED "/TIME in its data directory, "
+		       "where it stays until you remove it. The node then gets a copy of %s.",
+		       node->name, database->name);
 	line_print(plan);
 }
 
@@ -116,7 +127,7 @@ int rebuild(const struct overview *overview, struct database *database, const ch
 		printf("Refused: %s\n", text);
 		return 1;
 	}
-	own_print(database, node);
+	(node->trouble_id == REASON_FOREIGN_DATA ? foreign_print : own_print)(database, node);
 	if (!person_agrees(yes))
 		return 1;
 	bool before = was_asked(attribute, name);

@@ -75,7 +75,7 @@ static int read_only(struct watch *watch, struct sql *sql)
 	struct error ignored;
 	if (context_query(&watch->ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) != SQL_OK)
 		return -1;
-	int closed = str_equal(sql_value(&rows, 0, "read_only"), "0") ? 0 : 1;
+	int closed = tri_read_only(sql_value(&rows, 0, "read_only")) != TRI_NO;
 	sql_rows_clear(&rows);
 	return closed;
 }

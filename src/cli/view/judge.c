@@ -104,13 +104,24 @@ static bool vote_changes(const struct node_view *node)
 	return node->online && !node->stopped && !node->standby && is_to_vote(node) == (node->said.role == ROLE_LEAF);
 }
 
-/* The peers still belong to the overview. */
+enum gtid_flavour database_flavour(const struct database *database)
+{
+	for (size_t i = 0; i < database->count; i++) {
+		const struct peer_facts *said = &database->nodes[i].said;
+		if (said->flavour || said->position)
+			return said->flavour ? said->flavour : gtid_set_flavour(said->position);
+	}
+	return GTID_FLAVOUR_UNKNOWN;
+}
+
+/* The peers still belong to the overview. An unknown flavour gets MariaDB's rules, which promise less. */
 static struct facts facts_of(const struct database *database, const struct node_view *primary)
 {
 	struct facts facts = {.record = database->record,
 			      .local_role = ROLE_PRIMARY,
 			      .primary_epoch = primary->said.epoch,
-			      .server.series = primary->said.series};
+			      .server.flavour =
+				  database_flavour(database) == GTID_FLAVOUR_MYSQL ? GTID_FLAVOUR_MYSQL : GTID_FLAVOUR_MARIADB};
 	if (!record_newer(&facts.record, &primary->said.record))
 		facts.record = primary->said.record;
 	facts.peers = mem_alloc(database->count * sizeof(*facts.peers));

@@ -9,6 +9,8 @@
 
 /* The primary by its own word, or NULL. */
 const struct node_view *database_primary(const struct database *database);
+/* Returns the flavour that a node has published, or that its server has shown to gather_positions(). */
+enum gtid_flavour database_flavour(const struct database *database);
 /* What there is, and what the primary's agent would say is needed. */
 struct tally {
 	uint64_t voters, acknowledgers, reports;

@@ -13,6 +13,7 @@
 enum metric {
 	METRIC_QUORUM,
 	METRIC_SPARE,
+	METRIC_GUARANTEE,
 	METRIC_PRIMARY,
 	METRIC_PROMOTABLE,
 	METRIC_TROUBLE,
@@ -31,6 +32,7 @@ static const struct {
 } metrics[] = {
     [METRIC_QUORUM] = {"systole_quorum", "Whether this node is in the majority of the cluster.", false},
     [METRIC_SPARE] = {"systole_spare_nodes", "How many more nodes the cluster can lose and still accept writes.", false},
+    [METRIC_GUARANTEE] = {"systole_guarantee_in_force", "Whether each commit that the primary acknowledges is on a replica.", false},
     [METRIC_PRIMARY] = {"systole_primary", "Whether clients can write on the node.", true},
     [METRIC_PROMOTABLE] = {"systole_promotable", "Whether the node can take over, or is the primary.", true},
     [METRIC_TROUBLE] = {"systole_trouble", "Whether something is wrong with the node: systole says what.", true},
@@ -50,6 +52,8 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 		return overview->quorum;
 	case METRIC_SPARE:
 		return database_spare(overview, database);
+	case METRIC_GUARANTEE:
+		return database_guaranteed(database);
 	case METRIC_PRIMARY:
 		return database_primary(database) == node;
 	case METRIC_PROMOTABLE: {

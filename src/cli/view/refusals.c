@@ -130,7 +130,7 @@ static char *is_needed(const struct database *database, const struct node_view *
 				 node->name, node->name);
 	else if (other)
 		why = str_printf("%s has no data now, and is provisioned first", other->name);
-	else if (!facts_may_replace(&config, &facts, primary))
+	else if (node->trouble_id != REASON_FOREIGN_DATA && !facts_may_replace(&config, &facts, primary))
 		why = str_printf("too few other nodes are in sync with %s: start them, and wait until they are", primary->name);
 	free(facts.peers);
 	config_clear(&config);

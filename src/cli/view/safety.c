@@ -129,6 +129,24 @@ char *node_may_stop(const struct overview *overview, const struct database *data
 							   : "the cluster cannot survive the loss of another node.");
 }
 
+/* Returns why the primary may acknowledge a commit that no replica has, although semi-sync is configured; NULL: it does not. */
+static const char *why_not_guaranteed(const struct node_view *primary)
+{
+	if (primary->said.unguarded == TRI_YES)
+		return "lacks the plugin systole_kill";
+	if (primary->trouble_id == REASON_EXTERNAL_REPLICA_ACKNOWLEDGES)
+		return "has an external replica that acknowledges commits";
+	if (primary->trouble_id == REASON_VARIABLE_CHANGED)
+		return "has an unsafe setting";
+	return primary->trouble_id == REASON_SEMI_SYNC_OFF ? "waits for no replica" : NULL;
+}
+
+bool database_guaranteed(const struct database *database)
+{
+	struct tally tally;
+	return tally_take(database, &tally) && !tally.alone && tally.acknowledgers && !why_not_guaranteed(database_primary(database));
+}
+
 char *database_copies(const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);
@@ -136,6 +154,8 @@ char *database_copies(const struct database *database)
 	if (!tally_take(database, &tally) || tally.alone)
 		return NULL;
 	uint64_t others = tally.acknowledgers;
+	if (others && why_not_guaranteed(primary))
+		return str_printf("A failover can lose acknowledged commits: %s %s.", primary->name, why_not_guaranteed(primary));
 	return others ? str_printf("A commit is acknowledged when %llu nodes have it.", (unsigned long long)others + 1)
 		      : str_printf("A commit is acknowledged when %s has it.", primary->name);
 }

@@ -17,6 +17,8 @@ char *node_may_stop(const struct overview *overview, const struct database *data
 char *database_sentence(const struct overview *overview, const struct database *database, int64_t now);
 /* How many nodes have a commit when its client hears "OK"; NULL where the sentence above says that, or nobody is the primary. The caller frees. */
 char *database_copies(const struct database *database);
+/* Tells whether there is a primary, and each commit that it acknowledges is on a replica. */
+bool database_guaranteed(const struct database *database);
 /* One that is up and could not be fenced, or is lost and cannot; NULL: there is none. */
 const struct node_view *database_unfenced(const struct database *database);
 /* Calls back for what `systole check` has against a cluster that runs. */

@@ -71,6 +71,10 @@ static struct verdict decide_demote_closed(const struct config *config, const st
 			return kill_waiting(server);
 		return verdict_step(STEP_WAIT, known ? "commits wait for an acknowledgement" : "whether commits wait is not known");
 	}
+	/* On MariaDB an event of root writes in spite of read_only. */
+	if (config->manage_events && server->scheduler == TRI_YES)
+		return facts->deadline_near == TRI_YES ? verdict_step(STEP_KILL_SERVER, "its event scheduler cannot be stopped")
+						       : verdict_step(STEP_STOP_SCHEDULER, "%s", "");
 	/* Not only told to end, but seen to be gone. Those that have come since are not counted: they read from a replica. */
 	if (server->sessions > 0 && facts->patience_over != TRI_YES)
 		return verdict_step(STEP_KILL_SESSIONS, "%s", "");

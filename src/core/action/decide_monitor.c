@@ -13,6 +13,7 @@
 #include "core/election/decide_score.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
+#include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -399,6 +400,10 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		disk = decide_disk_slow(facts, OCF_DEGRADED);
 	if (disk.step != STEP_NONE)
 		return disk;
+	if (config->manage_events && server->scheduler == TRI_YES && facts->patience_over != TRI_YES)
+		return verdict_step(STEP_STOP_SCHEDULER, "events run on the primary only");
+	if (!ownership_admits(facts))
+		return decide_foreign(config, facts, facts_primary(facts));
 	if (facts_lone(config) || !config->instance.clustered)
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	/* A server without any transaction says to the others whether it has data all the same. */
@@ -505,7 +510,8 @@ static struct verdict decide_monitor_up(const struct config *config, const struc
 	if (facts->server.copy_wanted == TRI_YES && facts->donating == TRI_NO && config->instance.interval_ms)
 		return verdict_step(STEP_DONATE, "another node asks for a copy");
 	struct verdict v = is_primary(facts) ? decide_monitor_primary(config, facts) : decide_monitor_replica(config, facts);
-	if (v.step != STEP_DONE || v.code == OCF_FAILED_PROMOTED || v.code == OCF_ERR_GENERIC || facts->worker != TRI_NO)
+	if (v.step != STEP_DONE || v.code == OCF_FAILED_PROMOTED || v.code == OCF_ERR_GENERIC || facts->worker != TRI_NO ||
+	    !ownership_admits(facts))
 		return v;
 	struct verdict grey = is_primary(facts) ? decide_grey(config, facts) : (struct verdict){0};
 	if (grey.step != STEP_NONE && config->instance.interval_ms)

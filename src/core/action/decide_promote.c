@@ -13,6 +13,7 @@
 #include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -327,6 +328,8 @@ static struct verdict decide_promote_up(const struct config *config, const struc
 		return verdict_because(REASON_RECOVERING, OCF_ERR_GENERIC, "the server is recovering in the background");
 	if (!server->executed)
 		return verdict_step(STEP_WAIT, "its own position is not known");
+	if (!ownership_admits(facts))
+		return ownership_refusal(facts, NULL, OCF_ERR_GENERIC);
 	if (server->user_data == TRI_UNKNOWN && gtid_set_empty(server->executed))
 		return verdict_look(LOOK_USER_DATA);
 	if (server->data_epoch_known != TRI_YES)

@@ -212,6 +212,15 @@ const struct param param_table[] = {
      .longdesc = "When a node with data is rebuilt, its old data stays in the data directory, as .systole-set-aside/TIME, until the node "
 		 "is in sync, or replicates on a disk that is nearly full. true: the old data is never removed. Errant transactions are "
 		 "saved as binary logs in any case."},
+    {.name = "manage_events",
+     .type = PARAM_BOOL,
+     .fallback = "false",
+     .offset = FIELD(manage_events),
+     .reloadable = true,
+     .shortdesc = "Run scheduled events on the primary only",
+     .longdesc = "true: the event scheduler is off on replicas, and a new primary enables the events that were enabled on the old one. "
+		 "Events that you have disabled stay disabled. systole setup sets it. After you have set it on an existing cluster, run "
+		 "systole accounts on the primary."},
     {.name = "provision_rate",
      .type = PARAM_NUMBER,
      .fallback = "0",

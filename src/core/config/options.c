@@ -10,6 +10,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/certificates.h"
 #include "core/config/config.h"
+#include "core/config/events.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/reason.h"
 
@@ -544,6 +545,8 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	argv_add(&argv, str_printf("--server-id=%lu", server_id_choose(config, options)));
 	argv_add_rows(&argv, dialect, options);
 	argv_add_certificates(&argv, config, dialect, options);
+	if (config->manage_events && scheduler_configured(config, dialect, options) == SCHEDULER_ON)
+		argv_add(&argv, str_dup("--event-scheduler=OFF"));
 	if (config->power_safe)
 		argv_add(&argv, str_dup("--sync-relay-log=1"));
 	/* Without these files MariaDB throws its relay log away, which may be the second copy of what it has acknowledged. MySQL keeps them in

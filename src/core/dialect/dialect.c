@@ -4,6 +4,7 @@
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect_adopt.h"
 #include "core/dialect/dialect_archive.h"
+#include "core/dialect/dialect_events.h"
 
 /* Without those that are nobody's client: replication's own threads, the event scheduler, and we. */
 #define SESSIONS_WITH(columns, others)                                                                                     \
@@ -121,6 +122,9 @@
 				 "TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY (id), KEY (epoch)) ENGINE=InnoDB",   \
 	[STATEMENT_MARKS] = "SELECT epoch AS epoch, node AS node, reason AS reason, UNIX_TIMESTAMP(at) AS at FROM systole.mark " \
 			    "ORDER BY id DESC LIMIT 5000",                                                                       \
+	[STATEMENT_IDENTITY] = "SELECT (SELECT reason FROM systole.mark WHERE epoch = 0 ORDER BY id DESC LIMIT 1) AS written, "  \
+			       "(SELECT LEFT(SHA2(CONCAT_WS(' ', epoch, node, UNIX_TIMESTAMP(at)), 256), 16) FROM systole.mark " \
+			       "ORDER BY id LIMIT 1) AS derived",                                                                \
 	DRILL_STATEMENTS
 
 /* What keeps a server from purging its binary logs; the lists of their files, and of those of its relay log. kept_s: 0 is for ever. */
@@ -222,7 +226,7 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_OBSERVE] =
 		"SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.super_read_only AS super_read_only, @@GLOBAL.server_id AS server_id, "
 		"@@GLOBAL.server_uuid AS server_uuid, @@GLOBAL.gtid_executed AS executed, @@GLOBAL.gtid_purged AS purged, "
-		"@@GLOBAL.gtid_mode AS gtid_mode, " LAWS "@@GLOBAL.binlog_error_action AS binlog_error_action, IS_USED_LOCK(" COPY_LOCK
+		"@@GLOBAL.gtid_mode AS gtid_mode, @@GLOBAL.event_scheduler AS scheduler, " LAWS "@@GLOBAL.binlog_error_action AS binlog_error_action, IS_USED_LOCK(" COPY_LOCK
 		") AS copy_wanted",
 	    [STATEMENT_SEMISYNC] =
 		"SELECT @@GLOBAL.rpl_semi_sync_master_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_slave_enabled AS replica_enabled, "
@@ -293,6 +297,7 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_NOTE] = MARK_INSERT MARK_VALUES, /* super_read_only refuses it */
 	    SESSION_STATEMENTS,
 	    ADOPT_MYSQL_57,
+	    EVENTS_MYSQL_57,
 	    ARCHIVE_MYSQL_57,
 	    [STATEMENT_STOP_CHANNELS] = "STOP SLAVE",
 	    [STATEMENT_LOADERS] =
@@ -413,6 +418,7 @@ static const struct dialect mysql_80 = {
 	    [STATEMENT_CLONE_PROGRESS] =
 		"SELECT FLOOR(100 * SUM(data) / GREATEST(SUM(estimate), 1)) AS percent FROM performance_schema.clone_progress",
 	    ADOPT_MYSQL_80,
+	    EVENTS_MYSQL_80,
 	    ARCHIVE_MYSQL_80,
 	    [STATEMENT_STOP_CHANNELS] = "STOP REPLICA",
 	    [STATEMENT_CLONE_MISSING] = "SELECT IF(" PLUGIN_MISSING("clone") ", 'mysql_clone.so', NULL) AS found",
@@ -446,6 +452,7 @@ static const struct dialect mysql_84 = {
 	{
 	    [STATEMENT_RESET_BINLOG] = "RESET BINARY LOGS AND GTIDS",
 	    ADOPT_MYSQL_84,
+	    EVENTS_MYSQL_84,
 	},
     MYSQL_80_COLUMNS,
     .expiry = "binlog_expire_logs_auto_purge",
@@ -465,7 +472,7 @@ static const struct dialect mariadb_105 = {
 		"SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.read_only AS super_read_only, @@GLOBAL.server_id AS server_id, "
 		"@@GLOBAL.server_id AS server_uuid, CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, "
 		"'')) AS executed, "
-		"'' AS purged, @@GLOBAL.gtid_domain_id AS domain, " LAWS
+		"'' AS purged, @@GLOBAL.gtid_domain_id AS domain, @@GLOBAL.event_scheduler AS scheduler, " LAWS
 		"@@GLOBAL.replicate_events_marked_for_skip AS replicate_events_marked_for_skip, IS_USED_LOCK(" COPY_LOCK ") AS copy_wanted",
 	    [STATEMENT_SEMISYNC] =
 		"SELECT @@GLOBAL.rpl_semi_sync_master_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_slave_enabled AS replica_enabled, "
@@ -545,9 +552,11 @@ static const struct dialect mariadb_105 = {
 	    MARK_STATEMENTS,
 	    /* READ_ONLY ADMIN passes read_only; and a replica that got the statement itself would look at its own. */
 	    [STATEMENT_BY_ROWS] = "SET SESSION binlog_format = ROW",
-	    [STATEMENT_NOTE] = MARK_INSERT "SELECT {epoch:raw}, {node}, {reason} FROM DUAL WHERE @@GLOBAL.read_only = 0",
+	    [STATEMENT_NOTE] = MARK_INSERT "SELECT {epoch:raw}, {node}, {reason} FROM DUAL WHERE "
+					   "CONCAT(@@GLOBAL.read_only) IN ('0', 'OFF')",
 	    SESSION_STATEMENTS,
 	    ADOPT_MARIADB,
+	    EVENTS_MARIADB,
 	    ARCHIVE_MARIADB,
 	    [STATEMENT_STOP_CHANNELS] = "STOP ALL SLAVES",
 	    [STATEMENT_SKIP_NUMBERS] = "SET SESSION gtid_seq_no = {number:raw}",

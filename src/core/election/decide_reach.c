@@ -8,6 +8,7 @@
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
+#include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
@@ -186,6 +187,9 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 struct verdict decide_first(const struct facts *facts)
 {
 	const struct record *newest = facts_record(facts);
+	bool unnumbered = gtid_set_empty(facts->server.executed) && facts->server.user_data == TRI_YES;
+	if (unnumbered && facts->identity.database && !ownership_matches(facts) && facts->accept_data != TRI_YES)
+		return ownership_refusal(facts, NULL, OCF_ERR_GENERIC);
 	if (!gtid_set_empty(facts->server.executed) || facts->server.user_data == TRI_YES)
 		return (struct verdict){0};
 	if (newest->epoch)

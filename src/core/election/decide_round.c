@@ -10,6 +10,7 @@
 #include "core/election/decide_reach.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
+#include "core/facts/ownership.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -370,6 +371,8 @@ struct verdict decide_round(const struct config *config, const struct facts *fac
 						       : verdict_step(STEP_WAIT, "the server does not answer");
 	if (server->writable != TRI_NO || facts->local_role == ROLE_PRIMARY)
 		return verdict_done(OCF_SUCCESS, "has no report: it is the primary itself");
+	if (!ownership_admits(facts))
+		return verdict_done(OCF_SUCCESS, "has no report: its data is not known to be this cluster's");
 	if (facts->local_role != ROLE_REPLICA)
 		return verdict_done(OCF_SUCCESS, "has no report: its state file cannot be read");
 	/* The others' promotion waits for this notification. */

@@ -9,6 +9,7 @@
 #include "core/election/decide_reach.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
+#include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -126,6 +127,10 @@ static enum score score_server(const struct config *config, const struct facts *
 		return SCORE_GOOD;
 	if (server->state != SERVER_UP || !server->executed)
 		return none(reason, REASON_NOT_KNOWN, "the server does not answer");
+	if (!ownership_admits(facts)) {
+		struct verdict refusal = ownership_refusal(facts, NULL, OCF_DEGRADED);
+		return none(reason, refusal.id, refusal.reason);
+	}
 	if (facts->local_role == ROLE_PRIMARY)
 		return SCORE_GOOD;
 	struct verdict disk = decide_disk(facts, OCF_DEGRADED);

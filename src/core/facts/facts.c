@@ -7,6 +7,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/facts/identity.h"
 #include "core/facts/record.h"
 
 static const char *const tri_names[] = {"unknown", "no", "yes", NULL};
@@ -17,6 +18,8 @@ static const char *const state_names[] = {"unknown", "dead", "starting", "up", "
 static const char *const tail_names[] = {"unknown", "none", "cut", "other", NULL};
 static const char *const disk_names[] = {"unknown", "waits", "writes", "full", "read-only", "broken", NULL};
 static const char *const thread_names[] = {"unknown", "stopped", "connecting", "running", NULL};
+static const char *const flavour_names[] = {
+    [GTID_FLAVOUR_UNKNOWN] = "unknown", [GTID_FLAVOUR_MYSQL] = "mysql", [GTID_FLAVOUR_MARIADB] = "mariadb", NULL};
 
 const char *tri_name(enum tri value)
 {
@@ -42,6 +45,23 @@ enum role role_parse(const char *name)
 	return i < 0 ? ROLE_UNKNOWN : (enum role)i;
 }
 
+enum tri tri_read_only(const char *value)
+{
+	bool on = true;
+	return value && (str_starts(value, "NO_LOCK") || parse_bool(value, &on)) ? tri_of(on) : TRI_UNKNOWN;
+}
+
+const char *flavour_id(enum gtid_flavour flavour)
+{
+	return flavour_names[flavour];
+}
+
+enum gtid_flavour flavour_of_id(const char *name)
+{
+	int i = name ? name_find(flavour_names, name) : -1;
+	return i < 0 ? GTID_FLAVOUR_UNKNOWN : (enum gtid_flavour)i;
+}
+
 enum preference preference_parse(const char *name)
 {
 	int i = name ? name_find(preference_names, name) : -1;
@@ -55,6 +75,7 @@ enum fact_type {
 	FACT_SET,
 	FACT_RECORD,
 	FACT_VOTERS, /* whom that record names */
+	FACT_IDENTITY,
 };
 
 struct fact_row {
@@ -75,6 +96,12 @@ static const struct fact_row own_rows[] = {
     {"server.server_id", FACT_NUMBER, SERVER(server_id), NULL},
     {"server.uuid", FACT_TEXT, SERVER(uuid), NULL},
     {"server.series", FACT_NUMBER, SERVER(series), NULL},
+    {"server.flavour", FACT_NAMES, SERVER(flavour), flavour_names},
+    {"server.identity", FACT_IDENTITY, SERVER(identity), NULL},
+    {"server.identity_known", FACT_NAMES, SERVER(identity_known), tri_names},
+    {"server.admitted", FACT_NAMES, SERVER(admitted), tri_names},
+    {"server.scheduler", FACT_NAMES, SERVER(scheduler), tri_names},
+    {"server.unguarded", FACT_NAMES, SERVER(unguarded), tri_names},
     {"server.executed", FACT_SET, SERVER(executed), NULL},
     {"server.received", FACT_SET, SERVER(received), NULL},
     {"server.has_source", FACT_NAMES, SERVER(has_source), tri_names},
@@ -162,6 +189,12 @@ static const struct fact_row own_rows[] = {
     {"copy_remedy", FACT_NUMBER, OWN(copy_remedy), NULL},
     {"copy_error", FACT_TEXT, OWN(copy_error), NULL},
     {"replaced", FACT_NUMBER, OWN(replaced), NULL},
+    {"rebuilds", FACT_NUMBER, OWN(rebuilds), NULL},
+    {"rebuilds_alike", FACT_NUMBER, OWN(rebuilds_alike), NULL},
+    {"rebuild_cause", FACT_TEXT, OWN(rebuild_cause), NULL},
+    {"identity", FACT_IDENTITY, OWN(identity), NULL},
+    {"accept_data", FACT_NAMES, OWN(accept_data), tri_names},
+    {"state_was_foreign", FACT_NAMES, OWN(state_was_foreign), tri_names},
     {"copy_due", FACT_NAMES, OWN(copy_due), tri_names},
     {"fill_asked", FACT_NAMES, OWN(fill_asked), tri_names},
     {"donating", FACT_NAMES, OWN(donating), tri_names},
@@ -231,6 +264,11 @@ static const struct fact_row peer_rows[] = {
     {"port", FACT_NUMBER, PEER(port), NULL},
     {"server_id", FACT_NUMBER, PEER(server_id), NULL},
     {"series", FACT_NUMBER, PEER(series), NULL},
+    {"flavour", FACT_NAMES, PEER(flavour), flavour_names},
+    {"identity", FACT_IDENTITY, PEER(identity), NULL},
+    {"data_identity", FACT_IDENTITY, PEER(data_identity), NULL},
+    {"accept_data", FACT_NAMES, PEER(accept_data), tri_names},
+    {"unguarded", FACT_NAMES, PEER(unguarded), tri_names},
     {"data", FACT_NAMES, PEER(data), tri_names},
     {"reads", FACT_NAMES, PEER(reads), tri_names},
     {"diverged", FACT_NAMES, PEER(diverged), tri_names},
@@ -281,6 +319,13 @@ static void peer_clear(struct peer_facts *peer)
 	for (size_t i = 0; i < ARRAY_LENGTH(peer_rows); i++)
 		row_clear(&peer_rows[i], peer);
 	free(peer->name);
+}
+
+void peer_facts_reset(struct peer_facts *peer)
+{
+	const struct peer_facts kept = {.name = str_dup(peer->name), .source = str_dup(peer->source)};
+	peer_clear(peer);
+	*peer = kept;
 }
 
 void facts_clear(struct facts *facts)
@@ -354,6 +399,12 @@ static void row_format(const struct fact_row *row, const char *prefix, const voi
 			strbuf_addf(out, "%s%s%s=%s", lead, prefix, row->name, text);
 		}
 		return;
+	case FACT_IDENTITY:
+		if (((const struct identity *)field)->database) {
+			_cleanup_free_ char *text = identity_format(field);
+			strbuf_addf(out, "%s%s%s=%s", lead, prefix, row->name, text);
+		}
+		return;
 	case FACT_VOTERS:
 		if (*((const struct record *)field)->named)
 			strbuf_addf(out, "%s%s%s=%s", lead, prefix, row->name, ((const struct record *)field)->named);
@@ -401,6 +452,8 @@ static bool row_store(const struct fact_row *row, void *base, const char *text, 
 		return *(struct gtid_set **)field != NULL;
 	case FACT_RECORD:
 		return record_parse(text, field);
+	case FACT_IDENTITY:
+		return identity_parse(text, field);
 	case FACT_VOTERS:
 		return record_named_parse(text, field);
 	}

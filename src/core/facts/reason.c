@@ -84,6 +84,13 @@ static const struct {
     [REASON_PLUGIN_MISSING] = {"plugin-missing", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PARAMETERS,
 	"\"a semi-sync plugin is not loaded ..., the plugin systole_kill is not loaded\"",
 	"Put the plugin's file into the server's `plugin_dir`, and restart the server on that node."},
+    [REASON_KILL_PLUGIN_MISSING] = {"kill-plugin-missing", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PARAMETERS,
+	"\"the plugin systole_kill is not loaded, so a client's KILL can release a commit that no replica has\"",
+	"MariaDB has not found systole_kill.so in its plugin_dir, or has refused it. The server's error log says which. Link the file "
+	"there, or install a newer Systole if the log says \"API version\". Then run `systole restart`."},
+    [REASON_EVENTS_NOT_RUNNING] = {"events-not-running", SEVERITY_WARNING, CONDITION_NONE, TOPIC_PARAMETERS,
+	"\"event NAME does not run: ...\", \"events cannot follow the primary: ...\"",
+	"Run the command in the message on the primary. See [Scheduled events](../how-to/applications.md#scheduled-events)."},
     [REASON_DATADIR_OWNER] = {"datadir-owner", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PARAMETERS,
 	"\"parameter datadir: ... belongs to user id N and not to mysql\"",
 	"Run the chown command in the message."},
@@ -340,6 +347,14 @@ static const struct {
     [REASON_DATA_WITHOUT_GTID] = {"data-without-gtid", SEVERITY_WARNING, CONDITION_DIVERGED, TOPIC_PROVISIONING,
 	"\"diverged: has schemas of its own but no GTID\", \"... they cannot be compared\"",
 	"The node has a database from before Systole: [Migrating with an outage](../how-to/migrate.md#migrating-with-an-outage)."},
+    [REASON_FOREIGN_DATA] = {"foreign-data", SEVERITY_PROBLEM, CONDITION_DIVERGED, TOPIC_PROVISIONING,
+	"\"foreign data: this node has database ID, and the cluster has database ID\", \"... has data without an identity\", "
+	"\"... was written by cluster ID\"",
+	"The data directory holds another database, so the node does not replicate, vote or get promoted. Nothing is deleted. See "
+	"[Foreign data](../how-to/foreign-data.md)."},
+    [REASON_FOREIGN_STATE] = {"foreign-state", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PROVISIONING,
+	"\"foreign state: DIRECTORY is of cluster ID, and the CIB is of cluster ID\"",
+	"The machine, or the CIB, comes from another cluster. See [Foreign state](../how-to/foreign-data.md#foreign-state)."},
     [REASON_COPY_FAILED] = {"copy-failed", SEVERITY_WARNING, CONDITION_NOT_FILLED, TOPIC_PROVISIONING,
 	"\"provisioning attempt N of 5 failed, retrying soon: ...\"",
 	"The message ends with the cause, which you can fix before the next attempt. With \"TABLE would be copied empty, "
@@ -354,6 +369,10 @@ static const struct {
 	"\"provisioning stopped: after N copies in a row this node was never in sync: ... Find what writes at startup, "
 	"then: COMMAND\"",
 	"Each copy was followed at once by a new errant transaction. Another rebuild would not fix that."},
+    [REASON_REBUILDS_REPEAT] = {"rebuilds-repeat", SEVERITY_PROBLEM, CONDITION_NOT_FILLED, TOPIC_PROVISIONING,
+	"\"provisioning stopped: this node has diverged again after N rebuilds. Last cause: ...\"",
+	"The message names the table, the statement or the events. For events, set `manage_events=true`. Change a MEMORY table to "
+	"InnoDB. Stop a job that writes on the replica. Then run `systole rebuild NODE`."},
     [REASON_SITE_BEHIND] = {"site-behind", SEVERITY_WARNING, CONDITION_NONE, TOPIC_PROVISIONING,
 	"\"empty, and not provisioned from the other site, HOST, which holds nothing later than epoch N: ...\"",
 	"These nodes had this database before. Make them [forget it](../how-to/uninstall.md#forgetting-a-resource)."},

@@ -79,8 +79,9 @@ bool record_told_parse(const char *text, struct record *ret)
 	if (!record_parse(first, ret))
 		return false;
 	_cleanup_free_ char *same = str_printf(" %llu.%llu:", (unsigned long long)ret->epoch, (unsigned long long)ret->version);
-	if (end && str_starts(end, same))
-		(void)record_named_parse(end + strlen(same), ret);
+	const char *names = end && str_starts(end, same) ? end + strlen(same) : "";
+	_cleanup_free_ char *named = str_ndup(names, strcspn(names, " "));
+	(void)record_named_parse(named, ret);
 	return true;
 }
 

@@ -44,6 +44,8 @@ static const struct {
     [STEP_CUT_HOLDERS] = {"cut-holders", false, "it kills the connections that hold the lock for which replication waits"},
     [STEP_NEW_GENERATION] = {"new-generation", true, "it stores that its data can no longer be compared with the other nodes'"},
     [STEP_KEEP_ACCOUNTS] = {"keep-accounts", false, "it unlocks Systole's accounts, and keeps their passwords from expiring"},
+    [STEP_KEEP_IDENTITY] = {"keep-identity", false, "it stores the identity of the database and the cluster"},
+    [STEP_STOP_SCHEDULER] = {"stop-scheduler", false, "it stops the event scheduler"},
     [STEP_UNTANGLE] = {"untangle", false, "it kills deadlocked applier threads"},
     [STEP_CUT_OUTSIDERS] = {"cut-outsiders", false, "it kills the connections of external replicas that acknowledge commits"},
     [STEP_SEMISYNC_SOURCE] = {"semisync-source", false, "it sets for how many replicas a commit waits"},

@@ -38,7 +38,7 @@ static bool votes_here(const struct peer_facts *peer)
 
 static bool waits_for_one(const struct facts *facts)
 {
-	return gtid_set_flavour(facts->server.executed) == GTID_FLAVOUR_MARIADB || facts->server.series >= SERIES_MARIADB;
+	return gtid_set_flavour(facts->server.executed) == GTID_FLAVOUR_MARIADB || facts->server.flavour == GTID_FLAVOUR_MARIADB;
 }
 
 /* Without this one, and without those that are to be leaves, too. The primary waits for as many as the record demands, and so does an election

@@ -302,3 +302,10 @@ struct verdict decide_grey(const struct config *config, const struct facts *fact
 		snprintf(v.reason + length, sizeof(v.reason) - length, "; no other node can take over");
 	return v;
 }
+
+bool facts_commits_flow(const struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	bool acknowledged = server->source_on == TRI_YES && server->clients >= server->wait_count && facts->stuck != TRI_YES;
+	return server->writable == TRI_YES && (acknowledged || server->source_on == TRI_NO) && !facts->grey.ms && !facts_disk_ill(facts);
+}

@@ -8,6 +8,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -74,6 +75,11 @@ struct verdict decide_follow(const struct config *config, const struct facts *fa
 		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE)
 						       : verdict_look(LOOK_PEERS);
 	const struct peer_facts *primary = facts_primary(facts), *source = facts_source(config, facts);
+	if (!ownership_admits(facts))
+		return decide_foreign(config, facts, primary);
+	struct verdict duplicate = primary ? (struct verdict){0} : decide_duplicate(config, facts, NULL);
+	if (duplicate.step != STEP_NONE)
+		return duplicate;
 	if (!primary)
 		return facts->filling == TRI_YES && !facts->site.name ? decide_half(facts) : decide_site(config, facts);
 	/* It may have promised to follow this one no more, and with a copy of its data it would count in elections. */

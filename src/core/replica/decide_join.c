@@ -11,6 +11,8 @@
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
+#include "core/facts/identity.h"
+#include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -112,6 +114,44 @@ static struct verdict provision(const struct config *config, const struct facts 
 	return verdict_target(STEP_PROVISION, primary->name, "%s", why);
 }
 
+struct verdict decide_foreign(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
+{
+	struct verdict refusal = ownership_refusal(facts, primary, OCF_DEGRADED);
+	if (refusal.id != REASON_FOREIGN_DATA)
+		return refusal;
+	if (facts->server.has_source == TRI_YES && facts->server.receiver != THREAD_STOPPED)
+		return verdict_step(STEP_STOP_RECEIVER, "%s", refusal.reason);
+	if (!primary)
+		return verdict_remedy(refusal, "Check the parameter datadir and its disk, or see \"Foreign data\" in the guide");
+	if (facts->fill_asked == TRI_YES && !facts_forgetful(config, facts))
+		return provision(config, facts, primary, refusal.reason);
+	_cleanup_free_ char *command = fill_command(config);
+	if (facts->copy_error)
+		refusal =
+		    verdict_because(refusal.id, refusal.code, "%.160s; the last rebuild failed: %.160s", refusal.reason, facts->copy_error);
+	return verdict_remedy(refusal, "To save that data and rebuild this node: %.200s", command);
+}
+
+/* Refuses a source that has another database. STEP_NONE: it has this one, as far as both have an identity. */
+static struct verdict decide_same_database(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
+{
+	uint64_t data = facts->server.identity.database, own = facts->identity.database ? facts->identity.database : data;
+	uint64_t theirs = primary->data_identity.database;
+	if (primary != &facts->site)
+		return !facts->identity.database && identity_conflicts(data, theirs) ? decide_foreign(config, facts, primary)
+										     : (struct verdict){0};
+	if (identity_conflicts(own, theirs))
+		return verdict_remedy(verdict_because(REASON_FOREIGN_DATA, OCF_DEGRADED,
+						      "foreign data: %s, %.128s, has database " IDENTITY_FORMAT
+						      ", and this cluster has database " IDENTITY_FORMAT,
+						      facts_site_words(facts), primary->address, (unsigned long long)theirs,
+						      (unsigned long long)own),
+				      "Correct the parameter %s, or see \"Foreign data\" in the guide", primary->name);
+	/* A replica that is adopted may have yet to apply the old primary's first marker. */
+	bool unproved = theirs && !data && !gtid_set_empty(facts->server.executed) && facts->filling != TRI_YES && !facts_adopts(facts);
+	return unproved ? decide_foreign(config, facts, primary) : (struct verdict){0};
+}
+
 /* It holds all its data, whatever that is: it can report. */
 static bool is_whole(const struct peer_facts *peer)
 {
@@ -174,16 +214,26 @@ bool facts_may_replace(const struct config *config, const struct facts *facts, c
 /* Data is there, and would go: one node after the other does that, and none again and again. what: as in give_up(). */
 static struct verdict replace(const struct config *config, const struct facts *facts, const struct peer_facts *primary, const char *what)
 {
+	if ((facts->identity.database || primary->data_identity.database) && !ownership_proved(facts, primary))
+		return decide_foreign(config, facts, primary);
 	const struct peer_facts *other = facts_without_data(facts);
 	if (other && facts->worker != TRI_YES)
 		return verdict_because(REASON_DIVERGED_QUEUED, OCF_DEGRADED, "diverged: %.300s; kept until %.64s is rebuilt", what,
 				       other->name);
+	if ((facts->rebuilds_alike >= REBUILDS_ALIKE_MAX || facts->rebuilds >= REBUILDS_MAX) && facts->fill_asked != TRI_YES) {
+		_cleanup_free_ char *command = fill_command(config);
+		return verdict_remedy(
+		    verdict_because(REASON_REBUILDS_REPEAT, OCF_DEGRADED,
+				    "provisioning stopped: this node has diverged again after %llu rebuilds. Last cause: %.240s",
+				    (unsigned long long)facts->rebuilds, facts->rebuild_cause ? facts->rebuild_cause : what),
+		    "After you have fixed that: %.200s", command);
+	}
 	if (facts->replaced >= COPIES_MAX && facts->fill_asked != TRI_YES) {
 		_cleanup_free_ char *command = fill_command(config);
 		return verdict_remedy(
 		    verdict_because(REASON_NEVER_IN_SYNC, OCF_DEGRADED,
 				    "provisioning stopped: after %llu copies in a row this node was never in sync: %.160s",
-				    (unsigned long long)facts->replaced, what),
+				    (unsigned long long)facts->replaced, facts->rebuild_cause ? facts->rebuild_cause : what),
 		    "Find what writes at startup, then: %.200s", command);
 	}
 	_cleanup_free_ char *why = str_printf("diverged: %.300s; this node is rebuilt", what);
@@ -376,6 +426,29 @@ struct verdict decide_server_id(const struct facts *facts)
 			       (unsigned long long)facts->server.server_id, same->name);
 }
 
+static struct verdict uuid_refusal(const struct peer_facts *peer)
+{
+	return verdict_because(REASON_DUPLICATE_SERVER_ID, OCF_ERR_ARGS,
+			       "server_uuid %s is also used by %s: remove the copied auto.cnf and start again", peer->uuid, peer->name);
+}
+
+struct verdict decide_duplicate(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
+{
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer->role == ROLE_UNKNOWN || peer->role == ROLE_RECOVERING ||
+		    (!primary && strcmp(peer->name, config->instance.node) > 0))
+			continue;
+		if (peer->flavour == GTID_FLAVOUR_MYSQL && !str_empty(peer->uuid) && str_equal(peer->uuid, facts->server.uuid))
+			return uuid_refusal(peer);
+		if (config->replication_address && str_equal(peer->address, config->replication_address) && peer->port == config->port)
+			return verdict_because(REASON_DUPLICATE_SERVER_ID, OCF_ERR_ARGS,
+					       "replication_address %.128s is also used by %s: give each node its own", peer->address,
+					       peer->name);
+	}
+	return (struct verdict){0};
+}
+
 struct verdict decide_own(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			  const struct gtid_set *held)
 {
@@ -408,6 +481,10 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 {
 	const struct server_facts *server = &facts->server;
 	struct verdict same = decide_server_id(facts);
+	if (same.step == STEP_NONE)
+		same = decide_duplicate(config, facts, primary);
+	if (same.step == STEP_NONE)
+		same = decide_same_database(config, facts, primary);
 	if (same.step != STEP_NONE)
 		return same;
 	if (facts->filling == TRI_YES) {
@@ -436,9 +513,7 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 	if (follows(facts, primary, source))
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	if (!str_empty(server->uuid) && str_equal(server->uuid, primary->uuid))
-		return verdict_because(REASON_DUPLICATE_SERVER_ID, OCF_ERR_ARGS,
-				       "server_uuid %s is also used by %s: remove the copied auto.cnf and start again", server->uuid,
-				       primary->name);
+		return uuid_refusal(primary);
 	struct verdict own = decide_own(config, facts, primary, held);
 	if (own.step != STEP_NONE)
 		return own;

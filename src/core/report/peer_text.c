@@ -7,6 +7,8 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/identity.h"
+#include "core/facts/ownership.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/health/decide_grey.h"
@@ -23,7 +25,7 @@ static enum role role_now(const struct facts *facts, bool leaves_known)
 		return ROLE_PRIMARY;
 	if (facts->local_role == ROLE_PRIMARY && facts->server.writable == TRI_YES)
 		return ROLE_PRIMARY;
-	if (!leaves_known || (facts->source && facts->server.replica_on == TRI_UNKNOWN))
+	if (!leaves_known || !ownership_admits(facts) || (facts->source && facts->server.replica_on == TRI_UNKNOWN))
 		return ROLE_RECOVERING;
 	return facts_leaf(facts) ? ROLE_LEAF : ROLE_REPLICA;
 }
@@ -47,6 +49,18 @@ static enum tri data_now(const struct facts *facts)
 static char *rare_fields(const struct facts *facts)
 {
 	struct strbuf out = {0};
+	_cleanup_free_ char *identity = identity_field(&facts->identity);
+	strbuf_add(&out, identity);
+	if (facts->server.identity.database)
+		strbuf_addf(&out, " database=" IDENTITY_FORMAT, (unsigned long long)facts->server.identity.database);
+	if (facts->accept_data == TRI_YES)
+		strbuf_add(&out, " accept_data=yes");
+	if (facts->server.flavour)
+		strbuf_addf(&out, " flavour=%s", flavour_id(facts->server.flavour));
+	if (facts->server.flavour == GTID_FLAVOUR_MYSQL && facts->server.uuid)
+		strbuf_addf(&out, " uuid=%.36s", facts->server.uuid);
+	if (facts->server.unguarded == TRI_YES)
+		strbuf_add(&out, " unguarded=yes");
 	if (facts->generation)
 		strbuf_addf(&out, " generation=%llu", (unsigned long long)facts->generation);
 	if (facts->loading == TRI_YES)
@@ -121,6 +135,12 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->port = field_number(fields, "port");
 	peer->server_id = field_number(fields, "server_id");
 	peer->series = field_number(fields, "series");
+	peer->flavour = flavour_of_id(fields_get(fields, "flavour"));
+	(void)identity_parse(fields_get(fields, "identity"), &peer->identity);
+	(void)identity_parse(fields_get(fields, "database"), &peer->data_identity);
+	peer->accept_data = tri_of(str_equal(fields_get(fields, "accept_data"), "yes"));
+	peer->unguarded = tri_of(str_equal(fields_get(fields, "unguarded"), "yes"));
+	str_set(&peer->uuid, fields_get(fields, "uuid"));
 	peer->data = !data ? TRI_UNKNOWN : strcmp(data, "yes") == 0 ? TRI_YES : strcmp(data, "no") == 0 ? TRI_NO : TRI_UNKNOWN;
 	peer->reads = tri_of(str_equal(fields_get(fields, "reads"), "yes"));
 	peer->diverged = tri_of(str_equal(fields_get(fields, "diverged"), "yes"));

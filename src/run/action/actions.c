@@ -24,6 +24,7 @@
 #include "run/action/first_start.h"
 #include "run/action/guard.h"
 #include "run/action/history.h"
+#include "run/action/identity.h"
 #include "run/action/loop.h"
 #include "run/action/monitor.h"
 #include "run/action/notify.h"
@@ -94,6 +95,8 @@ static struct verdict start_server(struct context *ctx)
 		return verdict_because(REASON_REMOTE_NODE, OCF_ERR_ARGS,
 				       "a node without Corosync cannot run the database: pcs constraint location %s-clone avoids %s",
 				       in->resource, in->node);
+	if (identity_state_check(ctx, &err))
+		return action_failed(&err);
 	struct verdict disk = disk_refusal(ctx);
 	if (disk.step != STEP_NONE)
 		return disk;
@@ -192,6 +195,7 @@ static struct verdict promote(struct context *ctx)
 		unpromoted_note(ctx, &facts);
 	} else {
 		store_remove(ctx->unpromoted_file);
+		store_remove(ctx->rebuilds_file);
 		store_remove(ctx->refused_file);
 		/* A change costs a moment, but the score of one that was behind would give the role away again. */
 		publish_score(ctx, &facts);

@@ -7,9 +7,11 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/config/config.h"
+#include "core/config/events.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -26,6 +28,7 @@
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/marks.h"
 #include "run/node/store.h"
 #include "run/observe/drain.h"
 #include "run/observe/grey.h"
@@ -39,6 +42,7 @@
 #include "run/server/accounts.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
+#include "run/server/events.h"
 #include "run/server/hang_report.h"
 #include "run/server/initialise.h"
 #include "run/server/server.h"
@@ -76,6 +80,9 @@ static int close_writes(struct context *ctx, const struct facts *facts, struct e
 		log_warning("stops replication from outside of the cluster: %s", facts->server.channels);
 		(void)context_do(ctx, STATEMENT_STOP_CHANNELS, err, NULL);
 	}
+	/* First, because an event that is due only once would be lost on a read-only server. */
+	if (ctx->config.manage_events && facts->server.scheduler == TRI_YES && !ctx->close_failures)
+		(void)events_stop(ctx, err);
 	int cutting = facts->local_role == ROLE_PRIMARY ? proc_meanwhile(row_waiters_cut, ctx, ROW_AWAITED_MS) : -1;
 	/* It waits behind commits and locks, and already reads ON meanwhile; after the session's lock_wait_timeout it gives up and reverts. */
 	int rc = context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL);
@@ -103,6 +110,7 @@ static int open_writes(struct context *ctx, uint64_t epoch, const struct record 
 {
 	if (record_tell(ctx, record, err) || local_take_role(ctx, epoch, record, err))
 		return -1;
+	store_remove(ctx->resumed_file);
 	int rc = context_do(ctx, STATEMENT_OPEN_WRITES, err, NULL);
 	ctx->opened_ms = clock_now_ms();
 	clients_let_in(ctx);
@@ -155,8 +163,7 @@ static int mark(struct context *ctx, const struct facts *facts, uint64_t epoch, 
 	int rc = context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL);
 	enum sql_outcome outcome = rc ? SQL_UNKNOWN : mark_insert(ctx, epoch, reason, &missed);
 	/* The first one of all has no table yet. One that was not answered waits for an acknowledgement, as all that followed would. */
-	if (outcome == SQL_REFUSED && context_do(ctx, STATEMENT_MARK_SCHEMA, &missed, NULL) == 0 &&
-	    context_do(ctx, STATEMENT_MARK_TABLE, &missed, NULL) == 0)
+	if (outcome == SQL_REFUSED && marks_create(ctx, ownership_inherited(facts), &missed) == 0)
 		outcome = mark_insert(ctx, epoch, reason, &missed);
 	ctx->marked = outcome == SQL_OK ? TRI_YES : TRI_NO;
 	ctx->answer_ms = answer_ms;
@@ -286,6 +293,8 @@ static int sysvars_set(struct context *ctx, const struct sysvars *list, const ch
 {
 	for (size_t i = 0; i < list->count; i++) {
 		const struct sysvar *var = &list->items[i];
+		if (ctx->config.manage_events && str_equal(var->name, SCHEDULER_VARIABLE))
+			continue;
 		_cleanup_free_ char *value = sysvar_number(var->value);
 		enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_SET_VARIABLE, err, "name", var->name, "value", value, NULL);
 		if (outcome == SQL_OK)
@@ -389,6 +398,11 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		return facts->local_role == ROLE_PRIMARY ? lockers_cut(ctx, facts, verdict->reason, err) : holders_cut(ctx, verdict->reason, err);
 	case STEP_NEW_GENERATION:
 		return generation_begin(ctx, facts, err);
+	case STEP_KEEP_IDENTITY:
+		return local_keep_identity(ctx, &facts_find(facts, verdict->target)->identity, err);
+	case STEP_STOP_SCHEDULER:
+		ctx->last_session = 0; /* an event may have begun since writes were closed */
+		return events_stop(ctx, err);
 	case STEP_KEEP_ACCOUNTS:
 		return accounts_keep(ctx, err);
 	case STEP_UNTANGLE:

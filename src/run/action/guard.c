@@ -12,6 +12,7 @@
 #include "core/config/instance.h"
 #include "core/config/totem.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
 #include "core/health/decide_guard.h"
@@ -182,6 +183,9 @@ static void role_look(struct guard *guard)
 	else if (known && local.primary_epoch != guard->epoch && proc_marker_read(ctx->server_marker, &guard->opened, &ignored) == 0)
 		guard->epoch = local.primary_epoch;
 	others.primary_epoch = guard->epoch;
+	if (known)
+		others.identity = local.identity;
+	ownership_filter_peers(&others);
 	guard->facts.superseded = guard->epoch && is_alive(&guard->opened) && facts_superseding(&others);
 	facts_clear(&others);
 }

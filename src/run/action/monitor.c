@@ -7,6 +7,7 @@
 #include "core/action/decide.h"
 #include "core/action/decide_warning.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -20,6 +21,7 @@
 #include "io/proc.h"
 #include "run/action/drill.h"
 #include "run/action/guard.h"
+#include "run/action/identity.h"
 #include "run/action/loop.h"
 #include "run/action/warnings.h"
 #include "run/action/worker.h"
@@ -33,6 +35,7 @@
 #include "run/observe/position.h"
 #include "run/provision/provision.h"
 #include "run/server/certificates.h"
+#include "run/server/events.h"
 #include "run/server/server.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/group_commit.h"
@@ -182,6 +185,23 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		store_remove(ctx->unpromoted_file);
 }
 
+#define CONTENTS_MS 1000
+
+/* Keeps the identity and the events of a writable primary up to date. */
+static void contents_tend(struct context *ctx, const struct facts *facts, struct warnings *warnings)
+{
+	struct error why = {0};
+	uint64_t answer_ms = ctx->answer_ms;
+	if (!ctx->sql || facts->server.writable != TRI_YES || facts_disk_ill(facts) || facts->grey.lock_ms || facts_engine_hangs(facts))
+		return;
+	ctx->answer_ms = CONTENTS_MS;
+	if (ctx->config.instance.clustered)
+		identity_tend(ctx, facts);
+	if (ctx->config.manage_events && events_tend(ctx, facts, &why))
+		warning_set(warnings, WARNING_EVENTS, &why);
+	ctx->answer_ms = answer_ms;
+}
+
 struct verdict action_monitor(struct context *ctx)
 {
 	if (let_address_start(ctx)) {
@@ -198,14 +218,19 @@ struct verdict action_monitor(struct context *ctx)
 	monitor_publish(ctx, &facts, &so_far, word);
 	monitor_tend(ctx, &facts, &so_far);
 	warnings_gather(ctx, &facts, &so_far, &warnings);
+	bool open = found.code == OCF_RUNNING_PROMOTED || found.code == OCF_DEGRADED_PROMOTED;
+	if (open && ctx->config.instance.interval_ms)
+		contents_tend(ctx, &facts, &warnings);
 	const struct verdict last = decide_warning(&ctx->config, &facts, &warnings, found);
 	if (ctx->config.instance.interval_ms)
 		explain(ctx, &facts, &last);
 	const struct verdict told = tell(ctx, facts.local_role, last);
 	if (ctx->config.instance.interval_ms) {
-		bool open = found.code == OCF_RUNNING_PROMOTED || found.code == OCF_DEGRADED_PROMOTED;
 		guard_tend(ctx, open);
-		archiver_tend(ctx, &facts, open);
+		if (ownership_of(&facts) == OWNERSHIP_FOREIGN)
+			archiver_end(ctx);
+		else
+			archiver_tend(ctx, &facts, open);
 		drill_tend(ctx, &facts);
 	}
 	warnings_clear(&warnings);

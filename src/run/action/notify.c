@@ -14,6 +14,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/health/decide_grey.h"
 #include "core/replica/decide_follow.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -28,6 +29,7 @@
 #include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/server/disk.h"
+#include "run/server/events.h"
 #include "run/traffic/throttle.h"
 
 /* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */
@@ -218,6 +220,24 @@ static void end_alone(struct context *ctx)
 	facts_clear(&facts);
 }
 
+#define EVENTS_MS 500
+
+/* Notes what the user has changed of the events since the last monitor, while clients can still write. */
+static void events_hand_over(struct context *ctx)
+{
+	_cleanup_(facts_clear) struct facts facts = {0};
+	struct error ignored;
+	uint64_t answer_ms = ctx->answer_ms;
+	if (path_exists(ctx->resumed_file) != PRESENCE_YES || context_read_credentials(ctx, &ignored))
+		return;
+	ctx->answer_ms = EVENTS_MS;
+	observe(ctx, LOOK_SERVER, &facts);
+	if (facts.local_role == ROLE_PRIMARY && ctx->sql && facts_commits_flow(&facts))
+		(void)events_tend(ctx, &facts, &ignored);
+	ctx->answer_ms = answer_ms;
+	context_disconnect(ctx);
+}
+
 struct verdict action_notify(struct context *ctx)
 {
 	const struct instance *in = &ctx->config.instance;
@@ -226,6 +246,8 @@ struct verdict action_notify(struct context *ctx)
 	bool demotes = str_equal(in->notify_type, "pre") && str_equal(in->notify_operation, "demote");
 	if (demotes)
 		history_noticed(ctx);
+	if (demotes && ctx->config.manage_events && str_equal(in->notify_demote, in->node))
+		events_hand_over(ctx);
 	if (demotes && !in->notify_promote) {
 		end_alone(ctx);
 		switchover_allow(ctx);

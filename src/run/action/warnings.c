@@ -65,7 +65,7 @@ static char *provisioning(struct context *ctx, char **word)
 	return str_printf("provisioning %llu%%:%s", (unsigned long long)percent, what);
 }
 
-static void warning_set(struct warnings *warnings, enum warning warning, const struct error *why)
+void warning_set(struct warnings *warnings, enum warning warning, const struct error *why)
 {
 	str_set(&warnings->of[warning], why->sentence);
 	warnings->remedy[warning] = why->remedy;
@@ -145,6 +145,11 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 	settings_gather(ctx, verdict, warnings);
 	archive_gather(ctx, warnings);
 	warnings->of[WARNING_LOST] = aside_lost(ctx);
+	if (facts->server.unguarded == TRI_YES)
+		warnings->of[WARNING_PLUGIN] =
+		    str_printf("the plugin systole_kill is not loaded, so a client's KILL can release a commit that no "
+			       "replica has. Fix the cause in %s, then: systole restart",
+			       ctx->config.log);
 	if (facts->server.channels)
 		warnings->of[WARNING_CHANNELS] = str_printf(
 		    "replicates from outside of the cluster, by %.200s: that replication would end at a failover", facts->server.channels);

@@ -9,6 +9,7 @@
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
@@ -21,6 +22,7 @@
 #include "io/sql.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
+#include "run/node/marks.h"
 #include "run/node/store.h"
 
 /* What one node says in one attribute; false when that is another resource's. */
@@ -116,6 +118,7 @@ void peers_observe(struct context *ctx, struct facts *facts)
 	else if (!ctx->attributes_missed && clock_left_ms(ctx->deadline_ms))
 		log_warning("node attributes: %s", ctx->last.sentence);
 	ctx->attributes_missed = facts->peers_known != TRI_YES;
+	ownership_filter_peers(facts);
 }
 
 void clean_observe(struct context *ctx, struct facts *facts)
@@ -170,7 +173,8 @@ int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct pee
 static int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, struct error *err)
 {
 	struct sql_rows rows = {0};
-	if (context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, err, NULL) != SQL_OK)
+	if (marks_identity_read(ctx, sql, &site->data_identity, err) ||
+	    context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, err, NULL) != SQL_OK)
 		return -1;
 	const char *epoch = rows.rows ? sql_value(&rows, 0, "epoch") : NULL;
 	if (epoch && parse_u64(epoch, 0, UINT64_MAX / 2, &site->data_epoch))
@@ -221,6 +225,9 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 	if (outcome == SQL_OK && peer_ask(ctx, sql, look, peer, &err) == 0 &&
 	    (!str_in_list(OUTSIDE_NAMES, peer->name) || site_ask(ctx, sql, peer, &err) == 0)) {
 		peer->asked = TRI_YES;
+		/* A released agent does not publish it. */
+		if (!peer->data_identity.database)
+			(void)marks_identity_read(ctx, sql, &peer->data_identity, NULL);
 	} else {
 		peer->asked = TRI_NO;
 		peer->denied = tri_of(outcome == SQL_DENIED);

@@ -7,6 +7,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/facts/facts.h"
+#include "core/facts/identity.h"
 #include "core/facts/record.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -36,11 +37,11 @@ int local_read(const struct context *ctx, struct local_state *ret, struct error 
 	if (!fields_parse(text, &fields))
 		return unreadable(ctx, err);
 	const char *promised = fields_get(&fields, "promised"), *epoch = fields_get(&fields, "primary_epoch"),
-		   *record = fields_get(&fields, "record");
+		   *record = fields_get(&fields, "record"), *identity = fields_get(&fields, "identity");
 	state.role = role_parse(fields_get(&fields, "role"));
 	bool valid = promised && epoch && parse_u64(promised, 0, UINT64_MAX / 2, &state.promised) &&
 		     parse_u64(epoch, 0, UINT64_MAX / 2, &state.primary_epoch) && state.role != ROLE_UNKNOWN &&
-		     (!record || record_parse(record, &state.record));
+		     (!record || record_parse(record, &state.record)) && (!identity || identity_parse(identity, &state.identity));
 	if (record)
 		(void)record_named_parse(fields_get(&fields, "voters"), &state.record);
 	fields_clear(&fields);
@@ -52,10 +53,9 @@ int local_read(const struct context *ctx, struct local_state *ret, struct error 
 
 static int local_write(const struct context *ctx, const struct local_state *state, struct error *err)
 {
-	_cleanup_free_ char *record = record_fields(&state->record);
-	_cleanup_free_ char *text =
-	    str_printf("promised=%llu primary_epoch=%llu role=%s%s\n", (unsigned long long)state->promised,
-		       (unsigned long long)state->primary_epoch, role_name(state->role), record);
+	_cleanup_free_ char *record = record_fields(&state->record), *identity = identity_field(&state->identity);
+	_cleanup_free_ char *text = str_printf("promised=%llu primary_epoch=%llu role=%s%s%s\n", (unsigned long long)state->promised,
+					       (unsigned long long)state->primary_epoch, role_name(state->role), record, identity);
 	return store_write_durably(ctx, ctx->local_file, text, err);
 }
 
@@ -112,6 +112,21 @@ static int keep_record(struct local_state *state, const void *what, struct error
 int local_keep_record(const struct context *ctx, const struct record *record, struct error *err)
 {
 	return local_change(ctx, keep_record, record, err);
+}
+
+static int keep_identity(struct local_state *state, const void *what, struct error *err)
+{
+	const struct identity *identity = what;
+	(void)err;
+	if (identity_equal(identity, &state->identity))
+		return 0;
+	state->identity = *identity;
+	return 1;
+}
+
+int local_keep_identity(const struct context *ctx, const struct identity *identity, struct error *err)
+{
+	return local_change(ctx, keep_identity, identity, err);
 }
 
 struct promotion {

@@ -6,6 +6,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 #include "core/health/decide_grey.h"
@@ -25,8 +26,10 @@
 #include "run/cluster/sources.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/rebuilds.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
+#include "run/observe/identity.h"
 #include "run/observe/observe_server.h"
 #include "run/observe/position.h"
 #include "run/server/accounts.h"
@@ -103,7 +106,11 @@ static void observe_local(struct context *ctx, struct facts *facts)
 		facts->promised = local.promised;
 		facts->primary_epoch = local.primary_epoch;
 		facts->record = local.record;
+		facts->identity = local.identity;
 	}
+	facts->accept_data = tri_presence(path_exists(ctx->accept_file));
+	facts->state_was_foreign = tri_presence(path_exists(ctx->foreign_file));
+	rebuilds_observe(ctx, facts);
 	generation_observe(ctx, facts);
 	_cleanup_free_ char *record = record_format(&facts->record), *in_cib = record_told_format(&facts->record);
 	if (file_read(ctx->released_file, 512, &released, &ignored) == 0)
@@ -200,19 +207,24 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		if (facts.server.state == SERVER_UP && ctx->sql)
 			position_compare(ctx, noted, &facts);
 	}
-	/* Whoever holds the mark of an epoch has promised it. */
-	if (facts.server.data_epoch > facts.promised)
-		facts.promised = facts.server.data_epoch;
 	const struct follower *outside = ctx->config.old_primary.host ? &ctx->config.old_primary : &ctx->config.other_site;
 	if (ctx->config.instance.clustered && outside->host) {
 		facts.site.name = str_dup(ctx->config.old_primary.host ? OLD_PRIMARY_NAME : SITE_NAME);
 		facts.site.address = str_dup(outside->host);
 		facts.site.port = outside->port;
 	}
+	if (ctx->config.instance.clustered && (look & LOOK_SERVER) && facts.server.state == SERVER_UP && ctx->sql)
+		identity_observe(ctx, &facts);
+	/* Whether other data is accepted depends on what the others have. */
+	if (ownership_of(&facts) == OWNERSHIP_FOREIGN)
+		look |= LOOK_PEERS;
 	if (ctx->config.instance.clustered)
 		sources_observe(ctx, look & LOOK_PEERS, &facts);
 	if (ctx->config.instance.clustered && (look & LOOK_PEERS))
 		peers_observe(ctx, &facts);
+	/* Whoever holds the mark of an epoch has promised it. */
+	if (facts.server.data_epoch > facts.promised && ownership_admits(&facts))
+		facts.promised = facts.server.data_epoch;
 	if (ctx->config.instance.clustered)
 		preference_observe(ctx, look & LOOK_PEERS, &facts);
 	if ((look & LOOK_TAIL) && !ctx->dialect)

@@ -74,15 +74,17 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 		sql_rows_clear(&rows);
 		return outcome == SQL_OK ? SQL_UNKNOWN : outcome;
 	}
-	enum tri read_only = tri_on(sql_value(&rows, 0, "read_only"));
+	enum tri read_only = tri_read_only(sql_value(&rows, 0, "read_only"));
 	if (read_only != TRI_UNKNOWN)
 		server->writable = read_only == TRI_YES ? TRI_NO : TRI_YES;
-	enum tri super_read_only = tri_on(sql_value(&rows, 0, "super_read_only"));
+	enum tri super_read_only = tri_read_only(sql_value(&rows, 0, "super_read_only"));
 	if (super_read_only != TRI_UNKNOWN)
 		server->agent_writable = super_read_only == TRI_YES ? TRI_NO : TRI_YES;
 	server->server_id = number_or(sql_value(&rows, 0, "server_id"), 0);
 	str_set(&server->uuid, sql_value(&rows, 0, "server_uuid"));
 	server->series = ctx->series;
+	server->flavour = ctx->dialect->from.flavour;
+	server->scheduler = tri_on(sql_value(&rows, 0, "scheduler"));
 	server->executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	server->purged = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "purged"));
 	server->domain = number_or(sql_value(&rows, 0, "domain"), 0);
@@ -180,6 +182,13 @@ static char *thread_error(const struct sql_rows *rows, const char *errno_column,
 	return number ? str_printf("error %llu: %s", (unsigned long long)number, text ? text : "") : NULL;
 }
 
+/* Skips the positions in front of a worker's error: "Worker 1 failed executing transaction ... end_log_pos 912; ". */
+static const char *worker_error_cause(const char *error)
+{
+	const char *end = str_starts(error, "Worker ") ? strstr(error, "; ") : NULL;
+	return end ? end + 2 : error;
+}
+
 #define ACCESS_DENIED "1045"
 
 static enum thread_state thread_of(const char *value)
@@ -258,6 +267,13 @@ static void observe_replication(struct context *ctx, struct server_facts *server
 		server->receiver_error = thread_error(&rows, d->receiver_errno, d->receiver_error);
 		server->receiver_denied = tri_of(str_equal(sql_value(&rows, 0, d->receiver_errno), ACCESS_DENIED));
 		server->applier_error = thread_error(&rows, d->applier_errno, d->applier_error);
+		/* MySQL's coordinator only says that a worker has failed. */
+		_cleanup_free_ char *cause = server->applier_error ? context_found(ctx, ctx->sql, STATEMENT_REPLAY_ERROR) : NULL;
+		if (cause) {
+			free(server->applier_error);
+			server->applier_error =
+			    str_printf("error %s: %s", sql_value(&rows, 0, d->applier_errno), worker_error_cause(cause));
+		}
 		_cleanup_free_ char *filter = filter_of(&rows);
 		if (filter)
 			str_set(&server->filter, filter);
@@ -415,13 +431,28 @@ static void observe_data_epoch(struct context *ctx, struct facts *facts)
 	struct server_facts *server = &facts->server;
 	struct sql_rows rows = {0};
 	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_DATA_EPOCH, &rows, &ctx->last, NULL);
-	unsigned int number = outcome == SQL_REFUSED ? sql_errno(ctx->sql) : 0;
-	/* 1049, 1146: no such schema, no such table. Nobody has ever written a mark. */
-	if (outcome == SQL_OK || number == 1049 || number == 1146)
+	/* Without the table, nobody has ever written a mark. */
+	if (outcome == SQL_OK || sql_table_is_missing(ctx->sql, outcome))
 		server->data_epoch_known = TRI_YES;
 	if (outcome == SQL_OK && rows.rows == 1)
 		server->data_epoch = number_or(sql_value(&rows, 0, "epoch"), 0);
 	sql_rows_clear(&rows);
+}
+
+#define GUARDED_MS 30000
+
+/* Finds out whether the plugin systole_kill is missing. A server that has it is asked twice a minute. */
+static void observe_plugin(struct context *ctx, struct server_facts *server)
+{
+	uint64_t age_ms;
+	if (ctx->config.durability == DURABILITY_ASYNC || ctx->config.instance.clone_max < 2 ||
+	    (file_age_ms(ctx->guarded_file, &age_ms) && age_ms < GUARDED_MS))
+		return;
+	_cleanup_free_ char *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED);
+	if (directory)
+		server->unguarded = TRI_YES;
+	else
+		(void)store_write(ctx, ctx->guarded_file, "", NULL);
 }
 
 /* False: it did not come to its end. */
@@ -512,6 +543,7 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 	/* Also in a promotion, before it is the primary. */
 	if (facts->local_role == ROLE_PRIMARY || server->source_on == TRI_YES)
 		observe_dumps(ctx, facts);
+	observe_plugin(ctx, server);
 	if (look & LOOK_MARK)
 		observe_data_epoch(ctx, facts);
 	if (look & LOOK_SESSIONS)

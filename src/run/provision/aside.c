@@ -26,6 +26,7 @@
 #include "run/binlog/tail.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
+#include "run/node/rebuilds.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
@@ -379,14 +380,18 @@ static int turn_take(struct context *ctx, struct sql **ret_turn, struct error *e
 int data_give_up(struct context *ctx, const struct errant *errant, struct error *err)
 {
 	struct sql *turn = NULL;
-	bool all = true;
+	bool all = !errant->foreign;
 	int rc = data_is_together(ctx, err);
 	ctx->put_off = rc == 0 && ctx->config.instance.clustered && turn_take(ctx, &turn, err);
 	rc = rc || ctx->put_off || (!str_empty(errant->missing) && errant_set_aside(ctx, errant, &all, err)) || server_down(ctx, err)
 		     ? -1
 		     : 0;
+	if (rc == 0 && errant->cause)
+		rc = rebuilds_add(ctx, errant->cause, err);
 	if (rc == 0 && !all)
-		log_warning("its binary logs no longer have all errant transactions: the old data is kept for good, in %s/%s",
+		log_warning("%s: the old data is kept for good, in %s/%s",
+			    errant->foreign ? "its data is not known to be this cluster's"
+					    : "its binary logs no longer have all errant transactions",
 			    ctx->config.datadir, OWN_DAMAGED);
 	if (rc == 0)
 		rc = datadir_set_aside(ctx, all ? OWN_REPLACED : OWN_DAMAGED, err);

@@ -12,6 +12,8 @@
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
+#include "core/facts/ownership.h"
 #include "core/facts/votes.h"
 #include "core/replica/decide_join.h"
 #include "io/clock.h"
@@ -25,6 +27,7 @@
 #include "run/node/store.h"
 #include "run/observe/position.h"
 #include "run/provision/aside.h"
+#include "run/provision/cause.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
 #include "run/provision/donate.h"
@@ -245,13 +248,17 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 
 static int fill(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, struct error *err)
 {
-	struct errant errant = {0};
-	bool forgotten = false;
-	int rc =
-	    !server_is_empty(facts) && (errant_find(facts, primary, &errant, err) || errant_forget(ctx, facts, &errant, &forgotten, err))
-		? -1
-	    : forgotten ? 0
-			: fill_from(ctx, facts, primary, &errant, err);
+	struct errant errant = {.foreign = !server_is_empty(facts) && !ownership_proved(facts, primary)};
+	bool forgotten = false, compared = !server_is_empty(facts) && !errant.foreign;
+	int rc = compared && (errant_find(facts, primary, &errant, err) || errant_forget(ctx, facts, &errant, &forgotten, err)) ? -1 : 0;
+	if (facts->fill_asked == TRI_YES)
+		store_remove(ctx->rebuilds_file);
+	if (rc == 0 && !forgotten) {
+		_cleanup_free_ char *cause = compared && !facts_outdated(facts) ? cause_of_divergence(ctx, facts, &errant) : NULL;
+		errant.cause = cause;
+		store_remove(ctx->accept_file);
+		rc = fill_from(ctx, facts, primary, &errant, err);
+	}
 	free(errant.missing);
 	return rc;
 }

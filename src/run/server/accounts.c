@@ -9,9 +9,11 @@
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_grants.h"
 #include "core/facts/facts.h"
+#include "core/facts/ownership.h"
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/marks.h"
 
 #define ACCOUNT_EXISTS 1396 /* the answer to CREATE USER */
 
@@ -64,6 +66,11 @@ static int accounts_create(struct context *ctx, bool renew, struct error *err)
 	    (ctx->credentials.site.user &&
 	     account_create(ctx, &ctx->credentials.site, "%", dialect_replication_grants(ctx->dialect), renew, err)))
 		return -1;
+	const char *user = ctx->credentials.administration.user;
+	if (ctx->config.manage_events && user && !root &&
+	    (context_do(ctx, STATEMENT_EVENTS_TABLE_GRANT, err, "user", user, NULL) ||
+	     context_do(ctx, STATEMENT_EVENTS_GRANT, err, "user", user, NULL)))
+		return error_wrap(err, "letting the account %s manage events", user);
 	return 0;
 }
 
@@ -157,7 +164,7 @@ int bootstrap(struct context *ctx, const struct facts *facts, struct error *err)
 	if (context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || accounts_grant(ctx, false, err))
 		return -1;
 	/* Now, while no commit waits: MySQL locks a schema that waits for its acknowledgement, and then no mark can be read. */
-	if (context_do(ctx, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(ctx, STATEMENT_MARK_TABLE, err, NULL))
+	if (marks_create(ctx, ownership_inherited(facts), err))
 		return -1;
 	ctx->opened_now = true;
 	log_info("the accounts of %s were created", ctx->config.credentials);

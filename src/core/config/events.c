@@ -1,0 +1,55 @@
+#include "core/config/events.h"
+
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+
+enum scheduler scheduler_configured(const struct config *config, const struct dialect *dialect, const struct user_options *options)
+{
+	bool on = dialect->from.flavour == GTID_FLAVOUR_MYSQL && dialect->from.major >= 8, disabled = false;
+	for (size_t i = 0; i < options->count; i++) {
+		const struct user_option *option = &options->items[i];
+		if (str_in_list("skip_" SCHEDULER_VARIABLE " disable_" SCHEDULER_VARIABLE, option->name))
+			on = disabled = false;
+		else if (str_in_list(SCHEDULER_VARIABLE " enable_" SCHEDULER_VARIABLE, option->name))
+			disabled = !parse_bool(option->value, &on);
+	}
+	for (size_t i = 0; i < config->promoted_sysvars.count; i++) {
+		const struct sysvar *variable = &config->promoted_sysvars.items[i];
+		const char *value = variable->value + (*variable->value == '\'');
+		_cleanup_free_ char *word = str_ndup(value, strcspn(value, "'"));
+		if (str_equal(variable->name, SCHEDULER_VARIABLE))
+			(void)parse_bool(word, &on);
+	}
+	return disabled ? SCHEDULER_DISABLED : on ? SCHEDULER_ON : SCHEDULER_OFF;
+}
+
+enum event_status event_resumed_status(const struct scheduled_event *event)
+{
+	/* A dump creates the event anew, later than its note. */
+	bool current = event->altered_s <= event->noted_s || event->created_s == event->altered_s;
+	return event->status != EVENT_DISABLED && event->noted && current ? event->noted : event->status;
+}
+
+enum event_status event_status_to_note(const struct scheduled_event *event)
+{
+	/* The user has said DISABLE ON SLAVE. */
+	enum event_status status = !event->status && event->here ? EVENT_DISABLED : event->status;
+	return status != event->noted || event->altered_s > event->noted_s ? status : EVENT_UNKNOWN;
+}
+
+char *event_definer_quote(const char *definer)
+{
+	struct strbuf out = {0};
+	const char *at = strrchr(definer, '@');
+	strbuf_add(&out, "`");
+	for (const char *c = definer; *c; c++) {
+		if (c == at)
+			strbuf_add(&out, c[1] ? "`@`" : "");
+		else
+			strbuf_addf(&out, "%c%s", *c, *c == '`' ? "`" : "");
+	}
+	strbuf_add(&out, "`");
+	return strbuf_take(&out);
+}

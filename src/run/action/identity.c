@@ -1,0 +1,93 @@
+#include "run/action/identity.h"
+
+#include <string.h>
+
+#include "base/str.h"
+#include "core/facts/identity.h"
+#include "core/facts/ownership.h"
+#include "core/health/decide_grey.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/cluster/peers.h"
+#include "run/cluster/permanent.h"
+#include "run/cluster/publish.h"
+#include "run/node/local.h"
+#include "run/node/marks.h"
+#include "run/node/store.h"
+#include "run/server/datadir.h"
+
+/* Moves the files that decisions rest on into a directory of their own. The local file goes last, so an interrupted move is repeated. */
+static int state_set_aside(const struct context *ctx, struct error *err)
+{
+	const char *const files[] = {ctx->aside_file,	 ctx->accept_file,	  ctx->generation_file, ctx->escaped_file,
+				     ctx->failures_file, ctx->replaced_file,	  ctx->rebuilds_file,	ctx->parameters_file,
+				     ctx->options_file,	 ctx->archive_known_file, ctx->local_file};
+	char stamp[17];
+	stamp_unused(ctx->foreign_prefix, stamp);
+	_cleanup_free_ char *directory = str_printf("%s%s", ctx->foreign_prefix, stamp);
+	if (dir_make(directory, 0700, 0, 0, err) || store_write_durably(ctx, ctx->foreign_file, "", err))
+		return -1;
+	for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
+		_cleanup_free_ char *saved = str_printf("%s%s", directory, strrchr(files[i], '/'));
+		if (path_exists(files[i]) != PRESENCE_NO && !file_claim(files[i], saved))
+			return error_set(err, OCF_ERR_GENERIC, "%s is another cluster's, and cannot be moved to %s", files[i], directory);
+	}
+	return 0;
+}
+
+int identity_state_check(struct context *ctx, struct error *err)
+{
+	struct local_state local;
+	struct error ignored;
+	if (!ctx->config.instance.clustered || local_read(ctx, &local, &ignored))
+		return 0;
+	_cleanup_(facts_clear) struct facts facts = {.identity = local.identity, .record = local.record, .promised = local.promised};
+	peers_glance(ctx, &facts);
+	const struct peer_facts *primary = ownership_state_disproved(&facts);
+	if (!primary)
+		return 0;
+	log_warning("foreign state: this node was in cluster " IDENTITY_FORMAT ", and the primary %s is in cluster " IDENTITY_FORMAT
+		    ". The state is saved to %sTIME",
+		    (unsigned long long)local.identity.cluster, primary->name, (unsigned long long)primary->identity.cluster,
+		    ctx->foreign_prefix);
+	return state_set_aside(ctx, err);
+}
+
+/* Makes the data's database the cluster's, unless another primary has done so. The CIB comes first, because the next primary looks there
+ * before it makes a number of its own. */
+static int identity_establish(struct context *ctx, const struct facts *facts, const struct identity *data, struct identity *own,
+			      struct error *err)
+{
+	if (property_identity(ctx, own, err) || (!own->cluster && marks_number_make(&own->cluster, err)))
+		return -1;
+	if (!own->database || facts->accept_data == TRI_YES) {
+		own->database = data->database;
+		own->parent = data->cluster == own->cluster ? own->parent : data->cluster;
+	}
+	if (property_write(ctx, &facts->record, own, err) || local_keep_identity(ctx, own, err) || file_remove(ctx->accept_file, err))
+		return -1;
+	log_info("this is database " IDENTITY_FORMAT " in cluster " IDENTITY_FORMAT, (unsigned long long)own->database,
+		 (unsigned long long)own->cluster);
+	struct facts now = *facts;
+	now.identity = *own;
+	now.accept_data = TRI_NO;
+	return publish_state(ctx, &now, err);
+}
+
+void identity_tend(struct context *ctx, const struct facts *facts)
+{
+	struct identity data, own = facts->identity;
+	struct error err = {0};
+	bool missing = !own.database || facts->accept_data == TRI_YES;
+	if (!facts->record.epoch || (!missing && facts->published == TRI_YES && facts->peers_known != TRI_YES) ||
+	    marks_identity_read(ctx, ctx->sql, &data, &err))
+		return;
+	if (missing && (!data.database || managed_now(ctx) == TRI_NO))
+		return;
+	int rc = missing ? identity_establish(ctx, facts, &data, &own, &err) : 0;
+	if (rc == 0 && (data.database != own.database || data.cluster != own.cluster) && facts_commits_flow(facts) &&
+	    managed_now(ctx) != TRI_NO)
+		rc = data.database ? marks_identity_write(ctx, &own, &err) : marks_create(ctx, &own, &err);
+	if (rc)
+		log_warning("the identity of the database is not stored yet: %s", err.sentence);
+}

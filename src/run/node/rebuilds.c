@@ -1,0 +1,34 @@
+#include "run/node/rebuilds.h"
+
+#include <string.h>
+
+#include "base/str.h"
+#include "io/files.h"
+#include "run/node/store.h"
+
+#define REMEMBERED_MS (40ull * 86400 * 1000)
+
+static char *list_read(const struct context *ctx)
+{
+	uint64_t age_ms;
+	return file_age_ms(ctx->rebuilds_file, &age_ms) && age_ms < REMEMBERED_MS ? store_read(ctx->rebuilds_file, 1 << 16) : NULL;
+}
+
+void rebuilds_observe(const struct context *ctx, struct facts *facts)
+{
+	_cleanup_free_ char *list = list_read(ctx);
+	char *rest = NULL;
+	for (const char *line = list ? strtok_r(list, "\n", &rest) : NULL; line; line = strtok_r(NULL, "\n", &rest)) {
+		if (!facts->rebuilds++)
+			str_set(&facts->rebuild_cause, line);
+		facts->rebuilds_alike += str_equal(line, facts->rebuild_cause);
+	}
+}
+
+int rebuilds_add(const struct context *ctx, const char *cause, struct error *err)
+{
+	_cleanup_free_ char *older = list_read(ctx), *line = str_printf("%.300s", cause);
+	str_plain(line, ' ');
+	_cleanup_free_ char *list = str_printf("%s\n%s", line, older ? older : "");
+	return store_write_durably(ctx, ctx->rebuilds_file, list, err);
+}

@@ -1,0 +1,61 @@
+#include "run/provision/cause.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/str.h"
+#include "core/archive/deed.h"
+#include "core/binlog/binlog.h"
+#include "core/binlog/gtid.h"
+#include "core/config/options.h"
+#include "io/files.h"
+#include "run/binlog/tail.h"
+
+#define FILES_MAX 4 /* the newest binary logs */
+
+/* Describes the first transaction in a binary log that the primary lacks; NULL: there is none. */
+static char *first_errant(const char *path, const struct gtid_set *held)
+{
+	_cleanup_(file_unmap) struct file_map map = {0};
+	struct binlog binlog = {0};
+	struct binlog_event event;
+	size_t at = 0;
+	if (file_map(path, &map, NULL))
+		return NULL;
+	while (at < map.size && binlog_next(&binlog, map.bytes, map.size, &at, &event) == BINLOG_WHOLE) {
+		_cleanup_free_ char *words = deed_words(&event);
+		_cleanup_gtid_ struct gtid_set *gtid = words && !binlog.harmless ? binlog_gtid_set(&binlog.gtid) : NULL;
+		if (gtid && !gtid_set_contains(held, gtid))
+			return str_printf("a write on this node (%.*s)", (int)strcspn(words, "(='\""), words);
+	}
+	return NULL;
+}
+
+/* Returns an applier's error up to where it begins to quote rows and positions. */
+static char *error_shortened(const char *error)
+{
+	const char *table = strstr(error, " on table "), *end = table ? strchr(table, ';') : strstr(error, " on query");
+	return end ? str_ndup(error, (size_t)(end - error)) : str_dup(error);
+}
+
+static char *errant_described(struct context *ctx, const struct errant *errant)
+{
+	struct error ignored;
+	char *cause = NULL, **paths = binlogs_listed(ctx, FILES_MAX, false, &ignored);
+	for (size_t i = 0; paths && paths[i] && !cause; i++)
+		cause = first_errant(paths[i], errant->held);
+	argv_free(paths);
+	return cause;
+}
+
+char *cause_of_divergence(struct context *ctx, const struct facts *facts, const struct errant *errant)
+{
+	const char *error = facts->server.applier_error;
+	if (str_empty(errant->missing))
+		return error ? error_shortened(error) : NULL;
+	_cleanup_free_ char *events = context_found(ctx, ctx->sql, STATEMENT_EVENTS_RUNNING);
+	if (events)
+		return str_printf("events run on this replica, because manage_events is not set: %s", events);
+	char *cause = errant_described(ctx, errant);
+	return cause ? cause : error ? error_shortened(error) : str_dup("errant transactions that its binary logs do not show");
+}

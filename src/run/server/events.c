@@ -1,0 +1,276 @@
+#include "run/server/events.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/config/events.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "core/health/decide_grey.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/sql.h"
+#include "run/cluster/permanent.h"
+#include "run/node/store.h"
+#include "run/server/server_options.h"
+
+/* A monitor changes events and notes for so long, and leaves the rest to the next one. */
+#define WORK_MS 1000
+
+/* A row of systole.event. */
+struct note {
+	const char *name;
+	enum event_status status;
+	uint64_t noted_s;
+	bool used; /* its event exists */
+};
+
+/* The server's events, and the notes sorted by name. */
+struct catalog {
+	struct sql_rows events, rows;
+	struct note *notes;
+	bool has_table, outside;
+	uint64_t until_ms;
+};
+
+static void catalog_clear(struct catalog *catalog)
+{
+	sql_rows_clear(&catalog->events);
+	sql_rows_clear(&catalog->rows);
+	free(catalog->notes);
+}
+
+static const char *text_at(const struct sql_rows *rows, size_t row, const char *column)
+{
+	const char *text = sql_value(rows, row, column);
+	return text ? text : "";
+}
+
+/* Returns the whole part of a number. */
+static uint64_t number_at(const struct sql_rows *rows, size_t row, const char *column)
+{
+	const char *text = text_at(rows, row, column);
+	uint64_t number;
+	return parse_digits(&text, &number) ? number : 0;
+}
+
+static int note_compare(const void *a, const void *b)
+{
+	return strcmp(((const struct note *)a)->name, ((const struct note *)b)->name);
+}
+
+static enum sql_outcome catalog_read(struct context *ctx, struct catalog *catalog, struct error *err)
+{
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_EVENTS, &catalog->events, err, NULL);
+	if (outcome != SQL_OK)
+		return outcome;
+	outcome = context_query(ctx, ctx->sql, STATEMENT_EVENTS_NOTED, &catalog->rows, err, NULL);
+	catalog->has_table = outcome == SQL_OK;
+	catalog->notes = mem_grow(NULL, catalog->rows.rows + 1, sizeof(*catalog->notes));
+	for (size_t i = 0; i < catalog->rows.rows; i++)
+		catalog->notes[i] = (struct note){.name = text_at(&catalog->rows, i, "name"),
+						  .status = number_at(&catalog->rows, i, "enabled") ? EVENT_ENABLED : EVENT_DISABLED,
+						  .noted_s = number_at(&catalog->rows, i, "noted")};
+	qsort(catalog->notes, catalog->rows.rows, sizeof(*catalog->notes), note_compare);
+	return sql_table_is_missing(ctx->sql, outcome) ? SQL_OK : outcome;
+}
+
+/* Returns the note of this name, or an empty one, and keeps it from being deleted. */
+static struct note note_use(struct catalog *catalog, const char *name)
+{
+	struct note key = {.name = name}, *note = bsearch(&key, catalog->notes, catalog->rows.rows, sizeof(key), note_compare);
+	if (note)
+		note->used = true;
+	return note ? *note : key;
+}
+
+static struct scheduled_event event_at(struct catalog *catalog, size_t row)
+{
+	const struct sql_rows *rows = &catalog->events;
+	const char *status = text_at(rows, row, "status");
+	const struct note note = note_use(catalog, text_at(rows, row, "name"));
+	return (struct scheduled_event){.status = str_equal(status, "ENABLED")	  ? EVENT_ENABLED
+						  : str_equal(status, "DISABLED") ? EVENT_DISABLED
+										  : EVENT_UNKNOWN,
+					.created_s = number_at(rows, row, "created"),
+					.altered_s = number_at(rows, row, "altered"),
+					.here = number_at(rows, row, "here"),
+					.noted = note.status,
+					.noted_s = note.noted_s};
+}
+
+/* --- The scheduler --- */
+
+static enum scheduler scheduler_remember(const struct context *ctx, const struct user_options *options)
+{
+	enum scheduler configured = scheduler_configured(&ctx->config, ctx->dialect, options);
+	_cleanup_free_ char *text = str_printf("%d", (int)configured);
+	(void)store_write(ctx, ctx->scheduler_file, text, NULL);
+	return configured;
+}
+
+void events_launched(const struct context *ctx, const struct user_options *options)
+{
+	store_remove(ctx->resumed_file);
+	(void)scheduler_remember(ctx, options);
+}
+
+/* Returns what was configured when the server started. Where a released agent has started it, the option file is read now. */
+static enum scheduler scheduler_remembered(struct context *ctx)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_free_ char *text = store_read(ctx->scheduler_file, 8);
+	struct error ignored;
+	if (text)
+		return (enum scheduler)number_or(text, SCHEDULER_UNKNOWN);
+	return server_options(ctx, &options, &ignored) ? SCHEDULER_UNKNOWN : scheduler_remember(ctx, &options);
+}
+
+int events_stop(struct context *ctx, struct error *err)
+{
+	store_remove(ctx->resumed_file);
+	return context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "OFF", NULL);
+}
+
+/* --- Noting --- */
+
+static bool may_change(struct context *ctx, const struct catalog *catalog)
+{
+	return catalog->outside || (clock_now_ms() < catalog->until_ms && managed_now(ctx) != TRI_NO);
+}
+
+static int note_write(struct context *ctx, struct catalog *catalog, const char *name, enum event_status status, uint64_t altered_s,
+		      struct error *err)
+{
+	_cleanup_free_ char *seconds = str_printf("%llu", (unsigned long long)altered_s);
+	if (!may_change(ctx, catalog))
+		return 0;
+	if (!catalog->has_table &&
+	    (context_do(ctx, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(ctx, STATEMENT_EVENTS_TABLE, err, NULL)))
+		return -1;
+	catalog->has_table = true;
+	return context_do(ctx, STATEMENT_EVENTS_NOTE, err, "name", name, "on", status == EVENT_ENABLED ? "1" : "0", "seconds", seconds,
+			  NULL);
+}
+
+/* Brings systole.event up to date. The scheduler has a note only while it differs from what is configured. */
+static int notes_write(struct context *ctx, struct catalog *catalog, bool runs, enum scheduler configured, struct error *err)
+{
+	enum event_status scheduler = runs ? EVENT_ENABLED : EVENT_DISABLED;
+	if ((!configured || runs != (configured == SCHEDULER_ON)) && note_use(catalog, SCHEDULER_VARIABLE).status != scheduler &&
+	    note_write(ctx, catalog, SCHEDULER_VARIABLE, scheduler, 0, err))
+		return -1;
+	for (size_t i = 0; i < catalog->events.rows; i++) {
+		const struct scheduled_event event = event_at(catalog, i);
+		enum event_status status = event_status_to_note(&event);
+		if (status && note_write(ctx, catalog, text_at(&catalog->events, i, "name"), status, event.altered_s, err))
+			return -1;
+	}
+	for (size_t i = 0; i < catalog->rows.rows; i++)
+		if (!catalog->notes[i].used && may_change(ctx, catalog) &&
+		    context_do(ctx, STATEMENT_EVENTS_FORGET, err, "name", catalog->notes[i].name, NULL))
+			return -1;
+	return 0;
+}
+
+int events_note_outside(struct context *ctx, bool scheduler, struct error *err)
+{
+	_cleanup_(catalog_clear) struct catalog catalog = {.outside = true};
+	return catalog_read(ctx, &catalog, err) == SQL_OK ? notes_write(ctx, &catalog, scheduler, SCHEDULER_UNKNOWN, err) : -1;
+}
+
+/* --- Resuming --- */
+
+/* Sets an event's status. ALTER EVENT takes the definer and the character sets from the session, so the event's own are given. */
+static int event_alter(struct context *ctx, const struct sql_rows *rows, size_t row, enum event_status status, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows encoded = {0};
+	_cleanup_free_ char *definer = event_definer_quote(text_at(rows, row, "definer"));
+	const char *name = text_at(rows, row, "name"), *charset = text_at(rows, row, "charset");
+	const struct statement_arg args[] = {{"user", definer}, {"name", name}, {"value", status == EVENT_ENABLED ? "ENABLE" : "DISABLE"}};
+	_cleanup_free_ char *text =
+	    statement_render(dialect_statement(ctx->dialect, STATEMENT_EVENTS_ALTER), args, ARRAY_LENGTH(args), NULL, NULL);
+	if (context_do(ctx, STATEMENT_SESSION, err, NULL) ||
+	    context_query(ctx, ctx->sql, STATEMENT_EVENTS_ENCODE, &encoded, err, "value", text, "name", charset, NULL) != SQL_OK ||
+	    context_do(ctx, STATEMENT_EVENTS_SESSION, err, "one", text_at(rows, row, "mode"), "two", charset, "three",
+		       text_at(rows, row, "collation_name"), NULL) ||
+	    sql_run(ctx->sql, text_at(&encoded, 0, "found"), clock_now_ms() + ctx->answer_ms, err) != SQL_OK)
+		return error_wrap(err, "event %s cannot be %s", name, status == EVENT_ENABLED ? "enabled" : "disabled");
+	return 0;
+}
+
+/* Gives the events their noted status, and starts the scheduler. Nothing is logged, so nothing waits for a replica. An event that cannot
+ * be enabled holds up no other, and the next monitor tries again. */
+static int events_resume(struct context *ctx, struct catalog *catalog, struct error *err)
+{
+	int rc = 0;
+	if (context_do(ctx, STATEMENT_NO_BINLOG, err, NULL))
+		return -1;
+	for (size_t i = 0; i < catalog->events.rows; i++) {
+		const struct scheduled_event event = event_at(catalog, i);
+		enum event_status status = event_resumed_status(&event);
+		if (status == event.status)
+			continue;
+		if (!may_change(ctx, catalog))
+			return rc;
+		if (event_alter(ctx, &catalog->events, i, status, err))
+			rc = -1;
+		if (rc && event.status == EVENT_ENABLED)
+			return -1;
+	}
+	enum event_status noted = note_use(catalog, SCHEDULER_VARIABLE).status;
+	enum scheduler configured = scheduler_remembered(ctx);
+	bool runs = configured != SCHEDULER_DISABLED && (noted ? noted == EVENT_ENABLED : configured == SCHEDULER_ON);
+	if ((runs && context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "ON", NULL)) || rc)
+		return -1;
+	if (catalog->events.rows)
+		log_info("%zu events have their status again, and the event scheduler is %s", catalog->events.rows,
+			 runs ? "started" : "not started");
+	return store_write(ctx, ctx->resumed_file, "", err);
+}
+
+/* Fails with the name of an event that replication has disabled, and of which no current note exists. */
+static int events_check(struct catalog *catalog, struct error *err)
+{
+	for (size_t i = 0; i < catalog->events.rows; i++) {
+		const struct scheduled_event event = event_at(catalog, i);
+		if (event.status || event.here)
+			continue;
+		const char *name = text_at(&catalog->events, i, "name");
+		_cleanup_free_ char *definer = event_definer_quote(text_at(&catalog->events, i, "definer"));
+		_cleanup_free_ char *remedy =
+		    str_printf("Run this with ENABLE or DISABLE: ALTER DEFINER = %s EVENT %s ENABLE", definer, name);
+		error_set(err, OCF_ERR_GENERIC, "event %s does not run: whether it was enabled on the last primary is not known", name);
+		return error_remedy(err, remedy);
+	}
+	return 0;
+}
+
+int events_tend(struct context *ctx, const struct facts *facts, struct error *err)
+{
+	_cleanup_(catalog_clear) struct catalog catalog = {0};
+	/* Without the privilege, the list of events is empty. */
+	const char *const grants[] = {dialect_statement(ctx->dialect, STATEMENT_EVENTS_GRANT), NULL};
+	_cleanup_free_ char *lacks = context_lacks(ctx, ctx->sql, grants);
+	enum sql_outcome outcome = catalog_read(ctx, &catalog, err);
+	if (outcome != SQL_OK)
+		return outcome == SQL_REFUSED ? error_wrap(err, "events cannot follow the primary") : 0;
+	catalog.until_ms = clock_now_ms() + WORK_MS;
+	int rc = 0;
+	if (path_exists(ctx->resumed_file) != PRESENCE_YES) {
+		rc = may_change(ctx, &catalog) ? events_resume(ctx, &catalog, err) : 0;
+		context_disconnect(ctx); /* it has other settings now */
+	} else if (!lacks) {
+		bool failed = facts_commits_flow(facts) &&
+			      notes_write(ctx, &catalog, facts->server.scheduler == TRI_YES, scheduler_remembered(ctx), err);
+		rc = failed && sql_errno(ctx->sql) ? error_wrap(err, "events cannot follow the primary") : events_check(&catalog, err);
+	}
+	if (!lacks)
+		return rc;
+	store_remove(ctx->resumed_file);
+	error_set(err, OCF_ERR_GENERIC, "events cannot follow the primary: the administration account lacks %s", lacks);
+	return error_remedy(err, "On the primary: systole accounts");
+}
