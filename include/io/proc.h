@@ -10,6 +10,8 @@
 
 #include "base/error.h"
 
+struct isolation;
+
 struct proc {
 	pid_t pid;	     /* 0: none */
 	uint64_t start_time; /* clock ticks since boot, field 22 of /proc/PID/stat */
@@ -85,6 +87,7 @@ struct proc_helper {
 	/* Asked every few seconds; -1: it is killed, and err says why. NULL: nobody is asked. */
 	int (*watch)(void *data, const struct proc *helper, struct error *err);
 	void *data;
+	const struct isolation *isolation; /* NULL: it sees the machine as it is */
 };
 /* One that was killed by a signal has said nothing: that is an error, whatever it is asked about. */
 int proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int *ret_status, char **ret_stdout, char **ret_stderr,
@@ -113,6 +116,7 @@ struct proc_server {
 	/* Where systemd runs. scope: how the name of a unit of its own begins; NULL: it stays in ours. */
 	const char *scope;
 	const char *const *read_only, *const *hidden; /* directories, for it alone; NULL at the end. NULL: none */
+	const struct isolation *isolation;	      /* also without systemd; NULL: none */
 };
 int proc_launch(const struct proc_server *server, struct proc *ret, struct error *err);
 

@@ -10,6 +10,7 @@ libio_a_SOURCES = \
 	include/io/log_module.h \
 	include/io/module.h \
 	include/io/proc.h \
+	include/io/proc_isolation.h \
 	include/io/sql.h \
 	include/io/sql_module.h \
 	src/io/clock.c \
@@ -38,6 +39,7 @@ libio_a_SOURCES = \
 	src/io/proc_filter.c \
 	src/io/proc_filter.h \
 	src/io/proc_help.c \
+	src/io/proc_isolation.c \
 	src/io/proc_later.c \
 	src/io/proc_net.c \
 	src/io/proc_relay.c \

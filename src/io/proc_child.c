@@ -25,6 +25,7 @@
 enum step {
 	STEP_SESSION,
 	STEP_DESCRIPTORS,
+	STEP_ISOLATION,
 	STEP_ACCOUNT,
 	STEP_DIRECTORY,
 	STEP_EXEC,
@@ -34,6 +35,7 @@ enum step {
 static const char *const STEP_NAMES[] = {
     [STEP_SESSION] = "cannot leave our session",
     [STEP_DESCRIPTORS] = "cannot arrange its descriptors",
+    [STEP_ISOLATION] = "cannot make the file systems read-only for it",
     [STEP_ACCOUNT] = "cannot change to its user and group",
     [STEP_DIRECTORY] = "cannot enter its working directory",
     [STEP_EXEC] = "cannot run it",
@@ -197,6 +199,9 @@ __attribute__((noreturn)) static void run_child(const struct child *child, pid_t
 	status_fd = 4;
 	if (child->kind == CHILD_SERVER)
 		confine(child);
+	report.step = STEP_ISOLATION;
+	if (child->isolation && !isolation_enter(child->isolation))
+		goto failed;
 	report.step = STEP_ACCOUNT;
 	if (!change_account(child))
 		goto failed;

@@ -9,6 +9,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "io/proc_isolation.h"
 
 enum child_kind {
 	CHILD_HELPER = 0, /* process group of its own; dies with the thread that started it */
@@ -22,6 +23,7 @@ struct child {
 	const char *directory;
 	const char *zone; /* "TZ=..."; NULL: the system's */
 	const char *const *read_only, *const *hidden; /* see unit_protect(); NULL: it sees all as it is */
+	const struct isolation *isolation;
 	uid_t uid; /* 0: stays root */
 	gid_t gid;
 	gid_t groups[64];

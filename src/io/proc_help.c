@@ -124,6 +124,7 @@ static int run_start(struct run *run, const struct proc_helper *helper, int inpu
 	run->name = helper->argv[0];
 	run->remote_port = helper->remote_port;
 	run->helper = helper;
+	run->child.isolation = helper->isolation;
 	run->child.no_core = helper->secret;
 	run->child.fds[0] = input < 0 ? null : input;
 	run->child.fds[1] = output < 0 ? out_writer : output;

@@ -68,6 +68,7 @@ int proc_launch(const struct proc_server *server, struct proc *ret, struct error
 	child.zone = server->zone;
 	child.read_only = systemd ? server->read_only : NULL;
 	child.hidden = server->hidden;
+	child.isolation = server->isolation;
 	child.fds[0] = null;
 	child.fds[1] = child.fds[2] = log;
 	child.fds[3] = server->lock_fd;

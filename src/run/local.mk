@@ -61,6 +61,7 @@ librun_a_SOURCES = \
 	include/run/provision/dump.h \
 	include/run/provision/dump_mysql.h \
 	include/run/provision/files.h \
+	include/run/provision/keyring.h \
 	include/run/provision/provision.h \
 	include/run/provision/reader.h \
 	include/run/replication/followers.h \
@@ -151,6 +152,7 @@ librun_a_SOURCES = \
 	src/run/provision/dump.c \
 	src/run/provision/dump_mysql.c \
 	src/run/provision/files.c \
+	src/run/provision/keyring.c \
 	src/run/provision/provision.c \
 	src/run/provision/reader.c \
 	src/run/replication/followers.c \

@@ -71,6 +71,7 @@ struct config {
 	uint64_t binlog_keep_size; /* bytes; 0: no limit */
 	char *archive;		   /* its directory; NULL: there is none */
 	uint64_t archive_within_ms;
+	uint64_t backup_max_age_ms; /* 0: any */
 	uint64_t backups_kept; /* 0: all */
 	enum tls tls;
 	char *certificates;	    /* their directory; NULL: the server has its own, or none */

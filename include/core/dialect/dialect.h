@@ -111,6 +111,9 @@ enum statement {
 	STATEMENT_CLONE_LOSES,
 	STATEMENT_FILES_LOSE,
 	STATEMENT_DUMP_LOSES,	    /* {history}: 1 when the program dumps it */
+	STATEMENT_DUMP_UNREADABLE,  /* likewise: views at which a dump by this account would fail */
+	STATEMENT_XA_PREPARED,	    /* a row for each prepared XA transaction: data */
+	STATEMENT_XA_ENDED,	    /* two rows, Value: how often XA COMMIT and XA ROLLBACK were begun, also by appliers */
 	STATEMENT_DUMP_LOCK,	    /* nothing commits until the next one */
 	STATEMENT_DUMP_UNLOCK,
 	STATEMENT_SCHEMAS_MADE,	    /* Value: how often CREATE DATABASE was run */
@@ -156,12 +159,19 @@ enum statement {
 	/* Of servers that Systole does not run, see dialect_adopt.h. */
 	STATEMENT_ADOPT_OBSERVE,   /* one row: log_bin, relays, gtid_mode, datadir, pid_file, manager, events */
 	STATEMENT_ADOPT_TURN,	   /* one row: taken, 1 when no other session is at it */
-	STATEMENT_ADOPT_LOSES,	   /* one row: lost, tables without transactions */
+	STATEMENT_ADOPT_LOSES,	   /* rows: name, engine, remedy; tables without transactions */
 	STATEMENT_ADOPT_PASSING,   /* one row: found, who else can write although it is read-only; NULL where nobody can */
 	STATEMENT_ADOPT_BINLOG,	   /* one row: Binlog_Do_DB, Binlog_Ignore_DB */
 	STATEMENT_ADOPT_ANONYMOUS, /* one row: Value, transactions without a GTID that are under way; NULL where all have one */
 	STATEMENT_ADOPT_PERSIST,   /* {name} {value}: also for the next start; NULL where only the option file can say that */
 	STATEMENT_ADOPT_WAITS,	   /* no row, or Variable_name: what makes commits wait for semi-synchronous replicas */
+	STATEMENT_ADOPT_REPLICAS,  /* rows: user, host; also without performance_schema */
+	STATEMENT_ADOPT_SESSIONS,  /* as STATEMENT_SESSIONS; also without performance_schema */
+	STATEMENT_ADOPT_LOCAL,	   /* {user}; one row: found, the accounts of applications that log in only on the server's machine */
+	STATEMENT_ADOPT_LOGGING,   /* {on}: whether this session writes to the binary log */
+	STATEMENT_SITE_VARIABLES,  /* rows: Variable_name, Value; all global ones */
+	STATEMENT_SITE_MEMORY,	   /* one row: found, the MEMORY tables */
+	STATEMENT_SITE_EVENTS,	   /* one row: found, the events that the user has not disabled */
 	STATEMENT_ADOPT_CLONE,	   /* installs the plugin */
 	STATEMENT_ADOPT_ACCOUNT,   /* {user} {password}: the replica keeps them; NULL where STATEMENT_SET_SOURCE sees to that */
 	/* Of the archive, see dialect_archive.h. */

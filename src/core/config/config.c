@@ -168,7 +168,8 @@ const struct param param_table[] = {
      .shortdesc = "Protect the system from the server",
      .longdesc = "Where systemd runs, /usr, /boot and /etc are read-only for the server, and /home, /root and /run/user are hidden, as in "
 		 "MariaDB's own unit. A directory in which a parameter or an option places the server's files is exempt. A change takes "
-		 "effect at the server's next start."},
+		 "effect at the server's next start. The second server of a backup or restore is always isolated, if the system permits "
+		 "namespaces. If it does not, that server starts only with sandbox=false."},
     {.name = "disk_timeout",
      .type = PARAM_DURATION,
      .fallback = "4s",
@@ -271,7 +272,16 @@ const struct param param_table[] = {
      .reloadable = true,
      .shortdesc = "How many backups the archive keeps",
      .longdesc = "After each backup into the archive, older backups than these are removed, and so are the binary logs that none of the "
-		 "kept backups needs. 0: nothing is ever removed."},
+		 "kept backups needs. Extra backups do not shorten the time that can be restored: one backup a day is also kept, as far back "
+		 "as this many nightly backups would reach. 0: nothing is ever removed."},
+    {.name = "backup_max_age",
+     .type = PARAM_DURATION,
+     .fallback = "30h",
+     .offset = FIELD(backup_max_age_ms),
+     .reloadable = true,
+     .shortdesc = "How old the newest backup may be",
+     .longdesc = "If the newest backup in the archive is older than this, that is reported. The default suits a nightly backup. 0: it is "
+		 "never reported."},
     {.name = "tls",
      .type = PARAM_TLS,
      .fallback = "false",

@@ -183,6 +183,16 @@
 							     "c.table_name = t.table_name AND c.generation_expression = 'ROW " \
 							     "START' AND c.data_type = 'bigint')))"
 
+/* A view shows no columns when it is invalid, or calls a function that this account may not execute. */
+#define DUMP_STATEMENTS                                                                                                               \
+	[STATEMENT_DUMP_UNREADABLE] =                                                                                                 \
+	    "SELECT GROUP_CONCAT(table_schema, '.', table_name ORDER BY table_schema, table_name SEPARATOR ', ') AS lost FROM "       \
+	    "information_schema.views WHERE table_schema <> 'sys' AND (table_schema, table_name) NOT IN (SELECT table_schema, "       \
+	    "table_name FROM information_schema.columns WHERE table_schema <> 'sys')",                                                \
+	[STATEMENT_XA_PREPARED] = "XA RECOVER",                                                                                       \
+	[STATEMENT_XA_ENDED] = "SHOW GLOBAL STATUS WHERE variable_name IN ('Com_xa_commit', 'Com_xa_rollback')",                      \
+	[STATEMENT_SCHEMAS_MADE] = "SHOW GLOBAL STATUS LIKE 'Com\\_create\\_db'"
+
 #define MASTER_TLS "MASTER_SSL = {tls:raw}, MASTER_SSL_CA = {ca}, MASTER_SSL_VERIFY_SERVER_CERT = {verify:raw}"
 
 /* By InnoDB's statistics, for which no table is opened and no privilege on it is needed. */
@@ -281,7 +291,7 @@ static const struct dialect mysql_57 = {
 	    [STATEMENT_DUMP_LOSES] = MYSQL_CLONE_LOSES " AND table_schema NOT IN ('mysql', 'information_schema')",
 	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
 	    [STATEMENT_DUMP_UNLOCK] = "UNLOCK TABLES",
-	    [STATEMENT_SCHEMAS_MADE] = "SHOW GLOBAL STATUS LIKE 'Com\\_create\\_db'",
+	    DUMP_STATEMENTS,
 	    [STATEMENT_NOTE_POSITION] =
 		"SELECT CONCAT('-\\t0\\t', REPLACE(@@GLOBAL.gtid_executed, '\\n', ''), '\\n') INTO DUMPFILE {file};\nSHUTDOWN;\n",
 	    [STATEMENT_SECURE_ROOT] = "ALTER USER 'root'@'localhost' IDENTIFIED WITH auth_socket",
@@ -533,6 +543,7 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
 	    [STATEMENT_FILES_LOSE] = MARIADB_FILES_LOSE,
 	    [STATEMENT_DUMP_LOSES] = MARIADB_DUMP_LOSES,
+	    DUMP_STATEMENTS,
 	    [STATEMENT_PASSWORD_HASH] = "SELECT PASSWORD({password}) AS hash",
 	    [STATEMENT_PASSWORD_POLICY] = "SELECT @@GLOBAL.strict_password_validation AS strict",
 	    [STATEMENT_SET_PASSWORD_POLICY] = "SET GLOBAL strict_password_validation = {strict:raw}",

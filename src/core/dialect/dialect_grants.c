@@ -40,12 +40,14 @@ static const char *const mariadb_administration[] = {
     "GRANT SELECT, INSERT, CREATE ON systole.* TO {user}@'localhost'",
     NULL,
 };
+/* A dump needs EXECUTE for a view that calls a stored function. The comment keeps grants_missing() from demanding it of every older account. */
+#define FOR_VIEWS "/*! , EXECUTE */"
 /* PROCESS to say how large its data is, BACKUP_ADMIN for a donor of CLONE, and REFERENCES to be shown which tables that would leave empty; a
  * peer's position is read with no privilege at all. The other site asks for the marks. */
 static const char *const mysql_57_replication[] = {
     "CREATE USER {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
     "GRANT REPLICATION SLAVE, PROCESS ON *.* TO {user}@'%'",
-    "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT ON *.* TO {user}@'%'", /* for a dump */
+    "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT " FOR_VIEWS " ON *.* TO {user}@'%'", /* for a dump */
     "GRANT SELECT ON systole.* TO {user}@'%'",
     NULL,
 };
@@ -59,7 +61,7 @@ static const char *const mysql_80_replication[] = {
 static const char *const mariadb_replication[] = {
     "CREATE USER IF NOT EXISTS {user}@'%' IDENTIFIED BY PASSWORD {hash} {require:raw} PASSWORD EXPIRE NEVER",
     "GRANT REPLICATION SLAVE, BINLOG MONITOR, PROCESS, RELOAD, SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.* TO {user}@'%'",
-    "GRANT SHOW DATABASES ON *.* TO {user}@'%'", /* for a dump under skip_show_database */
+    "GRANT SHOW DATABASES " FOR_VIEWS " ON *.* TO {user}@'%'", /* for a dump under skip_show_database */
     NULL,
 };
 

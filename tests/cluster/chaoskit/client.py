@@ -22,7 +22,7 @@ CREATE TABLE IF NOT EXISTS lab.ledger (n BIGINT AUTO_INCREMENT PRIMARY KEY, tx B
     parts INT NOT NULL, account BIGINT NOT NULL, amount BIGINT NOT NULL, server VARCHAR(64) NOT NULL, UNIQUE KEY (tx, part))
     ENGINE=InnoDB;
 CREATE TABLE IF NOT EXISTS lab.accounts (id BIGINT PRIMARY KEY, balance BIGINT NOT NULL) ENGINE=InnoDB;
-CREATE USER IF NOT EXISTS 'app'@'%' IDENTIFIED BY 'app-password';
+CREATE USER IF NOT EXISTS 'app'@'%' IDENTIFIED BY 'App-password-1';
 GRANT SELECT, INSERT, UPDATE, DELETE ON lab.* TO 'app'@'%';"""
 
 ROW = "INSERT INTO lab.ledger (tx, part, parts, account, amount, server) VALUES (%s, %s, %s, %s, %s, @@hostname)"

@@ -44,7 +44,7 @@ class Shop:
 
     def connect(self):
         import pymysql      # the lab installs it, after this was imported
-        return pymysql.connect(host=self.host, user="app", password="app-password", connect_timeout=1, read_timeout=8,
+        return pymysql.connect(host=self.host, user="app", password="App-password-1", connect_timeout=1, read_timeout=8,
                                ssl={"check_hostname": False} if self.tls else None)
 
     def give_up(self, way, session, spare):

@@ -6,7 +6,7 @@ import time
 from suite import Trial, check, check_law, check_time, judge_data, read_log
 
 from .first import SERVER
-from .look import (DATADIR, PRIMARY_S, REPLICA_S, break_server, mend_all, others, set_parameters, wait_acknowledging, wait_for_sentence,
+from .look import (PRIMARY_S, REPLICA_S, break_server, mend_all, others, set_parameters, wait_acknowledging, wait_for_sentence,
                    wait_whole, words)
 
 OUTSIDE = "/tmp/outside"
@@ -200,7 +200,7 @@ def lost_relay_log(lab):
     with Trial(lab, expect_move=False) as trial:
         try:
             break_server(lab, name)
-            lab.node(name).run(["sh", "-c", f"rm {DATADIR}/*relay-bin.0*"], check=True)
+            lab.node(name).run(["sh", "-c", f"rm {lab.datadir}/*relay-bin.0*"], check=True)
         finally:
             mend_all(lab)
         wait_acknowledging(lab)

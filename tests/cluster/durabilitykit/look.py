@@ -128,7 +128,7 @@ def expect_nobody_open(lab, names, why):
 
 def break_server(lab, name):
     """Its server dies and cannot be started again, on a living node."""
-    lab.node(name).run(["chown", "root", DATADIR], check=True)
+    lab.node(name).run(["chown", "root", lab.datadir], check=True)
     if lab.node(name).mysqld():
         lab.fault("kill-mysqld", name)
 
@@ -136,14 +136,14 @@ def break_server(lab, name):
 def boot_broken(lab, name):
     """Switches a node on whose server cannot be started: it is so before its Pacemaker is there."""
     node = lab.node(name)
-    write_text(node.upper + BEFORE_CLUSTER, f"chown root {DATADIR}\nrm {BEFORE_CLUSTER}\n")
+    write_text(node.upper + BEFORE_CLUSTER, f"chown root {lab.datadir}\nrm {BEFORE_CLUSTER}\n")
     node.power_on()
     lab.wait_until(lambda: not node.run(["test", "-e", BEFORE_CLUSTER]).ok, 20, f"{name} to have broken its data directory")
 
 
 def mend_server(lab, name):
     if lab.node(name).alive():
-        lab.node(name).run(["chown", "mysql", DATADIR], check=True)
+        lab.node(name).run(["chown", "mysql", lab.datadir], check=True)
 
 
 def mend_all(lab):

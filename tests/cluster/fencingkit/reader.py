@@ -5,7 +5,7 @@ import time
 
 import pymysql
 
-cursor = pymysql.connect(host=sys.argv[1], user="app", password="app-password", autocommit=True,
+cursor = pymysql.connect(host=sys.argv[1], user="app", password="App-password-1", autocommit=True,
                          ssl={"check_hostname": False} if sys.argv[2:] else None).cursor()
 print("reads", flush=True)
 answered = time.monotonic()

@@ -30,7 +30,7 @@ import sys, time, pymysql
 end = time.monotonic() + float(sys.argv[2])
 while time.monotonic() < end:
     try:
-        with pymysql.connect(host="127.0.0.1", port=int(sys.argv[1]), user="app", password="app-password", connect_timeout=1, read_timeout=1,
+        with pymysql.connect(host="127.0.0.1", port=int(sys.argv[1]), user="app", password="App-password-1", connect_timeout=1, read_timeout=1,
                              ssl={"check_hostname": False} if sys.argv[3] == "tls" else None) as connection:
             with connection.cursor() as cursor:
                 cursor.execute("SELECT @@hostname")

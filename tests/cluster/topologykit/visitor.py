@@ -21,7 +21,7 @@ from pymysql.constants import CLIENT
 
 LONGEST = 60        # seconds that a request waits at most
 CALM = 10           # requests that are under way at the same time, and no queue
-USER, PASSWORD = b"app", b"app-password"
+USER, PASSWORD = b"app", b"App-password-1"
 SCRAMBLES = {b"mysql_native_password": _auth.scramble_native_password, b"caching_sha2_password": _auth.scramble_caching_sha2}
 LOGIN = struct.pack("<IIB23x", CLIENT.LONG_PASSWORD | CLIENT.PROTOCOL_41 | CLIENT.SECURE_CONNECTION | CLIENT.PLUGIN_AUTH, 1 << 24, 45)
 OK, ERROR = 0, 255
