@@ -150,6 +150,8 @@ enum statement {
 	STATEMENT_EVENTS_ENCODE,    /* one row: found, {value} in the character set {name} */
 	STATEMENT_EVENTS_SESSION,   /* {one} {two} {three}: an event's mode, charset and collation_name */
 	STATEMENT_EVENTS_ALTER,	    /* {user} {name} {value}: ENABLE or DISABLE */
+	STATEMENT_EVENTS_SUSPENDED, /* a third {value} of that: disabled as on a replica */
+	STATEMENT_EVENTS_LOGGED,    /* undoes STATEMENT_NO_BINLOG */
 	STATEMENT_EVENTS_GRANT,	    /* {user} */
 	STATEMENT_EVENTS_TABLE,
 	STATEMENT_EVENTS_TABLE_GRANT, /* {user} */

@@ -22,11 +22,12 @@
 	[STATEMENT_EVENTS_TABLE_GRANT] = "GRANT DELETE ON systole.* TO {user}@'localhost'",                                            \
 	[STATEMENT_EVENTS_NOTED] = "SELECT name AS name, enabled AS enabled, noted AS noted FROM systole.event",                       \
 	[STATEMENT_EVENTS_NOTE] = "REPLACE INTO systole.event VALUES ({name}, {on:raw}, GREATEST(UNIX_TIMESTAMP(), {seconds:raw}))",   \
+	[STATEMENT_EVENTS_SUSPENDED] = "DISABLE ON SLAVE", [STATEMENT_EVENTS_LOGGED] = "SET SESSION sql_log_bin = 1",                  \
 	[STATEMENT_EVENTS_FORGET] = "DELETE FROM systole.event WHERE name = {name}"
 
 #define EVENTS_MYSQL_57 EVENTS_COMMON, EVENTS_GRANT("SUPER")
 #define EVENTS_MYSQL_80 EVENTS_GRANT("SET_USER_ID")
-#define EVENTS_MYSQL_84 EVENTS_GRANT("SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER")
+#define EVENTS_MYSQL_84 EVENTS_GRANT("SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER"), [STATEMENT_EVENTS_SUSPENDED] = "DISABLE ON REPLICA"
 #define EVENTS_MARIADB                                                                                                 \
 	EVENTS_COMMON, EVENTS_GRANT("SET USER"),                                                                       \
 	    [STATEMENT_EVENTS_RUNNING] =                                                                               \

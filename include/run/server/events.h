@@ -15,6 +15,10 @@ void events_launched(const struct context *ctx, const struct user_options *optio
 int events_stop(struct context *ctx, struct error *err);
 /* Notes each event's status, and whether the scheduler runs, in systole.event of a primary that is about to be adopted. */
 int events_note_outside(struct context *ctx, bool scheduler, struct error *err);
+/* Stops the scheduler of an old primary, and disables its events as replication would, so that a restart runs none. Nothing is logged. */
+int events_suspend_outside(struct context *ctx, struct error *err);
+/* Gives the events and the scheduler of an old primary their noted status again. The server must be writable. */
+int events_resume_outside(struct context *ctx, struct error *err);
 /* Resumes the events of a new primary, and from then on notes what the user changes. Returns -1 with a sentence for the administrator
  * where an event does not run as it should. The connection may be another one afterwards, or closed. */
 int events_tend(struct context *ctx, const struct facts *facts, struct error *err);

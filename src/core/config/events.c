@@ -27,8 +27,8 @@ enum scheduler scheduler_configured(const struct config *config, const struct di
 
 enum event_status event_resumed_status(const struct scheduled_event *event)
 {
-	/* A dump creates the event anew, later than its note. */
-	bool current = event->altered_s <= event->noted_s || event->created_s == event->altered_s;
+	/* Two things change an event after its note, and mean nothing by it: a dump creates it anew, and an adoption suspends it. */
+	bool current = event->altered_s <= event->noted_s || event->created_s == event->altered_s || (!event->status && event->here);
 	return event->status != EVENT_DISABLED && event->noted && current ? event->noted : event->status;
 }
 

@@ -190,7 +190,10 @@ static int event_alter(struct context *ctx, const struct sql_rows *rows, size_t 
 	_cleanup_(sql_rows_clear) struct sql_rows encoded = {0};
 	_cleanup_free_ char *definer = event_definer_quote(text_at(rows, row, "definer"));
 	const char *name = text_at(rows, row, "name"), *charset = text_at(rows, row, "charset");
-	const struct statement_arg args[] = {{"user", definer}, {"name", name}, {"value", status == EVENT_ENABLED ? "ENABLE" : "DISABLE"}};
+	const char *clause = status == EVENT_ENABLED ? "ENABLE"
+			     : status		     ? "DISABLE"
+						     : dialect_statement(ctx->dialect, STATEMENT_EVENTS_SUSPENDED);
+	const struct statement_arg args[] = {{"user", definer}, {"name", name}, {"value", clause}};
 	_cleanup_free_ char *text =
 	    statement_render(dialect_statement(ctx->dialect, STATEMENT_EVENTS_ALTER), args, ARRAY_LENGTH(args), NULL, NULL);
 	if (context_do(ctx, STATEMENT_SESSION, err, NULL) ||
@@ -226,10 +229,39 @@ static int events_resume(struct context *ctx, struct catalog *catalog, struct er
 	bool runs = configured != SCHEDULER_DISABLED && (noted ? noted == EVENT_ENABLED : configured == SCHEDULER_ON);
 	if ((runs && context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "ON", NULL)) || rc)
 		return -1;
+	if (catalog->outside)
+		return 0;
 	if (catalog->events.rows)
 		log_info("%zu events have their status again, and the event scheduler is %s", catalog->events.rows,
 			 runs ? "started" : "not started");
 	return store_write(ctx, ctx->resumed_file, "", err);
+}
+
+/* Undoes what changing events has done to the session, and passes rc on. */
+static int session_restore(struct context *ctx, int rc, struct error *err)
+{
+	struct error ignored, *why = rc ? &ignored : err;
+	return context_do(ctx, STATEMENT_SESSION, why, NULL) || context_do(ctx, STATEMENT_EVENTS_LOGGED, why, NULL) ? -1 : rc;
+}
+
+int events_resume_outside(struct context *ctx, struct error *err)
+{
+	_cleanup_(catalog_clear) struct catalog catalog = {.outside = true};
+	return catalog_read(ctx, &catalog, err) == SQL_OK ? session_restore(ctx, events_resume(ctx, &catalog, err), err) : -1;
+}
+
+int events_suspend_outside(struct context *ctx, struct error *err)
+{
+	_cleanup_(catalog_clear) struct catalog catalog = {.outside = true};
+	/* It is refused where the scheduler is DISABLED. */
+	if (context_run(ctx, ctx->sql, STATEMENT_EVENTS_SCHEDULER, err, "on", "OFF", NULL) == SQL_UNKNOWN ||
+	    catalog_read(ctx, &catalog, err) != SQL_OK)
+		return -1;
+	int rc = context_do(ctx, STATEMENT_NO_BINLOG, err, NULL);
+	for (size_t i = 0; rc == 0 && i < catalog.events.rows; i++)
+		if (event_at(&catalog, i).status == EVENT_ENABLED)
+			rc = event_alter(ctx, &catalog.events, i, EVENT_UNKNOWN, err);
+	return session_restore(ctx, rc, err);
 }
 
 /* Fails with the name of an event that replication has disabled, and of which no current note exists. */
