@@ -36,6 +36,8 @@ static const struct loss {
      "would not be consistent in a dump: ALTER TABLE ... ENGINE=InnoDB, or install xtrabackup on all nodes"},
     {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_FILES_LOSE,
      "has a DATA DIRECTORY, which a dump cannot replace: recreate it without one (CREATE TABLE ... LIKE)"},
+    {COPY_STATEMENTS, GTID_FLAVOUR_UNKNOWN, STATEMENT_DUMP_UNREADABLE,
+     "cannot be dumped: fix or drop a view that is invalid. For one that calls a function, run `systole accounts` on the primary"},
     {COPY_BESIDE, GTID_FLAVOUR_MYSQL, STATEMENT_FILES_LOSE,
      "has a DATA DIRECTORY, where the backup's copy would collide with it: recreate it without one (CREATE TABLE ... LIKE)"},
 };
@@ -110,6 +112,33 @@ static int means_check(struct context *ctx, const struct peer_facts *donor, bool
 	return error_remedy(err, "On the primary: systole accounts");
 }
 
+int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(ctx, sql, STATEMENT_XA_PREPARED, &rows, err, NULL) != SQL_OK)
+		return error_wrap(err, "cannot check the donor for prepared XA transactions");
+	if (!rows.rows)
+		return 0;
+	const char *data = sql_value(&rows, 0, "data");
+	_cleanup_free_ char *xid = str_printf("%.64s", data ? data : "");
+	for (char *c = xid; *c; c++)
+		if (*c < ' ' || *c > '~')
+			*c = '?';
+	return error_set(
+	    err, OCF_ERR_GENERIC,
+	    "a dump would lose the prepared XA transaction '%s': commit it or roll it back on the primary (XA RECOVER lists it)", xid);
+}
+
+static int prepared_check(struct context *ctx, const struct peer_facts *donor, struct error *err)
+{
+	struct sql *sql = NULL;
+	int rc = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err) == SQL_OK
+		     ? copy_check_prepared(ctx, sql, err)
+		     : error_wrap(err, "%s cannot be asked for a copy", donor->name);
+	sql_close(sql);
+	return rc;
+}
+
 int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err)
 {
 	if (way != COPY_FILES && means_check(ctx, donor, ctx->dialect->has_clone, err))
@@ -118,5 +147,5 @@ int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_wa
 		if (loss->way == way && (!loss->flavour || loss->flavour == ctx->dialect->from.flavour) &&
 		    loss_check(ctx, donor, loss, err))
 			return -1;
-	return 0;
+	return way == COPY_STATEMENTS ? prepared_check(ctx, donor, err) : 0;
 }

@@ -18,6 +18,7 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/provision/copy.h"
+#include "run/provision/copy_check.h"
 #include "run/provision/dump_mysql.h"
 #include "run/server/datadir.h"
 
@@ -54,11 +55,79 @@ bool dump_has_history(void)
 	return has;
 }
 
+/* The proof that no XA transaction was prepared at the dump's snapshot: none is before it, none is after it, and none has ended in between.
+ * A lock would be simpler, but a primary whose commits wait for this very node gives none. */
+struct xa_watch {
+	struct context *ctx;
+	struct sql *donor; /* NULL once the proof is complete */
+	char *ended, *schemas_made;
+};
+
+static void xa_watch_clear(struct xa_watch *watch)
+{
+	sql_close(watch->donor);
+	free(watch->ended);
+	free(watch->schemas_made);
+}
+
+/* Returns the values of status counters as one text, or NULL on failure. The caller frees. */
+static char *counters_read(struct context *ctx, struct sql *sql, enum statement statement, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct strbuf values = {0};
+	if (context_query(ctx, sql, statement, &rows, err, NULL) != SQL_OK)
+		return NULL;
+	for (size_t i = 0; i < rows.rows && sql_value(&rows, i, "Value"); i++)
+		strbuf_addf(&values, "%s ", sql_value(&rows, i, "Value"));
+	if (!values.text)
+		error_set(err, OCF_ERR_GENERIC, "the server does not show its status counters");
+	return values.text;
+}
+
+static int xa_watch_begin(struct xa_watch *watch, const struct peer_facts *donor, struct error *err)
+{
+	struct context *ctx = watch->ctx;
+	watch->schemas_made = counters_read(ctx, ctx->sql, STATEMENT_SCHEMAS_MADE, err);
+	if (!watch->schemas_made || context_connect_peer(ctx, donor, clock_now_ms() + 10000, &watch->donor, err) != SQL_OK)
+		return -1;
+	watch->ended = counters_read(ctx, watch->donor, STATEMENT_XA_ENDED, err);
+	return watch->ended ? copy_check_prepared(ctx, watch->donor, err) : -1;
+}
+
+static int xa_watch_end(struct xa_watch *watch, struct error *err)
+{
+	if (!watch->donor)
+		return 0;
+	if (copy_check_prepared(watch->ctx, watch->donor, err))
+		return -1;
+	_cleanup_free_ char *ended = counters_read(watch->ctx, watch->donor, STATEMENT_XA_ENDED, err);
+	if (!ended)
+		return -1;
+	if (!str_equal(ended, watch->ended))
+		return error_set(
+		    err, OCF_ERR_GENERIC,
+		    "XA transactions ran as the dump began, and it may lack one: pause them for the first seconds of the copy");
+	sql_close(watch->donor);
+	watch->donor = NULL;
+	return 0;
+}
+
+/* Ends the watch once the dump's first schema has arrived, because the snapshot is older than that. */
+static int xa_watch_poll(void *data, const struct proc *dump, struct error *err)
+{
+	struct xa_watch *watch = data;
+	(void)dump;
+	_cleanup_free_ char *made =
+	    watch->donor ? counters_read(watch->ctx, watch->ctx->sql, STATEMENT_SCHEMAS_MADE, &(struct error){0}) : NULL;
+	return made && !str_equal(made, watch->schemas_made) ? xa_watch_end(watch, err) : 0;
+}
+
 static int dump_load(struct context *ctx, const struct peer_facts *peer, struct error *err)
 {
+	_cleanup_(xa_watch_clear) struct xa_watch watch = {.ctx = ctx};
 	const struct account *remote = context_account(ctx, peer);
 	char *dump = NULL, *client = NULL;
-	if (dump_programs(&dump, &client, err))
+	if (xa_watch_begin(&watch, peer, err) || dump_programs(&dump, &client, err))
 		return -1;
 	_cleanup_free_ char *dump_owned = dump, *client_owned = client, *host = str_printf("--host=%s", peer->address),
 			    *port = str_printf("--port=%llu", (unsigned long long)peer->port),
@@ -67,7 +136,8 @@ static int dump_load(struct context *ctx, const struct peer_facts *peer, struct 
 						dialect_statement(ctx->dialect, STATEMENT_SESSION)),
 			    *ca = certificates_ca(&ctx->config), *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL;
 	char *remote_secret = option_file(ANY_SERVER, remote->user, remote->password), *local_secret = option_file(ANY_SERVER, "root", "");
-	/* gtid: the copy sets gtid_slave_pos to where it was taken. The accounts come with the tables of the mysql schema. */
+	/* gtid: the copy sets gtid_slave_pos to where it was taken. The accounts come with the tables of the mysql schema, and so do
+	 * the routines: --routines would drop and create them once more, and the DROP revokes all grants on them. */
 	char *const from[] = {dump,
 			      (char *)"--defaults-file=@SECRET@",
 			      host,
@@ -77,7 +147,6 @@ static int dump_load(struct context *ctx, const struct peer_facts *peer, struct 
 			      (char *)"--gtid",
 			      (char *)"--all-databases",
 			      (char *)"--flush-privileges",
-			      (char *)"--routines",
 			      (char *)"--events",
 			      (char *)"--triggers",
 			      (char *)"--hex-blob",
@@ -91,13 +160,18 @@ static int dump_load(struct context *ctx, const struct peer_facts *peer, struct 
 	char *const to[] = {client, (char *)"--defaults-file=@SECRET@",	       socket,
 			    begin,  (char *)"--default-character-set=utf8mb4", (char *)"--max-allowed-packet=1G",
 			    NULL};
-	const struct proc_helper reader = {.argv = from, .input = -1, .secret = remote_secret, .remote_port = (unsigned int)peer->port},
+	const struct proc_helper reader = {.argv = from,
+					   .input = -1,
+					   .secret = remote_secret,
+					   .remote_port = (unsigned int)peer->port,
+					   .watch = xa_watch_poll,
+					   .data = &watch},
 				 writer = {.argv = to, .input = -1, .secret = local_secret};
 	int rc = proc_help_pipe(&reader, &writer, clock_now_ms() + COPY_DEADLINE_MS, err);
 	explicit_bzero(remote_secret, strlen(remote_secret));
 	free(remote_secret);
 	free(local_secret);
-	return rc;
+	return rc ? rc : xa_watch_end(&watch, err);
 }
 
 /* The copy's binary log is empty. It is told where it stands, or a copy taken from this node in its turn would begin at nothing. */

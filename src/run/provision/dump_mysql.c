@@ -17,6 +17,7 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/provision/copy.h"
+#include "run/provision/copy_check.h"
 
 enum {
 	CONNECT_MS = 10000,
@@ -84,7 +85,7 @@ static int snapshot_begin(struct snapshot *snapshot, const struct peer_facts *do
 		clock_pause_ms(BETWEEN_TRIES_MS);
 	}
 	snapshot->position = value_ask(ctx, snapshot->lock, STATEMENT_OBSERVE, "executed", err);
-	return snapshot->position ? 0 : -1;
+	return snapshot->position ? copy_check_prepared(ctx, snapshot->lock, err) : -1;
 }
 
 /* That the lock can be given back proves that it was held until now. */
