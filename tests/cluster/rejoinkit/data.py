@@ -6,7 +6,7 @@ import xml.etree.ElementTree as ElementTree
 
 from suite import LabError, check, check_law, wait_in_sync
 from durabilitykit.hands import copies
-from durabilitykit.look import DATADIR, others, wait_acknowledging, words
+from durabilitykit.look import others, wait_acknowledging, words
 
 ROW_MB = 1
 BATCH = 32              # rows of one transaction
@@ -40,7 +40,7 @@ def expect_everything(lab):
 
 def data_mb(lab, name):
     """Of the files that a copy has to move."""
-    found = lab.node(name).run(f"find {DATADIR} -xdev -name '.?*' -prune -o -name 'binlog.*' -prune -o -name '*relay*' -prune -o -type f -printf '%s\\n'",
+    found = lab.node(name).run(f"find {lab.datadir} -xdev -name '.?*' -prune -o -name 'binlog.*' -prune -o -name '*relay*' -prune -o -type f -printf '%s\\n'",
                                check=True)
     return sum(int(size) for size in found.stdout.split()) / (1 << 20)
 
@@ -113,7 +113,7 @@ def worker_log(lab, name):
 
 def asides(lab, name):
     """Directories of data that a copy has replaced, or is about to replace."""
-    found = lab.node(name).run(f"ls -d {DATADIR}/.systole-set-aside* {DATADIR}/.systole-copy 2> /dev/null").stdout
+    found = lab.node(name).run(f"ls -d {lab.datadir}/.systole-set-aside* {lab.datadir}/.systole-copy 2> /dev/null").stdout
     return [os.path.basename(path) for path in found.split()]
 
 

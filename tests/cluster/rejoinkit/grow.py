@@ -14,17 +14,17 @@ GAP_S = 0.5
 
 def start_with_three(lab):
     """Three instances, on the first three nodes; the fourth node is a member of the cluster that runs none."""
-    spec = resources.systole(lab.flavour)
-    lab.on_live_node(["crm_attribute", "--node", "node4", "--name", "standby", "--update", "on"])
+    spec = resources.systole(lab.flavour, datadir=lab.datadir)
+    lab.on_live_node(["crm_attribute", "--node", lab.node(4).name, "--name", "standby", "--update", "on"])
     lab.configure(dataclasses.replace(spec, meta={**spec.meta, "clone-max": "3"}))
     three = [node.name for node in lab.nodes[:3]]
     primary = lab.wait_settled(180, nodes=three, failures_ok=True)
     lab.set_up_application()
     wait_in_sync(lab, nodes=three)
-    lab.on_live_node(["crm_attribute", "--node", "node4", "--name", "standby", "--delete"])
+    lab.on_live_node(["crm_attribute", "--node", lab.node(4).name, "--name", "standby", "--delete"])
     wait_for_voters(lab, three, 3)
     check(sorted(wait_for_instances(lab, 3)) == three, "node4 runs an instance already")
-    check(not lab.node(4).run("ls /var/lib/mysql/ibdata1").ok, "the disk of node4 is not empty")
+    check(not lab.node(4).run(f"ls {lab.datadir}/ibdata1").ok, "the disk of node4 is not empty")
     return f"{primary} is the primary of three; node4 is empty"
 
 

@@ -5,7 +5,7 @@ import time
 
 from suite import Trial, check, check_law
 from durabilitykit.hands import copies
-from durabilitykit.look import DATADIR, others, set_parameters, wait_acknowledging, wait_whole
+from durabilitykit.look import others, set_parameters, wait_acknowledging, wait_whole
 
 from .data import (COPY_S, STOP_RECEIVER, asides, copied_by, data_mb, diverge, expect_everything, fill, recipient_and_donor, said,
                    schema_is_there, state_word, wait_refilled, worker_is_there, worker_log, write_on)
@@ -116,9 +116,9 @@ def table_in_memory(lab):
 
 def own_files(lab):
     name = others(lab, wait_whole(lab))[0]
-    lab.node(name).run(f"echo {name} > {DATADIR}/own-cert.pem && chown mysql: {DATADIR}/own-cert.pem", check=True)
+    lab.node(name).run(f"echo {name} > {lab.datadir}/own-cert.pem && chown mysql: {lab.datadir}/own-cert.pem", check=True)
     note = divergence("1062")(lab)
-    found = lab.node(name).run(f"cat {DATADIR}/own-cert.pem && rm {DATADIR}/own-cert.pem")
+    found = lab.node(name).run(f"cat {lab.datadir}/own-cert.pem && rm {lab.datadir}/own-cert.pem")
     check(found.stdout.strip() == name, f"the certificate of {name} is gone: {found.stderr}")
     return note
 
@@ -128,17 +128,17 @@ def mounted_over(lab):
     name = others(lab, wait_whole(lab))[0]
     node, before = lab.node(name), copies(lab, name)
     standby(lab, name, True)
-    node.run(f"cp -a --sparse=always {DATADIR} /mnt/late && touch /mnt/late/of-the-disk", timeout=COPY_S, check=True)
+    node.run(f"cp -a --sparse=always {lab.datadir} /mnt/late && touch /mnt/late/of-the-disk", timeout=COPY_S, check=True)
     standby(lab, name, False)
     wait_acknowledging(lab)
-    node.run(f"mount --bind /mnt/late {DATADIR}", check=True)
+    node.run(f"mount --bind /mnt/late {lab.datadir}", check=True)
     try:
         wait_refilled(lab, name, diverge(lab, name))
-        check(copies(lab, name) == before and node.run(f"test -e {DATADIR}/of-the-disk").ok,
+        check(copies(lab, name) == before and node.run(f"test -e {lab.datadir}/of-the-disk").ok,
               f"the data on the disk of {name} were replaced: {worker_log(lab, name)[-500:]}")
     finally:
         standby(lab, name, True)
-        node.run(f"umount {DATADIR} && rm -r /mnt/late", check=True)
+        node.run(f"umount {lab.datadir} && rm -r /mnt/late", check=True)
         standby(lab, name, False)
     lab.wait_until(lambda: copies(lab, name) > before, COPY_S, f"what is below the disk of {name} to be filled again")
     wait_acknowledging(lab, COPY_S)
@@ -183,7 +183,7 @@ def halves_beside_the_primary(lab):
         before = {node.name: copies(lab, node.name) for node in lab.nodes}
         word = "REPLICA" if lab.flavour.name == "mysql" else "SLAVE"
         for name in others(lab, trial.before):
-            lab.node(name).run(["sh", "-c", f"echo half > {DATADIR}/.systole-filling"], check=True)
+            lab.node(name).run(["sh", "-c", f"echo half > {lab.datadir}/.systole-filling"], check=True)
             lab.sql(name, f"STOP {word}; RESET {word} ALL")
         lab.fault("kill-mysqld", trial.before)
     for name in others(lab, trial.after):
@@ -225,16 +225,16 @@ def damaged_files(lab):
         name = others(lab, trial.before)[0]
         before = copies(lab, name)
         files = ["ibdata1", "mysql.ibd"] if lab.flavour.name == "mysql" else ["ibdata1"]
-        write = "; ".join(f"dd if=/dev/urandom of={DATADIR}/{file} bs=16k seek=1 count=60 conv=notrunc" for file in files)
+        write = "; ".join(f"dd if=/dev/urandom of={lab.datadir}/{file} bs=16k seek=1 count=60 conv=notrunc" for file in files)
         lab.fault("kill-mysqld", name)
         lab.node(name).run(write, check=True)
         started = time.monotonic()
         lab.wait_until(lambda: copies(lab, name) > before or said(lab, name), COPY_S, f"{name} to be filled again", interval=0.2)
         wait_acknowledging(lab, COPY_S)
         took = time.monotonic() - started
-    kept = lab.node(name).run(f"ls {DATADIR}/.systole-damaged/*/ibdata1").stdout.strip()
+    kept = lab.node(name).run(f"ls {lab.datadir}/.systole-damaged/*/ibdata1").stdout.strip()
     check(kept, f"the damaged files of {name} were not kept")
-    lab.node(name).run(f"rm -r {DATADIR}/.systole-damaged", check=True)
+    lab.node(name).run(f"rm -r {lab.datadir}/.systole-damaged", check=True)
     return f"in sync {took:.1f} s after it; kept: {kept}; {trial.note}"
 
 

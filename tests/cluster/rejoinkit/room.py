@@ -4,7 +4,7 @@ import time
 
 from suite import check, check_law
 from labkit.faults import FILLER
-from durabilitykit.look import DATADIR, wait_for_sentence, wait_whole
+from durabilitykit.look import wait_for_sentence, wait_whole
 
 from .data import asides, bulk_of, copies, diverge, expect_everything, fill, recipient_and_donor, schema_is_there, wait_refilled
 
@@ -13,12 +13,12 @@ LEFT_MB = 80            # less than the copy needs, enough for a server that run
 
 
 def leave_free(lab, name, megabytes):
-    lab.node(name).run(f"space() {{ df --output=avail -B1 {DATADIR} | tail -n 1; }}; fallocate -l $(($(space) - {megabytes << 20})) {DATADIR}/{FILLER}", check=True)
+    lab.node(name).run(f"space() {{ df --output=avail -B1 {lab.datadir} | tail -n 1; }}; fallocate -l $(($(space) - {megabytes << 20})) {lab.datadir}/{FILLER}", check=True)
 
 
 def tables(lab, name):
     """The files of all tables, with their inodes: what was moved away or copied is seen."""
-    return sorted(lab.node(name).run(f"find {DATADIR} -name '*.ibd' -printf '%i %P\\n'", check=True).stdout.splitlines())
+    return sorted(lab.node(name).run(f"find {lab.datadir} -name '*.ibd' -printf '%i %P\\n'", check=True).stdout.splitlines())
 
 
 def too_small(lab):

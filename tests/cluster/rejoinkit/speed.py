@@ -4,12 +4,12 @@ import shutil
 import time
 
 from suite import check
-from durabilitykit.look import DATADIR, wait_whole
+from durabilitykit.look import wait_whole
 
 from .data import copied_by, fill, recipient_and_donor, refill, worker_log
 
 SHARE = 0.5
-TARGET = DATADIR + "/.lab-copy"
+TARGET = "/.lab-copy"
 
 
 def forget_cached(path):
@@ -26,7 +26,7 @@ def forget_cached(path):
 
 def cp(lab, donor, recipient):
     """cp -r of the donor's data into the recipient's disk: (megabytes, seconds, seconds until it is on the disk)."""
-    source, target = lab.node(donor).path(DATADIR), lab.node(recipient).path(TARGET)
+    source, target = lab.node(donor).path(lab.datadir), lab.node(recipient).path(lab.datadir + TARGET)
     forget_cached(source)
     entries = [f"{source}/{name}" for name in os.listdir(source)
                if not name.startswith(".") and name not in ("lost+found", "ib_logfile0", "#innodb_redo") and "binlog" not in name and "relay" not in name]

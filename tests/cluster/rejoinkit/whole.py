@@ -4,6 +4,7 @@ from durabilitykit.hands import copies
 from durabilitykit.look import others, wait_acknowledging, wait_whole
 
 from .data import COPY_S, diverge, said, schema_is_there, wait_refilled
+from .objects import nothing_prepared
 
 
 def foreign_tables(lab):
@@ -37,7 +38,7 @@ def history(lab):
     lab.sql(primary, "CREATE TABLE lab.versions (id INT PRIMARY KEY, a INT) ENGINE=InnoDB WITH SYSTEM VERSIONING; "
                      "INSERT INTO lab.versions VALUES (1, 1); UPDATE lab.versions SET a = 2")
     lab.wait_in_sync()
-    with Trial(lab, expect_move=False, settle=COPY_S) as trial:
+    with nothing_prepared(lab), Trial(lab, expect_move=False, settle=COPY_S) as trial:
         name = others(lab, trial.before)[0]
         before = copies(lab, name)
         wait_refilled(lab, name, diverge(lab, name))
