@@ -61,7 +61,8 @@ int dir_enter_made(int parent, const char *name, bool ours, int *ret_fd, struct 
 int entries_move(int from, int to, struct error *err);
 /* One of those entries on which another file system is mounted, and which cannot be moved for that; NULL: none. The caller frees. */
 char *entry_mounted(const char *dir);
-/* Destructive: an entry of this directory with all that is in it; at most 16 levels deep, links are removed and not followed. */
+/* Destructive: an entry of this directory with all that is in it; at most 16 levels deep, links are removed and not followed,
+ * and a mount point is an error. */
 int tree_remove(const char *dir, const char *name, struct error *err);
 int file_remove(const char *path, struct error *err); /* not there: fine */
 

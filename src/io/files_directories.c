@@ -247,6 +247,12 @@ static int remove_tree(int parent, const char *name, int depth)
 {
 	if (unlinkat(parent, name, 0) == 0)
 		return 0;
+	/* What is mounted here is somebody else's. */
+	int mount = mount_of(parent, name);
+	if (mount >= 0 && mount != mount_of(parent, ".")) {
+		errno = EBUSY;
+		return -1;
+	}
 	int fd = depth < 16 ? openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC) : -1;
 	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
 	if (!dir)

@@ -35,6 +35,9 @@ int backup_restore(struct context *ctx, backup_maker *maker, void *data, struct 
 int backup_prepare(struct context *ctx, backup_maker *maker, void *data, struct error *err);
 /* A backup of what was prepared, for another node. */
 int backup_of_prepared(struct context *ctx, struct backup about, const char *position, int output, struct error *err);
+/* Moves a complete copy that waits to be placed, and data that a rebuild has replaced, to OWN_DAMAGED, where nothing removes them. After a
+ * restore they may hold transactions that no node has. The caller holds datadir_lock(). */
+int backup_leftovers_keep(const struct context *ctx, struct error *err);
 /* For the holder of datadir_lock(): the next start places what was prepared, as any copy. */
 int backup_adopt(struct context *ctx, struct error *err);
 

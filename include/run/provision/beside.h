@@ -1,4 +1,5 @@
-/* beside.h - a second server on this node, on a copy of the data. It has no network, and shares no file with the first one. */
+/* beside.h - a second server on this node, on a copy of the data. It has no network, and all but its own directories is read-only
+ * for it. */
 #ifndef SYSTOLE_RUN_PROVISION_BESIDE_H
 #define SYSTOLE_RUN_PROVISION_BESIDE_H
 
@@ -10,11 +11,13 @@
 
 /* Its data stands below the directory that is made for it: InnoDB of MySQL 8 finds no files in one whose name begins with a dot. */
 #define BESIDE_DATA "data"
+#define BESIDE_TMP "tmp"
 
 struct beside {
 	struct context *ctx;
 	char *dir; /* for its files "error.log" and "pid" */
 	char *data, *socket;
+	const char *home; /* on a disk, for its temporary files and its copy of the keyring; NULL: dir */
 	uid_t uid;
 	gid_t gid;
 };

@@ -23,6 +23,7 @@
 #include "io/files.h"
 #include "run/backup/backup.h"
 #include "run/provision/beside.h"
+#include "run/provision/keyring.h"
 
 #define ANSWER_MS 10000 /* Pacemaker's */
 
@@ -66,21 +67,36 @@ static int directory_judge(const struct restoring *restoring, const struct besid
 
 static int beside_make(struct restoring *restoring, const struct beside *beside, struct error *err)
 {
+	static const char *const made[] = {BESIDE_DATA, BESIDE_TMP, KEYRING_COPY, KEYRING_COPY ".cnf"};
 	if (directory_judge(restoring, beside, err))
 		return -1;
 	if (lchown(beside->dir, beside->uid, beside->gid))
 		return error_set(err, OCF_ERR_PERM, "%s cannot be given to the server's user: %s", beside->dir, strerror(errno));
 	if (dir_make(beside->data, 0700, beside->uid, beside->gid, err) == 0 && restoring_make(restoring, beside->data, err) == 0)
 		return beside_launch(beside, err);
-	(void)tree_remove(beside->dir, BESIDE_DATA, NULL);
+	for (size_t i = 0; i < ARRAY_LENGTH(made); i++)
+		(void)tree_remove(beside->dir, made[i], NULL);
 	return -1;
+}
+
+/* Tells whether a directory has no entry at all, hidden ones included. An empty lost+found is what a new file system has. */
+static bool is_unused(const char *dir)
+{
+	_cleanup_(names_clear) struct names hidden = {0};
+	_cleanup_free_ char *found = str_printf("%s/lost+found", dir);
+	if (dir_is_empty(dir) != PRESENCE_YES || dir_list_hidden(dir, &hidden, NULL))
+		return false;
+	for (size_t i = 0; i < hidden.count; i++)
+		if (!str_equal(hidden.items[i], ".") && !str_equal(hidden.items[i], ".."))
+			return false;
+	return path_exists(found) == PRESENCE_NO || dir_is_empty(found) == PRESENCE_YES;
 }
 
 /* Only a new or empty directory, because it is given to the server's user, and people are told to remove it. */
 static int restore_beside(struct restoring *restoring, const char *to, struct error *err)
 {
 	bool made = mkdir(to, 0700) == 0;
-	if (!made && (errno != EEXIST || dir_is_empty(to) != PRESENCE_YES))
+	if (!made && (errno != EEXIST || !is_unused(to)))
 		return error_set(err, OCF_ERR_ARGS, "%s is no empty directory, and cannot be made one: choose a new one", to);
 	_cleanup_free_ char *dir = realpath(to, NULL);
 	if (!dir)

@@ -303,7 +303,8 @@ int replay_run(struct context *ctx, struct replay *replay, struct error *err)
 {
 	_cleanup_free_ char *dir = str_dup(replay->scratch), *data = str_dup(replay->data), *socket = str_printf("%s/socket", dir),
 			    *position = gtid_set_format(replay->plan->to), *note = str_printf("-\t0\t%s\n", position);
-	struct work work = {.beside = {.ctx = ctx, .dir = dir, .data = data, .socket = socket}, .replay = replay};
+	_cleanup_free_ char *home = str_ndup(data, (size_t)(strrchr(data, '/') - data));
+	struct work work = {.beside = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .home = home}, .replay = replay};
 	if (account_ids(ctx->config.user, ctx->config.group, &work.beside.uid, &work.beside.gid, err))
 		return -1;
 	int rc = account_prepare(&work, err) ? -1 : server_run(&work, err);

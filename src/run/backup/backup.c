@@ -29,6 +29,7 @@
 #include "run/provision/donate.h"
 #include "run/provision/dump.h"
 #include "run/provision/files.h"
+#include "run/provision/keyring.h"
 #include "run/server/datadir.h"
 #include "run/server/initialise.h"
 
@@ -165,7 +166,7 @@ static int dir_judge(const struct context *ctx, struct error *err)
 		return error_set(err, OCF_ERR_GENERIC, "%s is not empty: move its contents elsewhere first", ctx->config.datadir);
 	if (path_exists(ctx->filling_marker) != PRESENCE_NO)
 		return error_set(err, OCF_ERR_GENERIC,
-				 "%s says that a copy is there, which the next start goes on with: rm it to restore this one",
+				 "%s says that a copy is there, which the next start goes on with. First: systole restore --empty",
 				 ctx->filling_marker);
 	return 0;
 }
@@ -232,10 +233,38 @@ int backup_of_prepared(struct context *ctx, struct backup about, const char *pos
 	return seal(output, count, position, err);
 }
 
+static int leftovers_move(const struct context *ctx, int datadir, int saved, struct error *err)
+{
+	char stamp[17];
+	int replaced = -1;
+	clock_stamp(stamp);
+	_cleanup_free_ char *name = str_printf("copy-%s", stamp);
+	if (filling_says(ctx, FILLING_WHOLE) && renameat(datadir, OWN_COPY, saved, name) && errno != ENOENT)
+		return error_set(err, OCF_ERR_GENERIC, "%s cannot be moved: %s", ctx->copy_dir, strerror(errno));
+	int rc = dir_enter(datadir, OWN_REPLACED, &replaced, err) || (replaced >= 0 && entries_move(replaced, saved, err)) ? -1 : 0;
+	close(replaced);
+	return rc;
+}
+
+int backup_leftovers_keep(const struct context *ctx, struct error *err)
+{
+	int datadir = -1, saved = -1;
+	if (!datadir_has(ctx, OWN_REPLACED) && !filling_says(ctx, FILLING_WHOLE))
+		return 0;
+	bool failed = dir_open(ctx->config.datadir, &datadir, err) || dir_enter_made(datadir, OWN_DAMAGED, false, &saved, err) ||
+		      leftovers_move(ctx, datadir, saved, err);
+	close(saved);
+	close(datadir);
+	return failed ? -1 : 0;
+}
+
 int backup_adopt(struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *dir = in_datadir(ctx, OWN_UNFINISHED "/" BESIDE_DATA);
-	if (dir_judge(ctx, err) || old_binlogs_unlist(ctx, err) || copy_dir_remove(ctx, err))
+	_cleanup_free_ char *home = in_datadir(ctx, OWN_UNFINISHED), *dir = str_printf("%s/" BESIDE_DATA, home);
+	if (dir_judge(ctx, err) || backup_leftovers_keep(ctx, err) || keyring_install(ctx, home, err) || old_binlogs_unlist(ctx, err) ||
+	    copy_dir_remove(ctx, err))
+		return -1;
+	if (store_write_durably(ctx, ctx->accept_file, "", err))
 		return -1;
 	if (!file_claim(dir, ctx->copy_dir))
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed", dir);

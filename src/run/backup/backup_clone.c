@@ -27,6 +27,9 @@
 #include "run/provision/copy_check.h"
 #include "run/provision/dump_mysql.h"
 #include "run/provision/files.h"
+#include "run/provision/keyring.h"
+
+#define KEYRING_EMPTY_MAX 64 /* bytes of a keyring file without a key */
 
 static int clone_run(struct context *ctx, const struct peer_facts *donor, const char *data, uint64_t rate, struct error *err)
 {
@@ -83,6 +86,14 @@ static int copy_load(void *data, const struct proc *server, struct error *err)
 	return copy->loaded ? proc_signal(server, SIGTERM, err) : -1;
 }
 
+static uint64_t keyring_bytes(const struct copy *copy)
+{
+	_cleanup_free_ char *path = str_printf("%s/" KEYRING_COPY, copy->beside.dir);
+	uint64_t bytes = 0;
+	(void)file_size(path, &bytes);
+	return bytes;
+}
+
 /* Without CLONE: a new data directory, into which a dump is loaded. */
 static int dump_run(struct copy *copy, struct error *err)
 {
@@ -94,9 +105,13 @@ static int dump_run(struct copy *copy, struct error *err)
 					     "--default-time-zone=SYSTEM",
 					     NULL};
 	static const char *const loading[] = {"--skip-log-bin", "--default-time-zone=SYSTEM", NULL};
-	if (copy_check(copy->beside.ctx, copy->donor, COPY_STATEMENTS, err) || beside_run(&copy->beside, making, NULL, NULL, err) ||
-	    beside_run(&copy->beside, loading, copy_load, copy, err))
+	if (copy_check(copy->beside.ctx, copy->donor, COPY_STATEMENTS, err) || beside_run(&copy->beside, making, NULL, NULL, err))
 		return -1;
+	uint64_t before = keyring_bytes(copy);
+	if (beside_run(&copy->beside, loading, copy_load, copy, err))
+		return -1;
+	if (keyring_bytes(copy) > before && keyring_bytes(copy) > KEYRING_EMPTY_MAX)
+		return error_set(err, OCF_ERR_INSTALLED, "a dump encrypts tables with a new key, which would be lost: install xtrabackup");
 	return copy->loaded ? 0 : error_set(err, OCF_ERR_GENERIC, "the server on the copy has ended before the dump was loaded");
 }
 

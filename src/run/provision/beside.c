@@ -1,6 +1,7 @@
 #include "run/provision/beside.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/error.h"
@@ -10,11 +11,14 @@
 #include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/log.h"
 #include "io/proc.h"
+#include "io/proc_isolation.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/provision/copy.h"
+#include "run/provision/keyring.h"
 #include "run/server/server_options.h"
 
 enum {
@@ -43,7 +47,78 @@ static int places_add(const struct context *ctx, const struct user_options *opti
 	return 0;
 }
 
-static char **beside_argv(const struct beside *beside, const char *const *more, struct error *err)
+/* How a second server is started. It owns what `isolation` points to. */
+struct launch {
+	char **argv;
+	char *tmpdir, *socket_dir, *keyring_config;
+	struct keyring keyring;
+	struct isolation isolation;
+	bool isolated;
+};
+
+static void launch_clear(struct launch *launch)
+{
+	argv_free(launch->argv);
+	free(launch->tmpdir);
+	free(launch->socket_dir);
+	free(launch->keyring_config);
+	keyring_clear(&launch->keyring);
+}
+
+static void path_option_add(struct launch *launch, const char *name, const char *dir, const char *file)
+{
+	_cleanup_free_ char *option = str_printf("--loose-%s=%s%s", name, dir, file);
+	launch->argv = argv_append(launch->argv, option);
+}
+
+/* Points the options for temporary files and logs to the server's own directory. A server deletes all temporary tables in its tmpdir at start. */
+static void scratch_add(struct launch *launch, const struct user_options *options)
+{
+	static const struct {
+		const char *name, *file;
+	} paths[] = {
+	    {"innodb_tmpdir", ""},
+	    {"replica_load_tmpdir", ""},
+	    {"slave_load_tmpdir", ""},
+	    {"audit_log_file", "/audit.log"},
+	    {"audit_log_filter_file", "/audit_filter.log"},
+	    {"server_audit_file_path", "/audit.log"},
+	    {"sql_error_log_filename", "/sql_errors.log"},
+	    {"innodb_parallel_doublewrite_path", "/doublewrite"},
+	    {"log_ddl_recovery", "/ddl_recovery.log"},
+	    {"log_tc", "/tc.log"},
+	};
+	path_option_add(launch, "tmpdir", launch->tmpdir, "");
+	for (size_t i = 0; i < ARRAY_LENGTH(paths); i++)
+		if (user_options_get(options, paths[i].name))
+			path_option_add(launch, paths[i].name, launch->tmpdir, paths[i].file);
+}
+
+/* Plans what the server may reach. Production's socket is covered, because a FEDERATED table could write through it. */
+static int isolation_plan(const struct beside *beside, const char *home, struct launch *launch, struct error *err)
+{
+	static const char refused[] =
+	    "this system permits no mount and network namespaces, which keep a second server from production's files";
+	const struct keyring *keyring = &launch->keyring;
+	launch->socket_dir = str_ndup(beside->socket, (size_t)(basename(beside->socket) - beside->socket));
+	launch->keyring_config = str_printf("%s/" KEYRING_COPY ".cnf", home);
+	launch->isolation = (struct isolation){
+	    .writable = {beside->dir, home, launch->socket_dir, path_exists(beside->data) == PRESENCE_YES ? beside->data : NULL},
+	    .substitutes = {{beside->ctx->config.socket, "/dev/null"},
+			    {keyring->settings ? keyring->config : NULL, launch->keyring_config},
+			    {keyring->local_manifest ? keyring->manifest : NULL, keyring->local_manifest}},
+	    .network = keyring->remote};
+	launch->isolated = isolation_is_permitted();
+	if (launch->isolated)
+		return 0;
+	if (keyring->settings || beside->ctx->config.sandbox)
+		return error_set(err, OCF_ERR_PERM, "%s: give the node CAP_SYS_ADMIN%s", refused,
+				 keyring->settings ? "" : ", or set sandbox=false");
+	log_warning("%s: it starts without them", refused);
+	return 0;
+}
+
+static char **beside_argv(const struct beside *beside, const struct user_options *options, const char *const *more)
 {
 	static const char *const always[] = {"--skip-networking",
 					     "--loose-mysqlx=OFF",
@@ -59,24 +134,39 @@ static char **beside_argv(const struct beside *beside, const char *const *more, 
 					     "--loose-caching-sha2-password-auto-generate-rsa-keys=OFF",
 					     "--loose-sha256-password-auto-generate-rsa-keys=OFF"};
 	struct context *ctx = beside->ctx;
-	_cleanup_(user_options_clear) struct user_options options = {0};
 	_cleanup_free_ char *log = str_printf("%s/error.log", beside->dir), *pid = str_printf("%s/pid", beside->dir);
 	struct config config = ctx->config;
 	config.datadir = beside->data;
 	config.socket = beside->socket;
 	config.log = log;
 	config.pid = pid;
-	if (server_options(ctx, &options, err))
-		return NULL;
-	char **argv = server_argv(&config, ctx->dialect, &options, LAUNCH_PLAIN);
+	char **argv = server_argv(&config, ctx->dialect, options, LAUNCH_PLAIN);
 	for (size_t i = 0; i < ARRAY_LENGTH(always); i++)
 		argv = argv_append(argv, always[i]);
+	/* The site's statements would change the copy, or start the event scheduler. */
+	if (user_options_get(options, "init_file"))
+		argv = argv_append(argv, "--init-file=/dev/null");
 	for (; *more; more++)
 		argv = argv_append(argv, *more);
-	if (places_add(ctx, &options, &argv, err) == 0)
-		return argv;
-	argv_free(argv);
-	return NULL;
+	return argv;
+}
+
+/* Makes the server's temporary directory and keyring, and fills in `launch`, which the caller clears in any case. */
+static int launch_prepare(const struct beside *beside, const char *const *more, struct launch *launch, struct error *err)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	const char *home = beside->home ? beside->home : beside->dir;
+	launch->tmpdir = str_printf("%s/" BESIDE_TMP, home);
+	if (server_options(beside->ctx, &options, err) || keyring_find(beside->ctx, &options, &launch->keyring, err))
+		return -1;
+	launch->argv = beside_argv(beside, &options, more);
+	scratch_add(launch, &options);
+	if (launch->keyring.option)
+		path_option_add(launch, launch->keyring.option, home, "/" KEYRING_COPY);
+	if (places_add(beside->ctx, &options, &launch->argv, err) || isolation_plan(beside, home, launch, err) ||
+	    dir_make(launch->tmpdir, 0700, beside->uid, beside->gid, err))
+		return -1;
+	return keyring_copy(&launch->keyring, home, beside->uid, beside->gid, err);
 }
 
 static int has_ended(const struct beside *beside, struct error *err)
@@ -88,11 +178,17 @@ static int has_ended(const struct beside *beside, struct error *err)
 int beside_run(const struct beside *beside, const char *const *more, int (*meanwhile)(void *, const struct proc *, struct error *),
 	       void *data, struct error *err)
 {
-	char **argv = beside_argv(beside, more, err);
-	const struct proc_helper helper = {
-	    .argv = argv, .input = -1, .uid = beside->uid, .gid = beside->gid, .watch = meanwhile, .data = data};
-	int status = 0, rc = argv ? proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, NULL, err) : -1;
-	argv_free(argv);
+	_cleanup_(launch_clear) struct launch launch = {0};
+	if (launch_prepare(beside, more, &launch, err))
+		return -1;
+	const struct proc_helper helper = {.argv = launch.argv,
+					   .input = -1,
+					   .uid = beside->uid,
+					   .gid = beside->gid,
+					   .watch = meanwhile,
+					   .data = data,
+					   .isolation = launch.isolated ? &launch.isolation : NULL};
+	int status = 0, rc = proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, NULL, err);
 	return rc || status == 0 ? rc : has_ended(beside, err);
 }
 
@@ -134,21 +230,23 @@ int beside_connect(const struct beside *beside, const struct proc *server, struc
 int beside_launch(const struct beside *beside, struct error *err)
 {
 	_cleanup_free_ char *log = str_printf("%s/error.log", beside->dir), *marker = str_printf("%s/.server", beside->dir);
-	char **argv = beside_argv(beside, (const char *[]){"--skip-log-bin", NULL}, err);
-	const struct proc_server launch = {.argv = argv,
-					   .uid = beside->uid,
-					   .gid = beside->gid,
-					   .log = log,
-					   .directory = beside->data,
-					   .lock_fd = -1,
-					   .marker = marker,
-					   .scope = "systole-restored"};
+	_cleanup_(launch_clear) struct launch launch = {0};
+	if (launch_prepare(beside, (const char *[]){"--skip-log-bin", NULL}, &launch, err))
+		return -1;
+	const struct proc_server process = {.argv = launch.argv,
+					    .uid = beside->uid,
+					    .gid = beside->gid,
+					    .log = log,
+					    .directory = beside->data,
+					    .lock_fd = -1,
+					    .marker = marker,
+					    .scope = "systole-restored",
+					    .isolation = launch.isolated ? &launch.isolation : NULL};
 	struct context on = *beside->ctx;
 	struct proc server;
 	enum sql_outcome outcome = SQL_UNKNOWN;
-	int rc = !argv || proc_launch(&launch, &server, err) || answer_await(beside, &server, &on, &outcome, err) ? -1 : 0;
+	int rc = proc_launch(&process, &server, err) || answer_await(beside, &server, &on, &outcome, err) ? -1 : 0;
 	if (outcome == SQL_OK)
 		context_disconnect(&on);
-	argv_free(argv);
 	return rc;
 }
