@@ -181,6 +181,20 @@ TEST(the_archive_is_reported_when_it_is_later_than_promised)
 	assert_has(judged((struct standing){false, 1, 990, 500, 0, true, "not mounted"}), "could not archive: not mounted");
 }
 
+TEST(a_backup_that_is_older_than_allowed_is_named)
+{
+	const uint64_t now_s = 1798459200, hour_s = 3600;
+	struct config config = {.archive_within_ms = 60000, .backup_max_age_ms = 30 * hour_s * 1000};
+	struct standing standing = {.primary = true, .since_s = 1, .round_s = now_s, .until_s = now_s, .backup_s = now_s - 30 * hour_s};
+	struct error err = {0};
+	assert_int_equal(standing_judge(&config, &standing, now_s, &err), 0);
+	standing.backup_s -= hour_s;
+	assert_int_equal(standing_judge(&config, &standing, now_s, &err), -1);
+	assert_has(err.sentence, "the newest backup is 31 hours old");
+	config.backup_max_age_ms = 0;
+	assert_int_equal(standing_judge(&config, &standing, now_s, &err), 0);
+}
+
 static char *changed(const char *text, unsigned int *seed)
 {
 	static const char letters[] = "0123456789 :-+./*!`\",_TZ@\n\xc3";
@@ -225,6 +239,7 @@ int main(void)
 	    cmocka_unit_test(what_drops_a_table_is_recognised),
 	    cmocka_unit_test(a_statement_is_shown_without_passwords_and_control_characters),
 	    cmocka_unit_test(the_archive_is_reported_when_it_is_later_than_promised),
+	    cmocka_unit_test(a_backup_that_is_older_than_allowed_is_named),
 	    cmocka_unit_test(random_text_is_read_or_refused),
 	};
 	setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);

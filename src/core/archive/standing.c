@@ -50,15 +50,26 @@ bool standing_is_late(const struct config *config, const struct standing *standi
 	return is_older(standing->until_s, standing_within_s(config) * (standing->primary ? 1 : 2), now_s);
 }
 
+static int backup_judge(const struct config *config, const struct standing *standing, uint64_t now_s, struct error *err)
+{
+	if (*standing->sentence)
+		return error_because(err, REASON_ARCHIVE_WITHOUT_BACKUP, OCF_ERR_GENERIC, "%s", standing->sentence);
+	if (!config->backup_max_age_ms || !standing->round_s || !standing->backup_s ||
+	    !is_older(standing->backup_s, config->backup_max_age_ms / 1000, now_s))
+		return 0;
+	return error_because(
+	    err, REASON_ARCHIVE_WITHOUT_BACKUP, OCF_ERR_GENERIC,
+	    "the newest backup is %llu hours old, more than backup_max_age. Check systole-backup.timer, and run: systole backup",
+	    (unsigned long long)((now_s - standing->backup_s) / 3600));
+}
+
 int standing_judge(const struct config *config, const struct standing *standing, uint64_t now_s, struct error *err)
 {
 	uint64_t within_s = standing_within_s(config), heard_s = standing->round_s ? standing->round_s : standing->since_s;
 	bool overdue = is_older(standing->since_s, within_s, now_s), silent = is_older(heard_s, within_s, now_s);
 	bool late = standing->primary && standing_is_late(config, standing, now_s);
 	if (!overdue || !(silent || late || (standing->failed && !standing->primary)))
-		return standing->primary && !standing->failed && *standing->sentence
-			   ? error_because(err, REASON_ARCHIVE_WITHOUT_BACKUP, OCF_ERR_GENERIC, "%s", standing->sentence)
-			   : 0;
+		return standing->primary && !standing->failed ? backup_judge(config, standing, now_s, err) : 0;
 	_cleanup_free_ char *why = !silent && standing->failed ? str_dup(standing->sentence)
 							       : str_printf("%.300s is slow, or hangs. Check its mount", config->archive);
 	if (!standing->primary)
