@@ -18,6 +18,7 @@ EXTRA_DIST += \
 	doc/how-to/external-replicas.md \
 	doc/how-to/failover-time.md \
 	doc/how-to/fencing-and-quorum.md \
+	doc/how-to/foreign-data.md \
 	doc/how-to/install.md \
 	doc/how-to/load-balancers.md \
 	doc/how-to/maintenance.md \
@@ -37,6 +38,7 @@ EXTRA_DIST += \
 	doc/how-to/upgrades.md \
 	doc/how-to/without-fencing.md \
 	doc/index.md \
+	doc/internals/deletions.md \
 	doc/internals/design.md \
 	doc/internals/protocol-changes.md \
 	doc/internals/protocol-proof.md \

@@ -16,8 +16,12 @@
 #define SEEDS 150
 
 static char dir[] = "/tmp/systole-backup-XXXXXX";
-static const struct backup of_mariadb = {
-    .database = "db", .node = "node2", .server = {GTID_FLAVOUR_MARIADB, 10, 11, 19}, .form = BACKUP_STREAM, .taken_s = 1797939086};
+static const struct backup of_mariadb = {.database = "db",
+					 .identity = 0xd1,
+					 .node = "node2",
+					 .server = {GTID_FLAVOUR_MARIADB, 10, 11, 19},
+					 .form = BACKUP_STREAM,
+					 .taken_s = 1797939086};
 
 static char *in_dir(const char *name)
 {
@@ -122,7 +126,8 @@ TEST(what_a_backup_says_of_itself_is_read_as_it_was_written)
 {
 	struct backup read;
 	_cleanup_free_ char *line = first_line();
-	assert_string_equal(line, "systole-backup=1 database=db node=node2 server=10.11.19-MariaDB form=stream taken=1797939086");
+	assert_string_equal(
+	    line, "systole-backup=1 database=db/00000000000000d1 node=node2 server=10.11.19-MariaDB form=stream taken=1797939086");
 	assert_true(backup_parse(line, &read));
 	assert_memory_equal(&read, &of_mariadb, sizeof(read));
 	assert_false(backup_parse("", &read));
@@ -130,6 +135,9 @@ TEST(what_a_backup_says_of_itself_is_read_as_it_was_written)
 	assert_false(backup_parse("systole-backup=1 database= node=n server=9.7.4 form=tar taken=1", &read));
 	assert_true(backup_parse("systole-backup=1 database=db node=n server=9.7.4 form=tar taken=1", &read));
 	assert_int_equal(read.server.flavour, GTID_FLAVOUR_MYSQL);
+	_cleanup_free_ char *released = backup_format(&read);
+	assert_string_equal(released, "systole-backup=1 database=db node=n server=9.7.4 form=tar taken=1");
+	assert_false(backup_parse("systole-backup=1 database=db/d1 node=n server=9.7.4 form=tar taken=1", &read));
 }
 
 TEST(a_backup_fits_servers_that_are_not_older)

@@ -1,5 +1,6 @@
 /* A backup comes into a data directory, with a program in the server's place that says its version and where its binary logs are. */
 #include <fcntl.h>
+#include <glob.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -22,8 +23,12 @@
 
 static char dir[64];
 static struct context ctx;
-static const struct backup about = {
-    .database = "db", .node = "node2", .server = {GTID_FLAVOUR_MYSQL, 8, 4, 0}, .form = BACKUP_TREE, .taken_s = 1797939086};
+static const struct backup about = {.database = "db",
+				    .identity = 0xd1,
+				    .node = "node2",
+				    .server = {GTID_FLAVOUR_MYSQL, 8, 4, 0},
+				    .form = BACKUP_TREE,
+				    .taken_s = 1797939086};
 
 static char *in_dir(const char *name)
 {
@@ -146,7 +151,7 @@ TEST(what_is_restored_is_a_copy_that_the_next_start_puts_in_place)
 	assert_true(!is_there("logs/bin.index") && is_there("logs/bin.000007"));
 	/* A second one does not take its place unasked. */
 	assert_int_equal(restored(&err), -1);
-	assert_non_null(strstr(err.sentence, "rm it"));
+	assert_non_null(strstr(err.sentence, "systole restore --empty"));
 	assert_int_equal(copy_place(&ctx, &err), 0);
 	assert_true(filling_says(&ctx, FILLING_PLACED) && is_there("data/ibdata1") && is_there("data/mysql"));
 	assert_false(is_there("data/.systole-copy"));
@@ -174,12 +179,27 @@ TEST(data_that_is_there_stays_and_so_does_what_an_initialisation_has_begun)
 	assert_true(is_there("data/ibdata1") && is_there("data/.systole-initialised"));
 }
 
+TEST(what_a_rebuild_has_left_is_kept_for_good_by_a_restore)
+{
+	struct error err = {0};
+	_cleanup_free_ char *copies = in_dir("data/.systole-damaged/copy-*/ibdata1");
+	_cleanup_(globfree) glob_t found = {0};
+	make("data/.systole-set-aside");
+	make("data/.systole-set-aside/20261228T010420Z");
+	put("data/.systole-set-aside/20261228T010420Z/ibdata1", "newer than the backup", 0600);
+	assert_int_equal(restored(&err), 0);
+	assert_true(is_there("data/.systole-damaged/20261228T010420Z/ibdata1"));
+	assert_int_equal(backup_leftovers_keep(&ctx, &err), 0);
+	assert_int_equal(glob(copies, 0, NULL, &found), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_setup_teardown(what_is_restored_is_a_copy_that_the_next_start_puts_in_place, setup, teardown),
 	    cmocka_unit_test_setup_teardown(nothing_is_left_of_a_backup_that_is_torn_or_altered, setup, teardown),
 	    cmocka_unit_test_setup_teardown(data_that_is_there_stays_and_so_does_what_an_initialisation_has_begun, setup, teardown),
+	    cmocka_unit_test_setup_teardown(what_a_rebuild_has_left_is_kept_for_good_by_a_restore, setup, teardown),
 	};
 	return cmocka_run_group_tests_name("restore", tests, NULL, NULL);
 }

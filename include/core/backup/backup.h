@@ -1,10 +1,11 @@
 /* backup.h - what a backup says of itself: a line in front of the data, and one behind them. Pure; what is read may come from anywhere.
  *
- *     systole-backup=1 database=db node=node2 server=10.11.19-MariaDB form=stream taken=1797939086
+ *     systole-backup=1 database=db/IDENTITY node=node2 server=10.11.19-MariaDB form=stream taken=1797939086
  *     blocks of data: four bytes with the length, the most significant first, and so many bytes; the length 0 ends them
  *     sum=SHA-256 position=0-1-20
  *
- * The sum is that of everything in front of its line. The position stands in the data, too. */
+ * The sum is that of everything in front of its line. The position stands in the data, too. The identity has no field of its
+ * own, because released versions compute the sum from the fields that they know. */
 #ifndef SYSTOLE_CORE_BACKUP_BACKUP_H
 #define SYSTOLE_CORE_BACKUP_BACKUP_H
 
@@ -30,6 +31,7 @@ enum backup_form {
 
 struct backup {
 	char database[256], node[256]; /* of what, and whose copy it is */
+	uint64_t identity;	       /* of the database; 0: not known */
 	struct server_version server;
 	enum backup_form form;
 	uint64_t taken_s; /* since 1970 */
@@ -47,6 +49,8 @@ struct backup_end {
 char *backup_end_format(const char *sum, const char *position);
 bool backup_end_parse(const char *line, struct backup_end *ret);
 
+/* Reads the first line of a backup's bytes. */
+bool backup_head(const uint8_t *bytes, size_t size, struct backup *ret);
 /* Where a whole backup says that it was taken; NULL: its first or last line is none. The caller frees. */
 struct gtid_set *backup_position(const uint8_t *bytes, size_t size);
 

@@ -10,12 +10,15 @@
 #include "base/error.h"
 #include "core/archive/piece.h"
 #include "core/binlog/gtid.h"
+#include "core/facts/identity.h"
 #include "io/files.h"
 
 #define ARCHIVE_MARKER "systole-archive"
 #define ARCHIVE_HURRY "now"	 /* somebody waits for the next round */
 #define TIMELINE_WANTED "wanted" /* the primary no longer has the binary logs up to this position */
 #define TIMELINE_ENDED "ended"	 /* a restore has left it */
+#define TIMELINE_ABOUT "about"
+#define TIMELINE_UNTIL "until"
 #define BACKUP_SUFFIX ".backup"
 
 /* Why a history has begun. */
@@ -39,7 +42,9 @@ struct timeline {
 };
 
 struct archive {
-	char *dir;
+	char *dir, *resource;
+	struct identity owner;	    /* zeroes: it has none yet */
+	uint64_t owned_from;	    /* the first history that is known to be of the owner's database */
 	struct timeline *timelines; /* the oldest first */
 	size_t count;
 };
@@ -49,6 +54,8 @@ int archive_open(const char *dir, const char *database, struct archive *ret, str
 void archive_clear(struct archive *archive);
 /* Makes an archive of a directory, or of one whose marker is empty. */
 int archive_create(const char *dir, const char *database, struct error *err);
+/* Writes an owner into the marker. Only owner.h decides that. */
+int archive_mark(const struct archive *archive, const struct identity *owner, uint64_t owned_from, struct error *err);
 /* NULL: it has none. */
 const struct timeline *archive_newest(const struct archive *archive);
 /* A file in one of its directories, whole or not at all. */

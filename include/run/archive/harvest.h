@@ -26,6 +26,9 @@ void crop_clear(struct crop *crop);
 /* All that comes before the last file; NULL, with the reason: it cannot be read. The caller frees. */
 struct gtid_set *crop_start(const struct crop *crop, struct error *err);
 
+/* Tells whether these binary logs are those that a history was archived from: they have its last transaction, or begin exactly behind it. */
+bool crop_continues(const struct crop *crop, const struct piece *tip);
+
 /* Where the last harvest has ended, so that the next one need not read that file from its beginning. */
 struct furrow {
 	char *of; /* which file, for which tip */

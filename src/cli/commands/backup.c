@@ -120,7 +120,7 @@ static int backup_write(const struct database *database, const struct node_view 
 	const char *slash = strrchr(file, '/');
 	_cleanup_free_ char *place = !slash ? str_dup(".") : str_ndup(file, slash == file ? 1 : (size_t)(slash - file));
 	struct backup_order order = {.donor = &node->said, .place = scratch ? scratch : place, .rate = rate};
-	struct backup about = {0};
+	struct backup about = {.identity = node->said.data_identity.database};
 	struct context ctx;
 	struct output output;
 	struct progress progress;

@@ -8,6 +8,7 @@
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
+#include "core/facts/identity.h"
 
 #define FORMAT "1"
 
@@ -16,14 +17,29 @@ static const char *const forms[] = {[BACKUP_UNKNOWN] = "", [BACKUP_STREAM] = "st
 char *backup_format(const struct backup *backup)
 {
 	const struct server_version *v = &backup->server;
-	return str_printf("systole-backup=" FORMAT " database=%s node=%s server=%u.%u.%u%s form=%s taken=%llu", backup->database,
-			  backup->node, v->major, v->minor, v->patch, v->flavour == GTID_FLAVOUR_MARIADB ? "-MariaDB" : "",
-			  forms[backup->form], (unsigned long long)backup->taken_s);
+	_cleanup_free_ char *identity = identity_format(&(struct identity){.database = backup->identity});
+	return str_printf("systole-backup=" FORMAT " database=%s%s%s node=%s server=%u.%u.%u%s form=%s taken=%llu", backup->database,
+			  *identity ? "/" : "", identity, backup->node, v->major, v->minor, v->patch,
+			  v->flavour == GTID_FLAVOUR_MARIADB ? "-MariaDB" : "", forms[backup->form], (unsigned long long)backup->taken_s);
 }
 
 static bool name_take(const char *name, char ret[static 256])
 {
 	return !str_empty(name) && snprintf(ret, 256, "%s", name) < 256;
+}
+
+/* Moves the identity from behind the database's name into its own field. */
+static bool identity_split(struct backup *backup)
+{
+	struct identity identity;
+	char *slash = strchr(backup->database, '/');
+	if (!slash)
+		return true;
+	if (slash == backup->database || !identity_parse(slash + 1, &identity) || identity.cluster)
+		return false;
+	memset(slash, 0, strlen(slash));
+	backup->identity = identity.database;
+	return true;
 }
 
 static enum backup_form form_parse(const char *name)
@@ -44,7 +60,8 @@ bool backup_parse(const char *line, struct backup *ret)
 	backup.form = form_parse(fields_get(&fields, "form"));
 	bool valid = str_equal(fields_get(&fields, "systole-backup"), FORMAT) && backup.form != BACKUP_UNKNOWN && server && taken &&
 		     name_take(fields_get(&fields, "database"), backup.database) && name_take(fields_get(&fields, "node"), backup.node) &&
-		     server_version_parse(server, &backup.server) && parse_u64(taken, 0, INT64_MAX, &backup.taken_s);
+		     server_version_parse(server, &backup.server) && parse_u64(taken, 0, INT64_MAX, &backup.taken_s) &&
+		     identity_split(&backup);
 	fields_clear(&fields);
 	if (valid)
 		*ret = backup;
@@ -70,20 +87,27 @@ bool backup_end_parse(const char *line, struct backup_end *ret)
 	return true;
 }
 
-struct gtid_set *backup_position(const uint8_t *bytes, size_t size)
+bool backup_head(const uint8_t *bytes, size_t size, struct backup *ret)
 {
 	const char *text = (const char *)bytes,
 		   *newline = size ? memchr(text, '\n', size < BACKUP_LINE_MAX ? size : BACKUP_LINE_MAX) : NULL;
+	_cleanup_free_ char *line = newline ? str_ndup(text, (size_t)(newline - text)) : NULL;
+	return line && backup_parse(line, ret);
+}
+
+struct gtid_set *backup_position(const uint8_t *bytes, size_t size)
+{
+	const char *text = (const char *)bytes;
 	size_t from = size;
 	struct backup about;
 	struct backup_end end;
-	if (!newline || text[size - 1] != '\n')
+	if (!backup_head(bytes, size, &about) || text[size - 1] != '\n')
 		return NULL;
 	/* The data ends with a length of 0. */
 	while (from > 0 && text[from - 1] && size - from < BACKUP_END_MAX)
 		from--;
-	_cleanup_free_ char *first = str_ndup(text, (size_t)(newline - text)), *last = str_ndup(text + from, size - 1 - from);
-	if (!backup_parse(first, &about) || !backup_end_parse(last, &end))
+	_cleanup_free_ char *last = str_ndup(text + from, size - 1 - from);
+	if (!backup_end_parse(last, &end))
 		return NULL;
 	struct gtid_set *position = gtid_set_parse(about.server.flavour, end.position);
 	free(end.position);

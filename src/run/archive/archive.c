@@ -12,12 +12,11 @@
 #include "core/archive/piece.h"
 #include "core/backup/backup.h"
 #include "core/binlog/gtid.h"
+#include "core/facts/identity.h"
 #include "io/clock.h"
 #include "io/files.h"
 
 #define TIMELINE_PREFIX "history-"
-#define ABOUT "about"
-#define UNTIL "until"
 #define DRAFT_SUFFIX ".unfinished"
 
 static const struct {
@@ -102,7 +101,25 @@ int archive_create(const char *dir, const char *database, struct error *err)
 	return archive_put_text(dir, ARCHIVE_MARKER, text, err);
 }
 
-static int marker_check(const char *dir, const char *database, struct error *err)
+int archive_mark(const struct archive *archive, const struct identity *owner, uint64_t owned_from, struct error *err)
+{
+	_cleanup_free_ char *text = str_printf(
+	    ARCHIVE_MARKER "=" ARCHIVE_FORMAT " database=%s identity=" IDENTITY_FORMAT " cluster=" IDENTITY_FORMAT " from=%llu\n",
+	    archive->resource, (unsigned long long)owner->database, (unsigned long long)owner->cluster, (unsigned long long)owned_from);
+	return archive_put_text(archive->dir, ARCHIVE_MARKER, text, err);
+}
+
+/* Reads the owner from the marker's fields. Returns false if it is there only in part, or is damaged. */
+static bool owner_parse(const struct fields *fields, struct archive *archive)
+{
+	const char *database = fields_get(fields, "identity"), *cluster = fields_get(fields, "cluster"), *from = fields_get(fields, "from");
+	if (!database || !cluster || !from)
+		return !database && !cluster && !from;
+	_cleanup_free_ char *both = str_printf("%s:%s", database, cluster);
+	return identity_parse(both, &archive->owner) && !archive->owner.parent && parse_u64(from, 1, UINT32_MAX, &archive->owned_from);
+}
+
+static int marker_read(const char *dir, const char *database, struct archive *archive, struct error *err)
 {
 	_cleanup_(fields_clear) struct fields fields = {0};
 	if (fields_read(dir, ARCHIVE_MARKER, &fields, err))
@@ -114,6 +131,10 @@ static int marker_check(const char *dir, const char *database, struct error *err
 		return error_set(err, OCF_ERR_INSTALLED, "%s has format %.16s, and this is an older Systole: upgrade it", dir, format);
 	if (database && !str_equal(owner, database))
 		return error_set(err, OCF_ERR_ARGS, "%s is the archive of the database %.64s: give each its own directory", dir, owner);
+	if (!owner_parse(&fields, archive))
+		return error_set(err, OCF_ERR_GENERIC, "the identity in %s/" ARCHIVE_MARKER " is damaged: restore that file, or empty it",
+				 dir);
+	archive->resource = str_dup(owner);
 	return 0;
 }
 
@@ -136,7 +157,7 @@ static int timeline_read(struct archive *archive, const char *name, uint64_t num
 {
 	_cleanup_free_ char *dir = str_printf("%s/%s", archive->dir, name);
 	_cleanup_(fields_clear) struct fields about = {0}, until = {0};
-	if (fields_read(dir, ABOUT, &about, err) || fields_read(dir, UNTIL, &until, err))
+	if (fields_read(dir, TIMELINE_ABOUT, &about, err) || fields_read(dir, TIMELINE_UNTIL, &until, err))
 		return -1;
 	if (!fields_get(&about, "start"))
 		return 0;
@@ -158,9 +179,11 @@ static int timeline_read(struct archive *archive, const char *name, uint64_t num
 int archive_open(const char *dir, const char *database, struct archive *ret, struct error *err)
 {
 	_cleanup_(names_clear) struct names names = {0};
-	if (marker_check(dir, database, err) || dir_list(dir, &names, err))
-		return -1;
 	struct archive archive = {.dir = str_dup(dir)};
+	if (marker_read(dir, database, &archive, err) || dir_list(dir, &names, err)) {
+		archive_clear(&archive);
+		return -1;
+	}
 	for (size_t i = 0; i < names.count; i++) {
 		uint64_t number = str_starts(names.items[i], TIMELINE_PREFIX) ? number_or(names.items[i] + strlen(TIMELINE_PREFIX), 0) : 0;
 		if (number && timeline_read(&archive, names.items[i], number, err)) {
@@ -181,6 +204,7 @@ void archive_clear(struct archive *archive)
 	}
 	free(archive->timelines);
 	free(archive->dir);
+	free(archive->resource);
 	*archive = (struct archive){0};
 }
 
@@ -198,13 +222,13 @@ int timeline_begin(const struct archive *archive, enum origin origin, uint64_t g
 						origins[origin].name, (unsigned long long)generation, position);
 	if (mkdir(dir, 0700) && errno != EEXIST)
 		return error_set(err, OCF_ERR_GENERIC, "cannot make %s: %s", dir, strerror(errno));
-	return archive_put_text(dir, ABOUT, about, err);
+	return archive_put_text(dir, TIMELINE_ABOUT, about, err);
 }
 
 int timeline_complete(const struct timeline *timeline, uint64_t until_s, uint64_t piece, struct error *err)
 {
 	_cleanup_free_ char *text = str_printf("until=%llu piece=%llu\n", (unsigned long long)until_s, (unsigned long long)piece);
-	return archive_put_text(timeline->dir, UNTIL, text, err);
+	return archive_put_text(timeline->dir, TIMELINE_UNTIL, text, err);
 }
 
 char *timeline_backup(const struct timeline *timeline, uint64_t time_s)

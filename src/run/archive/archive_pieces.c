@@ -93,7 +93,7 @@ static int tip_take(const struct shelved *shelved, void *data, struct error *err
 	struct tip *tip = data;
 	struct opened_piece opened;
 	if (piece_open(shelved, false, &opened, err))
-		return error_remedy(err, "Remove it: its transactions are archived again");
+		return error_remedy(err, "Move it out of the archive: its transactions are archived again");
 	file_unmap(&opened.map);
 	*tip = (struct tip){.piece = opened.piece, .number = shelved->name.number, .day = str_dup(shelved->day)};
 	return 1;

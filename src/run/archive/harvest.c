@@ -134,6 +134,41 @@ struct gtid_set *crop_start(const struct crop *crop, struct error *err)
 	return all_before(crop, crop->files.count - 1, err);
 }
 
+/* Tells whether a file has the tip's transaction. Two MariaDB clusters give the same GTIDs, so there its second must agree, too. */
+static bool file_has_tip(const char *path, const struct piece *tip)
+{
+	_cleanup_(file_unmap) struct file_map map = {0};
+	struct binlog binlog = {0};
+	struct binlog_event event;
+	char gtid[BINLOG_GTID_TEXT];
+	(void)file_map(path, &map, NULL);
+	for (size_t at = 0; binlog_next(&binlog, map.bytes, map.size, &at, &event) == BINLOG_WHOLE;) {
+		if (!event.ends)
+			continue;
+		binlog_gtid_format(&binlog.gtid, gtid);
+		if (str_equal(gtid, tip->last))
+			return binlog.gtid.flavour != GTID_FLAVOUR_MARIADB || event.time_s == tip->time_s;
+	}
+	return false;
+}
+
+bool crop_continues(const struct crop *crop, const struct piece *tip)
+{
+	_cleanup_gtid_ struct gtid_set *last = gtid_set_parse(gtid_set_flavour(crop->limit), tip->last);
+	bool adjoins = false;
+	if (!gtid_set_reaches(crop->limit, tip->after))
+		return false;
+	for (size_t file = crop->files.count; file-- > 0;) {
+		_cleanup_gtid_ struct gtid_set *before = all_before(crop, file, NULL);
+		if (!before)
+			return false;
+		if (*tip->last && !gtid_set_reaches(before, last))
+			return file_has_tip(crop->files.items[file], tip);
+		adjoins = adjoins || (gtid_set_contains(before, tip->after) && gtid_set_reaches(tip->after, before));
+	}
+	return adjoins;
+}
+
 /* --- Pieces of it --- */
 
 struct reaper {
