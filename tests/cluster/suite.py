@@ -84,8 +84,8 @@ class Trial:
         self.application.wait_for_ack(after=time.monotonic(), timeout=self.settle)
         self.lab.revive()
         self.after = self.lab.wait_settled(self.settle, nodes=self.nodes, failures_ok=True)
-        self.application.wait_for_ack(after=time.monotonic(), timeout=self.settle)
         self.sessions.close()
+        self.application.wait_for_ack(after=time.monotonic(), timeout=self.settle)
         recovered = time.monotonic() - self.at
         self.log = self.application.stop()
         wait_in_sync(self.lab, nodes=self.nodes)

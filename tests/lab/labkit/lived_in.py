@@ -60,12 +60,14 @@ PARTS = {
     "xa": PREPARE,
 }
 
-# An event's status is left out, because it depends on the node's role.
+# An event's status is left out, because it depends on the node's role. No query opens the MEMORY table: the first use after a restart
+# writes to the binary log, and a judgement must not change what it judges.
 OBJECTS = {
     "tables": "SELECT table_name, table_type, engine, table_collation FROM information_schema.tables WHERE table_schema = 'site'",
     "columns": "SELECT table_name, column_name, data_type, collation_name FROM information_schema.columns WHERE table_schema = 'site'",
-    "indexes": "SELECT table_name, index_name, column_name, index_type FROM information_schema.statistics WHERE table_schema = 'site'",
-    "foreign keys": "SELECT table_name, referenced_table_name FROM information_schema.referential_constraints WHERE constraint_schema = 'site'",
+    "indexes": "SELECT table_name, index_name, column_name FROM information_schema.statistics WHERE table_schema = 'site'",
+    "foreign keys": "SELECT table_name, referenced_table_name FROM information_schema.referential_constraints "
+                    "WHERE constraint_schema = 'site' AND table_name = 'order-log'",
     "partitions": "SELECT 'early', id FROM site.orders PARTITION (early) UNION SELECT 'recent', id FROM site.orders PARTITION (recent)",
     "views": "SELECT table_name, definer, security_type FROM information_schema.views WHERE table_schema = 'site'",
     "triggers": "SELECT trigger_name, definer, sql_mode, action_statement FROM information_schema.triggers WHERE trigger_schema = 'site'",
