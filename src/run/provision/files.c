@@ -18,6 +18,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
+#include "io/proc_isolation.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -209,9 +210,12 @@ static int places_forget(const char *dir, uid_t uid, gid_t gid, struct error *er
 /* The redo log that came along is applied to the files: from here on it is a data directory. */
 static int prepare(const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid, struct error *err)
 {
-	_cleanup_free_ char *target = str_printf("--target-dir=%s", dir), *errors = NULL;
-	char *const argv[] = {(char *)programs->backup, (char *)"--prepare", target, NULL};
-	const struct proc_helper helper = {.argv = argv, .input = -1, .uid = uid, .gid = gid};
+	_cleanup_free_ char *target = str_printf("--target-dir=%s", dir), *tmpdir = str_printf("--tmpdir=%s", dir), *errors = NULL;
+	char *const argv[] = {(char *)programs->backup, (char *)"--prepare", target, tmpdir, NULL};
+	/* The program has an InnoDB of its own, and the copy's backup-my.cnf may name production's directories. */
+	const struct isolation isolation = {.writable = {dir}};
+	const struct proc_helper helper = {
+	    .argv = argv, .input = -1, .uid = uid, .gid = gid, .isolation = isolation_is_permitted() ? &isolation : NULL};
 	int status = 0;
 	if (proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, &errors, err))
 		return -1;
