@@ -33,12 +33,16 @@ src_cli_systole_SOURCES = \
 	$(CLI_SOURCES) \
 	src/cli/adopt/adopt.c \
 	src/cli/adopt/adopt.h \
+	src/cli/adopt/compare.c \
+	src/cli/adopt/compare.h \
 	src/cli/adopt/cutover.c \
 	src/cli/adopt/cutover.h \
 	src/cli/adopt/follow.c \
 	src/cli/adopt/follow.h \
 	src/cli/adopt/machine.c \
 	src/cli/adopt/machine.h \
+	src/cli/adopt/old_events.c \
+	src/cli/adopt/old_events.h \
 	src/cli/adopt/outside.c \
 	src/cli/adopt/outside.h \
 	src/cli/adopt/survey.c \
@@ -49,6 +53,8 @@ src_cli_systole_SOURCES = \
 	src/cli/commands/backup.h \
 	src/cli/commands/check.c \
 	src/cli/commands/check.h \
+	src/cli/commands/check_site.c \
+	src/cli/commands/check_site.h \
 	src/cli/commands/command.c \
 	src/cli/commands/command.h \
 	src/cli/commands/drill.c \
@@ -71,6 +77,10 @@ src_cli_systole_SOURCES = \
 	src/cli/query/offline.h \
 	src/cli/query/probe.c \
 	src/cli/query/probe.h \
+	src/cli/query/settings.c \
+	src/cli/query/settings.h \
+	src/cli/query/variables.c \
+	src/cli/query/variables.h \
 	src/cli/restore/backups.c \
 	src/cli/restore/backups.h \
 	src/cli/restore/find.c \
@@ -87,18 +97,26 @@ src_cli_systole_SOURCES = \
 	src/cli/restore/source.h \
 	src/cli/setup/forecast.c \
 	src/cli/setup/forecast.h \
+	src/cli/setup/installation.c \
+	src/cli/setup/installation.h \
+	src/cli/setup/leftovers.c \
+	src/cli/setup/leftovers.h \
 	src/cli/setup/local_node.c \
 	src/cli/setup/local_node.h \
 	src/cli/setup/setup.c \
 	src/cli/setup/setup.h \
 	src/cli/setup/setup_certificates.c \
 	src/cli/setup/setup_certificates.h \
+	src/cli/setup/setup_existing.c \
+	src/cli/setup/setup_existing.h \
 	src/cli/setup/setup_look.c \
 	src/cli/setup/setup_look.h \
 	src/cli/setup/setup_nodes.c \
 	src/cli/setup/setup_nodes.h \
 	src/cli/setup/setup_wait.c \
 	src/cli/setup/setup_wait.h \
+	src/cli/setup/site_options.c \
+	src/cli/setup/site_options.h \
 	src/cli/term/progress.c \
 	src/cli/term/progress.h \
 	src/cli/term/prompt.c \

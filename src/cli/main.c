@@ -27,6 +27,7 @@
 #include "cli/restore/listing.h"
 #include "cli/restore/restore.h"
 #include "cli/setup/setup.h"
+#include "cli/setup/site_options.h"
 #include "cli/upkeep/certificates.h"
 #include "cli/upkeep/nodes.h"
 #include "cli/upkeep/passwords.h"
@@ -83,6 +84,7 @@ static int measure(const struct request *request, struct overview *overview)
 #define OPTIONS_PLAN OPTION_YES, {"--dry-run", "Only show the plan."}
 #define OPTION_FROM {"--from DIRECTORY", "Read this archive, such as a copy, instead of the one that the parameter names."}
 #define OPTION_HISTORY {"--history N", "Use this history of the archive. The default is the newest that has what you ask for."}
+#define OPTION_SETTINGS {"--settings CHOICE", "If a node's option files differ from the database's: copy the settings to it, or keep them different."}
 #define OPTION_SSH {"--ssh", "Log in on the other nodes as root, with ssh keys."}
 
 /* The help, the manual page, the completion and doc/reference/commands.md are made from these rows. */
@@ -151,17 +153,20 @@ static const struct command commands[] = {
 		    {"--adopt HOST", "Prepare to adopt the database that runs on HOST. No server is stopped or started."},
 		    {"--crmsh", "Use crmsh. The default is pcs, if it is installed."},
 		    {"--mask-units", "Only stop and mask this node's own database service."},
+		    {"--save-data RESOURCE", "With --apply: only move this machine's data and state aside. systole add runs this on a used machine."},
+		    OPTION_SETTINGS,
 		    {"--yes", "Stop running servers that have data without asking."}},
 	.exits = "0: done, or printed. 1: refused or failed. 2: an answer is invalid.",
 	.example = "systole setup --apply --ssh --nodes \"node1 node2 node3\" --fencing none --address 10.0.0.50/24",
 	.page = "how-to/install.md"},
     {"adopt", "--user NAME [--finish [--lost] | --back [HOST]]", "migrate a running database into the cluster", adopt_command,
 	.changes = true,
-	.more = "Run it after systole setup --adopt. First the nodes replicate from the old primary. Then --finish switches over.",
+	.more = "Run it after systole setup --adopt. First the nodes replicate from the old primary. Then --finish switches over. "
+		"Before setup, systole adopt HOST --user NAME --dry-run lists the obstacles on the old primary.",
 	.options = {{"--user NAME", "An account with all privileges on the old primary. Its password is asked for, or read from standard input."},
 		    {"--finish", "Switch over from the old primary to a node."},
 		    {"--lost", "With --finish: the old primary is down. What it had not sent is lost."},
-		    {"--back", "Give the writes and the address back to the old primary, HOST."}, OPTION_SSH, OPTIONS_PLAN},
+		    {"--back", "Give the writes and the address back to the old primary, HOST."}, OPTION_SETTINGS, OPTION_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
 	.example = "systole adopt --user adopt --ssh --finish", .page = "how-to/migrate.md"},
     {"switchover", "[--to NODE]", "make another node the primary", move, .changes = true,
@@ -181,7 +186,8 @@ static const struct command commands[] = {
 	.exits = EXITS_ACTION,
 	.example = "systole restart --set sandbox=true", .page = "how-to/restarts.md"},
     {"add", "NODE --ssh", "add a node, or replace a destroyed one of that name", add_command, .changes = true,
-	.options = {OPTION_SSH, OPTIONS_PLAN},
+	.more = "The node is always provisioned. Data and state that the machine has from earlier use are saved first.",
+	.options = {OPTION_SETTINGS, OPTION_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
 	.example = "systole add node4 --ssh", .page = "how-to/add-remove-nodes.md"},
     {"remove", "NODE", "remove a node from the cluster", remove_command, .changes = true,
@@ -241,6 +247,8 @@ static int run(const struct command *command, const struct request *request)
 {
 	struct overview overview = {0};
 	struct error err = {0};
+	if (command->run == adopt_command && adopt_is_preview(request))
+		return adopt_preview(request);
 	/* These look by themselves, also where Pacemaker does not run. */
 	if (command->run != check && command->run != explain_command && gather(request->database, &overview, &err)) {
 		fprintf(stderr, "%s\n", err.sentence);
@@ -297,6 +305,8 @@ static bool option_take(struct request *request, int letter)
 	    {'e', &request->empty, NULL},   {'V', &request->verify, NULL}, {'T', &request->scheduled, NULL},
 	    {'O', &request->take_over, NULL},
 	};
+	if (letter == 'G')
+		return settings_choice_parse(optarg, &request->settings);
 	if ((letter == 's' && request->set) || (letter == 'R' && request->run)) {
 		fputs("Give --set and --run once each: --set 'a=1 b=2'\n", stderr);
 		return false;
@@ -332,6 +342,7 @@ int main(int argc, char **argv)
 	    {"ssh", no_argument, NULL, 'S'},
 	    {"run", required_argument, NULL, 'R'},
 	    {"set", required_argument, NULL, 's'},
+	    {"settings", required_argument, NULL, 'G'},
 	    {"watch", no_argument, NULL, 'w'},
 	    {"version", no_argument, NULL, 'v'},
 	    {"until", required_argument, NULL, 'u'},

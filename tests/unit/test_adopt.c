@@ -164,7 +164,36 @@ TEST(what_could_write_beside_the_new_primary_is_told_early_and_blocks_the_switch
 		old->machine.starts_closed = false;
 		old->busy = str_dup("session 7 is in the middle of ALTER");
 		says(stage, stage == ADOPT_FOLLOW ? "passing? events? restarts-writable?" : "passing events restarts-writable busy");
+		seen.manages_events = true;
+		says(stage, stage == ADOPT_FOLLOW ? "passing? restarts-writable?" : "passing restarts-writable busy");
 	}
+}
+
+TEST(different_settings_stop_the_adoption_until_the_administrator_has_chosen)
+{
+	world(ADOPT_FOLLOW);
+	seen.options_differ = true;
+	says(ADOPT_FOLLOW, "settings");
+	world(ADOPT_FINISH);
+	replica->client_variables = str_dup("max_connections: 400 on db1, 151 on db2");
+	empty->other_variables = str_dup("sort_buffer_size: 65536 on db1, 262144 on db3");
+	says(ADOPT_FINISH, "variables tuning?");
+	says(ADOPT_BACK, "");
+	seen.keeps_settings = true;
+	says(ADOPT_FINISH, "variables? tuning?");
+}
+
+TEST(tables_without_transactions_are_in_the_way_only_of_a_copy)
+{
+	world(ADOPT_FOLLOW);
+	old->unsafe_tables = str_dup("wiki.searchindex (MyISAM)");
+	old->memory_tables = str_dup("wiki.hitcounter");
+	old->local_accounts = str_dup("'wiki'@'localhost'");
+	says(ADOPT_FOLLOW, "memory? engines local-accounts?");
+	runs(empty, false);
+	says(ADOPT_FOLLOW, "memory? local-accounts?");
+	seen.preview = true;
+	says(ADOPT_FOLLOW, "memory? engines local-accounts?");
 }
 
 TEST(gtids_are_not_switched_on_past_a_replica_that_cannot_be_reached)
@@ -231,6 +260,8 @@ int main(void)
 	    cmocka_unit_test(a_server_with_data_is_not_stopped_unseen),
 	    cmocka_unit_test(a_primary_that_is_none_is_refused_but_for_two_that_replicate_from_each_other),
 	    cmocka_unit_test(what_could_write_beside_the_new_primary_is_told_early_and_blocks_the_switchover),
+	    cmocka_unit_test(different_settings_stop_the_adoption_until_the_administrator_has_chosen),
+	    cmocka_unit_test(tables_without_transactions_are_in_the_way_only_of_a_copy),
 	    cmocka_unit_test(gtids_are_not_switched_on_past_a_replica_that_cannot_be_reached),
 	    cmocka_unit_test(clone_wants_the_same_release_and_a_replica_only_the_same_series),
 	    cmocka_unit_test(a_machine_is_believed_only_when_it_has_said_everything),

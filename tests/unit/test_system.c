@@ -18,6 +18,7 @@
 
 static char root[64];
 static struct config config;
+static const char *option_lines;
 
 static char *path_made(const char *name)
 {
@@ -44,6 +45,7 @@ static int root_make(void **state)
 	(void)state;
 	snprintf(root, sizeof(root), "/tmp/systole-system-XXXXXX");
 	config = (struct config){.datadir = (char *)"/var/lib/mysql", .config = (char *)"/etc/mysql/my.cnf", .port = 3306};
+	option_lines = "";
 	assert_non_null(mkdtemp(root));
 	put(SHIPPED "mariadb.service", "[Service]\nExecStart=/bin/sh -c \"set -f; \\\n exec /usr/sbin/mariadbd $OPTIONS\"\n");
 	put(SHIPPED "mariadb@.service", "[Service]\nExecStart=/usr/sbin/mariadbd $INSTANCE\n");
@@ -64,7 +66,7 @@ static int root_remove(void **state)
 static void assert_units(const char *wanted, bool wanted_enabled)
 {
 	bool enabled;
-	_cleanup_free_ char *remedy = units_remedy(root, &config, &enabled);
+	_cleanup_free_ char *remedy = units_remedy_by_options(root, &config, option_lines, &enabled);
 	assert_string_equal(remedy ? remedy : "", wanted);
 	assert_int_equal(enabled, wanted_enabled);
 }
@@ -101,6 +103,16 @@ TEST(the_unit_of_suse_is_masked)
 	assert_units(MASK "mariadb mysql extra.socket mariadb.socket", false);
 }
 
+TEST(the_unit_is_masked_whose_option_file_has_moved_data_and_port)
+{
+	config.datadir = (char *)"/srv/db";
+	config.port = 3307;
+	option_lines = "datadir = /srv/db2\n";
+	assert_units("", false);
+	option_lines = "datadir = \"/srv/db/\"  # moved\r\nport = 3307\r\n";
+	assert_units(MASK "mariadb mysql extra.socket mariadb.socket", false);
+}
+
 TEST(a_random_unit_is_named_only_with_the_server_in_it)
 {
 	static const char *const parts[] = {"ExecStart=", "\n", "\\", "\r", " ", "/mysqld", "--datadir=", "\"", "=", "#"};
@@ -110,7 +122,7 @@ TEST(a_random_unit_is_named_only_with_the_server_in_it)
 		for (int n = 1 + rand_r(&seed) % 12; n; n--)
 			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
 		put(SHIPPED "mariadb.service", text.text);
-		_cleanup_free_ char *remedy = units_remedy(root, &config, NULL);
+		_cleanup_free_ char *remedy = units_remedy_by_options(root, &config, option_lines, NULL);
 		assert_true(!remedy || (strstr(text.text, "ExecStart=") && strstr(text.text, "/mysqld")));
 		named += remedy != NULL;
 	}
@@ -173,6 +185,7 @@ int main(void)
 	    IN_ROOT(a_socket_starts_the_server_of_a_disabled_service_until_it_is_masked),
 	    IN_ROOT(units_of_other_servers_are_left_alone_and_a_local_one_is_disabled),
 	    IN_ROOT(the_unit_of_suse_is_masked),
+	    IN_ROOT(the_unit_is_masked_whose_option_file_has_moved_data_and_port),
 	    IN_ROOT(a_random_unit_is_named_only_with_the_server_in_it),
 	    IN_ROOT(an_enforced_profile_is_named_until_it_has_the_rules),
 	    IN_ROOT(selinux_counts_when_it_enforces),

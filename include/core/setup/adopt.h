@@ -51,7 +51,13 @@ struct adopt_server {
 	bool elsewhere; /* a node's server works in another directory than the resource's */
 	char *manager, *binlog_filter;
 	char *lacks; /* privileges of the account */
+	char *client_variables, *other_variables; /* of a node: how they differ from the old primary's */
 	/* Of the old primary: */
+	char *unsafe_tables, *conversions; /* the first tables without transactions, and a line of SQL for each of them all */
+	char *memory_tables, *local_accounts;
+	char *invalid_views; /* at which a dump would fail */
+	bool has_prepared;   /* an XA transaction, which a dump would lack */
+	char *weak_password; /* why its policy would refuse one of Systole's */
 	char *lost;	 /* tables that a copy would lose */
 	char *passing;	 /* accounts that write although it is read-only */
 	char *anonymous; /* the host of an account without a name */
@@ -66,6 +72,11 @@ struct adoption {
 	char *address;	       /* that is to move; NULL: the cluster has none */
 	bool address_answers;  /* some machine has it */
 	bool named_by_address; /* the old primary */
+	bool options_differ;   /* a node's option files from the old primary's, and nobody has said what to do */
+	bool options_unseen;   /* the old primary's could not be read */
+	bool keeps_settings;   /* the administrator accepts variables that differ */
+	bool manages_events;   /* the resource lets events follow the primary */
+	bool preview;	       /* there is no cluster yet, so only the old primary is judged */
 	char *old_resource;    /* of ocf:heartbeat:mysql */
 };
 
@@ -80,6 +91,7 @@ struct obstacle {
 	const char *id;
 	bool blocks; /* else it is worth knowing */
 	char *text, *remedy;
+	const char *statements; /* lines that follow the remedy, owned by the adoption; NULL: none */
 };
 struct obstacles {
 	struct obstacle *items;

@@ -29,6 +29,8 @@ extern const char setup_fencing_ways[];
 /* An answer to SETUP_FENCING, and an option of its own; and one to SETUP_ADDRESS. */
 #define WITHOUT_FENCING "without-fencing"
 #define WITHOUT_ADDRESS "none"
+/* What setup, adopt and add advise when option files differ. */
+#define SETTINGS_REMEDY "Make the option files equal, or add --settings copy or --settings keep"
 
 struct words {
 	char **items;

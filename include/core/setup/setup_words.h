@@ -5,6 +5,7 @@
 #include <stddef.h>
 
 #include "base/error.h"
+#include "base/str.h"
 #include "core/setup/setup.h"
 
 /* Each word of a text with blanks between them; "": none. */
@@ -27,5 +28,9 @@ void words_clear(struct words *words);
 
 /* As a shell reads it, folded. The caller frees. */
 char *command_text(const struct command_line *line);
+/* Adds a line to a script for sh that sets a variable. NULL sets it to the empty text. */
+void script_variable_add(struct strbuf *script, const char *name, const char *value);
+/* Returns the value of the first line "key=value" that a script has printed; NULL if there is none, or it is empty. The caller frees. */
+char *line_value(const char *text, const char *key);
 
 #endif

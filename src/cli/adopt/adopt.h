@@ -6,5 +6,9 @@
 #include "cli/view/overview.h"
 
 int adopt_command(const struct request *request, struct overview *overview);
+/* Returns whether the request is a dry run for a named old primary, on a machine where setup has not run. */
+bool adopt_is_preview(const struct request *request);
+/* Lists the obstacles on the old primary without a cluster. Returns an exit status. */
+int adopt_preview(const struct request *request);
 
 #endif

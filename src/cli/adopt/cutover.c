@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "cli/adopt/machine.h"
+#include "cli/adopt/old_events.h"
 #include "cli/adopt/outside.h"
 #include "cli/adopt/survey.h"
 #include "cli/commands/switchover.h"
@@ -136,6 +137,9 @@ static int old_open(struct survey *survey)
 	if (outside_open(survey->links[0], &survey->job->err))
 		return error_wrap(&survey->job->err, "%s", name);
 	job_say("%s takes writes again.", name);
+	struct error failed;
+	if (old_events_resume(survey->links[0], survey->seen.servers[0].facts.writable != TRI_YES, &failed))
+		job_say("Its scheduled events may not run: %s. See SHOW EVENTS and event_scheduler there.", failed.sentence);
 	return 0;
 }
 
@@ -191,7 +195,9 @@ static int old_close(struct survey *survey)
 {
 	const char *name = survey->seen.servers[0].name;
 	job_say("%s: making it read-only ...", name);
-	return outside_close(survey->links[0], &survey->job->err) ? error_wrap(&survey->job->err, "%s", name) : 0;
+	return outside_close(survey->links[0], &survey->job->err) || old_events_suspend(survey->links[0], true, &survey->job->err)
+		   ? error_wrap(&survey->job->err, "%s", name)
+		   : 0;
 }
 
 static int address_release(struct survey *survey)
@@ -268,8 +274,8 @@ static int writes_move(struct survey *survey)
 static int old_compare(struct survey *survey, size_t primary)
 {
 	const struct adopt_server *old = survey->seen.servers;
-	if (observe_anew(survey, 0) || (old->facts.writable != TRI_NO && old_close(survey)) || observe_one(survey, 0) ||
-	    observe_anew(survey, primary))
+	if (observe_anew(survey, 0) || (old->facts.writable != TRI_NO && old_close(survey)) ||
+	    old_events_suspend(survey->links[0], true, &survey->job->err) || observe_one(survey, 0) || observe_anew(survey, primary))
 		return -1;
 	_cleanup_free_ char *missing = gtid_set_missing(old->facts.executed, old[primary].facts.executed);
 	if (missing && !*missing)
@@ -312,6 +318,17 @@ static void pair_await(struct survey *survey, size_t primary)
 		(void)job_await(survey->job, survey->seen.servers[primary].name, goes_alone, ALONE_MS);
 }
 
+/* Says what was only needed for the adoption. */
+static void cleanup_advise(const struct survey *survey)
+{
+	const struct adopt_server *old = survey->seen.servers;
+	job_say("When you no longer need the way back:");
+	job_say("  Drop the account %s on the primary, if you created it for the adoption.", survey->login.user);
+	if (old->is_node)
+		job_say("  Take read_only=ON out of the option file of %s. If you copy that file to other nodes, leave out server_id.",
+			old->name);
+}
+
 /* A node's server that does not run is compared by the agent. */
 static int old_join(struct survey *survey)
 {
@@ -337,6 +354,7 @@ static int old_join(struct survey *survey)
 		return -1;
 	job_say("Done: Systole manages the database, and %s %s. Run `systole check` on each node.", old->name,
 		old->is_node ? "is a replica in the cluster" : "is an external replica");
+	cleanup_advise(survey);
 	return 0;
 }
 
@@ -377,6 +395,8 @@ static char *finish_plan(const struct survey *survey)
 			    old->machine.has_keepalived ? ": Keepalived is stopped and disabled" : "");
 	if (survey->job->database->adopts)
 		strbuf_addf(&plan, "  A node is promoted%s%s.\n", seen->address ? ", and takes " : "", seen->address ? seen->address : "");
+	if (survey->job->database->adopts && old->events && seen->manages_events)
+		strbuf_addf(&plan, "  The scheduled events stop on %s, and run on the new primary.\n", old->name);
 	if (!survey->job->request->lost)
 		strbuf_addf(&plan, "  %s %s.\n", old->name,
 			    old->is_node ? "is restarted as a replica, under Systole" : "becomes an external replica");
@@ -400,7 +420,8 @@ int adopt_finish(struct survey *survey)
 	if (!job_agreed(job, plan))
 		return -1;
 	/* The answer may have taken its time. */
-	if (moves && (survey_name(survey, survey->named) || pair_vouch(survey) || (!lost && nodes_await(survey, LAG_MS))))
+	if (moves && (survey_name(survey, survey->named) || pair_vouch(survey) ||
+		      (!lost && (old_events_record(survey->links[0], &job->err) || nodes_await(survey, LAG_MS)))))
 		return -1;
 	interruptions(false);
 	int rc = moves ? writes_move(survey) : 0;
@@ -421,6 +442,9 @@ static int node_release(struct survey *survey)
 		return -1;
 	if (database_primary(job->database) == database_node(job->database, name) && switchover(job->database, NULL))
 		return error_set(&job->err, OCF_ERR_GENERIC, "%s has not handed over", name);
+	/* The system's service starts the scheduler, and an event of root writes on a read-only server. */
+	if (survey_connect(survey, 0) == 0 && old_events_suspend(survey->links[0], false, &job->err))
+		return error_wrap(&job->err, "%s", name);
 	adopt_ban(job->database->name, job->database->clone, name, &ban);
 	if (job_await(job, name, job_may_stop, JOB_SOON_MS) || constraints_add(job, &ban) || job_await(job, name, job_stopped, ACTION_MS)) {
 		words_clear(&ban);

@@ -4,8 +4,11 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "cli/adopt/compare.h"
+#include "cli/adopt/old_events.h"
 #include "cli/adopt/outside.h"
 #include "cli/adopt/survey.h"
+#include "cli/setup/site_options.h"
 #include "cli/upkeep/job.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
@@ -145,7 +148,7 @@ static int old_prepare(struct survey *survey)
 			return -1;
 	job_say("%s: creating the accounts ...", name);
 	return (unloaded && context_do(link, STATEMENT_ADOPT_CLONE, &job->err, NULL)) || accounts_make(link, false, &job->err) ||
-		       outside_mark(link, name, job->database->record.epoch, false, &job->err)
+		       outside_mark(link, name, job->database->record.epoch, false, &job->err) || old_events_record(link, &job->err)
 		   ? error_wrap(&job->err, "%s", name)
 		   : survey_name(survey, survey->named);
 }
@@ -153,7 +156,7 @@ static int old_prepare(struct survey *survey)
 static char *follows_old(const struct job *job, const struct node_view *node)
 {
 	(void)job;
-	if (node->failure || !str_empty(node->trouble))
+	if (node->failure || job_is_troubled(node))
 		return str_dup(node->failure ? node->failure : node->trouble);
 	if (str_equal(node->state, STATE_ADOPTS))
 		return NULL;
@@ -181,10 +184,12 @@ static int nodes_admit(struct survey *survey, bool empty, size_t *left)
 int adopt_follow(struct survey *survey)
 {
 	size_t left = 0;
-	if (survey_judge(survey, ADOPT_FOLLOW))
+	_cleanup_(site_options_clear) struct site_options site = {0};
+	if (compare_options(survey, &site) || survey_judge(survey, ADOPT_FOLLOW))
 		return -1;
 	_cleanup_free_ char *plan = plan_of(survey);
-	if (!job_agreed(survey->job, plan) || old_prepare(survey) || nodes_admit(survey, false, &left) || nodes_admit(survey, true, &left))
+	if (!job_agreed(survey->job, plan) || site_options_copy(&site, &survey->job->err) || old_prepare(survey) ||
+	    nodes_admit(survey, false, &left) || nodes_admit(survey, true, &left))
 		return -1;
 	if (left)
 		job_say("%zu of the nodes still run their own server. Run this there, or with --ssh.", left);

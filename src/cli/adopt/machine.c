@@ -77,12 +77,6 @@ static const char stop[] = FUNCTIONS
     "[ -z \"$(servers)\" ] || { echo 'something has started the server again: end that' >&2; exit 1; }\n";
 #define STOP_MINUTES "15"
 
-static void variable_add(struct strbuf *script, const char *name, const char *value)
-{
-	_cleanup_free_ char *quoted = word_quoted(value ? value : "");
-	strbuf_addf(script, "%s=%s\n", name, quoted);
-}
-
 void machine_look(const struct job *job, const struct config *config, const char *address, struct adopt_server *server)
 {
 	_cleanup_strbuf_ struct strbuf script = {0};
@@ -90,10 +84,10 @@ void machine_look(const struct job *job, const struct config *config, const char
 	struct error err = {.sentence = "its answer is not complete"};
 	if (!job->request->ssh && !node_is_here(server->name))
 		return;
-	variable_add(&script, "address", address);
-	variable_add(&script, "datadir", config->datadir);
-	variable_add(&script, "pid_file", server->pid_file);
-	variable_add(&script, "database", server->is_node && server->waits ? job->database->name : NULL);
+	script_variable_add(&script, "address", address);
+	script_variable_add(&script, "datadir", config->datadir);
+	script_variable_add(&script, "pid_file", server->pid_file);
+	script_variable_add(&script, "database", server->is_node && server->waits ? job->database->name : NULL);
 	strbuf_add(&script, look);
 	if (node_run(server->name, script.text, &said, &err) || !adopt_machine_parse(said, &server->machine))
 		server->machine = (struct adopt_machine){.seen = TRI_NO, .error = str_dup(err.sentence)};
@@ -121,8 +115,8 @@ int machine_tell(const struct database *database)
 static int address_run(const char *host, const char *address, const char *prefix, const char *text, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf script = {0};
-	variable_add(&script, "address", address);
-	variable_add(&script, "prefix", prefix);
+	script_variable_add(&script, "address", address);
+	script_variable_add(&script, "prefix", prefix);
 	strbuf_add(&script, text);
 	return node_run(host, script.text, NULL, err);
 }
@@ -144,8 +138,8 @@ int machine_stop_server(const struct config *config, const char *node, struct er
 			    *port = str_printf("port=%llu", (unsigned long long)config->port);
 	char *parameters[] = {datadir, options, port};
 	_cleanup_free_ char *mask = setup_mask_command(&(struct setup){.parameters = {parameters, ARRAY_LENGTH(parameters)}});
-	variable_add(&script, "datadir", config->datadir);
-	variable_add(&script, "minutes", STOP_MINUTES);
+	script_variable_add(&script, "datadir", config->datadir);
+	script_variable_add(&script, "minutes", STOP_MINUTES);
 	strbuf_addf(&script, "%s --apply < /dev/null || exit 1\n%s", mask, stop);
 	return node_run_long(node, script.text, err);
 }

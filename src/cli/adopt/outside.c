@@ -14,6 +14,7 @@
 #include "io/clock.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/marks.h"
 #include "run/observe/observe_server.h"
 #include "run/server/accounts.h"
 
@@ -29,10 +30,11 @@ enum {
 int outside_ask(struct context *link, enum statement statement, const char *column, char **value, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	const char *own = link->credentials.administration.user;
 	if (!link->sql)
 		return error_set(err, OCF_ERR_GENERIC, "it does not answer");
 	if (dialect_statement(link->dialect, statement) &&
-	    context_query(link, link->sql, statement, &rows, err, "history", "1", NULL) != SQL_OK)
+	    context_query(link, link->sql, statement, &rows, err, "history", "1", "user", own ? own : "", NULL) != SQL_OK)
 		return -1;
 	str_set(value, str_empty(sql_value(&rows, 0, column)) ? NULL : sql_value(&rows, 0, column));
 	return 0;
@@ -81,7 +83,7 @@ int outside_await(struct context *link, const struct gtid_set *wanted, uint64_t 
 static int sessions_kill(struct context *link, bool all, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(link, link->sql, STATEMENT_SESSIONS, &rows, err, NULL) != SQL_OK)
+	if (context_query(link, link->sql, STATEMENT_ADOPT_SESSIONS, &rows, err, NULL) != SQL_OK)
 		return -1;
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *id = sql_value(&rows, i, "id");
@@ -121,8 +123,7 @@ int outside_mark(struct context *link, const char *name, uint64_t above, bool al
 	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)(own > above ? own : above) + 1);
 	if (own > above && !always)
 		return 0;
-	if (context_do(link, STATEMENT_AGENT_WRITES, err, NULL) ||
-	    (!has && (context_do(link, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(link, STATEMENT_MARK_TABLE, err, NULL))))
+	if (context_do(link, STATEMENT_AGENT_WRITES, err, NULL) || (!has && marks_create(link, NULL, err)))
 		return -1;
 	return context_do(link, STATEMENT_MARK, err, "epoch", epoch, "node", name, "reason", "outside of the cluster", NULL);
 }

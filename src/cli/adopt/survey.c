@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/adopt/compare.h"
 #include "cli/adopt/machine.h"
 #include "cli/adopt/outside.h"
 #include "cli/commands/switchover.h"
@@ -103,7 +104,7 @@ int survey_connect(struct survey *survey, size_t number)
 
 static int variables_look(struct context *link, struct adopt_server *server, struct error *err)
 {
-	static const char *const needed[] = {"GRANT SELECT, INSERT, CREATE, RELOAD, PROCESS, CREATE USER, SUPER ON *.* TO it", NULL};
+	static const char *const needed[] = {"GRANT SELECT, INSERT, CREATE, RELOAD, PROCESS, CREATE USER, SUPER, EVENT ON *.* TO it", NULL};
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0}, log = {0};
 	if (outside_observe(link, &server->facts, err) ||
 	    context_query(link, link->sql, STATEMENT_ADOPT_OBSERVE, &rows, err, NULL) != SQL_OK ||
@@ -140,14 +141,35 @@ static char *account_taken(struct context *link, const struct adopt_server *old)
 	return outcome == SQL_DENIED ? str_dup(user) : NULL;
 }
 
+static int engines_look(struct context *link, struct adopt_server *old, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct strbuf names = {0}, statements = {0};
+	if (context_query(link, link->sql, STATEMENT_ADOPT_LOSES, &rows, err, NULL) != SQL_OK)
+		return -1;
+	for (size_t i = 0; i < rows.rows; i++) {
+		strbuf_addf(&names, "%s%s (%s)", i ? ", " : "", sql_value(&rows, i, "name"), sql_value(&rows, i, "engine"));
+		strbuf_add(&statements, "    ");
+		for (const char *c = sql_value(&rows, i, "remedy"); c && *c; c++)
+			strbuf_addn(&statements, (unsigned char)*c < ' ' ? "?" : c, 1);
+		strbuf_add(&statements, "\n");
+	}
+	old->unsafe_tables = names.text;
+	old->conversions = statements.text;
+	return 0;
+}
+
 static int tables_look(struct context *link, struct adopt_server *old, struct error *err)
 {
 	const enum statement by_copy = old->version.flavour == GTID_FLAVOUR_MARIADB ? STATEMENT_DUMP_LOSES : STATEMENT_FILES_LOSE;
-	_cleanup_free_ char *bytes = NULL;
+	_cleanup_free_ char *bytes = NULL, *prepared = NULL;
 	link->answer_ms = TABLES_MS;
-	bool failed = outside_ask(link, STATEMENT_ADOPT_LOSES, "lost", &old->lost, err) ||
-		      (!old->lost && !link->dialect->has_clone && outside_ask(link, by_copy, "lost", &old->lost, err)) ||
+	bool failed = engines_look(link, old, err) || outside_ask(link, STATEMENT_SITE_MEMORY, "found", &old->memory_tables, err) ||
+		      (!link->dialect->has_clone && outside_ask(link, by_copy, "lost", &old->lost, err)) ||
+		      (!link->dialect->has_clone && (outside_ask(link, STATEMENT_DUMP_UNREADABLE, "lost", &old->invalid_views, err) ||
+						     outside_ask(link, STATEMENT_XA_PREPARED, "formatID", &prepared, err))) ||
 		      outside_ask(link, STATEMENT_DATA_SIZE, "bytes", &bytes, err);
+	old->has_prepared = prepared != NULL;
 	old->bytes = number_or(bytes, 0);
 	link->answer_ms = ANSWER_MS;
 	return failed ? -1 : 0;
@@ -160,6 +182,7 @@ static int old_look(struct context *link, struct adopt_server *old, bool for_cop
 		return 0;
 	old->taken = account_taken(link, old);
 	return outside_ask(link, STATEMENT_ADOPT_PASSING, "found", &old->passing, err) ||
+		       outside_ask(link, STATEMENT_ADOPT_LOCAL, "found", &old->local_accounts, err) ||
 		       outside_ask(link, STATEMENT_ANONYMOUS, "host", &old->anonymous, err) ||
 		       outside_ask(link, STATEMENT_OBSTACLE, "obstacle", &old->busy, err) || (for_copies && tables_look(link, old, err))
 		   ? -1
@@ -167,13 +190,16 @@ static int old_look(struct context *link, struct adopt_server *old, bool for_cop
 }
 
 /* Its replicas are taken to listen on the same port. Those with Systole's account are nodes, perhaps by another network. */
-static void neighbours_add(struct survey *survey, size_t number)
+static int neighbours_add(struct survey *survey, size_t number)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct context *link = survey->links[number];
-	struct error ignored;
-	(void)context_query(link, link->sql, STATEMENT_DUMPS, &rows, &ignored, NULL);
-	for (size_t i = 0; i < rows.rows && survey->seen.count < SERVERS_MAX; i++) {
+	struct error *err = &survey->job->err;
+	if (context_query(link, link->sql, STATEMENT_ADOPT_REPLICAS, &rows, err, NULL) != SQL_OK)
+		return error_wrap(err, "the replicas of %s cannot be listed", survey->seen.servers[number].name);
+	for (size_t i = 0; i < rows.rows; i++) {
+		if (survey->seen.count > SERVERS_MAX)
+			return error_set(err, OCF_ERR_GENERIC, "more than %d servers replicate from the old primary", SERVERS_MAX);
 		const char *from = sql_value(&rows, i, "host"), *colon = from ? strchr(from, ':') : NULL;
 		_cleanup_free_ char *host = colon && !strchr(colon + 1, ':') ? str_ndup(from, (size_t)(colon - from)) : str_dup(from);
 		if (host && host_is_plain(host) && !str_equal(sql_value(&rows, i, "user"), link->credentials.replication.user) &&
@@ -186,6 +212,7 @@ static void neighbours_add(struct survey *survey, size_t number)
 		size_t source = server_add(survey, old->source_host, old->source_port);
 		survey->seen.servers[source].is_source = true;
 	}
+	return 0;
 }
 
 static bool directory_differs(const char *said, const char *wanted)
@@ -194,7 +221,7 @@ static bool directory_differs(const char *said, const char *wanted)
 	return said && !str_equal(said, wanted) && !str_equal(said, whole) && path_same(said, wanted) != PRESENCE_YES;
 }
 
-static void server_look(struct survey *survey, size_t number)
+static int server_look(struct survey *survey, size_t number)
 {
 	struct adopt_server *server = &survey->seen.servers[number];
 	struct error *err = &survey->job->err;
@@ -205,8 +232,7 @@ static void server_look(struct survey *survey, size_t number)
 	}
 	server->elsewhere = server->is_node && directory_differs(server->datadir, survey->config.datadir);
 	machine_look(survey->job, &survey->config, survey->seen.address, server);
-	if (server->login == LOGIN_DONE)
-		neighbours_add(survey, number);
+	return server->login == LOGIN_DONE ? neighbours_add(survey, number) : 0;
 }
 
 static int config_take(struct survey *survey)
@@ -249,6 +275,7 @@ static void cluster_look(struct survey *survey)
 	survey->prefix = job_find(job, "string(" ADDRESS "/*/nvpair[@name='cidr_netmask']/@value)", clone);
 	seen->address = job_find(job, "string(" ADDRESS "/*/nvpair[@name='ip']/@value)", clone);
 	seen->old_resource = job_find(job, "string(//primitive[@provider='heartbeat'][@type='mysql' or @type='mariadb']/@id)");
+	seen->manages_events = survey->config.manage_events || seen->preview;
 	seen->named_by_address = seen->address && hosts_meet(old, seen->address);
 	(void)server_add(survey, old, survey->config.old_primary.port);
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
@@ -279,8 +306,7 @@ int survey_take(struct survey *survey)
 		return -1;
 	cluster_look(survey);
 	for (size_t i = 0; i < survey->seen.count; i++) {
-		server_look(survey, i);
-		if (!survey->seen.servers[i].login)
+		if (server_look(survey, i) || !survey->seen.servers[i].login)
 			return -1;
 	}
 	address_look(survey);
@@ -293,6 +319,8 @@ int survey_take(struct survey *survey)
 				 old->name);
 	if (old_look(survey->links[0], old, !job->request->finish && !job->request->back, &job->err))
 		return error_wrap(&job->err, "%s", old->name);
+	if (job->database->adopts && !job->request->back && compare_variables(survey))
+		return -1;
 	/* After its replicas: what they have of it, it has by now. */
 	return outside_observe(survey->links[0], &old->facts, &job->err) ? error_wrap(&job->err, "%s", old->name) : 0;
 }
@@ -313,7 +341,7 @@ static void obstacles_print(const struct obstacles *obstacles, bool blocking, co
 		fputs(heading, stdout);
 		heading = "";
 		job_say("%s", one->text);
-		printf("    %s\n", one->remedy);
+		printf("    %s\n%s", one->remedy, one->statements ? one->statements : "");
 	}
 	fputs(*heading ? "" : "\n", stdout);
 }

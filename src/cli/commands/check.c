@@ -9,11 +9,13 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/commands/check_site.h"
 #include "cli/commands/command.h"
 #include "cli/commands/history.h"
 #include "cli/query/gather.h"
 #include "cli/setup/forecast.h"
 #include "cli/term/fold.h"
+#include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
 #include "cli/view/rules.h"
@@ -22,6 +24,7 @@
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_grants.h"
 #include "core/facts/facts.h"
+#include "core/facts/identity.h"
 #include "core/facts/reason.h"
 #include "core/report/history.h"
 #include "io/clock.h"
@@ -31,6 +34,7 @@
 #include "run/node/context.h"
 #include "run/node/room.h"
 #include "run/provision/provision.h"
+#include "run/server/origins.h"
 #include "run/server/preflight.h"
 #include "run/system/confinement.h"
 #include "run/system/corosync.h"
@@ -152,7 +156,7 @@ static void supervisor_check(struct report *report, const struct database *datab
 		return;
 	}
 	bool enabled;
-	_cleanup_free_ char *service = units_remedy("", &ctx->config, &enabled);
+	_cleanup_free_ char *options = origins_lines(&ctx->config), *service = units_remedy_by_options("", &ctx->config, options, &enabled);
 	const struct finding finding = {.what = "second supervisor",
 					.where = database->name,
 					.present = ctx->stranger ? "a server that this resource did not start is using the data directory"
@@ -215,10 +219,12 @@ static void grants_check(struct report *report, const struct database *database,
 /* What is in the database, and will matter at a failover. */
 static void contents_check(struct report *report, const struct database *database, struct context *ctx)
 {
-	_cleanup_free_ char *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED),
-			    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS),
-			    *accounts = context_found(ctx, ctx->sql, STATEMENT_PASS_READ_ONLY),
-			    *command = str_printf("restart the server here, with systole_kill.so in %s", directory ? directory : "");
+	_cleanup_free_ char
+	    *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED),
+	    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS), *accounts = context_found(ctx, ctx->sql, STATEMENT_PASS_READ_ONLY),
+	    *command = str_printf(
+		"restart the server here, with systole_kill.so in %s. If its error log says \"API version\", upgrade Systole first",
+		directory ? directory : "");
 	if (directory && ctx->config.durability != DURABILITY_ASYNC)
 		problem(report, &(struct finding){.what = "plugin systole_kill",
 						  .where = database->name,
@@ -239,7 +245,7 @@ static void contents_check(struct report *report, const struct database *databas
 						.present = accounts,
 						.right = "no application account",
 						.why = "or a switchover may leave errant transactions, and cost a rebuild",
-						.command = "REVOKE READ_ONLY ADMIN, SUPER ON *.* FROM ACCOUNT"});
+						.command = "REVOKE READ_ONLY ADMIN, SUPER ON *.* FROM ACCOUNT_OR_ROLE"});
 	if (ctx->credentials.administration.user)
 		grants_check(report, database, ctx, ctx->sql, ctx->credentials.administration.user,
 			     dialect_administration_grants(ctx->dialect));
@@ -342,6 +348,25 @@ static void others_say(struct report *report, const struct database *database)
 	}
 }
 
+static void site_finding(void *data, enum site_result outcome, const struct finding *finding)
+{
+	struct report *report = data;
+	switch (outcome) {
+	case SITE_UNSEEN:
+		unseen(report, finding->what, finding->present);
+		break;
+	case SITE_PASSED:
+		report->passed++;
+		break;
+	case SITE_NOTE:
+		finding_print(report, "note", finding);
+		break;
+	case SITE_PROBLEM:
+		problem(report, finding);
+		break;
+	}
+}
+
 static void ways_check(struct report *report, const struct database *database, struct context *ctx)
 {
 	uint64_t bytes = 0;
@@ -361,6 +386,8 @@ static void ways_check(struct report *report, const struct database *database, s
 	for (size_t i = 0; i < database->count && ctx->credentials.replication.user; i++)
 		if (!str_equal(database->nodes[i].name, ctx->config.instance.node))
 			way_check(report, database, ctx, &database->nodes[i], &bytes);
+	if (ctx->sql)
+		site_check(ctx, database, site_finding, report);
 	result(report, database, "disk space",
 	       space_check(ctx->config.datadir, bytes ? bytes : NEW_DATA, bytes ? "a copy of the data" : "a new data directory", &err) == 0,
 	       &err);
@@ -434,6 +461,14 @@ static struct overview choose(const struct request *request, const struct overvi
 	return chosen;
 }
 
+/* Prints the database's identity for people, who compare it with the one in a refusal. */
+static void identity_print(const struct report *report, const struct database *database)
+{
+	const struct node_view *primary = database_primary(database);
+	if (!report->table && primary && primary->said.identity.database)
+		printf("The identity of %s is " IDENTITY_FORMAT ".\n", database->name, (unsigned long long)primary->said.identity.database);
+}
+
 static void databases_check(struct report *report, const struct overview *chosen)
 {
 	char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_credentials=" CREDENTIALS, NULL};
@@ -441,6 +476,7 @@ static void databases_check(struct report *report, const struct overview *chosen
 		node_check(report, &chosen->databases[i]);
 		versions_check(report, &chosen->databases[i]);
 		others_say(report, &chosen->databases[i]);
+		identity_print(report, &chosen->databases[i]);
 		if (chosen->cib)
 			safety_check(chosen, &chosen->databases[i], problem, report);
 	}

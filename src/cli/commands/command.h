@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+#include "cli/query/settings.h"
 #include "cli/view/overview.h"
 
 struct request {
@@ -11,6 +12,7 @@ struct request {
 	const char *node, *to, *rate; /* node: or a file, as the command has it */
 	const char *run, *set;
 	const char *user;
+	enum settings_choice settings;
 	const char *until, *before, *around, *history, *from; /* of the archive */
 	bool latest, cluster, empty, verify, scheduled, take_over;
 	bool finish, back, lost; /* of adopt */

@@ -9,10 +9,14 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "cli/setup/leftovers.h"
+#include "cli/setup/local_node.h"
 #include "cli/setup/setup_certificates.h"
+#include "cli/setup/setup_existing.h"
 #include "cli/setup/setup_look.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/setup/setup_wait.h"
+#include "cli/setup/site_options.h"
 #include "cli/term/fold.h"
 #include "cli/term/prompt.h"
 #include "cli/view/overview.h"
@@ -43,7 +47,9 @@ struct run {
 	struct setup setup;
 	struct setup_way way;
 	char *cib;
-	const char *adopt;
+	const char *adopt, *save_data;
+	struct existing existing;
+	enum settings_choice settings;
 	bool apply, ssh, yes, mask;
 };
 
@@ -69,6 +75,9 @@ static int usage(FILE *out)
 	      "--yes stops servers that run with data, without a question.\n"
 	      "--adopt names the primary of a database that runs: no server is stopped or\n"
 	      "started, and `systole adopt` goes on from there.\n"
+	      "--settings copy gives the nodes the settings that their option files lack;\n"
+	      "--settings keep leaves them different. Otherwise a difference stops the command.\n"
+	      "--save-data RESOURCE only moves this machine's data and state aside, for `systole add`.\n"
 	      "--mask-units only stops this node's own server, and keeps systemd from starting it.\n",
 	      out);
 	return out == stderr ? 2 : 0;
@@ -440,12 +449,15 @@ static int apply(struct run *run, struct error *err)
 	_cleanup_(config_clear) struct config config = {0};
 	if (setup_config(&run->setup, &config, err))
 		return -1;
+	_cleanup_(site_options_clear) struct site_options site = {.config = &config, .choice = run->settings};
+	if (existing_compare(&run->setup, run->ssh, &run->existing, &site, err))
+		return -1;
 	bool verifies = will_verify(run, &config);
 	struct command_lines lines = {0};
 	run->way.file = PREPARED;
 	run->way.hide = true;
 	if (setup_commands(&run->setup, &run->way, &lines, err) || look_at_devices(&run->setup, run->ssh, err) || outage_agree(run, err) ||
-	    credentials_bring(run, err) || (verifies && certificates_bring(&run->setup, &config, err))) {
+	    site_options_copy(&site, err) || credentials_bring(run, err) || (verifies && certificates_bring(&run->setup, &config, err))) {
 		command_lines_clear(&lines);
 		return -1;
 	}
@@ -488,6 +500,15 @@ static int mask(struct run *run, char *const *given)
 	if (answers_take(run, given, SETUP_PARAMETERS, SETUP_PARAMETERS))
 		return 2;
 	return units_mask(&run->setup, run->apply, &err) ? refuse(&err, 1) : 0;
+}
+
+static int data_save(struct run *run, char *const *given)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	struct error err = {0};
+	if (answers_take(run, given, SETUP_PARAMETERS, SETUP_PARAMETERS))
+		return 2;
+	return setup_config(&run->setup, &config, &err) || leftovers_save_here(run->save_data, config.datadir, &err) ? refuse(&err, 1) : 0;
 }
 
 /* Other resources may rely on it. */
@@ -533,6 +554,10 @@ static int go(struct run *run, char *const *given)
 		return 2;
 	if (adoption_take(run, &err) || names_check(&run->setup, &err))
 		return refuse(&err, 2);
+	if (existing_find(&run->setup, run->ssh, &run->existing, &err)) {
+		error_wrap(&err, "Nothing was changed");
+		return refuse(&err, 1);
+	}
 	_cleanup_free_ char *meaning = setup_meaning(&run->setup);
 	for (char *at = meaning, *end; (end = strchr(at, '\n')); at = end + 1) {
 		*end = '\0';
@@ -553,13 +578,21 @@ int setup(int argc, char **argv)
 		MASK,
 		NO_FENCING,
 		ADOPT,
+		SETTINGS,
+		SAVE_DATA,
 		HELP
 	};
 	struct option known[HELP + 2] = {
-	    [CRMSH] = {"crmsh", no_argument, NULL, CRMSH},    [APPLY] = {"apply", no_argument, NULL, APPLY},
-	    [SSH] = {"ssh", no_argument, NULL, SSH},	      [YES] = {"yes", no_argument, NULL, YES},
-	    [MASK] = {"mask-units", no_argument, NULL, MASK}, [NO_FENCING] = {WITHOUT_FENCING, no_argument, NULL, NO_FENCING},
-	    [HELP] = {"help", no_argument, NULL, HELP},	      [ADOPT] = {"adopt", required_argument, NULL, ADOPT},
+	    [CRMSH] = {"crmsh", no_argument, NULL, CRMSH},
+	    [APPLY] = {"apply", no_argument, NULL, APPLY},
+	    [SSH] = {"ssh", no_argument, NULL, SSH},
+	    [YES] = {"yes", no_argument, NULL, YES},
+	    [MASK] = {"mask-units", no_argument, NULL, MASK},
+	    [NO_FENCING] = {WITHOUT_FENCING, no_argument, NULL, NO_FENCING},
+	    [HELP] = {"help", no_argument, NULL, HELP},
+	    [ADOPT] = {"adopt", required_argument, NULL, ADOPT},
+	    [SETTINGS] = {"settings", required_argument, NULL, SETTINGS},
+	    [SAVE_DATA] = {"save-data", required_argument, NULL, SAVE_DATA},
 	};
 	char *given[SETUP_QUESTIONS] = {0};
 	struct run run = {.way = {.crmsh = path_exists("/usr/sbin/pcs") == PRESENCE_NO, .file = "systole.cib"}};
@@ -581,16 +614,18 @@ int setup(int argc, char **argv)
 			run.mask = true;
 		else if (option == ADOPT)
 			run.adopt = optarg;
+		else if (option == SAVE_DATA)
+			run.save_data = optarg;
 		else if (option == NO_FENCING)
 			str_set(&given[SETUP_FENCING], WITHOUT_FENCING);
 		else if (option >= 0 && option < SETUP_QUESTIONS)
 			str_set(&given[option], optarg);
-		else
+		else if (option != SETTINGS || !settings_choice_parse(optarg, &run.settings))
 			return usage(stderr);
 		if (option == SETUP_FENCING) /* whoever lists processes would see its password */
 			memset(optarg, 'x', strlen(optarg));
 	}
-	if (optind < argc || (run.ssh && (!run.apply || run.mask)))
+	if (optind < argc || (run.ssh && (!run.apply || run.mask)) || (run.save_data && (!run.apply || run.ssh || run.mask)))
 		return usage(stderr);
 	if (geteuid() != 0) {
 		fputs("systole setup reads Pacemaker's configuration: run it as root\n", stderr);
@@ -600,13 +635,14 @@ int setup(int argc, char **argv)
 		fprintf(stderr, "%s is not installed here\n", run.way.crmsh ? "crmsh" : "pcs");
 		return 2;
 	}
-	int rc = (run.mask ? mask : go)(&run, given);
+	int rc = (run.mask ? mask : run.save_data ? data_save : go)(&run, given);
 	for (size_t i = 0; i < SETUP_QUESTIONS; i++) {
 		if (given[i])
 			explicit_bzero(given[i], strlen(given[i]));
 		free(given[i]);
 	}
 	free(run.cib);
+	existing_clear(&run.existing);
 	setup_clear(&run.setup);
 	return rc;
 }

@@ -17,6 +17,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
+#include "run/server/origins.h"
 #include "run/system/units.h"
 
 enum {
@@ -226,7 +227,7 @@ int units_mask(const struct setup *setup, bool apply, struct error *err)
 	_cleanup_(config_clear) struct config config = {0};
 	if (setup_config(setup, &config, err))
 		return -1;
-	_cleanup_free_ char *remedy = units_remedy("", &config, NULL);
+	_cleanup_free_ char *options = origins_lines(&config), *remedy = units_remedy_by_options("", &config, options, NULL);
 	if (remedy)
 		puts(remedy);
 	return remedy && apply ? program_run((char *const[]){(char *)"/bin/sh", NULL}, remedy, false, err) : 0;

@@ -113,11 +113,19 @@ int job_await(struct job *job, const char *node, job_condition *missing, uint64_
 	}
 }
 
+bool job_is_troubled(const struct node_view *node)
+{
+	static const enum reason harmless[] = {REASON_CERTIFICATE, REASON_ARCHIVE_LATE, REASON_ARCHIVE_WITHOUT_BACKUP,
+					       REASON_KILL_PLUGIN_MISSING, REASON_EVENTS_NOT_RUNNING};
+	for (size_t i = 0; i < ARRAY_LENGTH(harmless); i++)
+		if (node->trouble_id == harmless[i])
+			return false;
+	return !str_empty(node->trouble);
+}
+
 char *job_in_sync(const struct job *job, const struct node_view *node)
 {
-	bool troubled = !str_empty(node->trouble) && node->trouble_id != REASON_CERTIFICATE && node->trouble_id != REASON_ARCHIVE_LATE &&
-			node->trouble_id != REASON_ARCHIVE_WITHOUT_BACKUP;
-	if (node->failure || (node->online && !node->stopped && troubled))
+	if (node->failure || (node->online && !node->stopped && job_is_troubled(node)))
 		return str_dup(node->failure ? node->failure : node->trouble);
 	/* Until the primary has seen that, it goes on alone, and nobody could take over. */
 	if (node->unfit_id == REASON_PRIMARY_RAN_ALONE && node_receives(job->database, node))

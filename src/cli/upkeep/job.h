@@ -41,6 +41,8 @@ char *job_find(const struct job *job, const char *format, ...) __attribute__((fo
 typedef char *job_condition(const struct job *job, const struct node_view *node);
 /* Looks until that is so, and shows each change. It gives up after so long, not counting a recovery, a copy or catching up. */
 int job_await(struct job *job, const char *node, job_condition *missing, uint64_t patience_ms);
+/* Returns whether the node reports a trouble that bears on replication, and so holds a command up. */
+bool job_is_troubled(const struct node_view *node);
 /* It is the primary, or replicates without any trouble. */
 char *job_in_sync(const struct job *job, const struct node_view *node);
 char *job_may_stop(const struct job *job, const struct node_view *node);

@@ -8,9 +8,13 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "cli/commands/command.h"
+#include "cli/setup/installation.h"
+#include "cli/setup/leftovers.h"
+#include "cli/setup/local_node.h"
 #include "cli/setup/setup_certificates.h"
 #include "cli/setup/setup_look.h"
 #include "cli/setup/setup_nodes.h"
+#include "cli/setup/site_options.h"
 #include "cli/upkeep/certificates.h"
 #include "cli/upkeep/job.h"
 #include "cli/upkeep/restart.h"
@@ -39,6 +43,8 @@ struct change {
 	struct setup setup;  /* of this one node */
 	struct config config;
 	struct authority authority;
+	struct site_options site;
+	char *leftovers; /* the plan for what the machine has from earlier use; NULL: it has nothing */
 	bool listed; /* in Corosync's configuration */
 	bool joined; /* the machine has that configuration, too */
 };
@@ -49,6 +55,8 @@ static void change_clear(struct change *change)
 	setup_clear(&change->setup);
 	config_clear(&change->config);
 	authority_clear(&change->authority);
+	site_options_clear(&change->site);
+	free(change->leftovers);
 }
 
 /* What a majority is changes: nobody may be missing then, or behind. */
@@ -134,15 +142,40 @@ static enum fencing fencing_of(const struct job *job, const char *name)
 	return node.fencing;
 }
 
+/* Compares the new machine's option files with this node's, or with the primary's where this node does not run the database. */
+static int options_check(struct change *change)
+{
+	struct job *job = change->job;
+	const struct config *config = &change->config;
+	const char *source = database_primary(job->database)->name;
+	_cleanup_(installation_clear) struct installation ours = {0}, its = {0};
+	for (size_t i = 0; i < change->others.count; i++)
+		if (node_is_here(change->others.items[i]) && !database_node(job->database, change->others.items[i])->not_to_vote)
+			source = change->others.items[i];
+	if (installation_read(source, config->binary, config->config, config->datadir, &ours, &job->err) ||
+	    installation_read(change->name, config->binary, config->config, config->datadir, &its, &job->err))
+		return -1;
+	_cleanup_free_ char *id = installation_option(&its, "server_id");
+	for (size_t i = 0; id && i < change->others.count; i++)
+		if (database_node(job->database, change->others.items[i])->said.server_id == number_or(id, UINT64_MAX))
+			return error_set(&job->err, OCF_ERR_ARGS, "the option files of %s say server_id=%s, which %s has. Remove that line",
+					 change->name, id, change->others.items[i]);
+	change->site = (struct site_options){.config = config, .choice = job->request->settings};
+	site_options_take(&change->site, source, &ours);
+	if (site_options_compare(&change->site, change->name, &job->err))
+		return -1;
+	return change->site.stops ? error_set(&job->err, OCF_ERR_ARGS, "a failover would change these settings. " SETTINGS_REMEDY) : 0;
+}
+
 static int machine_check(struct change *change)
 {
 	struct job *job = change->job;
 	_cleanup_free_ char *ours = NULL, *its = NULL, *binary = word_quoted(change->config.binary),
-			    *file = word_quoted(change->config.config),
-			    *script =
-				str_printf("for file in %s %s; do [ -e \"$file\" ] || { echo \"$file is not there\" >&2; exit 1; }; done\n"
-					   "[ ! -e " COROSYNC_CONF " ] || cat " COROSYNC_CONF,
-					   binary, file);
+			    *file = word_quoted(change->config.config), *datadir = word_quoted(change->config.datadir),
+			    *script = str_printf(
+				"for file in %s %s %s; do [ -e \"$file\" ] || { echo \"$file is not there\" >&2; exit 1; }; done\n"
+				"[ ! -e " COROSYNC_CONF " ] || cat " COROSYNC_CONF,
+				binary, file, datadir);
 	bool serves = false;
 	if (job_reaches(job, change->name) || job_knows(job, change->name, "add") || node_run(change->name, script, &its, &job->err) ||
 	    file_read(COROSYNC_CONF, CONF_MAX, &ours, &job->err))
@@ -152,9 +185,10 @@ static int machine_check(struct change *change)
 		return 0;
 	if (look_at_nodes(&change->setup, true, true, &job->err) || look_at_servers(&change->setup, true, &serves, &job->err))
 		return -1;
-	return serves
-		   ? error_set(&job->err, OCF_ERR_GENERIC, "its data would be replaced. If that data is not needed, stop that server first")
-		   : 0;
+	if (serves)
+		return error_set(&job->err, OCF_ERR_GENERIC,
+				 "its data would be replaced. If that data is not needed, stop that server first");
+	return options_check(change) || leftovers_find(change->name, &change->config, &change->leftovers, &job->err) ? -1 : 0;
 }
 
 static int add_check(struct change *change)
@@ -184,6 +218,7 @@ static char *add_plan(const struct change *change)
 {
 	struct strbuf plan = {0};
 	size_t count = change->others.count + 1;
+	strbuf_add(&plan, change->leftovers ? change->leftovers : "");
 	if (!change->joined)
 		strbuf_addf(&plan, "%s gets the credentials%s, and its own server is stopped and masked.\n", change->name,
 			    change->authority.secret ? " and a certificate" : "");
@@ -215,7 +250,8 @@ static int machine_join(struct change *change)
 	if (!change->joined) {
 		if (nodes_prepare(&change->setup, change->config.credentials, true, &job->err) ||
 		    (change->authority.secret && node_certify(change->name, names, &change->config, &change->authority, &job->err)) ||
-		    nodes_mask(&change->setup, true, &job->err))
+		    site_options_copy(&change->site, &job->err) || nodes_mask(&change->setup, true, &job->err) ||
+		    (change->leftovers && leftovers_save(change->name, &change->config, &job->err)))
 			return -1;
 		job_say("%s: joining the cluster ...", change->name);
 		if (change->listed ? membership_copy(change) : job_do(job, "pcs cluster node add %s", change->name))

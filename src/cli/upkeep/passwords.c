@@ -7,6 +7,8 @@
 #include "base/str.h"
 #include "cli/commands/command.h"
 #include "cli/query/gather.h"
+#include "cli/query/settings.h"
+#include "cli/query/variables.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/upkeep/job.h"
 #include "cli/view/judge.h"
@@ -55,6 +57,27 @@ static int node_look(struct renewal *renewal, const char *node)
 	return 0;
 }
 
+/* Checks the passwords against the primary's policy. A primary that the replication account cannot query judges them itself, later. */
+static int policy_check(const struct renewal *renewal, const struct credentials *credentials, bool resumed, struct error *err)
+{
+	const struct database *database = renewal->job->database;
+	_cleanup_(settings_clear) struct settings variables = {0};
+	struct context ctx;
+	if (parameters_open(&ctx, database->parameters, err))
+		return -1;
+	struct sql *sql = context_read_credentials(&ctx, err) ? NULL : server_open(&ctx, database_primary(database));
+	int rc = sql ? variables_read(&ctx, sql, &variables, err) : 0;
+	sql_close(sql);
+	context_close(&ctx);
+	_cleanup_free_ char *refusal = variables_refuse_passwords(&variables, credentials);
+	if (!refusal)
+		return rc;
+	return resumed ? error_set(err, OCF_ERR_ARGS,
+				   "%s. Remove %s on all nodes, and run systole accounts on the primary if one is locked out", refusal,
+				   renewal->next)
+		       : error_set(err, OCF_ERR_ARGS, "%s. Lower that rule on all nodes while the passwords are changed", refusal);
+}
+
 static int text_make(struct renewal *renewal, struct error *err)
 {
 	_cleanup_(secret_free) char *old = NULL, *administration = secret_make(), *replication = secret_make();
@@ -65,7 +88,10 @@ static int text_make(struct renewal *renewal, struct error *err)
 		renewal->text = credentials_renewed(old, administration, replication);
 	if (!renewal->text)
 		return error_set(err, OCF_ERR_ARGS, "%s is missing or invalid on this node: systole check", renewal->path);
-	return credentials_parse(renewal->next, renewal->text, &parsed, err) || credentials_certain(&parsed, err) ? -1 : 0;
+	return credentials_parse(renewal->next, renewal->text, &parsed, err) || credentials_certain(&parsed, err) ||
+		       policy_check(renewal, &parsed, !old, err)
+		   ? -1
+		   : 0;
 }
 
 static int put_everywhere(struct renewal *renewal, const char *path)

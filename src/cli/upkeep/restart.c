@@ -17,6 +17,7 @@
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
+#include "io/files.h"
 
 /* By a rule: a plain ban would change the number of voters. The ids of rule and expression, and the node. */
 #define ON_NODE(score) \
@@ -62,12 +63,26 @@ static void order_make(struct restart *restart)
 		}
 }
 
+/* Refuses a new datadir in which this node has data that Systole has never served. A command of --run may be about to move the data there. */
+static int datadir_check(struct restart *restart)
+{
+	const char *word = words_find(&restart->changed.parameters, "datadir=");
+	if (!word || restart->job->request->run)
+		return 0;
+	const char *datadir = strchr(word, '=') + 1;
+	_cleanup_free_ char *tables = str_printf("%s/" DATADIR_HEART, datadir), *schema = str_printf("%s/systole", datadir);
+	if (path_exists(tables) == PRESENCE_NO || path_exists(schema) == PRESENCE_YES)
+		return 0;
+	return error_set(&restart->job->err, OCF_ERR_ARGS,
+			 "%s holds other data than the cluster's. See \"Two data directories\" in the guide", datadir);
+}
+
 static int restart_check(struct restart *restart)
 {
 	struct job *job = restart->job;
 	if (job->request->node)
 		return error_set(&job->err, OCF_ERR_ARGS, "this command restarts all servers, and takes no name");
-	if (restart->set && setup_take(&restart->changed, SETUP_PARAMETERS, restart->set, &job->err))
+	if (restart->set && (setup_take(&restart->changed, SETUP_PARAMETERS, restart->set, &job->err) || datadir_check(restart)))
 		return -1;
 	if (restart->order.count < 2 || job->database->tied_to || database_primary(job->database)->said.channels)
 		return error_set(&job->err, OCF_ERR_GENERIC, "the primary could not hand over: systole check");
@@ -158,7 +173,7 @@ static int command_run(struct job *job, const char *node)
 static int tables_upgrade(struct job *job, const char *node)
 {
 	_cleanup_(config_clear) struct config config = {0};
-	if (database_node(job->database, node)->said.series < SERIES_MARIADB || !job->request->run)
+	if (database_flavour(job->database) != GTID_FLAVOUR_MARIADB || !job->request->run)
 		return 0;
 	if (config_load(job->database->parameters, &config, &job->err))
 		return -1;

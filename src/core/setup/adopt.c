@@ -11,6 +11,8 @@
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
+#include "core/setup/setup.h"
+#include "core/setup/setup_words.h"
 
 struct judge {
 	const struct adoption *adoption;
@@ -34,7 +36,7 @@ __attribute__((format(printf, 4, 5))) static void say(struct judge *judge, const
 	str_plain(remedy, ' ');
 	struct obstacles *found = &judge->found;
 	found->items = mem_grow(found->items, found->count + 1, sizeof(*found->items));
-	found->items[found->count++] = (struct obstacle){id, blocks, str_dup(text), remedy};
+	found->items[found->count++] = (struct obstacle){id, blocks, str_dup(text), remedy, NULL};
 	found->blocking += blocks;
 }
 
@@ -61,7 +63,7 @@ static bool has_empty_node(const struct adoption *adoption)
 	for (size_t i = 1; i < adoption->count; i++)
 		if (adopt_is_empty(&adoption->servers[i]))
 			return true;
-	return false;
+	return adoption->preview;
 }
 
 static const char *or_nothing(const char *text)
@@ -174,6 +176,10 @@ static void replica_judge(struct judge *judge, const struct adopt_server *server
 		    : facts->receiver_error ? facts->receiver_error
 					    : "replication is stopped, or not set up",
 		    server->is_node && !server->waits ? "systole why" : "Fix that, or stop its server.");
+	if (server->lacks && adopt_lacks_gtids(judge->adoption))
+		say(judge, "privileges", true,
+		    "The account of --user lacks on %s, whose own replicas may be hidden from it: %s\nGRANT ALL ON *.* TO it there.",
+		    server->name, server->lacks);
 	if (server->is_node && facts->filter)
 		say(judge, "filter", true,
 		    "%s has a replication filter, so it may lack data: %s\n"
@@ -210,6 +216,18 @@ static void other_judge(struct judge *judge, const struct adopt_server *server)
 		login_say(judge, server, true);
 }
 
+static void variables_judge(struct judge *judge, const struct adopt_server *server)
+{
+	if (server->client_variables)
+		say(judge, "variables", judge->stage == ADOPT_FINISH && !judge->adoption->keeps_settings,
+		    "Statements that work now may fail on %s, whose variables differ: %.1500s\n"
+		    "Set them there, in the option file and with SET GLOBAL; or add --settings keep.",
+		    server->name, server->client_variables);
+	if (server->other_variables)
+		say(judge, "tuning", false, "%s is tuned differently: %.1500s\nIf that is not intended, correct its option file.",
+		    server->name, server->other_variables);
+}
+
 static void source_judge(struct judge *judge)
 {
 	const struct adopt_server *old = judge->old;
@@ -227,14 +245,55 @@ static void source_judge(struct judge *judge)
 		    old->name);
 }
 
+/* Judges what keeps an empty node from getting a whole copy of the old primary. */
+static void copy_judge(struct judge *judge)
+{
+	const struct adopt_server *old = judge->old;
+	if (old->unsafe_tables) {
+		say(judge, "engines", true, "These tables have no transactions, so %s: %.300s\nConvert them on %s:",
+		    old->version.flavour == GTID_FLAVOUR_MYSQL && old->version.major >= 8
+			? "CLONE would copy them empty"
+			: "a dump of the old primary would not be consistent",
+		    old->unsafe_tables, old->name);
+		judge->found.items[judge->found.count - 1].statements = old->conversions;
+	}
+	if (old->lost)
+		say(judge, "tables", true,
+		    "A copy would lose or damage these tables: %.300s\nMake them plain InnoDB tables on %s: ALTER TABLE ... ENGINE=InnoDB",
+		    old->lost, old->name);
+	if (old->invalid_views)
+		say(judge, "views", true, "A dump would fail at these views, which are invalid: %.300s\nCorrect or drop them on %s.",
+		    old->invalid_views, old->name);
+	if (old->has_prepared)
+		say(judge, "prepared", false,
+		    "%s has a prepared XA transaction, and the copy waits until it has ended.\nIf it stays in XA RECOVER, commit it or "
+		    "roll it back.",
+		    old->name);
+}
+
 /* Of what begins with the first change. */
 static void old_begin_judge(struct judge *judge)
 {
 	const struct adopt_server *old = judge->old;
-	if (old->lost && has_empty_node(judge->adoption))
-		say(judge, "tables", true,
-		    "A copy would lose or damage these tables: %.300s\nMake them plain InnoDB tables on %s: ALTER TABLE ... ENGINE=InnoDB",
-		    old->lost, old->name);
+	if (judge->adoption->options_differ)
+		say(judge, "settings", true,
+		    "The nodes' option files differ from the settings of %s, as listed above.\n" SETTINGS_REMEDY ".", old->name);
+	if (judge->adoption->options_unseen)
+		say(judge, "settings-unseen", false,
+		    "The option files of %s were not seen, so no settings are copied.\nGive the nodes its settings first; --finish "
+		    "compares the variables.",
+		    old->name);
+	if (old->weak_password)
+		say(judge, "password", true,
+		    "On %s, %s.\nChange it in the credentials file of all nodes. Replication takes 32 characters at most.", old->name,
+		    old->weak_password);
+	if (old->memory_tables)
+		say(judge, "memory", false,
+		    "MEMORY tables are empty after a restart, and a change of a missing row stops replication: %.300s\n"
+		    "On %s: ALTER TABLE NAME ENGINE=InnoDB",
+		    old->memory_tables, old->name);
+	if (has_empty_node(judge->adoption))
+		copy_judge(judge);
 	if (old->anonymous)
 		say(judge, "anonymous", true, "An anonymous account would lock a node out.\nOn %s: DROP USER ''@'%.64s'", old->name,
 		    old->anonymous);
@@ -256,18 +315,23 @@ static void old_finish_judge(struct judge *judge)
 	if (old->passing)
 		say(judge, "passing", now,
 		    "These accounts could still write on %s when it is read-only: %.300s\n"
-		    "Before --finish: REVOKE SUPER, READ_ONLY ADMIN ON *.* FROM each, and end their sessions.",
+		    "Before --finish: REVOKE SUPER, READ_ONLY ADMIN ON *.* FROM each account or its role, and end their sessions.",
 		    old->name, old->passing);
-	if (old->events)
+	if (old->events && !judge->adoption->manages_events)
 		say(judge, "events", now && old->version.flavour == GTID_FLAVOUR_MARIADB,
-		    "%s runs scheduled events.\nBefore --finish: SET GLOBAL event_scheduler=OFF there; see \"Scheduled events\" in the "
-		    "guide.",
+		    "%s runs scheduled events, which would not move to the new primary.\n"
+		    "Set the resource's parameter manage_events=true, and run this again without --finish.",
 		    old->name);
 	if (old->machine.seen != TRI_YES || !old->machine.starts_closed)
 		say(judge, "restarts-writable", now && old->machine.seen == TRI_YES,
 		    "After a crash or a reboot %s %s take writes beside the new primary.\n"
 		    "Right before --finish, add read_only=ON to its option file; it needs no restart.",
 		    old->name, old->machine.seen == TRI_YES ? "would" : "might");
+	if (old->local_accounts)
+		say(judge, "local-accounts", false,
+		    "These accounts log in only on %s itself, which is read-only after --finish: %.300s\n"
+		    "Before --finish, point their applications to the virtual IP, with accounts for that host.",
+		    old->name, old->local_accounts);
 	if (now && old->busy)
 		say(judge, "busy", true, "On %s, %s.\nWait until it has ended.", old->name, old->busy);
 }
@@ -281,7 +345,7 @@ static void old_judge(struct judge *judge)
 	if (!old->log_bin)
 		say(judge, "no-binlog", true,
 		    "%s writes no binary log, and that cannot be switched on while it runs.\n"
-		    "Add log_bin and a server_id to its option file, and restart it once.",
+		    "Add log_bin and a server_id to its option file, and restart it once. No other server may get that server_id.",
 		    old->name);
 	if (old->binlog_filter)
 		say(judge, "filter", true,
@@ -357,6 +421,10 @@ struct obstacles adopt_obstacles(const struct adoption *adoption, enum adopt_sta
 		    "Pacemaker still has the resource %s of ocf:heartbeat:mysql.\n"
 		    "See \"Coming from ocf:heartbeat:mysql\" in the guide.",
 		    adoption->old_resource);
+	if (adoption->preview) {
+		machine_judge(&judge, old);
+		return judge.found;
+	}
 	address_judge(&judge);
 	for (const struct adopt_server *server = old; server < old + adoption->count; server++) {
 		if (server == old && stage == ADOPT_LOST)
@@ -367,6 +435,8 @@ struct obstacles adopt_obstacles(const struct adoption *adoption, enum adopt_sta
 			node_judge(&judge, server);
 		if (server != old)
 			other_judge(&judge, server);
+		if (stage <= ADOPT_FINISH)
+			variables_judge(&judge, server);
 	}
 	return judge.found;
 }
@@ -379,20 +449,6 @@ void obstacles_clear(struct obstacles *obstacles)
 	}
 	free(obstacles->items);
 	*obstacles = (struct obstacles){0};
-}
-
-/* Of the first line with that key; NULL: there is none, or it is empty. The caller frees. */
-static char *line_value(const char *text, const char *key)
-{
-	for (const char *line = text; line; line = strchr(line, '\n')) {
-		line += *line == '\n';
-		if (!str_starts(line, key) || line[strlen(key)] != '=')
-			continue;
-		line += strlen(key) + 1;
-		size_t length = strcspn(line, "\n");
-		return length ? str_ndup(line, length) : NULL;
-	}
-	return NULL;
 }
 
 static uint64_t line_number(const char *text, const char *key)
@@ -425,11 +481,31 @@ bool adopt_machine_parse(const char *text, struct adopt_machine *machine)
 void adoption_clear(struct adoption *adoption)
 {
 	for (struct adopt_server *s = adoption->servers; s && s < adoption->servers + adoption->count; s++) {
-		char *owned[] = {s->name,	    s->unfit,	      s->error,		  s->datadir,
-				 s->pid_file,	    s->manager,	      s->binlog_filter,	  s->lacks,
-				 s->lost,	    s->passing,	      s->anonymous,	  s->busy,
-				 s->taken,	    s->machine.error, s->machine.manager, s->machine.schemas,
-				 s->machine.problem};
+		char *owned[] = {s->name,
+				 s->unfit,
+				 s->error,
+				 s->datadir,
+				 s->pid_file,
+				 s->manager,
+				 s->binlog_filter,
+				 s->lacks,
+				 s->lost,
+				 s->passing,
+				 s->anonymous,
+				 s->busy,
+				 s->taken,
+				 s->machine.error,
+				 s->machine.manager,
+				 s->machine.schemas,
+				 s->machine.problem,
+				 s->client_variables,
+				 s->other_variables,
+				 s->unsafe_tables,
+				 s->conversions,
+				 s->memory_tables,
+				 s->local_accounts,
+				 s->invalid_views,
+				 s->weak_password};
 		for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 			free(owned[i]);
 		server_facts_clear(&s->facts);

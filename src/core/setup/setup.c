@@ -36,6 +36,7 @@ static const struct {
     {KIND_PARAMETER, "credentials=/etc/systole/credentials"},
     {KIND_PARAMETER, "additional_parameters=--bind-address=*"},
     {KIND_PARAMETER, "sandbox=true"},
+    {KIND_PARAMETER, "manage_events=true"},
     {KIND_OPERATION, "monitor interval=1s timeout=20s role=Promoted"},
     {KIND_OPERATION, "monitor interval=10s timeout=20s role=Promoted"},
     {KIND_OPERATION, "monitor interval=2s timeout=20s role=Unpromoted"},

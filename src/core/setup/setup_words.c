@@ -135,3 +135,22 @@ char *word_as_xml(const char *text)
 		strbuf_addf(&out, strchr("&<>\"'\n", *c) ? "&#%d;" : "%c", *c);
 	return strbuf_take(&out);
 }
+
+char *line_value(const char *text, const char *key)
+{
+	for (const char *line = text; line; line = strchr(line, '\n')) {
+		line += *line == '\n';
+		if (!str_starts(line, key) || line[strlen(key)] != '=')
+			continue;
+		line += strlen(key) + 1;
+		size_t length = strcspn(line, "\n");
+		return length ? str_ndup(line, length) : NULL;
+	}
+	return NULL;
+}
+
+void script_variable_add(struct strbuf *script, const char *name, const char *value)
+{
+	_cleanup_free_ char *quoted = word_quoted(value ? value : "");
+	strbuf_addf(script, "%s=%s\n", name, quoted);
+}

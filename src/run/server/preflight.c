@@ -15,6 +15,7 @@
 #include "io/proc.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/server/origins.h"
 #include "run/server/server_options.h"
 #include "run/system/units.h"
 
@@ -26,7 +27,7 @@ int supervisor_foresee(struct context *ctx, struct error *err)
 		return error_because(err, REASON_FOREIGN_SERVER, OCF_ERR_ARGS,
 				     "the server on this node was not started by this resource: %s", ctx->stranger);
 	bool enabled;
-	_cleanup_free_ char *service = units_remedy("", &ctx->config, &enabled);
+	_cleanup_free_ char *options = origins_lines(&ctx->config), *service = units_remedy_by_options("", &ctx->config, options, &enabled);
 	/* With another data directory it is only the port that they may both want: `systole check` says that. */
 	return enabled && str_equal(ctx->config.datadir, "/var/lib/mysql")
 		   ? error_because(err, REASON_FOREIGN_SERVER, OCF_ERR_ARGS, "%s: the system would start the server at the next boot, too",
@@ -82,6 +83,23 @@ static int line_ends_foresee(const char *path, struct error *err)
 			     "the lines of %s end with CR alone, and the server reads none of them: save it with LF", path);
 }
 
+/* Refuses an option file that names another data directory than the one in which this node has data. To follow the file would leave that data,
+ * so the sentence does not advise it. */
+static int datadir_foresee(const struct config *config, const struct user_options *options, struct error *err)
+{
+	const char *named = user_options_get(options, "datadir"), *origin = user_option_origin(config, options, "datadir");
+	_cleanup_free_ char *ours = str_printf("%s/systole", config->datadir), *its = str_printf("%s/" DATADIR_HEART, named ? named : "");
+	if (!named || path_exists(ours) == PRESENCE_NO || path_same(named, config->datadir) == PRESENCE_YES)
+		return 0;
+	if (path_exists(its) == PRESENCE_NO)
+		return error_because(err, REASON_OPTION_IS_PARAMETER, OCF_ERR_ARGS,
+				     "%s says datadir=%.100s, but the data is in %s: correct that line", origin, named, config->datadir);
+	return error_because(err, REASON_OPTION_IS_PARAMETER, OCF_ERR_ARGS,
+			     "%s says datadir=%.100s, but Systole serves %s. Both hold data: see \"Two data directories\" in the guide "
+			     "before you change anything",
+			     origin, named, config->datadir);
+}
+
 static int options_foresee(struct context *ctx, struct error *err)
 {
 	struct user_options options = {0};
@@ -90,8 +108,8 @@ static int options_foresee(struct context *ctx, struct error *err)
 				     "parameter additional_parameters: quotes do not group words there: use %s", ctx->config.config);
 	if (line_ends_foresee(ctx->config.config, err) || server_options(ctx, &options, err))
 		return -1;
-	int rc = program_foresee(ctx, &options, err) || options_foresee_parameters(&ctx->config, &options, err) ||
-			 options_foresee_network(&ctx->config, &options, err)
+	int rc = program_foresee(ctx, &options, err) || datadir_foresee(&ctx->config, &options, err) ||
+			 options_foresee_parameters(&ctx->config, &options, err) || options_foresee_network(&ctx->config, &options, err)
 		     ? -1
 		     : 0;
 	user_options_clear(&options);

@@ -10,6 +10,7 @@
 #include "core/config/config.h"
 #include "core/config/options.h"
 #include "core/config/options_check.h"
+#include "core/config/param.h"
 #include "core/facts/reason.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -121,6 +122,19 @@ static int certificates_there(const struct config *config, struct error *err)
 	return 0;
 }
 
+/* Refuses to begin with the default data directory when the option file names another one with data, because the default then holds an old copy.
+ * Data that Systole has served before still starts. */
+static int datadir_default_check(const struct context *ctx, const struct user_options *options, struct error *err)
+{
+	const char *named = user_options_get(options, "datadir");
+	if (!named || !str_empty(env_get(ctx->env, "OCF_RESKEY_datadir")) || path_same(named, ctx->config.datadir) == PRESENCE_YES)
+		return 0;
+	_cleanup_free_ char *tables = str_printf("%s/" DATADIR_HEART, named), *schema = str_printf("%s/systole", ctx->config.datadir);
+	bool is_new = path_exists(ctx->local_file) == PRESENCE_NO && path_exists(ctx->options_file) == PRESENCE_NO &&
+		      path_exists(schema) == PRESENCE_NO;
+	return is_new && path_exists(tables) == PRESENCE_YES ? options_foresee_parameters(&ctx->config, options, err) : 0;
+}
+
 int server_validate(struct context *ctx, struct error *err)
 {
 	struct user_options options = {0};
@@ -131,7 +145,7 @@ int server_validate(struct context *ctx, struct error *err)
 		return -1;
 	if (context_read_credentials(ctx, err) || context_find_dialect(ctx, err) || server_options(ctx, &options, err))
 		return -1;
-	int rc = user_options_accept(ctx, &options, err);
+	int rc = user_options_accept(ctx, &options, err) || datadir_default_check(ctx, &options, err) ? -1 : 0;
 	ctx->server_id = server_id_choose(&ctx->config, &options);
 	user_options_clear(&options);
 	return rc ? rc : persisted_check(ctx, err);

@@ -19,7 +19,7 @@ static const char *const directories[] = {LOCAL, "/usr/local/lib/systemd/system"
 #define BETWEEN_WORDS " \t\r\"';"
 
 struct search {
-	const char *root;
+	const char *root, *options;
 	const struct config *config;
 	struct strbuf services; /* that start the server, masked or not */
 	struct strbuf seen, to_mask, to_disable;
@@ -43,8 +43,21 @@ static char *setting(const char *text, const char *key)
 	return joined;
 }
 
+/* Returns whether the resource's data directory is the one that the system's own option file names. */
+static bool is_system_datadir(const char *options, const struct config *config)
+{
+	if (!str_in_list("/etc/my.cnf /etc/mysql/my.cnf", config->config))
+		return false;
+	_cleanup_free_ char *line = setting(options, "datadir");
+	const char *value = line ? line + strspn(line, "=" BETWEEN_WORDS) : "";
+	if (!str_starts(value, config->datadir))
+		return false;
+	value += strlen(config->datadir);
+	return strchr("#" BETWEEN_WORDS, value[strspn(value, "/")]);
+}
+
 /* A server that is told nothing takes the distribution's data directory and port. */
-static bool starts_server(const struct config *config, const char *text)
+static bool starts_server(const char *options, const struct config *config, const char *text)
 {
 	_cleanup_free_ char *line = setting(text, "ExecStart=");
 	bool server = false, told = false, told_ours = false;
@@ -58,7 +71,9 @@ static bool starts_server(const struct config *config, const char *text)
 			told = true;
 		}
 	}
-	return server && (told ? told_ours : str_equal(config->datadir, "/var/lib/mysql") || config->port == 3306);
+	return server &&
+	       (told ? told_ours
+		     : str_equal(config->datadir, "/var/lib/mysql") || config->port == 3306 || is_system_datadir(options, config));
 }
 
 /* A socket, path or timer starts the service that it names, or else that of its own name. */
@@ -108,7 +123,7 @@ static void unit_look(struct search *search, const char *path)
 		return;
 	strbuf_addf(&search->seen, " %s", name);
 	bool service = str_equal(strrchr(name, '.'), ".service");
-	if (service ? !starts_server(search->config, text) : !starts_service(search, name, text))
+	if (service ? !starts_server(search->options, search->config, text) : !starts_service(search, name, text))
 		return;
 	if (service)
 		strbuf_addf(&search->services, " %s", name);
@@ -131,9 +146,9 @@ static void units_look(struct search *search, const char *kinds)
 	}
 }
 
-char *units_remedy(const char *root, const struct config *config, bool *ret_enabled)
+char *units_remedy_by_options(const char *root, const struct config *config, const char *options, bool *ret_enabled)
 {
-	struct search search = {.root = root, .config = config};
+	struct search search = {.root = root, .options = options, .config = config};
 	struct strbuf command = {0};
 	units_look(&search, "service");
 	units_look(&search, "{service,socket,path,timer}"); /* what leads to those */
@@ -148,4 +163,9 @@ char *units_remedy(const char *root, const struct config *config, bool *ret_enab
 	strbuf_clear(&search.to_mask);
 	strbuf_clear(&search.to_disable);
 	return command.text;
+}
+
+char *units_remedy(const char *root, const struct config *config, bool *ret_enabled)
+{
+	return units_remedy_by_options(root, config, "", ret_enabled);
 }

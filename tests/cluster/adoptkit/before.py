@@ -1,11 +1,13 @@
 """Databases as they are before Systole: servers that nobody but their option file controls."""
+import contextlib
+
 from suite import check
-from labkit import application
-from labkit.resources import DATADIR, LAB_CNF, SOCKET
+from labkit import application, lived_in
+from labkit.resources import LAB_CNF, SOCKET
 
 USER, PASSWORD = "adopt", "Pass word#'1"
 ACCOUNTS = f"""CREATE USER {USER}@'%' IDENTIFIED BY "{PASSWORD}"; GRANT ALL ON *.* TO {USER}@'%' WITH GRANT OPTION;
-CREATE USER repl@'%' IDENTIFIED BY 'repl-password'; GRANT REPLICATION SLAVE ON *.* TO repl@'%';"""
+CREATE USER repl@'%' IDENTIFIED BY 'Repl-password-1'; GRANT REPLICATION SLAVE ON *.* TO repl@'%';"""
 PID = "/run/mysqld/mysqld.pid"
 GTIDS = "gtid_mode = ON\nenforce_gtid_consistency = ON\n"
 SEMISYNC = """rpl_semi_sync_master_enabled = ON
@@ -37,7 +39,7 @@ def options_drop(lab, name, begins):
 
 
 def start(lab, name):
-    lab.node(name).run(f"setsid {lab.flavour.daemon} --defaults-file={LAB_CNF} --user=mysql --datadir={DATADIR} --socket={SOCKET} --pid-file={PID} "
+    lab.node(name).run(f"setsid {lab.flavour.daemon} --defaults-file={LAB_CNF} --user=mysql --datadir={lab.datadir} --socket={SOCKET} --pid-file={PID} "
                        "--log-error=/var/log/mysql/own.log < /dev/null > /dev/null 2>&1 &", check=True)
     lab.wait_until(lambda: lab.sql(name, "DO 0", check=False).ok, 60, f"the own server of {name}", interval=0.2)
 
@@ -49,9 +51,11 @@ def end(lab, name, signal="TERM"):
 def initialise(lab, name, gtids=True, options=""):
     """With the binary log that people have; MariaDB's replicas log only what is written on them."""
     node = lab.node(name)
-    options_add(lab, name, f"server_id = {100 + node.number}\nlog_bin = mysql-bin\nbinlog_format = ROW\n{GTIDS if gtids and is_mysql(lab) else ''}{options}")
-    node.run(f"rmdir {DATADIR}/lost+found; " + (f"{lab.flavour.daemon} --no-defaults --initialize-insecure" if is_mysql(lab) else
-                                               "mariadb-install-db --no-defaults --skip-test-db") + f" --user=mysql --datadir={DATADIR}", timeout=300, check=True)
+    options_add(lab, name, f"server_id = {100 + node.number}\nlog_bin = mysql-bin\n{GTIDS if gtids and is_mysql(lab) else ''}{options}")
+    for each in lab.nodes:
+        options_add(lab, each.name, "binlog_format = ROW\n")
+    node.run(f"rmdir {lab.datadir}/lost+found; " + (f"{lab.flavour.daemon} --no-defaults --initialize-insecure" if is_mysql(lab) else
+                                               "mariadb-install-db --no-defaults --skip-test-db") + f" --user=mysql --datadir={lab.datadir}", timeout=300, check=True)
 
 
 def server(lab, name, **how):
@@ -59,13 +63,15 @@ def server(lab, name, **how):
     start(lab, name)
 
 
-def fill(lab, name):
+def fill(lab, name, without):
     lab.sql(name, ACCOUNTS + application.SETUP + "INSERT INTO lab.writes VALUES (1, 0, 'before')")
+    lived_in.populate(lab, name, without)
 
 
-def primary(lab, name, address=True, **how):
+def primary(lab, name, address=True, without=("myisam", "xa"), **how):
+    """without: parts of the lived-in site; by default those that keep an empty node from being provisioned."""
     server(lab, name, **how)
-    fill(lab, name)
+    fill(lab, name, without)
     if address:
         lab.node(name).run(f"ip address add {lab.vip}/24 dev eth0", check=True)
 
@@ -80,9 +86,9 @@ def follow(lab, name, source, gtids=True):
     how = "" if not gtids else ", MASTER_AUTO_POSITION = 1" if is_mysql(lab) else ", MASTER_USE_GTID = current_pos"
     how += "" if gtids else ", MASTER_LOG_FILE = 'mysql-bin.000001', MASTER_LOG_POS = 4"
     how += ", MASTER_SSL = 1" if lab.flavour.client_tls else ""
-    lab.sql(name, f"CHANGE MASTER TO MASTER_HOST = '{source}', MASTER_USER = 'repl', MASTER_PASSWORD = 'repl-password'{how}; START SLAVE")
+    lab.sql(name, f"CHANGE MASTER TO MASTER_HOST = '{source}', MASTER_USER = 'repl', MASTER_PASSWORD = 'Repl-password-1'{how}; START SLAVE")
     lab.wait_until(lambda: replicates(lab, name, source), 30, f"{name} to replicate")
-    lab.wait_until(lambda: lab.sql(name, "SELECT id FROM lab.writes", check=False).stdout != "", 30, f"{name} to have the data")
+    lab.wait_until(lambda: lab.sql(name, "SELECT 1 FROM site.sessions", check=False).ok, 30, f"{name} to have the data")
 
 
 def semisync(lab, source, replicas, nodes=()):
@@ -103,6 +109,14 @@ def acknowledging(lab, name):
     return int(lab.sql(name, "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_clients'")[0][1])
 
 
+@contextlib.contextmanager
+def idle_client(lab, name):
+    """Keeps a session of the application open, and yields a function that tells whether the server still has it."""
+    import pymysql              # the lab installs it
+    with contextlib.closing(pymysql.connect(unix_socket=lab.node(name).path(SOCKET), user="clerk", password="Clerks-password-1", ssl={"verify_mode": False} if is_mysql(lab) else None)) as session:
+        yield lambda: bool(lab.sql(name, f"SELECT 1 FROM information_schema.processlist WHERE id = {session.thread_id()}"))
+
+
 def has_address(lab, name):
     return bool(lab.node(name).run(["ip", "-o", "address", "show", "to", lab.vip], check=True).stdout)
 
@@ -114,6 +128,6 @@ def keepalived(lab, name, priority):
 
 def files_of(lab, names):
     """What a copy would change."""
-    found = [lab.node(name).run(["stat", "-c", "%i %W", f"{DATADIR}/lab/writes.ibd"]).stdout for name in names]
+    found = [lab.node(name).run(["stat", "-c", "%i %W", f"{lab.datadir}/lab/writes.ibd"]).stdout for name in names]
     check(all(found), f"a table's file is missing: {found}")
     return found

@@ -1,7 +1,6 @@
 """What is in the way is named, all of it at once, and nothing is touched. On a primary with a replica, and an empty node."""
 from suite import check
 from commandkit.ask import plain
-from labkit.resources import DATADIR
 
 from . import before, steps
 
@@ -33,7 +32,7 @@ def obstacles(lab):
     lab.sql("node2", "STOP SLAVE; " + ("CHANGE REPLICATION FILTER REPLICATE_IGNORE_DB = (logs)" if before.is_mysql(lab) else "SET GLOBAL replicate_ignore_db = 'logs'") + "; START SLAVE")
     before.options_add(lab, "node2", "sync_binlog = 0\n")
     before.options_add(lab, "node3", "server_id = 101\n")
-    lab.node("node3").run(f"fallocate -l $(($(df --output=avail -B1 {DATADIR} | tail -n 1) - 20000000)) {DATADIR}/.full", check=True)
+    lab.node("node3").run(f"fallocate -l $(($(df --output=avail -B1 {lab.datadir} | tail -n 1) - 20000000)) {lab.datadir}/.full", check=True)
     was = state(lab)
     with lab.session("node1") as session:
         session.query("DO GET_LOCK('MHA_Master_High_Availability_Monitor', 0)")

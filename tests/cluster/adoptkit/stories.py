@@ -5,7 +5,7 @@ from suite import check, check_law
 from commandkit.ask import says
 from labkit import resources
 from labkit.paths import PROJECT
-from labkit.resources import DATADIR, LAB_CNF, SOCKET
+from labkit.resources import LAB_CNF, SOCKET
 from labkit.shell import read_text
 
 from . import before, kills, steps
@@ -52,7 +52,7 @@ def new_machines(lab):
 
 
 def with_replicas(lab, gtids):
-    before.primary(lab, "node1", gtids=gtids)
+    before.primary(lab, "node1", without=(), gtids=gtids)
     for name in REPLICAS:
         before.server(lab, name, gtids=gtids)
         before.follow(lab, name, "node1", gtids)
@@ -67,8 +67,8 @@ def by_file_and_position(lab):
 def semi_synchronous(lab):
     with_replicas(lab, gtids=True)
     before.semisync(lab, "node1", REPLICAS)
-    steps.setup(lab, "node1")
-    return steps.whole(lab, "node1", REPLICAS, lambda: check(before.acknowledging(lab, "node1") == 2, "the nodes do not acknowledge the old primary's commits"))
+    steps.setup(lab, lab.node(1).name)
+    return steps.whole(lab, lab.node(1).name, REPLICAS, lambda: check(before.acknowledging(lab, "node1") == 2, "the nodes do not acknowledge the old primary's commits"))
 
 
 def behind_keepalived(lab):
@@ -93,7 +93,7 @@ def from_heartbeat(lab):
     """That agent wants replicas that are set up, and finds its programs by these parameters."""
     with_replicas(lab, gtids=False)
     plugin = "WITH mysql_native_password" if before.is_mysql(lab) else ""       # it replicates without TLS, and asks for no key
-    lab.sql("node1", f"CREATE USER keeper@'%' IDENTIFIED {plugin} BY 'keeper'; CREATE USER keeper@localhost IDENTIFIED BY 'keeper'; "
+    lab.sql("node1", f"CREATE USER keeper@'%' IDENTIFIED {plugin} BY 'Keepers-password-1'; CREATE USER keeper@localhost IDENTIFIED BY 'Keepers-password-1'; "
                      "GRANT SUPER, REPLICATION SLAVE, REPLICATION CLIENT, PROCESS, RELOAD ON *.* TO keeper@localhost; GRANT REPLICATION SLAVE ON *.* TO keeper@'%'"
                      + ("" if before.is_mysql(lab) else "; GRANT ALL ON *.* TO keeper@localhost"))
     lab.node("node1").run(f"ip address delete {lab.vip}/24 dev eth0", check=True)
@@ -103,8 +103,8 @@ def from_heartbeat(lab):
     for node in lab.nodes:
         before.end(lab, node.name)
     client = lab.flavour.client if before.is_mysql(lab) else "/usr/bin/mariadb"
-    params = {"binary": lab.flavour.daemon, "client_binary": client, "config": LAB_CNF, "datadir": DATADIR, "socket": SOCKET, "pid": before.PID,
-              "log": "/var/log/mysql/own.log", "replication_user": "keeper", "replication_passwd": "keeper"}
+    params = {"binary": lab.flavour.daemon, "client_binary": client, "config": LAB_CNF, "datadir": lab.datadir, "socket": SOCKET, "pid": before.PID,
+              "log": "/var/log/mysql/own.log", "replication_user": "keeper", "replication_passwd": "Keepers-password-1"}
     ops = (("start", "0s", "120s"), ("stop", "0s", "120s"), ("promote", "0s", "120s"), ("notify", "0s", "90s"), ("monitor", "5s", "60s", "Promoted"), ("monitor", "7s", "60s", "Unpromoted"))
     lab.configure(resources.AgentSpec("ocf", "heartbeat", "mysql", params, {"notify": "true"}, ops, id="mysql"))
     old = lab.wait_settled(180, "mysql", failures_ok=True)

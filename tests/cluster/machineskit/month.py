@@ -218,6 +218,7 @@ def removed(lab):
     typed(last, commands(page, "inherits the old epoch record"))
     check("systole-db" not in typed(last, "cibadmin --query --scope configuration"), "the cluster still has something of it")
     everywhere(lab, "apt-get purge resource-agents-systole")
+    typed(last, "printf '[mysqld]\\nread_only=ON\\n' > /etc/mysql/mariadb.conf.d/70-adopted.cnf")      # as an adoption leaves it
     typed(last, commands(page, "## Running the database without Systole"))
     check_law(lab.rows(last) == rows, "the rows are not the same")
     left = lab.sql(last, "SELECT user FROM mysql.user WHERE user LIKE 'systole%'; SHOW DATABASES LIKE 'systole'")

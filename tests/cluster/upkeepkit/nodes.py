@@ -1,8 +1,9 @@
 """`systole add` and `systole remove`. pcs needs systemd for them: five machines, of which README makes the first three a cluster."""
+import os
 import re
 import shutil
 
-from suite import Trial, check
+from suite import Trial, check, check_law
 from commandkit.ask import says
 from durabilitykit.look import wait_whole
 from durabilitykit.voters import wait_for_names, wait_for_voters
@@ -22,7 +23,7 @@ def admit(lab, node):
 
 def begin(lab):
     lab.deliver(DEBIAN, [*re.findall(r"[\w-]+", INSTALLATION.partition(".deb")[2]), "pacemaker-cli-utils", "libmariadb3"], nodes=MACHINES)
-    lab.write_facts(fenced=False, package=manual.package(DEBIAN))
+    lab.write_facts(fenced=False, package=manual.package(DEBIAN, os.environ.get("SYSTOLE_AGENT")))
     site.exchange_keys(lab)
     site.bring(lab, lab.facts["package"])
     site.everywhere(lab, INSTALLATION)
@@ -93,6 +94,28 @@ def shrunk(lab):
     return f"{trial.note}; {second.note}\n{text}"
 
 
+def used_before(lab):
+    """The machine comes back with its data, a row that only it has, a promise from many elections, and without the site's settings."""
+    node, tuning = lab.node_class(lab, 5), "/etc/mysql/mariadb.conf.d/70-shop.cnf"
+    sums = "find . -type f ! -path './.systole-damaged/*' | sort | xargs sha256sum"
+    if not node.run("test -d /var/lib/systole/db").ok:
+        ends(lab, 1, 0, "Done", "add", "node5", "--ssh", "--yes")
+        ends(lab, 1, 0, "Done", "remove", "node5", "--yes")
+    site.typed(node, "systemctl unmask mariadb; systemctl start mariadb; mariadb -e \"INSERT INTO lab.writes VALUES (1, 0, 'rehearsal')\"; systemctl stop mariadb")
+    site.typed(node, "sed -i 's/promised=[0-9]*/promised=99/' /var/lib/systole/db/local; grep promised=99 /var/lib/systole/db/local")
+    data = site.typed(node, f"cd /var/lib/mysql; {sums}")
+    site.everywhere(lab, f"printf '[mysqld]\\nmax_connections = 400\\n' > {tuning}")
+    ends(lab, 1, 1, "max_connections: 400 on node1, not set on node5", "add", "node5", "--ssh", "--yes")
+    with Trial(lab, expect_move=False):
+        text = ends(lab, 1, 0, "node5 has data of earlier use, with the schemas: lab", "add", "node5", "--ssh", "--yes", "--settings", "copy")
+    check_law(site.typed(node, f"cd /var/lib/mysql/.systole-damaged/*; {sums}") == data, "its earlier data was not saved whole")
+    site.typed(node, "grep promised=99 /var/lib/systole/.db-*/local; grep max_connections /etc/mysql/mariadb.conf.d/zz-site.cnf")
+    check_law(lab.sql(node, "SELECT @@max_connections, COUNT(*) FROM lab.writes WHERE id = 1") == [["400", "0"]], "it has kept its settings, or its own row")
+    site.everywhere(lab, f"rm {tuning}")
+    ends(lab, 1, 0, "Done", "remove", "node5", "--yes")
+    return text
+
+
 def replaced(lab):
     node = lab.node(3)
     with Trial(lab) as trial:
@@ -116,4 +139,5 @@ def replaced(lab):
 TESTS = [("adding and removing a node are refused before anything changes", refused),
          ("three nodes become five", grown),
          ("five nodes become three", shrunk),
+         ("a used machine gets the settings and a copy, and what it had is saved", used_before),
          ("a destroyed machine is replaced under its old name", replaced)]

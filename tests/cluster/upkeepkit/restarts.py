@@ -59,6 +59,7 @@ def refused(lab):
     ends(lab, 1, 1, "add --ssh", "restart", "--yes", "--run", "true")
     ends(lab, 1, 1, "port", "restart", "--yes", "--set", "port=33o6")
     ends(lab, 1, 2, "no --dry-run", "switchover", "--dry-run")
+    ends(lab, 1, 1, "is this node", "remove", lab.node(1).name, "--dry-run")
     lab.fault("kill-node", replica)
     asked = others(lab, replica)[0]
     says(lab, asked, "offline")
@@ -93,7 +94,7 @@ def upgraded(lab):
     note = restarted(lab, "--ssh", *options)
     check(all(version.startswith(series) for version in values(lab, "version")), f"the servers are {values(lab, 'version')}")
     for node in lab.nodes if lab.flavour.name == "mariadb" else []:
-        node.run(f"grep -a ^{series} /var/lib/mysql/m*_upgrade_info", check=True)
+        node.run(f"grep -a ^{series} {lab.datadir}/m*_upgrade_info", check=True)
     return note.splitlines()[0]
 
 

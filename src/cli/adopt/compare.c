@@ -1,0 +1,62 @@
+#include "cli/adopt/compare.h"
+
+#include "base/error.h"
+#include "base/str.h"
+#include "cli/adopt/survey.h"
+#include "cli/query/settings.h"
+#include "cli/query/variables.h"
+#include "cli/setup/installation.h"
+#include "cli/setup/site_options.h"
+#include "cli/upkeep/job.h"
+#include "core/setup/adopt.h"
+
+static int old_options_take(struct survey *survey, struct site_options *site)
+{
+	_cleanup_(installations_clear) struct installations running = {0};
+	const struct adopt_server *old = survey->seen.servers;
+	if (old->machine.seen == TRI_YES && installations_running(old->name, survey->config.binary, NULL, &running, &survey->job->err))
+		return -1;
+	for (size_t i = 0; old->datadir && !site->source && i < running.count; i++)
+		if (host_paths_equal(old->name, running.items[i].datadir, old->datadir))
+			site_options_take(site, old->name, &running.items[i]);
+	return 0;
+}
+
+int compare_options(struct survey *survey, struct site_options *site)
+{
+	struct adoption *seen = &survey->seen;
+	*site =
+	    (struct site_options){.config = &survey->config, .choice = survey->job->request->settings, .outside = !seen->servers->is_node};
+	if (seen->servers->login != LOGIN_DONE)
+		return 0;
+	if (old_options_take(survey, site))
+		return -1;
+	for (const struct adopt_server *node = seen->servers; site->source && node < seen->servers + seen->count; node++)
+		if (node->is_node && node->waits && node->machine.seen == TRI_YES &&
+		    site_options_compare(site, node->name, &survey->job->err))
+			return -1;
+	seen->options_unseen = !site->source;
+	seen->options_differ = site->stops;
+	return 0;
+}
+
+int compare_variables(struct survey *survey)
+{
+	_cleanup_(settings_clear) struct settings its = {0};
+	struct adopt_server *old = survey->seen.servers;
+	struct error *err = &survey->job->err;
+	if (variables_read(survey->links[0], survey->links[0]->sql, &its, err))
+		return error_wrap(err, "%s", old->name);
+	old->weak_password = variables_refuse_passwords(&its, &survey->links[0]->credentials);
+	survey->seen.keeps_settings = survey->job->request->settings == SETTINGS_KEEP;
+	for (size_t i = 1; i < survey->seen.count; i++) {
+		_cleanup_(settings_clear) struct settings own = {0};
+		if (!old[i].is_node || old[i].waits || old[i].login != LOGIN_DONE)
+			continue;
+		if (variables_read(survey->links[i], survey->links[i]->sql, &own, err))
+			return error_wrap(err, "%s", old[i].name);
+		old[i].client_variables = variables_differing(old->name, &its, old[i].name, &own, true);
+		old[i].other_variables = variables_differing(old->name, &its, old[i].name, &own, false);
+	}
+	return 0;
+}

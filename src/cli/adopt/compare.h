@@ -1,0 +1,14 @@
+/* compare.h - compares the nodes' settings with the old primary's: their option files before they start, their variables before one is promoted.
+ * It changes nothing. */
+#ifndef SYSTOLE_CLI_ADOPT_COMPARE_H
+#define SYSTOLE_CLI_ADOPT_COMPARE_H
+
+#include "cli/adopt/survey.h"
+#include "cli/setup/site_options.h"
+
+/* Prints how the option files of the nodes that Systole does not run yet differ, where their machines and the old primary's can be seen. */
+int compare_options(struct survey *survey, struct site_options *site);
+/* Notes in the survey which variables differ on the nodes that Systole runs, and whether the password policy takes Systole's passwords. */
+int compare_variables(struct survey *survey);
+
+#endif

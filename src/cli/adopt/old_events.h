@@ -1,0 +1,19 @@
+/* old_events.h - hands the scheduled events of the old primary over to the cluster, and back. All functions do nothing unless the resource has
+ * manage_events. */
+#ifndef SYSTOLE_CLI_ADOPT_OLD_EVENTS_H
+#define SYSTOLE_CLI_ADOPT_OLD_EVENTS_H
+
+#include <stdbool.h>
+
+#include "base/error.h"
+#include "run/node/context.h"
+
+/* Records which events run, for the node that is promoted. A read-only server keeps the earlier record, because its events may be suspended. */
+int old_events_record(struct context *link, struct error *err);
+/* Suspends the enabled events of a read-only server, also for its next start. With `kill`, it then kills those that still run, and all other
+ * sessions. The server is read-only again afterwards. */
+int old_events_suspend(struct context *link, bool kill, struct error *err);
+/* Gives the events of a writable server their recorded status, unless they were never stopped. */
+int old_events_resume(struct context *link, bool was_read_only, struct error *err);
+
+#endif

@@ -1,0 +1,164 @@
+#include "cli/commands/check_site.h"
+
+#include "base/error.h"
+#include "base/str.h"
+#include "cli/query/gather.h"
+#include "cli/query/settings.h"
+#include "cli/query/variables.h"
+#include "cli/view/judge.h"
+#include "cli/view/overview.h"
+#include "cli/view/rules.h"
+#include "core/config/param.h"
+#include "core/dialect/dialect.h"
+#include "core/facts/facts.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+
+#define VARIABLES "variables that differ between nodes"
+
+struct site_check {
+	struct context *ctx;
+	const struct database *database;
+	const struct node_view *here;
+	site_report *report;
+	void *data;
+};
+
+/* Reports a finding, or that the check has passed if nothing is present. */
+static void tell(const struct site_check *check, enum site_result result, struct finding finding)
+{
+	finding.where = check->database->name;
+	check->report(check->data, finding.present ? result : SITE_PASSED, &finding);
+}
+
+/* Connects to a node's server, and keeps the dialect of the local one. */
+static struct sql *peer_open(struct context *ctx, const struct node_view *node)
+{
+	const struct dialect *local = ctx->dialect;
+	struct sql *sql = server_open(ctx, node);
+	ctx->dialect = local;
+	return sql;
+}
+
+/* Compares this node's variables with another's. A non-voting replica is never promoted, so it may differ. */
+static void variables_compare(const struct site_check *check, const struct settings *own, const struct node_view *node)
+{
+	_cleanup_(settings_clear) struct settings its = {0};
+	struct error err;
+	struct sql *sql = peer_open(check->ctx, node);
+	if (!sql)
+		return;
+	int rc = variables_read(check->ctx, sql, &its, &err);
+	sql_close(sql);
+	if (rc) {
+		error_wrap(&err, "%s", node->name);
+		tell(check, SITE_UNSEEN, (struct finding){.what = VARIABLES, .present = err.sentence});
+		return;
+	}
+	_cleanup_free_ char *affecting = variables_differing(check->here->name, own, node->name, &its, true),
+			    *others = variables_differing(check->here->name, own, node->name, &its, false);
+	tell(check, node->not_to_vote || check->here->not_to_vote ? SITE_NOTE : SITE_PROBLEM,
+	     (struct finding){.what = VARIABLES,
+			      .present = affecting,
+			      .right = "the same values",
+			      .why = "or statements that work now may fail after a failover. Make the option files equal, then:",
+			      .command = "systole restart"});
+	if (others)
+		tell(check, SITE_NOTE, (struct finding){.what = "other " VARIABLES, .present = others});
+}
+
+static void variables_check(const struct site_check *check)
+{
+	_cleanup_(settings_clear) struct settings own = {0};
+	const struct database *database = check->database;
+	struct error err;
+	if (variables_read(check->ctx, check->ctx->sql, &own, &err)) {
+		tell(check, SITE_UNSEEN, (struct finding){.what = VARIABLES, .present = err.sentence});
+		return;
+	}
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node != check->here && node->online && !node->stopped)
+			variables_compare(check, &own, node);
+}
+
+/* Finds the node that runs with the server_id which this one would get at its next start, as after an option file was copied. */
+static void server_id_check(const struct site_check *check)
+{
+	const struct database *database = check->database;
+	for (const struct node_view *node = database->nodes; check->ctx->server_id && node < database->nodes + database->count; node++) {
+		_cleanup_free_ char *text =
+		    str_printf("this node's server would start with %llu, which %s has. Remove server_id from the option files",
+			       (unsigned long long)check->ctx->server_id, node->name);
+		if (node != check->here && node->said.server_id == check->ctx->server_id)
+			tell(check, SITE_PROBLEM, (struct finding){.what = "server_id", .present = text});
+	}
+}
+
+/* Runs a statement that lists objects, and reports them. A server with very many tables may not answer in time, which is only noted. */
+static void objects_check(const struct site_check *check, struct sql *sql, enum statement statement, enum site_result result,
+			  struct finding finding)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct error err = {.sentence = "the replication account cannot log in on this node"};
+	if (!sql || context_query(check->ctx, sql, statement, &rows, &err, NULL) != SQL_OK) {
+		error_wrap(&err, "not checked");
+		tell(check, SITE_NOTE, (struct finding){.what = finding.what, .present = err.sentence});
+		return;
+	}
+	_cleanup_free_ char *found = str_dup(sql_value(&rows, 0, "found"));
+	if (found)
+		str_plain(found, '?');
+	finding.present = found;
+	tell(check, result, finding);
+}
+
+/* Lists the MEMORY tables by the replication account, because the administration account sees no table of an application. */
+static void memory_check(const struct site_check *check)
+{
+	struct sql *sql = peer_open(check->ctx, check->here);
+	objects_check(
+	    check, sql, STATEMENT_SITE_MEMORY, SITE_NOTE,
+	    (struct finding){
+		.what = "MEMORY tables",
+		.right = "InnoDB",
+		.why = "because a restart or a rebuild empties them on that node, and a change of a missing row stops its replication",
+		.command = "ALTER TABLE NAME ENGINE=InnoDB"});
+	sql_close(sql);
+}
+
+/* Reports events that do not follow the primary. MySQL shows them only to an account with the privilege EVENT, so root looks where it can. */
+static void events_check(const struct site_check *check)
+{
+	static const char *const needed[] = {"GRANT EVENT ON *.* TO it", NULL};
+	struct context *ctx = check->ctx;
+	_cleanup_free_ char *command = str_printf(
+	    "crm_resource --resource %s --set-parameter manage_events --parameter-value true; systole accounts     # on the primary",
+	    check->database->name);
+	struct finding finding = {.what = "scheduled events",
+				  .right = "manage_events=true",
+				  .why = "or they stop at a failover, or write on a replica",
+				  .command = command};
+	if (ctx->config.manage_events) {
+		tell(check, SITE_PASSED, finding);
+		return;
+	}
+	_cleanup_free_ char *lacks = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL ? context_lacks(ctx, ctx->sql, needed) : NULL;
+	if (lacks && !context_as_root(ctx)) {
+		finding.present = "Systole's accounts cannot see whether there are any";
+		tell(check, SITE_NOTE, finding);
+		return;
+	}
+	bool chosen = !str_empty(env_get(check->database->parameters, "OCF_RESKEY_manage_events"));
+	objects_check(check, ctx->sql, STATEMENT_SITE_EVENTS, chosen ? SITE_NOTE : SITE_PROBLEM, finding);
+}
+
+void site_check(struct context *ctx, const struct database *database, site_report *report, void *data)
+{
+	const struct site_check check = {ctx, database, database_node(database, ctx->config.instance.node), report, data};
+	if (!check.here || database->count < 2 || !ctx->credentials.replication.user)
+		return;
+	variables_check(&check);
+	server_id_check(&check);
+	memory_check(&check);
+	events_check(&check);
+}

@@ -1,0 +1,21 @@
+/* check_site.h - the part of `systole check` that finds what a failover would change for applications: variables that differ between the
+ * servers, MEMORY tables, and scheduled events. It changes nothing. */
+#ifndef SYSTOLE_CLI_COMMANDS_CHECK_SITE_H
+#define SYSTOLE_CLI_COMMANDS_CHECK_SITE_H
+
+#include "cli/view/overview.h"
+#include "cli/view/rules.h"
+#include "run/node/context.h"
+
+enum site_result {
+	SITE_UNSEEN = 0,
+	SITE_PASSED,
+	SITE_NOTE,
+	SITE_PROBLEM,
+};
+typedef void site_report(void *data, enum site_result result, const struct finding *finding);
+
+/* Calls back once for each check. ctx has a session on this node's server. Servers that cannot be reached are left to the check of connections. */
+void site_check(struct context *ctx, const struct database *database, site_report *report, void *data);
+
+#endif

@@ -1,0 +1,217 @@
+#include "cli/query/settings.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/config/options.h"
+
+/* The lists hold shell patterns. These settings name a machine or its installation, or the resource agent gives them. */
+static const char node_specific[] =
+    "server_id server_u*id hostname report_* *bind_address admin_address skip_networking user pid_file log_error log_basename basedir "
+    "plugin_dir "
+    "lc_messages_dir character_sets_dir defaults_* daemonize log_bin_index log_bin_basename relay_log* *_info_file *_info_repository "
+    "gtid_* "
+    "auto_increment_offset rpl_* wsrep_* *_skip_errors *_exec_mode innodb_force_recovery ssl_ca ssl_cert ssl_key clone_*";
+/* These variables are state, follow from the hardware or the build, or change with a node's role. */
+static const char not_configured[] =
+    "version* *_version build_id have_* system_time_zone datadir *socket port *_file *_filename *dir *_directory *_path slave_* replica_* "
+    "sql_*_skip_counter sync_*_info sync_relay_log binlog_*commit_* binlog_transaction_dependency_tracking "
+    "transaction_write_set_extraction "
+    "*expire_logs* performance_schema* event_scheduler ignore_db_dirs max_connect_errors open_files_limit innodb_open_files "
+    "innodb_*_threads innodb_page_cleaners innodb_buffer_pool_instances innodb_buffer_pool_chunk_size innodb_buffer_pool_size_* "
+    "innodb_log_file_buffering thread_pool_size temptable_max_ram back_log host_cache_size";
+/* The resource agent decides when these apply, but their values are the site's. */
+static const char shared_with_agent[] = "expire_logs_days binlog_expire_logs_seconds performance_schema";
+static const char accumulating[] = "plugin_load_add performance_schema_instrument optimizer_switch ignore_db_dir*";
+static const char affecting_clients[] =
+    "sql_mode old_mode character_set_server collation_server time_zone lower_case_table_names t*_isolation autocommit init_connect "
+    "max_connections max_user_connections max_allowed_packet max_prepared_stmt_count max_statement_time max_execution_time "
+    "max_heap_table_size max_sp_recursion_depth group_concat_max_len wait_timeout skip_name_resolve require_secure_transport local_infile "
+    "default_storage_engine explicit_defaults_for_timestamp innodb_strict_mode sql_require_primary_key log_bin_trust_function_creators "
+    "ft_m*_word_len innodb_ft_m*_token_size div_precision_increment default_week_format lc_time_names block_encryption_mode";
+static const char secret[] = "*password *_pwd *_token *secret* *_filekey *_auth";
+
+static bool is_listed(const char *list, const char *name)
+{
+	for (const char *at = list; *at; at += strspn(at, " ")) {
+		_cleanup_free_ char *pattern = str_ndup(at, strcspn(at, " "));
+		if (fnmatch(pattern, name, 0) == 0)
+			return true;
+		at += strlen(pattern);
+	}
+	return false;
+}
+
+bool setting_affects_clients(const char *name)
+{
+	return is_listed(affecting_clients, name);
+}
+
+bool setting_is_secret(const char *name)
+{
+	return is_listed(secret, name) && !is_listed("validate_password mysql_native_password *_expired_password secure_auth", name);
+}
+
+static bool is_site_setting(const char *name)
+{
+	return *name && !is_listed(node_specific, name) && (!option_is_owned(name) || is_listed(shared_with_agent, name));
+}
+
+static size_t path_length(const char *path)
+{
+	size_t length = strlen(path);
+	while (length > 1 && path[length - 1] == '/')
+		length--;
+	return length;
+}
+
+bool setting_values_equal(const char *one, const char *other)
+{
+	uint64_t sizes[2];
+	bool switches[2];
+	if (*one == '/')
+		return path_length(one) == path_length(other) && strncmp(one, other, path_length(one)) == 0;
+	if (parse_size(one, &sizes[0]) && parse_size(other, &sizes[1]))
+		return sizes[0] == sizes[1];
+	if (parse_bool(one, &switches[0]) && parse_bool(other, &switches[1]))
+		return switches[0] == switches[1];
+	return strcasecmp(one, other) == 0;
+}
+
+/* Finds the setting that one of this name and value would replace. */
+static struct setting *setting_find(const struct settings *settings, const char *name, const char *value)
+{
+	for (size_t i = 0; i < settings->count; i++)
+		if (str_equal(settings->items[i].name, name) &&
+		    (!is_listed(accumulating, name) || str_equal(settings->items[i].value, value)))
+			return &settings->items[i];
+	return NULL;
+}
+
+static void setting_put(struct settings *settings, const char *name, const char *value, const char *line)
+{
+	struct setting *setting = setting_find(settings, name, value);
+	if (!setting) {
+		settings->items = mem_grow(settings->items, settings->count + 1, sizeof(*settings->items));
+		setting = &settings->items[settings->count++];
+		*setting = (struct setting){.name = str_dup(name)};
+	}
+	str_set(&setting->value, value);
+	str_set(&setting->line, line);
+}
+
+/* Adds one option. Its line begins with loose-, because an empty node lacks the plugins that were installed with INSTALL PLUGIN. */
+static void option_add(struct settings *settings, const char *text)
+{
+	_cleanup_(user_options_clear) struct user_options parsed = {0};
+	user_options_parse(text, &parsed);
+	if (!parsed.count || !is_site_setting(parsed.items->name))
+		return;
+	_cleanup_free_ char *file = option_file_of(text);
+	const char *written = strchr(file, '\n') + 1;
+	bool plain = str_starts(written, "loose") || str_in_list("datadir socket port", parsed.items->name);
+	_cleanup_free_ char *line = str_printf("%s%s", plain ? "" : "loose-", written);
+	setting_put(settings, parsed.items->name, parsed.items->value, line);
+}
+
+void settings_add_options(struct settings *settings, const char *printed)
+{
+	for (const char *at = strstr(printed, "--"); at;) {
+		const char *end = strstr(at + 2, " --");
+		_cleanup_free_ char *option = str_ndup(at, end ? (size_t)(end - at) : strlen(at));
+		option_add(settings, option);
+		at = end ? end + 1 : NULL;
+	}
+}
+
+/* Splits a list of flags such as optimizer_switch, so that a difference names the flag. */
+static void flags_add(struct settings *settings, const char *name, const char *value)
+{
+	_cleanup_free_ char *flags = str_dup(value);
+	char *rest = NULL;
+	for (const char *flag = strtok_r(flags, ",", &rest); flag; flag = strtok_r(NULL, ",", &rest)) {
+		size_t length = strcspn(flag, "=");
+		_cleanup_free_ char *whole = str_printf("%s %.*s", name, (int)length, flag);
+		setting_put(settings, whole, flag + length + (flag[length] == '='), NULL);
+	}
+}
+
+void settings_add_variable(struct settings *settings, const char *name, const char *value)
+{
+	if (str_equal(name, "optimizer_switch") && value)
+		flags_add(settings, name, value);
+	else if (name && is_site_setting(name) && !is_listed(not_configured, name))
+		setting_put(settings, name, value ? value : "", NULL);
+}
+
+static void setting_clear(struct setting *setting)
+{
+	free(setting->name);
+	free(setting->value);
+	free(setting->line);
+}
+
+void settings_remove(struct settings *settings, const char *name)
+{
+	size_t kept = 0;
+	for (size_t i = 0; i < settings->count; i++) {
+		const char *own = settings->items[i].name;
+		if (str_starts(own, name) && (!own[strlen(name)] || own[strlen(name)] == ' '))
+			setting_clear(&settings->items[i]);
+		else
+			settings->items[kept++] = settings->items[i];
+	}
+	settings->count = kept;
+}
+
+void settings_clear(struct settings *settings)
+{
+	for (size_t i = 0; i < settings->count; i++)
+		setting_clear(&settings->items[i]);
+	free(settings->items);
+	*settings = (struct settings){0};
+}
+
+static void difference_add(struct differences *differences, const struct setting *source, const struct setting *target)
+{
+	differences->items = mem_grow(differences->items, differences->count + 1, sizeof(*differences->items));
+	differences->items[differences->count++] = (struct difference){source, target};
+}
+
+struct differences settings_compare(const struct settings *source, const struct settings *target)
+{
+	struct differences found = {0};
+	for (size_t i = 0; i < source->count; i++) {
+		const struct setting *one = &source->items[i], *other = setting_find(target, one->name, one->value);
+		if (other ? !setting_values_equal(one->value, other->value) : one->line != NULL)
+			difference_add(&found, one, other);
+	}
+	for (size_t i = 0; i < target->count; i++)
+		if (target->items[i].line && !setting_find(source, target->items[i].name, target->items[i].value))
+			difference_add(&found, NULL, &target->items[i]);
+	return found;
+}
+
+static const char *value_shown(const struct setting *setting)
+{
+	if (!setting)
+		return "not set";
+	return setting_is_secret(setting->name) ? "(hidden)" : *setting->value ? setting->value : "''";
+}
+
+char *difference_text(const struct difference *difference, const char *source, const char *target)
+{
+	char *text = str_printf("%s: %s on %s, %s on %s", (difference->source ? difference->source : difference->target)->name,
+				value_shown(difference->source), source, value_shown(difference->target), target);
+	str_plain(text, ' ');
+	return text;
+}
+
+void differences_clear(struct differences *differences)
+{
+	free(differences->items);
+	*differences = (struct differences){0};
+}

@@ -1,0 +1,53 @@
+/* settings.h - compares the settings of two servers: their options, or their global variables. It leaves out what is each node's own and what the
+ * resource agent sets. Pure. */
+#ifndef SYSTOLE_CLI_QUERY_SETTINGS_H
+#define SYSTOLE_CLI_QUERY_SETTINGS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* What the option --settings says to do about a difference. */
+enum settings_choice {
+	SETTINGS_STOP = 0,
+	SETTINGS_COPY,
+	SETTINGS_KEEP,
+};
+
+struct setting {
+	char *name, *value;
+	char *line; /* for an option file; NULL for a variable */
+};
+struct settings {
+	struct setting *items;
+	size_t count;
+};
+
+/* Adds the site's settings among options as on a command line. A later option replaces an earlier one of its name. */
+void settings_add_options(struct settings *settings, const char *printed);
+/* Adds a global variable if it is a setting of the site. */
+void settings_add_variable(struct settings *settings, const char *name, const char *value);
+void settings_remove(struct settings *settings, const char *name);
+void settings_clear(struct settings *settings);
+
+/* Both point into the settings that were compared. Either is NULL where an option is not set. */
+struct difference {
+	const struct setting *source, *target;
+};
+struct differences {
+	struct difference *items;
+	size_t count;
+};
+
+/* Returns what differs. A variable that only one server has is no difference, because versions and plugins add variables. */
+struct differences settings_compare(const struct settings *source, const struct settings *target);
+/* Returns "max_connections: 400 on db1, 151 on db2", without the values of a secret. The caller frees. */
+char *difference_text(const struct difference *difference, const char *source, const char *target);
+void differences_clear(struct differences *differences);
+
+/* Returns whether the setting can change the result of an application's statement, or make it fail. */
+bool setting_affects_clients(const char *name);
+bool setting_is_secret(const char *name);
+/* Returns whether two values mean the same, such as 64M and 67108864, or ON and 1. */
+bool setting_values_equal(const char *one, const char *other);
+
+#endif

@@ -1,0 +1,21 @@
+/* variables.h - reads the global variables of running servers, compares them, and judges passwords by the policy in them. It changes nothing. */
+#ifndef SYSTOLE_CLI_QUERY_VARIABLES_H
+#define SYSTOLE_CLI_QUERY_VARIABLES_H
+
+#include <stdbool.h>
+
+#include "base/error.h"
+#include "cli/query/settings.h"
+#include "core/config/credentials.h"
+#include "io/sql.h"
+#include "run/node/context.h"
+
+/* Reads the site's settings of a server, without those that the resource's parameters set for a role. An empty answer is an error. */
+int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, struct error *err);
+/* Returns the differences that affect clients, or the others, as one line; NULL if there are none. The caller frees. */
+char *variables_differing(const char *source, const struct settings *its, const char *target, const struct settings *own,
+			  bool affecting_clients);
+/* Returns a sentence if validate_password would refuse a password of Systole's accounts, else NULL. The caller frees. */
+char *variables_refuse_passwords(const struct settings *variables, const struct credentials *credentials);
+
+#endif

@@ -1,0 +1,121 @@
+#include "cli/setup/leftovers.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "cli/setup/installation.h"
+#include "cli/setup/setup_nodes.h"
+#include "core/config/config.h"
+#include "core/config/options.h"
+#include "core/setup/setup_words.h"
+#include "io/files.h"
+#include "run/node/context.h"
+#include "run/node/store.h"
+#include "run/server/datadir.h"
+#include "run/system/corosync.h"
+
+static const char can_save[] =
+    "systole setup --help | grep -q -e --save-data || { echo 'it has data of earlier use: upgrade Systole there first' >&2; exit 1; }";
+
+/* Returns where a directory of the resource is saved. The dot keeps it from being taken for another resource's. The caller frees. */
+static char *saved_path(const char *directory, const char *stamp)
+{
+	const char *name = strrchr(directory, '/') + 1;
+	return str_printf("%.*s.%s-%s", (int)(name - directory), directory, name, stamp);
+}
+
+int leftovers_find(const char *host, const struct config *config, char **ret_plan, struct error *err)
+{
+	_cleanup_(installation_clear) struct installation data = {0};
+	_cleanup_(store_close) struct context paths = {.config.datadir = config->datadir};
+	_cleanup_strbuf_ struct strbuf script = {0}, plan = {0};
+	store_open(&paths, config->instance.resource);
+	_cleanup_free_ char *said = NULL, *saved = saved_path(paths.state_dir, "TIME");
+	script_variable_add(&script, "state", paths.state_dir);
+	strbuf_add(&script, "[ -e \"$state\" ] || echo state=none\n");
+	if (installation_read(host, config->binary, config->config, config->datadir, &data, err) || node_run(host, script.text, &said, err))
+		return -1;
+	bool has_state = !strstr(said, "state=none");
+	if (*data.schemas)
+		strbuf_addf(&plan, "%s has data of earlier use, with the schemas: %s\n", host, data.schemas);
+	if (has_state)
+		strbuf_addf(&plan, "%s has been a node before. Its state is saved to %s.\n", host, saved);
+	if (plan.text)
+		strbuf_addf(&plan, "Its data is saved to %s/" OWN_DAMAGED "/TIME, and stays until you remove it.\n", config->datadir);
+	if (plan.text && node_run(host, can_save, NULL, err))
+		return -1;
+	*ret_plan = str_dup(plan.text);
+	return 0;
+}
+
+int leftovers_save(const char *host, const struct config *config, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf script = {0};
+	_cleanup_free_ char *word = str_printf("datadir=%s", config->datadir), *parameters = word_quoted(word);
+	script_variable_add(&script, "resource", config->instance.resource);
+	script_variable_add(&script, "parameters", parameters);
+	strbuf_add(&script, "systole setup --apply --save-data \"$resource\" --parameters \"$parameters\" < /dev/null\n");
+	return node_run_long(host, script.text, err);
+}
+
+/* Moves Systole's own entries too: the agent would put an unfinished copy in place, and delete data that a copy has replaced. */
+static int hidden_move(const char *path, int datadir, int aside, struct error *err)
+{
+	_cleanup_(names_clear) struct names names = {0};
+	if (dir_list_hidden(path, &names, err))
+		return -1;
+	for (size_t i = 0; i < names.count; i++) {
+		const char *name = names.items[i];
+		if (str_starts(name, ".systole-") && !str_equal(name, OWN_DAMAGED) && renameat(datadir, name, aside, name))
+			return error_set(err, OCF_ERR_GENERIC, "%s/%s cannot be moved: %s", path, name, strerror(errno));
+	}
+	return 0;
+}
+
+static int data_save(const struct context *ctx, const char *stamp, struct error *err)
+{
+	const char *path = ctx->config.datadir;
+	int lock = -1, datadir = -1, aside = -1;
+	bool failed = datadir_lock(ctx, &lock, err) || dir_open(path, &datadir, err) ||
+		      aside_make(datadir, OWN_DAMAGED, stamp, &aside, err) || hidden_move(path, datadir, aside, err) ||
+		      entries_move(datadir, aside, err) || dir_sync_all(path, err);
+	const int opened[] = {aside, datadir, lock};
+	for (size_t i = 0; i < ARRAY_LENGTH(opened); i++)
+		if (opened[i] >= 0)
+			close(opened[i]);
+	if (failed)
+		return error_wrap(err, "the data of %s cannot be saved", path);
+	printf("The data was saved to %s/" OWN_DAMAGED "/%s\n", path, stamp);
+	return 0;
+}
+
+static int state_save(const char *directory, const char *stamp, struct error *err)
+{
+	_cleanup_free_ char *saved = saved_path(directory, stamp);
+	if (path_exists(directory) == PRESENCE_NO)
+		return 0;
+	return file_claim(directory, saved) ? dir_sync_all(saved, err)
+					    : error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed to %s", directory, saved);
+}
+
+int leftovers_save_here(const char *resource, const char *datadir, struct error *err)
+{
+	_cleanup_free_ char *instance = str_printf("OCF_RESOURCE_INSTANCE=%s", resource),
+			    *parameter = str_printf("OCF_RESKEY_datadir=%s", datadir), *before = str_printf("%s/" OWN_DAMAGED "/", datadir);
+	char *const env[] = {instance, parameter, NULL};
+	struct context ctx;
+	char stamp[17];
+	if (path_exists(COROSYNC_CONF) != PRESENCE_NO)
+		return error_set(err, OCF_ERR_ARGS,
+				 "this machine is a node of a cluster, which may count on its data: see systole rebuild");
+	if (context_open(&ctx, env, err))
+		return -1;
+	stamp_unused(before, stamp);
+	int rc = data_save(&ctx, stamp, err) || state_save(ctx.run_dir, stamp, err) || state_save(ctx.state_dir, stamp, err) ? -1 : 0;
+	context_close(&ctx);
+	return rc;
+}

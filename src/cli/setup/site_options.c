@@ -1,0 +1,160 @@
+#include "cli/setup/site_options.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/error.h"
+#include "base/str.h"
+#include "cli/query/settings.h"
+#include "cli/setup/installation.h"
+#include "cli/setup/setup_nodes.h"
+#include "core/config/config.h"
+#include "core/setup/setup_words.h"
+
+static const struct {
+	const char *name, *fallback;
+} locations[] = {{"datadir", "/var/lib/mysql"}, {"socket", "/run/mysqld/mysqld.sock"}, {"port", "3306"}};
+
+/* Appends $lines where the server reads them last. A file of their own leaves the package's file as it is, so that upgrades ask no question. */
+static const char append[] =
+    "set -e; umask 022\n"
+    "directory=$(tr -d '\\r' < \"$config\" | grep -v '^\\s*\\([#;]\\|$\\)' | sed -n '$s/^\\s*!includedir\\s*\\(\\S*\\)\\s*$/\\1/p')\n"
+    "file=$(readlink -f \"$config\")\n"
+    "[ ! -d \"$directory\" ] || file=${directory%/}/zz-site.cnf\n"
+    "if [ -e \"$file\" ]; then cp -a \"$file\" \"$file.systole\"; else : > \"$file.systole\"; fi\n"
+    "printf '\\n# Copied from %s by Systole.\\n[mysqld]\\n%s' \"$source\" \"$lines\" >> \"$file.systole\"\n"
+    "sync \"$file.systole\"; mv \"$file.systole\" \"$file\"; sync \"${file%/*}\"\n"
+    "echo \"file=$file\"\n";
+
+bool settings_choice_parse(const char *text, enum settings_choice *ret)
+{
+	*ret = str_equal(text, "copy") ? SETTINGS_COPY : str_equal(text, "keep") ? SETTINGS_KEEP : SETTINGS_STOP;
+	if (*ret == SETTINGS_STOP)
+		fputs("--settings: expected copy or keep\n", stderr);
+	return *ret != SETTINGS_STOP;
+}
+
+/* Collects the settings in the order in which the server applies them. A location on a command line is left out: the resource's parameter
+ * takes its place. */
+static struct settings settings_of(const struct site_options *site, const struct installation *installation, bool persists)
+{
+	struct settings settings = {0};
+	const struct installation files = {.options = installation->options, .arguments = (char *)""};
+	settings_add_options(&settings, installation->options);
+	settings_add_options(&settings, installation->arguments);
+	settings_add_options(&settings, site->config->additional_parameters ? site->config->additional_parameters : "");
+	settings_add_options(&settings, persists ? installation->persisted : "");
+	for (size_t i = 0; i < ARRAY_LENGTH(locations); i++) {
+		_cleanup_free_ char *value = installation_option(&files, locations[i].name),
+				    *option = str_printf("--%s=%s", locations[i].name, value ? value : locations[i].fallback);
+		settings_remove(&settings, locations[i].name);
+		settings_add_options(&settings, site->outside ? "" : option);
+	}
+	return settings;
+}
+
+void site_options_take(struct site_options *site, const char *host, const struct installation *installation)
+{
+	str_set(&site->source, host);
+	site->settings = settings_of(site, installation, true);
+}
+
+/* Reads a node's settings. What it has persisted does not count, because a rebuild replaces the data directory. */
+static int node_read(const struct site_options *site, const char *node, struct settings *ret, struct error *err)
+{
+	_cleanup_(installation_clear) struct installation installation = {0};
+	if (installation_read(node, site->config->binary, site->config->config, site->config->datadir, &installation, err))
+		return -1;
+	*ret = settings_of(site, &installation, false);
+	return 0;
+}
+
+/* Checks that a node can use an option. The server creates its logs and its keyring, and needs only their directories. */
+static int copy_check(const char *node, const struct setting *setting, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf script = {0};
+	if (setting_is_secret(setting->name))
+		return error_set(err, OCF_ERR_ARGS, "%s is a secret, and is not copied: set it on %s yourself", setting->name, node);
+	if (*setting->value != '/' || str_equal(setting->name, "socket"))
+		return 0;
+	bool created = strstr(setting->name, "_log_file") ||
+		       str_in_list("log_slow_query_file keyring_file_data server_audit_file_path mysqlx_socket", setting->name);
+	_cleanup_free_ char *path =
+	    str_ndup(setting->value, created ? (size_t)(strrchr(setting->value, '/') - setting->value) + 1 : strcspn(setting->value, ":"));
+	script_variable_add(&script, "path", path);
+	strbuf_add(&script, "[ -e \"$path\" ] || { echo \"$path is not there: create or copy it first\" >&2; exit 1; }\n");
+	return node_run(node, script.text, NULL, err) ? error_wrap(err, "%s cannot be copied", setting->name) : 0;
+}
+
+int site_options_compare(struct site_options *site, const char *node, struct error *err)
+{
+	_cleanup_(settings_clear) struct settings own = {0};
+	if (node_read(site, node, &own, err))
+		return -1;
+	_cleanup_(differences_clear) struct differences found = settings_compare(&site->settings, &own);
+	bool lacks = false, same_machine = str_equal(node, site->source);
+	if (found.count)
+		printf("The option files of %s differ from the settings of %s:\n", node, same_machine ? "its server" : site->source);
+	for (size_t i = 0; i < found.count; i++) {
+		_cleanup_free_ char *text =
+		    difference_text(&found.items[i], same_machine ? "the server" : site->source, same_machine ? "disk" : node);
+		bool copied = site->choice == SETTINGS_COPY && found.items[i].source;
+		printf("  %s%s\n", text, copied ? " (is copied)" : site->choice == SETTINGS_STOP ? "" : " (stays so)");
+		if (copied && copy_check(node, found.items[i].source, err))
+			return -1;
+		lacks = lacks || copied;
+	}
+	if (lacks)
+		words_add_one(&site->lacking, node);
+	site->stops = site->stops || (found.count && site->choice == SETTINGS_STOP);
+	return 0;
+}
+
+/* Returns the lines that a node's option files lack, or NULL on an error. The caller frees. */
+static char *lines_missing(const struct site_options *site, const char *node, struct error *err)
+{
+	_cleanup_(settings_clear) struct settings own = {0};
+	struct strbuf lines = {0};
+	if (node_read(site, node, &own, err))
+		return NULL;
+	_cleanup_(differences_clear) struct differences found = settings_compare(&site->settings, &own);
+	for (size_t i = 0; i < found.count; i++)
+		if (found.items[i].source && !setting_is_secret(found.items[i].source->name))
+			strbuf_add(&lines, found.items[i].source->line);
+	return strbuf_take(&lines);
+}
+
+static int node_copy(const struct site_options *site, const char *node, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf script = {0};
+	_cleanup_free_ char *lines = lines_missing(site, node, err), *said = NULL;
+	script_variable_add(&script, "config", site->config->config);
+	script_variable_add(&script, "source", site->source);
+	script_variable_add(&script, "lines", lines);
+	strbuf_add(&script, append);
+	if (!lines || node_run(node, script.text, &said, err))
+		return -1;
+	_cleanup_free_ char *file = line_value(said, "file"), *left = lines_missing(site, node, err);
+	if (!left)
+		return -1;
+	if (*left || !file)
+		return error_set(err, OCF_ERR_GENERIC, "on %s, a later option overrides the copied %.300s", node, left);
+	printf("%s: the settings of %s were added to %s\n", node, site->source, file);
+	return 0;
+}
+
+int site_options_copy(const struct site_options *site, struct error *err)
+{
+	for (size_t i = 0; i < site->lacking.count; i++)
+		if (node_copy(site, site->lacking.items[i], err))
+			return -1;
+	return 0;
+}
+
+void site_options_clear(struct site_options *site)
+{
+	str_set(&site->source, NULL);
+	settings_clear(&site->settings);
+	words_clear(&site->lacking);
+}
