@@ -45,6 +45,8 @@ UNIT_TESTS = \
 	tests/unit/test_origins \
 	tests/unit/test_overview \
 	tests/unit/test_guard \
+	tests/unit/test_identity \
+	tests/unit/test_events \
 	tests/unit/test_silent \
 	tests/unit/test_pace \
 	tests/unit/test_proc \
@@ -139,6 +141,8 @@ tests_unit_test_decisions_SOURCES = $(CLI_SOURCES) tests/unit/test_decisions.c
 tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_guard_LDADD = $(CORE_LDADD)
+tests_unit_test_identity_LDADD = $(CORE_LDADD)
+tests_unit_test_events_LDADD = $(CORE_LDADD)
 tests_unit_test_silent_SOURCES = src/plugin/kill_text.c tests/unit/test_silent.c
 tests_unit_test_silent_LDADD = $(CORE_LDADD)
 tests_unit_test_overview_SOURCES = $(CLI_SOURCES) tests/unit/test_overview.c

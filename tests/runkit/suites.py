@@ -138,6 +138,9 @@ SUITES = [
             suite("cluster/machines", "--debian", debian), 25, rare=True) for debian in ("bookworm", "trixie")),
     *(Suite("silent-" + server, "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
             suite("cluster/silent", "--server", server), 6, SILENT, rare=server == "mysql") for server in BOTH),
+    *(Suite("database-" + server, "data and state of other clusters are refused and kept, and events follow the primary",
+            suite("cluster/database", "--server", server), 6, ("from a rehearsal", "events run through"), rare=server != "mariadb")
+      for server in ("mariadb", "mysql80")),
     *(Suite("fencing-" + server, "without fencing, an old primary that lives keeps neither clients nor address; drills",
             suite("cluster/fencing", "--server", server), 5, FENCING, rare=server == "mysql") for server in BOTH),
     *(Suite("unfenced-" + server, "random faults without fencing",

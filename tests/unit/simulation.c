@@ -121,7 +121,7 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 	world_begin(seed, count, durability);
 	world.also = also;
 	world.asked = str_in_list(also, "answers");
-	world.series = str_in_list(also, "mariadb") ? SERIES_MARIADB : 0;
+	world.flavour = str_in_list(also, "mariadb") ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
 	/* Where two vote, or one, fencing stands for the others. */
 	world.fencing = world.fencing || (also && !str_equal(also, "answers") && !str_equal(also, "answers mariadb"));
 	while (!*world.violation && world.acknowledged_at < world.settled && world.now - 240 * SECOND < world.settled) {

@@ -158,7 +158,7 @@ extern struct world {
 	int mounted_at; /* all data disks; 0: they are */
 	enum phase phase;
 	struct node *candidate, *wanted; /* wanted: by an administrator */
-	uint64_t series;		 /* of the servers; MariaDB's wait for one acknowledgement */
+	enum gtid_flavour flavour;		 /* of the servers; MariaDB's wait for one acknowledgement */
 	/* where `systole` is asked */
 	bool asked, trying; /* trying: this is a copy of the world */
 	int struck_at, unserved;

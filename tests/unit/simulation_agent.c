@@ -104,7 +104,7 @@ static void observe_server(struct node *node, unsigned int look, struct facts *f
 		return;
 	}
 	server->uuid = server_uuid(node);
-	server->series = world.series;
+	server->flavour = world.flavour;
 	/* Other runs keep their seeds. */
 	for (int t = 1; world.asked && node->source && t < world.written; t++)
 		if (world.transactions[t].run < 0 && (node->executed & ~node->source->logged) >> t & 1)

@@ -27,7 +27,7 @@ static struct node_view view_of(struct node *node)
 	if (!view.online)
 		return view;
 	view.said = node->shown;
-	view.said.series = world.series;
+	view.said.flavour = world.flavour;
 	view.said.ill = tri_of(node->mute);
 	view.said.asked = node->facts.server.state == SERVER_DEAD ? TRI_NO : node->hung ? TRI_UNKNOWN : TRI_YES;
 	for (const struct node *other = world.nodes; other < world.end; other++)

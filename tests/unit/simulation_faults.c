@@ -48,7 +48,7 @@ static bool may_lose_disk(const struct node *node)
 {
 	int gone = nodes_without_data();
 	return !anybody_alone(node) && !world.delicate && !world.diverged && !world.leaves && !world.resized &&
-	       (!gone || gone < (world.series ? 1 : (world.count - 1) / 2));
+	       (!gone || gone < (world.flavour == GTID_FLAVOUR_MARIADB ? 1 : (world.count - 1) / 2));
 }
 
 static void data_is_lost(struct node *node)

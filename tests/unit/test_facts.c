@@ -2,6 +2,7 @@
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
+#include "core/facts/votes.h"
 #include "core/replica/decide_follow.h"
 #include "core/report/state_word.h"
 #include "unit.h"
@@ -188,9 +189,29 @@ TEST(an_operator_can_choose_which_of_the_diverged_nodes_is_filled_first)
 	assert_true(facts_fill_possible(&config, &facts));
 }
 
+TEST(read_only_is_understood_as_a_number_and_as_a_word)
+{
+	assert_int_equal(tri_read_only("0"), TRI_NO);
+	assert_int_equal(tri_read_only("OFF"), TRI_NO);
+	assert_int_equal(tri_read_only("ON"), TRI_YES);
+	assert_int_equal(tri_read_only("NO_LOCK_NO_ADMIN"), TRI_YES);
+	assert_int_equal(tri_read_only(NULL), TRI_UNKNOWN);
+}
+
+TEST(mysql_26_is_not_taken_for_mariadb)
+{
+	const struct config config = {.durability = DURABILITY_MAJORITY, .instance.clone_max = 5};
+	const struct facts facts = {.server = {.series = 2607, .flavour = GTID_FLAVOUR_MYSQL}};
+
+	assert_int_equal(facts_acknowledgers(&config, &facts), 2);
+	assert_int_equal(facts_reports_needed(&config, &facts), 3);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(read_only_is_understood_as_a_number_and_as_a_word),
+	    cmocka_unit_test(mysql_26_is_not_taken_for_mariadb),
 	    cmocka_unit_test(what_was_not_seen_is_unknown),
 	    cmocka_unit_test(a_line_of_facts_comes_back_as_it_was),
 	    cmocka_unit_test(records_are_facts_like_any_other),

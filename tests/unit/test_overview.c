@@ -347,8 +347,10 @@ TEST(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb)
 	database->nodes = mem_grow(database->nodes, 5, sizeof(*database->nodes));
 	database->nodes[3] = database->nodes[4] = database->nodes[1];
 	overview.members = overview.size = database->count = 5;
+	database->nodes[0].said.flavour = GTID_FLAVOUR_MYSQL;
+	database->nodes[0].said.series = 2607;
 	assert_sentence(&overview, "db: db1 is the primary, promoted 16 min ago.\nThe cluster can survive the loss of 2 nodes.");
-	database->nodes[0].said.series = 1011;
+	database->nodes[0].said.flavour = GTID_FLAVOUR_MARIADB;
 	assert_sentence(&overview, "db: db1 is the primary, promoted 16 min ago.\nThe cluster can survive the loss of 1 node.");
 	database->count = 3;
 	overview_clear(&overview);

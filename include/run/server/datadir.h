@@ -23,6 +23,8 @@ int aside_make(int datadir, const char *directory, const char *stamp, int *ret_f
  * empty then. directory: OWN_REPLACED, which is removed once the copy has proved itself, unless it is to be kept; OWN_UNFINISHED, which
  * is removed at once; or OWN_DAMAGED, which is never removed by us, for it may be all that is left of something. Nothing is removed; the server must be down, which the lock proves. */
 int datadir_set_aside(struct context *ctx, const char *directory, struct error *err);
+/* Moves what earlier rebuilds have left in OWN_REPLACED to OWN_DAMAGED, because it may be of another database. */
+int datadir_keep_replaced(const struct context *ctx, struct error *err);
 /* Where an interrupted call was moving it; OWN_DAMAGED when there was none. */
 const char *aside_begun(const struct context *ctx);
 

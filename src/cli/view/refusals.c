@@ -157,8 +157,8 @@ char *rebuild_refused(const struct overview *overview, const struct database *da
 	if (node->said.worker == TRI_YES)
 		return str_printf("%s is already being provisioned, or is recovering", node->name);
 	if (!node_unfilled(node))
-		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway, put it into standby, empty its data "
-				  "directory, and end the standby",
+		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway, put it into standby, run `systole "
+				  "restore --empty` there, and end the standby",
 				  node->name);
 	return is_needed(database, node);
 }

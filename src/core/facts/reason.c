@@ -156,7 +156,7 @@ static const struct {
 	"\"another server or another resource uses DIRECTORY: ...\"",
 	"A process that Systole started still uses the directory. The command in the message shows which."},
     [REASON_DATADIR_REPLACED] = {"datadir-replaced", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_FILES,
-	"\"rm FILE if ... was restored from a backup; else empty the directory: ...\"",
+	"\"rm FILE if ... was restored from a backup; else move the data away: ...\"",
 	"Systole left an incomplete copy or an incomplete new data directory here, and other data has replaced it. Only you "
 	"know whether that data is complete."},
     [REASON_COMMITS_WAIT] = {"commits-wait", SEVERITY_WARNING, CONDITION_NONE, TOPIC_SERVERS,

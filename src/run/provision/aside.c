@@ -386,6 +386,8 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 	rc = rc || ctx->put_off || (!str_empty(errant->missing) && errant_set_aside(ctx, errant, &all, err)) || server_down(ctx, err)
 		     ? -1
 		     : 0;
+	if (rc == 0 && errant->foreign)
+		rc = datadir_keep_replaced(ctx, err);
 	if (rc == 0 && errant->cause)
 		rc = rebuilds_add(ctx, errant->cause, err);
 	if (rc == 0 && !all)

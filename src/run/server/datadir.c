@@ -110,6 +110,17 @@ int aside_make(int datadir, const char *directory, const char *stamp, int *ret_f
 	return rc;
 }
 
+int datadir_keep_replaced(const struct context *ctx, struct error *err)
+{
+	int datadir = -1, replaced = -1, kept = -1;
+	bool failed = dir_open(ctx->config.datadir, &datadir, err) || dir_enter(datadir, OWN_REPLACED, &replaced, err) ||
+		      (replaced >= 0 && (dir_enter_made(datadir, OWN_DAMAGED, false, &kept, err) || entries_move(replaced, kept, err)));
+	close(kept);
+	close(replaced);
+	close(datadir);
+	return failed ? -1 : 0;
+}
+
 int datadir_set_aside(struct context *ctx, const char *directory, struct error *err)
 {
 	char stamp[17];
@@ -123,7 +134,10 @@ int datadir_set_aside(struct context *ctx, const char *directory, struct error *
 	_cleanup_free_ char *leaving = str_printf(FILLING_LEAVING "%s\n", directory), *place = str_printf("%s/%s", directory, stamp),
 			    *marked = NULL;
 	bool lasts = !str_equal(directory, OWN_UNFINISHED);
+	/* Without the note, what stands there was not replaced by this cluster. */
+	bool unowned = lasts && path_exists(ctx->aside_file) != PRESENCE_YES;
 	int rc = dir_open(ctx->config.datadir, &datadir, err) || file_read(ctx->filling_marker, 64, &marked, err) ||
+			 (unowned && datadir_keep_replaced(ctx, err)) ||
 			 (lasts && (replacement_count(ctx, err) || store_write_durably(ctx, ctx->aside_file, "", err))) ||
 			 store_write_durably(ctx, ctx->filling_marker, leaving, err) || aside_make(datadir, directory, stamp, &aside, err)
 		     ? -1

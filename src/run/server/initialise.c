@@ -44,7 +44,7 @@ static char *schema_find(const struct context *ctx)
 static int whose(const char *marker, const char *what, const char *cut_short, struct error *err)
 {
 	return error_because(err, REASON_DATADIR_REPLACED, OCF_ERR_INSTALLED,
-			     "rm %s if %s was restored from a backup; else empty the directory: %s was interrupted there", marker, what,
+			     "rm %s if %s was restored from a backup; else move the data away: %s was interrupted there", marker, what,
 			     cut_short);
 }
 

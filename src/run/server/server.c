@@ -47,10 +47,14 @@ static int source_files_mend(const struct context *ctx, struct error *err)
 	static const char *const names[] = {"master.info", "relay-log.info"};
 	bool torn = false;
 	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
-		_cleanup_free_ char *path = str_printf("%s/%s", ctx->config.datadir, names[i]), *text = NULL;
+		_cleanup_free_ char *path = str_printf("%s/%s", ctx->config.datadir, names[i]);
+		_cleanup_(file_unmap) struct file_map map = {0};
+		if (path_exists(path) == PRESENCE_NO)
+			continue;
+		if (file_map(path, &map, err))
+			return -1;
 		/* It is no text when the disk has zeroes where the content was to be. */
-		bool unreadable = file_read(path, 65536, &text, err) != 0;
-		torn = torn || unreadable || (text && strspn(text, "0123456789") == 0);
+		torn = torn || !map.size || map.bytes[0] < '0' || map.bytes[0] > '9' || memchr(map.bytes, 0, map.size);
 	}
 	for (size_t i = 0; torn && i < ARRAY_LENGTH(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", ctx->config.datadir, names[i]);
