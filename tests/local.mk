@@ -48,6 +48,7 @@ UNIT_TESTS = \
 	tests/unit/test_identity \
 	tests/unit/test_events \
 	tests/unit/test_silent \
+	tests/unit/test_plugin \
 	tests/unit/test_pace \
 	tests/unit/test_proc \
 	tests/unit/test_publish \
@@ -143,6 +144,8 @@ tests_unit_test_decisions_LDADD = $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_guard_LDADD = $(CORE_LDADD)
 tests_unit_test_identity_LDADD = $(CORE_LDADD)
 tests_unit_test_events_LDADD = $(CORE_LDADD)
+tests_unit_test_plugin_SOURCES = src/plugin/kill.c src/plugin/kill_text.c tests/unit/test_plugin.c
+tests_unit_test_plugin_LDADD = $(CORE_LDADD)
 tests_unit_test_silent_SOURCES = src/plugin/kill_text.c tests/unit/test_silent.c
 tests_unit_test_silent_LDADD = $(CORE_LDADD)
 tests_unit_test_overview_SOURCES = $(CLI_SOURCES) tests/unit/test_overview.c

@@ -392,6 +392,9 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	if (server->writable == TRI_YES)
 		return verdict_step(STEP_CLOSE_WRITES, "a replica must not be writable: somebody has switched read_only off");
 	struct verdict cut = decide_sessions_left(facts);
+	/* MariaDB logs the DROP of a killed session's temporary tables, which would wait for a replica for ever. */
+	if (cut.step != STEP_NONE && server->source_on == TRI_YES && gtid_set_flavour(server->executed) == GTID_FLAVOUR_MARIADB)
+		return verdict_step(STEP_SEMISYNC_SOURCE_OFF, "%s", "");
 	if (cut.step != STEP_NONE)
 		return cut;
 	struct verdict disk = decide_disk(facts, OCF_DEGRADED);

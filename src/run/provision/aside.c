@@ -80,6 +80,7 @@ struct search {
 	const char *position;	     /* MariaDB: up to which a replica has it from its source; NULL: not asked for */
 	const struct gtid_set *only; /* MySQL: nothing else is looked at, for it replicates on; NULL: everything is */
 	struct gtid_set *found;	     /* all of it that was found */
+	struct gtid_set *shared;     /* what the primary has, too; NULL: not collected */
 	bool harmless;		     /* none of that changes any data, and nothing else was written here but by replication */
 	bool whole;		     /* nothing of it stands in an older file, which may be gone */
 	bool here, older;	     /* in this file; there may be more in older ones */
@@ -112,6 +113,7 @@ static void transaction_found(const struct binlog *binlog, void *data)
 		return;
 	if (numbered && gtid_set_contains(search->held, one)) {
 		search->harmless = search->harmless && (!search->position || position_reaches(search->position, &binlog->gtid));
+		(void)gtid_set_add(search->shared, one);
 		return;
 	}
 	search->here = true;
@@ -134,6 +136,8 @@ static int binlog_look(const char *path, struct search *search, bool *ret_keep, 
 	*ret_keep = map.size && (search->here || !readable);
 	search->harmless = search->harmless && (readable || !map.size);
 	search->whole = gtid_set_contains(search->held, previous);
+	if (search->whole)
+		(void)gtid_set_add(search->shared, previous);
 	search->older = previous ? !search->whole : ++search->blind < BLIND_MAX;
 	search->bytes += *ret_keep ? map.size : 0;
 	file_unmap(&map);
@@ -258,8 +262,21 @@ static bool is_harmless(struct context *ctx, const struct errant *errant, const 
 	return harmless;
 }
 
+/* Returns the position of a former MariaDB primary without its errant transactions, or NULL. Its gtid_slave_pos, `applied`, lacks what it wrote
+ * itself, so the binary logs are read. The caller frees. */
+static char *position_shared(struct context *ctx, const struct errant *errant, const char *applied, struct error *err)
+{
+	_cleanup_gtid_ struct gtid_set *shared = gtid_set_parse(GTID_FLAVOUR_MARIADB, applied);
+	struct search search = {.held = errant->held, .shared = shared};
+	size_t ignored;
+	char **paths = binlogs_listed(ctx, FILES_MAX, false, err);
+	bool known = paths && binlogs_choose(paths, &search, &ignored, err) == 0 && search.whole && gtid_set_contains(errant->held, shared);
+	argv_free(paths);
+	return known ? gtid_set_position(shared) : NULL;
+}
+
 /* Where this server stands without what only it has. MariaDB: what it has from its source. "": not known. */
-static char *position_without(struct context *ctx, const struct errant *errant, struct error *err)
+static char *position_without(struct context *ctx, const struct errant *errant, bool replicates, struct error *err)
 {
 	struct sql_rows rows = {0};
 	if (gtid_set_flavour(errant->held) == GTID_FLAVOUR_MYSQL) {
@@ -269,15 +286,17 @@ static char *position_without(struct context *ctx, const struct errant *errant, 
 	}
 	if (context_query(ctx, ctx->sql, STATEMENT_POSITION, &rows, err, NULL) != SQL_OK)
 		return NULL;
-	char *position = str_dup(rows.rows ? sql_value(&rows, 0, "position") : NULL);
+	const char *applied = rows.rows ? sql_value(&rows, 0, "position") : NULL;
+	char *position = replicates ? str_dup(applied) : position_shared(ctx, errant, applied, err);
 	sql_rows_clear(&rows);
 	return position;
 }
 
 /* What it has received stays, for it may have acknowledged that. Interrupted, the next look goes on as with a copy of files that is in place. */
-static int binlog_restart(struct context *ctx, const struct errant *errant, struct error *err)
+static int binlog_restart(struct context *ctx, const struct errant *errant, bool replicates, struct error *err)
 {
-	_cleanup_free_ char *position = position_without(ctx, errant, err), *info = str_printf("%s/" COPY_INFO, ctx->config.datadir),
+	_cleanup_free_ char *position = position_without(ctx, errant, replicates, err),
+			    *info = str_printf("%s/" COPY_INFO, ctx->config.datadir),
 			    *text = str_printf("-\t0\t%s\n", position ? position : "");
 	if (str_empty(position))
 		return error_set(err, OCF_ERR_GENERIC, "its position without %.200s is not known", errant->missing);
@@ -294,12 +313,12 @@ int errant_forget(struct context *ctx, const struct facts *facts, const struct e
 	*ret_done = false;
 	if (str_empty(errant->missing) || errant->received || facts->fill_asked == TRI_YES || facts_outdated(facts))
 		return 0;
-	_cleanup_free_ char *position = mariadb ? position_without(ctx, errant, err) : NULL;
+	_cleanup_free_ char *position = mariadb ? position_without(ctx, errant, replicates, err) : NULL;
 	if ((mariadb && str_empty(position)) || !is_harmless(ctx, errant, position, err))
 		return 0;
 	*ret_done = true;
 	log_warning("errant transactions that change no data are dropped, together with this node's binary logs: %.400s", errant->missing);
-	if ((replicates && context_do(ctx, STATEMENT_STOP_APPLIER, err, NULL)) || binlog_restart(ctx, errant, err))
+	if ((replicates && context_do(ctx, STATEMENT_STOP_APPLIER, err, NULL)) || binlog_restart(ctx, errant, replicates, err))
 		return -1;
 	return replicates ? replication_start_applier(ctx, facts, err) : 0;
 }

@@ -160,7 +160,7 @@ static bool files_serve(struct context *ctx, const struct peer_facts *primary, c
 }
 
 /* CLONE needs a plugin and one release on both sides: where it has failed, the other way is tried in turn. Of little data statements are the
- * quicker way. */
+ * quicker way, unless they have failed. */
 static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
 				const struct peer_facts *donor, uint64_t bytes)
 {
@@ -168,7 +168,7 @@ static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, 
 		return COPY_CLONE;
 	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
 		return comes_as_files(ctx, donor) ? COPY_FILES : COPY_STATEMENTS;
-	return bytes > LITTLE && files_serve(ctx, primary, donor) ? COPY_FILES : COPY_STATEMENTS;
+	return (bytes > LITTLE || facts->copies_failed % 2 == 1) && files_serve(ctx, primary, donor) ? COPY_FILES : COPY_STATEMENTS;
 }
 
 int provision_foresee(const struct context *ctx, struct error *err)
