@@ -5,7 +5,6 @@ librun_a_SOURCES = \
 	include/run/action/first_start.h \
 	include/run/action/guard.h \
 	include/run/action/history.h \
-	include/run/action/identity.h \
 	include/run/action/loop.h \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
@@ -31,10 +30,13 @@ librun_a_SOURCES = \
 	include/run/cluster/peers.h \
 	include/run/cluster/permanent.h \
 	include/run/cluster/preference.h \
+	include/run/cluster/property.h \
 	include/run/cluster/publish.h \
 	include/run/cluster/sources.h \
 	include/run/cluster/tell.h \
 	include/run/cluster/trouble.h \
+	include/run/contents/events.h \
+	include/run/contents/identity.h \
 	include/run/node/context.h \
 	include/run/node/contract.h \
 	include/run/node/local.h \
@@ -42,6 +44,7 @@ librun_a_SOURCES = \
 	include/run/node/parameters.h \
 	include/run/node/rebuilds.h \
 	include/run/node/room.h \
+	include/run/node/scheduler.h \
 	include/run/node/standing.h \
 	include/run/node/store.h \
 	include/run/observe/drain.h \
@@ -54,7 +57,6 @@ librun_a_SOURCES = \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
 	include/run/provision/beside.h \
-	include/run/provision/cause.h \
 	include/run/provision/copy.h \
 	include/run/provision/copy_check.h \
 	include/run/provision/donate.h \
@@ -64,6 +66,7 @@ librun_a_SOURCES = \
 	include/run/provision/keyring.h \
 	include/run/provision/provision.h \
 	include/run/provision/reader.h \
+	include/run/replication/cause.h \
 	include/run/replication/followers.h \
 	include/run/replication/replication.h \
 	include/run/replication/rewrite.h \
@@ -71,7 +74,6 @@ librun_a_SOURCES = \
 	include/run/server/certificates.h \
 	include/run/server/datadir.h \
 	include/run/server/disk.h \
-	include/run/server/events.h \
 	include/run/server/hang_report.h \
 	include/run/server/idle.h \
 	include/run/server/initialise.h \
@@ -96,7 +98,6 @@ librun_a_SOURCES = \
 	src/run/action/first_start.c \
 	src/run/action/guard.c \
 	src/run/action/history.c \
-	src/run/action/identity.c \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
@@ -122,10 +123,13 @@ librun_a_SOURCES = \
 	src/run/cluster/peers.c \
 	src/run/cluster/permanent.c \
 	src/run/cluster/preference.c \
+	src/run/cluster/property.c \
 	src/run/cluster/publish.c \
 	src/run/cluster/sources.c \
 	src/run/cluster/tell.c \
 	src/run/cluster/trouble.c \
+	src/run/contents/events.c \
+	src/run/contents/identity.c \
 	src/run/node/context.c \
 	src/run/node/contract.c \
 	src/run/node/local.c \
@@ -133,6 +137,7 @@ librun_a_SOURCES = \
 	src/run/node/parameters.c \
 	src/run/node/rebuilds.c \
 	src/run/node/room.c \
+	src/run/node/scheduler.c \
 	src/run/node/standing.c \
 	src/run/node/store.c \
 	src/run/observe/drain.c \
@@ -145,7 +150,6 @@ librun_a_SOURCES = \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
 	src/run/provision/beside.c \
-	src/run/provision/cause.c \
 	src/run/provision/copy.c \
 	src/run/provision/copy_check.c \
 	src/run/provision/donate.c \
@@ -155,6 +159,7 @@ librun_a_SOURCES = \
 	src/run/provision/keyring.c \
 	src/run/provision/provision.c \
 	src/run/provision/reader.c \
+	src/run/replication/cause.c \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \
 	src/run/replication/rewrite.c \
@@ -162,7 +167,6 @@ librun_a_SOURCES = \
 	src/run/server/certificates.c \
 	src/run/server/datadir.c \
 	src/run/server/disk.c \
-	src/run/server/events.c \
 	src/run/server/hang_report.c \
 	src/run/server/idle.c \
 	src/run/server/initialise.c \

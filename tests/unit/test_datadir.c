@@ -297,6 +297,7 @@ TEST(what_only_this_node_has_is_set_aside_however_old_and_though_it_was_never_ap
 	glob_t found;
 
 	facts.server.executed = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-20");
+	facts.identity.database = facts.server.identity.database = 7;
 	facts.server.received = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-22");
 	facts.server.has_source = TRI_YES;
 	primary.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-21");
@@ -323,10 +324,13 @@ TEST(data_is_kept_for_good_when_its_binary_logs_no_longer_have_what_only_it_has)
 {
 	static const struct {
 		const char *executed, *primary, *kept;
+		uint64_t database;
 	} cases[] = {
-	    {"0-1-25,3-1-4", "0-1-25", "data/.systole-damaged"},
-	    {"0-1-25,3-1-5", "0-1-25,3-1-3", "data/.systole-damaged"},
-	    {"0-1-25,3-1-4", "0-1-25,3-1-3", "data/.systole-set-aside"},
+	    {"0-1-25,3-1-4", "0-1-25", "data/.systole-damaged", 7},
+	    {"0-1-25,3-1-5", "0-1-25,3-1-3", "data/.systole-damaged", 7},
+	    {"0-1-25,3-1-4", "0-1-25,3-1-3", "data/.systole-set-aside", 7},
+	    {"0-1-25,3-1-4", "0-1-25,3-1-3", "data/.systole-damaged", 8},
+	    {"0-1-25", "0-1-25", "data/.systole-damaged", 0},
 	};
 	const struct server_version mariadb = {GTID_FLAVOUR_MARIADB, 10, 11, 19};
 	const struct dialect *mysql = ctx.dialect;
@@ -338,6 +342,8 @@ TEST(data_is_kept_for_good_when_its_binary_logs_no_longer_have_what_only_it_has)
 		struct peer_facts primary = {.name = (char *)"node2", .address = (char *)"node2", .asked = TRI_YES};
 		struct facts facts = {.peers = &primary, .peer_count = 1};
 
+		facts.identity.database = 7;
+		facts.server.identity.database = cases[i].database;
 		facts.server.executed = gtid_set_parse(GTID_FLAVOUR_MARIADB, cases[i].executed);
 		facts.server.has_source = TRI_NO;
 		primary.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, cases[i].primary);

@@ -12,6 +12,7 @@ static int fake_property_get(const char *name, char **ret_value, uint64_t deadli
 #define cluster_attr_query fake_attr_query
 #define cluster_attr_set fake_attr_set
 #include "../../src/run/cluster/peers.c"
+#include "../../src/run/cluster/property.c"
 #include "../../src/run/cluster/publish.c"
 
 #define STATE "v=1 role=replica epoch=0 promised=7 address=node2 port=3306 server_id=2 series=1011 data=yes"

@@ -25,12 +25,6 @@ void unpromoted_note(const struct context *ctx, struct facts *facts);
 void publish_no_score(struct context *ctx);			       /* until the next start or monitor finds that it deserves one */
 void publish_stopped(struct context *ctx);			       /* at stop: the score goes */
 void publish_property(struct context *ctx, const struct facts *facts); /* the record, in the CIB */
-int property_set(const struct context *ctx, const struct record *record, struct error *err);
-/* Writes the record and this identity into the cluster property. */
-int property_write(const struct context *ctx, const struct record *record, const struct identity *identity, struct error *err);
-/* Gives the cluster's identity from the local file, else from the cluster property; all 0 where there is none yet. */
-int property_identity(const struct context *ctx, struct identity *ret, struct error *err);
-int property_keep(struct context *ctx, struct error *err);	/* and from there, when this node has none */
 void publish_word(struct context *ctx, const char *word);	/* "": none */
 void publish_word_now(struct context *ctx, const char *word);	/* also in an election, which that holds up by a moment */
 void publish_reads(struct context *ctx, enum tri reads);	/* UNKNOWN: no attribute */

@@ -24,12 +24,12 @@
 #include "run/action/loop.h"
 #include "run/action/worker.h"
 #include "run/cluster/publish.h"
+#include "run/contents/events.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/server/disk.h"
-#include "run/server/events.h"
 #include "run/traffic/throttle.h"
 
 /* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */

@@ -27,12 +27,12 @@
 #include "run/node/store.h"
 #include "run/observe/position.h"
 #include "run/provision/aside.h"
-#include "run/provision/cause.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
 #include "run/provision/donate.h"
 #include "run/provision/dump.h"
 #include "run/provision/files.h"
+#include "run/replication/cause.h"
 #include "run/server/datadir.h"
 
 #define LITTLE (64ull << 20) /* bytes */
@@ -254,7 +254,8 @@ static int fill(struct context *ctx, const struct facts *facts, const struct pee
 	if (facts->fill_asked == TRI_YES)
 		store_remove(ctx->rebuilds_file);
 	if (rc == 0 && !forgotten) {
-		_cleanup_free_ char *cause = compared && !facts_outdated(facts) ? cause_of_divergence(ctx, facts, &errant) : NULL;
+		_cleanup_free_ char *cause =
+		    compared && !facts_outdated(facts) ? cause_of_divergence(ctx, facts, !str_empty(errant.missing), errant.held) : NULL;
 		errant.cause = cause;
 		store_remove(ctx->accept_file);
 		rc = fill_from(ctx, facts, primary, &errant, err);

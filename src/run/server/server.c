@@ -17,11 +17,11 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/parameters.h"
+#include "run/node/scheduler.h"
 #include "run/node/store.h"
 #include "run/server/certificates.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
-#include "run/server/events.h"
 #include "run/server/idle.h"
 #include "run/server/initialise.h"
 #include "run/server/node_files.h"
@@ -127,7 +127,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 		own_files_return(ctx);
 	socket_lock_remove(ctx);
 	binlogs_note(ctx, &options);
-	events_launched(ctx, &options);
+	(void)scheduler_remember(ctx, &options);
 	store_remove(ctx->guarded_file);
 	char **argv = server_argv(&ctx->config, ctx->dialect, &options, as);
 	_cleanup_free_ char *zone = zone_of(&options), *scope = str_printf("systole-%s", ctx->config.instance.resource);

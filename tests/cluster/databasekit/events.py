@@ -24,10 +24,10 @@ def begin(lab):
     primary = lab.wait_settled(180, failures_ok=True)
     lab.set_up_application()
     lab.sql(primary, "CREATE TABLE lab.ticks (id INT AUTO_INCREMENT PRIMARY KEY, server INT, name VARCHAR(20), at DATETIME(6)); "
-                     "CREATE USER 'jobs@shop'@localhost; GRANT ALL ON lab.* TO 'jobs@shop'@localhost; "
+                     "CREATE USER jobs@localhost; GRANT ALL ON lab.* TO jobs@localhost; "
                      f"CREATE EVENT lab.tick {TICK.format('root')}; "
                      "SET sql_mode = 'ANSI_QUOTES,NO_BACKSLASH_ESCAPES', time_zone = '+05:00', NAMES latin1; "
-                     f"CREATE DEFINER = 'jobs@shop'@localhost EVENT lab.`it's ``odd` {TICK.format('user')}; "
+                     f"CREATE DEFINER = jobs@localhost EVENT lab.`it's ``odd` {TICK.format('user')}; "
                      f"CREATE EVENT lab.paused {TICK.format('paused')}")
     lab.wait_until(lambda: lab.sql(primary, "SELECT 1 FROM lab.ticks WHERE name = 'paused'"), 30, "the events to run")
     lab.sql(primary, "ALTER EVENT lab.paused DISABLE")

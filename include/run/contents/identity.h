@@ -1,6 +1,6 @@
 /* identity.h - gives a cluster its identity, and keeps the state of other clusters out. doc/internals/protocol-changes.md, rule 16. */
-#ifndef SYSTOLE_RUN_ACTION_IDENTITY_H
-#define SYSTOLE_RUN_ACTION_IDENTITY_H
+#ifndef SYSTOLE_RUN_CONTENTS_IDENTITY_H
+#define SYSTOLE_RUN_CONTENTS_IDENTITY_H
 
 #include "base/error.h"
 #include "core/facts/facts.h"

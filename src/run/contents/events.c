@@ -1,4 +1,4 @@
-#include "run/server/events.h"
+#include "run/contents/events.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +14,7 @@
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/cluster/permanent.h"
+#include "run/node/scheduler.h"
 #include "run/node/store.h"
 #include "run/server/server_options.h"
 
@@ -103,20 +104,6 @@ static struct scheduled_event event_at(struct catalog *catalog, size_t row)
 }
 
 /* --- The scheduler --- */
-
-static enum scheduler scheduler_remember(const struct context *ctx, const struct user_options *options)
-{
-	enum scheduler configured = scheduler_configured(&ctx->config, ctx->dialect, options);
-	_cleanup_free_ char *text = str_printf("%d", (int)configured);
-	(void)store_write(ctx, ctx->scheduler_file, text, NULL);
-	return configured;
-}
-
-void events_launched(const struct context *ctx, const struct user_options *options)
-{
-	store_remove(ctx->resumed_file);
-	(void)scheduler_remember(ctx, options);
-}
 
 /* Returns what was configured when the server started. Where a released agent has started it, the option file is read now. */
 static enum scheduler scheduler_remembered(struct context *ctx)

@@ -1,4 +1,4 @@
-#include "run/provision/cause.h"
+#include "run/replication/cause.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,24 +38,24 @@ static char *error_shortened(const char *error)
 	return end ? str_ndup(error, (size_t)(end - error)) : str_dup(error);
 }
 
-static char *errant_described(struct context *ctx, const struct errant *errant)
+static char *errant_described(struct context *ctx, const struct gtid_set *held)
 {
 	struct error ignored;
 	char *cause = NULL, **paths = binlogs_listed(ctx, FILES_MAX, false, &ignored);
 	for (size_t i = 0; paths && paths[i] && !cause; i++)
-		cause = first_errant(paths[i], errant->held);
+		cause = first_errant(paths[i], held);
 	argv_free(paths);
 	return cause;
 }
 
-char *cause_of_divergence(struct context *ctx, const struct facts *facts, const struct errant *errant)
+char *cause_of_divergence(struct context *ctx, const struct facts *facts, bool errant, const struct gtid_set *held)
 {
 	const char *error = facts->server.applier_error;
-	if (str_empty(errant->missing))
+	if (!errant)
 		return error ? error_shortened(error) : NULL;
 	_cleanup_free_ char *events = context_found(ctx, ctx->sql, STATEMENT_EVENTS_RUNNING);
 	if (events)
 		return str_printf("events run on this replica, because manage_events is not set: %s", events);
-	char *cause = errant_described(ctx, errant);
+	char *cause = errant_described(ctx, held);
 	return cause ? cause : error ? error_shortened(error) : str_dup("errant transactions that its binary logs do not show");
 }

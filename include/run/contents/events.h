@@ -1,16 +1,13 @@
 /* events.h - keeps scheduled events running on the primary alone, as core/config/events.h decides. All functions work on ctx->sql. */
-#ifndef SYSTOLE_RUN_SERVER_EVENTS_H
-#define SYSTOLE_RUN_SERVER_EVENTS_H
+#ifndef SYSTOLE_RUN_CONTENTS_EVENTS_H
+#define SYSTOLE_RUN_CONTENTS_EVENTS_H
 
 #include <stdbool.h>
 
 #include "base/error.h"
-#include "core/config/options.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* Remembers what is configured for the scheduler of a server that is about to start. */
-void events_launched(const struct context *ctx, const struct user_options *options);
 /* Stops the scheduler. Events that are running go on. */
 int events_stop(struct context *ctx, struct error *err);
 /* Notes each event's status, and whether the scheduler runs, in systole.event of a primary that is about to be adopted. */

@@ -1,4 +1,4 @@
-#include "run/action/identity.h"
+#include "run/contents/identity.h"
 
 #include <string.h>
 
@@ -10,6 +10,7 @@
 #include "io/log.h"
 #include "run/cluster/peers.h"
 #include "run/cluster/permanent.h"
+#include "run/cluster/property.h"
 #include "run/cluster/publish.h"
 #include "run/node/local.h"
 #include "run/node/marks.h"
