@@ -14,6 +14,7 @@ librun_a_SOURCES = \
 	include/run/archive/archive.h \
 	include/run/archive/archiver.h \
 	include/run/archive/harvest.h \
+	include/run/archive/owner.h \
 	include/run/archive/plan.h \
 	include/run/archive/replay.h \
 	include/run/archive/retention.h \
@@ -107,6 +108,7 @@ librun_a_SOURCES = \
 	src/run/archive/archive_pieces.c \
 	src/run/archive/archiver.c \
 	src/run/archive/harvest.c \
+	src/run/archive/owner.c \
 	src/run/archive/plan.c \
 	src/run/archive/replay.c \
 	src/run/archive/retention.c \
