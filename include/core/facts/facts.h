@@ -59,8 +59,6 @@ enum rewrite {
 	REWRITE_AHEAD, /* it counts some that it has never logged: a dump has set gtid_purged */
 };
 
-#define SERIES_MARIADB 1000 /* from 10.0 on; MySQL's are below */
-
 /* What this server answers. */
 struct server_facts {
 	enum server_state state;

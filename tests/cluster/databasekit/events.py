@@ -11,7 +11,7 @@ from upkeepkit.command import ends, ready
 
 from .identity import stopped
 
-TICK = "ON SCHEDULE EVERY 1 SECOND DO INSERT INTO lab.ticks (server, name, at) VALUES (@@server_id, '{}', SYSDATE(6))"
+TICK = "ON SCHEDULE EVERY 1 SECOND DO INSERT INTO lab.ticks (server, name, at) VALUES (@@server_id, '{}', UTC_TIMESTAMP(6))"
 DEFINITIONS = "SELECT event_name, definer, sql_mode, time_zone, character_set_client, collation_connection, starts FROM information_schema.events ORDER BY 1"
 
 
