@@ -59,6 +59,7 @@ UNIT_TESTS = \
 	tests/unit/test_restore \
 	tests/unit/test_rules \
 	tests/unit/test_scene \
+	tests/unit/test_settings \
 	tests/unit/test_setup \
 	tests/unit/test_simulation \
 	tests/unit/test_sql \
@@ -154,6 +155,8 @@ tests_unit_test_overview_LDADD = $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_pace_LDADD = $(CORE_LDADD)
 tests_unit_test_record_LDADD = $(CORE_LDADD)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
+tests_unit_test_settings_SOURCES = src/cli/query/settings.c tests/unit/test_settings.c
+tests_unit_test_settings_LDADD = $(CORE_LDADD)
 tests_unit_test_setup_LDADD = $(CORE_LDADD)
 tests_unit_test_restore_SOURCES = src/run/backup/backup.c tests/unit/test_restore.c
 tests_unit_test_restore_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'

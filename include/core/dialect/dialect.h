@@ -159,7 +159,7 @@ enum statement {
 	STATEMENT_EVENTS_NOTE,	      /* {name} {on} {seconds} */
 	STATEMENT_EVENTS_FORGET,      /* {name} */
 	/* Of servers that Systole does not run, see dialect_adopt.h. */
-	STATEMENT_ADOPT_OBSERVE,   /* one row: log_bin, relays, gtid_mode, datadir, pid_file, manager, events */
+	STATEMENT_ADOPT_OBSERVE,   /* one row: log_bin, relays, gtid_mode, datadir, pid_file, manager, events, primary_scheduler */
 	STATEMENT_ADOPT_TURN,	   /* one row: taken, 1 when no other session is at it */
 	STATEMENT_ADOPT_LOSES,	   /* rows: name, engine, remedy; tables without transactions */
 	STATEMENT_ADOPT_PASSING,   /* one row: found, who else can write although it is read-only; NULL where nobody can */
@@ -170,10 +170,9 @@ enum statement {
 	STATEMENT_ADOPT_REPLICAS,  /* rows: user, host; also without performance_schema */
 	STATEMENT_ADOPT_SESSIONS,  /* as STATEMENT_SESSIONS; also without performance_schema */
 	STATEMENT_ADOPT_LOCAL,	   /* {user}; one row: found, the accounts of applications that log in only on the server's machine */
-	STATEMENT_ADOPT_LOGGING,   /* {on}: whether this session writes to the binary log */
 	STATEMENT_SITE_VARIABLES,  /* rows: Variable_name, Value; all global ones */
 	STATEMENT_SITE_MEMORY,	   /* one row: found, the MEMORY tables */
-	STATEMENT_SITE_EVENTS,	   /* one row: found, the events that the user has not disabled */
+	STATEMENT_SITE_EVENTS,	   /* one row: found, the events that the user has not disabled; enabled, NULL if none is */
 	STATEMENT_ADOPT_CLONE,	   /* installs the plugin */
 	STATEMENT_ADOPT_ACCOUNT,   /* {user} {password}: the replica keeps them; NULL where STATEMENT_SET_SOURCE sees to that */
 	/* Of the archive, see dialect_archive.h. */

@@ -577,9 +577,7 @@ static const struct dialect mariadb_105 = {
 				  "'%gtid_slave_pos%'",
 	    [STATEMENT_KEYLESS] = KEYLESS,
 	    [STATEMENT_UNGUARDED] = "SELECT IF(" PLUGIN_MISSING("systole_kill") ", @@GLOBAL.plugin_dir, NULL) AS found",
-	    [STATEMENT_PASS_READ_ONLY] = "SELECT GROUP_CONCAT(DISTINCT grantee SEPARATOR ', ') AS found FROM "
-					 "information_schema.user_privileges WHERE privilege_type = 'READ_ONLY ADMIN' AND "
-					 "SUBSTRING_INDEX(grantee, '@', -1) NOT IN (QUOTE('localhost'), QUOTE('127.0.0.1'), QUOTE('::1'))",
+	    [STATEMENT_PASS_READ_ONLY] = MARIADB_REMOTE_WRITERS,
 	    [STATEMENT_GRANTS] = "SHOW GRANTS",
 	    [STATEMENT_ACCOUNTS_LAPSING] =
 		"SELECT User AS user, Host AS host FROM mysql.global_priv WHERE User IN ({one}, {two}, {three}) AND User NOT IN ('', "
@@ -615,7 +613,8 @@ static const struct dialect mariadb_114 = {
     .base = &mariadb_106,
     .statements =
 	{
-	    [STATEMENT_SESSION] = SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_statement_time = 0",
+	    [STATEMENT_SESSION] = SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_statement_time = 0, "
+					  "default_master_connection = ''", /* global from 13.0 on */
 	},
     MARIADB_COLUMNS,
     .expiry = "binlog_expire_logs_seconds",
