@@ -6,7 +6,7 @@
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
-#include "run/server/events.h"
+#include "run/contents/events.h"
 
 int old_events_record(struct context *link, struct error *err)
 {

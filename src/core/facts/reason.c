@@ -122,9 +122,11 @@ static const struct {
 	"\"FILE says NAME=VALUE, but VALUE is needed, because ...\"",
 	"Correct or remove that line in the file that is named. [All of them](server-options.md)."},
     [REASON_OPTION_IS_PARAMETER] = {"option-is-parameter", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_OPTIONS,
-	"\"FILE says datadir|socket|port=VALUE: set the parameter ... to that, or remove it there\"",
+	"\"FILE says datadir|socket|port=VALUE: set the parameter ... to that, or remove it there\", "
+	"\"FILE says datadir=A, but the data is in B: correct that line\", \"..., but Systole serves B. Both hold data\"",
 	"The resource's parameter overrides this option in the option file. `systole check` reports the conflict before the "
-	"first start. A start reports it if the server would begin with an empty database beside the one that the file names."},
+	"first start. A start reports it if the server would begin with an empty database beside the one that the file names. "
+	"See also [Two data directories](../how-to/migrate.md#two-data-directories)."},
     [REASON_NOT_REACHABLE] = {"not-reachable", SEVERITY_WARNING, CONDITION_NONE, TOPIC_OPTIONS,
 	"\"FILE says bind_address=127.0.0.1: ...\", \"no other node can replicate from here: it listens on 127.0.0.1 only. "
 	"...\", \"FILE says skip_networking: ...\", \"... remove skip_networking from the server's options\"",
