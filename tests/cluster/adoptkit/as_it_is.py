@@ -167,7 +167,7 @@ def without_performance_schema(lab):
     for node in lab.nodes:
         before.options_add(lab, node.name, "performance_schema = OFF\n")
     before.primary(lab, "node4", gtids=False, options="log_slave_updates = ON\n")
-    before.server(lab, "node5", gtids=False)
+    before.server(lab, "node5", gtids=False, options="read_only = ON\n")
     before.follow(lab, "node5", "node4", gtids=False)
     steps.setup(lab, "node4")
     with steps.writes(lab):
