@@ -93,6 +93,10 @@ static enum sql_outcome logs_query(struct sql *sql, const char *statement, uint6
 	(void)sql;
 	(void)deadline_ms;
 	(void)err;
+	if (str_equal(statement, "XA RECOVER")) {
+		*ret = (struct sql_rows){0};
+		return SQL_OK;
+	}
 	*ret = (struct sql_rows){.columns = 2, .rows = 1, .names = mem_alloc(2 * sizeof(char *)), .values = mem_alloc(2 * sizeof(char *))};
 	ret->names[0] = str_dup(asks_lost ? "lost" : "list");
 	ret->names[1] = str_dup("relay_list");

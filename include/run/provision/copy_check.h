@@ -5,7 +5,6 @@
 
 #include "base/error.h"
 #include "core/facts/facts.h"
-#include "io/sql.h"
 #include "run/node/context.h"
 
 /* What a way of copying would lose. */
@@ -17,9 +16,6 @@ enum copy_way {
 };
 /* -1: the donor shows tables that would not arrive whole, by name, or cannot be asked. Nothing is changed. */
 int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err);
-/* Fails when the donor, to which `sql` is connected, has a prepared XA transaction or does not answer. A dump has such a transaction's GTID
- * and not its rows, so replication would never bring it. Files and CLONE carry it. */
-int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err);
 /* *ret_lost: the sentence that names the tables which CLONE has left empty here, NULL for none. The caller frees. */
 int clone_check(const struct context *ctx, char **ret_lost, struct error *err);
 

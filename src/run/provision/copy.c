@@ -9,8 +9,10 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 
@@ -26,6 +28,23 @@ void copy_progress(const struct context *ctx, uint64_t bytes, const char *fmt, .
 	store_remove(ctx->count_file);
 	(void)store_write(ctx, ctx->progress_file, all, &ignored);
 	log_info("provisioning: %s", text);
+}
+
+int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(ctx, sql, STATEMENT_XA_PREPARED, &rows, err, NULL) != SQL_OK)
+		return error_wrap(err, "cannot check the donor for prepared XA transactions");
+	if (!rows.rows)
+		return 0;
+	const char *data = sql_value(&rows, 0, "data");
+	_cleanup_free_ char *xid = str_printf("%.64s", data ? data : "");
+	for (char *c = xid; *c; c++)
+		if (*c < ' ' || *c > '~')
+			*c = '?';
+	return error_set(
+	    err, OCF_ERR_GENERIC,
+	    "a dump would lose the prepared XA transaction '%s': commit it or roll it back on the primary (XA RECOVER lists it)", xid);
 }
 
 char *option_file(const char *first, const char *user, const char *password)

@@ -12,6 +12,7 @@
 #include "io/clock.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/provision/copy.h"
 #include "run/provision/dump.h"
 
 enum {
@@ -110,23 +111,6 @@ static int means_check(struct context *ctx, const struct peer_facts *donor, bool
 		return 0;
 	error_set(err, OCF_ERR_GENERIC, "%s lacks %s", context_account(ctx, donor)->user, lacks);
 	return error_remedy(err, "On the primary: systole accounts");
-}
-
-int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(ctx, sql, STATEMENT_XA_PREPARED, &rows, err, NULL) != SQL_OK)
-		return error_wrap(err, "cannot check the donor for prepared XA transactions");
-	if (!rows.rows)
-		return 0;
-	const char *data = sql_value(&rows, 0, "data");
-	_cleanup_free_ char *xid = str_printf("%.64s", data ? data : "");
-	for (char *c = xid; *c; c++)
-		if (*c < ' ' || *c > '~')
-			*c = '?';
-	return error_set(
-	    err, OCF_ERR_GENERIC,
-	    "a dump would lose the prepared XA transaction '%s': commit it or roll it back on the primary (XA RECOVER lists it)", xid);
 }
 
 static int prepared_check(struct context *ctx, const struct peer_facts *donor, struct error *err)

@@ -18,7 +18,6 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/provision/copy.h"
-#include "run/provision/copy_check.h"
 #include "run/provision/dump_mysql.h"
 #include "run/server/datadir.h"
 

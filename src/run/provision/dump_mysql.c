@@ -17,7 +17,6 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/provision/copy.h"
-#include "run/provision/copy_check.h"
 
 enum {
 	CONNECT_MS = 10000,
