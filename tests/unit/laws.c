@@ -954,7 +954,7 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		LAW(facts.rewrite > REWRITE_NONE);
 		break;
 	case STEP_KEEP_IDENTITY:
-		LAW(facts_primary(&facts) && facts_primary(&facts)->identity.database);
+		LAW(facts_primary(&facts) || facts.site.name);
 		break;
 	case STEP_STOP_SCHEDULER:
 		LAW(facts.server.scheduler == TRI_YES && facts.server.writable == TRI_NO);

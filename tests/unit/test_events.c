@@ -28,6 +28,7 @@ TEST(a_note_counts_unless_the_user_has_changed_the_event_since)
 	    {{EVENT_UNKNOWN, 1, 5, false, EVENT_DISABLED, 5}, EVENT_DISABLED, EVENT_UNKNOWN},
 	    {{EVENT_UNKNOWN, 1, 6, false, EVENT_ENABLED, 5}, EVENT_UNKNOWN, EVENT_UNKNOWN}, /* altered just before a crash */
 	    {{EVENT_UNKNOWN, 9, 9, false, EVENT_ENABLED, 5}, EVENT_ENABLED, EVENT_UNKNOWN}, /* loaded from a dump */
+	    {{EVENT_ENABLED, 9, 9, true, EVENT_DISABLED, 5}, EVENT_ENABLED, EVENT_ENABLED}, /* dropped, and created again */
 	    {{EVENT_UNKNOWN, 1, 1, false, EVENT_UNKNOWN, 0}, EVENT_UNKNOWN, EVENT_UNKNOWN},
 	    {{EVENT_UNKNOWN, 1, 1, true, EVENT_UNKNOWN, 0}, EVENT_UNKNOWN, EVENT_DISABLED}, /* DISABLE ON SLAVE */
 	    {{EVENT_DISABLED, 1, 5, true, EVENT_ENABLED, 5}, EVENT_DISABLED, EVENT_DISABLED},

@@ -27,6 +27,9 @@ struct verdict ownership_refusal(const struct facts *facts, const struct peer_fa
 /* Returns the identity for a table of marks that is made anew, or NULL where the data is to get a new one. */
 const struct identity *ownership_inherited(const struct facts *facts);
 
+/* Returns the identity that this node is to store: the primary's, or at a standby site its own with the active site as the parent. So the
+ * data stays the cluster's when other_site is removed after a disaster. */
+struct identity ownership_identity_wanted(const struct facts *facts);
 /* Removes from the facts all that nodes of another cluster say, and the votes of nodes with another database. */
 void ownership_filter_peers(struct facts *facts);
 /* Returns the running primary that shows this node's stored state to be another cluster's, or NULL. It needs unfiltered peers. */

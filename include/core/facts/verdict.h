@@ -64,7 +64,7 @@ enum step {
 	STEP_PUBLISH, /* publish role and address */
 	STEP_RECORD,  /* store verdict.record durably, and publish it */
 	STEP_TELL,    /* write this node's record into the CIB, for those that have no instance */
-	STEP_KEEP_IDENTITY, /* store the cluster's identity, as verdict.target has it */
+	STEP_KEEP_IDENTITY, /* store the cluster's identity */
 	STEP_SYNCED,  /* raise the promise to verdict.number, the other node's; publish that its record is stored here */
 	STEP_COUNT
 };

@@ -25,6 +25,7 @@ const struct peer_facts *facts_without_data(const struct facts *facts);
 /* A node that diverges is rebuilt so often for one cause, and for all together. */
 #define REBUILDS_ALIKE_MAX 3
 #define REBUILDS_MAX 20
+bool facts_rebuilds_exhausted(const struct facts *facts);
 /* Becomes a replica of source, unless what it holds is not within what the primary, or the other site, holds. */
 struct verdict decide_join(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			   const struct peer_facts *source);

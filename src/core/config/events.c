@@ -28,7 +28,7 @@ enum scheduler scheduler_configured(const struct config *config, const struct di
 enum event_status event_resumed_status(const struct scheduled_event *event)
 {
 	/* Two things change an event after its note, and mean nothing by it: a dump creates it anew, and an adoption suspends it. */
-	bool current = event->altered_s <= event->noted_s || event->created_s == event->altered_s || (!event->status && event->here);
+	bool current = event->altered_s <= event->noted_s || (!event->status && (event->created_s == event->altered_s || event->here));
 	return event->status != EVENT_DISABLED && event->noted && current ? event->noted : event->status;
 }
 

@@ -7,6 +7,7 @@
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/identity.h"
+#include "core/facts/ownership.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -40,9 +41,9 @@ struct verdict decide_keep(const struct config *config, const struct facts *fact
 	const struct record *newest = facts_record(facts);
 	if (!config->instance.clustered || facts->peers_known != TRI_YES)
 		return (struct verdict){0};
-	const struct peer_facts *primary = facts_primary(facts);
-	if (primary && primary->identity.database && !identity_equal(&primary->identity, &facts->identity))
-		return verdict_target(STEP_KEEP_IDENTITY, primary->name, "%s", "");
+	const struct identity identity = ownership_identity_wanted(facts);
+	if (!identity_equal(&identity, &facts->identity))
+		return verdict_step(STEP_KEEP_IDENTITY, "%s", "");
 	if (record_newer(newest, &facts->record)) {
 		struct verdict v = verdict_record(newest, "");
 		v.others = facts->local_role == ROLE_REPLICA;

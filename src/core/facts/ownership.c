@@ -4,6 +4,7 @@
 #include "core/binlog/gtid.h"
 #include "core/facts/identity.h"
 #include "core/facts/record.h"
+#include "core/facts/topology.h"
 
 bool ownership_matches(const struct facts *facts)
 {
@@ -82,6 +83,18 @@ struct verdict ownership_refusal(const struct facts *facts, const struct peer_fa
 const struct identity *ownership_inherited(const struct facts *facts)
 {
 	return facts->identity.database && facts->accept_data != TRI_YES ? &facts->identity : NULL;
+}
+
+struct identity ownership_identity_wanted(const struct facts *facts)
+{
+	const struct peer_facts *primary = facts_primary(facts);
+	const struct identity *site = &facts->site.data_identity;
+	struct identity own = facts->identity;
+	if (primary && primary->identity.database)
+		return primary->identity;
+	if (site->database == own.database && identity_conflicts(site->cluster, own.cluster))
+		own.parent = site->cluster;
+	return own;
 }
 
 void ownership_filter_peers(struct facts *facts)

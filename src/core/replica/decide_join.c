@@ -211,6 +211,11 @@ bool facts_may_replace(const struct config *config, const struct facts *facts, c
 	return facts_others_have_all(config, facts, primary) || is_next(config, facts, primary);
 }
 
+bool facts_rebuilds_exhausted(const struct facts *facts)
+{
+	return facts->rebuilds_alike >= REBUILDS_ALIKE_MAX || facts->rebuilds >= REBUILDS_MAX;
+}
+
 /* Data is there, and would go: one node after the other does that, and none again and again. what: as in give_up(). */
 static struct verdict replace(const struct config *config, const struct facts *facts, const struct peer_facts *primary, const char *what)
 {
@@ -220,7 +225,7 @@ static struct verdict replace(const struct config *config, const struct facts *f
 	if (other && facts->worker != TRI_YES)
 		return verdict_because(REASON_DIVERGED_QUEUED, OCF_DEGRADED, "diverged: %.300s; kept until %.64s is rebuilt", what,
 				       other->name);
-	if ((facts->rebuilds_alike >= REBUILDS_ALIKE_MAX || facts->rebuilds >= REBUILDS_MAX) && facts->fill_asked != TRI_YES) {
+	if (facts_rebuilds_exhausted(facts) && facts->fill_asked != TRI_YES) {
 		_cleanup_free_ char *command = fill_command(config);
 		return verdict_remedy(
 		    verdict_because(REASON_REBUILDS_REPEAT, OCF_DEGRADED,

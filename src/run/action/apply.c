@@ -31,6 +31,7 @@
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/marks.h"
+#include "run/node/rebuilds.h"
 #include "run/node/store.h"
 #include "run/observe/drain.h"
 #include "run/observe/grey.h"
@@ -211,6 +212,12 @@ static int record_keep(struct context *ctx, const struct facts *facts, const str
 	return publish_state(ctx, &now, err);
 }
 
+static int identity_keep(const struct context *ctx, const struct facts *facts, struct error *err)
+{
+	const struct identity identity = ownership_identity_wanted(facts);
+	return local_keep_identity(ctx, &identity, err);
+}
+
 static int semisync_source(struct context *ctx, uint64_t k, struct error *err)
 {
 	_cleanup_free_ char *count = str_printf("%llu", (unsigned long long)k);
@@ -367,6 +374,8 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		return *verdict->target ? provision(ctx, facts, verdict->target, err) : half_give_up(ctx, err);
 	case STEP_SET_ASIDE:
 		ctx->starts_failed = 0;
+		if (facts->damaged == TRI_YES && facts->copy_placed != TRI_YES)
+			(void)rebuilds_add(ctx, "the server's files were damaged", NULL);
 		return facts->copy_placed == TRI_YES ? copy_reject(ctx, facts, NULL, err) : datadir_set_aside(ctx, aside_begun(ctx), err);
 	case STEP_PLACE_COPY:
 		return copy_place(ctx, err);
@@ -400,7 +409,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_NEW_GENERATION:
 		return generation_begin(ctx, facts, err);
 	case STEP_KEEP_IDENTITY:
-		return local_keep_identity(ctx, &facts_find(facts, verdict->target)->identity, err);
+		return identity_keep(ctx, facts, err);
 	case STEP_STOP_SCHEDULER:
 		ctx->last_session = 0; /* an event may have begun since writes were closed */
 		return events_stop(ctx, err);
