@@ -368,9 +368,9 @@ static const struct {
 	"Fix the cause, then run the command. \"the copy needs N MB, and M MB are free in DATADIR\": the old data stays until "
 	"the node is in sync, so both must have room; or empty the data directory yourself."},
     [REASON_NEVER_IN_SYNC] = {"never-in-sync", SEVERITY_PROBLEM, CONDITION_NOT_FILLED, TOPIC_PROVISIONING,
-	"\"provisioning stopped: after N copies in a row this node was never in sync: ... Find what writes at startup, "
-	"then: COMMAND\"",
-	"Each copy was followed at once by a new errant transaction. Another rebuild would not fix that."},
+	"\"provisioning stopped: after N attempts in a row this node was never in sync: ... After you have fixed "
+	"that: COMMAND\"",
+	"Each copy was followed at once by the errant transaction or the error that the message names. Change a MEMORY table to InnoDB."},
     [REASON_REBUILDS_REPEAT] = {"rebuilds-repeat", SEVERITY_PROBLEM, CONDITION_NOT_FILLED, TOPIC_PROVISIONING,
 	"\"provisioning stopped: this node has diverged again after N rebuilds. Last cause: ...\"",
 	"The message names the table, the statement or the events. For events, set `manage_events=true`. Change a MEMORY table to "

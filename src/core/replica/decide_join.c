@@ -237,9 +237,9 @@ static struct verdict replace(const struct config *config, const struct facts *f
 		_cleanup_free_ char *command = fill_command(config);
 		return verdict_remedy(
 		    verdict_because(REASON_NEVER_IN_SYNC, OCF_DEGRADED,
-				    "provisioning stopped: after %llu copies in a row this node was never in sync: %.160s",
+				    "provisioning stopped: after %llu attempts in a row this node was never in sync: %.160s",
 				    (unsigned long long)facts->replaced, facts->rebuild_cause ? facts->rebuild_cause : what),
-		    "Find what writes at startup, then: %.200s", command);
+		    "After you have fixed that: %.200s", command);
 	}
 	_cleanup_free_ char *why = str_printf("diverged: %.300s; this node is rebuilt", what);
 	return provision(config, facts, primary, why);
