@@ -1,5 +1,6 @@
 EXTRA_DIST += \
 	tests/README.md \
+	tests/deletions \
 	tests/fuzz/fuzz.h \
 	tests/fuzz/seeds \
 	tests/golden \
@@ -198,9 +199,9 @@ tests_unit_test_quorum_LDADD = libbase.a $(CLUSTER_LIBS) $(CMOCKA_LIBS)
 LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(CMOCKA_LIBS)
 if HAVE_CMOCKA
 check_PROGRAMS = $(UNIT_TESTS) $(FUZZ_TESTS)
-TESTS = $(check_PROGRAMS) tests/layers tests/manual
+TESTS = $(check_PROGRAMS) tests/deletions tests/layers tests/manual
 # make check TESTS='$(QUICK_TESTS)': without the enumerations, which take longest and of which sanitizers say nothing new.
-QUICK_TESTS = $(filter-out tests/unit/test_enumerate%,$(check_PROGRAMS)) tests/layers tests/manual
+QUICK_TESTS = $(filter-out tests/unit/test_enumerate%,$(check_PROGRAMS)) tests/deletions tests/layers tests/manual
 else
 check-local:
 	@echo "make check needs cmocka (libcmocka-dev), which configure did not find." >&2; exit 1

@@ -95,6 +95,8 @@ src_cli_systole_SOURCES = \
 	src/cli/restore/restoring.h \
 	src/cli/restore/source.c \
 	src/cli/restore/source.h \
+	src/cli/restore/take_over.c \
+	src/cli/restore/take_over.h \
 	src/cli/setup/forecast.c \
 	src/cli/setup/forecast.h \
 	src/cli/setup/installation.c \

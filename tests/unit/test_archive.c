@@ -11,12 +11,14 @@
 #include "io/files.h"
 #include "run/archive/archive.h"
 #include "run/archive/harvest.h"
+#include "run/archive/owner.h"
 #include "run/archive/plan.h"
 #include "run/archive/retention.h"
 #include "run/archive/spans.h"
 #include "unit.h"
 
 #define NOON 1798459200u /* transaction N is of N seconds later */
+#define DAY 86400u
 #define SEEDS 1500
 
 static char dir[64];
@@ -25,6 +27,7 @@ static struct strbuf binlog;
 static struct crop crop;
 static struct furrow furrow;
 static struct error err;
+static const struct identity own = {.database = 0xd1, .cluster = 0xc1};
 
 static void number_add(struct strbuf *out, uint64_t value, size_t count)
 {
@@ -219,6 +222,7 @@ static int set_up(void **state)
 	if (!mkdtemp(dir) || archive_create(dir, "db", &err))
 		return -1;
 	reopen();
+	assert_int_equal(owner_claim(&archive, &own, &err), 0);
 	assert_int_equal(timeline_begin(&archive, ORIGIN_FIRST, 0, start, &err), 0);
 	reopen();
 	rotate(10);
@@ -477,8 +481,8 @@ TEST(retention_removes_nothing_that_a_kept_backup_needs)
 	uint64_t removed;
 	pieces_make(6);
 	back_up(12, 12);
-	back_up(45, 45);
-	back_up(35, 55); /* younger, and with less */
+	back_up(45, DAY);
+	back_up(35, 2 * DAY); /* younger, and with less */
 	assert_int_equal(retention_apply(&archive, 0, &removed, &err), 0);
 	assert_int_equal(removed, 0);
 	assert_int_equal(retention_apply(&archive, 2, &removed, &err), 0);
@@ -486,11 +490,70 @@ TEST(retention_removes_nothing_that_a_kept_backup_needs)
 	_cleanup_(names_clear) struct names left = pieces();
 	assert_true(removed == 1 && left.count == 4);
 	assert_string_equal(planned(0, NULL), "0-1-35 0-1-70 35");
-	back_up(70, 80);
+	back_up(70, 3 * DAY);
 	assert_int_equal(retention_apply(&archive, 1, &removed, &err), 0);
 	write_by(1, 71, 72, 0);
 	assert_string_equal(reap(), "0-1-72");
 	assert_string_equal(planned(0, NULL), "0-1-70 0-1-72 2");
+}
+
+static uint64_t expire(uint64_t kept)
+{
+	uint64_t removed;
+	assert_int_equal(retention_apply(&archive, kept, &removed, &err), 0);
+	reopen();
+	return removed;
+}
+
+static void history_add(void)
+{
+	assert_int_equal(timeline_begin(&archive, ORIGIN_RESTORE, 0, crop.limit, &err), 0);
+	reopen();
+}
+
+TEST(nightly_backups_expire_by_their_number)
+{
+	for (uint64_t night = 0; night < 20; night++) {
+		back_up(10, night * DAY + night % 4 * 1500);
+		assert_int_equal(expire(7), night >= 7);
+	}
+}
+
+TEST(extra_backups_cost_no_day_and_do_not_pile_up)
+{
+	unsigned int seed = 1;
+	for (uint64_t at = 0; at < 20 * DAY; at += 1 + (uint64_t)rand_r(&seed) % (DAY / 4)) {
+		back_up(10, at);
+		expire(4);
+		const struct timeline *timeline = archive_newest(&archive);
+		assert_true(timeline->backups[0] == NOON || NOON + at - timeline->backups[0] >= 3 * DAY - 7200);
+		assert_in_range(timeline->backup_count, 1, 2 * 4 + 1);
+	}
+}
+
+TEST(tries_of_a_restore_cost_no_history)
+{
+	for (uint64_t try = 0; try < 5; try++) {
+		back_up(10, try * 60);
+		assert_int_equal(expire(2), 0);
+		history_add();
+	}
+}
+
+TEST(what_people_have_put_into_an_expired_history_stays)
+{
+	_cleanup_(names_clear) struct names days = {0};
+	pieces_make(2);
+	back_up(12, 12);
+	assert_int_equal(timeline_days(archive_newest(&archive), &days, &err), 0);
+	assert_int_equal(archive_put_text(days.items[0], ".notes", "", &err), 0);
+	assert_int_equal(archive_put_text(archive_newest(&archive)->dir, "year-end.backup", "", &err), 0);
+	history_add();
+	history_add();
+	back_up(30, DAY);
+	assert_int_equal(expire(1), 1);
+	assert_true(archive.count == 1 && !archive_has(dir, "history-000002") && dir_is_empty(days.items[0]) == PRESENCE_YES);
+	assert_true(archive_has(days.items[0], ".notes") && archive_has(dir, "history-000001/year-end.backup"));
 }
 
 TEST(a_damaged_backup_costs_no_good_one_its_place)
@@ -514,6 +577,73 @@ TEST(an_archive_of_another_database_or_of_a_later_format_is_refused)
 	assert_int_equal(archive_put_text(dir, ARCHIVE_MARKER, "systole-archive=2 database=db\n", &err), 0);
 	assert_int_equal(archive_open(dir, "db", &other, &err), -1);
 	assert_has(err.sentence, "has format 2");
+}
+
+TEST(only_the_owner_passes_and_a_refusal_names_both_sides)
+{
+	assert_int_equal(owner_check(&archive, &own, &err), 0);
+	assert_int_equal(owner_check(&archive, &(struct identity){.database = 0xd2, .cluster = 0xc2}, &err), -1);
+	assert_has(err.sentence, "database 00000000000000d1, and this is database 00000000000000d2");
+	assert_int_equal(owner_check(&archive, &(struct identity){.database = 0xd1, .cluster = 0xc2, .parent = 0xc1}, &err), -1);
+	assert_has(err.sentence, "cluster 00000000000000c1, and this is a copy in cluster 00000000000000c2");
+	assert_int_equal(archive_create(dir, "db", &err), 0);
+	reopen();
+	assert_int_equal(owner_check(&archive, &own, &err), -1);
+	assert_int_equal(owner_check(&archive, &(struct identity){0}, &err), -1);
+	assert_int_equal(archive_put_text(dir, ARCHIVE_MARKER, "systole-archive=1 database=db identity=00000000000000d1\n", &err), 0);
+	assert_int_equal(archive_open(dir, "db", &archive, &err), -1);
+}
+
+TEST(only_histories_that_are_known_to_be_of_this_database_expire)
+{
+	assert_int_equal(archive_create(dir, "db", &err), 0);
+	back_up(10, 0);
+	history_add();
+	back_up(10, DAY);
+	back_up(10, 2 * DAY);
+	assert_int_equal(expire(1), 0);
+	assert_int_equal(owner_claim(&archive, &own, &err), 0);
+	reopen();
+	assert_true(expire(1) == 1 && archive.timelines[0].backup_count == 1);
+	assert_int_equal(owner_change(&archive, &(struct identity){.database = 0xd1, .cluster = 0xc2}, &err), 0);
+	history_add();
+	back_up(10, 3 * DAY);
+	assert_true(expire(1) == 1 && archive.count == 2);
+	assert_int_equal(owner_change(&archive, &(struct identity){.database = 0xd2, .cluster = 0xc2}, &err), 0);
+	history_add();
+	back_up(10, 4 * DAY);
+	assert_true(expire(1) == 0 && archive.count == 3);
+}
+
+TEST(a_backup_of_another_database_is_not_removed)
+{
+	static const char head[] = "systole-backup=1 database=db/00000000000000d2 node=n server=10.11.1-MariaDB form=stream taken=1\n";
+	_cleanup_free_ char *path = timeline_backup(archive_newest(&archive), NOON);
+	uint64_t removed;
+	file_put(path, head, strlen(head));
+	back_up(10, DAY);
+	assert_int_equal(retention_apply(&archive, 1, &removed, &err), -1);
+	assert_has(err.sentence, "is of database 00000000000000d2, not of 00000000000000d1");
+	assert_int_equal(path_exists(path), PRESENCE_YES);
+}
+
+TEST(only_the_binary_logs_that_were_archived_continue_an_archive)
+{
+	static const struct {
+		uint32_t before, server, last, later_s;
+		bool continues;
+	} logs[] = {{10, 1, 20, 0, true},  {10, 1, 30, 0, true},  {20, 1, 30, 0, true}, {10, 1, 19, 0, false},
+		    {10, 1, 30, 1, false}, {10, 2, 30, 0, false}, {21, 1, 30, 0, false}};
+	_cleanup_(tip_clear) struct tip tip = {0};
+	pieces_make(1);
+	assert_int_equal(tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &tip, &err), 0);
+	for (size_t i = 0; i < ARRAY_LENGTH(logs); i++) {
+		names_clear(&crop.files);
+		rotate(logs[i].before);
+		write_by(logs[i].server, logs[i].before + 1, logs[i].last, logs[i].later_s);
+		rotate(logs[i].last);
+		assert_int_equal(crop_continues(&crop, &tip.piece), logs[i].continues);
+	}
 }
 
 static void bytes_change(char *bytes, size_t size, unsigned int *seed)
@@ -612,8 +742,16 @@ int main(void)
 	    IN_ARCHIVE(a_day_that_cannot_be_read_is_an_error_and_no_span),
 	    IN_ARCHIVE(pieces_of_two_archivers_are_applied_once),
 	    IN_ARCHIVE(retention_removes_nothing_that_a_kept_backup_needs),
+	    IN_ARCHIVE(nightly_backups_expire_by_their_number),
+	    IN_ARCHIVE(extra_backups_cost_no_day_and_do_not_pile_up),
+	    IN_ARCHIVE(tries_of_a_restore_cost_no_history),
+	    IN_ARCHIVE(what_people_have_put_into_an_expired_history_stays),
 	    IN_ARCHIVE(a_damaged_backup_costs_no_good_one_its_place),
 	    IN_ARCHIVE(an_archive_of_another_database_or_of_a_later_format_is_refused),
+	    IN_ARCHIVE(only_the_owner_passes_and_a_refusal_names_both_sides),
+	    IN_ARCHIVE(only_histories_that_are_known_to_be_of_this_database_expire),
+	    IN_ARCHIVE(a_backup_of_another_database_is_not_removed),
+	    IN_ARCHIVE(only_the_binary_logs_that_were_archived_continue_an_archive),
 	    IN_ARCHIVE(random_changes_are_read_or_refused),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_RUN_ARCHIVE_ROUND_H
 #define SYSTOLE_RUN_ARCHIVE_ROUND_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/archive/standing.h"
@@ -11,6 +12,7 @@
 struct archiver {
 	struct context *ctx;
 	struct standing standing;
+	bool owns; /* the archive named this cluster in the last round */
 	struct furrow furrow;
 	uint64_t stuck_ms, stuck_at; /* since when the primary waits for a replica, and behind which piece */
 };

@@ -9,6 +9,7 @@
 #include "cli/commands/backup.h"
 #include "cli/restore/restoring.h"
 #include "cli/restore/source.h"
+#include "cli/restore/take_over.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/upkeep/job.h"
 #include "cli/view/backup_source.h"
@@ -41,7 +42,8 @@ static int history_find(const struct database *database, struct archive *archive
 	bool behind;
 	if (source_open(&(struct request){0}, database, UINT64_MAX, archive, &behind, err))
 		return -1;
-	if (!behind)
+	/* An archive without an owner may be kept up to date by another cluster. */
+	if (!behind && (archive->owner.cluster || (primary && primary->archives == TRI_YES)))
 		return 0;
 	error_set(err, OCF_ERR_GENERIC, "%s",
 		  !primary				       ? "there is no primary, so the archive stands still"
@@ -79,15 +81,21 @@ static int old_remove(const struct database *database, struct error *err)
 	_cleanup_(config_clear) struct config config = {0};
 	uint64_t removed;
 	if (config_load(database->parameters, &config, err) || dir_sync_all(config.archive, err) ||
-	    archive_open(config.archive, database->name, &archive, err) || retention_apply(&archive, config.backups_kept, &removed, err))
+	    archive_open(config.archive, database->name, &archive, err) || source_check(database, &archive, err) ||
+	    retention_apply(&archive, config.backups_kept, &removed, err))
 		return -1;
+	if (!archive.owner.cluster)
+		job_say("Nothing old is removed until the primary is upgraded, and has given the archive its identity.");
+	else if (archive.count && archive.timelines[0].number < archive.owned_from)
+		job_say("The histories before %llu are not known to be of this database, so they never expire.",
+			(unsigned long long)archive.owned_from);
 	if (removed)
 		job_say("Removed %llu older backup%s, and the binary logs before the oldest that is kept (backups_kept=%llu).",
 			(unsigned long long)removed, removed == 1 ? "" : "s", (unsigned long long)config.backups_kept);
 	return 0;
 }
 
-int backup_into_archive(const struct request *request, struct database *database)
+int backup_into_archive(const char *rate, struct database *database)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
 	_cleanup_free_ char *position = NULL;
@@ -98,13 +106,22 @@ int backup_into_archive(const struct request *request, struct database *database
 	(void)gethostname(host, sizeof(host) - 1);
 	_cleanup_free_ char *file = str_printf("%s/new-from-%s", archive.dir, host);
 	(void)file_remove(file, NULL);
-	int status = backup(database, file, scratch_place(), request->rate, &position);
+	int status = backup(database, file, scratch_place(), rate, &position);
 	if (status)
 		return status;
 	if (backup_shelve(database, archive_newest(&archive)->number, file, position, &err)) {
 		(void)file_remove(file, NULL);
 		return failure_print(NO_BACKUP, &err);
 	}
+	return 0;
+}
+
+static int backup_and_expire(const struct request *request, struct database *database)
+{
+	struct error err = {0};
+	int status = backup_into_archive(request->rate, database);
+	if (status)
+		return status;
 	return old_remove(database, &err) ? failure_print("The backup is complete, but nothing old was removed", &err) : 0;
 }
 
@@ -122,7 +139,7 @@ static int backups_scheduled(const struct request *request, struct overview *ove
 		else if (source && !node_is_here(source->name))
 			printf("%s takes the backup of %s.\n", source->name, database->name);
 		else
-			status |= backup_into_archive(request, database);
+			status |= backup_and_expire(request, database);
 	}
 	return status ? 1 : 0;
 }
@@ -162,6 +179,10 @@ int backup_command(const struct request *request, struct overview *overview)
 		fputs("--scheduled takes no FILE and no --verify, and --from is for --verify. See: systole backup --help\n", stderr);
 		return 2;
 	}
+	if (request->take_over && (request->node || request->verify || request->scheduled)) {
+		fputs("--take-over is for the directory of the parameter archive, and takes no FILE, --verify or --scheduled.\n", stderr);
+		return 2;
+	}
 	if (request->scheduled)
 		return backups_scheduled(request, overview);
 	struct database *database = chosen(request, overview);
@@ -171,8 +192,10 @@ int backup_command(const struct request *request, struct overview *overview)
 		return backup_verify(request, database);
 	if (request->node)
 		return backup(database, request->node, NULL, request->rate, NULL);
+	if (source_directory(database) && request->take_over)
+		return archive_take_over(request, database) ? 1 : backup_into_archive(request->rate, database);
 	if (source_directory(database))
-		return backup_into_archive(request, database);
+		return backup_and_expire(request, database);
 	fputs("Which file? Give its name, or - for standard output. Without one, the resource needs the parameter archive.\n", stderr);
 	return 2;
 }

@@ -6,6 +6,7 @@
 #include "cli/view/overview.h"
 
 int backup_command(const struct request *request, struct overview *overview);
-int backup_into_archive(const struct request *request, struct database *database);
+/* Adds a backup to the archive, and removes nothing. rate: of --rate, or NULL. Returns an exit status. */
+int backup_into_archive(const char *rate, struct database *database);
 
 #endif

@@ -43,12 +43,14 @@ static int data_empty(struct context *ctx, struct error *err)
 {
 	int lock = -1;
 	ctx->deadline_ms = clock_now_ms() + START_MS;
-	if ((dir_is_empty(ctx->config.datadir) != PRESENCE_YES && datadir_set_aside(ctx, OWN_DAMAGED, err)) ||
-	    datadir_lock(ctx, &lock, err))
+	if (datadir_lock(ctx, &lock, err))
 		return -1;
-	int rc = file_remove(ctx->filling_marker, err) || copy_dir_remove(ctx, err) ? -1 : 0;
+	int rc = backup_leftovers_keep(ctx, err) || copy_dir_remove(ctx, err) ? -1 : 0;
 	close(lock);
-	return rc;
+	if (rc)
+		return -1;
+	return dir_is_empty(ctx->config.datadir) == PRESENCE_YES ? file_remove(ctx->filling_marker, err)
+								 : datadir_set_aside(ctx, OWN_DAMAGED, err);
 }
 
 static int empty_if_agreed(struct context *ctx, const struct request *request, const struct database *database, struct error *err)
@@ -103,13 +105,22 @@ static int nodes_check(struct job *job, const char *here)
 	return 0;
 }
 
-/* With durability=majority the first commit of a primary waits for a replica, and MySQL makes no copy while a commit waits. */
+/* With durability=majority the first commit of a primary waits for a replica, and no copy of files ends while a commit waits.
+ * MariaDB's dump would, but it cannot carry a prepared XA transaction. */
 static bool others_need_data(const struct context *ctx)
 {
-	return ctx->config.durability == DURABILITY_MAJORITY && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL;
+	return ctx->config.durability == DURABILITY_MAJORITY;
 }
 
-static char *plan_of(const struct job *job, const struct context *ctx)
+/* Tells whether the parameter archive names a directory that this cluster may not write to. */
+static bool archive_is_foreign(const struct database *database, struct error *why)
+{
+	_cleanup_(archive_clear) struct archive archive = {0};
+	const char *dir = source_directory(database);
+	return dir && archive_open(dir, database->name, &archive, NULL) == 0 && archive.count && source_check(database, &archive, why);
+}
+
+static char *plan_of(const struct context *ctx, bool archives)
 {
 	return str_printf("ALL NODES go back to that. Clients lose what was written later.\n"
 			  "  1. The data is restored on this node, while the database keeps running.\n"
@@ -119,7 +130,7 @@ static char *plan_of(const struct job *job, const struct context *ctx)
 			  ctx->config.datadir, ctx->config.instance.node,
 			  others_need_data(ctx) ? "copies the data to the other nodes, and all are started"
 						: "becomes the primary, and the other nodes are provisioned from it",
-			  source_directory(job->database) ? "  5. A new history begins in the archive, with a backup.\n" : "");
+			  archives ? "  5. A new history begins in the archive, with a backup. Nothing is removed there.\n" : "");
 }
 
 /* All that the old history has is to be in the archive: somebody may want that back, too. */
@@ -214,6 +225,13 @@ static char *is_provisioned(const struct job *job, const struct node_view *node)
 	return node->standby || (node->barred && node->stopped) ? NULL : job_in_sync(job, node);
 }
 
+static char *has_identity(const struct job *job, const struct node_view *node)
+{
+	const struct node_view *primary = database_primary(job->database);
+	(void)node;
+	return primary && primary->said.accept_data != TRI_YES ? NULL : str_dup("the cluster takes the identity of the restored data");
+}
+
 static int all_start(struct job *job, const char *here, const struct words *nodes)
 {
 	if (primary_await(job, here))
@@ -223,7 +241,7 @@ static int all_start(struct job *job, const char *here, const struct words *node
 	for (size_t i = 0; i < nodes->count; i++)
 		if (job_await(job, nodes->items[i], is_provisioned, START_MS))
 			return -1;
-	return 0;
+	return job_await(job, here, has_identity, START_MS);
 }
 
 static int cluster_restore(struct job *job)
@@ -236,13 +254,16 @@ static int cluster_restore(struct job *job)
 		return -1;
 	for (size_t i = 0; i < job->database->count; i++)
 		words_add_one(&nodes, job->database->nodes[i].name);
-	_cleanup_free_ char *plan = plan_of(job, ctx);
+	struct error why;
+	bool archives = source_directory(job->database) && !archive_is_foreign(job->database, &why);
+	_cleanup_free_ char *plan = plan_of(ctx, archives);
 	if (!job_agreed(job, plan) || backup_prepare(ctx, restoring_make, &restoring, &job->err) || all_stop(job, &nodes) ||
 	    all_replace(job, &restoring, &nodes))
 		return -1;
 	restoring_end_print(&restoring);
-	if (all_start(job, ctx->config.instance.node, &nodes) == 0 &&
-	    (!source_directory(job->database) || backup_into_archive(&(struct request){0}, job->database) == 0)) {
+	if (all_start(job, ctx->config.instance.node, &nodes) == 0 && (!archives || backup_into_archive(NULL, job->database) == 0)) {
+		if (!archives && archive_is_foreign(job->database, &why))
+			job_say("Nothing is archived: %s", why.sentence);
 		job_say("Done: the cluster is restored.");
 		return 0;
 	}

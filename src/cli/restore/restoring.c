@@ -13,9 +13,11 @@
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
 #include "cli/upkeep/job.h"
+#include "cli/view/judge.h"
 #include "core/backup/backup.h"
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect_text.h"
+#include "core/facts/identity.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -124,13 +126,37 @@ static int context_take(struct restoring *restoring, const struct database *data
 	return restoring->locked ? 0 : error_wrap(err, "another restore is running on this node");
 }
 
+/* Says when the backup is not known to be of this cluster's database. One of another database is restored only where its source was named, and
+ * never into a node that would follow a primary. */
+static int identity_judge(const struct restoring *restoring, const struct request *request, const struct database *database,
+			  struct error *err)
+{
+	const struct archive *archive = &restoring->archive;
+	bool owned = restoring->plan.timeline && restoring->plan.timeline->number >= archive->owned_from;
+	bool seeds = !request->to && !request->cluster && !request->verify && database_primary(database);
+	unsigned long long own = source_identity(database).database, its = restoring->about.identity;
+	if (!its && owned)
+		its = archive->owner.database;
+	if (!its && own)
+		job_say("The backup has no identity, because an older version took it. Check that it is of the right database.");
+	if (!identity_conflicts(its, own))
+		return 0;
+	_cleanup_free_ char *both =
+	    str_printf("backup is of another database, " IDENTITY_FORMAT ", and this cluster has database " IDENTITY_FORMAT, its, own);
+	if (seeds || (!request->node && !request->from))
+		return error_set(err, OCF_ERR_ARGS, "the %s. To restore it all the same, %s", both,
+				 seeds ? "add --to DIRECTORY or --cluster" : "name the archive with --from");
+	job_say("The %s.", both);
+	return 0;
+}
+
 int restoring_open(struct restoring *restoring, const struct request *request, const struct database *database, struct error *err)
 {
 	if (context_take(restoring, database, err) || (!request->node && plan_choose(restoring, request, database, err)))
 		return -1;
 	_cleanup_free_ char *file =
 	    request->node ? str_dup(request->node) : timeline_backup(restoring->plan.timeline, restoring->plan.backup_s);
-	return input_open(restoring, file, err);
+	return input_open(restoring, file, err) ? -1 : identity_judge(restoring, request, database, err);
 }
 
 /* The transactions are there twice for a while: as the relay log, and as what they have written. */

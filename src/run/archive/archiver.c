@@ -40,7 +40,7 @@ static int archiver_main(void *data)
 	prctl(PR_SET_NAME, "systole-archive");
 	log_open(ctx->config.instance.resource, "archiver", NULL, NULL);
 	for (uint64_t next_ms = 0; is_in_charge(ctx); clock_pause_ms(LOOK_MS)) {
-		bool hurried = archiver->standing.primary && unlink(hurry) == 0;
+		bool hurried = archiver->standing.primary && archiver->owns && unlink(hurry) == 0;
 		uint64_t began_ms = clock_now_ms();
 		if (!hurried && began_ms < next_ms)
 			continue;

@@ -6,9 +6,22 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/backup/backup.h"
 #include "core/binlog/gtid.h"
+#include "core/facts/identity.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
+
+enum {
+	DAY_S = 86400,
+	DRIFT_S = 7200, /* nightly backups do not all end at the same time of day */
+};
+
+struct candidate {
+	const struct timeline *timeline;
+	uint64_t time_s;
+	bool stays;
+};
 
 struct sweep {
 	struct gtid_set **positions; /* of the backups that stay in the history */
@@ -24,18 +37,23 @@ static void sweep_clear(struct sweep *sweep)
 	free(sweep->doomed);
 }
 
-/* A day's directory goes with its last piece, and with what killed archivers have left there. */
+/* Removes a directory that has nothing but what killed archivers have left. With anybody else's files it stays. */
+static int directory_retire(const char *dir, struct error *err)
+{
+	if (drafts_remove(dir, NULL, err))
+		return -1;
+	(void)rmdir(dir);
+	return 0;
+}
+
+/* A day's directory goes with its last piece. */
 static int doomed_remove(struct sweep *sweep, const char *next_day, struct error *err)
 {
 	char *day = sweep->doomed;
 	if (file_remove(sweep->doomed, err))
 		return -1;
 	*strrchr(day, '/') = '\0';
-	if (str_equal(day, next_day) || dir_is_empty(day) != PRESENCE_YES)
-		return 0;
-	char *name = strrchr(day, '/');
-	*name++ = '\0';
-	return tree_remove(day, name, err);
+	return str_equal(day, next_day) ? 0 : directory_retire(day, err);
 }
 
 /* A damaged one stays, for people to look at. */
@@ -55,41 +73,110 @@ static int piece_sweep(const struct shelved *shelved, void *data, struct error *
 	return 0;
 }
 
-static int backups_remove(const struct timeline *timeline, size_t count, uint64_t *removed, struct error *err)
+static int piece_remove(const struct shelved *shelved, void *unused, struct error *err)
 {
-	for (size_t i = 0; i < count; i++, ++*removed) {
-		_cleanup_free_ char *path = timeline_backup(timeline, timeline->backups[i]);
+	_cleanup_free_ char *path = str_printf("%s/%s", shelved->day, shelved->file);
+	(void)unused;
+	return file_remove(path, err);
+}
+
+/* Removes a history whose backups are gone. Readers see it until its last file goes, so an interrupted removal is taken up again. */
+static int history_remove(const struct timeline *timeline, struct error *err)
+{
+	static const char *const notes[] = {TIMELINE_WANTED, TIMELINE_ENDED, TIMELINE_UNTIL, TIMELINE_ABOUT};
+	_cleanup_(names_clear) struct names days = {0};
+	if (timeline_days(timeline, &days, err))
+		return -1;
+	for (size_t i = 0; i < days.count; i++)
+		if (day_visit(days.items[i], true, piece_remove, NULL, err) || directory_retire(days.items[i], err))
+			return -1;
+	for (size_t i = 0; i < ARRAY_LENGTH(notes); i++) {
+		_cleanup_free_ char *path = str_printf("%s/%s", timeline->dir, notes[i]);
 		if (file_remove(path, err))
 			return -1;
 	}
-	return 0;
+	return directory_retire(timeline->dir, err);
+}
+
+/* Lists the backups of the owner's histories, the oldest first. The caller frees. */
+static struct candidate *candidates_list(const struct archive *archive, size_t *ret_count)
+{
+	struct candidate *all = NULL;
+	size_t count = 0;
+	for (size_t h = 0; h < archive->count; h++) {
+		const struct timeline *timeline = &archive->timelines[h];
+		for (size_t i = 0; timeline->number >= archive->owned_from && i < timeline->backup_count; i++) {
+			all = mem_grow(all, count + 1, sizeof(*all));
+			all[count++] = (struct candidate){.timeline = timeline, .time_s = timeline->backups[i]};
+		}
+	}
+	*ret_count = count;
+	return all;
+}
+
+/* Refuses a file that is no backup of the owner's database. One without an identity is of a node that has not been upgraded. */
+static int candidate_check(const struct archive *archive, const struct candidate *candidate, struct error *err)
+{
+	_cleanup_free_ char *path = timeline_backup(candidate->timeline, candidate->time_s);
+	_cleanup_(file_unmap) struct file_map map = {0};
+	struct backup about;
+	if (file_map(path, &map, err))
+		return -1;
+	if (!backup_head(map.bytes, map.size, &about))
+		return error_set(err, OCF_ERR_GENERIC, "%s is no backup, or is damaged: move it out of the archive", path);
+	if (!identity_conflicts(about.identity, archive->owner.database))
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC,
+			 "%s is of database " IDENTITY_FORMAT ", not of " IDENTITY_FORMAT ": move it out of the archive", path,
+			 (unsigned long long)about.identity, (unsigned long long)archive->owner.database);
+}
+
+/* Marks the backups that stay, and returns the history of the oldest of them. */
+static const struct timeline *candidates_choose(struct candidate *all, size_t count, uint64_t kept)
+{
+	const struct timeline *oldest = NULL;
+	uint64_t newest_s = all[count - 1].time_s + DRIFT_S;
+	bool covered = false; /* a backup that stays is as old as the last of `kept` nightly ones would be */
+	for (size_t i = count; i-- > 0;) {
+		bool old_enough = all[i].time_s <= newest_s && (newest_s - all[i].time_s) / DAY_S >= kept - 1;
+		bool first = i == 0 || all[i - 1].timeline != all[i].timeline || all[i - 1].time_s / DAY_S != all[i].time_s / DAY_S;
+		all[i].stays = count - i <= kept || (!covered && (first || old_enough));
+		covered = covered || old_enough;
+		oldest = all[i].stays ? all[i].timeline : oldest;
+	}
+	return oldest;
 }
 
 /* Backups go before their pieces do, and nothing goes for the sake of one that cannot be read. */
 int retention_apply(const struct archive *archive, uint64_t kept, uint64_t *ret_removed, struct error *err)
 {
 	_cleanup_(sweep_clear) struct sweep sweep = {0};
-	const struct timeline *oldest = NULL; /* with a backup that stays */
-	size_t staying = 0;
+	size_t count;
+	_cleanup_free_ struct candidate *all = candidates_list(archive, &count);
 	*ret_removed = 0;
-	for (size_t i = archive->count; kept > 0 && i-- > 0;) {
-		if (!archive->timelines[i].backup_count)
-			continue;
-		oldest = &archive->timelines[i];
-		staying = oldest->backup_count < kept ? oldest->backup_count : (size_t)kept;
-		kept -= staying;
-	}
-	if (!oldest)
+	if (!kept || !count || !archive->owner.cluster)
 		return 0;
-	sweep.positions = mem_alloc(staying * sizeof(*sweep.positions));
-	for (size_t i = oldest->backup_count - staying; i < oldest->backup_count; i++)
-		if (!(sweep.positions[sweep.count++] = timeline_backup_position(oldest, oldest->backups[i], err)))
+	for (size_t i = 0; i < count; i++)
+		if (candidate_check(archive, &all[i], err))
 			return -1;
+	const struct timeline *oldest = candidates_choose(all, count, kept);
+	sweep.positions = mem_alloc(count * sizeof(*sweep.positions));
+	for (size_t i = 0; i < count; i++) {
+		_cleanup_gtid_ struct gtid_set *position =
+		    all[i].stays ? timeline_backup_position(all[i].timeline, all[i].time_s, err) : NULL;
+		if (all[i].stays && !position)
+			return -1;
+		if (position && all[i].timeline == oldest)
+			sweep.positions[sweep.count++] = gtid_set_copy(position);
+	}
+	for (size_t i = 0; i < count; i++) {
+		_cleanup_free_ char *path = timeline_backup(all[i].timeline, all[i].time_s);
+		if (!all[i].stays && file_remove(path, err))
+			return -1;
+		*ret_removed += !all[i].stays;
+	}
 	for (const struct timeline *older = archive->timelines; older < oldest; older++)
-		if (backups_remove(older, older->backup_count, ret_removed, err) ||
-		    tree_remove(archive->dir, strrchr(older->dir, '/') + 1, err))
+		if (older->number >= archive->owned_from && history_remove(older, err))
 			return -1;
-	return backups_remove(oldest, oldest->backup_count - staying, ret_removed, err)
-		   ? -1
-		   : pieces_forward(oldest, 0, piece_sweep, &sweep, err);
+	return pieces_forward(oldest, 0, piece_sweep, &sweep, err);
 }

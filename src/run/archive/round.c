@@ -9,27 +9,33 @@
 #include "core/binlog/gtid.h"
 #include "core/config/credentials.h"
 #include "core/facts/facts.h"
+#include "core/facts/identity.h"
 #include "core/facts/record.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/archive/archive.h"
 #include "run/archive/harvest.h"
+#include "run/archive/owner.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/observe/position.h"
 
+#define NOT_SEEN " (not seen)" /* behind the path in archive_known_file: it is no evidence of ownership */
+
 enum {
 	ANSWER_MS = 5000,
 	SUPPLY_MS = 30000, /* and two times archive_within: so long replicas get to supply what the primary lacks */
-	AGAIN = 1,	   /* a history has begun */
+	AGAIN = 1,	   /* the archive has a new owner, or a history has begun */
+	STEPS_MAX = 3,	   /* of a round: both of those, and the harvest */
 };
 
 struct round {
 	struct archiver *archiver;
 	struct archive archive;
 	const struct timeline *timeline; /* the newest */
+	struct identity own;		 /* zeroes while the cluster's is not known, or is about to change */
 	struct tip tip;
 	struct crop crop;
 	uint64_t generation, asked_s;
@@ -51,15 +57,16 @@ static int store_enter(struct round *round, struct error *err)
 	const struct standing *standing = &round->archiver->standing;
 	const char *dir = ctx->config.archive;
 	_cleanup_free_ char *known = store_read(ctx->archive_known_file, 4096), *marker = str_printf("%s/" ARCHIVE_MARKER, dir);
+	_cleanup_free_ char *presumed = str_printf("%s" NOT_SEEN, dir);
 	uint64_t bytes;
-	bool marked = file_size(marker, &bytes), is_new = !str_equal(known, dir);
+	bool marked = file_size(marker, &bytes), is_new = !str_equal(known, dir) && !str_equal(known, presumed);
 	if (path_exists(dir) == PRESENCE_NO)
 		return error_set(err, OCF_ERR_ARGS, "there is no directory %s: make it, or mount it", dir);
 	if (standing->primary && (marked ? bytes == 0 : is_new) && path_exists(marker) != PRESENCE_UNKNOWN &&
 	    archive_create(dir, ctx->config.instance.resource, err))
 		return -1;
 	if (is_new && (standing->primary || marked || clock_wall_s() > standing->since_s + standing_within_s(&ctx->config)) &&
-	    store_write_durably(ctx, ctx->archive_known_file, dir, err))
+	    store_write_durably(ctx, ctx->archive_known_file, presumed, err))
 		return -1;
 	if (path_exists(marker) == PRESENCE_NO)
 		return error_set(err, OCF_ERR_GENERIC, "%s is not mounted, or was emptied. Mount it; or to begin a new archive: touch %s",
@@ -193,15 +200,68 @@ static void archive_note(const struct round *round, struct standing *standing)
 			 (unsigned long long)timeline->number, origin_words(timeline->origin));
 }
 
+static int identity_read(struct round *round, struct error *err)
+{
+	const struct context *ctx = round->archiver->ctx;
+	struct local_state local;
+	if (local_read(ctx, &local, err))
+		return -1;
+	if (!round->archiver->standing.primary || path_exists(ctx->accept_file) == PRESENCE_NO)
+		round->own = local.identity;
+	return 0;
+}
+
+/* Claims an archive of a released version, if this node can prove that its cluster wrote it. A replica that cannot may only be lagging. */
+static int ownerless_round(struct round *round, struct error *err)
+{
+	bool primary = round->archiver->standing.primary;
+	if (!owner_was_here(round->archiver->ctx))
+		return primary ? owner_check(&round->archive, &round->own, err) : 0;
+	archive_note(round, &round->archiver->standing);
+	if (!round->own.cluster) /* the primary has not been upgraded */
+		return replica_round(round, err);
+	if (round_observe(round, err))
+		return -1;
+	if (round->timeline->generation != round->generation || !crop_continues(&round->crop, &round->tip.piece))
+		return primary ? owner_check(&round->archive, &round->own, err) : 0;
+	log_info("%s gets this cluster's identity, because it ends in this node's binary logs", round->archive.dir);
+	return owner_claim(&round->archive, &round->own, err) ? -1 : AGAIN;
+}
+
+/* Does the work in an archive that names this cluster. Its database differs after the cluster was restored from another one's backup. */
+static int owned_round(struct round *round, struct error *err)
+{
+	const struct context *ctx = round->archiver->ctx;
+	bool primary = round->archiver->standing.primary;
+	if (!owner_was_here(ctx) && store_write_durably(ctx, ctx->archive_known_file, ctx->config.archive, err))
+		return -1;
+	archive_note(round, &round->archiver->standing);
+	if (round->archive.owner.database == round->own.database)
+		return primary ? primary_round(round, err) : replica_round(round, err);
+	if (!primary)
+		return 0;
+	return round_observe(round, err) || role_check(round, err) || owner_change(&round->archive, &round->own, err) ? -1 : AGAIN;
+}
+
 static int round_make(struct archiver *archiver, struct error *err)
 {
 	_cleanup_(round_clear) struct round round = {.archiver = archiver};
 	*archiver->standing.sentence = '\0';
-	if (store_enter(&round, err))
+	archiver->owns = false;
+	if (store_enter(&round, err) || identity_read(&round, err))
 		return -1;
 	round.timeline = archive_newest(&round.archive);
-	archive_note(&round, &archiver->standing);
-	return archiver->standing.primary ? primary_round(&round, err) : replica_round(&round, err);
+	bool primary = archiver->standing.primary;
+	if (primary && !round.own.cluster)
+		return owner_check(&round.archive, &round.own, err);
+	if (!round.archive.owner.cluster && round.timeline)
+		return ownerless_round(&round, err);
+	if (!round.archive.owner.cluster)
+		return !primary ? 0 : owner_claim(&round.archive, &round.own, err) ? -1 : AGAIN;
+	archiver->owns = round.archive.owner.cluster == round.own.cluster;
+	if (archiver->owns)
+		return owned_round(&round, err);
+	return round.own.cluster ? owner_check(&round.archive, &round.own, err) : 0;
 }
 
 void archiver_round(struct archiver *archiver)
@@ -210,7 +270,7 @@ void archiver_round(struct archiver *archiver)
 	_cleanup_free_ char *before = str_dup(standing->sentence);
 	struct error err = {0};
 	int rc = round_make(archiver, &err);
-	if (rc == AGAIN) {
+	for (int step = 1; rc == AGAIN && step < STEPS_MAX; step++) {
 		archiver->stuck_ms = 0;
 		rc = round_make(archiver, &err);
 	}

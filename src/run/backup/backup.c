@@ -233,29 +233,22 @@ int backup_of_prepared(struct context *ctx, struct backup about, const char *pos
 	return seal(output, count, position, err);
 }
 
-static int leftovers_move(const struct context *ctx, int datadir, int saved, struct error *err)
-{
-	char stamp[17];
-	int replaced = -1;
-	clock_stamp(stamp);
-	_cleanup_free_ char *name = str_printf("copy-%s", stamp);
-	if (filling_says(ctx, FILLING_WHOLE) && renameat(datadir, OWN_COPY, saved, name) && errno != ENOENT)
-		return error_set(err, OCF_ERR_GENERIC, "%s cannot be moved: %s", ctx->copy_dir, strerror(errno));
-	int rc = dir_enter(datadir, OWN_REPLACED, &replaced, err) || (replaced >= 0 && entries_move(replaced, saved, err)) ? -1 : 0;
-	close(replaced);
-	return rc;
-}
-
 int backup_leftovers_keep(const struct context *ctx, struct error *err)
 {
+	char stamp[17];
 	int datadir = -1, saved = -1;
-	if (!datadir_has(ctx, OWN_REPLACED) && !filling_says(ctx, FILLING_WHOLE))
+	if (datadir_keep_replaced(ctx, err))
+		return -1;
+	if (!filling_says(ctx, FILLING_WHOLE))
 		return 0;
-	bool failed = dir_open(ctx->config.datadir, &datadir, err) || dir_enter_made(datadir, OWN_DAMAGED, false, &saved, err) ||
-		      leftovers_move(ctx, datadir, saved, err);
+	clock_stamp(stamp);
+	_cleanup_free_ char *name = str_printf("copy-%s", stamp);
+	int rc = dir_open(ctx->config.datadir, &datadir, err) || dir_enter_made(datadir, OWN_DAMAGED, false, &saved, err) ? -1 : 0;
+	if (rc == 0 && renameat(datadir, OWN_COPY, saved, name) && errno != ENOENT)
+		rc = error_set(err, OCF_ERR_GENERIC, "%s cannot be moved: %s", ctx->copy_dir, strerror(errno));
 	close(saved);
 	close(datadir);
-	return failed ? -1 : 0;
+	return rc;
 }
 
 int backup_adopt(struct context *ctx, struct error *err)

@@ -1,12 +1,14 @@
 """What the manual leaves to other programs, with its own commands: directories that are not shared, and a backup read without Systole."""
+import glob
 import os
 import re
 import shlex
+import shutil
 import tempfile
 import textwrap
 import time
 
-from suite import check
+from suite import check, check_law
 from durabilitykit.look import others, set_parameter, wait_whole
 from labkit.install import install
 from labkit.paths import PROJECT
@@ -26,6 +28,22 @@ def without_systole(lab):
     with tempfile.TemporaryDirectory(prefix="systole-unpacked-") as place:
         run(["sh", "-ec", f"cd {place}; {script.replace('TIME.backup', f'$(ls {outside(lab, ARCHIVE)}/*/*.backup)')} | {unpack}"])
         check(os.path.exists(place + "/lab/writes.ibd"), f"it has {os.listdir(place)}")
+
+
+def lost_mount(lab):
+    """The manual's command runs on the archive, then on an empty mount point, and then on an archive that was begun there anew."""
+    install(["rclone"])
+    recipe = re.search(r"^(    .*&&\n)? +rclone sync .*", read_text(PROJECT + "/doc/how-to/point-in-time-restore.md"), re.M)[0]
+    with tempfile.TemporaryDirectory(prefix="systole-remote-") as place:
+        def copied_from(source):
+            run(["sh", "-c", recipe.replace("rclone", shlex.join(RCLONE)).replace(LOCAL, source).replace("remote:", place + "/")], check=False)
+            return glob.glob(place + "/**/*.backup", recursive=True)
+        first = copied_from(outside(lab, ARCHIVE))
+        check(first, "no backup was copied")
+        os.mkdir(place + "/mount")
+        check_law(copied_from(place + "/mount") == first, "the remote copy was emptied")
+        shutil.copy(outside(lab, ARCHIVE) + "/systole-archive", place + "/mount")
+        check_law(len(copied_from(place + "/mount")) == len(first), "backups were deleted from the remote store")
 
 
 def merge(lab, remote):
@@ -61,4 +79,6 @@ def not_shared(lab):
     return f"{len(rows)} rows in {len(pieces)} pieces"
 
 
-TESTS = [("a backup is read without Systole", without_systole), ("directories that are not shared are merged", not_shared)]
+TESTS = [("a backup is read without Systole", without_systole),
+         ("the remote copy survives the loss of the archive", lost_mount),
+         ("directories that are not shared are merged", not_shared)]

@@ -12,7 +12,7 @@ from labkit.flavours import FORGE
 from labkit.install import install
 from upkeepkit.command import ends
 
-from .look import ARCHIVE, WITHIN_S, back_up, begin, expect_complete, outside
+from .look import ARCHIVE, WITHIN_S, back_up, begin, expect_complete, expect_site_restored, outside
 
 WEED = FORGE + "/seaweedfs"
 RCLONE = ["env", "-u", "AWS_CA_BUNDLE", "rclone"]       # Debian 12's does not start with that
@@ -68,6 +68,7 @@ def destroyed(lab):
         carry_back(lab, vault, outside(lab, ARCHIVE + "-old"))
     ends(lab, 2, 0, "Done: the cluster is restored", "restore", "--latest", "--from", ARCHIVE + "-old", "--cluster", "--ssh", "--yes")
     shutil.rmtree(outside(lab, ARCHIVE + "-old"))
+    expect_site_restored(lab)
     rows = set(lab.rows(wait_whole(lab)))
     lacks_s = max([log.times()[-1] - at for row, (at, _) in log.acked.items() if row not in rows], default=0)
     check_law(rows and rows <= {*log.acked, *log.unknown}, "there are rows that nobody has written")

@@ -1,13 +1,18 @@
 """A cluster with an archive, and what its commands say and restore."""
 import contextlib
+import glob
+import hashlib
 import json
 import os
+import pathlib
+import shutil
 import time
 
-from suite import check, check_law
+from suite import check, check_law, judge_lived_in
 from commandkit.ask import plain
 from durabilitykit.look import wait_whole
 from labkit.install import install
+from labkit.lived_in import recorded
 from rejoinkit.purge import EXPIRY_S
 from upkeepkit import ssh
 from upkeepkit.command import ends
@@ -17,13 +22,16 @@ BESIDE = "/var/tmp/restored"
 WITHIN_S = 4
 
 
-def begin(lab, server):
+def begin(lab, server, archived=None, lived_in=True, **machines):
+    """Starts a new cluster. archived: a directory with what its archive holds beforehand."""
     install(["dropbear-bin", "openssh-client"])
     lab.down()
-    lab.up(server=server, in_memory=True, fenced=False)
+    lab.up(server=server, in_memory=True, fenced=False, lived_in=lived_in, **machines)
     lab.server = server
     ssh.admit(lab)
     os.mkdir(outside(lab, ARCHIVE), 0o700)
+    if archived:
+        shutil.copytree(archived, outside(lab, ARCHIVE), dirs_exist_ok=True)
     lab.resource(archive=ARCHIVE, archive_within=f"{WITHIN_S}s", durability="majority",
                  additional_parameters=f"--binlog-expire-logs-seconds={EXPIRY_S}")
     lab.wait_settled(180, failures_ok=True)
@@ -43,6 +51,21 @@ def wall(moment):
 
 def histories(lab):
     return json.loads(lab.node(1).run("systole backups --json").stdout)
+
+
+def sums(lab, pattern):
+    """Returns the SHA-256 of each file of the archive that matches, by its path."""
+    paths = filter(os.path.isfile, glob.glob(f"{outside(lab, ARCHIVE)}/{pattern}", recursive=True))
+    return {path: hashlib.sha256(pathlib.Path(path).read_bytes()).hexdigest() for path in paths}
+
+
+def backups(lab):
+    return sums(lab, "*/*.backup")
+
+
+def owner(lab):
+    """Returns the fields of the archive's marker."""
+    return dict(field.split("=") for field in pathlib.Path(outside(lab, ARCHIVE), "systole-archive").read_text().split())
 
 
 def metric(lab, name):
@@ -82,12 +105,23 @@ def beside(lab, node, *words):
 
 def rows_at(lab, node, *words):
     with beside(lab, node, *words):
+        if recorded(lab):
+            judge_lived_in(lab, [node], socket=BESIDE + "/socket")
         return {int(row[0]) for row in beside_sql(lab, node, "SELECT id FROM lab.writes")}
 
 
 def expect_rows(found, wanted, what):
     check(wanted, "there are no rows: the test has shown nothing")
     check_law(found == wanted, f"{what} lacks {len(wanted - found)} rows of the primary, and has {len(found - wanted)} others")
+
+
+def expect_site_restored(lab):
+    """Checks all objects of the site, and that the primary alone runs the enabled event. The disabled one would delete the orders."""
+    primary = wait_whole(lab)
+    enabled = "SELECT event_name FROM information_schema.events WHERE status = 'ENABLED' AND @@event_scheduler = 'ON'"
+    wanted = {node.name: [["tick"]] if node.name == primary else [] for node in lab.nodes}
+    lab.wait_until(lambda: (found := {name: lab.sql(name, enabled) for name in wanted}) == wanted or str(found), 60, "events to follow the primary")
+    judge_lived_in(lab)
 
 
 def expect_complete(lab):

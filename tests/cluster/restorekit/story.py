@@ -1,4 +1,5 @@
 """A day of faults that ends with DROP TABLE, and all that is done about it."""
+import datetime
 import glob
 import os
 import random
@@ -15,10 +16,10 @@ from labkit.application import read_log
 from rejoinkit.purge import binary_logs, standby
 from upkeepkit.command import ends
 
-from .look import (ARCHIVE, BESIDE, back_up, beside, beside_sql, expect_complete, expect_rows, histories, metric, outside, rows_at, wait_for_words,
-                   wait_untroubled, wall)
+from .look import (ARCHIVE, BESIDE, back_up, backups, beside, beside_sql, expect_complete, expect_rows, expect_site_restored, histories, metric,
+                   outside, rows_at, wait_for_words, wait_untroubled, wall)
 
-DATADIR = "/var/lib/mysql"
+BACKUP_NAME = "%Y%m%dT%H%M%SZ.backup"
 AMONG_OTHERS = """CREATE TABLE lab.`other-one` (id INT PRIMARY KEY, text LONGTEXT); CREATE USER reader IDENTIFIED BY 'Readers-secret-1';
 BEGIN; INSERT INTO lab.`other-one` VALUES (1, REPEAT('x', 3000000)); DO SLEEP(1.1); COMMIT;
 XA START 'x'; INSERT INTO lab.`other-one` VALUES (2, 'xa'); XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x';
@@ -35,6 +36,7 @@ def pieces(lab, archive=ARCHIVE):
 
 
 def scheduled(lab):
+    check(lab.node(1).run("hostname").stdout.strip() != lab.node(1).name, "nodes are named as their hosts: the test would show less")
     wait_for_words(lab, "the archive has no backup yet")
     lab.wait_until(lambda: list(metric(lab, "systole_backup_timestamp_seconds").values()) == [0, 0, 0], 30, "the metric to say that")
     began = time.time()
@@ -240,10 +242,10 @@ def whole_cluster(lab):
     lab.sql(lab.primary(), "INSERT INTO lab.writes VALUES (1, 0, 'of the history that is left')")
     node = others(lab, lab.primary())[0]
     ends(lab, node, 0, "Done: the cluster is restored", "restore", *lab.command, "--cluster", "--ssh", "--yes")
-    wait_whole(lab)
+    expect_site_restored(lab)
     for each in lab.nodes:
         expect_rows(set(lab.rows(each)), lab.had, each.name)
-        check(each.run(f"ls -d {DATADIR}/.systole-damaged/*/lab").ok, f"{each.name} has not kept its data")
+        check(each.run(f"ls -d {lab.datadir}/.systole-damaged/*/lab").ok, f"{each.name} has not kept its data")
     with lab.start_writers(writers=5, period_ms=20) as application:
         application.wait_for_ack(after=time.monotonic() + 2)
     check([(history["why"], len(history["spans"])) for history in histories(lab)] == [("first", 1), ("restore", 1)], systole(lab, 1, "backups")[1])
@@ -267,12 +269,27 @@ def seeded(lab):
     check("provisioning" not in log, f"{name} was copied: {log}")
 
 
+def age_backups(lab, hours):
+    """Renames all backups as if they had been taken so much earlier."""
+    for path in sorted(backups(lab)):
+        taken = datetime.datetime.strptime(os.path.basename(path), BACKUP_NAME)
+        os.rename(path, f"{os.path.dirname(path)}/{(taken - datetime.timedelta(hours=hours)).strftime(BACKUP_NAME)}")
+
+
+def old_backup(lab):
+    age_backups(lab, 48)
+    wait_for_words(lab, "the newest backup is 48 hours old")
+    back_up(lab)
+    lab.wait_until(lambda: "hours old" not in (said := plain(lab.node(1).run("systole").stdout)) or said, 60, "the message to go")
+
+
 def retention(lab):
     set_parameter(lab, "backups_kept", "2")
     marks = []
     with lab.start_writers(writers=5, period_ms=20) as application:
         for _ in range(3):
             application.wait_for_ack(after=time.monotonic() + 3)
+            age_backups(lab, 24)
             back_up(lab)
             marks.append(int(time.time()) + 1)
         log = application.stop()
@@ -280,12 +297,12 @@ def retention(lab):
     check([(history["history"], len(history["backups"])) for history in listed] == [(2, 2)], listed)
     first = min(glob.glob(outside(lab, ARCHIVE) + "/history-000002/*/*.binlog"))
     check(int(os.path.basename(first)[:10]) > 1, "no piece was removed")
-    ends(lab, 1, 1, "no backup from before that time", "restore", "--until", f"@{marks[0]}", "--to", BESIDE)
+    ends(lab, 1, 1, "no backup from before that time", "restore", "--until", f"@{marks[0] - 86400}", "--to", BESIDE)
     found = rows_at(lab, 1, "--until", f"@{marks[1] + 1}")
     check_law({row for row, (at, _) in log.acked.items() if wall(at) < marks[1] + 1} <= found, "the oldest backup lacks its binary logs")
 
 
-TESTS = [("of three timers one takes the backup", scheduled),
+TESTS = [("of three timers one takes the backup, where node names are not host names", scheduled),
          ("three failovers, an unacknowledged tail, a rebuild, a purge, DROP TABLE", bad_day),
          ("restored beside the cluster, and the table put back", put_back),
          ("the pieces are plain binary logs", plain_logs),
@@ -294,4 +311,5 @@ TESTS = [("of three timers one takes the backup", scheduled),
          ("backup --verify", verified),
          ("restored as the cluster, and both histories can be restored", whole_cluster),
          ("a replaced node begins from the archive while the others run", seeded),
+         ("a backup that is old is named", old_backup),
          ("retention keeps what the oldest backup needs", retention)]

@@ -1,0 +1,59 @@
+#include "cli/restore/take_over.h"
+
+#include "base/error.h"
+#include "base/str.h"
+#include "cli/restore/source.h"
+#include "cli/term/moment.h"
+#include "cli/term/prompt.h"
+#include "cli/upkeep/job.h"
+#include "cli/view/judge.h"
+#include "core/archive/standing.h"
+#include "core/config/config.h"
+#include "core/facts/identity.h"
+#include "io/clock.h"
+#include "run/archive/archive.h"
+#include "run/archive/owner.h"
+
+#define REFUSED "The archive is not taken over"
+#define QUIET_LEAST_S 60 /* two rounds of an owner with the default of archive_within */
+
+/* Opens the archive, which the caller clears in any case, and refuses one that is in use or of another database. */
+static int archive_examine(const struct database *database, const struct identity *own, struct archive *archive, struct error *err)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	if (!database_primary(database) || !own->cluster)
+		return error_set(err, OCF_ERR_GENERIC, "%s needs a primary that runs this version of Systole", database->name);
+	if (config_load(database->parameters, &config, err) || archive_open(config.archive, database->name, archive, err))
+		return -1;
+	if (archive->owner.cluster == own->cluster)
+		return 0;
+	if (identity_conflicts(archive->owner.database, own->database))
+		return owner_check(archive, own, err);
+	const struct timeline *newest = archive_newest(archive);
+	uint64_t quiet_s = standing_within_s(&config) > QUIET_LEAST_S ? standing_within_s(&config) : QUIET_LEAST_S;
+	if (!newest || newest->until_s + quiet_s < clock_wall_s())
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC,
+			 "another cluster is still writing to %.200s, last at %s. If it has stopped, try again in %llu s", archive->dir,
+			 moment_format(newest->until_s).text, (unsigned long long)quiet_s);
+}
+
+int archive_take_over(const struct request *request, const struct database *database)
+{
+	_cleanup_(archive_clear) struct archive archive = {0};
+	const struct identity own = source_identity(database);
+	struct error err = {0};
+	if (archive_examine(database, &own, &archive, &err))
+		return failure_print(REFUSED, &err);
+	if (archive.owner.cluster == own.cluster)
+		return 0;
+	job_say(
+	    "This cluster becomes the owner of %s, and begins a new history there with a backup. The cluster that wrote it can no longer "
+	    "archive there. Its backups %s. Do not do this on a staging copy.",
+	    archive.dir, archive.owner.cluster ? "expire with later backups, by this cluster's backups_kept" : "never expire");
+	if (!person_agrees(request->yes))
+		return 1;
+	/* The answer may have taken long. */
+	archive_clear(&archive);
+	return archive_examine(database, &own, &archive, &err) || owner_change(&archive, &own, &err) ? failure_print(REFUSED, &err) : 0;
+}

@@ -1,0 +1,97 @@
+"""A cluster of the old agent has an archive. Its nodes and its archive get an identity, although one node is down meanwhile."""
+import os
+import re
+import time
+
+from suite import Trial, check, check_law
+from durabilitykit.look import LOCAL, others, set_parameter, wait_whole
+from restorekit import look
+
+from .package import in_standby
+from .rolling import switchover
+
+
+def has_archive(package):
+    return any(name.endswith("systole-backup.timer") for name in package.files)
+
+
+def identity(lab, name):
+    """Returns the identities in a node's local file."""
+    return set(re.findall(r"\b[0-9a-f]{16}\b", lab.node(name).run(["cat", LOCAL], check=True).stdout))
+
+
+def data_files(lab):
+    """Returns inode and time of birth of each node's table, which a rebuild changes."""
+    return [node.run(["stat", "-c", "%i %w", lab.datadir + "/lab/writes.ibd"], check=True).stdout for node in lab.nodes]
+
+
+class Archived:
+    """The tests of one lab: each goes on where the one before has ended."""
+
+    def __init__(self, new):
+        self.new = new
+
+    def begin(self, lab):
+        os.mkdir(look.outside(lab, look.ARCHIVE), 0o700)
+        set_parameter(lab, "archive_within", f"{look.WITHIN_S}s")
+        set_parameter(lab, "archive", look.ARCHIVE)
+        look.wait_for_words(lab, "the archive has no backup yet")
+        with Trial(lab, expect_move=False):
+            look.back_up(lab)
+        self.first = wait_whole(lab)
+        self.second, self.absent = others(lab, self.first)
+        self.rows, self.moment, self.data = set(lab.rows(self.first)), int(time.time()) + 1, data_files(lab)
+        lab.wait_until(lambda: look.histories(lab)[0]["complete_until"] > self.moment, 30, "the archive to have that moment")
+        self.files = look.backups(lab)
+        check("identity" not in look.owner(lab), "the old agent has given the archive an identity: the test would show nothing")
+
+    def side_by_side(self, lab):
+        with Trial(lab, expect_move=False):
+            in_standby(lab, lab.node(self.second), self.new)
+            look.back_up(lab, self.second)
+        return look.expect_complete(lab)
+
+    def while_one_is_down(self, lab):
+        node = lab.node(self.absent)
+        lab.set("reboot-after", "never")
+        with Trial(lab, expect_move=False):
+            lab.fault("kill-node", self.absent)
+            lab.wait_until(lambda: lab.state().online == {self.first, self.second}, 60, f"{self.absent} to be missed")
+            self.new.install(lab.node(self.first))
+            lab.wait_until(lambda: "identity" in look.owner(lab), 60, "the archive to get an identity")
+            check(not node.alive(), f"{self.absent} was up: the test has shown nothing")
+        self.owner = look.owner(lab)
+
+    def old_primary(self, lab):
+        """The old agent writes pieces into the archive, and restores a backup that has an identity."""
+        look.back_up(lab, self.second)
+        switchover(lab, self.absent)
+        look.expect_complete(lab)
+        look.back_up(lab, self.absent)
+        switchover(lab, self.second)
+        return look.expect_complete(lab)
+
+    def all_new(self, lab):
+        with Trial(lab, expect_move=False):
+            in_standby(lab, lab.node(self.absent), self.new)
+        wanted = {self.owner["identity"], self.owner["cluster"]}
+        for node in lab.nodes:
+            lab.wait_until(lambda node=node: identity(lab, node.name) == wanted, 60, f"{node.name} to have the identity {wanted}")
+        check(data_files(lab) == self.data, "a node was rebuilt")
+        check(look.owner(lab) == self.owner and len(look.histories(lab)) == 1, f"{look.owner(lab)}, {look.histories(lab)}")
+
+    def restored(self, lab):
+        now = look.backups(lab)
+        check_law(self.files.items() < now.items(), "the old backup has changed")
+        look.expect_rows(look.rows_at(lab, 1, "--until", f"@{self.moment}"), self.rows, "what the old agent has archived")
+        for path in now.keys() - self.files.keys():
+            os.remove(path)
+        return look.expect_complete(lab)
+
+    def tests(self):
+        return [("archive: the old agent takes a backup and archives", self.begin),
+                ("archive: a new node's backup is restored by an old one", self.side_by_side),
+                ("archive: it gets an identity while a node is down", self.while_one_is_down),
+                ("archive: that node returns with the old agent, and is the primary", self.old_primary),
+                ("archive: all nodes have one identity, and none was rebuilt", self.all_new),
+                ("archive: the old backup is restored with the pieces of both versions", self.restored)]
