@@ -44,7 +44,7 @@ class Suite:
     rare: bool = False              # it runs with --all only, or when it is asked for by its name
 
 
-ALL_TESTS, QUICK_TESTS = "$(check_PROGRAMS) tests/layers tests/manual", "$(QUICK_TESTS)"     # of tests/local.mk
+ALL_TESTS, QUICK_TESTS = "$(check_PROGRAMS) tests/layers tests/manual tests/deletions", "$(QUICK_TESTS)"     # of tests/local.mk
 
 
 def make_check(server: str, name: str, tests: str, *arguments: str) -> Command:
