@@ -1,6 +1,7 @@
 """Objects that a copy or a change of role does not carry by itself: prepared transactions, views, temporary and MEMORY tables."""
 import contextlib
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import Trial, check, check_law, judge_lived_in, lived_in
 from durabilitykit.hands import copies
@@ -63,6 +64,36 @@ def prepared_is_copied(lab):
     judge_lived_in(lab)
 
 
+def prepared_all_the_time(lab):
+    primary = wait_whole(lab)
+    name, done = others(lab, primary)[0], threading.Event()
+    lab.sql(primary, "CREATE TABLE lab.transfers (id INT AUTO_INCREMENT PRIMARY KEY)")
+
+    def transfer(client):
+        count = 0
+        with lab.session(primary) as session:
+            while not done.wait(0.02):
+                xid = f"'{client}-{count}'"
+                for statement in (f"XA START {xid}", "INSERT INTO lab.transfers VALUES ()", f"XA END {xid}", f"XA PREPARE {xid}", f"XA COMMIT {xid}"):
+                    session.query(statement)
+                count += 1
+        return count
+    before = copies(lab, name)
+    with ThreadPoolExecutor() as pool:
+        clients = pool.map(transfer, range(3))
+        try:
+            wait_refilled(lab, name, diverge(lab, name))
+        finally:
+            done.set()
+    committed = sum(clients)
+    lab.wait_in_sync()
+    counts = [int(lab.sql(node, "SELECT COUNT(*) FROM lab.transfers")[0][0]) for node in lab.nodes]
+    check_law(set(counts) == {committed}, f"of {committed} committed transactions the nodes have {counts}")
+    judge_lived_in(lab)
+    lab.sql(primary, "DROP TABLE lab.transfers")
+    return f"{committed} transactions, {copies(lab, name) - before} copies"
+
+
 def dump_waits(lab):
     name = others(lab, wait_whole(lab))[0]
     with dumps_only(lab, name):
@@ -114,6 +145,24 @@ def temporary_table(lab):
     return trial.note
 
 
+def restarted_donor(lab):
+    """The first use of a MEMORY table after a restart writes to the binary log. The checks before a copy must not spoil the donor that way."""
+    name, donor = others(lab, wait_whole(lab))
+    lab.fault("kill-mysqld", donor)
+    wait_whole(lab)
+    before = [copies(lab, name), copies(lab, donor)]
+    with Trial(lab, expect_move=False, settle=COPY_S) as trial:
+        wait_refilled(lab, name, diverge(lab, name))
+    check([copies(lab, name) - 1, copies(lab, donor)] == before, f"one copy was not enough: {worker_log(lab, name)[-900:]}")
+    return trial.note
+
+
+def restarted_donor_of_dump(lab):
+    wait_whole(lab)
+    with nothing_prepared(lab):
+        return restarted_donor(lab)
+
+
 @contextlib.contextmanager
 def counting(lab):
     """Updates the old row of lab.counters on the primary each second."""
@@ -161,8 +210,11 @@ def memory_table(lab):
 def tests(server):
     dumps = [("a dump waits for a prepared XA transaction, and then carries the whole site", dump_waits),
              ("an XA transaction that is prepared as a dump begins is not lost", prepared_as_dump_begins),
+             ("a restarted donor with a MEMORY table gives a good dump", restarted_donor_of_dump),
              ("a view that cannot be dumped is named, and comes with the files", invalid_view)]
     return [("a temporary table costs the old primary no restart and no rebuild", temporary_table),
             ("a prepared XA transaction is committed on a rebuilt node", prepared_is_copied),
+            ("a copy under a stream of XA transactions has them all", prepared_all_the_time),
+            ("a restarted donor with a MEMORY table gives a good copy", restarted_donor),
             *(dumps if server == "mariadb" else []),
             ("rebuilds for a busy MEMORY table stop, and name it", memory_table)]
