@@ -55,7 +55,7 @@ static int asides_remove(void *data)
 	/* The next monitor tries again when this process has ended. */
 	if (aside_binlogs_remove(ctx, &err))
 		log_warning("binary logs of the old data stay: %s", err.sentence);
-	if (tree_remove(ctx->config.datadir, OWN_REPLACED, &err)) {
+	if (datadir_has(ctx, OWN_REPLACED) && tree_remove(ctx->config.datadir, OWN_REPLACED, &err)) {
 		log_warning("it is tried again in %d minutes: %s", AGAIN_MS / 60000, err.sentence);
 		clock_pause_ms(AGAIN_MS);
 		return 0;
