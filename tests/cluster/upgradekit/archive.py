@@ -60,6 +60,8 @@ class Archived:
             self.new.install(lab.node(self.first))
             lab.wait_until(lambda: "identity" in look.owner(lab), 60, "the archive to get an identity")
             check(not node.alive(), f"{self.absent} was up: the test has shown nothing")
+            lab.set("reboot-after", "1")
+            node.power_on()
         self.owner = look.owner(lab)
 
     def old_primary(self, lab):
