@@ -497,6 +497,17 @@ TEST(retention_removes_nothing_that_a_kept_backup_needs)
 	assert_string_equal(planned(0, NULL), "0-1-70 0-1-72 2");
 }
 
+TEST(a_backup_with_an_errant_transaction_hides_none_of_the_history)
+{
+	write_by(1, 11, 12, 0);
+	write_by(2, 13, 20, 0);
+	(void)reap();
+	back_up(12, 12);
+	assert_has(planned(0, NULL), "0-2-20 8");
+	back_up(13, 13);
+	assert_has(planned(0, NULL), "ends with the errant transaction 0-1-13");
+}
+
 static uint64_t expire(uint64_t kept)
 {
 	uint64_t removed;
@@ -742,6 +753,7 @@ int main(void)
 	    IN_ARCHIVE(a_day_that_cannot_be_read_is_an_error_and_no_span),
 	    IN_ARCHIVE(pieces_of_two_archivers_are_applied_once),
 	    IN_ARCHIVE(retention_removes_nothing_that_a_kept_backup_needs),
+	    IN_ARCHIVE(a_backup_with_an_errant_transaction_hides_none_of_the_history),
 	    IN_ARCHIVE(nightly_backups_expire_by_their_number),
 	    IN_ARCHIVE(extra_backups_cost_no_day_and_do_not_pile_up),
 	    IN_ARCHIVE(tries_of_a_restore_cost_no_history),

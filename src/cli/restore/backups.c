@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "cli/commands/backup.h"
+#include "cli/query/gather.h"
 #include "cli/restore/restoring.h"
 #include "cli/restore/source.h"
 #include "cli/restore/take_over.h"
@@ -25,6 +26,11 @@
 #include "run/provision/beside.h"
 
 #define NO_BACKUP "There is no backup"
+enum {
+	ATTEMPTS = 3,
+	REPAIR_MS = 90000, /* until a replica's monitor has dropped an errant transaction that changes no data */
+	LOOK_MS = 1000,
+};
 
 /* For a second copy of the data: the archive may be a mount on which the server's user can have no directory. */
 static const char *scratch_place(void)
@@ -52,18 +58,22 @@ static int history_find(const struct database *database, struct archive *archive
 	return error_remedy(err, "For a backup without the archive: systole backup FILE");
 }
 
+static struct gtid_set *position_parse(const char *position)
+{
+	return gtid_set_parse(strchr(position, ':') ? GTID_FLAVOUR_MYSQL : GTID_FLAVOUR_MARIADB, position);
+}
+
 /* The name says when it was complete: all that it holds is older. */
 static int backup_shelve(const struct database *database, uint64_t history, const char *file, const char *position, struct error *err)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
-	enum gtid_flavour flavour = strchr(position, ':') ? GTID_FLAVOUR_MYSQL : GTID_FLAVOUR_MARIADB;
 	uint64_t ended_s = clock_wall_s();
 	bool behind;
 	if (source_open(&(struct request){0}, database, UINT64_MAX, &archive, &behind, err))
 		return -1;
 	const struct timeline *timeline = archive_newest(&archive);
-	_cleanup_gtid_ struct gtid_set *taken = gtid_set_parse(flavour, position),
-				       *start = timeline ? gtid_set_parse(flavour, timeline->start) : NULL;
+	_cleanup_gtid_ struct gtid_set *taken = position_parse(position),
+				       *start = timeline ? gtid_set_parse(gtid_set_flavour(taken), timeline->start) : NULL;
 	if (!timeline || timeline->number != history || !gtid_set_reaches(taken, start))
 		return error_set(err, OCF_ERR_GENERIC, "its data is older than the newest history of the archive. Take another one");
 	_cleanup_free_ char *path = timeline_backup(timeline, ended_s);
@@ -95,6 +105,42 @@ static int old_remove(const struct database *database, struct error *err)
 	return 0;
 }
 
+/* Asks the servers anew, and tells whether a backup's position has a transaction that only its own replica has written. */
+static bool is_errant(struct database *database, const char *position, size_t *ret_holders)
+{
+	const struct node_view *primary = database_primary(database);
+	_cleanup_gtid_ struct gtid_set *taken = position_parse(position);
+	for (size_t i = 0; i < database->count; i++)
+		gtid_set_freep(&database->nodes[i].said.position);
+	gather_positions(database);
+	*ret_holders = 0;
+	for (size_t i = 0; i < database->count; i++)
+		*ret_holders += gtid_set_contains(database->nodes[i].said.position, taken);
+	return *ret_holders < 2 && primary && primary->said.position && !gtid_set_contains(primary->said.position, taken);
+}
+
+/* Takes a backup at a position of the primary's history. A MariaDB replica writes a GTID of its own when a MEMORY table is first opened, which
+ * a backup does. A restore from there would skip the primary's transaction with that number. */
+static int backup_of_history(const char *rate, struct database *database, const char *file, char **position)
+{
+	struct error err = {0};
+	size_t holders;
+	for (int attempt = 1;; attempt++) {
+		str_set(position, NULL);
+		int status = backup(database, file, scratch_place(), rate, position);
+		if (status || !is_errant(database, *position, &holders))
+			return status;
+		(void)file_remove(file, NULL);
+		job_say("That backup has an errant transaction. Waiting until its replica has dropped it ...");
+		for (uint64_t end_ms = clock_now_ms() + REPAIR_MS; holders && clock_left_ms(end_ms); clock_pause_ms(LOOK_MS))
+			(void)is_errant(database, *position, &holders);
+		if (holders || attempt == ATTEMPTS)
+			break;
+	}
+	error_set(&err, OCF_ERR_GENERIC, "the replica is at %.300s, which the primary lacks. To see why: systole why", *position);
+	return failure_print(NO_BACKUP, &err);
+}
+
 int backup_into_archive(const char *rate, struct database *database)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
@@ -106,7 +152,7 @@ int backup_into_archive(const char *rate, struct database *database)
 	(void)gethostname(host, sizeof(host) - 1);
 	_cleanup_free_ char *file = str_printf("%s/new-from-%s", archive.dir, host);
 	(void)file_remove(file, NULL);
-	int status = backup(database, file, scratch_place(), rate, &position);
+	int status = backup_of_history(rate, database, file, &position);
 	if (status)
 		return status;
 	if (backup_shelve(database, archive_newest(&archive)->number, file, position, &err)) {

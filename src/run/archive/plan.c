@@ -58,6 +58,17 @@ static int transactions_walk(struct walk *walk, struct opened_piece *opened, str
 	return plan->count == walk->most;
 }
 
+/* Refuses a backup that ends with a replica's own transaction. On MariaDB the history's transaction with that number would pass for applied. */
+static int errant_check(const struct plan *plan, const struct piece *piece, struct error *err)
+{
+	if (!plan->from || gtid_set_reaches(piece->before, plan->from) || !gtid_set_reaches(piece->after, plan->from) ||
+	    gtid_set_contains(piece->after, plan->from))
+		return 0;
+	_cleanup_free_ char *path = timeline_backup(plan->timeline, plan->backup_s), *errant = gtid_set_missing(plan->from, piece->after);
+	error_set(err, OCF_ERR_GENERIC, "%s ends with the errant transaction %.200s, so the archive does not go on from it", path, errant);
+	return error_remedy(err, "Move it away to restore from the one before");
+}
+
 /* Pieces may overlap: two archivers have been at work, or two directories were merged. */
 static int piece_walk(const struct shelved *shelved, void *data, struct error *err)
 {
@@ -70,7 +81,7 @@ static int piece_walk(const struct shelved *shelved, void *data, struct error *e
 		return 0;
 	if (gtid_set_reaches(walk->plan->to, opened.piece.before)) {
 		walk->damage = (struct error){0};
-		return transactions_walk(walk, &opened, err);
+		return errant_check(walk->plan, &opened.piece, err) ? -1 : transactions_walk(walk, &opened, err);
 	}
 	_cleanup_free_ char *missing = gtid_set_missing(opened.piece.before, walk->plan->to);
 	if (*walk->damage.sentence)

@@ -9,7 +9,7 @@ import shutil
 import time
 
 from suite import check, check_law, wait_in_sync
-from commandkit.ask import plain, systole
+from commandkit.ask import plain, says, systole
 from durabilitykit.hands import copies
 from durabilitykit.look import others, set_parameter, wait_acknowledging, wait_whole
 from labkit.application import read_log
@@ -269,6 +269,18 @@ def seeded(lab):
     check("provisioning" not in log, f"{name} was copied: {log}")
 
 
+def restarted_replica(lab):
+    """The backup is the first to open the MEMORY table after the restart, for which a replica of MariaDB writes a GTID of its own."""
+    name = others(lab, wait_whole(lab))[0]
+    standby(lab, name, True)
+    standby(lab, name, False)
+    wait_whole(lab)
+    says(lab, name, f"{name} is a healthy replica", "why")
+    said = ends(lab, name, 0, "The backup is", "backup")
+    lab.sql(lab.primary(), "INSERT INTO lab.writes VALUES (2, 0, 'the first after the backup')")
+    return f"{expect_complete(lab)}, {said.count('errant transaction')} backups were discarded"
+
+
 def age_backups(lab, hours):
     """Renames all backups as if they had been taken so much earlier."""
     for path in sorted(backups(lab)):
@@ -311,5 +323,6 @@ TESTS = [("of three timers one takes the backup, where node names are not host n
          ("backup --verify", verified),
          ("restored as the cluster, and both histories can be restored", whole_cluster),
          ("a replaced node begins from the archive while the others run", seeded),
+         ("the backup of a restarted replica hides no transaction", restarted_replica),
          ("a backup that is old is named", old_backup),
          ("retention keeps what the oldest backup needs", retention)]
