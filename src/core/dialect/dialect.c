@@ -165,6 +165,12 @@
 #define MYSQL_FILES_LOSE                                                                                        \
 	"SELECT " LOST_TABLES("file_name") " FROM information_schema.files WHERE file_type = 'TABLESPACE' AND " \
 					   "file_name LIKE '/%' AND tablespace_name <> 'innodb_system'"
+/* Keeps MariaDB from opening MEMORY tables for create_options: the first opening after a restart writes a GTID, which would be errant on the
+ * donor and in its copy. Only a condition on the names is evaluated before a table is opened. */
+#define TABLE_KEY "HEX(CONCAT(table_schema, '/', table_name, '/'))"
+#define AND_NOT_IN_MEMORY                                                                                                         \
+	" AND NOT FIND_IN_SET(" TABLE_KEY ", (SELECT IFNULL(GROUP_CONCAT(" TABLE_KEY "), '') FROM information_schema.tables WHERE " \
+	"engine = 'MEMORY' AND table_schema <> 'information_schema'))"
 /* InnoDB's are taken in from there, see copy_make(). */
 #define MARIADB_FILES_LOSE                                                                                                               \
 	"SELECT " LOST_TABLES(                                                                                                           \
@@ -175,13 +181,13 @@
 #define MARIADB_DUMP_LOSES                                                                                                     \
 	"SELECT " LOST_TABLES("CONCAT(table_schema, '.', table_name, IF(create_options LIKE '%DIRECTORY=%', ' (DATA "          \
 			      "DIRECTORY)', ' (history)'))") " "                                                               \
-							     "FROM information_schema.tables AS t WHERE create_options LIKE "  \
+							     "FROM information_schema.tables AS t WHERE (create_options LIKE " \
 							     "'%DIRECTORY=%' OR (table_type = 'SYSTEM VERSIONED' AND "         \
 							     "({history:raw} = 0 OR EXISTS (SELECT 1 FROM "                    \
 							     "information_schema.columns AS c WHERE c.table_schema = "         \
 							     "t.table_schema AND "                                             \
 							     "c.table_name = t.table_name AND c.generation_expression = 'ROW " \
-							     "START' AND c.data_type = 'bigint')))"
+							     "START' AND c.data_type = 'bigint'))))"
 
 /* A view shows no columns when it is invalid, or calls a function that this account may not execute. */
 #define DUMP_STATEMENTS                                                                                                               \
@@ -541,8 +547,8 @@ static const struct dialect mariadb_105 = {
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(FILE_SIZE) AS bytes FROM information_schema.innodb_sys_tablespaces",
 	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_binlog_state = {set}",
 	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
-	    [STATEMENT_FILES_LOSE] = MARIADB_FILES_LOSE,
-	    [STATEMENT_DUMP_LOSES] = MARIADB_DUMP_LOSES,
+	    [STATEMENT_FILES_LOSE] = MARIADB_FILES_LOSE AND_NOT_IN_MEMORY,
+	    [STATEMENT_DUMP_LOSES] = MARIADB_DUMP_LOSES AND_NOT_IN_MEMORY,
 	    DUMP_STATEMENTS,
 	    [STATEMENT_PASSWORD_HASH] = "SELECT PASSWORD({password}) AS hash",
 	    [STATEMENT_PASSWORD_POLICY] = "SELECT @@GLOBAL.strict_password_validation AS strict",

@@ -281,6 +281,7 @@ static bool is_divergence(uint64_t number)
 	    1062,		    /* the row is there already */
 	    1146,		    /* no such table */
 	    1396,		    /* accounts */
+	    1397, 1440,		    /* no such XA transaction; it is prepared already */
 	    1942,		    /* MariaDB: a dump has replaced mysql.gtid_slave_pos */
 	    1950,		    /* MariaDB: out of the order of GTIDs */
 	};
