@@ -31,7 +31,9 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 	if (server->data_epoch_known != TRI_YES)
 		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "its epoch markers cannot be read")
 						       : verdict_look(LOOK_MARK);
-	if (!is_second(facts) && facts->disconnected_ms < OWN_ELECTION_MS)
+	/* It has left the site for an election whose marker has not arrived. */
+	bool electing = facts->promised > server->data_epoch && !gtid_set_empty(server->executed) && !facts_on_site(facts);
+	if ((electing || !is_second(facts)) && facts->disconnected_ms < OWN_ELECTION_MS)
 		return verdict_because(REASON_WAITS_FOR_PRIMARY, OCF_SUCCESS, "no primary is known yet");
 	if (site->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
