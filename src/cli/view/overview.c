@@ -80,7 +80,7 @@ static void instance_read(xmlXPathContext *xpath, xmlNode *state, const struct d
 			    *actions = str_printf("%s/lrm_rsc_op", instance),
 			    *stopped = str_printf(
 				"%s/" LAST_ACTION
-				"[@operation='stop' or (@operation='start' and @rc-code != 0) or @rc-code = 7] and not(%s[@call-id < 0])",
+				"[@operation='stop' or (@operation='start' and @rc-code != 0) or @rc-code = 7] and not(%s[@call-id < 0][not(@interval > 0)])",
 				instance, actions);
 	xpath_each(xpath, state, actions, result_take, node);
 	node->stopped = xpath_is(xpath, state, stopped);
