@@ -22,10 +22,6 @@ char *option_file(const char *first, const char *user, const char *password);
 #define COPY_INFO "mariadb_backup_binlog_info" /* in the copy: where it was taken, in the last column */
 #ifndef CHANNEL_PROGRAM			       /* a test has one that is not installed */
 #define CHANNEL_PROGRAM SYSTOLE_MODULEDIR "/channel"
-/* Fails when the donor, to which `sql` is connected, has a prepared XA transaction or does not answer. A dump has such a transaction's GTID
- * and not its rows, so replication would never bring it. Files and CLONE carry it. */
-int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err);
-
 #endif
 #define COPY_SIDE_RECIPIENT "copy"
 #define COPY_SIDE_DONOR "donor"
