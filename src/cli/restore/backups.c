@@ -119,8 +119,8 @@ static bool is_errant(struct database *database, const char *position, size_t *r
 	return *ret_holders < 2 && primary && primary->said.position && !gtid_set_contains(primary->said.position, taken);
 }
 
-/* Takes a backup at a position of the primary's history. A MariaDB replica writes a GTID of its own when a MEMORY table is first opened, which
- * a backup does. A restore from there would skip the primary's transaction with that number. */
+/* Takes a backup at a position of the primary's history. A MariaDB replica writes a GTID of its own when a MEMORY table is first opened.
+ * A restore from there would skip the primary's transaction with that number. */
 static int backup_of_history(const char *rate, struct database *database, const char *file, char **position)
 {
 	struct error err = {0};

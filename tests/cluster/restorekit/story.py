@@ -7,6 +7,7 @@ import re
 import shlex
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import check, check_law, wait_in_sync
 from commandkit.ask import plain, says, systole
@@ -14,6 +15,7 @@ from durabilitykit.hands import copies
 from durabilitykit.look import others, set_parameter, wait_acknowledging, wait_whole
 from labkit.application import read_log
 from rejoinkit.purge import binary_logs, standby
+from topologykit.maintenance import hands_off
 from upkeepkit.command import ends
 
 from .look import (ARCHIVE, BESIDE, back_up, backups, beside, beside_sql, expect_complete, expect_rows, expect_site_restored, histories, metric,
@@ -269,16 +271,23 @@ def seeded(lab):
     check("provisioning" not in log, f"{name} was copied: {log}")
 
 
-def restarted_replica(lab):
-    """The backup is the first to open the MEMORY table after the restart, for which a replica of MariaDB writes a GTID of its own."""
-    name = others(lab, wait_whole(lab))[0]
-    standby(lab, name, True)
-    standby(lab, name, False)
-    wait_whole(lab)
-    says(lab, name, f"{name} is a healthy replica", "why")
-    said = ends(lab, name, 0, "The backup is", "backup")
+def errant_replica(lab):
+    """A replica writes a GTID of its own, as MariaDB does when a MEMORY table is first opened. No monitor sees that before the backup does."""
+    node = lab.node(others(lab, wait_whole(lab))[0])
+    says(lab, node.name, f"{node.name} is a healthy replica", "why")
+    with ThreadPoolExecutor() as pool:
+        hands_off(lab, True)
+        try:
+            lab.sql(node, "FLUSH TABLES")
+            running = pool.submit(node.run, "systole backup > /run/said 2>&1", timeout=600)
+            lab.wait_until(lambda: running.done() or node.run("grep errant /run/said").ok, 120, "the first backup to end")
+        finally:
+            hands_off(lab, False)
+        done, said = running.result(), node.run("cat /run/said").stdout
     lab.sql(lab.primary(), "INSERT INTO lab.writes VALUES (2, 0, 'the first after the backup')")
-    return f"{expect_complete(lab)}, {said.count('errant transaction')} backups were discarded"
+    rows = expect_complete(lab)
+    check(done.ok and "has an errant transaction" in said, said)
+    return rows
 
 
 def age_backups(lab, hours):
@@ -323,6 +332,6 @@ TESTS = [("of three timers one takes the backup, where node names are not host n
          ("backup --verify", verified),
          ("restored as the cluster, and both histories can be restored", whole_cluster),
          ("a replaced node begins from the archive while the others run", seeded),
-         ("the backup of a restarted replica hides no transaction", restarted_replica),
          ("a backup that is old is named", old_backup),
          ("retention keeps what the oldest backup needs", retention)]
+ERRANT_TESTS = [("a backup with an errant transaction is taken again", errant_replica)]
