@@ -286,9 +286,32 @@ static int old_compare(struct survey *survey, size_t primary)
 	    old->name, old[primary].name, missing ? missing : "not known");
 }
 
+/* Waits until a node receives from the primary, and no longer from the old one. On MySQL, a CREATE USER that waits for its acknowledgement keeps
+ * replicas from logging in, so it would wait for ever. */
+static int receiver_await(struct survey *survey, size_t primary)
+{
+	const struct adopt_server *servers = survey->seen.servers;
+	for (uint64_t end_ms = clock_now_ms() + JOB_SOON_MS; clock_left_ms(end_ms); clock_pause_ms(LOOK_MS)) {
+		bool has_replica = false;
+		for (size_t i = 1; i < survey->seen.count; i++) {
+			if (i == primary || !has_instance(survey, i) || !servers[i].online)
+				continue;
+			has_replica = true;
+			if (observe_anew(survey, i) == 0 && servers[i].facts.receiver == THREAD_RUNNING &&
+			    !str_equal(servers[i].facts.source_host, survey->config.old_primary.host))
+				return 0;
+		}
+		if (!has_replica)
+			return 0;
+	}
+	return error_set(&survey->job->err, OCF_ERR_GENERIC, "no node replicates from %s: systole why", servers[primary].name);
+}
+
 static int old_attach(struct survey *survey, size_t primary, const char *host)
 {
 	const char *name = survey->seen.servers[0].name;
+	if (receiver_await(survey, primary))
+		return -1;
 	job_say("%s: making it a replica of %s ...", name, host);
 	return outside_attach(survey->links[0], survey->links[primary], host, survey->config.port, &survey->job->err)
 		   ? error_wrap(&survey->job->err, "%s", name)
