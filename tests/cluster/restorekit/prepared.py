@@ -15,6 +15,7 @@ WAITING = "SELECT id FROM information_schema.processlist WHERE state = 'Waiting 
 PLACES = ("innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory", "aria_log_dir_path")
 # Only a replica that is in sync is asked for a copy. This gives the time to hold it up afterwards.
 GATE = """#!/bin/sh
+[ "$1" != --prepare ] || exec "$0.real" "$@"
 touch /tmp/asked
 while test -e /tmp/wait; do sleep 0.1; done
 "$0.real" "$@" && touch /tmp/copied
