@@ -97,7 +97,7 @@ def populate(lab, node, without=(), myisam=None):
     if not (not mysql if myisam is None else myisam):
         omitted.add("myisam")
     if re.match(r"5\.", lab.sql(node, "SELECT VERSION()")[0][0]):
-        omitted.add("roles")
+        omitted |= {"roles", "xa"}          # MySQL 5.7 has no roles, and its dumps would wait for the transaction
     parts = [part for part in PARTS if part not in omitted]
     for statements in (SCHEMA, *(PARTS[part].format(to="TO" if mysql else "FOR") for part in parts)):
         lab.sql(node, statements, timeout=90)
