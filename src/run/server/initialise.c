@@ -140,6 +140,9 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 	/* 5.7 takes no log_bin without a server_id, which the agent gives only later. */
 	if (!mariadb && ctx->dialect->from.major == 5)
 		argv[count++] = str_dup("--skip-log-bin");
+	/* 5.7 would hold root's empty first password against the policy. */
+	if (!mariadb && ctx->dialect->from.major == 5)
+		argv[count++] = str_dup("--loose-validate-password=OFF");
 	/* One that the option file names would be looked up in tables that are yet to be made. */
 	argv[count++] = str_dup("--default-time-zone=SYSTEM");
 	argv_add_inside(ctx, &options, argv, count);

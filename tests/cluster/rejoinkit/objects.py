@@ -130,7 +130,7 @@ def invalid_view(lab):
             wait_until_said(lab, name, "lab.stale")
             check(schema_is_there(lab, name, schema), f"{name} has given its data away")
         wait_refilled(lab, name, schema)
-    check(lab.sql(name, "SHOW TABLES FROM lab LIKE 'stale'"), f"the copy on {name} lacks the view")
+    check_law(lab.sql(name, "SHOW TABLES FROM lab LIKE 'stale'"), f"the copy on {name} lacks the view")
     lab.sql(primary, "DROP VIEW lab.stale")
 
 
