@@ -61,10 +61,10 @@ static int identity_establish(struct context *ctx, const struct facts *facts, co
 {
 	if (property_identity(ctx, own, err) || (!own->cluster && marks_number_make(&own->cluster, err)))
 		return -1;
-	if (!own->database || facts->accept_data == TRI_YES) {
+	if (!own->database || facts->accept_data == TRI_YES)
 		own->database = data->database;
-		own->parent = data->cluster == own->cluster ? own->parent : data->cluster;
-	}
+	if (data->cluster != own->cluster)
+		own->parent = data->cluster;
 	if (property_write(ctx, &facts->record, own, err) || local_keep_identity(ctx, own, err) || file_remove(ctx->accept_file, err))
 		return -1;
 	log_info("this is database " IDENTITY_FORMAT " in cluster " IDENTITY_FORMAT, (unsigned long long)own->database,
@@ -83,6 +83,10 @@ void identity_tend(struct context *ctx, const struct facts *facts)
 	if (!facts->record.epoch || (!missing && facts->published == TRI_YES && facts->peers_known != TRI_YES) ||
 	    marks_identity_read(ctx, ctx->sql, &data, &err))
 		return;
+	/* After a switch of sites, a node that was down still has data of the other site's. */
+	if (facts->site.name && data.database == own.database && identity_conflicts(data.cluster, own.cluster) &&
+	    data.cluster != own.parent)
+		missing = true;
 	if (missing && (!data.database || managed_now(ctx) == TRI_NO))
 		return;
 	int rc = missing ? identity_establish(ctx, facts, &data, &own, &err) : 0;

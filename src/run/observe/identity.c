@@ -26,7 +26,8 @@ void identity_observe(struct context *ctx, struct facts *facts)
 	struct server_facts *server = &facts->server;
 	_cleanup_free_ char *process = str_printf("%d.%llu", (int)ctx->server.pid, (unsigned long long)ctx->server.start_time);
 	_cleanup_free_ char *before = store_read(ctx->admitted_file, 256);
-	if (admitted_read(before, process, facts)) {
+	/* A note never refuses data: replication may have brought a newer row since. */
+	if (admitted_read(before, process, facts) && (!facts->identity.database || ownership_matches(facts))) {
 		server->identity_known = TRI_YES;
 		return;
 	}
