@@ -384,7 +384,7 @@ def foreseen(agent):
     """What validate-all says before anything is started. A server that would start all the same does."""
     agent.restore()
     node = {"CRM_meta_on_node": "node1", "CRM_meta_clone_max": "3", "CRM_meta_notify": "true"}
-    lines = [("max_conections=300", ["max_conections"], {}), ("datadir=/srv/mysql", ["says datadir=/srv/mysql", "parameter datadir"], {}),
+    lines = [("max_conections=300", ["max_conections"], {}), ("datadir=/srv/mysql", ["says datadir=/srv/mysql", f"the data is in {DATADIR}"], {}),
              ("port=3307", ["says port=3307", "parameter port"], {}), ("socket=/tmp/x.sock", ["socket=/tmp/x.sock"], {}),
              ("skip-networking", ["skip_networking", "remove the line"], node), ("bind-address=127.0.0.1", ["--bind-address=*"], node)]
     for line, words, more in lines:

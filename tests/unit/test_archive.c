@@ -538,7 +538,7 @@ TEST(extra_backups_cost_no_day_and_do_not_pile_up)
 		expire(4);
 		const struct timeline *timeline = archive_newest(&archive);
 		assert_true(timeline->backups[0] == NOON || NOON + at - timeline->backups[0] >= 3 * DAY - 7200);
-		assert_in_range(timeline->backup_count, 1, 2 * 4 + 1);
+		assert_true(timeline->backup_count >= 1 && timeline->backup_count <= 2 * 4 + 1);
 	}
 }
 

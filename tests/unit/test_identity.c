@@ -29,7 +29,7 @@ TEST(a_damaged_identity_is_refused_or_comes_back_as_it_was)
 		taken += again != NULL;
 		assert_true(again ? str_equal(again, text) : identity_equal(&identity, &(struct identity){.parent = 7}));
 	}
-	assert_in_range(taken, 1000, 10000);
+	assert_true(taken >= 1000 && taken <= 10000);
 }
 
 TEST(the_record_in_the_cib_is_read_with_an_identity_behind_it)

@@ -29,7 +29,7 @@ bool query_replace(struct session *session, const char *text, size_t length)
 TEST(mariadb_10_5_to_13_accept_the_declared_audit_interface)
 {
 	for (int server = 0x0302; server <= 0x0304; server++)
-		assert_in_range(plugins[0].audit->interface, server, server | 0xff);
+		assert_true(plugins[0].audit->interface >= server && plugins[0].audit->interface <= (server | 0xff));
 }
 
 TEST(a_kill_is_softened_in_the_event_of_the_newest_interface)

@@ -227,7 +227,7 @@ static int events_resume(struct context *ctx, struct catalog *catalog, struct er
 /* Undoes what changing events has done to the session, and passes rc on. */
 static int session_restore(struct context *ctx, int rc, struct error *err)
 {
-	struct error ignored, *why = rc ? &ignored : err;
+	struct error ignored = {0}, *why = rc ? &ignored : err;
 	return context_do(ctx, STATEMENT_SESSION, why, NULL) || context_do(ctx, STATEMENT_EVENTS_LOGGED, why, NULL) ? -1 : rc;
 }
 
