@@ -174,7 +174,7 @@ class Suite:
             reason = traceback.format_exc()
         self.failed.append(name)
         print(f"FAIL {name} ({time.monotonic() - started:.0f} s): {reason}", flush=True)
-        if lab is not None:
+        if lab is not None and self.logs:
             target = os.path.join(self.logs, name.replace(" ", "-").replace("/", "-"))
             try:
                 lab.collect_logs(target)

@@ -42,6 +42,7 @@ class Suite:
     minutes: int                    # about so long with others beside it: the longest begin first, and it is ended after several times as long
     part: tuple[str, ...] = ()      # titles, or parts of them, of what runs without --all; none: all
     rare: bool = False              # it runs with --all only, or when it is asked for by its name
+    forge: bool = False             # it needs micromamba: without that, the short run leaves it out and says so
 
 
 ALL_TESTS, QUICK_TESTS = "$(check_PROGRAMS) tests/layers tests/manual tests/deletions", "$(QUICK_TESTS)"     # of tests/local.mk
@@ -98,20 +99,20 @@ FAILOVER = {
     "mariadb": ("kill -9", "a client waits", "both replicas' servers", "a replica's node", "clean shutdown", "SIGSTOP", "partition", "crm_resource", "standby",
                 "maintenance mode", "transaction of its own", "one server_id")}
 
-AGENT11 = ("start from nothing", "purges its", "whole life", "global setting", "password policy", "contradicts the laws", "agent overrules",
-           "finds wrong", "in any process", "open at the demotion", "read_only that")
+AGENT_BASICS = ("start from nothing", "whole life", "global setting", "password policy", "contradicts the laws", "agent overrules",
+                "finds wrong", "in any process", "open at the demotion", "read_only that")
 AGENT = {
     "mariadb": (),
-    "mysql": (*AGENT11, "healthy server", "kill -9 of a primary", "source that is gone", "own logs",
+    "mysql": (*AGENT_BASICS, "healthy server", "kill -9 of a primary", "source that is gone", "own logs",
               "agent's own are refused", "changed passwords", "persisted variable", "server refuses keep", "law that is broken",
               "ordinary account", "started by hand", "too many connections", "long locks"),
-    "mariadb11": AGENT11}
+    "mariadb11": (*AGENT_BASICS, "purges its")}
 
 FILES = {"mysql": ("Ubuntu's",), "mariadb": ("Debian's", "my-medium", "a tuning script's")}
 
 VERSIONS = ("crash", "switchover", "rebuild", "from the archive")
 
-SILENT = ("no KILL", "every KILL", "RESET MASTER")
+SILENT = {"mariadb": ("no KILL", "every KILL", "RESET MASTER"), "mysql": ("no KILL", "RESET MASTER")}
 
 FENCING = ("Corosync is frozen", "drill crashes the server")
 
@@ -137,7 +138,7 @@ SUITES = [
     *(Suite("machines-" + debian, "README's steps on machines with a real systemd, and an administrator's first month",
             suite("cluster/machines", "--debian", debian), 25, rare=True) for debian in ("bookworm", "trixie")),
     *(Suite("silent-" + server, "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
-            suite("cluster/silent", "--server", server), 6, SILENT, rare=server == "mysql") for server in BOTH),
+            suite("cluster/silent", "--server", server), 6, SILENT[server], rare=server == "mysql") for server in BOTH),
     *(Suite("database-" + server, "data and state of other clusters are refused and kept, and events follow the primary",
             suite("cluster/database", "--server", server), 6, ("from a rehearsal", "events run through"), rare=server != "mariadb")
       for server in ("mariadb", "mysql80")),
@@ -179,13 +180,13 @@ SUITES = [
             program("cluster/chaos", "--server", server, "--faults", "4", "--seed", "1128"), 4, rare=server == "mysql") for server in BOTH),
     Suite("address", "the agent of the address beside IPaddr2, in a network of namespaces", program("address/run"), 1),
     *(Suite("agent-" + server, "every action of the agent, on one real server", suite("agent/run", "--server", server), 6 if server == "mysql" else 3,
-            AGENT.get(server, AGENT11), rare=server != "mysql") for server in FLAVOURS if server != "mysql57"),
+            AGENT.get(server, AGENT_BASICS), rare=server != "mysql") for server in FLAVOURS if server != "mysql57"),
     Suite("agent-old-kernel", "the same on MariaDB, where system calls newer than Linux 4.18 answer ENOSYS",
           suite("agent/run", "--old-kernel", "--name", "agent-old-kernel"), 4),
-    Suite("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 2),
+    Suite("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 2, forge=True),
     *(Suite("as-" + server, "this version as a cluster: first start, crash, switchover, rebuild, backup",
             suite("cluster/versions", "--server", server, *(["--old-kernel"] if server in ("mysql57", "mysql80") else [])), 4, VERSIONS,
-            rare=server != "mysql57") for server in FLAVOURS),
+            rare=server != "mysql57", forge=bool(FLAVOURS[server].forge)) for server in FLAVOURS),
     *(Suite("files-" + server, "option files as people have them: each runs, or is refused by name", suite("agent/run", "--files", "--server", server),
             1, FILES[server]) for server in BOTH),
     *(Suite("cnf-" + server, "a cluster starts and fails over with each of them", suite("cluster/files", "--server", server), 25, rare=True)

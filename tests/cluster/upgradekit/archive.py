@@ -5,14 +5,15 @@ import time
 
 from suite import Trial, check, check_law
 from durabilitykit.look import LOCAL, others, set_parameter, wait_whole
+from labkit import build
 from restorekit import look
 
 from .package import in_standby
 from .rolling import switchover
 
 
-def has_archive(package):
-    return any(name.endswith("systole-backup.timer") for name in package.files)
+def has_archive(commit):
+    return "systole-backup.timer" in build.git("ls-tree", "-r", "--name-only", commit).stdout
 
 
 def identity(lab, name):

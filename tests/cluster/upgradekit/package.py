@@ -1,9 +1,11 @@
 """The agent's installed files, and how an administrator replaces them on a node."""
 import filecmp
+import functools
 import os
 import shutil
 
 from durabilitykit.look import wait_acknowledging
+from labkit.lab import prepare
 from topologykit.maintenance import START, STOP, hands_off, servers, wait_online
 from suite import check
 
@@ -11,9 +13,17 @@ from suite import check
 class Package:
     """What one build of the agent installs."""
 
-    def __init__(self, directory):
-        self.directory = directory
-        self.files = sorted(os.path.relpath(os.path.join(top, name), directory) for top, _, names in os.walk(directory) for name in names)
+    def __init__(self, server, agent):
+        self.server, self.agent = server, agent
+
+    @functools.cached_property
+    def directory(self):
+        """Builds the agent when it is first needed, and returns where it is installed."""
+        return prepare(self.server, self.agent)[1]
+
+    @functools.cached_property
+    def files(self):
+        return sorted(os.path.relpath(os.path.join(top, name), self.directory) for top, _, names in os.walk(self.directory) for name in names)
 
     def same_as(self, other):
         return self.files == other.files and not filecmp.cmpfiles(self.directory, other.directory, self.files, shallow=False)[1]

@@ -5,14 +5,19 @@ import shutil
 from .paths import LOGS, lock_of
 from .shell import LabError, locked, run_logged, say, write_text
 
+HOW_TO_GET = "Debian does not have micromamba. It is one file: take bin/micromamba from conda-forge's package of that name, and put it into /usr/local/bin"
+
+
+def available():
+    return bool(shutil.which("micromamba"))
+
 
 def ensure(directory, packages):
     """Installs the packages into that directory, once."""
     if os.path.exists(directory + "/whole"):
         return
-    if not shutil.which("micromamba"):
-        raise LabError(f"{packages[0]} comes from conda-forge: it needs the program micromamba, which Debian does not have. It is one file: "
-                       "take bin/micromamba from conda-forge's package of that name, and put it into /usr/local/bin")
+    if not available():
+        raise LabError(f"{packages[0]} comes from conda-forge, and needs micromamba. {HOW_TO_GET}")
     with locked(lock_of("forge"), "another installation from conda-forge"):
         if not os.path.exists(directory + "/whole"):
             log = f"{LOGS}/forge.log"
