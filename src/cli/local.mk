@@ -21,8 +21,8 @@ CLI_SOURCES = \
 	src/cli/view/overview.h \
 	src/cli/view/refusals.c \
 	src/cli/view/refusals.h \
-	src/cli/view/rules.c \
-	src/cli/view/rules.h \
+	src/cli/rules/rules.c \
+	src/cli/rules/rules.h \
 	src/cli/view/safety.c \
 	src/cli/view/safety.h \
 	src/cli/view/xpath.c \

@@ -7,9 +7,9 @@ libcore_a_SOURCES = \
 	include/core/address/address.h \
 	include/core/address/address_config.h \
 	include/core/address/neighbour.h \
-	include/core/archive/deed.h \
+	include/core/archive/event_summary.h \
 	include/core/archive/piece.h \
-	include/core/archive/standing.h \
+	include/core/archive/archiver_status.h \
 	include/core/backup/backup.h \
 	include/core/binlog/binlog.h \
 	include/core/binlog/binlog_bytes.h \
@@ -75,9 +75,9 @@ libcore_a_SOURCES = \
 	src/core/address/address.c \
 	src/core/address/address_config.c \
 	src/core/address/neighbour.c \
-	src/core/archive/deed.c \
+	src/core/archive/event_summary.c \
 	src/core/archive/piece.c \
-	src/core/archive/standing.c \
+	src/core/archive/archiver_status.c \
 	src/core/backup/backup.c \
 	src/core/binlog/binlog.c \
 	src/core/binlog/binlog_gtids.c \

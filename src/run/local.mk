@@ -13,7 +13,7 @@ librun_a_SOURCES = \
 	include/run/action/worker.h \
 	include/run/archive/archive.h \
 	include/run/archive/archiver.h \
-	include/run/archive/harvest.h \
+	include/run/archive/append.h \
 	include/run/archive/owner.h \
 	include/run/archive/plan.h \
 	include/run/archive/replay.h \
@@ -46,7 +46,7 @@ librun_a_SOURCES = \
 	include/run/node/rebuilds.h \
 	include/run/node/room.h \
 	include/run/node/scheduler.h \
-	include/run/node/standing.h \
+	include/run/node/archiver_status.h \
 	include/run/node/store.h \
 	include/run/observe/drain.h \
 	include/run/observe/grey.h \
@@ -57,7 +57,7 @@ librun_a_SOURCES = \
 	include/run/observe/stall.h \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
-	include/run/provision/beside.h \
+	include/run/provision/scratch_server.h \
 	include/run/provision/copy.h \
 	include/run/provision/copy_check.h \
 	include/run/provision/donate.h \
@@ -107,7 +107,7 @@ librun_a_SOURCES = \
 	src/run/archive/archive.c \
 	src/run/archive/archive_pieces.c \
 	src/run/archive/archiver.c \
-	src/run/archive/harvest.c \
+	src/run/archive/append.c \
 	src/run/archive/owner.c \
 	src/run/archive/plan.c \
 	src/run/archive/replay.c \
@@ -140,7 +140,7 @@ librun_a_SOURCES = \
 	src/run/node/rebuilds.c \
 	src/run/node/room.c \
 	src/run/node/scheduler.c \
-	src/run/node/standing.c \
+	src/run/node/archiver_status.c \
 	src/run/node/store.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \
@@ -151,7 +151,7 @@ librun_a_SOURCES = \
 	src/run/observe/stall.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
-	src/run/provision/beside.c \
+	src/run/provision/scratch_server.c \
 	src/run/provision/copy.c \
 	src/run/provision/copy_check.c \
 	src/run/provision/donate.c \

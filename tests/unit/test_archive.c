@@ -4,13 +4,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "core/archive/deed.h"
+#include "core/archive/event_summary.h"
 #include "core/archive/piece.h"
 #include "core/backup/backup.h"
 #include "core/binlog/binlog_bytes.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
-#include "run/archive/harvest.h"
+#include "run/archive/append.h"
 #include "run/archive/owner.h"
 #include "run/archive/plan.h"
 #include "run/archive/retention.h"

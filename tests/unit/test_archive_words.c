@@ -3,9 +3,9 @@
 #include <time.h>
 
 #include "cli/term/moment.h"
-#include "core/archive/deed.h"
+#include "core/archive/event_summary.h"
 #include "core/archive/piece.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "core/binlog/binlog_bytes.h"
 #include "core/facts/reason.h"
 #include "unit.h"

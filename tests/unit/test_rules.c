@@ -4,7 +4,7 @@
 
 #include "cli/setup/forecast.h"
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "core/report/history.h"
 #include "unit.h"
 

@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "core/archive/standing.h"
-#include "run/archive/harvest.h"
+#include "core/archive/archiver_status.h"
+#include "run/archive/append.h"
 #include "run/node/context.h"
 
 struct archiver {

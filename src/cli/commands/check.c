@@ -18,7 +18,7 @@
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "cli/view/safety.h"
 #include "core/config/config.h"
 #include "core/dialect/dialect.h"

@@ -4,7 +4,7 @@
 
 #include "cli/commands/command.h"
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 
 /* In a sentence, and below it the command. */
 void finding_show(const struct finding *finding);

@@ -7,7 +7,7 @@
 #include "cli/query/variables.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "core/config/param.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"

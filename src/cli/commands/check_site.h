@@ -4,7 +4,7 @@
 #define SYSTOLE_CLI_COMMANDS_CHECK_SITE_H
 
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "run/node/context.h"
 
 enum site_result {

@@ -15,7 +15,7 @@
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "cli/view/safety.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"

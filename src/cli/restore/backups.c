@@ -23,7 +23,7 @@
 #include "run/archive/archive.h"
 #include "run/archive/retention.h"
 #include "run/backup/backup_place.h"
-#include "run/provision/beside.h"
+#include "run/provision/scratch_server.h"
 
 #define NO_BACKUP "There is no backup"
 enum {

@@ -10,7 +10,7 @@
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
 #include "cli/upkeep/job.h"
-#include "core/archive/deed.h"
+#include "core/archive/event_summary.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
 #include "core/setup/setup_words.h"

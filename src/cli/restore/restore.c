@@ -22,7 +22,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "run/backup/backup.h"
-#include "run/provision/beside.h"
+#include "run/provision/scratch_server.h"
 #include "run/provision/keyring.h"
 
 #define ANSWER_MS 10000 /* Pacemaker's */

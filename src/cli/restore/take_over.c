@@ -7,7 +7,7 @@
 #include "cli/term/prompt.h"
 #include "cli/upkeep/job.h"
 #include "cli/view/judge.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "core/config/config.h"
 #include "core/facts/identity.h"
 #include "io/clock.h"

@@ -5,7 +5,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "cli/view/xpath.h"
 #include "core/config/totem.h"
 #include "core/report/history.h"

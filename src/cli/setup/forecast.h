@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "core/config/totem.h"
 
 enum forecast_kind {

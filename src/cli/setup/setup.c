@@ -20,7 +20,7 @@
 #include "cli/term/fold.h"
 #include "cli/term/prompt.h"
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/config/credentials.h"

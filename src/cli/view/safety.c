@@ -3,7 +3,7 @@
 #include "base/str.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"

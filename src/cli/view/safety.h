@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "cli/view/overview.h"
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 #include "core/facts/facts.h"
 
 /* How many more nodes may fail before there is no primary that takes writes; 0 also when there is none now. */

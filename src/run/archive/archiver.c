@@ -6,7 +6,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "core/facts/facts.h"
 #include "core/facts/topology.h"
 #include "io/clock.h"
@@ -17,7 +17,7 @@
 #include "run/archive/archive.h"
 #include "run/archive/round.h"
 #include "run/node/context.h"
-#include "run/node/standing.h"
+#include "run/node/archiver_status.h"
 #include "run/node/store.h"
 
 enum {

@@ -23,7 +23,7 @@
 #include "io/sql.h"
 #include "run/archive/plan.h"
 #include "run/node/context.h"
-#include "run/provision/beside.h"
+#include "run/provision/scratch_server.h"
 #include "run/provision/copy.h"
 #include "run/provision/files.h"
 #include "run/server/accounts.h"

@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "core/binlog/gtid.h"
 #include "core/config/credentials.h"
 #include "core/facts/facts.h"
@@ -15,7 +15,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/archive/archive.h"
-#include "run/archive/harvest.h"
+#include "run/archive/append.h"
 #include "run/archive/owner.h"
 #include "run/node/context.h"
 #include "run/node/local.h"

@@ -22,7 +22,7 @@
 #include "io/sql.h"
 #include "run/backup/backup_place.h"
 #include "run/node/context.h"
-#include "run/provision/beside.h"
+#include "run/provision/scratch_server.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
 #include "run/provision/dump_mysql.h"

@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -15,7 +15,7 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
-#include "run/node/standing.h"
+#include "run/node/archiver_status.h"
 #include "run/node/store.h"
 #include "run/server/server.h"
 #include "run/server/server_options.h"

@@ -7,7 +7,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "core/election/decide_score.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -19,7 +19,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/node/context.h"
-#include "run/node/standing.h"
+#include "run/node/archiver_status.h"
 #include "run/node/store.h"
 
 /* Every change is written to the log of every node: of one that is in numbers only there is one in this time. */

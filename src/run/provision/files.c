@@ -23,7 +23,7 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
-#include "run/provision/beside.h"
+#include "run/provision/scratch_server.h"
 #include "run/provision/copy.h"
 #include "run/provision/donate.h"
 #include "run/server/datadir.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/str.h"
-#include "core/archive/deed.h"
+#include "core/archive/event_summary.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
 #include "core/config/options.h"

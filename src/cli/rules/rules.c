@@ -1,4 +1,4 @@
-#include "cli/view/rules.h"
+#include "cli/rules/rules.h"
 
 #include <libxml/parser.h>
 #include <libxml/xpath.h>

@@ -1,4 +1,4 @@
-#include "run/archive/harvest.h"
+#include "run/archive/append.h"
 
 #include <stdio.h>
 #include <stdlib.h>

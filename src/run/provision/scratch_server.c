@@ -1,4 +1,4 @@
-#include "run/provision/beside.h"
+#include "run/provision/scratch_server.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
-#include "run/node/standing.h"
+#include "run/node/archiver_status.h"
 
 #include "base/error.h"
 #include "base/str.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 

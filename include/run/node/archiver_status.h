@@ -1,11 +1,11 @@
-/* standing.h - what this node's archiver has said last. It never touches the archive itself. */
-#ifndef SYSTOLE_RUN_NODE_STANDING_H
-#define SYSTOLE_RUN_NODE_STANDING_H
+/* archiver_status.h - what this node's archiver has said last. It never touches the archive itself. */
+#ifndef SYSTOLE_RUN_NODE_ARCHIVER_STATUS_H
+#define SYSTOLE_RUN_NODE_ARCHIVER_STATUS_H
 
 #include <stdbool.h>
 
 #include "base/error.h"
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 #include "run/node/context.h"
 
 /* False: nothing is archived here. */

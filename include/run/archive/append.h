@@ -1,7 +1,7 @@
-/* harvest.h - the transactions of this node's binary logs that a history lacks become its next pieces. It reads the files, and holds nothing
+/* append.h - the transactions of this node's binary logs that a history lacks become its next pieces. It reads the files, and holds nothing
  * that the server could wait for. */
-#ifndef SYSTOLE_RUN_ARCHIVE_HARVEST_H
-#define SYSTOLE_RUN_ARCHIVE_HARVEST_H
+#ifndef SYSTOLE_RUN_ARCHIVE_APPEND_H
+#define SYSTOLE_RUN_ARCHIVE_APPEND_H
 
 #include <stdbool.h>
 #include <stddef.h>

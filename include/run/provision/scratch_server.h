@@ -1,7 +1,7 @@
-/* beside.h - a second server on this node, on a copy of the data. It has no network, and all but its own directories is read-only
+/* scratch_server.h - a second server on this node, on a copy of the data. It has no network, and all but its own directories is read-only
  * for it. */
-#ifndef SYSTOLE_RUN_PROVISION_BESIDE_H
-#define SYSTOLE_RUN_PROVISION_BESIDE_H
+#ifndef SYSTOLE_RUN_PROVISION_SCRATCH_SERVER_H
+#define SYSTOLE_RUN_PROVISION_SCRATCH_SERVER_H
 
 #include <sys/types.h>
 

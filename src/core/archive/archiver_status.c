@@ -1,4 +1,4 @@
-#include "core/archive/standing.h"
+#include "core/archive/archiver_status.h"
 
 #include <stdio.h>
 #include <string.h>

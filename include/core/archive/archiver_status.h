@@ -1,6 +1,6 @@
-/* standing.h - how the archive stands, as the archiver of a node tells its monitors, which never touch the store themselves. Pure. */
-#ifndef SYSTOLE_CORE_ARCHIVE_STANDING_H
-#define SYSTOLE_CORE_ARCHIVE_STANDING_H
+/* archiver_status.h - how the archive stands, as the archiver of a node tells its monitors, which never touch the store themselves. Pure. */
+#ifndef SYSTOLE_CORE_ARCHIVE_ARCHIVER_STATUS_H
+#define SYSTOLE_CORE_ARCHIVE_ARCHIVER_STATUS_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-#include "core/archive/deed.h"
+#include "core/archive/event_summary.h"
 
 #include <ctype.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* rules.h - what Pacemaker and Corosync should be told for a database, compared with what they are told. Pure: texts are handed in. */
-#ifndef SYSTOLE_CLI_VIEW_RULES_H
-#define SYSTOLE_CLI_VIEW_RULES_H
+#ifndef SYSTOLE_CLI_RULES_RULES_H
+#define SYSTOLE_CLI_RULES_RULES_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,6 +1,6 @@
-/* deed.h - what a transaction in a binary log has done, for people who look for a moment. Pure; statements are users' text. */
-#ifndef SYSTOLE_CORE_ARCHIVE_DEED_H
-#define SYSTOLE_CORE_ARCHIVE_DEED_H
+/* event_summary.h - what a transaction in a binary log has done, for people who look for a moment. Pure; statements are users' text. */
+#ifndef SYSTOLE_CORE_ARCHIVE_EVENT_SUMMARY_H
+#define SYSTOLE_CORE_ARCHIVE_EVENT_SUMMARY_H
 
 #include <stdbool.h>
 
