@@ -176,6 +176,7 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation_judge.c \
 	tests/unit/simulation_server.c \
 	tests/unit/test_simulation.c
+tests_unit_test_simulation_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_simulation_LDADD = $(CORE_LDADD)
 tests_unit_test_instances_SOURCES = src/io/cluster_instances.c tests/unit/test_instances.c
 tests_unit_test_instances_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)

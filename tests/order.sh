@@ -75,7 +75,7 @@ planted_symbols() { # LINES FOUND
 }
 planted_symbols 'core/facts/x U decide_monitor' "core/facts/x calls decide_monitor of core/action/decide_monitor, a later folder"
 planted_symbols 'run/node/x U observe' "run/node/x calls observe of run/observe/observe, a later folder"
-planted_symbols 'cli/view/x U gather' "cli/view/x calls gather of cli/query/gather, a later folder"
+planted_symbols 'cli/view/x U overview_gather' "cli/view/x calls overview_gather of cli/query/gather, a later folder"
 planted_symbols 'run/node/x U room_check\nrun/node/x T x\nrun/node/room U x' "run/node/room and run/node/x are in a ring"
 planted_symbols 'run/x T x' "run/x is in no folder of the order"
 planted_symbols "$(seq -f 'core/backup/x%g T x' 12)" "core/backup has more than 12 sources"

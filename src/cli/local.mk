@@ -1,6 +1,18 @@
 # --- The command for administrators ---
 # What is pure, and so is tested without a cluster.
 CLI_SOURCES = \
+	src/cli/rules/cluster.c \
+	src/cli/rules/cluster.h \
+	src/cli/rules/constraints.c \
+	src/cli/rules/constraints.h \
+	src/cli/rules/fencing.c \
+	src/cli/rules/fencing.h \
+	src/cli/rules/query.c \
+	src/cli/rules/query.h \
+	src/cli/rules/resource.c \
+	src/cli/rules/resource.h \
+	src/cli/rules/rules.c \
+	src/cli/rules/rules.h \
 	src/cli/term/fold.c \
 	src/cli/term/fold.h \
 	src/cli/term/moment.c \
@@ -11,6 +23,7 @@ CLI_SOURCES = \
 	src/cli/view/explain_words.h \
 	src/cli/view/fencing.c \
 	src/cli/view/fencing.h \
+	src/cli/view/finding.h \
 	src/cli/view/judge.c \
 	src/cli/view/judge.h \
 	src/cli/view/metrics.c \
@@ -21,8 +34,6 @@ CLI_SOURCES = \
 	src/cli/view/overview.h \
 	src/cli/view/refusals.c \
 	src/cli/view/refusals.h \
-	src/cli/rules/rules.c \
-	src/cli/rules/rules.h \
 	src/cli/view/safety.c \
 	src/cli/view/safety.h \
 	src/cli/view/xpath.c \

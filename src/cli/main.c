@@ -250,7 +250,7 @@ static int run(const struct command *command, const struct request *request)
 	if (command->run == adopt_command && adopt_is_preview(request))
 		return adopt_preview(request);
 	/* These look by themselves, also where Pacemaker does not run. */
-	if (command->run != check && command->run != explain_command && gather(request->database, &overview, &err)) {
+	if (command->run != check && command->run != explain_command && overview_gather(request->database, &overview, &err)) {
 		fprintf(stderr, "%s\n", err.sentence);
 		if (command->run == measure)
 			(void)measure(request, NULL);
@@ -295,14 +295,14 @@ static bool option_take(struct request *request, int letter)
 		bool *flag;
 		const char **value;
 	} options[] = {
-	    {'j', &request->json, NULL},    {'y', &request->yes, NULL},	   {'n', &request->whole_node, NULL},
-	    {'D', &request->dry_run, NULL}, {'S', &request->ssh, NULL},	   {'d', NULL, &request->database},
-	    {'t', NULL, &request->to},	    {'r', NULL, &request->rate},   {'R', NULL, &request->run},
-	    {'s', NULL, &request->set},	    {'F', &request->finish, NULL}, {'B', &request->back, NULL},
-	    {'L', &request->lost, NULL},    {'U', NULL, &request->user},   {'u', NULL, &request->until},
-	    {'b', NULL, &request->before},  {'a', NULL, &request->around}, {'H', NULL, &request->history},
-	    {'f', NULL, &request->from},    {'l', &request->latest, NULL}, {'c', &request->cluster, NULL},
-	    {'e', &request->empty, NULL},   {'V', &request->verify, NULL}, {'T', &request->scheduled, NULL},
+	    {'j', &request->json, NULL},      {'y', &request->yes, NULL},    {'n', &request->whole_node, NULL},
+	    {'D', &request->dry_run, NULL},   {'S', &request->ssh, NULL},    {'d', NULL, &request->database},
+	    {'t', NULL, &request->to},	      {'r', NULL, &request->rate},   {'R', NULL, &request->run},
+	    {'s', NULL, &request->set},	      {'F', &request->finish, NULL}, {'B', &request->back, NULL},
+	    {'L', &request->lost, NULL},      {'U', NULL, &request->user},   {'u', NULL, &request->until},
+	    {'b', NULL, &request->before},    {'a', NULL, &request->around}, {'H', NULL, &request->history},
+	    {'f', NULL, &request->from},      {'l', &request->latest, NULL}, {'c', &request->cluster, NULL},
+	    {'e', &request->empty, NULL},     {'V', &request->verify, NULL}, {'T', &request->scheduled, NULL},
 	    {'O', &request->take_over, NULL},
 	};
 	if (letter == 'G')
@@ -361,7 +361,7 @@ int main(int argc, char **argv)
 	struct request request = {0};
 	bool watched = false, helped = false;
 	int letter;
-	prctl(PR_SET_DUMPABLE, 0); /* it reads passwords */
+	prctl(PR_SET_DUMPABLE, 0);		     /* it reads passwords */
 	if (argc > 1 && str_equal(argv[1], "setup")) /* it has options of its own */
 		exit(setup(argc - 1, argv + 1));
 	while ((letter = getopt_long(argc, argv, "jd:t:hw", known, NULL)) != -1) {

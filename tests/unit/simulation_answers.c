@@ -26,17 +26,17 @@ static struct node_view view_of(struct node *node)
 	struct node_view view = {.name = node->name, .online = is_member(node), .fencing = world.fencing ? FENCING_WORKS : FENCING_OFF};
 	if (!view.online)
 		return view;
-	view.said = node->shown;
-	view.said.flavour = world.flavour;
-	view.said.ill = tri_of(node->mute);
-	view.said.asked = node->facts.server.state == SERVER_DEAD ? TRI_NO : node->hung ? TRI_UNKNOWN : TRI_YES;
+	view.published = node->shown;
+	view.published.flavour = world.flavour;
+	view.published.ill = tri_of(node->mute);
+	view.published.asked = node->facts.server.state == SERVER_DEAD ? TRI_NO : node->hung ? TRI_UNKNOWN : TRI_YES;
 	for (const struct node *other = world.nodes; other < world.end; other++)
-		view.said.clients += other->source == node && other->facts.server.receiver == THREAD_RUNNING &&
-				     other->facts.server.replica_on == TRI_YES && server_reached(other, node);
+		view.published.clients += other->source == node && other->facts.server.receiver == THREAD_RUNNING &&
+					  other->facts.server.replica_on == TRI_YES && server_reached(other, node);
 	view.stopped = node->resource == STOPPED && node->action.kind != START;
-	view.barred = node->absence == BANNED ? "banned" : NULL;
+	view.why_not_allowed = node->absence == BANNED ? "banned" : NULL;
 	view.receives = tri_of(node->counts && node->counts == counts_stamp(node->shown.promised, &node->shown.record));
-	view.not_to_vote = leaves_of(world.leaves, world.clone_max) >> (node - world.nodes) & 1;
+	view.non_voting = leaves_of(world.leaves, world.clone_max) >> (node - world.nodes) & 1;
 	view.unfit = node->unfit;
 	return view;
 }
@@ -46,7 +46,7 @@ static void screen_take(struct screen *screen)
 	static char name[] = "db";
 	screen->database = (struct database){.name = name,
 					     .managed = true,
-					     .elects = true,
+					     .notifies = true,
 					     .instances = world.clone_max,
 					     .durability = world.durability,
 					     .record = world.property,
@@ -140,11 +140,12 @@ static void problem_count(void *data, const struct finding *finding)
 static struct allowed allowed_by(const struct screen *screen)
 {
 	const struct database *database = &screen->database;
-	struct allowed allowed = {.spare = (unsigned int)database_spare(&screen->overview, database), .faults = world.faults};
+	struct allowed allowed = {.spare = (unsigned int)database_failures_tolerated(&screen->overview, database), .faults = world.faults};
 	for (int i = 0; i < world.count && database_primary(database); i++) {
 		const struct node_view *node = &screen->nodes[i];
 		enum tri may;
-		_cleanup_free_ char *sentence = node_may_stop(&screen->overview, database, node, &may), *unfit = node_unfit(database, node);
+		_cleanup_free_ char *sentence = node_stop_verdict(&screen->overview, database, node, &may),
+				    *unfit = why_not_promotable(database, node);
 		allowed.online |= (unsigned int)node->online << i;
 		allowed.stop |= (unsigned int)(node->online && may == TRI_YES) << i;
 		allowed.promote |= (unsigned int)(!unfit && node != database_primary(database)) << i;

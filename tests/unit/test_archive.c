@@ -9,8 +9,8 @@
 #include "core/backup/backup.h"
 #include "core/binlog/binlog_bytes.h"
 #include "io/files.h"
-#include "run/archive/archive.h"
 #include "run/archive/append.h"
+#include "run/archive/archive.h"
 #include "run/archive/owner.h"
 #include "run/archive/plan.h"
 #include "run/archive/retention.h"
@@ -24,8 +24,8 @@
 static char dir[64];
 static struct archive archive;
 static struct strbuf binlog;
-static struct crop crop;
-static struct furrow furrow;
+static struct committed_logs logs;
+static struct read_cursor cursor;
 static struct error err;
 static const struct identity own = {.database = 0xd1, .cluster = 0xc1};
 
@@ -59,10 +59,10 @@ static void file_put(const char *path, const void *bytes, size_t size)
 static void commit(uint32_t server, uint64_t last)
 {
 	_cleanup_free_ char *limit = str_printf("0-%u-%llu", server, (unsigned long long)last);
-	file_put(crop.files.items[crop.files.count - 1], binlog.text, binlog.length);
-	gtid_set_free(crop.limit);
-	crop.limit = gtid_set_parse(GTID_FLAVOUR_MARIADB, limit);
-	crop.end = binlog.length;
+	file_put(logs.files.items[logs.files.count - 1], binlog.text, binlog.length);
+	gtid_set_free(logs.limit);
+	logs.limit = gtid_set_parse(GTID_FLAVOUR_MARIADB, limit);
+	logs.end = binlog.length;
 }
 
 /* A new file, behind transaction 0-1-before. */
@@ -80,7 +80,7 @@ static void rotate(uint64_t before)
 	number_add(&body, 1, 4);
 	number_add(&body, before, 8);
 	event_add(EVENT_GTID_LIST, NOON, 1, &body);
-	names_add(&crop.files, str_printf("%s/binlog.%zu", dir, crop.files.count));
+	names_add(&logs.files, str_printf("%s/binlog.%zu", dir, logs.files.count));
 	commit(1, before);
 }
 
@@ -110,17 +110,17 @@ static void reopen(void)
 }
 
 /* Returns where the history ends then; "diverged", or "lacks X". */
-static const char *reap(void)
+static const char *append(void)
 {
 	static char said[64];
 	struct tip tip;
-	struct harvest reaped;
+	struct append_result result;
 	assert_int_equal(tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &tip, &err), 0);
-	assert_int_equal(harvest(&crop, archive_newest(&archive), &tip, &furrow, &reaped, &err), 0);
-	_cleanup_free_ char *text = gtid_set_format(reaped.missing ? reaped.missing : tip.piece.after);
-	snprintf(said, sizeof(said), "%s%s", reaped.missing ? "lacks " : "", reaped.diverged ? "diverged" : text);
-	assert_int_equal(timeline_complete(archive_newest(&archive), tip.piece.time_s + 1, tip.number, &err), 0);
-	gtid_set_free(reaped.missing);
+	assert_int_equal(archive_append(&logs, archive_newest(&archive), &tip, &cursor, &result, &err), 0);
+	_cleanup_free_ char *text = gtid_set_format(result.missing ? result.missing : tip.piece.after);
+	snprintf(said, sizeof(said), "%s%s", result.missing ? "lacks " : "", result.diverged ? "diverged" : text);
+	assert_int_equal(archive_history_mark_complete(archive_newest(&archive), tip.piece.time_s + 1, tip.number, &err), 0);
+	gtid_set_free(result.missing);
 	tip_clear(&tip);
 	reopen();
 	return said;
@@ -130,7 +130,7 @@ static const char *reap(void)
 static void back_up(uint64_t of, uint64_t at)
 {
 	_cleanup_strbuf_ struct strbuf text = {0};
-	_cleanup_free_ char *path = timeline_backup(archive_newest(&archive), NOON + at);
+	_cleanup_free_ char *path = archive_backup_path(archive_newest(&archive), NOON + at);
 	strbuf_add(&text, "systole-backup=1 database=db node=n server=10.11.1-MariaDB form=stream taken=1\n");
 	number_add(&text, 0, 4);
 	strbuf_addf(&text, "sum=%064d position=0-1-%llu\n", 0, (unsigned long long)of);
@@ -172,7 +172,7 @@ static void assert_has(const char *text, const char *part)
 		fail_msg("%s", text);
 }
 
-static int piece_note(const struct shelved *piece, void *data, struct error *unused)
+static int piece_note(const struct piece_file *piece, void *data, struct error *unused)
 {
 	(void)unused;
 	names_add(data, str_printf("%s/%s", piece->day, piece->file));
@@ -186,7 +186,7 @@ static struct names pieces(void)
 	return names;
 }
 
-static int piece_count(const struct shelved *piece, void *data, struct error *failed)
+static int piece_count(const struct piece_file *piece, void *data, struct error *failed)
 {
 	_cleanup_(piece_close) struct opened_piece opened = {0};
 	struct binlog_event event;
@@ -209,7 +209,7 @@ static void pieces_make(uint64_t count)
 {
 	for (uint64_t i = 1; i <= count; i++) {
 		write_by(1, 10 * i + 1, 10 * i + 10, 0);
-		(void)reap();
+		(void)append();
 	}
 }
 
@@ -218,12 +218,12 @@ static int set_up(void **state)
 	_cleanup_gtid_ struct gtid_set *start = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-10");
 	(void)state;
 	snprintf(dir, sizeof(dir), "/dev/shm/systole-archive-XXXXXX");
-	crop = (struct crop){.purged = gtid_set_parse(GTID_FLAVOUR_MARIADB, "")};
+	logs = (struct committed_logs){.purged = gtid_set_parse(GTID_FLAVOUR_MARIADB, "")};
 	if (!mkdtemp(dir) || archive_create(dir, "db", &err))
 		return -1;
 	reopen();
 	assert_int_equal(owner_claim(&archive, &own, &err), 0);
-	assert_int_equal(timeline_begin(&archive, ORIGIN_FIRST, 0, start, &err), 0);
+	assert_int_equal(archive_history_begin(&archive, ORIGIN_FIRST, 0, start, &err), 0);
 	reopen();
 	rotate(10);
 	return 0;
@@ -233,55 +233,55 @@ static int tear_down(void **state)
 {
 	(void)state;
 	archive_clear(&archive);
-	crop_clear(&crop);
+	committed_logs_clear(&logs);
 	strbuf_clear(&binlog);
-	str_set(&furrow.of, NULL);
+	str_set(&cursor.of, NULL);
 	return tree_remove("/dev/shm", strrchr(dir, '/') + 1, &err);
 }
 
 TEST(what_waits_for_its_acknowledgement_is_not_archived)
 {
 	write_by(1, 11, 15, 0);
-	uint64_t committed = crop.end;
+	uint64_t committed = logs.end;
 	write_by(1, 16, 18, 0);
-	crop.end = committed;
-	assert_string_equal(reap(), "0-1-15");
+	logs.end = committed;
+	assert_string_equal(append(), "0-1-15");
 	commit(1, 17);
-	assert_string_equal(reap(), "0-1-17");
+	assert_string_equal(append(), "0-1-17");
 	rotate(18);
 	write_by(2, 19, 20, 0);
-	assert_string_equal(reap(), "0-1-18,0-2-20");
+	assert_string_equal(append(), "0-1-18,0-2-20");
 }
 
 TEST(purged_files_are_missed_and_another_history_is_recognised)
 {
 	pieces_make(1);
-	names_clear(&crop.files);
+	names_clear(&logs.files);
 	rotate(25);
-	assert_string_equal(reap(), "lacks 0-1-25");
-	names_clear(&crop.files);
+	assert_string_equal(append(), "lacks 0-1-25");
+	names_clear(&logs.files);
 	rotate(15);
 	write_by(2, 16, 30, 0);
-	assert_string_equal(reap(), "diverged");
+	assert_string_equal(append(), "diverged");
 	/* The same server has given the same numbers again, after a restore. */
-	names_clear(&crop.files);
+	names_clear(&logs.files);
 	rotate(15);
 	write_by(1, 16, 30, 3600);
-	assert_string_equal(reap(), "diverged");
+	assert_string_equal(append(), "diverged");
 }
 
 TEST(a_new_primary_that_has_applied_domains_in_another_order_archives_nothing_twice)
 {
 	_cleanup_gtid_ struct gtid_set *other = gtid_set_parse(GTID_FLAVOUR_MARIADB, "7-1-1");
 	pieces_make(1);
-	names_clear(&crop.files);
-	str_set(&furrow.of, NULL);
+	names_clear(&logs.files);
+	str_set(&cursor.of, NULL);
 	rotate(10);
 	write_by(1, 11, 15, 0);
 	transaction_add(7, 1, 1, NOON + 20);
 	write_by(1, 16, 25, 0);
-	gtid_set_add(crop.limit, other);
-	assert_string_equal(reap(), "0-1-25,7-1-1");
+	gtid_set_add(logs.limit, other);
+	assert_string_equal(append(), "0-1-25,7-1-1");
 	assert_int_equal(archived(), 16);
 	_cleanup_(names_clear) struct names names = pieces();
 	assert_int_equal(names.count, 2);
@@ -294,24 +294,24 @@ TEST(a_replica_that_has_applied_domains_in_another_order_supplies_all_that_is_wa
 	transaction_add(7, 1, 1, NOON + 20);
 	write_by(1, 21, 25, 0);
 	commit(1, 15);
-	gtid_set_add(crop.limit, other);
-	assert_string_equal(reap(), "0-1-15,7-1-1");
+	gtid_set_add(logs.limit, other);
+	assert_string_equal(append(), "0-1-15,7-1-1");
 	commit(1, 25);
-	gtid_set_add(crop.limit, other);
-	assert_string_equal(reap(), "0-1-25,7-1-1");
+	gtid_set_add(logs.limit, other);
+	assert_string_equal(append(), "0-1-25,7-1-1");
 	assert_int_equal(archived(), 16);
 }
 
 TEST(an_archiver_that_was_held_up_does_not_repeat_what_another_has_added)
 {
 	_cleanup_(tip_clear) struct tip stale = {0};
-	struct harvest reaped;
+	struct append_result result;
 	assert_int_equal(tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &stale, &err), 0);
 	pieces_make(1);
 	write_by(1, 21, 25, 0);
-	assert_int_equal(harvest(&crop, archive_newest(&archive), &stale, &furrow, &reaped, &err), -1);
+	assert_int_equal(archive_append(&logs, archive_newest(&archive), &stale, &cursor, &result, &err), -1);
 	assert_has(err.sentence, "another node");
-	assert_string_equal(reap(), "0-1-25");
+	assert_string_equal(append(), "0-1-25");
 	assert_int_equal(archived(), 15);
 }
 
@@ -320,15 +320,15 @@ static void racer_run(uint64_t step, uint64_t last)
 {
 	for (unsigned int round = 0; round < 10 * last; round++) {
 		_cleanup_(tip_clear) struct tip tip = {0};
-		struct harvest reaped;
+		struct append_result result;
 		if (tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &tip, &err))
 			_exit(1);
 		uint64_t has = tip.number ? tip.piece.time_s - NOON : 10;
 		if (has == last)
 			break;
 		_cleanup_free_ char *limit = str_printf("0-1-%llu", (unsigned long long)(has + step));
-		crop.limit = gtid_set_parse(GTID_FLAVOUR_MARIADB, limit);
-		if (harvest(&crop, archive_newest(&archive), &tip, &furrow, &reaped, &err) && !strstr(err.sentence, "another node"))
+		logs.limit = gtid_set_parse(GTID_FLAVOUR_MARIADB, limit);
+		if (archive_append(&logs, archive_newest(&archive), &tip, &cursor, &result, &err) && !strstr(err.sentence, "another node"))
 			_exit(1);
 	}
 	_exit(0);
@@ -351,10 +351,10 @@ TEST(what_a_killed_archiver_has_left_goes_with_the_next_piece_and_nothing_else_d
 	_cleanup_free_ char *day = str_printf("%s/21000101", archive_newest(&archive)->dir);
 	pieces_make(1);
 	_cleanup_(names_clear) struct names days = {0};
-	assert_int_equal(timeline_days(archive_newest(&archive), &days, &err) || rename(days.items[0], day), 0);
+	assert_int_equal(archive_history_days(archive_newest(&archive), &days, &err) || rename(days.items[0], day), 0);
 	assert_int_equal(archive_put_text(day, ".77-1f.unfinished", "", &err) || archive_put_text(day, ".notes.unfinished", "", &err), 0);
 	write_by(1, 21, 25, 0);
-	assert_string_equal(reap(), "0-1-25");
+	assert_string_equal(append(), "0-1-25");
 	assert_true(!archive_has(day, ".77-1f.unfinished") && archive_has(day, ".notes.unfinished"));
 }
 
@@ -405,7 +405,7 @@ TEST(a_span_begins_with_a_backup_that_its_pieces_go_on_from)
 	assert_int_equal(unlink(names.items[0]), 0);
 	assert_has(planned(40, NULL), "gap");
 	assert_string_equal(spanned(), "46-71 ");
-	_cleanup_free_ char *backup = timeline_backup(archive_newest(&archive), NOON + 45);
+	_cleanup_free_ char *backup = archive_backup_path(archive_newest(&archive), NOON + 45);
 	assert_int_equal(truncate(backup, 100), 0);
 	assert_string_equal(spanned(), "56-71 ");
 }
@@ -471,7 +471,7 @@ TEST(pieces_of_two_archivers_are_applied_once)
 	_cleanup_free_ char *away = str_printf("%s/away", dir);
 	assert_int_equal(rename(names.items[1], away), 0);
 	write_by(1, 31, 35, 0);
-	assert_string_equal(reap(), "0-1-35");
+	assert_string_equal(append(), "0-1-35");
 	assert_int_equal(rename(away, names.items[1]), 0);
 	assert_string_equal(planned(0, NULL), "0-1-10 0-1-35 25");
 }
@@ -493,7 +493,7 @@ TEST(retention_removes_nothing_that_a_kept_backup_needs)
 	back_up(70, 3 * DAY);
 	assert_int_equal(retention_apply(&archive, 1, &removed, &err), 0);
 	write_by(1, 71, 72, 0);
-	assert_string_equal(reap(), "0-1-72");
+	assert_string_equal(append(), "0-1-72");
 	assert_string_equal(planned(0, NULL), "0-1-70 0-1-72 2");
 }
 
@@ -501,7 +501,7 @@ TEST(a_backup_with_an_errant_transaction_hides_none_of_the_history)
 {
 	write_by(1, 11, 12, 0);
 	write_by(2, 13, 20, 0);
-	(void)reap();
+	(void)append();
 	back_up(12, 12);
 	assert_has(planned(0, NULL), "0-2-20 8");
 	back_up(13, 13);
@@ -518,7 +518,7 @@ static uint64_t expire(uint64_t kept)
 
 static void history_add(void)
 {
-	assert_int_equal(timeline_begin(&archive, ORIGIN_RESTORE, 0, crop.limit, &err), 0);
+	assert_int_equal(archive_history_begin(&archive, ORIGIN_RESTORE, 0, logs.limit, &err), 0);
 	reopen();
 }
 
@@ -536,9 +536,9 @@ TEST(extra_backups_cost_no_day_and_do_not_pile_up)
 	for (uint64_t at = 0; at < 20 * DAY; at += 1 + (uint64_t)rand_r(&seed) % (DAY / 4)) {
 		back_up(10, at);
 		expire(4);
-		const struct timeline *timeline = archive_newest(&archive);
-		assert_true(timeline->backups[0] == NOON || NOON + at - timeline->backups[0] >= 3 * DAY - 7200);
-		assert_true(timeline->backup_count >= 1 && timeline->backup_count <= 2 * 4 + 1);
+		const struct archive_history *history = archive_newest(&archive);
+		assert_true(history->backups[0] == NOON || NOON + at - history->backups[0] >= 3 * DAY - 7200);
+		assert_true(history->backup_count >= 1 && history->backup_count <= 2 * 4 + 1);
 	}
 }
 
@@ -556,7 +556,7 @@ TEST(what_people_have_put_into_an_expired_history_stays)
 	_cleanup_(names_clear) struct names days = {0};
 	pieces_make(2);
 	back_up(12, 12);
-	assert_int_equal(timeline_days(archive_newest(&archive), &days, &err), 0);
+	assert_int_equal(archive_history_days(archive_newest(&archive), &days, &err), 0);
 	assert_int_equal(archive_put_text(days.items[0], ".notes", "", &err), 0);
 	assert_int_equal(archive_put_text(archive_newest(&archive)->dir, "year-end.backup", "", &err), 0);
 	history_add();
@@ -573,7 +573,7 @@ TEST(a_damaged_backup_costs_no_good_one_its_place)
 	pieces_make(2);
 	back_up(12, 12);
 	back_up(25, 25);
-	_cleanup_free_ char *newest = timeline_backup(archive_newest(&archive), NOON + 25);
+	_cleanup_free_ char *newest = archive_backup_path(archive_newest(&archive), NOON + 25);
 	assert_int_equal(truncate(newest, 100), 0);
 	assert_int_equal(retention_apply(&archive, 1, &removed, &err), -1);
 	reopen();
@@ -615,7 +615,7 @@ TEST(only_histories_that_are_known_to_be_of_this_database_expire)
 	assert_int_equal(expire(1), 0);
 	assert_int_equal(owner_claim(&archive, &own, &err), 0);
 	reopen();
-	assert_true(expire(1) == 1 && archive.timelines[0].backup_count == 1);
+	assert_true(expire(1) == 1 && archive.histories[0].backup_count == 1);
 	assert_int_equal(owner_change(&archive, &(struct identity){.database = 0xd1, .cluster = 0xc2}, &err), 0);
 	history_add();
 	back_up(10, 3 * DAY);
@@ -629,7 +629,7 @@ TEST(only_histories_that_are_known_to_be_of_this_database_expire)
 TEST(a_backup_of_another_database_is_not_removed)
 {
 	static const char head[] = "systole-backup=1 database=db/00000000000000d2 node=n server=10.11.1-MariaDB form=stream taken=1\n";
-	_cleanup_free_ char *path = timeline_backup(archive_newest(&archive), NOON);
+	_cleanup_free_ char *path = archive_backup_path(archive_newest(&archive), NOON);
 	uint64_t removed;
 	file_put(path, head, strlen(head));
 	back_up(10, DAY);
@@ -643,17 +643,17 @@ TEST(only_the_binary_logs_that_were_archived_continue_an_archive)
 	static const struct {
 		uint32_t before, server, last, later_s;
 		bool continues;
-	} logs[] = {{10, 1, 20, 0, true},  {10, 1, 30, 0, true},  {20, 1, 30, 0, true}, {10, 1, 19, 0, false},
+	} rows[] = {{10, 1, 20, 0, true},  {10, 1, 30, 0, true},  {20, 1, 30, 0, true}, {10, 1, 19, 0, false},
 		    {10, 1, 30, 1, false}, {10, 2, 30, 0, false}, {21, 1, 30, 0, false}};
 	_cleanup_(tip_clear) struct tip tip = {0};
 	pieces_make(1);
 	assert_int_equal(tip_read(archive_newest(&archive), GTID_FLAVOUR_MARIADB, &tip, &err), 0);
-	for (size_t i = 0; i < ARRAY_LENGTH(logs); i++) {
-		names_clear(&crop.files);
-		rotate(logs[i].before);
-		write_by(logs[i].server, logs[i].before + 1, logs[i].last, logs[i].later_s);
-		rotate(logs[i].last);
-		assert_int_equal(crop_continues(&crop, &tip.piece), logs[i].continues);
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		names_clear(&logs.files);
+		rotate(rows[i].before);
+		write_by(rows[i].server, rows[i].before + 1, rows[i].last, rows[i].later_s);
+		rotate(rows[i].last);
+		assert_int_equal(committed_logs_continue(&logs, &tip.piece), rows[i].continues);
 	}
 }
 
@@ -687,8 +687,8 @@ static int transaction_look(const struct opened_piece *piece, bool begins, const
 	assert_true(transaction->bytes > piece->map.bytes && transaction->bytes + transaction->size <= piece->map.bytes + piece->map.size);
 	piece_as_relay(piece->map.bytes, piece->map.size, GTID_FLAVOUR_MYSQL, 1, begins, &head);
 	for (size_t at = (size_t)reader.begins_at; binlog_next(&reader, piece->map.bytes, piece->at, &at, &event) == BINLOG_WHOLE;) {
-		free(deed_words(&event));
-		*(size_t *)data += deed_destroys(&event, "t");
+		free(event_summary(&event));
+		*(size_t *)data += event_destroys_table(&event, "t");
 	}
 	return 0;
 }
@@ -700,7 +700,7 @@ TEST(random_changes_are_read_or_refused)
 	pieces_make(1);
 	back_up(10, 10);
 	_cleanup_(names_clear) struct names files = pieces();
-	names_add(&files, timeline_backup(archive_newest(&archive), NOON + 10));
+	names_add(&files, archive_backup_path(archive_newest(&archive), NOON + 10));
 	names_add(&files, str_printf("%s/about", archive_newest(&archive)->dir));
 	names_add(&files, str_printf("%s/until", archive_newest(&archive)->dir));
 	names_add(&files, str_printf("%s/" ARCHIVE_MARKER, dir));

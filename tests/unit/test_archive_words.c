@@ -3,9 +3,9 @@
 #include <time.h>
 
 #include "cli/term/moment.h"
+#include "core/archive/archiver_status.h"
 #include "core/archive/event_summary.h"
 #include "core/archive/piece.h"
-#include "core/archive/archiver_status.h"
 #include "core/binlog/binlog_bytes.h"
 #include "core/facts/reason.h"
 #include "unit.h"
@@ -141,7 +141,7 @@ TEST(what_drops_a_table_is_recognised)
 	for (size_t i = 0; i < ARRAY_LENGTH(deeds); i++) {
 		uint8_t body[512];
 		const struct binlog_event event = statement(deeds[i].text, body);
-		if (deed_destroys(&event, deeds[i].table) != deeds[i].destroys)
+		if (event_destroys_table(&event, deeds[i].table) != deeds[i].destroys)
 			fail_msg("%s, of %s", deeds[i].text, deeds[i].table);
 	}
 }
@@ -153,46 +153,48 @@ TEST(a_statement_is_shown_without_passwords_and_control_characters)
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
 		uint8_t body[512];
 		const struct binlog_event event = statement(rows[i][0], body);
-		_cleanup_free_ char *words = deed_words(&event);
+		_cleanup_free_ char *words = event_summary(&event);
 		assert_string_equal(words, rows[i][1]);
 	}
 }
 
-static const char *judged(struct standing standing)
+static const char *judged(struct archiver_status status)
 {
 	static char archive[] = "/srv/a";
 	static struct error err;
-	_cleanup_free_ char *text = standing_format(&standing);
-	struct standing read;
-	assert_true(standing_parse(text, &read));
-	return standing_judge(&(struct config){.archive = archive, .archive_within_ms = 60000}, &read, 1000, &err) ? err.sentence : "";
+	_cleanup_free_ char *text = archiver_status_format(&status);
+	struct archiver_status read;
+	assert_true(archiver_status_parse(text, &read));
+	return archiver_status_check(&(struct config){.archive = archive, .archive_within_ms = 60000}, &read, 1000, &err) ? err.sentence
+															  : "";
 }
 
 TEST(the_archive_is_reported_when_it_is_later_than_promised)
 {
-	assert_string_equal(judged((struct standing){true, 1, 990, 940, 0, true, "full"}), "");
-	assert_string_equal(judged((struct standing){true, 1, 990, 939, 0, true, "full"}), "the archive is 61 s behind: full");
-	assert_string_equal(judged((struct standing){true, 1, 900, 900, 0, false, ""}),
+	assert_string_equal(judged((struct archiver_status){true, 1, 990, 940, 0, true, "full"}), "");
+	assert_string_equal(judged((struct archiver_status){true, 1, 990, 939, 0, true, "full"}), "the archive is 61 s behind: full");
+	assert_string_equal(judged((struct archiver_status){true, 1, 900, 900, 0, false, ""}),
 			    "the archive is 100 s behind: /srv/a is slow, or hangs. Check its mount");
-	assert_string_equal(judged((struct standing){true, 990, 0, 500, 0, false, ""}), "");
-	assert_string_equal(judged((struct standing){true, 1, 990, 990, 0, false, "no backup"}), "no backup");
+	assert_string_equal(judged((struct archiver_status){true, 990, 0, 500, 0, false, ""}), "");
+	assert_string_equal(judged((struct archiver_status){true, 1, 990, 990, 0, false, "no backup"}), "no backup");
 	/* What the primary does is not a replica's trouble. */
-	assert_string_equal(judged((struct standing){false, 1, 990, 500, 0, false, "no backup"}), "");
-	assert_has(judged((struct standing){false, 1, 990, 500, 0, true, "not mounted"}), "could not archive: not mounted");
+	assert_string_equal(judged((struct archiver_status){false, 1, 990, 500, 0, false, "no backup"}), "");
+	assert_has(judged((struct archiver_status){false, 1, 990, 500, 0, true, "not mounted"}), "could not archive: not mounted");
 }
 
 TEST(a_backup_that_is_older_than_allowed_is_named)
 {
 	const uint64_t now_s = 1798459200, hour_s = 3600;
 	struct config config = {.archive_within_ms = 60000, .backup_max_age_ms = 30 * hour_s * 1000};
-	struct standing standing = {.primary = true, .since_s = 1, .round_s = now_s, .until_s = now_s, .backup_s = now_s - 30 * hour_s};
+	struct archiver_status status = {
+	    .primary = true, .since_s = 1, .round_s = now_s, .until_s = now_s, .backup_s = now_s - 30 * hour_s};
 	struct error err = {0};
-	assert_int_equal(standing_judge(&config, &standing, now_s, &err), 0);
-	standing.backup_s -= hour_s;
-	assert_int_equal(standing_judge(&config, &standing, now_s, &err), -1);
+	assert_int_equal(archiver_status_check(&config, &status, now_s, &err), 0);
+	status.backup_s -= hour_s;
+	assert_int_equal(archiver_status_check(&config, &status, now_s, &err), -1);
 	assert_has(err.sentence, "the newest backup is 31 hours old");
 	config.backup_max_age_ms = 0;
-	assert_int_equal(standing_judge(&config, &standing, now_s, &err), 0);
+	assert_int_equal(archiver_status_check(&config, &status, now_s, &err), 0);
 }
 
 static char *changed(const char *text, unsigned int *seed)
@@ -219,11 +221,12 @@ TEST(random_text_is_read_or_refused)
 		uint64_t time_s = 0;
 		if (moment_parse(time, NOON, &time_s, NULL) == 0)
 			assert_true(time_s >= 1 && time_s <= UINT32_MAX);
-		read += time_s && piece_name_parse(name, &(struct piece_name){0}) && standing_parse(said, &(struct standing){0});
-		(void)deed_destroys(&event, table);
+		read +=
+		    time_s && piece_name_parse(name, &(struct piece_name){0}) && archiver_status_parse(said, &(struct archiver_status){0});
+		(void)event_destroys_table(&event, table);
 		(void)binlog_tagged_read((const uint8_t *)text, strlen(text), &gtid);
 		event.type = round % 2 ? EVENT_QUERY : EVENT_TABLE;
-		_cleanup_free_ char *words = deed_words(&event);
+		_cleanup_free_ char *words = event_summary(&event);
 		assert_true(!words || !strchr(words, '\n'));
 	}
 	assert_true(read > 100);

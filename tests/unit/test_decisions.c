@@ -26,7 +26,7 @@ static void begin(const char *alone)
 	for (size_t i = 0; i < 3; i++) {
 		nodes[i] = (struct node_view){.name = names[i], .online = i > 0, .state = (char *)(i > 0 ? "replica" : NULL)};
 		if (i > 0)
-			nodes[i].said = (struct peer_facts){
+			nodes[i].published = (struct peer_facts){
 			    .name = names[i], .role = ROLE_REPLICA, .data = TRI_YES, .promised = 5, .record = record(alone)};
 	}
 }
@@ -35,7 +35,7 @@ static void begin(const char *alone)
 
 static void assert_refused(const char *name, enum tri clean, const char *why)
 {
-	_cleanup_free_ char *refused = give_up_refused(&overview, &database, name, clean);
+	_cleanup_free_ char *refused = why_not_give_up(&overview, &database, name, clean);
 	if (!why)
 		assert_null(refused);
 	else if (!refused || !strstr(refused, why))
@@ -50,9 +50,9 @@ TEST(what_a_destroyed_primary_took_alone_can_be_given_up)
 	_cleanup_free_ char *text = record_format(&next);
 	assert_string_equal(text, "5.3:majority:3:db1");
 	assert_true(record_newer(&next, database_record(&database)));
-	assert_ptr_equal(record_missed(&database, &next), &nodes[1]);
-	nodes[1].said.record = nodes[2].said.record = next;
-	assert_null(record_missed(&database, &next));
+	assert_ptr_equal(node_lacking_record(&database, &next), &nodes[1]);
+	nodes[1].published.record = nodes[2].published.record = next;
+	assert_null(node_lacking_record(&database, &next));
 	/* The second time there is nothing to do. */
 	assert_refused("db1", TRI_YES, "no node is known to have unreplicated writes");
 }
@@ -72,12 +72,12 @@ TEST(nothing_is_given_up_that_may_come_back)
 	assert_refused("db1", TRI_UNKNOWN, "it was not fenced");
 	nodes[0].online = true;
 	assert_refused("db1", TRI_NO, "has not reported whether it has its data");
-	nodes[0].said = (struct peer_facts){.name = names[0], .role = ROLE_REPLICA, .data = TRI_YES};
+	nodes[0].published = (struct peer_facts){.name = names[0], .role = ROLE_REPLICA, .data = TRI_YES};
 	assert_refused("db1", TRI_NO, "is up and has its data");
 	/* A new disk. */
-	nodes[0].said.data = TRI_NO;
+	nodes[0].published.data = TRI_NO;
 	assert_refused("db1", TRI_NO, NULL);
-	nodes[0].said.worker = TRI_YES;
+	nodes[0].published.worker = TRI_YES;
 	assert_refused("db1", TRI_NO, "has not reported");
 	/* Removed from the cluster. */
 	begin(ALONE);
@@ -95,7 +95,7 @@ TEST(nothing_is_given_up_without_need)
 	begin("5.3:majority:3:db1");
 	assert_refused("db1", TRI_YES, "no node is known to have unreplicated writes");
 	begin(ALONE);
-	nodes[1].said.role = ROLE_PRIMARY;
+	nodes[1].published.role = ROLE_PRIMARY;
 	assert_refused("db1", TRI_YES, "db2 is the primary");
 }
 
@@ -106,7 +106,7 @@ TEST(nothing_is_given_up_when_nobody_could_go_on)
 	for (size_t i = 0; i < ARRAY_LENGTH(others); i++) {
 		begin(ALONE);
 		database.record = record(ALONE);
-		nodes[1].said = nodes[2].said = others[i];
+		nodes[1].published = nodes[2].published = others[i];
 		assert_refused("db1", TRI_YES, "no other node is up with data");
 	}
 }
@@ -118,15 +118,15 @@ static void begin_diverged(void)
 	database.record = record("5.3:majority:3:db1");
 	nodes[0].online = true;
 	nodes[0].state = (char *)"primary";
-	nodes[0].said = (struct peer_facts){
+	nodes[0].published = (struct peer_facts){
 	    .name = names[0], .role = ROLE_PRIMARY, .epoch = 5, .promised = 5, .data = TRI_YES, .record = database.record};
 	nodes[2].state = (char *)"diverged";
-	nodes[2].said.diverged = TRI_YES;
+	nodes[2].published.diverged = TRI_YES;
 }
 
 static void assert_not_rebuilt(size_t node, const char *why)
 {
-	_cleanup_free_ char *refused = rebuild_refused(&overview, &database, &nodes[node]);
+	_cleanup_free_ char *refused = why_not_rebuild(&overview, &database, &nodes[node]);
 	if (!why && refused)
 		fail_msg("refused: %s", refused);
 	else if (why && (!refused || !strstr(refused, why)))
@@ -142,11 +142,11 @@ TEST(a_diverged_node_is_filled_again_when_the_others_have_everything)
 	nodes[1].online = false;
 	assert_not_rebuilt(2, "too few other nodes are in sync");
 	begin_diverged();
-	nodes[0].said.record = record("5.1:unmarked:3:db1");
+	nodes[0].published.record = record("5.1:unmarked:3:db1");
 	assert_not_rebuilt(2, "too few other nodes are in sync");
 	begin_diverged();
-	nodes[1].said.data = TRI_NO;
-	nodes[1].said.worker = TRI_YES;
+	nodes[1].published.data = TRI_NO;
+	nodes[1].published.worker = TRI_YES;
 	assert_not_rebuilt(2, "db2 has no data now");
 }
 
@@ -154,7 +154,7 @@ TEST(a_node_has_diverged_as_soon_as_it_says_so_in_any_way)
 {
 	begin_diverged();
 	nodes[2].state = (char *)"replica";
-	nodes[2].said.diverged = TRI_UNKNOWN;
+	nodes[2].published.diverged = TRI_UNKNOWN;
 	assert_not_rebuilt(2, "nothing wrong");
 	nodes[2].trouble = (char *)"diverged: has 0-3-50 which the primary db1 lacks";
 	nodes[2].trouble_id = REASON_ERRANT_TRANSACTIONS;
@@ -164,16 +164,16 @@ TEST(a_node_has_diverged_as_soon_as_it_says_so_in_any_way)
 TEST(a_node_is_not_filled_again_from_nobody)
 {
 	begin_diverged();
-	nodes[0].said.role = ROLE_REPLICA;
+	nodes[0].published.role = ROLE_REPLICA;
 	assert_not_rebuilt(2, "there is no primary");
 	begin_diverged();
 	nodes[2].online = false;
 	assert_not_rebuilt(2, "does not run the resource");
 	begin_diverged();
-	nodes[2].said.worker = TRI_YES;
+	nodes[2].published.worker = TRI_YES;
 	assert_not_rebuilt(2, "already");
 	begin_diverged();
-	nodes[2].said.promised = 6;
+	nodes[2].published.promised = 6;
 	assert_not_rebuilt(2, "cannot replicate from the current primary");
 	begin_diverged();
 	overview.quorum = false;

@@ -59,14 +59,14 @@ static struct overview overview_of(const char *clone, const char *more, const ch
 static void roles_say(struct overview *overview, const enum role roles[3])
 {
 	for (size_t i = 0; i < 3; i++) {
-		overview->databases[0].nodes[i].said.role = roles[i];
+		overview->databases[0].nodes[i].published.role = roles[i];
 		overview->databases[0].nodes[i].receives = tri_of(roles[i] == ROLE_REPLICA);
 	}
 }
 
 static void assert_sentence(const struct overview *overview, const char *wanted)
 {
-	_cleanup_free_ char *sentence = database_sentence(overview, &overview->databases[0], NOW);
+	_cleanup_free_ char *sentence = database_summary(overview, &overview->databases[0], NOW);
 	assert_string_equal(sentence, wanted);
 }
 
@@ -75,10 +75,11 @@ TEST(a_healthy_cluster_is_told_in_one_sentence)
 	struct overview overview = overview_of("", "", THREE);
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
 	assert_sentence(&overview, "db: db1 is the primary, promoted 16 min ago.\nThe cluster can survive the loss of 1 node.");
-	_cleanup_free_ char *copies = database_copies(&overview.databases[0]);
+	_cleanup_free_ char *copies = database_copies_text(&overview.databases[0]);
 	assert_string_equal(copies, "A commit is acknowledged when 2 nodes have it.");
 	struct node_view *late = database_node(&overview.databases[0], "db3");
-	_cleanup_free_ char *state = node_state(late), *age = age_text(late->since, NOW), *unfit = node_unfit(&overview.databases[0], late);
+	_cleanup_free_ char *state = node_state(late), *age = age_text(late->since, NOW),
+			    *unfit = why_not_promotable(&overview.databases[0], late);
 	assert_string_equal(state, "catching up");
 	assert_string_equal(age, "60 min");
 	assert_string_equal(late->result, "no space");
@@ -112,7 +113,7 @@ TEST(without_one_of_three_no_other_may_fail)
 			    MEMBER("db2", IS("db-state", "replica"), "") "<node_state uname='db3' in_ccm='0' crmd='0' join='down'/>");
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_UNKNOWN});
 	assert_sentence(&overview, "db: db1 is the primary, promoted 10 s ago.\nThe cluster cannot survive the loss of another node.");
-	_cleanup_free_ char *unfit = node_unfit(&overview.databases[0], database_node(&overview.databases[0], "db3"));
+	_cleanup_free_ char *unfit = why_not_promotable(&overview.databases[0], database_node(&overview.databases[0], "db3"));
 	assert_string_equal(unfit, "its Pacemaker does not answer");
 	overview_clear(&overview);
 }
@@ -121,7 +122,7 @@ TEST(a_replica_whose_disk_takes_no_writes_is_none_to_rely_on)
 {
 	struct overview overview = overview_of("", "", THREE);
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
-	database_node(&overview.databases[0], "db3")->said.ill = TRI_YES;
+	database_node(&overview.databases[0], "db3")->published.ill = TRI_YES;
 	assert_sentence(&overview, "db: db1 is the primary, promoted 16 min ago.\nThe cluster cannot survive the loss of another node.");
 	overview_clear(&overview);
 }
@@ -133,7 +134,7 @@ TEST(a_primary_that_is_alone_says_where_new_commits_are)
 	assert_sentence(
 	    &overview,
 	    "db: db1 is the primary, promoted 16 min ago.\nIt is running without replicas: new commits exist only on that node.");
-	assert_null(database_copies(&overview.databases[0]));
+	assert_null(database_copies_text(&overview.databases[0]));
 	overview_clear(&overview);
 }
 
@@ -163,7 +164,7 @@ TEST(nobody_takes_over_in_maintenance_or_without_notifications)
 
 static void assert_notes(const struct overview *overview, const char *wanted)
 {
-	struct notes notes = notes_take(&overview->databases[0], NULL);
+	struct notes notes = notes_collect(&overview->databases[0], NULL);
 	struct strbuf all = {0};
 	for (size_t i = 0; i < notes.count; i++)
 		strbuf_addf(&all, "%s%s: %s\n%s%s", notes.items[i].nodes, notes.items[i].unfit ? " (unfit)" : "", notes.items[i].text,
@@ -206,7 +207,7 @@ TEST(what_is_wrong_is_said_once_with_what_to_type)
 		overview.databases[0].nodes[i].unfit_id = REASON_PRIMARY_RAN_ALONE;
 	}
 	assert_notes(&overview, "db1 (unfit): the server is not up: no space\ndb2, db3 (unfit): db1 took writes alone\n");
-	overview.databases[0].nodes[0].said.data = TRI_NO;
+	overview.databases[0].nodes[0].published.data = TRI_NO;
 	assert_notes(&overview, "db1 (unfit): the server is not up: no space\ndb2, db3 (unfit): db1 took writes alone\n"
 				"systole give-up db1     # only if its disk is lost; otherwise start that node\n");
 	overview_clear(&overview);
@@ -214,8 +215,8 @@ TEST(what_is_wrong_is_said_once_with_what_to_type)
 
 TEST(a_command_at_the_end_of_a_refusal_has_a_line_of_its_own)
 {
-	_cleanup_free_ char *apart = text_command_apart("db1 is the primary. First: systole switchover"), *folded = text_fold(apart),
-			    *inside = text_command_apart("run: systole why. Then start it");
+	_cleanup_free_ char *apart = text_split_command("db1 is the primary. First: systole switchover"), *folded = text_fold(apart),
+			    *inside = text_split_command("run: systole why. Then start it");
 	assert_string_equal(folded, "db1 is the primary. First:\n    systole switchover");
 	assert_string_equal(inside, "run: systole why. Then start it");
 }
@@ -249,7 +250,7 @@ static enum tri may_stop(const struct overview *overview, const char *name)
 {
 	enum tri may;
 	const struct database *database = &overview->databases[0];
-	_cleanup_free_ char *sentence = node_may_stop(overview, database, database_node(database, name), &may);
+	_cleanup_free_ char *sentence = node_stop_verdict(overview, database, database_node(database, name), &may);
 	assert_true(strlen(sentence) > 0);
 	return may;
 }
@@ -318,7 +319,7 @@ TEST(what_is_no_cib_is_an_error)
 
 static const char *source_of(const struct overview *overview, const char *here)
 {
-	const struct node_view *source = backup_source(&overview->databases[0], here);
+	const struct node_view *source = backup_source_choose(&overview->databases[0], here);
 	return source ? source->name : "nobody";
 }
 
@@ -329,10 +330,10 @@ TEST(a_backup_is_taken_from_a_replica_in_sync_and_from_the_primary_where_there_i
 	assert_string_equal(source_of(&overview, "db2"), "nobody");
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
 	for (size_t i = 0; i < 3; i++)
-		nodes[i].said.data = TRI_YES;
+		nodes[i].published.data = TRI_YES;
 	assert_string_equal(source_of(&overview, "db1"), "db2");
 	assert_string_equal(source_of(&overview, "db3"), "db3");
-	nodes[2].said.diverged = TRI_YES;
+	nodes[2].published.diverged = TRI_YES;
 	assert_string_equal(source_of(&overview, "db3"), "db2");
 	str_set(&nodes[1].trouble, "lags by 90 s");
 	assert_string_equal(source_of(&overview, "db3"), "db1");
@@ -347,10 +348,10 @@ TEST(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb)
 	database->nodes = mem_grow(database->nodes, 5, sizeof(*database->nodes));
 	database->nodes[3] = database->nodes[4] = database->nodes[1];
 	overview.members = overview.size = database->count = 5;
-	database->nodes[0].said.flavour = GTID_FLAVOUR_MYSQL;
-	database->nodes[0].said.series = 2607;
+	database->nodes[0].published.flavour = GTID_FLAVOUR_MYSQL;
+	database->nodes[0].published.series = 2607;
 	assert_sentence(&overview, "db: db1 is the primary, promoted 16 min ago.\nThe cluster can survive the loss of 2 nodes.");
-	database->nodes[0].said.flavour = GTID_FLAVOUR_MARIADB;
+	database->nodes[0].published.flavour = GTID_FLAVOUR_MARIADB;
 	assert_sentence(&overview, "db: db1 is the primary, promoted 16 min ago.\nThe cluster can survive the loss of 1 node.");
 	database->count = 3;
 	overview_clear(&overview);

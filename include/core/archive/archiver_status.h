@@ -8,10 +8,10 @@
 #include "base/error.h"
 #include "core/config/config.h"
 
-#define STANDING_MAX 1024 /* bytes */
+#define ARCHIVER_STATUS_MAX 1024 /* bytes */
 
 /* Times are seconds since 1970; 0: never, or not known. */
-struct standing {
+struct archiver_status {
 	bool primary;	   /* the role in which it works */
 	uint64_t since_s;  /* in that role */
 	uint64_t round_s;  /* when it last came back from the store */
@@ -21,13 +21,13 @@ struct standing {
 	char sentence[512];
 };
 
-char *standing_format(const struct standing *standing); /* the caller frees */
-bool standing_parse(const char *text, struct standing *ret);
+char *archiver_status_format(const struct archiver_status *status); /* the caller frees */
+bool archiver_status_parse(const char *text, struct archiver_status *ret);
 /* The archive may lack transactions that are older than archive_within. */
-bool standing_is_late(const struct config *config, const struct standing *standing, uint64_t now_s);
+bool archiver_is_late(const struct config *config, const struct archiver_status *status, uint64_t now_s);
 /* What an administrator is to be told; -1 with a reason and the sentence, 0: nothing. */
-int standing_judge(const struct config *config, const struct standing *standing, uint64_t now_s, struct error *err);
+int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err);
 /* archive_within in seconds; a round takes place twice in that time. */
-uint64_t standing_within_s(const struct config *config);
+uint64_t archive_within_s(const struct config *config);
 
 #endif

@@ -7,8 +7,8 @@
 #include "core/binlog/binlog.h"
 
 /* One line: the statement, without passwords, or the table whose rows are changed. NULL: the event says neither. The caller frees. */
-char *deed_words(const struct binlog_event *event);
+char *event_summary(const struct binlog_event *event);
 /* The statement drops, replaces or truncates this table, "schema.table" or "table", or drops its schema. NULL: any table. */
-bool deed_destroys(const struct binlog_event *event, const char *table);
+bool event_destroys_table(const struct binlog_event *event, const char *table);
 
 #endif

@@ -14,33 +14,33 @@
 #include "run/node/context.h"
 
 /* What the server has, and how much of it is committed: a transaction that waits for its acknowledgement is in the files already. */
-struct crop {
+struct committed_logs {
 	struct names files;
 	struct gtid_set *limit, *purged;
 	uint64_t end; /* MariaDB counts such a one as executed: nothing behind this place in the last file is committed */
 	bool writable;
 };
 
-int crop_observe(struct context *ctx, struct crop *ret, struct error *err);
-void crop_clear(struct crop *crop);
+int committed_logs_observe(struct context *ctx, struct committed_logs *ret, struct error *err);
+void committed_logs_clear(struct committed_logs *logs);
 /* All that comes before the last file; NULL, with the reason: it cannot be read. The caller frees. */
-struct gtid_set *crop_start(const struct crop *crop, struct error *err);
+struct gtid_set *committed_logs_start(const struct committed_logs *logs, struct error *err);
 
 /* Tells whether these binary logs are those that a history was archived from: they have its last transaction, or begin exactly behind it. */
-bool crop_continues(const struct crop *crop, const struct piece *tip);
+bool committed_logs_continue(const struct committed_logs *logs, const struct piece *tip);
 
 /* Where the last harvest has ended, so that the next one need not read that file from its beginning. */
-struct furrow {
+struct read_cursor {
 	char *of; /* which file, for which tip */
 	size_t at;
 };
 
-struct harvest {
+struct append_result {
 	bool diverged;		  /* the server has another transaction in the place of the history's last */
 	struct gtid_set *missing; /* the history does not get as far as this, and the files go on from there; the caller frees */
 };
 
-int harvest(const struct crop *crop, const struct timeline *timeline, struct tip *tip, struct furrow *furrow, struct harvest *ret,
-	    struct error *err);
+int archive_append(const struct committed_logs *logs, const struct archive_history *history, struct tip *tip, struct read_cursor *cursor,
+		   struct append_result *ret, struct error *err);
 
 #endif

@@ -18,19 +18,19 @@ struct target {
 	uint64_t history;	       /* 0: the newest that has it */
 };
 
-struct waypoint {
+struct gtid_at_time {
 	char gtid[BINLOG_GTID_TEXT]; /* "": there is none */
 	uint64_t time_s;
 };
 
 struct plan {
-	const struct timeline *timeline; /* of the archive that it was made from */
+	const struct archive_history *history; /* of the archive that it was made from */
 	uint64_t backup_s;
-	struct gtid_set *from, *to; /* the backup's position, and where it ends */
-	uint64_t count, bytes;	    /* of the transactions in between */
-	struct waypoint last, next; /* the last of those, and the first that is left out */
-	bool cut_short;		    /* the archive says that it had more pieces at its end */
-	uint64_t first, first_s;    /* the first piece that may be needed, and its day */
+	struct gtid_set *from, *to;	/* the backup's position, and where it ends */
+	uint64_t count, bytes;		/* of the transactions in between */
+	struct gtid_at_time last, next; /* the last of those, and the first that is left out */
+	bool cut_short;			/* the archive says that it had more pieces at its end */
+	uint64_t first, first_s;	/* the first piece that may be needed, and its day */
 };
 
 /* Reads all that it needs of the pieces: a gap, damage and a moment that the archive does not have are errors. */

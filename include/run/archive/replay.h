@@ -11,7 +11,7 @@
 
 struct replay {
 	const struct plan *plan;
-	const char *data;    /* BESIDE_DATA in a directory that is made for the second server */
+	const char *data;    /* SCRATCH_DATA in a directory that is made for the second server */
 	const char *scratch; /* a directory of the server's user, with a short path */
 	bool accounts;	     /* Systole's own are made what the credentials file says */
 	bool checks;	     /* CHECK TABLE, of all */

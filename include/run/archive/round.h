@@ -11,9 +11,9 @@
 
 struct archiver {
 	struct context *ctx;
-	struct standing standing;
+	struct archiver_status status;
 	bool owns; /* the archive named this cluster in the last round */
-	struct furrow furrow;
+	struct read_cursor cursor;
 	uint64_t stuck_ms, stuck_at; /* since when the primary waits for a replica, and behind which piece */
 };
 

@@ -13,6 +13,6 @@ struct span {
 };
 
 /* The oldest first. The caller frees. */
-int spans_find(const struct timeline *timeline, struct span **ret, size_t *ret_count, struct error *err);
+int spans_find(const struct archive_history *history, struct span **ret, size_t *ret_count, struct error *err);
 
 #endif

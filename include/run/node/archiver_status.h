@@ -9,7 +9,7 @@
 #include "run/node/context.h"
 
 /* False: nothing is archived here. */
-bool standing_read(const struct context *ctx, struct standing *ret);
-int standing_write(const struct context *ctx, const struct standing *standing, struct error *err);
+bool archiver_status_read(const struct context *ctx, struct archiver_status *ret);
+int archiver_status_write(const struct context *ctx, const struct archiver_status *status, struct error *err);
 
 #endif

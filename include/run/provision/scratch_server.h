@@ -10,10 +10,10 @@
 #include "run/node/context.h"
 
 /* Its data stands below the directory that is made for it: InnoDB of MySQL 8 finds no files in one whose name begins with a dot. */
-#define BESIDE_DATA "data"
-#define BESIDE_TMP "tmp"
+#define SCRATCH_DATA "data"
+#define SCRATCH_TMP "tmp"
 
-struct beside {
+struct scratch_server {
 	struct context *ctx;
 	char *dir; /* for its files "error.log" and "pid" */
 	char *data, *socket;
@@ -23,14 +23,14 @@ struct beside {
 };
 
 /* Runs it until it ends; it does not outlive this process. more: options, NULL at the end. meanwhile: see struct proc_helper; may be NULL. */
-int beside_run(const struct beside *beside, const char *const *more, int (*meanwhile)(void *, const struct proc *, struct error *),
-	       void *data, struct error *err);
+int scratch_server_run(const struct scratch_server *scratch, const char *const *more,
+		       int (*meanwhile)(void *, const struct proc *, struct error *), void *data, struct error *err);
 /* MariaDB's appliers prepare a transaction before it is their turn to commit. The backup program copies that, and no server starts on the result.
  * This rolls them back: they are beyond the copy's position, and come again. What clients have prepared with XA stays. */
-int beside_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err);
+int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err);
 /* Starts it, read-only, to stay; returns when it answers. */
-int beside_launch(const struct beside *beside, struct error *err);
+int scratch_server_launch(const struct scratch_server *scratch, struct error *err);
 /* Waits until it lets in the administration account of `on`, a copy of the context with that socket. */
-int beside_connect(const struct beside *beside, const struct proc *server, struct context *on, struct error *err);
+int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *on, struct error *err);
 
 #endif

@@ -46,11 +46,11 @@ static int request_check(struct job *job)
 	bool begun = !str_empty(env_get(job->database->parameters, "OCF_RESKEY_old_primary"));
 	if ((request->finish && request->back) || (request->lost && !request->finish))
 		return error_set(&job->err, OCF_ERR_ARGS, "give only one of --finish, --finish --lost and --back");
-	if (!job->database->adopts && !request->back && !begun)
+	if (!job->database->adopting && !request->back && !begun)
 		return error_set(&job->err, OCF_ERR_ARGS,
 				 "%s is already managed by Systole. An adoption begins with: systole setup --adopt HOST",
 				 job->database->name);
-	if (!job->database->adopts && !request->back && !request->finish)
+	if (!job->database->adopting && !request->back && !request->finish)
 		return error_set(&job->err, OCF_ERR_ARGS, "the switchover has begun: run this with --finish, or with --back");
 	if (!job->overview->quorum)
 		return error_set(&job->err, OCF_ERR_GENERIC, "this part of the cluster has no quorum");
@@ -85,13 +85,13 @@ bool adopt_is_preview(const struct request *request)
 	struct error ignored;
 	if (!request->dry_run || !request->node || request->finish || request->back || request->lost)
 		return false;
-	return gather(NULL, &overview, &ignored) || !overview.count;
+	return overview_gather(NULL, &overview, &ignored) || !overview.count;
 }
 
 int adopt_preview(const struct request *request)
 {
 	char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", NULL};
-	struct database database = {.name = (char *)"db", .clone = (char *)"db-clone", .parameters = parameters, .adopts = true};
+	struct database database = {.name = (char *)"db", .clone = (char *)"db-clone", .parameters = parameters, .adopting = true};
 	struct job job = {.request = request, .overview = &(struct overview){.cib = (char *)"<cib/>"}, .database = &database};
 	_cleanup_(survey_clear) struct survey survey = {.job = &job, .seen.preview = true};
 	job_say("No cluster with a database runs here, so only %s is checked.", request->node);

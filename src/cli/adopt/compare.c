@@ -47,7 +47,7 @@ int compare_variables(struct survey *survey)
 	struct error *err = &survey->job->err;
 	if (variables_read(survey->links[0], survey->links[0]->sql, &its, err))
 		return error_wrap(err, "%s", old->name);
-	old->weak_password = variables_refuse_passwords(&its, &survey->links[0]->credentials);
+	old->weak_password = why_not_accept_passwords(&its, &survey->links[0]->credentials);
 	survey->seen.keeps_settings = survey->job->request->settings == SETTINGS_KEEP;
 	for (size_t i = 1; i < survey->seen.count; i++) {
 		_cleanup_(settings_clear) struct settings own = {0};

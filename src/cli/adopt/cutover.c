@@ -99,8 +99,8 @@ static uint64_t epoch_highest(const struct database *database)
 {
 	uint64_t highest = database->record.epoch;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		highest = node->said.promised > highest ? node->said.promised : highest;
-		highest = node->said.record.epoch > highest ? node->said.record.epoch : highest;
+		highest = node->published.promised > highest ? node->published.promised : highest;
+		highest = node->published.record.epoch > highest ? node->published.record.epoch : highest;
 	}
 	return highest;
 }
@@ -407,18 +407,18 @@ static char *finish_plan(const struct survey *survey)
 	if (survey->job->request->lost)
 		strbuf_addf(&plan, "Transactions that %s has not sent to the nodes ARE LOST. That server must not come back writable.\n",
 			    old->name);
-	else if (survey->job->database->adopts)
+	else if (survey->job->database->adopting)
 		strbuf_addf(&plan,
 			    "Writes pause once, and connections to %s are killed:\n  It is made read-only, and the nodes apply the rest.\n",
 			    old->name);
 	else
 		strbuf_add(&plan, "The switchover has been made. What is left:\n");
-	if (survey->job->database->adopts && old->machine.has_address)
+	if (survey->job->database->adopting && old->machine.has_address)
 		strbuf_addf(&plan, "  It releases %s%s.\n", seen->address,
 			    old->machine.has_keepalived ? ": Keepalived is stopped and disabled" : "");
-	if (survey->job->database->adopts)
+	if (survey->job->database->adopting)
 		strbuf_addf(&plan, "  A node is promoted%s%s.\n", seen->address ? ", and takes " : "", seen->address ? seen->address : "");
-	if (survey->job->database->adopts && old->events && seen->manages_events)
+	if (survey->job->database->adopting && old->events && seen->manages_events)
 		strbuf_addf(&plan, "  The scheduled events stop on %s, and run on the new primary.\n", old->name);
 	if (!survey->job->request->lost)
 		strbuf_addf(&plan, "  %s %s.\n", old->name,
@@ -430,7 +430,7 @@ int adopt_finish(struct survey *survey)
 {
 	struct job *job = survey->job;
 	const struct adopt_server *old = survey->seen.servers;
-	bool moves = job->database->adopts, lost = job->request->lost;
+	bool moves = job->database->adopting, lost = job->request->lost;
 	if (moves && (survey_judge(survey, lost ? ADOPT_LOST : ADOPT_FINISH) || (!lost && nodes_await(survey, LAG_MS)))) {
 		if (old->facts.writable == TRI_NO)
 			job_say("%s is read-only, so nobody can write. To make it writable again, run this with --back.", old->name);

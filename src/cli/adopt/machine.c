@@ -99,7 +99,7 @@ int machine_tell(const struct database *database)
 	struct error err = {0};
 	struct statvfs disk;
 	_cleanup_free_ char *version = NULL;
-	char **env = environment_of(database);
+	char **env = environment_make(database);
 	if (context_open(&ctx, env, &err) || server_foresee(&ctx, &err) ||
 	    pacemaker_run((char *const[]){ctx.config.binary, (char *)"--no-defaults", (char *)"--version", NULL}, JOB_SOON_MS, &version,
 			  &err))

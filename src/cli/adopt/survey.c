@@ -207,7 +207,7 @@ static int neighbours_add(struct survey *survey, size_t number)
 			(void)server_add(survey, host, survey->seen.servers[number].port);
 	}
 	const struct server_facts *old = &survey->seen.servers[0].facts;
-	if (number == 0 && survey->job->database->adopts && old->receiver != THREAD_STOPPED && old->source_host &&
+	if (number == 0 && survey->job->database->adopting && old->receiver != THREAD_STOPPED && old->source_host &&
 	    host_is_plain(old->source_host)) {
 		size_t source = server_add(survey, old->source_host, old->source_port);
 		survey->seen.servers[source].is_source = true;
@@ -261,7 +261,7 @@ bool survey_is_pair(const struct survey *survey)
 {
 	const struct database *database = survey->job->database;
 	for (size_t i = 0; database->count == 2 && i < database->count; i++)
-		if (database->nodes[i].waits && hosts_meet(database->nodes[i].name, survey->config.old_primary.host))
+		if (database->nodes[i].not_adopted && hosts_meet(database->nodes[i].name, survey->config.old_primary.host))
 			return true;
 	return false;
 }
@@ -284,9 +284,9 @@ static void cluster_look(struct survey *survey)
 		str_set(&server->name, node->name);
 		server->is_node = true;
 		server->online = node->online && !node->standby;
-		server->waits = node->waits;
+		server->waits = node->not_adopted;
 		bool excused = survey_is_pair(survey) && node->unfit_id == REASON_TOO_FEW_NODES;
-		server->unfit = str_empty(node->unfit) || node->said.role != ROLE_REPLICA || excused ? NULL : str_dup(node->unfit);
+		server->unfit = str_empty(node->unfit) || node->published.role != ROLE_REPLICA || excused ? NULL : str_dup(node->unfit);
 	}
 }
 
@@ -319,7 +319,7 @@ int survey_take(struct survey *survey)
 				 old->name);
 	if (old_look(survey->links[0], old, !job->request->finish && !job->request->back, &job->err))
 		return error_wrap(&job->err, "%s", old->name);
-	if (job->database->adopts && !job->request->back && compare_variables(survey))
+	if (job->database->adopting && !job->request->back && compare_variables(survey))
 		return -1;
 	/* After its replicas: what they have of it, it has by now. */
 	return outside_observe(survey->links[0], &old->facts, &job->err) ? error_wrap(&job->err, "%s", old->name) : 0;

@@ -54,7 +54,7 @@ static int repair(struct context *ctx, const struct node_view *primary, struct e
 	account_swap(&ctx->credentials.administration);
 	account_swap(&ctx->credentials.replication);
 	if (accounts_grant(ctx, true, err) ||
-	    (ctx->credentials.replication.user && context_connect_peer(ctx, &primary->said, ctx->deadline_ms, &sql, err) != SQL_OK))
+	    (ctx->credentials.replication.user && context_connect_peer(ctx, &primary->published, ctx->deadline_ms, &sql, err) != SQL_OK))
 		return -1;
 	sql_close(sql);
 	return 0;
@@ -71,7 +71,7 @@ static int repair_if_agreed(struct context *ctx, const struct node_view *primary
 	if (context_read_credentials(ctx, err) || credentials_certain(&ctx->credentials, err))
 		return -1;
 	plan_print(ctx);
-	return person_agrees(yes) ? repair(ctx, primary, err) : -1;
+	return prompt_confirm(yes) ? repair(ctx, primary, err) : -1;
 }
 
 int accounts(const struct request *request, struct overview *overview)
@@ -81,7 +81,7 @@ int accounts(const struct request *request, struct overview *overview)
 	struct error err = {0};
 	if (!database)
 		return 2;
-	char **env = environment_of(database);
+	char **env = environment_make(database);
 	int rc = parameters_open(&ctx, env, &err);
 	if (rc == 0) {
 		rc = repair_if_agreed(&ctx, database_primary(database), request->yes, &err);

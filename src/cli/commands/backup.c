@@ -119,8 +119,8 @@ static int backup_write(const struct database *database, const struct node_view 
 {
 	const char *slash = strrchr(file, '/');
 	_cleanup_free_ char *place = !slash ? str_dup(".") : str_ndup(file, slash == file ? 1 : (size_t)(slash - file));
-	struct backup_order order = {.donor = &node->said, .place = scratch ? scratch : place, .rate = rate};
-	struct backup about = {.identity = node->said.data_identity.database};
+	struct backup_order order = {.donor = &node->published, .place = scratch ? scratch : place, .rate = rate};
+	struct backup about = {.identity = node->published.data_identity.database};
 	struct context ctx;
 	struct output output;
 	struct progress progress;
@@ -144,7 +144,7 @@ static int backup_write(const struct database *database, const struct node_view 
 /* How old the data is, by what the primary had when the backup began. */
 static void age_print(const struct node_view *primary, const char *position)
 {
-	const struct gtid_set *then = primary ? primary->said.position : NULL;
+	const struct gtid_set *then = primary ? primary->published.position : NULL;
 	_cleanup_gtid_ struct gtid_set *taken = then ? gtid_set_parse(gtid_set_flavour(then), position) : NULL;
 	if (!taken)
 		fputs("No primary has answered: newer data may exist.\n", stderr);
@@ -163,10 +163,10 @@ int backup(struct database *database, const char *file, const char *scratch, con
 		fputs("--rate takes megabytes per second, a number from 1 on.\n", stderr);
 		return 2;
 	}
-	gather_positions(database);
-	char **env = environment_of(database);
+	positions_gather(database);
+	char **env = environment_make(database);
 	_cleanup_free_ char *position = NULL;
-	const struct node_view *source = backup_source(database, env_get(env, "OCF_RESKEY_CRM_meta_on_node"));
+	const struct node_view *source = backup_source_choose(database, env_get(env, "OCF_RESKEY_CRM_meta_on_node"));
 	int rc = source ? backup_write(database, source, env, limit, file, scratch, &position, &err) : -1;
 	if (!source)
 		fprintf(stderr, "Refused: no node is known to have all the data of %s.\n", database->name);

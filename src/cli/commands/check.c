@@ -13,12 +13,12 @@
 #include "cli/commands/command.h"
 #include "cli/commands/history.h"
 #include "cli/query/gather.h"
+#include "cli/rules/rules.h"
 #include "cli/setup/forecast.h"
 #include "cli/term/fold.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
-#include "cli/rules/rules.h"
 #include "cli/view/safety.h"
 #include "core/config/config.h"
 #include "core/dialect/dialect.h"
@@ -58,7 +58,7 @@ struct report {
 	struct libscols_table *table; /* for programs; NULL: people read it */
 	size_t passed, problems, unseen;
 	uint64_t fenced_ms; /* see forecast_make() */
-	bool grants_seen; /* of the replication account of the database at hand */
+	bool grants_seen;   /* of the replication account of the database at hand */
 };
 
 static struct libscols_table *table_new(void)
@@ -256,8 +256,8 @@ static void contents_check(struct report *report, const struct database *databas
 /* Its agent says that clients and replicas find a server there. */
 static bool is_up(const struct node_view *node)
 {
-	return node->said.role == ROLE_PRIMARY ||
-	       (node->said.data == TRI_YES && (node->said.role == ROLE_REPLICA || node->said.role == ROLE_LEAF));
+	return node->published.role == ROLE_PRIMARY ||
+	       (node->published.data == TRI_YES && (node->published.role == ROLE_REPLICA || node->published.role == ROLE_LEAF));
 }
 
 /* The largest size that one of them says is in *bytes. */
@@ -265,8 +265,8 @@ static void way_check(struct report *report, const struct database *database, st
 		      uint64_t *bytes)
 {
 	struct peer_facts peer = {.name = node->name,
-				  .address = node->said.address ? node->said.address : node->name,
-				  .port = node->said.address ? node->said.port : ctx->config.port};
+				  .address = node->published.address ? node->published.address : node->name,
+				  .port = node->published.address ? node->published.port : ctx->config.port};
 	_cleanup_free_ char *what = str_printf(WAY_TO "%s", node->name);
 	struct sql *sql = NULL;
 	struct error err = {0};
@@ -312,12 +312,12 @@ static void versions_check(struct report *report, const struct database *databas
 	bool same = true;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		_cleanup_free_ char *series = series_text(node->said.series);
-		if (!node->said.series)
+		_cleanup_free_ char *series = series_text(node->published.series);
+		if (!node->published.series)
 			continue;
 		strbuf_addf(&all, "%s%s %s", first ? ", " : "", node->name, series);
-		first = first ? first : node->said.series;
-		same = same && node->said.series == first;
+		first = first ? first : node->published.series;
+		same = same && node->published.series == first;
 	}
 	_cleanup_free_ char *present = strbuf_take(&all);
 	if (!same)
@@ -334,11 +334,11 @@ static void others_say(struct report *report, const struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		_cleanup_free_ char *what = str_printf("%s says", database->nodes[i].name),
-				    *trouble = text_of_agent(database->nodes[i].trouble, database->nodes[i].name);
+				    *trouble = agent_text_shorten(database->nodes[i].trouble, database->nodes[i].name);
 		const struct finding finding = {
 		    .what = what, .where = database->name, .present = trouble, .reason = node_reason(&database->nodes[i])};
 		if (str_empty(trouble))
-			report->passed += database->nodes[i].said.role != ROLE_UNKNOWN;
+			report->passed += database->nodes[i].published.role != ROLE_UNKNOWN;
 		else if (reason_severity(database->nodes[i].trouble_id) == SEVERITY_PROBLEM)
 			problem(report, &finding);
 		else
@@ -397,7 +397,7 @@ static void node_check(struct report *report, const struct database *database)
 {
 	struct context ctx;
 	struct error err = {0};
-	char **env = environment_of(database);
+	char **env = environment_make(database);
 	if (context_open(&ctx, env, &err)) {
 		problem_said(report, database, "parameters", &err);
 	} else {
@@ -431,7 +431,7 @@ static char *file_take(const char *path, struct overview *overview, struct error
 /* Pacemaker's configuration, and the overview of it; where Pacemaker does not run, as it was stored here. NULL: there is none. */
 static char *cib_take(struct report *report, struct overview *overview, struct error *err)
 {
-	if (gather(NULL, overview, err) == 0)
+	if (overview_gather(NULL, overview, err) == 0)
 		return str_dup(overview->cib);
 	unseen(report, "what the other nodes say", err->sentence);
 	return file_take(STORED_CIB, overview, err);
@@ -465,8 +465,9 @@ static struct overview choose(const struct request *request, const struct overvi
 static void identity_print(const struct report *report, const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);
-	if (!report->table && primary && primary->said.identity.database)
-		printf("The identity of %s is " IDENTITY_FORMAT ".\n", database->name, (unsigned long long)primary->said.identity.database);
+	if (!report->table && primary && primary->published.identity.database)
+		printf("The identity of %s is " IDENTITY_FORMAT ".\n", database->name,
+		       (unsigned long long)primary->published.identity.database);
 }
 
 static void databases_check(struct report *report, const struct overview *chosen)

@@ -5,9 +5,9 @@
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
+#include "cli/rules/rules.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
-#include "cli/rules/rules.h"
 #include "core/config/param.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -57,7 +57,7 @@ static void variables_compare(const struct site_check *check, const struct setti
 	}
 	_cleanup_free_ char *affecting = variables_differing(check->here->name, own, node->name, &its, true),
 			    *others = variables_differing(check->here->name, own, node->name, &its, false);
-	tell(check, node->not_to_vote || check->here->not_to_vote ? SITE_NOTE : SITE_PROBLEM,
+	tell(check, node->non_voting || check->here->non_voting ? SITE_NOTE : SITE_PROBLEM,
 	     (struct finding){.what = VARIABLES,
 			      .present = affecting,
 			      .right = "the same values",
@@ -89,7 +89,7 @@ static void server_id_check(const struct site_check *check)
 		_cleanup_free_ char *text =
 		    str_printf("this node's server would start with %llu, which %s has. Remove server_id from the option files",
 			       (unsigned long long)check->ctx->server_id, node->name);
-		if (node != check->here && node->said.server_id == check->ctx->server_id)
+		if (node != check->here && node->published.server_id == check->ctx->server_id)
 			tell(check, SITE_PROBLEM, (struct finding){.what = "server_id", .present = text});
 	}
 }

@@ -52,13 +52,13 @@ static void tell(const char *text)
 static char *unwell(const struct database *before, char **ret_primary)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
-	struct database *database = gather_again(before, &overview);
+	struct database *database = database_gather_again(before, &overview);
 	if (!database)
 		return str_dup("Pacemaker does not answer on this node");
-	gather_positions(database);
+	positions_gather(database);
 	if (ret_primary && database_primary(database))
 		str_set(ret_primary, database_primary(database)->name);
-	return drill_refused(&overview, database);
+	return why_not_drill(&overview, database);
 }
 
 /* A server is asked what it is: the probe speaks its dialect. */
@@ -92,7 +92,7 @@ static int plan_agree(struct probe *probe, const struct request *request, const 
 		       "until another node has taken over. A probe writes to the table systole.drill through %s.",
 		       primary->name, more, probe->address ? probe->address : "the nodes' own addresses");
 	tell(plan);
-	if (!person_agrees(request->yes))
+	if (!prompt_confirm(request->yes))
 		return -1;
 	/* The answer may have taken long. */
 	_cleanup_free_ char *why = unwell(probe->database, NULL);
@@ -104,7 +104,7 @@ static int failover_await(struct probe *probe, const struct node_view *primary, 
 	uint64_t strike_ms = clock_now_ms() + STRIKE_MS;
 	for (; !interrupted; clock_pause_ms(probe->count ? PROBE_MS : LOOK_MS / 4)) {
 		bool written = probe_write(probe);
-		if (written && probe->epoch > primary->said.epoch)
+		if (written && probe->epoch > primary->published.epoch)
 			return 0;
 		if (!probe->count && !clock_left_ms(strike_ms))
 			return error_set(err, OCF_ERR_GENERIC,
@@ -150,7 +150,7 @@ static int drill_run(struct probe *probe, const struct node_view *primary, bool 
 	signal(SIGTERM, interrupt);
 	probe->drill = str_printf("%llu", (unsigned long long)clock_wall_s());
 	tell("The primary's monitor begins the drill within half a minute ...");
-	int rc = drill_ask(probe->ctx, probe->drill, primary->said.epoch, node, err) || failover_await(probe, primary, err);
+	int rc = drill_ask(probe->ctx, probe->drill, primary->published.epoch, node, err) || failover_await(probe, primary, err);
 	(void)drill_ask(probe->ctx, NULL, 0, false, &ignored);
 	if (rc || probe_verify(probe, &lost, err))
 		return -1;
@@ -167,7 +167,7 @@ static int drill_here(const struct request *request, const struct database *data
 {
 	const struct node_view *primary = database_primary(database);
 	struct context ctx;
-	char **env = environment_of(database);
+	char **env = environment_make(database);
 	int rc = parameters_open(&ctx, env, err);
 	if (rc == 0) {
 		struct probe probe = {.ctx = &ctx, .database = database};
@@ -188,12 +188,12 @@ int drill_command(const struct request *request, struct overview *overview)
 		fputs("systole drill takes no name: it always crashes the primary.\n", stderr);
 	if (!database || request->node)
 		return 2;
-	gather_positions(database);
-	_cleanup_free_ char *why = drill_refused(overview, database);
+	positions_gather(database);
+	_cleanup_free_ char *why = why_not_drill(overview, database);
 	for (size_t i = 0; request->whole_node && !why && i < overview->count; i++)
-		why = drill_refused(overview, &overview->databases[i]);
+		why = why_not_drill(overview, &overview->databases[i]);
 	int rc = why ? error_set(&err, OCF_ERR_GENERIC, "Refused: %s", why) : drill_here(request, database, &err);
-	_cleanup_free_ char *failure = text_command_apart(err.sentence);
+	_cleanup_free_ char *failure = text_split_command(err.sentence);
 	if (rc == 0 || *err.sentence)
 		tell(rc ? failure : "Done: the cluster has fully recovered.");
 	return rc ? 1 : 0;

@@ -68,7 +68,7 @@ static void decide_now(struct context *ctx)
 
 static int database_explain(const struct database *database)
 {
-	char directory[] = "/run/systole-explain-XXXXXX", **env = environment_of(database);
+	char directory[] = "/run/systole-explain-XXXXXX", **env = environment_make(database);
 	struct context ctx;
 	struct error err = {0};
 	int rc = parameters_open(&ctx, env, &err);
@@ -103,7 +103,7 @@ int explain_command(const struct request *request, struct overview *overview)
 		fputs(said ? "" : "\n", stderr);
 		return said ? 0 : 2;
 	}
-	if (gather(request->database, overview, &err)) {
+	if (overview_gather(request->database, overview, &err)) {
 		fprintf(stderr, "%s\n", err.sentence);
 		return 2;
 	}

@@ -74,12 +74,12 @@ static void loss_print(struct database *database, const struct record *record)
 	const struct node_view *lost = database_node(database, record->primary);
 	since_print(database, record);
 	printf("Its unreplicated writes would be LOST, although clients saw them committed. The other nodes continue from:\n");
-	gather_positions(database);
+	positions_gather(database);
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
 		if (node == lost || !node->online)
 			continue;
-		_cleanup_free_ char *position = node->said.position ? gtid_set_format(node->said.position) : NULL;
+		_cleanup_free_ char *position = node->published.position ? gtid_set_format(node->published.position) : NULL;
 		printf("  %s: %s\n", node->name, position && *position ? position : "not known");
 	}
 	if (lost && lost->online)
@@ -131,9 +131,9 @@ static int give_up_now(const struct database *before, const char *name, const st
 {
 	struct overview overview;
 	struct error err = {0};
-	const struct database *database = gather_again(before, &overview);
+	const struct database *database = database_gather_again(before, &overview);
 	_cleanup_free_ char *refused =
-	    database ? give_up_refused(&overview, database, name, runs_nothing(database, name)) : str_dup("Pacemaker does not answer");
+	    database ? why_not_give_up(&overview, database, name, runs_nothing(database, name)) : str_dup("Pacemaker does not answer");
 	if (!refused && record_newer(database_record(database), record))
 		refused = str_dup("the cluster has changed meanwhile: run the command again");
 	*ret_next = record_given_up(record);
@@ -151,9 +151,9 @@ static int wait_elected(const struct database *before, const struct record *reco
 	_cleanup_free_ char *missed = NULL;
 	while (clock_now_ms() < end_ms) {
 		struct overview overview;
-		const struct database *database = gather_again(before, &overview);
+		const struct database *database = database_gather_again(before, &overview);
 		const struct node_view *primary = database ? database_primary(database) : NULL,
-				       *late = database ? record_missed(database, record) : NULL;
+				       *late = database ? node_lacking_record(database, record) : NULL;
 		if (primary)
 			printf("%s is the primary now.\n", primary->name);
 		str_set(&missed, late ? late->name : NULL);
@@ -170,16 +170,16 @@ static int wait_elected(const struct database *before, const struct record *reco
 
 int give_up(const struct overview *overview, struct database *database, const char *name, bool yes)
 {
-	_cleanup_free_ char *refused = give_up_refused(overview, database, name, runs_nothing(database, name));
+	_cleanup_free_ char *refused = why_not_give_up(overview, database, name, runs_nothing(database, name));
 	if (refused) {
-		_cleanup_free_ char *why = text_command_apart(refused);
+		_cleanup_free_ char *why = text_split_command(refused);
 		printf("Refused: %s\n", why);
 		return 1;
 	}
 	const struct record record = *database_record(database);
 	struct record next;
 	loss_print(database, &record);
-	if (!person_agrees(yes) || give_up_now(database, name, &record, &next))
+	if (!prompt_confirm(yes) || give_up_now(database, name, &record, &next))
 		return 1;
 	puts("Given up. The other nodes elect a primary, even if you interrupt this command ...");
 	fflush(stdout);

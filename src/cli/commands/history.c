@@ -111,7 +111,7 @@ static char *asides_of(const struct database *database, const struct history *ch
 		next++;
 	_cleanup_free_ char *from = time_text(change->at, FOR_NAMES),
 			    *until = next < changes->count ? time_text(changes->items[next].at, FOR_NAMES) : NULL,
-			    *stamps = node ? stamps_between(node->asides, from, until) : NULL;
+			    *stamps = node ? stamps_between(node->saved_at, from, until) : NULL;
 	struct strbuf out = {0};
 	for (const char *at = stamps; at && *at; at += strspn(at, " ")) {
 		size_t length = strcspn(at, " ");

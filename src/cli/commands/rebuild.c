@@ -28,15 +28,16 @@ enum {
 static void own_print(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
-	_cleanup_free_ char *own =
-	    node->said.position && primary->said.position ? gtid_set_missing(node->said.position, primary->said.position) : NULL;
+	_cleanup_free_ char *own = node->published.position && primary->published.position
+				       ? gtid_set_missing(node->published.position, primary->published.position)
+				       : NULL;
 	if (!own)
 		printf("Whether %s has errant transactions, which the primary %s lacks, is not known now.\n", node->name, primary->name);
 	else if (!*own)
 		printf("%s has no errant transactions: it has nothing which the primary %s lacks.\n", node->name, primary->name);
 	else
 		printf("%s has errant transactions %s, which the primary %s lacks.\n", node->name, own, primary->name);
-	struct notes notes = notes_take(database, node);
+	struct notes notes = notes_collect(database, node);
 	if (notes.count && str_empty(own))
 		printf("The node reports: %s\n", notes.items[0].text);
 	notes_clear(&notes);
@@ -83,7 +84,7 @@ static int ask(const char *attribute, const char *name, bool wanted, struct erro
 
 static bool is_stuck(const struct node_view *node)
 {
-	return node->said.worker != TRI_YES && (str_empty(node->state) || node_unfilled(node));
+	return node->published.worker != TRI_YES && (str_empty(node->state) || node_needs_data(node));
 }
 
 /* True: it is in sync. Else *ret_why. */
@@ -93,12 +94,12 @@ static bool wait_filled(const struct database *before, const char *name, char **
 	_cleanup_free_ char *said = NULL;
 	while (clock_now_ms() < idle_ms + IDLE_MS) {
 		struct overview overview;
-		const struct database *database = gather_again(before, &overview);
+		const struct database *database = database_gather_again(before, &overview);
 		const struct node_view *node = database ? database_node(database, name) : NULL;
-		bool filled = node && node->said.role == ROLE_REPLICA && !is_stuck(node) && str_equal(node->state, "replica");
+		bool filled = node && node->published.role == ROLE_REPLICA && !is_stuck(node) && str_equal(node->state, "replica");
 		if (node && !is_stuck(node))
 			idle_ms = clock_now_ms();
-		_cleanup_free_ char *trouble = node ? text_of_agent(node->trouble, name) : NULL;
+		_cleanup_free_ char *trouble = node ? agent_text_shorten(node->trouble, name) : NULL;
 		if (node)
 			str_set(ret_why, trouble ? trouble : "no reason was reported");
 		if (node && !str_empty(node->state) && !str_equal(node->state, said)) {
@@ -119,16 +120,16 @@ int rebuild(const struct overview *overview, struct database *database, const ch
 	const struct node_view *node = database_node(database, name);
 	struct error err = {0};
 	if (node)
-		gather_positions(database);
-	_cleanup_free_ char *refused = node ? rebuild_refused(overview, database, node) : str_dup("there is no such node in this cluster"),
+		positions_gather(database);
+	_cleanup_free_ char *refused = node ? why_not_rebuild(overview, database, node) : str_dup("there is no such node in this cluster"),
 			    *attribute = str_printf("systole-%s-fill", database->name), *why = NULL;
 	if (refused) {
-		_cleanup_free_ char *text = text_command_apart(refused);
+		_cleanup_free_ char *text = text_split_command(refused);
 		printf("Refused: %s\n", text);
 		return 1;
 	}
 	(node->trouble_id == REASON_FOREIGN_DATA ? foreign_print : own_print)(database, node);
-	if (!person_agrees(yes))
+	if (!prompt_confirm(yes))
 		return 1;
 	bool before = was_asked(attribute, name);
 	if (!before && ask(attribute, name, true, &err)) {

@@ -11,11 +11,11 @@
 #include "cli/commands/check.h"
 #include "cli/commands/command.h"
 #include "cli/query/gather.h"
+#include "cli/rules/rules.h"
 #include "cli/term/prompt.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
-#include "cli/rules/rules.h"
 #include "cli/view/safety.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
@@ -68,17 +68,17 @@ static struct libscols_table *table_new(bool json)
 static char *behind_text(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
-	const struct gtid_set *position = primary ? primary->said.position : database->old_position;
-	if (node == primary || !position || !node->said.position)
+	const struct gtid_set *position = primary ? primary->published.position : database->old_position;
+	if (node == primary || !position || !node->published.position)
 		return str_dup(node == primary ? "-" : "?");
-	return str_printf("%llu", (unsigned long long)gtid_set_missing_count(position, node->said.position));
+	return str_printf("%llu", (unsigned long long)gtid_set_missing_count(position, node->published.position));
 }
 
 static void row_add(struct libscols_table *table, bool json, const struct database *database, const struct node_view *node, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
 	_cleanup_free_ char *state = node_state(node), *behind = behind_text(database, node), *since = age_text(node->since, now),
-			    *unfit = node_unfit(database, node),
+			    *unfit = why_not_promotable(database, node),
 			    *promotion = unfit ? str_printf("no: %s", unfit) : str_dup(node == primary ? "-" : "yes");
 	/* People read the reasons below the table. */
 	if (!json) {
@@ -97,7 +97,7 @@ static void row_add(struct libscols_table *table, bool json, const struct databa
 
 static void notes_print(const struct database *database, const struct node_view *only, bool why)
 {
-	struct notes notes = notes_take(database, only);
+	struct notes notes = notes_collect(database, only);
 	if (notes.count && !why)
 		puts(""); /* below a table */
 	for (size_t i = 0; i < notes.count; i++) {
@@ -139,9 +139,9 @@ int status(const struct request *request, struct overview *overview)
 		struct database *database = &overview->databases[i];
 		if (request->database && !str_equal(database->name, request->database) && !str_equal(database->clone, request->database))
 			continue;
-		gather_positions(database);
+		positions_gather(database);
 		served = served && database_primary(database);
-		_cleanup_free_ char *sentence = database_sentence(overview, database, now), *copies = database_copies(database);
+		_cleanup_free_ char *sentence = database_summary(overview, database, now), *copies = database_copies_text(database);
 		struct libscols_table *own = table ? table : table_new(false);
 		for (size_t n = 0; n < database->count; n++)
 			row_add(own, request->json, database, &database->nodes[n], now);
@@ -169,7 +169,7 @@ int status(const struct request *request, struct overview *overview)
 static void why_print(const struct database *database, const struct node_view *node, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
-	_cleanup_free_ char *unfit = node_unfit(database, node), *age = primary ? age_text(primary->since, now) : NULL,
+	_cleanup_free_ char *unfit = why_not_promotable(database, node), *age = primary ? age_text(primary->since, now) : NULL,
 			    *since = primary && primary->since ? str_printf(", promoted %s ago", age) : str_dup("");
 	if (node == primary)
 		printf("%s is the primary%s.\n", node->name, since);
@@ -195,18 +195,18 @@ int why(const struct request *request, struct overview *overview)
 	int64_t now = time(NULL);
 	if (!database || (request->node && !one))
 		return 2;
-	gather_positions(database);
+	positions_gather(database);
 	if (!one && !database_primary(database)) {
-		_cleanup_free_ char *sentence = database_sentence(overview, database, now);
+		_cleanup_free_ char *sentence = database_summary(overview, database, now);
 		line_print(sentence);
 	}
 	for (size_t i = 0; i < database->count; i++)
 		if (!one || one == &database->nodes[i])
 			why_print(database, &database->nodes[i], now);
 	notes_print(database, one, true);
-	if (one && one->online && one->said.role != ROLE_UNKNOWN && one->said.role != ROLE_RECOVERING && one->result) {
+	if (one && one->online && one->published.role != ROLE_UNKNOWN && one->published.role != ROLE_RECOVERING && one->result) {
 		_cleanup_free_ char *ago = age_text(one->result_at, now), *whole = node_result(one),
-				    *result = text_of_agent(whole, one->name), *text = str_printf("%s ago: %s", ago, result);
+				    *result = agent_text_shorten(whole, one->name), *text = str_printf("%s ago: %s", ago, result);
 		line_print(text);
 	}
 	configuration_show(overview, "");
@@ -222,8 +222,8 @@ int may_stop(const struct request *request, struct overview *overview)
 	if (!node)
 		return 2;
 	enum tri may;
-	gather_positions(database);
-	_cleanup_free_ char *sentence = node_may_stop(overview, database, node, &may);
+	positions_gather(database);
+	_cleanup_free_ char *sentence = node_stop_verdict(overview, database, node, &may);
 	puts(sentence);
 	return may == TRI_YES ? 0 : may == TRI_NO ? 1 : 2;
 }

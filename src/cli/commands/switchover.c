@@ -23,7 +23,8 @@ enum {
 	ANSWER_MS = 10000, /* of Pacemaker's programs */
 	LOOK_MS = 500,	   /* between two looks at the cluster */
 	WATCH_MS = 10,	   /* and at the servers */
-	ACCOUNT_MS = 12000, /* the new primary writes it down some four seconds after the first client's write, for which the address moves */
+	ACCOUNT_MS =
+	    12000, /* the new primary writes it down some four seconds after the first client's write, for which the address moves */
 };
 
 static volatile sig_atomic_t interrupted;
@@ -41,8 +42,8 @@ static const struct node_view *target_choose(const struct database *database, co
 	uint64_t least = UINT64_MAX;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		_cleanup_free_ char *unfit = node_unfit(database, node);
-		uint64_t behind = gtid_set_missing_count(primary->said.position, node->said.position);
+		_cleanup_free_ char *unfit = why_not_promotable(database, node);
+		uint64_t behind = gtid_set_missing_count(primary->published.position, node->published.position);
 		if (node == primary || unfit || (best && behind >= least))
 			continue;
 		best = node;
@@ -108,7 +109,7 @@ static enum outcome look(const struct database *before, const char *from, const 
 	struct overview overview = {0};
 	struct error ignored;
 	enum outcome outcome = OUTCOME_WAITS;
-	const struct database *now = gather(before->name, &overview, &ignored) == 0 ? &overview.databases[0] : NULL;
+	const struct database *now = overview_gather(before->name, &overview, &ignored) == 0 ? &overview.databases[0] : NULL;
 	for (size_t i = 0; now && i < overview.count; i++)
 		if (str_equal(overview.databases[i].name, before->name))
 			now = &overview.databases[i];
@@ -206,19 +207,19 @@ int switchover(struct database *database, const char *to)
 		printf("%s has no primary to switch over from:\n    systole why\n", database->name);
 		return 1;
 	}
-	gather_positions(database);
+	positions_gather(database);
 	const struct node_view *target = to ? database_node(database, to) : target_choose(database, primary);
-	_cleanup_free_ char *unfit = target ? node_unfit(database, target)
+	_cleanup_free_ char *unfit = target ? why_not_promotable(database, target)
 					    : str_dup(to ? "there is no such node" : "no other node can be promoted: systole why"),
 			    *reason = NULL;
 	if (!target || unfit) {
 		printf("%s%s%s\n", to ? to : "", to ? ": " : "", unfit);
 		return 1;
 	}
-	if (target != primary && primary->said.channels) {
+	if (target != primary && primary->published.channels) {
 		printf("Refused: a switchover would end the replication of %s from outside of the cluster, by %s.\nStop that replication "
 		       "first, and set it up on the new primary afterwards.\n",
-		       primary->name, primary->said.channels);
+		       primary->name, primary->published.channels);
 		return 1;
 	}
 	if (target == primary) {

@@ -51,9 +51,9 @@ static void said_take(struct node_view *node, const char *value)
 {
 	struct fields fields = {0};
 	if (fields_parse(value, &fields) && peer_text_is(&fields, false))
-		peer_state(&node->said, &fields);
+		peer_state(&node->published, &fields);
 	fields_clear(&fields);
-	str_set(&node->said.name, node->name);
+	str_set(&node->published.name, node->name);
 }
 
 static void trouble_take(struct node_view *node, const char *value)
@@ -85,8 +85,9 @@ static void note_take(struct node_view *node, const char *value)
 /* When a monitor saw that. */
 static void receives_take(struct node_view *node, const char *value)
 {
-	node->receives =
-	    str_empty(value) ? TRI_UNKNOWN : tri_of(number_or(value, UINT64_MAX) == counts_stamp(node->said.promised, &node->said.record));
+	node->receives = str_empty(value)
+			     ? TRI_UNKNOWN
+			     : tri_of(number_or(value, UINT64_MAX) == counts_stamp(node->published.promised, &node->published.record));
 }
 
 /* A monitor has run since: a released agent has started it, or somebody by hand. */
@@ -98,7 +99,7 @@ static void failure_take(struct node_view *node, const char *value)
 
 static void asides_take(struct node_view *node, const char *value)
 {
-	str_set(&node->asides, value);
+	str_set(&node->saved_at, value);
 }
 
 static void certificate_take(struct node_view *node, const char *value)
@@ -109,7 +110,7 @@ static void certificate_take(struct node_view *node, const char *value)
 static void archive_take(struct node_view *node, const char *value)
 {
 	const char *blank = value ? strchr(value, ' ') : NULL;
-	node->archives = blank ? tri_of(str_starts(value, "ok ")) : TRI_UNKNOWN;
+	node->archiver_ok = blank ? tri_of(str_starts(value, "ok ")) : TRI_UNKNOWN;
 	node->backup_at = blank ? number_or(blank + 1, 0) : 0;
 }
 
@@ -136,11 +137,11 @@ static void losses_date(struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		int64_t at = database->nodes[i].unclean ? corosync_changed_at() : 0;
-		database->nodes[i].lost = at ? age_text(at, (int64_t)clock_wall_s()) : NULL;
+		database->nodes[i].unclean_for = at ? age_text(at, (int64_t)clock_wall_s()) : NULL;
 	}
 }
 
-int gather(const char *only, struct overview *ret, struct error *err)
+int overview_gather(const char *only, struct overview *ret, struct error *err)
 {
 	_cleanup_free_ char *cib = NULL;
 	struct error ignored;
@@ -176,11 +177,11 @@ int gather(const char *only, struct overview *ret, struct error *err)
 	return known ? 0 : error_set(err, OCF_ERR_ARGS, "there is no resource %s of type ocf:systole:mysql", only);
 }
 
-struct database *gather_again(const struct database *database, struct overview *ret)
+struct database *database_gather_again(const struct database *database, struct overview *ret)
 {
 	struct error ignored;
 	*ret = (struct overview){0};
-	if (gather(database->name, ret, &ignored))
+	if (overview_gather(database->name, ret, &ignored))
 		return NULL;
 	for (size_t i = 0; i < ret->count; i++)
 		if (str_equal(ret->databases[i].name, database->name))
@@ -193,8 +194,9 @@ static struct sql *server_try(struct context *ctx, const struct node_view *node,
 	struct sql *sql = NULL;
 	struct server_version version;
 	struct error ignored;
-	*ret_outcome =
-	    node->said.address ? context_connect_peer(ctx, &node->said, clock_now_ms() + ctx->answer_ms, &sql, &ignored) : SQL_UNKNOWN;
+	*ret_outcome = node->published.address
+			   ? context_connect_peer(ctx, &node->published, clock_now_ms() + ctx->answer_ms, &sql, &ignored)
+			   : SQL_UNKNOWN;
 	if (*ret_outcome != SQL_OK)
 		return NULL;
 	const char *info = sql_server_info(sql);
@@ -218,25 +220,25 @@ static void position_ask(struct context *ctx, struct node_view *node)
 	enum sql_outcome outcome;
 	struct sql *sql = server_try(ctx, node, &outcome);
 	if (outcome == SQL_UNREACHABLE)
-		node->said.asked = TRI_NO;
-	node->said.denied = tri_of(outcome == SQL_DENIED);
-	if (sql && peer_ask(ctx, sql, 0, &node->said, &ignored) == 0)
-		node->said.asked = TRI_YES;
+		node->published.asked = TRI_NO;
+	node->published.denied = tri_of(outcome == SQL_DENIED);
+	if (sql && peer_ask(ctx, sql, 0, &node->published, &ignored) == 0)
+		node->published.asked = TRI_YES;
 	sql_close(sql);
 }
 
 static void old_ask(struct context *ctx, struct database *database)
 {
 	const struct follower *old = &ctx->config.old_primary;
-	struct node_view node = {.said = {.name = old->host, .address = old->host, .port = old->port}};
+	struct node_view node = {.published = {.name = old->host, .address = old->host, .port = old->port}};
 	position_ask(ctx, &node);
 	gtid_set_free(database->old_position);
-	database->old_position = node.said.position;
-	gtid_set_free(node.said.purged);
-	free(node.said.uuid);
+	database->old_position = node.published.position;
+	gtid_set_free(node.published.purged);
+	free(node.published.uuid);
 }
 
-void gather_positions(struct database *database)
+void positions_gather(struct database *database)
 {
 	struct context ctx;
 	struct error ignored;
@@ -247,12 +249,12 @@ void gather_positions(struct database *database)
 		for (size_t i = 0; i < database->count; i++)
 			if (database->nodes[i].online)
 				position_ask(&ctx, &database->nodes[i]);
-	if (database->adopts)
+	if (database->adopting)
 		old_ask(&ctx, database);
 	context_close(&ctx);
 }
 
-char **environment_of(const struct database *database)
+char **environment_make(const struct database *database)
 {
 	struct error ignored;
 	char *name = NULL, host[256] = "";

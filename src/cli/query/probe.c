@@ -23,8 +23,8 @@ static bool probe_connect(struct probe *probe)
 {
 	const struct database *database = probe->database;
 	struct peer_facts to = probe->address
-				   ? (struct peer_facts){.address = probe->address, .port = database_primary(database)->said.port}
-				   : database->nodes[probe->tries++ % database->count].said;
+				   ? (struct peer_facts){.address = probe->address, .port = database_primary(database)->published.port}
+				   : database->nodes[probe->tries++ % database->count].published;
 	struct sql_rows rows = {0};
 	if (!to.address || context_connect_peer(probe->ctx, &to, clock_now_ms() + CONNECT_MS, &probe->sql, &probe->err) != SQL_OK ||
 	    context_query(probe->ctx, probe->sql, STATEMENT_DATA_EPOCH, &rows, &probe->err, NULL) != SQL_OK)

@@ -80,7 +80,7 @@ static const struct setting *rule_broken(const struct settings *variables, const
 	return NULL;
 }
 
-char *variables_refuse_passwords(const struct settings *variables, const struct credentials *credentials)
+char *why_not_accept_passwords(const struct settings *variables, const struct credentials *credentials)
 {
 	const struct account *const accounts[] = {&credentials->administration, &credentials->replication, &credentials->site};
 	for (size_t i = 0; i < ARRAY_LENGTH(accounts); i++) {

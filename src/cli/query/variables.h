@@ -16,6 +16,6 @@ int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, s
 char *variables_differing(const char *source, const struct settings *its, const char *target, const struct settings *own,
 			  bool affecting_clients);
 /* Returns a sentence if validate_password would refuse a password of Systole's accounts, else NULL. The caller frees. */
-char *variables_refuse_passwords(const struct settings *variables, const struct credentials *credentials);
+char *why_not_accept_passwords(const struct settings *variables, const struct credentials *credentials);
 
 #endif

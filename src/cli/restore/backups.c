@@ -49,7 +49,7 @@ static int history_find(const struct database *database, struct archive *archive
 	if (source_open(&(struct request){0}, database, UINT64_MAX, archive, &behind, err))
 		return -1;
 	/* An archive without an owner may be kept up to date by another cluster. */
-	if (!behind && (archive->owner.cluster || (primary && primary->archives == TRI_YES)))
+	if (!behind && (archive->owner.cluster || (primary && primary->archiver_ok == TRI_YES)))
 		return 0;
 	error_set(err, OCF_ERR_GENERIC, "%s",
 		  !primary				       ? "there is no primary, so the archive stands still"
@@ -64,19 +64,19 @@ static struct gtid_set *position_parse(const char *position)
 }
 
 /* The name says when it was complete: all that it holds is older. */
-static int backup_shelve(const struct database *database, uint64_t history, const char *file, const char *position, struct error *err)
+static int backup_store(const struct database *database, uint64_t history_number, const char *file, const char *position, struct error *err)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
 	uint64_t ended_s = clock_wall_s();
 	bool behind;
 	if (source_open(&(struct request){0}, database, UINT64_MAX, &archive, &behind, err))
 		return -1;
-	const struct timeline *timeline = archive_newest(&archive);
+	const struct archive_history *history = archive_newest(&archive);
 	_cleanup_gtid_ struct gtid_set *taken = position_parse(position),
-				       *start = timeline ? gtid_set_parse(gtid_set_flavour(taken), timeline->start) : NULL;
-	if (!timeline || timeline->number != history || !gtid_set_reaches(taken, start))
+				       *start = history ? gtid_set_parse(gtid_set_flavour(taken), history->start) : NULL;
+	if (!history || history->number != history_number || !gtid_set_reaches(taken, start))
 		return error_set(err, OCF_ERR_GENERIC, "its data is older than the newest history of the archive. Take another one");
-	_cleanup_free_ char *path = timeline_backup(timeline, ended_s);
+	_cleanup_free_ char *path = archive_backup_path(history, ended_s);
 	if (!file_claim(file, path))
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed to %s", file, path);
 	job_say("The backup is %s.", path);
@@ -96,7 +96,7 @@ static int old_remove(const struct database *database, struct error *err)
 		return -1;
 	if (!archive.owner.cluster)
 		job_say("Nothing old is removed until the primary is upgraded, and has given the archive its identity.");
-	else if (archive.count && archive.timelines[0].number < archive.owned_from)
+	else if (archive.count && archive.histories[0].number < archive.owned_from)
 		job_say("The histories before %llu are not known to be of this database, so they never expire.",
 			(unsigned long long)archive.owned_from);
 	if (removed)
@@ -111,12 +111,12 @@ static bool is_errant(struct database *database, const char *position, size_t *r
 	const struct node_view *primary = database_primary(database);
 	_cleanup_gtid_ struct gtid_set *taken = position_parse(position);
 	for (size_t i = 0; i < database->count; i++)
-		gtid_set_freep(&database->nodes[i].said.position);
-	gather_positions(database);
+		gtid_set_freep(&database->nodes[i].published.position);
+	positions_gather(database);
 	*ret_holders = 0;
 	for (size_t i = 0; i < database->count; i++)
-		*ret_holders += gtid_set_contains(database->nodes[i].said.position, taken);
-	return *ret_holders < 2 && primary && primary->said.position && !gtid_set_contains(primary->said.position, taken);
+		*ret_holders += gtid_set_contains(database->nodes[i].published.position, taken);
+	return *ret_holders < 2 && primary && primary->published.position && !gtid_set_contains(primary->published.position, taken);
 }
 
 /* Takes a backup at a position of the primary's history. A MariaDB replica writes a GTID of its own when a MEMORY table is first opened.
@@ -155,7 +155,7 @@ int backup_into_archive(const char *rate, struct database *database)
 	int status = backup_of_history(rate, database, file, &position);
 	if (status)
 		return status;
-	if (backup_shelve(database, archive_newest(&archive)->number, file, position, &err)) {
+	if (backup_store(database, archive_newest(&archive)->number, file, position, &err)) {
 		(void)file_remove(file, NULL);
 		return failure_print(NO_BACKUP, &err);
 	}
@@ -179,7 +179,7 @@ static int backups_scheduled(const struct request *request, struct overview *ove
 		struct database *database = &overview->databases[i];
 		if (request->database && !str_equal(database->name, request->database) && !str_equal(database->clone, request->database))
 			continue;
-		const struct node_view *source = backup_source(database, NULL);
+		const struct node_view *source = backup_source_choose(database, NULL);
 		if (!source_directory(database))
 			printf("%s has no archive, so no backup is taken.\n", database->name);
 		else if (source && !node_is_here(source->name))
@@ -200,7 +200,7 @@ static int verify(struct restoring *restoring, struct error *err)
 		return error_wrap(err, "a backup is being taken here");
 	bool fits = restoring_fits(restoring, scratch_place(), err) == 0;
 	_cleanup_free_ char *dir = fits ? backup_place_make(ctx, scratch_place(), restoring->uid, restoring->gid, err) : NULL,
-			    *data = dir ? str_printf("%s/" BESIDE_DATA, dir) : NULL;
+			    *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : NULL;
 	int rc = !data || dir_make(data, 0700, restoring->uid, restoring->gid, err) ? -1 : restoring_make(restoring, data, err);
 	(void)backup_place_remove(ctx, NULL);
 	close(lock);

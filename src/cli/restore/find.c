@@ -83,8 +83,8 @@ static void transaction_note(struct search *search, const struct binlog *binlog,
 	uint64_t time_s = end->time_s, around_s = search->around_s;
 	if (around_s && !is_new(search, binlog))
 		return;
-	if (deed_destroys(end, search->table) && (!around_s || (time_s + NEAR_S >= around_s && time_s <= around_s + NEAR_S))) {
-		_cleanup_free_ char *statement = deed_words(end);
+	if (event_destroys_table(end, search->table) && (!around_s || (time_s + NEAR_S >= around_s && time_s <= around_s + NEAR_S))) {
+		_cleanup_free_ char *statement = event_summary(end);
 		sighting_add(&search->destroying, binlog, time_s, statement);
 	}
 	if (around_s && time_s < around_s && !search->after.count)
@@ -93,42 +93,42 @@ static void transaction_note(struct search *search, const struct binlog *binlog,
 		sighting_add(&search->after, binlog, time_s, words);
 }
 
-static void deed_add(struct strbuf *words, const struct binlog_event *event)
+static void summary_add(struct strbuf *words, const struct binlog_event *event)
 {
-	_cleanup_free_ char *more = words->length < WORDS_MAX ? deed_words(event) : NULL;
+	_cleanup_free_ char *more = words->length < WORDS_MAX ? event_summary(event) : NULL;
 	if (more && !(words->length && (strstr(words->text, more) || event->ends)))
 		strbuf_addf(words, "%s%s", words->length ? "; " : "", more);
 }
 
-static int piece_search(const struct shelved *shelved, void *data, struct error *err)
+static int piece_search(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct search *search = data;
 	_cleanup_(piece_close) struct opened_piece opened = {0};
 	_cleanup_strbuf_ struct strbuf words = {0};
 	struct binlog_event event;
-	if (shelved->name.time_s + NEAR_S < search->around_s)
+	if (piece_file->name.time_s + NEAR_S < search->around_s)
 		return 0;
 	progress_count("pieces searched", ++search->pieces, 0);
-	if (piece_open(shelved, true, &opened, err))
+	if (piece_open(piece_file, true, &opened, err))
 		return -1;
 	while (binlog_next(&opened.binlog, opened.map.bytes, opened.map.size, &opened.at, &event) == BINLOG_WHOLE) {
 		if (search->around_s)
-			deed_add(&words, &event);
+			summary_add(&words, &event);
 		if (!event.ends)
 			continue;
 		transaction_note(search, &opened.binlog, &event, words.text);
 		strbuf_clear(&words);
 	}
-	return search->around_s ? shelved->name.time_s > search->around_s + NEAR_S : search->destroying.count > 0;
+	return search->around_s ? piece_file->name.time_s > search->around_s + NEAR_S : search->destroying.count > 0;
 }
 
-static void command_print(const struct request *request, const struct timeline *timeline, const struct sightings *destroying)
+static void command_print(const struct request *request, const struct archive_history *history, const struct sightings *destroying)
 {
 	const struct sighting *last = &destroying->items[(destroying->count - 1) % SHOWN];
 	_cleanup_free_ char *from = request->from ? word_quoted(request->from) : NULL;
 	printf("To get the data as it was just before%s, beside the cluster:\n    systole restore --before %s --history %llu%s%s --to "
 	       "/var/tmp/restored\n",
-	       destroying->count > 1 ? " the last one" : "", last->gtid, (unsigned long long)timeline->number, from ? " --from " : "",
+	       destroying->count > 1 ? " the last one" : "", last->gtid, (unsigned long long)history->number, from ? " --from " : "",
 	       from ? from : "");
 }
 
@@ -145,20 +145,20 @@ static void search_print(const struct search *search)
 }
 
 /* For a time, the history that was written then. *ret NULL: nothing is found. */
-static int archive_search(const struct archive *archive, uint64_t history, struct search *search, const struct timeline **ret,
+static int archive_search(const struct archive *archive, uint64_t history_number, struct search *search, const struct archive_history **ret,
 			  struct error *err)
 {
 	*ret = NULL;
 	for (size_t i = archive->count; !*ret && i-- > 0;) {
-		const struct timeline *timeline = &archive->timelines[i];
-		if (history ? timeline->number != history : i > 0 && search->around_s && timeline->began_s > search->around_s)
+		const struct archive_history *history = &archive->histories[i];
+		if (history_number ? history->number != history_number : i > 0 && search->around_s && history->began_s > search->around_s)
 			continue;
 		if (search->around_s
-			? pieces_forward(timeline, search->around_s > NEAR_S ? search->around_s - NEAR_S : 0, piece_search, search, err)
-			: pieces_backward(timeline, 0, piece_search, search, err))
+			? pieces_forward(history, search->around_s > NEAR_S ? search->around_s - NEAR_S : 0, piece_search, search, err)
+			: pieces_backward(history, 0, piece_search, search, err))
 			return -1;
 		if (search->destroying.count || search->before.count || search->after.count)
-			*ret = timeline;
+			*ret = history;
 		else if (search->around_s)
 			break;
 	}
@@ -170,30 +170,30 @@ int find_command(const struct request *request, struct overview *overview)
 	_cleanup_(archive_clear) struct archive archive = {0};
 	_cleanup_(search_clear) struct search search = {.table = request->node};
 	const struct database *database = chosen(request, overview);
-	const struct timeline *timeline = NULL;
+	const struct archive_history *history = NULL;
 	struct error err = {0};
-	uint64_t history;
+	uint64_t history_number;
 	bool behind;
 	if (!database)
 		return 2;
-	if (source_history(request, &history, &err) ||
+	if (source_history(request, &history_number, &err) ||
 	    (request->around && moment_parse(request->around, clock_wall_s(), &search.around_s, &err)))
 		return failure_print("Refused", &err) + 1;
 	bool failed = source_open(request, database, search.around_s ? search.around_s + NEAR_S : UINT64_MAX, &archive, &behind, &err) ||
-		      archive_search(&archive, history, &search, &timeline, &err);
+		      archive_search(&archive, history_number, &search, &history, &err);
 	progress_count(NULL, 0, 0);
 	if (failed)
 		return failure_print("The archive cannot be searched", &err);
 	if (behind && archive.count && !request->from)
 		job_say("The archive has everything up to %s only.", moment_format(archive_newest(&archive)->until_s).text);
-	if (!timeline && search.around_s)
+	if (!history && search.around_s)
 		job_say("The archive has no transaction around %s.", moment_format(search.around_s).text);
-	else if (!timeline)
+	else if (!history)
 		job_say("The archive has no DROP or TRUNCATE%s%s. To look around a time:\n    systole find --around TIME",
 			request->node ? " of " : "", request->node ? request->node : "");
 	else
 		search_print(&search);
-	if (timeline && search.destroying.count)
-		command_print(request, timeline, &search.destroying);
-	return timeline ? 0 : 1;
+	if (history && search.destroying.count)
+		command_print(request, history, &search.destroying);
+	return history ? 0 : 1;
 }

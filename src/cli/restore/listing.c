@@ -15,22 +15,22 @@
 #define GAP "  a gap: pieces are missing\n"
 
 struct listed {
-	const struct timeline *timeline;
+	const struct archive_history *history;
 	struct span *spans;
 	size_t span_count;
 };
 
-static uint64_t backup_bytes(const struct timeline *timeline, size_t i)
+static uint64_t backup_bytes(const struct archive_history *history, size_t i)
 {
-	_cleanup_free_ char *path = timeline_backup(timeline, timeline->backups[i]);
+	_cleanup_free_ char *path = archive_backup_path(history, history->backups[i]);
 	uint64_t bytes = 0;
 	(void)file_size(path, &bytes);
 	return bytes;
 }
 
-static bool backup_is_whole(const struct timeline *timeline, size_t i)
+static bool backup_is_whole(const struct archive_history *history, size_t i)
 {
-	_cleanup_gtid_ struct gtid_set *position = timeline_backup_position(timeline, timeline->backups[i], NULL);
+	_cleanup_gtid_ struct gtid_set *position = archive_backup_position(history, history->backups[i], NULL);
 	return position != NULL;
 }
 
@@ -43,38 +43,38 @@ static void spans_print(const struct listed *listed, uint64_t since_s)
 		       moment_format(span->to_s).text);
 		since_s = span->to_s;
 	}
-	if (since_s < listed->timeline->until_s)
+	if (since_s < listed->history->until_s)
 		fputs(GAP, stdout);
 }
 
 static void text_print(const struct listed *listed)
 {
-	const struct timeline *timeline = listed->timeline;
+	const struct archive_history *history = listed->history;
 	uint64_t since_s = 0;
-	job_say("History %llu, since %s (%s)", (unsigned long long)timeline->number, moment_format(timeline->began_s).text,
-		origin_words(timeline->origin));
-	for (size_t i = 0; i < timeline->backup_count; i++) {
-		bool whole = backup_is_whole(timeline, i);
-		printf("  backup of %s, %llu MB%s\n", moment_format(timeline->backups[i]).text,
-		       (unsigned long long)(backup_bytes(timeline, i) >> 20), whole ? "" : ": damaged, or copied in part");
+	job_say("History %llu, since %s (%s)", (unsigned long long)history->number, moment_format(history->began_s).text,
+		origin_words(history->origin));
+	for (size_t i = 0; i < history->backup_count; i++) {
+		bool whole = backup_is_whole(history, i);
+		printf("  backup of %s, %llu MB%s\n", moment_format(history->backups[i]).text,
+		       (unsigned long long)(backup_bytes(history, i) >> 20), whole ? "" : ": damaged, or copied in part");
 		if (whole && !since_s)
-			since_s = timeline->backups[i];
+			since_s = history->backups[i];
 	}
 	if (since_s)
 		spans_print(listed, since_s);
 	else
-		printf("  no %sbackup, so nothing can be restored\n", timeline->backup_count ? "usable " : "");
+		printf("  no %sbackup, so nothing can be restored\n", history->backup_count ? "usable " : "");
 }
 
 static void json_print(const struct listed *listed, bool first)
 {
-	const struct timeline *timeline = listed->timeline;
+	const struct archive_history *history = listed->history;
 	printf("%s\n  {\"history\": %llu, \"began\": %llu, \"why\": \"%s\", \"complete_until\": %llu, \"backups\": [", first ? "" : ",",
-	       (unsigned long long)timeline->number, (unsigned long long)timeline->began_s, origin_name(timeline->origin),
-	       (unsigned long long)timeline->until_s);
-	for (size_t i = 0; i < timeline->backup_count; i++)
-		printf("%s{\"time\": %llu, \"bytes\": %llu, \"damaged\": %s}", i ? ", " : "", (unsigned long long)timeline->backups[i],
-		       (unsigned long long)backup_bytes(timeline, i), backup_is_whole(timeline, i) ? "false" : "true");
+	       (unsigned long long)history->number, (unsigned long long)history->began_s, origin_name(history->origin),
+	       (unsigned long long)history->until_s);
+	for (size_t i = 0; i < history->backup_count; i++)
+		printf("%s{\"time\": %llu, \"bytes\": %llu, \"damaged\": %s}", i ? ", " : "", (unsigned long long)history->backups[i],
+		       (unsigned long long)backup_bytes(history, i), backup_is_whole(history, i) ? "false" : "true");
 	fputs("], \"spans\": [", stdout);
 	for (size_t i = 0; i < listed->span_count; i++)
 		printf("%s{\"from\": %llu, \"to\": %llu}", i ? ", " : "", (unsigned long long)listed->spans[i].from_s,
@@ -94,15 +94,15 @@ int backups_command(const struct request *request, struct overview *overview)
 		return failure_print("The archive cannot be read", &err);
 	fputs(request->json ? "[" : "", stdout);
 	for (size_t i = 0; i < archive.count; i++) {
-		struct listed listed = {.timeline = &archive.timelines[i]};
-		if (spans_find(listed.timeline, &listed.spans, &listed.span_count, &err))
+		struct listed listed = {.history = &archive.histories[i]};
+		if (spans_find(listed.history, &listed.spans, &listed.span_count, &err))
 			return failure_print("The archive cannot be read", &err);
 		if (request->json)
 			json_print(&listed, i == 0);
 		else
 			text_print(&listed);
-		for (size_t b = 0; !any && b < listed.timeline->backup_count; b++)
-			any = backup_is_whole(listed.timeline, b);
+		for (size_t b = 0; !any && b < listed.history->backup_count; b++)
+			any = backup_is_whole(listed.history, b);
 		free(listed.spans);
 	}
 	if (request->json)

@@ -22,18 +22,18 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "run/backup/backup.h"
-#include "run/provision/scratch_server.h"
 #include "run/provision/keyring.h"
+#include "run/provision/scratch_server.h"
 
 #define ANSWER_MS 10000 /* Pacemaker's */
 
 /* --- Beside the cluster --- */
 
-static void beside_print(const struct restoring *restoring, const struct beside *beside)
+static void scratch_print(const struct restoring *restoring, const struct scratch_server *scratch)
 {
 	bool mariadb = restoring->ctx.dialect->from.flavour == GTID_FLAVOUR_MARIADB;
 	const char *client = mariadb ? "mariadb" : "mysql";
-	_cleanup_free_ char *socket = word_quoted(beside->socket), *dir = word_quoted(beside->dir),
+	_cleanup_free_ char *socket = word_quoted(scratch->socket), *dir = word_quoted(scratch->dir),
 			    *own = word_quoted(restoring->ctx.config.socket);
 	printf("A read-only server runs on it, with the accounts of that time. To look:\n    %s --socket=%s\n", client, socket);
 	printf("To put a table back, dump it here, and load the file on the primary:\n    %s --socket=%s%s SCHEMA TABLE > table.sql\n"
@@ -55,27 +55,27 @@ static int reach_check(const char *dir, uid_t uid, gid_t gid, struct error *err)
 	return 0;
 }
 
-static int directory_judge(const struct restoring *restoring, const struct beside *beside, struct error *err)
+static int directory_judge(const struct restoring *restoring, const struct scratch_server *scratch, struct error *err)
 {
 	_cleanup_free_ char *datadir = realpath(restoring->ctx.config.datadir, NULL), *within = str_printf("%s/", datadir ? datadir : "-");
-	if (str_equal(beside->dir, datadir) || str_starts(beside->dir, within))
-		return error_set(err, OCF_ERR_ARGS, "%s is in the data directory: choose another one", beside->dir);
-	if (strlen(beside->socket) >= sizeof(((struct sockaddr_un *)NULL)->sun_path))
-		return error_set(err, OCF_ERR_ARGS, "the path %.200s is too long for a socket: choose a shorter one", beside->dir);
-	return reach_check(beside->dir, beside->uid, beside->gid, err) ? -1 : restoring_fits(restoring, beside->dir, err);
+	if (str_equal(scratch->dir, datadir) || str_starts(scratch->dir, within))
+		return error_set(err, OCF_ERR_ARGS, "%s is in the data directory: choose another one", scratch->dir);
+	if (strlen(scratch->socket) >= sizeof(((struct sockaddr_un *)NULL)->sun_path))
+		return error_set(err, OCF_ERR_ARGS, "the path %.200s is too long for a socket: choose a shorter one", scratch->dir);
+	return reach_check(scratch->dir, scratch->uid, scratch->gid, err) ? -1 : restoring_fits(restoring, scratch->dir, err);
 }
 
-static int beside_make(struct restoring *restoring, const struct beside *beside, struct error *err)
+static int scratch_make(struct restoring *restoring, const struct scratch_server *scratch, struct error *err)
 {
-	static const char *const made[] = {BESIDE_DATA, BESIDE_TMP, KEYRING_COPY, KEYRING_COPY ".cnf"};
-	if (directory_judge(restoring, beside, err))
+	static const char *const made[] = {SCRATCH_DATA, SCRATCH_TMP, KEYRING_COPY, KEYRING_COPY ".cnf"};
+	if (directory_judge(restoring, scratch, err))
 		return -1;
-	if (lchown(beside->dir, beside->uid, beside->gid))
-		return error_set(err, OCF_ERR_PERM, "%s cannot be given to the server's user: %s", beside->dir, strerror(errno));
-	if (dir_make(beside->data, 0700, beside->uid, beside->gid, err) == 0 && restoring_make(restoring, beside->data, err) == 0)
-		return beside_launch(beside, err);
+	if (lchown(scratch->dir, scratch->uid, scratch->gid))
+		return error_set(err, OCF_ERR_PERM, "%s cannot be given to the server's user: %s", scratch->dir, strerror(errno));
+	if (dir_make(scratch->data, 0700, scratch->uid, scratch->gid, err) == 0 && restoring_make(restoring, scratch->data, err) == 0)
+		return scratch_server_launch(scratch, err);
 	for (size_t i = 0; i < ARRAY_LENGTH(made); i++)
-		(void)tree_remove(beside->dir, made[i], NULL);
+		(void)tree_remove(scratch->dir, made[i], NULL);
 	return -1;
 }
 
@@ -93,7 +93,7 @@ static bool is_unused(const char *dir)
 }
 
 /* Only a new or empty directory, because it is given to the server's user, and people are told to remove it. */
-static int restore_beside(struct restoring *restoring, const char *to, struct error *err)
+static int restore_to_scratch(struct restoring *restoring, const char *to, struct error *err)
 {
 	bool made = mkdir(to, 0700) == 0;
 	if (!made && (errno != EEXIST || !is_unused(to)))
@@ -101,16 +101,16 @@ static int restore_beside(struct restoring *restoring, const char *to, struct er
 	_cleanup_free_ char *dir = realpath(to, NULL);
 	if (!dir)
 		return error_set(err, OCF_ERR_ARGS, "cannot find %s: %s", to, strerror(errno));
-	_cleanup_free_ char *data = str_printf("%s/" BESIDE_DATA, dir), *socket = str_printf("%s/socket", dir);
-	const struct beside beside = {
+	_cleanup_free_ char *data = str_printf("%s/" SCRATCH_DATA, dir), *socket = str_printf("%s/socket", dir);
+	const struct scratch_server scratch = {
 	    .ctx = &restoring->ctx, .dir = dir, .data = data, .socket = socket, .uid = restoring->uid, .gid = restoring->gid};
-	if (beside_make(restoring, &beside, err)) {
+	if (scratch_make(restoring, &scratch, err)) {
 		if (made)
 			(void)rmdir(dir);
 		return -1;
 	}
 	restoring_end_print(restoring);
-	beside_print(restoring, &beside);
+	scratch_print(restoring, &scratch);
 	return 0;
 }
 
@@ -208,6 +208,6 @@ int restore_command(const struct request *request, struct overview *overview)
 		return failure_print("Nothing was restored", &err) + !restoring.opened;
 	if (request->dry_run)
 		return puts("Nothing has changed: this was a dry run.") < 0;
-	int rc = request->to ? restore_beside(&restoring, request->to, &err) : restore_node(&restoring, database, &err);
+	int rc = request->to ? restore_to_scratch(&restoring, request->to, &err) : restore_node(&restoring, database, &err);
 	return rc ? failure_print("Nothing was restored", &err) : 0;
 }

@@ -60,7 +60,7 @@ static int empty_if_agreed(struct context *ctx, const struct request *request, c
 		return error_set(err, OCF_ERR_GENERIC, "%s runs on this node. First: pcs node standby %s --wait", database->name,
 				 here->name);
 	job_say("The data of this node is moved to %s/" OWN_DAMAGED "/TIME, where it stays until you remove it.", ctx->config.datadir);
-	return request->dry_run || !person_agrees(request->yes) ? -1 : data_empty(ctx, err);
+	return request->dry_run || !prompt_confirm(request->yes) ? -1 : data_empty(ctx, err);
 }
 
 int restore_empty(const struct request *request, struct overview *overview)
@@ -70,7 +70,7 @@ int restore_empty(const struct request *request, struct overview *overview)
 	struct error err = {0};
 	if (!database)
 		return 2;
-	char **env = environment_of(database);
+	char **env = environment_make(database);
 	int rc = parameters_open(&ctx, env, &err);
 	cluster_close();
 	if (rc == 0) {
@@ -90,7 +90,7 @@ static int nodes_check(struct job *job, const char *here)
 {
 	const struct database *database = job->database;
 	const struct node_view *own = database_node(database, here);
-	if (!own || own->standby || own->not_to_vote || database->adopts || (database->tied_to && !str_equal(database->tied_to, here)))
+	if (!own || own->standby || own->non_voting || database->adopting || (database->pinned_to && !str_equal(database->pinned_to, here)))
 		return error_set(&job->err, OCF_ERR_GENERIC, "this node could not become the primary: run this on another one");
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
@@ -149,7 +149,7 @@ static int all_stop(struct job *job, const struct words *nodes)
 			return -1;
 	/* Without it the next primary finds out by itself, later. */
 	if (archive_newest(&archive))
-		(void)archive_put_text(archive_newest(&archive)->dir, TIMELINE_ENDED, "", NULL);
+		(void)archive_put_text(archive_newest(&archive)->dir, HISTORY_ENDED, "", NULL);
 	return 0;
 }
 
@@ -202,7 +202,7 @@ static char *has_primary(const struct job *job, const struct node_view *node)
 
 static char *has_said_empty(const struct job *job, const struct node_view *node)
 {
-	return database_primary(job->database) || (!node->stopped && node->said.data == TRI_NO) ? NULL : str_dup("it is starting");
+	return database_primary(job->database) || (!node->stopped && node->published.data == TRI_NO) ? NULL : str_dup("it is starting");
 }
 
 /* Writes that only the last primary had are among those that were left on purpose. */
@@ -222,14 +222,14 @@ static int primary_await(struct job *job, const char *here)
 
 static char *is_provisioned(const struct job *job, const struct node_view *node)
 {
-	return node->standby || (node->barred && node->stopped) ? NULL : job_in_sync(job, node);
+	return node->standby || (node->why_not_allowed && node->stopped) ? NULL : job_in_sync(job, node);
 }
 
 static char *has_identity(const struct job *job, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(job->database);
 	(void)node;
-	return primary && primary->said.accept_data != TRI_YES ? NULL : str_dup("the cluster takes the identity of the restored data");
+	return primary && primary->published.accept_data != TRI_YES ? NULL : str_dup("the cluster takes the identity of the restored data");
 }
 
 static int all_start(struct job *job, const char *here, const struct words *nodes)

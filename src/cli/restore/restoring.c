@@ -54,14 +54,14 @@ static int time_take(const char *typed, uint64_t *ret_s, struct error *err)
 static void plan_print(const struct plan *plan, bool behind)
 {
 	job_say("From history %llu of the archive: the backup of %s, and %llu transactions after it (%llu MB).",
-		(unsigned long long)plan->timeline->number, moment_format(plan->backup_s).text, (unsigned long long)plan->count,
+		(unsigned long long)plan->history->number, moment_format(plan->backup_s).text, (unsigned long long)plan->count,
 		(unsigned long long)(plan->bytes >> 20));
 	if (*plan->next.gtid)
 		job_say("The first transaction that is left out is %s, of %s.", plan->next.gtid, moment_format(plan->next.time_s).text);
 	else if (plan->cut_short)
 		job_say("The last pieces of this history are missing. If the directory is a copy, it was not copied to its end.");
 	else if (behind)
-		job_say("This history has everything up to %s.", moment_format(plan->timeline->until_s).text);
+		job_say("This history has everything up to %s.", moment_format(plan->history->until_s).text);
 }
 
 static int plan_choose(struct restoring *restoring, const struct request *request, const struct database *database, struct error *err)
@@ -77,7 +77,7 @@ static int plan_choose(struct restoring *restoring, const struct request *reques
 	    source_open(request, database, target.until_s ? target.until_s : UINT64_MAX, &restoring->archive, &behind, err) ||
 	    plan_make(&restoring->archive, &target, &restoring->plan, err))
 		return -1;
-	plan_print(&restoring->plan, behind || restoring->plan.timeline != archive_newest(&restoring->archive));
+	plan_print(&restoring->plan, behind || restoring->plan.history != archive_newest(&restoring->archive));
 	return 0;
 }
 
@@ -114,7 +114,7 @@ static int input_open(struct restoring *restoring, const char *file, struct erro
 static int context_take(struct restoring *restoring, const struct database *database, struct error *err)
 {
 	struct context *ctx = &restoring->ctx;
-	restoring->env = environment_of(database);
+	restoring->env = environment_make(database);
 	cluster_close();
 	restoring->opened = parameters_open(ctx, restoring->env, err) == 0;
 	if (!restoring->opened || context_read_credentials(ctx, err) || context_find_dialect(ctx, err) || data_is_together(ctx, err) ||
@@ -132,7 +132,7 @@ static int identity_judge(const struct restoring *restoring, const struct reques
 			  struct error *err)
 {
 	const struct archive *archive = &restoring->archive;
-	bool owned = restoring->plan.timeline && restoring->plan.timeline->number >= archive->owned_from;
+	bool owned = restoring->plan.history && restoring->plan.history->number >= archive->owned_from;
 	bool seeds = !request->to && !request->cluster && !request->verify && database_primary(database);
 	unsigned long long own = source_identity(database).database, its = restoring->about.identity;
 	if (!its && owned)
@@ -155,7 +155,7 @@ int restoring_open(struct restoring *restoring, const struct request *request, c
 	if (context_take(restoring, database, err) || (!request->node && plan_choose(restoring, request, database, err)))
 		return -1;
 	_cleanup_free_ char *file =
-	    request->node ? str_dup(request->node) : timeline_backup(restoring->plan.timeline, restoring->plan.backup_s);
+	    request->node ? str_dup(request->node) : archive_backup_path(restoring->plan.history, restoring->plan.backup_s);
 	return input_open(restoring, file, err) ? -1 : identity_judge(restoring, request, database, err);
 }
 
@@ -187,14 +187,14 @@ int restoring_make(void *context, const char *data, struct error *err)
 	struct restoring *restoring = context;
 	struct plan *plan = &restoring->plan;
 	struct progress progress;
-	if (plan->timeline)
+	if (plan->history)
 		job_say("Unpacking the backup ...");
 	progress_begin(&progress, &restoring->ctx, restoring->size);
 	_cleanup_gtid_ struct gtid_set *position = backup_unpack(&restoring->ctx, &restoring->about, fileno(restoring->input), data, err);
 	progress_end(&progress);
 	if (!position)
 		return -1;
-	if (!plan->timeline)
+	if (!plan->history)
 		*plan = (struct plan){.from = gtid_set_copy(position), .to = gtid_set_copy(position)};
 	if (gtid_set_compare(position, plan->from) != GTID_EQUAL)
 		return error_set(err, OCF_ERR_GENERIC, "the backup was replaced meanwhile");

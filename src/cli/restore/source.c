@@ -38,7 +38,7 @@ struct stored {
 
 static struct stored stored_read(const struct database *database)
 {
-	char **env = environment_of(database);
+	char **env = environment_make(database);
 	struct stored stored = {0};
 	struct local_state local;
 	struct context ctx;
@@ -56,11 +56,11 @@ static struct stored stored_read(const struct database *database)
 struct identity source_identity(const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);
-	if (primary && primary->said.identity.cluster)
-		return primary->said.identity;
+	if (primary && primary->published.identity.cluster)
+		return primary->published.identity;
 	for (size_t i = 0; i < database->count; i++)
-		if (database->nodes[i].said.identity.cluster && !database->nodes[i].stopped)
-			return database->nodes[i].said.identity;
+		if (database->nodes[i].published.identity.cluster && !database->nodes[i].stopped)
+			return database->nodes[i].published.identity;
 	return stored_read(database).identity;
 }
 
@@ -75,7 +75,7 @@ int source_check(const struct database *database, const struct archive *archive,
 
 static bool is_complete(const struct archive *archive, uint64_t needed_s)
 {
-	const struct timeline *newest = archive_newest(archive);
+	const struct archive_history *newest = archive_newest(archive);
 	return newest && newest->until_s >= needed_s;
 }
 
@@ -116,7 +116,7 @@ int source_history(const struct request *request, uint64_t *ret, struct error *e
 
 int failure_print(const char *outcome, const struct error *err)
 {
-	_cleanup_free_ char *why = text_command_apart(err->sentence), *text = str_printf("%s: %s", outcome, why), *folded = text_fold(text);
+	_cleanup_free_ char *why = text_split_command(err->sentence), *text = str_printf("%s: %s", outcome, why), *folded = text_fold(text);
 	fflush(stdout);
 	fprintf(stderr, "%s\n", folded);
 	return 1;

@@ -29,8 +29,8 @@ static int archive_examine(const struct database *database, const struct identit
 		return 0;
 	if (identity_conflicts(archive->owner.database, own->database))
 		return owner_check(archive, own, err);
-	const struct timeline *newest = archive_newest(archive);
-	uint64_t quiet_s = standing_within_s(&config) > QUIET_LEAST_S ? standing_within_s(&config) : QUIET_LEAST_S;
+	const struct archive_history *newest = archive_newest(archive);
+	uint64_t quiet_s = archive_within_s(&config) > QUIET_LEAST_S ? archive_within_s(&config) : QUIET_LEAST_S;
 	if (!newest || newest->until_s + quiet_s < clock_wall_s())
 		return 0;
 	return error_set(err, OCF_ERR_GENERIC,
@@ -51,7 +51,7 @@ int archive_take_over(const struct request *request, const struct database *data
 	    "This cluster becomes the owner of %s, and begins a new history there with a backup. The cluster that wrote it can no longer "
 	    "archive there. Its backups %s. Do not do this on a staging copy.",
 	    archive.dir, archive.owner.cluster ? "expire with later backups, by this cluster's backups_kept" : "never expire");
-	if (!person_agrees(request->yes))
+	if (!prompt_confirm(request->yes))
 		return 1;
 	/* The answer may have taken long. */
 	archive_clear(&archive);

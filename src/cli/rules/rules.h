@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "cli/view/finding.h"
 #include "cli/view/overview.h"
-#include "core/facts/reason.h"
 
 struct rules_texts {
 	const char *cib;      /* that the overview was made from */
@@ -14,17 +14,6 @@ struct rules_texts {
 	bool wants_fencing;   /* devices are looked for also where fencing is switched off */
 	bool pcs;	      /* commands are to be those of pcs; else Pacemaker's own, and crmsh's */
 };
-
-struct finding {
-	const char *what;	 /* "notify" */
-	const char *where;	 /* a resource or a node; NULL: the cluster */
-	const char *present;	 /* what it is now, or a whole sentence */
-	const char *right, *why; /* NULL: the sentence says it */
-	const char *command;	 /* that mends it; NULL: the sentence says it */
-	bool now;		 /* while it is so, nobody takes over as he should */
-	enum reason reason;	 /* of what the agent says */
-};
-#define FINDING_FENCING_DEVICE "fencing device"
 
 /* Calls back for each thing that is not right, and returns how many are right. A matter of taste is right. */
 size_t rules_check(const struct rules_texts *texts, const struct overview *overview,

@@ -9,6 +9,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "cli/rules/rules.h"
 #include "cli/setup/leftovers.h"
 #include "cli/setup/local_node.h"
 #include "cli/setup/setup_certificates.h"
@@ -20,7 +21,6 @@
 #include "cli/term/fold.h"
 #include "cli/term/prompt.h"
 #include "cli/view/overview.h"
-#include "cli/rules/rules.h"
 #include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/config/credentials.h"
@@ -402,7 +402,7 @@ static int outage_agree(const struct run *run, struct error *err)
 		return 0;
 	puts("The last step stops such a server, and its clients have no database until Pacemaker has promoted a node.");
 	puts("To take it over while it runs, add: --adopt HOST");
-	return person_agrees(run->yes)
+	return prompt_confirm(run->yes)
 		   ? 0
 		   : error_set(err, OCF_ERR_GENERIC, "To learn which node's data is used, see \"Migrating with an outage\" in the guide.");
 }

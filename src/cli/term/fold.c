@@ -30,7 +30,7 @@ char *text_fold(const char *text)
 	return strbuf_take(&out);
 }
 
-char *text_command_apart(const char *text)
+char *text_split_command(const char *text)
 {
 	static const char begins[] = ": systole ";
 	const char *last = NULL;

@@ -7,6 +7,6 @@
 /* The later lines are indented. A word that is longer than a line stays whole, and so does all from a newline on. The caller frees. */
 char *text_fold(const char *text);
 /* A command of systole at the end of the sentence gets a line of its own. The caller frees. */
-char *text_command_apart(const char *text);
+char *text_split_command(const char *text);
 
 #endif

@@ -8,7 +8,7 @@
 #include "base/str.h"
 #include "cli/term/fold.h"
 
-bool person_agrees(bool yes)
+bool prompt_confirm(bool yes)
 {
 	char answer[16] = "";
 	if (yes)

@@ -6,6 +6,6 @@
 
 void line_print(const char *text);
 
-bool person_agrees(bool yes);
+bool prompt_confirm(bool yes);
 
 #endif

@@ -37,7 +37,7 @@ static void certifying_clear(struct certifying *work)
 static const char *address_of(const struct job *job, const char *name)
 {
 	const struct node_view *node = database_node(job->database, name);
-	return node && node->said.address ? node->said.address : name;
+	return node && node->published.address ? node->published.address : name;
 }
 
 char *certificate_names(const struct job *job, const char *node)
@@ -70,10 +70,10 @@ static int certifying_check(struct certifying *work)
 	if (config_load(job->database->parameters, &work->config, &job->err))
 		return -1;
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (node->barred && node->stopped)
+		if (node->why_not_allowed && node->stopped)
 			continue;
 		words_add_one(&work->nodes, node->name);
-		work->reloads = work->reloads && (!node->said.series || node->said.series >= SERIES_RELOADS);
+		work->reloads = work->reloads && (!node->published.series || node->published.series >= SERIES_RELOADS);
 		if (job_reaches(job, node->name) || job_knows(job, node->name, "certificates"))
 			return -1;
 	}
@@ -128,7 +128,7 @@ static int servers_verify(struct certifying *work)
 	struct job *job = work->job;
 	job_say("All servers present their certificates.");
 	/* The node that was restarted last has only just come back. */
-	for (size_t i = 0; !job->database->restarts && i < work->nodes.count; i++)
+	for (size_t i = 0; !job->database->restarting_node && i < work->nodes.count; i++)
 		if (database_node(job->database, work->nodes.items[i]) != database_primary(job->database) &&
 		    job_await(job, work->nodes.items[i], job_may_stop, JOB_SOON_MS))
 			return -1;

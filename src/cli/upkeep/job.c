@@ -85,13 +85,13 @@ char *job_find(const struct job *job, const char *format, ...)
 bool job_look(struct job *job)
 {
 	struct overview now;
-	struct database *database = gather_again(job->database, &now);
+	struct database *database = database_gather_again(job->database, &now);
 	overview_clear(database ? job->overview : &now);
 	if (!database)
 		return false;
 	*job->overview = now;
 	job->database = database;
-	gather_positions(database);
+	positions_gather(database);
 	return true;
 }
 
@@ -105,7 +105,7 @@ int job_await(struct job *job, const char *node, job_condition *missing, uint64_
 			return 0;
 		if (!str_equal(why, said))
 			job_say("  %s: %s", node, why);
-		if (now && !now->failure && (now->said.worker == TRI_YES || now->trouble_id == REASON_REPLICATION_LAG))
+		if (now && !now->failure && (now->published.worker == TRI_YES || now->trouble_id == REASON_REPLICATION_LAG))
 			since_ms = clock_now_ms();
 		str_set(&said, why);
 		if (clock_now_ms() > since_ms + patience_ms)
@@ -130,7 +130,7 @@ char *job_in_sync(const struct job *job, const struct node_view *node)
 	/* Until the primary has seen that, it goes on alone, and nobody could take over. */
 	if (node->unfit_id == REASON_PRIMARY_RAN_ALONE && node_receives(job->database, node))
 		return str_dup("the primary does not wait for it yet");
-	bool leaf = node->online && !node->stopped && node->said.role == ROLE_LEAF && str_equal(node->state, "leaf");
+	bool leaf = node->online && !node->stopped && node->published.role == ROLE_LEAF && str_equal(node->state, "leaf");
 	if (leaf || node == database_primary(job->database) || node_receives(job->database, node))
 		return NULL;
 	return node->online && !node->stopped && !node->standby ? str_dup("it does not replicate yet") : node_state(node);
@@ -139,14 +139,14 @@ char *job_in_sync(const struct job *job, const struct node_view *node)
 char *job_may_stop(const struct job *job, const struct node_view *node)
 {
 	enum tri may;
-	_cleanup_free_ char *answer = node_may_stop(job->overview, job->database, node, &may);
+	_cleanup_free_ char *answer = node_stop_verdict(job->overview, job->database, node, &may);
 	return may == TRI_YES ? NULL : str_printf("may it stop? %s", answer);
 }
 
 char *job_started(const struct job *job, const struct node_view *node)
 {
 	(void)job;
-	return node->failure || (!node->stopped && node->said.role != ROLE_UNKNOWN) ? NULL : str_dup("its server is starting");
+	return node->failure || (!node->stopped && node->published.role != ROLE_UNKNOWN) ? NULL : str_dup("its server is starting");
 }
 
 char *job_stopped(const struct job *job, const struct node_view *node)
@@ -161,7 +161,7 @@ bool job_agreed(struct job *job, const char *plan)
 	job->err = (struct error){0};
 	if (job->request->dry_run)
 		puts("Nothing has changed: this was a dry run.");
-	job->agreed = !job->request->dry_run && person_agrees(job->request->yes);
+	job->agreed = !job->request->dry_run && prompt_confirm(job->request->yes);
 	return job->agreed;
 }
 
@@ -191,13 +191,13 @@ static int job_go(const struct request *request, struct overview *overview, int 
 	struct job job = {.request = request, .overview = overview, .database = chosen(request, overview)};
 	if (!job.database)
 		return 2;
-	gather_positions(job.database);
+	positions_gather(job.database);
 	if (job_check(&job, needs_primary) == 0 && work(&job) == 0)
 		return 0;
 	if (!*job.err.sentence)
 		return request->dry_run ? 0 : 1;
 	str_plain(job.err.sentence, ' ');
-	_cleanup_free_ char *why = text_command_apart(job.err.sentence);
+	_cleanup_free_ char *why = text_split_command(job.err.sentence);
 	job_say("%s: %s", job.agreed ? "Stopped" : "Refused, and nothing has changed", why);
 	if (job.agreed)
 		job_say("When that is fixed, run the command again.");

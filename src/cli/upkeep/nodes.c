@@ -45,8 +45,8 @@ struct change {
 	struct authority authority;
 	struct site_options site;
 	char *leftovers; /* the plan for what the machine has from earlier use; NULL: it has nothing */
-	bool listed; /* in Corosync's configuration */
-	bool joined; /* the machine has that configuration, too */
+	bool listed;	 /* in Corosync's configuration */
+	bool joined;	 /* the machine has that configuration, too */
 };
 
 static void change_clear(struct change *change)
@@ -65,7 +65,7 @@ static int others_check(struct change *change)
 	struct job *job = change->job;
 	_cleanup_strbuf_ struct strbuf names = {0};
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (str_equal(node->name, change->name) || (node->barred && (node->stopped || !node->online)))
+		if (str_equal(node->name, change->name) || (node->why_not_allowed && (node->stopped || !node->online)))
 			continue;
 		_cleanup_free_ char *why = job_in_sync(job, node);
 		if (why)
@@ -111,9 +111,9 @@ static int ban_lift(struct change *change)
 /* job->wanted: whether it is to vote. */
 static char *is_recorded(const struct job *job, const struct node_view *node)
 {
-	const struct record *record = &node->said.record;
+	const struct record *record = &node->published.record;
 	bool votes = record_names(record, job->request->node);
-	if (job->database->durability == DURABILITY_ASYNC || node->said.role == ROLE_LEAF ||
+	if (job->database->durability == DURABILITY_ASYNC || node->published.role == ROLE_LEAF ||
 	    (record->mode == RECORD_MAJORITY && record_named_count(record) == record->voters && votes == job->wanted))
 		return job_in_sync(job, node);
 	return str_dup("it has yet to record who votes");
@@ -150,14 +150,14 @@ static int options_check(struct change *change)
 	const char *source = database_primary(job->database)->name;
 	_cleanup_(installation_clear) struct installation ours = {0}, its = {0};
 	for (size_t i = 0; i < change->others.count; i++)
-		if (node_is_here(change->others.items[i]) && !database_node(job->database, change->others.items[i])->not_to_vote)
+		if (node_is_here(change->others.items[i]) && !database_node(job->database, change->others.items[i])->non_voting)
 			source = change->others.items[i];
 	if (installation_read(source, config->binary, config->config, config->datadir, &ours, &job->err) ||
 	    installation_read(change->name, config->binary, config->config, config->datadir, &its, &job->err))
 		return -1;
 	_cleanup_free_ char *id = installation_option(&its, "server_id");
 	for (size_t i = 0; id && i < change->others.count; i++)
-		if (database_node(job->database, change->others.items[i])->said.server_id == number_or(id, UINT64_MAX))
+		if (database_node(job->database, change->others.items[i])->published.server_id == number_or(id, UINT64_MAX))
 			return error_set(&job->err, OCF_ERR_ARGS, "the option files of %s say server_id=%s, which %s has. Remove that line",
 					 change->name, id, change->others.items[i]);
 	change->site = (struct site_options){.config = config, .choice = job->request->settings};
@@ -268,7 +268,7 @@ static int add(struct job *job)
 	_cleanup_free_ char *plan = add_plan(&change);
 	if (!job_agreed(job, plan) || machine_join(&change) || instances_set(job, change.others.count + 1) || ban_lift(&change) ||
 	    job_await(job, change.name, job_in_sync, RECORDED_MS) ||
-	    voters_await(&change, !database_node(job->database, change.name)->not_to_vote))
+	    voters_await(&change, !database_node(job->database, change.name)->non_voting))
 		return -1;
 	job_say("Done: %s is in sync, and %zu nodes run the database.", change.name, change.others.count + 1);
 	return 0;
@@ -293,13 +293,13 @@ static int remove_check(struct change *change)
 	size_t voters = 0, fenced = 0;
 	for (size_t i = 0; i < change->others.count; i++) {
 		const struct node_view *node = database_node(job->database, change->others.items[i]);
-		voters += !node->not_to_vote;
-		fenced += !node->not_to_vote && node->device;
+		voters += !node->non_voting;
+		fenced += !node->non_voting && node->device;
 	}
 	if (voters < 2 || (voters == 2 && fenced < 2))
 		return error_set(&job->err, OCF_ERR_GENERIC, "%s. Add a node first; systole add also replaces a destroyed machine",
 				 voters < 2 ? "one node would be left" : "two voters would be left, and they need a fencing device");
-	if (database_node(job->database, change->name) == database_primary(job->database) && job->database->tied_to)
+	if (database_node(job->database, change->name) == database_primary(job->database) && job->database->pinned_to)
 		return error_set(&job->err, OCF_ERR_GENERIC, "a location constraint pins the primary: systole check");
 	return 0;
 }

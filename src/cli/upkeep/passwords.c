@@ -69,7 +69,7 @@ static int policy_check(const struct renewal *renewal, const struct credentials 
 	int rc = sql ? variables_read(&ctx, sql, &variables, err) : 0;
 	sql_close(sql);
 	context_close(&ctx);
-	_cleanup_free_ char *refusal = variables_refuse_passwords(&variables, credentials);
+	_cleanup_free_ char *refusal = why_not_accept_passwords(&variables, credentials);
 	if (!refusal)
 		return rc;
 	return resumed ? error_set(err, OCF_ERR_ARGS,
@@ -124,7 +124,7 @@ static int node_finish(struct renewal *renewal, const char *name)
 {
 	struct job *job = renewal->job;
 	const struct node_view *node = database_node(job->database, name);
-	_cleanup_free_ char *later = node && (node->late || (node->stopped && !node->barred)) ? takes_them(job, node) : NULL;
+	_cleanup_free_ char *later = node && (node->delayed || (node->stopped && !node->why_not_allowed)) ? takes_them(job, node) : NULL;
 	if (later) {
 		words_add_one(&renewal->absent, name);
 		return 0;

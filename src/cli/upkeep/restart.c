@@ -44,10 +44,10 @@ static void restart_clear(struct restart *restart)
 /* A replica may be newer than its source, and never older. */
 static int turn_of(const struct database *database, const struct node_view *node)
 {
-	return str_equal(node->name, database->restarts) ? 0
-	       : node->said.role == ROLE_LEAF		 ? 1
-	       : node != database_primary(database)	 ? 2
-							 : 3;
+	return str_equal(node->name, database->restarting_node) ? 0
+	       : node->published.role == ROLE_LEAF		? 1
+	       : node != database_primary(database)		? 2
+								: 3;
 }
 
 static void order_make(struct restart *restart)
@@ -58,7 +58,8 @@ static void order_make(struct restart *restart)
 		for (size_t i = 0; i < database->count; i++) {
 			const struct node_view *node = &database->nodes[i];
 			_cleanup_free_ char *trouble = node != database_primary(database) ? job_in_sync(restart->job, node) : NULL;
-			if ((trouble && !database->restarts ? 0 : turn_of(database, node)) == turn && !(node->barred && node->stopped))
+			if ((trouble && !database->restarting_node ? 0 : turn_of(database, node)) == turn &&
+			    !(node->why_not_allowed && node->stopped))
 				words_add_one(&restart->order, node->name);
 		}
 }
@@ -84,7 +85,7 @@ static int restart_check(struct restart *restart)
 		return error_set(&job->err, OCF_ERR_ARGS, "this command restarts all servers, and takes no name");
 	if (restart->set && (setup_take(&restart->changed, SETUP_PARAMETERS, restart->set, &job->err) || datadir_check(restart)))
 		return -1;
-	if (restart->order.count < 2 || job->database->tied_to || database_primary(job->database)->said.channels)
+	if (restart->order.count < 2 || job->database->pinned_to || database_primary(job->database)->published.channels)
 		return error_set(&job->err, OCF_ERR_GENERIC, "the primary could not hand over: systole check");
 	for (size_t i = 0; i < restart->order.count; i++) {
 		const struct node_view *node = database_node(job->database, restart->order.items[i]);
@@ -186,7 +187,7 @@ static int tables_upgrade(struct job *job, const char *node)
 static char *has_successor(const struct job *job, const struct node_view *node)
 {
 	for (size_t i = 0; i < job->database->count; i++) {
-		_cleanup_free_ char *unfit = node_unfit(job->database, &job->database->nodes[i]);
+		_cleanup_free_ char *unfit = why_not_promotable(job->database, &job->database->nodes[i]);
 		if (!unfit && &job->database->nodes[i] != node)
 			return NULL;
 	}
@@ -218,7 +219,7 @@ static int node_restart(struct restart *restart, const char *node)
 		return -1;
 	job_say("%s: stopping ...", node);
 	/* Fails when the same command is at work on another node. */
-	if (!str_equal(job->database->restarts, node) &&
+	if (!str_equal(job->database->restarting_node, node) &&
 	    job_do(job,
 		   "cibadmin --create --scope constraints" FROM_INPUT
 		   "<rsc_location id=\"%s\" rsc=\"%s\">" ON_NODE("-INFINITY") "</rsc_location>\nEND\n",

@@ -30,7 +30,8 @@ const struct node_view *database_primary(const struct database *database)
 	const struct node_view *found = NULL;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		if (node->online && !node->stopped && node->said.role == ROLE_PRIMARY && (!found || node->said.epoch > found->said.epoch))
+		if (node->online && !node->stopped && node->published.role == ROLE_PRIMARY &&
+		    (!found || node->published.epoch > found->published.epoch))
 			found = node;
 	}
 	return found;
@@ -38,7 +39,7 @@ const struct node_view *database_primary(const struct database *database)
 
 const char *node_role(const struct node_view *node)
 {
-	switch (node->said.role) {
+	switch (node->published.role) {
 	case ROLE_PRIMARY:
 		return "primary";
 	case ROLE_REPLICA:
@@ -64,17 +65,17 @@ char *node_state(const struct node_view *node)
 		return str_dup("offline");
 	if (node->standby)
 		return str_dup("standby");
-	if (node->waits)
+	if (node->not_adopted)
 		return str_dup("not adopted yet");
 	if (node->failure || node->stopped)
 		return str_dup(node->failure ? "start failed" : "not running");
-	if (str_empty(node->state) && (node->said.role == ROLE_UNKNOWN || node->said.role == ROLE_RECOVERING))
-		return str_dup(node->said.role == ROLE_RECOVERING ? "recovering" : "not running");
+	if (str_empty(node->state) && (node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_RECOVERING))
+		return str_dup(node->published.role == ROLE_RECOVERING ? "recovering" : "not running");
 	if (str_starts(node->state, STATE_STARTING))
 		return str_dup(STATE_STARTING);
 	/* The role says that. */
 	if (str_empty(node->state) || str_in_list("primary replica leaf", node->state))
-		return str_dup(is_ill(node) ? "degraded" : node->slowed ? STATE_THROTTLED : "ok");
+		return str_dup(is_ill(node) ? "degraded" : node->throttled ? STATE_THROTTLED : "ok");
 	return str_dup(str_starts(node->state, "primary, ") ? node->state + strlen("primary, ") : node->state);
 }
 
@@ -85,29 +86,29 @@ static bool has_started(const struct node_view *node)
 
 static bool is_to_vote(const struct node_view *node)
 {
-	return !node->not_to_vote || node->trouble_id == REASON_TOO_FEW_VOTERS;
+	return !node->non_voting || node->trouble_id == REASON_TOO_FEW_VOTERS;
 }
 
 bool node_receives(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
-	const struct peer_facts *said = &node->said;
+	const struct peer_facts *said = &node->published;
 	bool says = node->receives ? node->receives == TRI_YES : str_equal(node->state, "replica") && !is_ill(node);
 	return says && is_to_vote(node) && primary && node->online && !node->standby && !node->stopped && !node->failure &&
 	       said->role == ROLE_REPLICA && said->diverged != TRI_YES && said->ill != TRI_YES &&
-	       said->generation == primary->said.generation && said->promised == primary->said.epoch && said->asked != TRI_NO;
+	       said->generation == primary->published.generation && said->promised == primary->published.epoch && said->asked != TRI_NO;
 }
 
 /* One that starts votes until it has heard that it does not. */
 static bool vote_changes(const struct node_view *node)
 {
-	return node->online && !node->stopped && !node->standby && is_to_vote(node) == (node->said.role == ROLE_LEAF);
+	return node->online && !node->stopped && !node->standby && is_to_vote(node) == (node->published.role == ROLE_LEAF);
 }
 
 enum gtid_flavour database_flavour(const struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
-		const struct peer_facts *said = &database->nodes[i].said;
+		const struct peer_facts *said = &database->nodes[i].published;
 		if (said->flavour || said->position)
 			return said->flavour ? said->flavour : gtid_set_flavour(said->position);
 	}
@@ -119,19 +120,19 @@ static struct facts facts_of(const struct database *database, const struct node_
 {
 	struct facts facts = {.record = database->record,
 			      .local_role = ROLE_PRIMARY,
-			      .primary_epoch = primary->said.epoch,
+			      .primary_epoch = primary->published.epoch,
 			      .server.flavour =
 				  database_flavour(database) == GTID_FLAVOUR_MYSQL ? GTID_FLAVOUR_MYSQL : GTID_FLAVOUR_MARIADB};
-	if (!record_newer(&facts.record, &primary->said.record))
-		facts.record = primary->said.record;
+	if (!record_newer(&facts.record, &primary->published.record))
+		facts.record = primary->published.record;
 	facts.peers = mem_alloc(database->count * sizeof(*facts.peers));
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		if (node != primary && node->online && node->said.name)
-			facts.peers[facts.peer_count++] = node->said;
+		if (node != primary && node->online && node->published.name)
+			facts.peers[facts.peer_count++] = node->published;
 		/* An election without the primary goes by what the others have stored. */
-		if (node_receives(database, node) && node->said.record.voters > facts.record.voters)
-			facts.record.voters = node->said.record.voters;
+		if (node_receives(database, node) && node->published.record.voters > facts.record.voters)
+			facts.record.voters = node->published.record.voters;
 	}
 	return facts;
 }
@@ -139,15 +140,16 @@ static struct facts facts_of(const struct database *database, const struct node_
 /* An election without the primary goes by the record that this one has stored. */
 static bool has_the_record(const struct database *database, const struct node_view *node)
 {
-	if (node->said.record.mode == RECORD_ALONE && record_newer(&database_primary(database)->said.record, &node->said.record))
+	if (node->published.record.mode == RECORD_ALONE &&
+	    record_newer(&database_primary(database)->published.record, &node->published.record))
 		return false;
-	for (size_t i = 0; *node->said.record.named && i < database->count; i++)
-		if (node_receives(database, &database->nodes[i]) && !record_names(&node->said.record, database->nodes[i].name))
+	for (size_t i = 0; *node->published.record.named && i < database->count; i++)
+		if (node_receives(database, &database->nodes[i]) && !record_names(&node->published.record, database->nodes[i].name))
 			return false;
 	return true;
 }
 
-bool tally_take(const struct database *database, struct tally *ret)
+bool tally_count(const struct database *database, struct tally *ret)
 {
 	const struct node_view *primary = database_primary(database);
 	if (!primary || !database->durability)
@@ -171,8 +173,8 @@ bool tally_take(const struct database *database, struct tally *ret)
 		ret->changes = ret->changes || (node != primary && vote_changes(node)) ||
 			       (node_receives(database, node) && !has_the_record(database, node));
 	}
-	if (primary->said.asked == TRI_YES && ret->acknowledgers && primary->said.clients < ret->replicas)
-		ret->gone = ret->replicas - primary->said.clients;
+	if (primary->published.asked == TRI_YES && ret->acknowledgers && primary->published.clients < ret->replicas)
+		ret->gone = ret->replicas - primary->published.clients;
 	ret->replicas -= ret->gone;
 	free(facts.peers);
 	return true;
@@ -182,7 +184,7 @@ bool tally_take(const struct database *database, struct tally *ret)
 static char *succession_refused(const struct database *database, const struct node_view *node)
 {
 	struct tally tally;
-	if (!tally_take(database, &tally))
+	if (!tally_count(database, &tally))
 		return NULL;
 	if (tally.alone)
 		return str_printf("%s has unreplicated writes", database_primary(database)->name);
@@ -194,28 +196,28 @@ static char *succession_refused(const struct database *database, const struct no
 				     : NULL;
 }
 
-char *node_unfit(const struct database *database, const struct node_view *node)
+char *why_not_promotable(const struct database *database, const struct node_view *node)
 {
 	if (!node->online)
 		return str_dup("its Pacemaker does not answer");
 	if (node->standby)
 		return str_dup("in standby");
-	if (node->waits)
-		return str_dup(node->barred);
-	if (node->said.role == ROLE_LEAF || (node->said.role == ROLE_REPLICA && !is_to_vote(node)))
+	if (node->not_adopted)
+		return str_dup(node->why_not_allowed);
+	if (node->published.role == ROLE_LEAF || (node->published.role == ROLE_REPLICA && !is_to_vote(node)))
 		return str_dup("it does not vote");
 	if (node->failure || node->stopped)
 		return str_dup(node->failure ? "its start has failed" : "the server is not up");
 	if (!str_empty(node->unfit))
 		return str_dup(node->unfit);
-	if (node->said.role == ROLE_UNKNOWN && has_started(node))
+	if (node->published.role == ROLE_UNKNOWN && has_started(node))
 		return str_dup("it has not reported its state");
-	if (node->said.role != ROLE_REPLICA)
-		return node->said.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
-	return node->barred ? str_dup(node->barred) : succession_refused(database, node);
+	if (node->published.role != ROLE_REPLICA)
+		return node->published.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
+	return node->why_not_allowed ? str_dup(node->why_not_allowed) : succession_refused(database, node);
 }
 
 bool node_is_silent(const struct node_view *node)
 {
-	return node->online && node->said.role == ROLE_UNKNOWN && has_started(node);
+	return node->online && node->published.role == ROLE_UNKNOWN && has_started(node);
 }

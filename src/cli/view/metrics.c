@@ -51,23 +51,23 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 	case METRIC_QUORUM:
 		return overview->quorum;
 	case METRIC_SPARE:
-		return database_spare(overview, database);
+		return database_failures_tolerated(overview, database);
 	case METRIC_GUARANTEE:
-		return database_guaranteed(database);
+		return database_is_guaranteed(database);
 	case METRIC_PRIMARY:
 		return database_primary(database) == node;
 	case METRIC_PROMOTABLE: {
-		_cleanup_free_ char *unfit = node_unfit(database, node);
+		_cleanup_free_ char *unfit = why_not_promotable(database, node);
 		return !unfit;
 	}
 	case METRIC_TROUBLE:
 		return !str_empty(node->trouble) || node->failure;
 	case METRIC_SLOWED:
-		return !str_empty(node->slowed);
+		return !str_empty(node->throttled);
 	case METRIC_CERTIFICATE:
 		return node->certified_until;
 	case METRIC_ARCHIVE:
-		return node->archives == TRI_NO;
+		return node->archiver_ok == TRI_NO;
 	case METRIC_BACKUP:
 		return node->backup_at;
 	case METRIC_STATE:
@@ -103,7 +103,7 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 {
 	enum reason reason = metric == METRIC_REASON ? node_reason(node) : REASON_NONE;
 	if ((metric == METRIC_REASON && !reason) || (metric == METRIC_CERTIFICATE && !node->certified_until) ||
-	    ((metric == METRIC_ARCHIVE || metric == METRIC_BACKUP) && !node->archives))
+	    ((metric == METRIC_ARCHIVE || metric == METRIC_BACKUP) && !node->archiver_ok))
 		return;
 	strbuf_addf(out, "%s{", metrics[metric].name);
 	label_add(out, "cluster", overview->cluster);

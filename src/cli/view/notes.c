@@ -15,7 +15,7 @@
 
 #define PACEMAKER_CUTS 128 /* bytes are left of a longer one, up to 2.1.11 and 3.0.1 */
 
-char *text_of_agent(const char *text, const char *node)
+char *agent_text_shorten(const char *text, const char *node)
 {
 	static const char last[] = FILL_COMMAND_END;
 	const char *command = text ? strstr(text, FILL_COMMAND_BEGIN) : NULL, *end = command ? strstr(command, last) : NULL;
@@ -55,7 +55,7 @@ static char *advice_take(char *text, const char *node)
 
 static bool is_up(const struct node_view *node)
 {
-	return node->said.role == ROLE_PRIMARY || node->said.role == ROLE_REPLICA || node->said.role == ROLE_LEAF;
+	return node->published.role == ROLE_PRIMARY || node->published.role == ROLE_REPLICA || node->published.role == ROLE_LEAF;
 }
 
 static bool another_is_let_in(const struct database *database)
@@ -86,7 +86,7 @@ enum reason node_reason(const struct node_view *node)
 /* What loses data is never offered for a node that is there. */
 static bool may_be_lost(const struct node_view *node)
 {
-	return !node || !node->online || node->said.data == TRI_NO;
+	return !node || !node->online || node->published.data == TRI_NO;
 }
 
 static char *advice_of(const struct database *database, const struct node_view *node, char *text)
@@ -112,7 +112,7 @@ static char *advice_of(const struct database *database, const struct node_view *
 
 static char *fencing_awaited(const struct node_view *node)
 {
-	_cleanup_free_ char *lost = node->lost ? str_printf("it was lost %s ago", node->lost) : str_dup("it is lost");
+	_cleanup_free_ char *lost = node->unclean_for ? str_printf("it was lost %s ago", node->unclean_for) : str_dup("it is lost");
 	if (node->fencing != FENCING_WORKS)
 		return str_printf("%s and cannot be fenced: Pacemaker promotes no node until it is fenced", lost);
 	return str_printf(
@@ -123,15 +123,15 @@ static char *fencing_awaited(const struct node_view *node)
 /* What the agent says comes first; of a server that is not up, its last failure says why. */
 static char *text_of(const struct database *database, const struct node_view *node)
 {
-	_cleanup_free_ char *unfit = node_unfit(database, node);
+	_cleanup_free_ char *unfit = why_not_promotable(database, node);
 	if (str_starts(node->state, STATE_PROMOTING))
 		return str_dup(node->state);
 	if (node->unclean)
 		return fencing_awaited(node);
 	if (node->online && !node->standby && node->failure)
 		return str_printf("%s: %s", unfit, node->failure);
-	if (!node->online || node->standby || node->said.role == ROLE_LEAF)
-		return node->said.role == ROLE_LEAF ? str_dup(node->trouble ? node->trouble : node->note) : str_dup(unfit);
+	if (!node->online || node->standby || node->published.role == ROLE_LEAF)
+		return node->published.role == ROLE_LEAF ? str_dup(node->trouble ? node->trouble : node->note) : str_dup(unfit);
 	if (node->trouble_id == REASON_NOT_PROMOTABLE && node->unfit)
 		return str_dup(node->unfit);
 	if (!str_empty(node->trouble))
@@ -147,10 +147,10 @@ static char *text_of(const struct database *database, const struct node_view *no
 
 static void note_add(struct notes *notes, const struct database *database, const struct node_view *node)
 {
-	_cleanup_free_ char *said = text_of(database, node), *unfit = node_unfit(database, node);
+	_cleanup_free_ char *said = text_of(database, node), *unfit = why_not_promotable(database, node);
 	if (str_empty(said))
 		return;
-	char *text = text_of_agent(said, node->name), *advice = advice_of(database, node, text);
+	char *text = agent_text_shorten(said, node->name), *advice = advice_of(database, node, text);
 	for (size_t i = 0; i < notes->count; i++) {
 		struct note *note = &notes->items[i];
 		if (str_equal(note->text, text) && str_equal(note->advice, advice) && note->unfit == (unfit != NULL)) {
@@ -166,7 +166,7 @@ static void note_add(struct notes *notes, const struct database *database, const
 	notes->items[notes->count++] = (struct note){.nodes = str_dup(node->name), .unfit = unfit != NULL, .text = text, .advice = advice};
 }
 
-struct notes notes_take(const struct database *database, const struct node_view *only)
+struct notes notes_collect(const struct database *database, const struct node_view *only)
 {
 	struct notes notes = {0};
 	for (size_t i = 0; i < database->count; i++)

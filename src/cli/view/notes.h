@@ -20,7 +20,7 @@ struct notes {
 };
 
 /* only: of this node; NULL: of all. The caller clears. */
-struct notes notes_take(const struct database *database, const struct node_view *only);
+struct notes notes_collect(const struct database *database, const struct node_view *only);
 void notes_clear(struct notes *notes);
 
 /* What its agent says is wrong with it, or else why it cannot be promoted. */
@@ -29,6 +29,6 @@ enum reason node_reason(const struct node_view *node);
 /* The exit reason of its last failed action, which it must have; never with an end that Pacemaker has cut. The caller frees. */
 char *node_result(const struct node_view *node);
 /* What the agent says for crm_mon, with the short command in place of the long one. The caller frees. */
-char *text_of_agent(const char *text, const char *node);
+char *agent_text_shorten(const char *text, const char *node);
 
 #endif

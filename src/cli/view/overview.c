@@ -2,6 +2,8 @@
 
 #include <libxml/parser.h>
 #include <libxml/xpath.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -78,10 +80,9 @@ static void instance_read(xmlXPathContext *xpath, xmlNode *state, const struct d
 	_cleanup_free_ char *instance = str_printf("lrm/lrm_resources/lrm_resource[@id='%s' or starts-with(@id, '%s:')]", database->name,
 						   database->name),
 			    *actions = str_printf("%s/lrm_rsc_op", instance),
-			    *stopped = str_printf(
-				"%s/" LAST_ACTION
-				"[@operation='stop' or (@operation='start' and @rc-code != 0) or @rc-code = 7] and not(%s[@call-id < 0][not(@interval > 0)])",
-				instance, actions);
+			    *stopped = str_printf("%s/" LAST_ACTION "[@operation='stop' or (@operation='start' and @rc-code != 0) or "
+								    "@rc-code = 7] and not(%s[@call-id < 0][not(@interval > 0)])",
+						  instance, actions);
 	xpath_each(xpath, state, actions, result_take, node);
 	node->stopped = xpath_is(xpath, state, stopped);
 }
@@ -91,11 +92,11 @@ static const char *bar_of(xmlXPathContext *xpath, xmlNode *from, const struct da
 	_cleanup_free_ char *banned =
 	    str_printf("boolean(/cib/configuration/constraints/rsc_location[@rsc='%s' or @rsc='%s'][@node='%s'][@score='-INFINITY'])",
 		       database->name, database->clone ? database->clone : "", node->name);
-	if (node->waits || database->adopts)
-		return node->waits ? "it is not adopted yet" : "the adoption is not finished";
+	if (node->not_adopted || database->adopting)
+		return node->not_adopted ? "it is not adopted yet" : "the adoption is not finished";
 	if (!database->managed || node->maintenance)
 		return "in maintenance mode, or unmanaged";
-	if (!database->elects)
+	if (!database->notifies)
 		return "no election is held without notify=true";
 	return xpath_is(xpath, from, banned) ? "a location constraint bans it" : NULL;
 }
@@ -120,16 +121,16 @@ static void node_take(xmlXPathContext *xpath, xmlNode *one, void *data)
 	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-delay'][@value!='' and @value!='0'])", database->name);
 	_cleanup_free_ char *leaf =
 	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-source'][@value!=''])", database->name);
-	node.not_to_vote = xpath_is(xpath, one, leaf);
-	node.late = xpath_is(xpath, one, late);
+	node.non_voting = xpath_is(xpath, one, leaf);
+	node.delayed = xpath_is(xpath, one, late);
 	_cleanup_free_ char *ban = adopt_ban_id(database->name, node.name),
 			    *waits = str_printf("boolean(/cib/configuration/constraints/rsc_location[@id='%s'])", ban);
-	node.waits = xpath_is(xpath, one, waits);
+	node.not_adopted = xpath_is(xpath, one, waits);
 	fencing_read(xpath, one, &node);
 	if (state) {
 		node.online = is_online(xpath, state);
 		node.state = attribute(xpath, state, database, "-state");
-		node.slowed = attribute(xpath, state, database, "-slowed");
+		node.throttled = attribute(xpath, state, database, "-slowed");
 		node.unclean =
 		    node.fencing != FENCING_OFF && xpath_is(xpath, state, "@expected='member' and (@in_ccm='false' or @in_ccm='0')");
 		instance_read(xpath, state, database, &node);
@@ -177,24 +178,24 @@ static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data
 			    *tie_path = str_printf("string(/cib/configuration/constraints/rsc_location[starts-with(@id, 'cli-prefer-') and "
 						   "(@rsc='%s' or @rsc='%s')]/@node)",
 						   database.name, database.clone ? database.clone : "");
-	database.tied_to = xpath_text(xpath, primitive, tie_path);
-	database.restarts = restart_of(xpath, primitive, database.name);
+	database.pinned_to = xpath_text(xpath, primitive, tie_path);
+	database.restarting_node = restart_of(xpath, primitive, database.name);
 	database.managed =
 	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
 	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
 	    !xpath_is(xpath, primitive,
 		      "string(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed' and @value='false']/@value='false')");
-	database.elects =
+	database.notifies =
 	    !database.clone || xpath_is(xpath, primitive,
 					"string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"
 					"/meta_attributes/nvpair[@name='notify']/@value)");
 	_cleanup_free_ char *bar =
 	    str_printf("boolean(/cib/configuration/constraints/rsc_location[@id='" ADOPT_BAR_ID "%s'])", database.name);
-	database.adopts = xpath_is(xpath, primitive, bar);
+	database.adopting = xpath_is(xpath, primitive, bar);
 	if (!most || !parse_u64(most, 1, 64, &database.instances))
 		database.instances = database.count;
 	for (size_t i = 0; i < database.count; i++)
-		database.nodes[i].barred = bar_of(xpath, primitive, &database, &database.nodes[i]);
+		database.nodes[i].why_not_allowed = bar_of(xpath, primitive, &database, &database.nodes[i]);
 	(void)record_parse(record, &database.record);
 	overview->databases = mem_grow(overview->databases, overview->count + 1, sizeof(*overview->databases));
 	overview->databases[overview->count++] = database;
@@ -228,7 +229,7 @@ int overview_read(const char *cib, struct overview *ret, struct error *err)
 	xpath_each(xpath, root, "/cib/configuration/resources//primitive[@class='ocf' and @provider='systole' and @type='mysql']",
 		   database_take, &reading);
 	xmlXPathFreeContext(xpath);
-	xmlFreeDoc(document);
+	ret->document = document;
 	if (ret->count)
 		ret->size = ret->databases[0].count;
 	for (size_t i = 0; i < ret->size; i++)
@@ -236,15 +237,31 @@ int overview_read(const char *cib, struct overview *ret, struct error *err)
 	return 0;
 }
 
+char *overview_find(const struct overview *overview, const char *xpath_format, ...)
+{
+	xmlXPathContext *xpath = overview->document ? xmlXPathNewContext(overview->document) : NULL;
+	if (!xpath)
+		return NULL;
+	va_list arguments;
+	va_start(arguments, xpath_format);
+	_cleanup_free_ char *expression = NULL;
+	if (vasprintf(&expression, xpath_format, arguments) < 0)
+		abort();
+	va_end(arguments);
+	char *text = xpath_text(xpath, xmlDocGetRootElement(overview->document), expression);
+	xmlXPathFreeContext(xpath);
+	return text;
+}
+
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name,   node->state,  node->slowed, node->trouble, node->unfit, node->note,
-			 node->asides, node->result, node->device, node->failure, node->lost};
+	char *owned[] = {node->name,	 node->state,  node->throttled, node->trouble, node->unfit,	 node->note,
+			 node->saved_at, node->result, node->device,	node->failure, node->unclean_for};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	/* As a set of facts has it. */
-	struct facts said = {.peers = mem_alloc(sizeof(node->said)), .peer_count = 1};
-	said.peers[0] = node->said;
+	struct facts said = {.peers = mem_alloc(sizeof(node->published)), .peer_count = 1};
+	said.peers[0] = node->published;
 	facts_clear(&said);
 }
 
@@ -260,11 +277,12 @@ void overview_clear(struct overview *overview)
 		free(database->nodes);
 		free(database->name);
 		free(database->clone);
-		free(database->tied_to);
-		free(database->restarts);
+		free(database->pinned_to);
+		free(database->restarting_node);
 		gtid_set_free(database->old_position);
 	}
 	free(overview->databases);
+	xmlFreeDoc(overview->document);
 	free(overview->cib);
 	free(overview->cluster);
 	*overview = (struct overview){0};

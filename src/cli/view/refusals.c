@@ -23,8 +23,8 @@ const struct record *database_record(const struct database *database)
 {
 	const struct record *newest = &database->record;
 	for (size_t i = 0; i < database->count; i++)
-		if (record_newer(&database->nodes[i].said.record, newest))
-			newest = &database->nodes[i].said.record;
+		if (record_newer(&database->nodes[i].published.record, newest))
+			newest = &database->nodes[i].published.record;
 	return newest;
 }
 
@@ -33,9 +33,9 @@ static char *may_come_back(const char *name, const struct node_view *node, enum 
 {
 	if (!node)
 		return NULL;
-	if (node->online && node->said.data == TRI_NO && node->said.worker != TRI_YES)
+	if (node->online && node->published.data == TRI_NO && node->published.worker != TRI_YES)
 		return NULL;
-	if (node->online && node->said.data == TRI_YES)
+	if (node->online && node->published.data == TRI_YES)
 		return str_printf("%s is up and has its data, and is promoted as soon as possible: systole why %s", name, name);
 	if (node->online)
 		return str_printf("%s is up, but has not reported whether it has its data: start the resource there, or stop its Pacemaker",
@@ -49,10 +49,10 @@ static char *may_come_back(const char *name, const struct node_view *node, enum 
 
 static bool is_successor(const struct node_view *node, const char *name)
 {
-	return !str_equal(node->name, name) && node->online && node->said.role == ROLE_REPLICA && node->said.data == TRI_YES;
+	return !str_equal(node->name, name) && node->online && node->published.role == ROLE_REPLICA && node->published.data == TRI_YES;
 }
 
-char *give_up_refused(const struct overview *overview, const struct database *database, const char *name, enum tri clean)
+char *why_not_give_up(const struct overview *overview, const struct database *database, const char *name, enum tri clean)
 {
 	const struct record *record = database_record(database);
 	const struct node_view *primary = database_primary(database);
@@ -90,11 +90,11 @@ struct record record_given_up(const struct record *record)
 	return next;
 }
 
-const struct node_view *record_missed(const struct database *database, const struct record *record)
+const struct node_view *node_lacking_record(const struct database *database, const struct record *record)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		if (node->online && node->said.role == ROLE_REPLICA && record_newer(record, &node->said.record))
+		if (node->online && node->published.role == ROLE_REPLICA && record_newer(record, &node->published.record))
 			return node;
 	}
 	return NULL;
@@ -103,12 +103,13 @@ const struct node_view *record_missed(const struct database *database, const str
 /* As the agent on that node sees the others. They still belong to the overview. */
 static struct facts facts_of(const struct database *database, const struct node_view *node)
 {
-	struct facts facts = {.record = node->said.record, .promised = node->said.promised, .fill_asked = TRI_YES, .peers_known = TRI_YES};
+	struct facts facts = {
+	    .record = node->published.record, .promised = node->published.promised, .fill_asked = TRI_YES, .peers_known = TRI_YES};
 	facts.peers = mem_alloc(database->count * sizeof(*facts.peers));
 	for (size_t i = 0; i < database->count; i++)
-		if (&database->nodes[i] != node && database->nodes[i].online && database->nodes[i].said.name)
-			facts.peers[facts.peer_count++] = database->nodes[i].said;
-	facts.server.executed = node->said.position;
+		if (&database->nodes[i] != node && database->nodes[i].online && database->nodes[i].published.name)
+			facts.peers[facts.peer_count++] = database->nodes[i].published;
+	facts.server.executed = node->published.position;
 	return facts;
 }
 
@@ -137,13 +138,13 @@ static char *is_needed(const struct database *database, const struct node_view *
 	return why;
 }
 
-bool node_unfilled(const struct node_view *node)
+bool node_needs_data(const struct node_view *node)
 {
-	return node->said.diverged == TRI_YES || reason_condition(node->trouble_id) != CONDITION_NONE ||
+	return node->published.diverged == TRI_YES || reason_condition(node->trouble_id) != CONDITION_NONE ||
 	       str_starts(node->state, STATE_DIVERGED) || str_starts(node->state, STATE_NOT_FILLED);
 }
 
-char *rebuild_refused(const struct overview *overview, const struct database *database, const struct node_view *node)
+char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
 	if (!overview->quorum)
@@ -152,29 +153,31 @@ char *rebuild_refused(const struct overview *overview, const struct database *da
 		return str_dup("there is no primary to copy the data from: systole why");
 	if (node == primary)
 		return str_printf("%s is the primary. First: systole switchover", node->name);
-	if (!node->online || node->said.role == ROLE_UNKNOWN)
+	if (!node->online || node->published.role == ROLE_UNKNOWN)
 		return str_printf("%s does not run the resource: start it there first", node->name);
-	if (node->said.worker == TRI_YES)
+	if (node->published.worker == TRI_YES)
 		return str_printf("%s is already being provisioned, or is recovering", node->name);
-	if (!node_unfilled(node))
+	if (!node_needs_data(node))
 		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway, put it into standby, run `systole "
 				  "restore --empty` there, and end the standby",
 				  node->name);
 	return is_needed(database, node);
 }
 
-char *drill_refused(const struct overview *overview, const struct database *database)
+char *why_not_drill(const struct overview *overview, const struct database *database)
 {
 	if (!database_primary(database))
 		return str_dup("there is no primary: systole why");
 	if (database->durability == DURABILITY_ASYNC)
 		return str_dup("with durability=async a crash loses the last writes of your clients");
-	if (database->tied_to)
-		return str_printf("a constraint pins the primary to %s: systole check", database->tied_to);
+	if (database->pinned_to)
+		return str_printf("a constraint pins the primary to %s: systole check", database->pinned_to);
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
 		if (!node->online || !str_empty(node->trouble))
 			return str_printf("%s: %s", node->name, node->online ? node->trouble : "it is offline");
 	}
-	return database_spare(overview, database) ? NULL : str_dup("the cluster cannot survive the loss of a node now: systole status");
+	return database_failures_tolerated(overview, database)
+		   ? NULL
+		   : str_dup("the cluster cannot survive the loss of a node now: systole status");
 }

@@ -1,15 +1,15 @@
 #include "cli/view/safety.h"
 
 #include "base/str.h"
+#include "cli/view/finding.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
-#include "cli/rules/rules.h"
 #include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/verdict.h"
 
-const struct node_view *database_unfenced(const struct database *database)
+const struct node_view *database_unfenced_node(const struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
@@ -35,11 +35,11 @@ static uint64_t successors(const struct database *database, const struct tally *
 	uint64_t count = 0;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		_cleanup_free_ char *unfit = node_unfit(database, node);
-		if (!node->online || node->said.role != ROLE_REPLICA)
+		_cleanup_free_ char *unfit = why_not_promotable(database, node);
+		if (!node->online || node->published.role != ROLE_REPLICA)
 			continue;
 		/* Pacemaker may choose one that the others do not reach, whose commits would wait for them. */
-		if (tally->acknowledgers && !tally->may_go_alone && str_empty(node->unfit) && !node->barred &&
+		if (tally->acknowledgers && !tally->may_go_alone && str_empty(node->unfit) && !node->why_not_allowed &&
 		    !node_receives(database, node))
 			return 0;
 		count += !unfit;
@@ -55,21 +55,21 @@ static bool survives(const struct overview *overview, const struct tally *tally,
 
 static bool is_watched(const struct database *database)
 {
-	return database->managed && database->elects && !database_primary(database)->maintenance;
+	return database->managed && database->notifies && !database_primary(database)->maintenance;
 }
 
 /* Its server is gone, or would let no replica connect anew; monitors see that later. */
 static bool primary_refuses(const struct database *database)
 {
-	const struct peer_facts *said = &database_primary(database)->said;
+	const struct peer_facts *said = &database_primary(database)->published;
 	return said->asked == TRI_NO || said->denied == TRI_YES;
 }
 
-uint64_t database_spare(const struct overview *overview, const struct database *database)
+uint64_t database_failures_tolerated(const struct overview *overview, const struct database *database)
 {
 	struct tally tally;
 	uint64_t spare = 0;
-	if (!tally_take(database, &tally) || tally.alone || tally.changes || !is_watched(database) || database_unfenced(database) ||
+	if (!tally_count(database, &tally) || tally.alone || tally.changes || !is_watched(database) || database_unfenced_node(database) ||
 	    primary_refuses(database) || (tally.voters == 2 && database_primary(database)->fencing == FENCING_OFF))
 		return 0;
 	while (spare < successors(database, &tally) && survives(overview, &tally, spare + 1))
@@ -80,12 +80,12 @@ uint64_t database_spare(const struct overview *overview, const struct database *
 static char *safety(const struct overview *overview, const struct database *database)
 {
 	struct tally tally;
-	uint64_t spare = database_spare(overview, database);
-	if (tally_take(database, &tally) && tally.alone && tally.voters > 1)
+	uint64_t spare = database_failures_tolerated(overview, database);
+	if (tally_count(database, &tally) && tally.alone && tally.voters > 1)
 		return str_dup("It is running without replicas: new commits exist only on that node.");
 	if (!is_watched(database))
 		return str_dup("No failover is possible now.");
-	if (database_unfenced(database))
+	if (database_unfenced_node(database))
 		return str_dup("The cluster cannot survive the loss of a node: fencing does not work.");
 	if (spare == 0)
 		return str_dup("The cluster cannot survive the loss of another node.");
@@ -96,24 +96,24 @@ static char *safety(const struct overview *overview, const struct database *data
 static bool goes_on_without(const struct overview *overview, const struct database *database, const struct node_view *node)
 {
 	struct tally tally;
-	if (!quorum_stays(overview, 1) || !tally_take(database, &tally) || tally.changes)
+	if (!quorum_stays(overview, 1) || !tally_count(database, &tally) || tally.changes)
 		return false;
 	/* It may be asked to vote again while others are missing. */
-	if (node->said.role == ROLE_LEAF)
+	if (node->published.role == ROLE_LEAF)
 		return tally.replicas >= tally.acknowledgers;
 	uint64_t left = tally.replicas - (tally.replicas && node_receives(database, node));
 	return tally.voters == 1 || (!tally.alone && is_watched(database) && !primary_refuses(database) && commits_go_on(&tally, left));
 }
 
-char *node_may_stop(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)
+char *node_stop_verdict(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)
 {
 	const struct node_view *primary = database_primary(database);
-	uint64_t spare = database_spare(overview, database);
+	uint64_t spare = database_failures_tolerated(overview, database);
 	*ret_may = TRI_UNKNOWN;
 	/* Whoever is not seen here may be the primary over there. */
 	if (!overview->quorum)
 		return str_dup("Not known: this part of the cluster has no quorum. Run this on a node in the other part.");
-	if (node_is_silent(node) || (!primary && node->said.role == ROLE_UNKNOWN))
+	if (node_is_silent(node) || (!primary && node->published.role == ROLE_UNKNOWN))
 		return str_printf("Not known: %s has not reported its state. Try again in half a minute.", node->name);
 	*ret_may = TRI_NO;
 	if (node == primary)
@@ -122,7 +122,7 @@ char *node_may_stop(const struct overview *overview, const struct database *data
 		return str_printf("No: without %s there would be no primary that takes writes safely. systole status says what is missing.",
 				  node->name);
 	*ret_may = TRI_YES;
-	if (!node->online || node->said.role == ROLE_UNKNOWN || node->said.role == ROLE_LEAF)
+	if (!node->online || node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_LEAF)
 		return str_printf("Yes: the availability of %s does not depend on that node.", database->name);
 	return str_printf("Yes. Until it is back, %s", spare > node_receives(database, node)
 							   ? "the cluster can still survive the loss of another node."
@@ -132,7 +132,7 @@ char *node_may_stop(const struct overview *overview, const struct database *data
 /* Returns why the primary may acknowledge a commit that no replica has, although semi-sync is configured; NULL: it does not. */
 static const char *why_not_guaranteed(const struct node_view *primary)
 {
-	if (primary->said.unguarded == TRI_YES)
+	if (primary->published.unguarded == TRI_YES)
 		return "lacks the plugin systole_kill";
 	if (primary->trouble_id == REASON_EXTERNAL_REPLICA_ACKNOWLEDGES)
 		return "has an external replica that acknowledges commits";
@@ -141,17 +141,17 @@ static const char *why_not_guaranteed(const struct node_view *primary)
 	return primary->trouble_id == REASON_SEMI_SYNC_OFF ? "waits for no replica" : NULL;
 }
 
-bool database_guaranteed(const struct database *database)
+bool database_is_guaranteed(const struct database *database)
 {
 	struct tally tally;
-	return tally_take(database, &tally) && !tally.alone && tally.acknowledgers && !why_not_guaranteed(database_primary(database));
+	return tally_count(database, &tally) && !tally.alone && tally.acknowledgers && !why_not_guaranteed(database_primary(database));
 }
 
-char *database_copies(const struct database *database)
+char *database_copies_text(const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);
 	struct tally tally;
-	if (!tally_take(database, &tally) || tally.alone)
+	if (!tally_count(database, &tally) || tally.alone)
 		return NULL;
 	uint64_t others = tally.acknowledgers;
 	if (others && why_not_guaranteed(primary))
@@ -172,7 +172,7 @@ static char *adoption_sentence(const struct database *database)
 			  following && !database->old_position ? ", which does not answer" : "");
 }
 
-char *database_sentence(const struct overview *overview, const struct database *database, int64_t now)
+char *database_summary(const struct overview *overview, const struct database *database, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
 	if (!overview->quorum && !primary)
@@ -182,7 +182,7 @@ char *database_sentence(const struct overview *overview, const struct database *
 		if (node_is_silent(&database->nodes[i]))
 			return str_printf("%s: the primary is not known, because %s has not reported its state.", database->name,
 					  database->nodes[i].name);
-	if (!primary && database->adopts)
+	if (!primary && database->adopting)
 		return adoption_sentence(database);
 	if (!primary)
 		return str_printf("%s: no primary, so nobody can write.", database->name);
@@ -201,7 +201,7 @@ void safety_check(const struct overview *overview, const struct database *databa
 		if (node->online && node->failure)
 			tell(data, &(struct finding){.what = what, .where = database->name, .present = node->failure});
 	}
-	if (!database_primary(database) && database->adopts)
+	if (!database_primary(database) && database->adopting)
 		tell(data, &(struct finding){.what = "adoption",
 					     .where = database->name,
 					     .present = "not finished, so there is no failover",

@@ -55,7 +55,7 @@ static size_t secret_at(const char *text, size_t length)
 	return i;
 }
 
-char *deed_words(const struct binlog_event *event)
+char *event_summary(const struct binlog_event *event)
 {
 	const char *text, *schema;
 	size_t length;
@@ -153,7 +153,7 @@ static bool tables_name(const char *at, const char *schema, const struct table *
 	return false;
 }
 
-bool deed_destroys(const struct binlog_event *event, const char *table)
+bool event_destroys_table(const struct binlog_event *event, const char *table)
 {
 	const char *bytes, *schema;
 	size_t length;

@@ -16,10 +16,10 @@
 #include "io/sql.h"
 #include "run/binlog/binlogs.h"
 #include "run/cluster/instances.h"
+#include "run/node/archiver_status.h"
 #include "run/node/context.h"
 #include "run/node/parameters.h"
 #include "run/node/room.h"
-#include "run/node/archiver_status.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
 #include "run/provision/files.h"
@@ -122,9 +122,9 @@ static void settings_gather(const struct context *ctx, const struct verdict *ver
 
 static void archive_gather(const struct context *ctx, struct warnings *warnings)
 {
-	struct standing standing;
+	struct archiver_status status;
 	struct error why;
-	if (standing_read(ctx, &standing) && standing.primary && standing_judge(&ctx->config, &standing, clock_wall_s(), &why))
+	if (archiver_status_read(ctx, &status) && status.primary && archiver_status_check(&ctx->config, &status, clock_wall_s(), &why))
 		warning_set(warnings, why.reason == REASON_ARCHIVE_LATE ? WARNING_ARCHIVE : WARNING_BACKUP, &why);
 }
 

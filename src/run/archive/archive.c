@@ -16,7 +16,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 
-#define TIMELINE_PREFIX "history-"
+#define HISTORY_PREFIX "history-"
 #define DRAFT_SUFFIX ".unfinished"
 
 static const struct {
@@ -138,42 +138,42 @@ static int marker_read(const char *dir, const char *database, struct archive *ar
 	return 0;
 }
 
-static int backups_read(struct timeline *timeline, struct error *err)
+static int backups_read(struct archive_history *history, struct error *err)
 {
 	_cleanup_(names_clear) struct names names = {0};
-	if (dir_list(timeline->dir, &names, err))
+	if (dir_list(history->dir, &names, err))
 		return -1;
-	timeline->backups = mem_alloc((names.count + 1) * sizeof(*timeline->backups));
+	history->backups = mem_alloc((names.count + 1) * sizeof(*history->backups));
 	for (size_t i = 0; i < names.count; i++) {
 		uint64_t time_s = stamp_parse(names.items[i]);
 		if (time_s && str_equal(names.items[i] + STAMP_TEXT - 1, BACKUP_SUFFIX))
-			timeline->backups[timeline->backup_count++] = time_s;
+			history->backups[history->backup_count++] = time_s;
 	}
 	return 0;
 }
 
 /* One that does not say what it is, is being made, or removed. */
-static int timeline_read(struct archive *archive, const char *name, uint64_t number, struct error *err)
+static int archive_history_read(struct archive *archive, const char *name, uint64_t number, struct error *err)
 {
 	_cleanup_free_ char *dir = str_printf("%s/%s", archive->dir, name);
 	_cleanup_(fields_clear) struct fields about = {0}, until = {0};
-	if (fields_read(dir, TIMELINE_ABOUT, &about, err) || fields_read(dir, TIMELINE_UNTIL, &until, err))
+	if (fields_read(dir, HISTORY_ABOUT, &about, err) || fields_read(dir, HISTORY_UNTIL, &until, err))
 		return -1;
 	if (!fields_get(&about, "start"))
 		return 0;
-	archive->timelines = mem_grow(archive->timelines, archive->count + 1, sizeof(*archive->timelines));
-	struct timeline *timeline = &archive->timelines[archive->count++];
-	*timeline = (struct timeline){.dir = str_dup(dir),
-				      .number = number,
-				      .generation = number_or(fields_get(&about, "generation"), 0),
-				      .began_s = (uint32_t)number_or(fields_get(&about, "began"), 0),
-				      .start = str_dup(fields_get(&about, "start")),
-				      .until_s = (uint32_t)number_or(fields_get(&until, "until"), 0),
-				      .until_piece = number_or(fields_get(&until, "piece"), 0)};
+	archive->histories = mem_grow(archive->histories, archive->count + 1, sizeof(*archive->histories));
+	struct archive_history *history = &archive->histories[archive->count++];
+	*history = (struct archive_history){.dir = str_dup(dir),
+					    .number = number,
+					    .generation = number_or(fields_get(&about, "generation"), 0),
+					    .began_s = (uint32_t)number_or(fields_get(&about, "began"), 0),
+					    .start = str_dup(fields_get(&about, "start")),
+					    .until_s = (uint32_t)number_or(fields_get(&until, "until"), 0),
+					    .until_piece = number_or(fields_get(&until, "piece"), 0)};
 	for (size_t i = 0; i < ARRAY_LENGTH(origins); i++)
 		if (str_equal(origins[i].name, fields_get(&about, "why")))
-			timeline->origin = (enum origin)i;
-	return backups_read(timeline, err);
+			history->origin = (enum origin)i;
+	return backups_read(history, err);
 }
 
 int archive_open(const char *dir, const char *database, struct archive *ret, struct error *err)
@@ -185,8 +185,8 @@ int archive_open(const char *dir, const char *database, struct archive *ret, str
 		return -1;
 	}
 	for (size_t i = 0; i < names.count; i++) {
-		uint64_t number = str_starts(names.items[i], TIMELINE_PREFIX) ? number_or(names.items[i] + strlen(TIMELINE_PREFIX), 0) : 0;
-		if (number && timeline_read(&archive, names.items[i], number, err)) {
+		uint64_t number = str_starts(names.items[i], HISTORY_PREFIX) ? number_or(names.items[i] + strlen(HISTORY_PREFIX), 0) : 0;
+		if (number && archive_history_read(&archive, names.items[i], number, err)) {
 			archive_clear(&archive);
 			return -1;
 		}
@@ -198,49 +198,50 @@ int archive_open(const char *dir, const char *database, struct archive *ret, str
 void archive_clear(struct archive *archive)
 {
 	for (size_t i = 0; i < archive->count; i++) {
-		free(archive->timelines[i].dir);
-		free(archive->timelines[i].start);
-		free(archive->timelines[i].backups);
+		free(archive->histories[i].dir);
+		free(archive->histories[i].start);
+		free(archive->histories[i].backups);
 	}
-	free(archive->timelines);
+	free(archive->histories);
 	free(archive->dir);
 	free(archive->resource);
 	*archive = (struct archive){0};
 }
 
-const struct timeline *archive_newest(const struct archive *archive)
+const struct archive_history *archive_newest(const struct archive *archive)
 {
-	return archive->count ? &archive->timelines[archive->count - 1] : NULL;
+	return archive->count ? &archive->histories[archive->count - 1] : NULL;
 }
 
-int timeline_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start, struct error *err)
+int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start,
+			  struct error *err)
 {
-	const struct timeline *newest = archive_newest(archive);
-	_cleanup_free_ char *dir = str_printf("%s/" TIMELINE_PREFIX "%06llu", archive->dir, newest ? newest->number + 1ull : 1ull),
+	const struct archive_history *newest = archive_newest(archive);
+	_cleanup_free_ char *dir = str_printf("%s/" HISTORY_PREFIX "%06llu", archive->dir, newest ? newest->number + 1ull : 1ull),
 			    *position = gtid_set_format(start),
 			    *about = str_printf("began=%llu why=%s generation=%llu start=%s\n", (unsigned long long)clock_wall_s(),
 						origins[origin].name, (unsigned long long)generation, position);
 	if (mkdir(dir, 0700) && errno != EEXIST)
 		return error_set(err, OCF_ERR_GENERIC, "cannot make %s: %s", dir, strerror(errno));
-	return archive_put_text(dir, TIMELINE_ABOUT, about, err);
+	return archive_put_text(dir, HISTORY_ABOUT, about, err);
 }
 
-int timeline_complete(const struct timeline *timeline, uint64_t until_s, uint64_t piece, struct error *err)
+int archive_history_mark_complete(const struct archive_history *history, uint64_t until_s, uint64_t piece, struct error *err)
 {
 	_cleanup_free_ char *text = str_printf("until=%llu piece=%llu\n", (unsigned long long)until_s, (unsigned long long)piece);
-	return archive_put_text(timeline->dir, TIMELINE_UNTIL, text, err);
+	return archive_put_text(history->dir, HISTORY_UNTIL, text, err);
 }
 
-char *timeline_backup(const struct timeline *timeline, uint64_t time_s)
+char *archive_backup_path(const struct archive_history *history, uint64_t time_s)
 {
 	char stamp[STAMP_TEXT];
 	stamp_format(time_s, stamp);
-	return str_printf("%s/%s" BACKUP_SUFFIX, timeline->dir, stamp);
+	return str_printf("%s/%s" BACKUP_SUFFIX, history->dir, stamp);
 }
 
-struct gtid_set *timeline_backup_position(const struct timeline *timeline, uint64_t time_s, struct error *err)
+struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err)
 {
-	_cleanup_free_ char *path = timeline_backup(timeline, time_s);
+	_cleanup_free_ char *path = archive_backup_path(history, time_s);
 	_cleanup_(file_unmap) struct file_map map = {0};
 	if (file_map(path, &map, err))
 		return NULL;

@@ -19,14 +19,14 @@ static bool is_day(const char *name)
 	return strlen(name) == DAY_TEXT && strspn(name, "0123456789") == DAY_TEXT;
 }
 
-int timeline_days(const struct timeline *timeline, struct names *days, struct error *err)
+int archive_history_days(const struct archive_history *history, struct names *days, struct error *err)
 {
 	_cleanup_(names_clear) struct names names = {0};
-	if (dir_list(timeline->dir, &names, err))
+	if (dir_list(history->dir, &names, err))
 		return -1;
 	for (size_t i = 0; i < names.count; i++)
 		if (is_day(names.items[i]))
-			names_add(days, str_printf("%s/%s", timeline->dir, names.items[i]));
+			names_add(days, str_printf("%s/%s", history->dir, names.items[i]));
 	return 0;
 }
 
@@ -35,18 +35,19 @@ int day_visit(const char *day, bool forward, piece_visit *visit, void *data, str
 	_cleanup_(names_clear) struct names files = {0};
 	int rc = dir_list(day, &files, err);
 	for (size_t i = 0; i < files.count && rc == 0; i++) {
-		struct shelved piece = {.day = day, .file = files.items[forward ? i : files.count - 1 - i]};
+		struct piece_file piece = {.day = day, .file = files.items[forward ? i : files.count - 1 - i]};
 		if (piece_name_parse(piece.file, &piece.name))
 			rc = visit(&piece, data, err);
 	}
 	return rc;
 }
 
-static int pieces_visit(const struct timeline *timeline, bool forward, uint64_t from_s, piece_visit *visit, void *data, struct error *err)
+static int pieces_visit(const struct archive_history *history, bool forward, uint64_t from_s, piece_visit *visit, void *data,
+			struct error *err)
 {
 	_cleanup_(names_clear) struct names days = {0};
 	char from[STAMP_TEXT];
-	int rc = timeline_days(timeline, &days, err);
+	int rc = archive_history_days(history, &days, err);
 	stamp_format(from_s, from);
 	for (size_t i = 0; i < days.count && rc == 0; i++) {
 		const char *day = days.items[forward ? i : days.count - 1 - i];
@@ -57,23 +58,23 @@ static int pieces_visit(const struct timeline *timeline, bool forward, uint64_t 
 	return rc < 0 ? -1 : 0;
 }
 
-int pieces_forward(const struct timeline *timeline, uint64_t from_s, piece_visit *visit, void *data, struct error *err)
+int pieces_forward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err)
 {
-	return pieces_visit(timeline, true, from_s, visit, data, err);
+	return pieces_visit(history, true, from_s, visit, data, err);
 }
 
-int pieces_backward(const struct timeline *timeline, uint64_t from_s, piece_visit *visit, void *data, struct error *err)
+int pieces_backward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err)
 {
-	return pieces_visit(timeline, false, from_s, visit, data, err);
+	return pieces_visit(history, false, from_s, visit, data, err);
 }
 
-int piece_open(const struct shelved *shelved, bool whole, struct opened_piece *ret, struct error *err)
+int piece_open(const struct piece_file *piece_file, bool whole, struct opened_piece *ret, struct error *err)
 {
-	_cleanup_free_ char *path = str_printf("%s/%s", shelved->day, shelved->file);
+	_cleanup_free_ char *path = str_printf("%s/%s", piece_file->day, piece_file->file);
 	struct opened_piece opened = {0};
 	if (file_map(path, &opened.map, err))
 		return -1;
-	if ((whole && piece_sum(0, opened.map.bytes, opened.map.size) != shelved->name.sum) ||
+	if ((whole && piece_sum(0, opened.map.bytes, opened.map.size) != piece_file->name.sum) ||
 	    !piece_read(opened.map.bytes, opened.map.size, &opened.piece, &opened.binlog, &opened.at)) {
 		file_unmap(&opened.map);
 		return error_set(err, OCF_ERR_GENERIC, "%s is damaged", path);
@@ -88,24 +89,24 @@ void piece_close(struct opened_piece *opened)
 	piece_clear(&opened->piece);
 }
 
-static int tip_take(const struct shelved *shelved, void *data, struct error *err)
+static int tip_take(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct tip *tip = data;
 	struct opened_piece opened;
-	if (piece_open(shelved, false, &opened, err))
+	if (piece_open(piece_file, false, &opened, err))
 		return error_remedy(err, "Move it out of the archive: its transactions are archived again");
 	file_unmap(&opened.map);
-	*tip = (struct tip){.piece = opened.piece, .number = shelved->name.number, .day = str_dup(shelved->day)};
+	*tip = (struct tip){.piece = opened.piece, .number = piece_file->name.number, .day = str_dup(piece_file->day)};
 	return 1;
 }
 
-int tip_read(const struct timeline *timeline, enum gtid_flavour flavour, struct tip *ret, struct error *err)
+int tip_read(const struct archive_history *history, enum gtid_flavour flavour, struct tip *ret, struct error *err)
 {
 	struct tip tip = {0};
-	if (pieces_backward(timeline, 0, tip_take, &tip, err))
+	if (pieces_backward(history, 0, tip_take, &tip, err))
 		return -1;
 	if (!tip.piece.after)
-		tip.piece.after = gtid_set_parse(flavour, timeline->start);
+		tip.piece.after = gtid_set_parse(flavour, history->start);
 	*ret = tip;
 	return 0;
 }
@@ -116,10 +117,10 @@ static int tip_overtaken(struct tip *tip, struct error *err)
 	return error_set(err, OCF_ERR_GENERIC, "another node is archiving the same transactions");
 }
 
-static int tip_check(const struct timeline *timeline, struct tip *tip, struct error *err)
+static int tip_check(const struct archive_history *history, struct tip *tip, struct error *err)
 {
 	_cleanup_(tip_clear) struct tip now = {0};
-	if (pieces_backward(timeline, 0, tip_take, &now, err))
+	if (pieces_backward(history, 0, tip_take, &now, err))
 		return -1;
 	return now.number == tip->number ? 0 : tip_overtaken(tip, err);
 }
@@ -127,26 +128,26 @@ static int tip_check(const struct timeline *timeline, struct tip *tip, struct er
 /* Several archivers may go on from one tip, and a lock would stay with one that hangs. So each removes the others' drafts, and then looks at the
  * tip again. Of two, the later one either removes the other's draft or sees the piece that it has become. One that has lost
  * already leaves the winner's next draft alone. */
-static int piece_shelve(const struct timeline *timeline, struct tip *tip, const char *day, const char *draft, const char *name,
-			struct error *err)
+static int piece_store(const struct archive_history *history, struct tip *tip, const char *day, const char *draft, const char *name,
+		       struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", day, name);
 	if (path_exists(draft) == PRESENCE_NO)
 		return tip_overtaken(tip, err);
-	if (tip_check(timeline, tip, err) || drafts_remove(day, draft, err) || tip_check(timeline, tip, err))
+	if (tip_check(history, tip, err) || drafts_remove(day, draft, err) || tip_check(history, tip, err))
 		return -1;
 	if (file_claim(draft, path))
 		return 0;
 	return errno == ENOENT ? tip_overtaken(tip, err) : error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", day, strerror(errno));
 }
 
-int tip_add(const struct timeline *timeline, struct tip *tip, struct piece *piece, const struct file_map *head,
+int tip_add(const struct archive_history *history, struct tip *tip, struct piece *piece, const struct file_map *head,
 	    const struct file_map *transactions, size_t count, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf begin = {0};
 	char now[STAMP_TEXT];
 	stamp_format(clock_wall_s(), now);
-	_cleanup_free_ char *day = str_printf("%s/%.*s", timeline->dir, DAY_TEXT, now);
+	_cleanup_free_ char *day = str_printf("%s/%.*s", history->dir, DAY_TEXT, now);
 	/* Another node's clock may be ahead. */
 	if (tip->day && strcmp(tip->day, day) > 0)
 		str_set(&day, tip->day);
@@ -162,7 +163,7 @@ int tip_add(const struct timeline *timeline, struct tip *tip, struct piece *piec
 	_cleanup_free_ char *name = piece_name_format(piece, tip->number + 1, sum), *draft = draft_write(day, parts, 1 + count, err);
 	if (!draft)
 		return -1;
-	if (piece_shelve(timeline, tip, day, draft, name, err)) {
+	if (piece_store(history, tip, day, draft, name, err)) {
 		(void)file_remove(draft, NULL);
 		return -1;
 	}

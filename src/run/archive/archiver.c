@@ -16,8 +16,8 @@
 #include "io/proc.h"
 #include "run/archive/archive.h"
 #include "run/archive/round.h"
-#include "run/node/context.h"
 #include "run/node/archiver_status.h"
+#include "run/node/context.h"
 #include "run/node/store.h"
 
 enum {
@@ -40,16 +40,16 @@ static int archiver_main(void *data)
 	prctl(PR_SET_NAME, "systole-archive");
 	log_open(ctx->config.instance.resource, "archiver", NULL, NULL);
 	for (uint64_t next_ms = 0; is_in_charge(ctx); clock_pause_ms(LOOK_MS)) {
-		bool hurried = archiver->standing.primary && archiver->owns && unlink(hurry) == 0;
+		bool hurried = archiver->status.primary && archiver->owns && unlink(hurry) == 0;
 		uint64_t began_ms = clock_now_ms();
 		if (!hurried && began_ms < next_ms)
 			continue;
 		archiver_round(archiver);
-		next_ms = began_ms + (archiver->standing.failed ? RETRY_MS : standing_within_s(&ctx->config) * 500 - LOOK_MS);
+		next_ms = began_ms + (archiver->status.failed ? RETRY_MS : archive_within_s(&ctx->config) * 500 - LOOK_MS);
 		if (is_in_charge(ctx))
-			(void)standing_write(ctx, &archiver->standing, NULL);
+			(void)archiver_status_write(ctx, &archiver->status, NULL);
 	}
-	free(archiver->furrow.of);
+	free(archiver->cursor.of);
 	return 0;
 }
 
@@ -63,14 +63,14 @@ static bool archiver_runs(const struct context *ctx)
 static int archiver_start(struct context *ctx, bool primary, bool anew, const char *purpose, struct error *err)
 {
 	struct archiver archiver = {.ctx = ctx};
-	if (!standing_read(ctx, &archiver.standing) || anew)
-		archiver.standing = (struct standing){.primary = primary,
-						      .since_s = clock_wall_s(),
-						      .until_s = archiver.standing.until_s,
-						      .backup_s = archiver.standing.backup_s};
+	if (!archiver_status_read(ctx, &archiver.status) || anew)
+		archiver.status = (struct archiver_status){.primary = primary,
+							   .since_s = clock_wall_s(),
+							   .until_s = archiver.status.until_s,
+							   .backup_s = archiver.status.backup_s};
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
-	return store_make(ctx, STORE_LASTING, err) || standing_write(ctx, &archiver.standing, err) ||
+	return store_make(ctx, STORE_LASTING, err) || archiver_status_write(ctx, &archiver.status, err) ||
 		       proc_detach(ctx->archiver_marker, ctx->worker_log, archiver_main, &archiver, err) ||
 		       store_write(ctx, ctx->archiver_for_file, purpose, err)
 		   ? -1
@@ -88,7 +88,7 @@ void archiver_tend(struct context *ctx, const struct facts *facts, bool open)
 		if (before)
 			archiver_end(ctx);
 		if (!wanted && before)
-			store_remove(ctx->standing_file);
+			store_remove(ctx->archiver_status_file);
 		return;
 	}
 	bool anew = !str_equal(before, purpose);

@@ -42,15 +42,15 @@ bool owner_was_here(const struct context *ctx)
 
 int owner_claim(const struct archive *archive, const struct identity *own, struct error *err)
 {
-	const struct timeline *newest = archive_newest(archive);
+	const struct archive_history *newest = archive_newest(archive);
 	return archive_mark(archive, own, newest ? newest->number : 1, err);
 }
 
 int owner_change(const struct archive *archive, const struct identity *own, struct error *err)
 {
-	const struct timeline *newest = archive_newest(archive);
+	const struct archive_history *newest = archive_newest(archive);
 	uint64_t next = newest ? newest->number + 1 : 1;
-	if (newest && archive_put_text(newest->dir, TIMELINE_ENDED, "", err))
+	if (newest && archive_put_text(newest->dir, HISTORY_ENDED, "", err))
 		return -1;
 	return archive_mark(archive, own, archive->owner.database == own->database ? archive->owned_from : next, err);
 }

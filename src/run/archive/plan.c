@@ -42,7 +42,7 @@ static int transactions_walk(struct walk *walk, struct opened_piece *opened, str
 		_cleanup_gtid_ struct gtid_set *one = event.ends ? binlog_gtid_set(&opened->binlog.gtid) : NULL;
 		if (!one || gtid_set_reaches(plan->to, one))
 			continue;
-		struct waypoint *point = target_is(walk->target, one, event.time_s) ? &plan->next : &plan->last;
+		struct gtid_at_time *point = target_is(walk->target, one, event.time_s) ? &plan->next : &plan->last;
 		binlog_gtid_format(&opened->binlog.gtid, point->gtid);
 		point->time_s = event.time_s;
 		if (point == &plan->next)
@@ -64,20 +64,21 @@ static int errant_check(const struct plan *plan, const struct piece *piece, stru
 	if (!plan->from || gtid_set_reaches(piece->before, plan->from) || !gtid_set_reaches(piece->after, plan->from) ||
 	    gtid_set_contains(piece->after, plan->from))
 		return 0;
-	_cleanup_free_ char *path = timeline_backup(plan->timeline, plan->backup_s), *errant = gtid_set_missing(plan->from, piece->after);
+	_cleanup_free_ char *path = archive_backup_path(plan->history, plan->backup_s),
+			    *errant = gtid_set_missing(plan->from, piece->after);
 	error_set(err, OCF_ERR_GENERIC, "%s ends with the errant transaction %.200s, so the archive does not go on from it", path, errant);
 	return error_remedy(err, "Move it away to restore from the one before");
 }
 
 /* Pieces may overlap: two archivers have been at work, or two directories were merged. */
-static int piece_walk(const struct shelved *shelved, void *data, struct error *err)
+static int piece_walk(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct walk *walk = data;
 	_cleanup_(piece_close) struct opened_piece opened = {0};
-	if (shelved->name.number < walk->plan->first)
+	if (piece_file->name.number < walk->plan->first)
 		return 0;
-	walk->number = shelved->name.number;
-	if (piece_open(shelved, true, &opened, &walk->damage))
+	walk->number = piece_file->name.number;
+	if (piece_open(piece_file, true, &opened, &walk->damage))
 		return 0;
 	if (gtid_set_reaches(walk->plan->to, opened.piece.before)) {
 		walk->damage = (struct error){0};
@@ -87,14 +88,14 @@ static int piece_walk(const struct shelved *shelved, void *data, struct error *e
 	if (*walk->damage.sentence)
 		return error_set(err, OCF_ERR_GENERIC, "%s", walk->damage.sentence);
 	return error_set(err, OCF_ERR_GENERIC, "the archive has a gap: transactions up to %.200s are missing in front of %s/%s",
-			 missing ? missing : "the first", shelved->day, shelved->file);
+			 missing ? missing : "the first", piece_file->day, piece_file->file);
 }
 
 int plan_read(const struct plan *plan, plan_sink *sink, void *data, struct error *err)
 {
 	struct plan again = {.to = gtid_set_copy(plan->from), .first = plan->first};
 	struct walk walk = {.plan = &again, .target = &(struct target){0}, .most = plan->count, .sink = sink, .data = data};
-	int rc = pieces_forward(plan->timeline, plan->first_s, piece_walk, &walk, err);
+	int rc = pieces_forward(plan->history, plan->first_s, piece_walk, &walk, err);
 	if (rc == 0 && gtid_set_compare(again.to, plan->to) != GTID_EQUAL)
 		rc = error_set(err, OCF_ERR_GENERIC, "the archive has changed meanwhile: %s",
 			       *walk.damage.sentence ? walk.damage.sentence : "pieces are missing");
@@ -105,45 +106,45 @@ int plan_read(const struct plan *plan, plan_sink *sink, void *data, struct error
 /* --- Where to begin --- */
 
 /* A replica's backup may be far older than its name says. */
-static int first_find(const struct shelved *shelved, void *data, struct error *err)
+static int first_find(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct plan *plan = data;
 	_cleanup_(piece_close) struct opened_piece opened = {0};
 	(void)err;
-	if (shelved->name.time_s > plan->backup_s || piece_open(shelved, false, &opened, NULL) ||
+	if (piece_file->name.time_s > plan->backup_s || piece_open(piece_file, false, &opened, NULL) ||
 	    !gtid_set_reaches(plan->from, opened.piece.before))
 		return 0;
-	_cleanup_free_ char *midnight = str_printf("%sT000000Z", strrchr(shelved->day, '/') + 1);
-	plan->first = shelved->name.number;
+	_cleanup_free_ char *midnight = str_printf("%sT000000Z", strrchr(piece_file->day, '/') + 1);
+	plan->first = piece_file->name.number;
 	plan->first_s = stamp_parse(midnight);
 	return 1;
 }
 
-static int tip_has(const struct timeline *timeline, const struct gtid_set *one, bool *ret, struct error *err)
+static int tip_has(const struct archive_history *history, const struct gtid_set *one, bool *ret, struct error *err)
 {
 	_cleanup_(tip_clear) struct tip tip = {0};
-	if (tip_read(timeline, gtid_set_flavour(one), &tip, err))
+	if (tip_read(history, gtid_set_flavour(one), &tip, err))
 		return -1;
 	*ret = gtid_set_contains(tip.piece.after, one);
 	return 0;
 }
 
 /* The newest one that lies before the target; plan->from stays NULL where there is none. */
-static int backup_choose(const struct timeline *timeline, const struct target *target, struct plan *plan, struct error *err)
+static int backup_choose(const struct archive_history *history, const struct target *target, struct plan *plan, struct error *err)
 {
 	bool has = true;
-	if (target->before && timeline->backup_count && tip_has(timeline, target->before, &has, err))
+	if (target->before && history->backup_count && tip_has(history, target->before, &has, err))
 		return -1;
-	for (size_t i = timeline->backup_count; has && i-- > 0;) {
-		if (target->until_s && timeline->backups[i] >= target->until_s)
+	for (size_t i = history->backup_count; has && i-- > 0;) {
+		if (target->until_s && history->backups[i] >= target->until_s)
 			continue;
-		_cleanup_gtid_ struct gtid_set *position = timeline_backup_position(timeline, timeline->backups[i], err);
+		_cleanup_gtid_ struct gtid_set *position = archive_backup_position(history, history->backups[i], err);
 		if (!position)
 			return error_remedy(err, "Move it away to restore from the one before");
 		if (gtid_set_reaches(position, target->before))
 			continue;
 		*plan = (struct plan){
-		    .timeline = timeline, .backup_s = timeline->backups[i], .from = gtid_set_copy(position), .to = gtid_set_copy(position)};
+		    .history = history, .backup_s = history->backups[i], .from = gtid_set_copy(position), .to = gtid_set_copy(position)};
 		break;
 	}
 	return 0;
@@ -152,11 +153,11 @@ static int backup_choose(const struct timeline *timeline, const struct target *t
 static int beginning_choose(const struct archive *archive, const struct target *target, struct plan *plan, struct error *err)
 {
 	for (size_t i = archive->count; !plan->from && i-- > 0;)
-		if ((!target->history || target->history == archive->timelines[i].number) &&
-		    backup_choose(&archive->timelines[i], target, plan, err))
+		if ((!target->history || target->history == archive->histories[i].number) &&
+		    backup_choose(&archive->histories[i], target, plan, err))
 			return -1;
 	if (plan->from)
-		return pieces_backward(plan->timeline, plan->backup_s + DAY_S, first_find, plan, err);
+		return pieces_backward(plan->history, plan->backup_s + DAY_S, first_find, plan, err);
 	error_set(err, OCF_ERR_ARGS, "%s%s has %s", target->history ? "that history of " : "", archive->dir,
 		  target->before    ? "no such transaction after any backup"
 		  : target->until_s ? "no backup from before that time"
@@ -172,10 +173,10 @@ static int end_check(const struct walk *walk, struct error *err)
 		return 0;
 	if (*walk->damage.sentence)
 		return error_set(err, OCF_ERR_GENERIC, "%s", walk->damage.sentence);
-	plan->cut_short = walk->number < plan->timeline->until_piece;
-	if (!target->before && (!target->until_s || (target->until_s <= plan->timeline->until_s && !plan->cut_short)))
+	plan->cut_short = walk->number < plan->history->until_piece;
+	if (!target->before && (!target->until_s || (target->until_s <= plan->history->until_s && !plan->cut_short)))
 		return 0;
-	error_set(err, OCF_ERR_ARGS, "history %llu of the archive %s", (unsigned long long)plan->timeline->number,
+	error_set(err, OCF_ERR_ARGS, "history %llu of the archive %s", (unsigned long long)plan->history->number,
 		  target->before    ? "has no such transaction"
 		  : plan->cut_short ? "lacks its last pieces"
 				    : "ends before that time");
@@ -186,7 +187,7 @@ int plan_make(const struct archive *archive, const struct target *target, struct
 {
 	struct plan plan = {0};
 	struct walk walk = {.plan = &plan, .target = target, .most = UINT64_MAX};
-	if (beginning_choose(archive, target, &plan, err) || pieces_forward(plan.timeline, plan.first_s, piece_walk, &walk, err) ||
+	if (beginning_choose(archive, target, &plan, err) || pieces_forward(plan.history, plan.first_s, piece_walk, &walk, err) ||
 	    end_check(&walk, err)) {
 		plan_clear(&plan);
 		return -1;

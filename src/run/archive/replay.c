@@ -23,9 +23,9 @@
 #include "io/sql.h"
 #include "run/archive/plan.h"
 #include "run/node/context.h"
-#include "run/provision/scratch_server.h"
 #include "run/provision/copy.h"
 #include "run/provision/files.h"
+#include "run/provision/scratch_server.h"
 #include "run/server/accounts.h"
 
 #define ACCOUNT "systole_restore"
@@ -39,7 +39,7 @@ enum {
 };
 
 struct work {
-	struct beside beside;
+	struct scratch_server scratch;
 	struct replay *replay;
 	struct context on; /* of the second server */
 	char password[48];
@@ -57,7 +57,7 @@ static FILE *file_give(const struct work *work, const char *dir, const char *nam
 	_cleanup_free_ char *path = str_printf("%s/%s", dir, name);
 	(void)file_remove(path, NULL);
 	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-	FILE *file = fd >= 0 && fchown(fd, work->beside.uid, work->beside.gid) == 0 ? fdopen(fd, "w") : NULL;
+	FILE *file = fd >= 0 && fchown(fd, work->scratch.uid, work->scratch.gid) == 0 ? fdopen(fd, "w") : NULL;
 	if (file)
 		return file;
 	error_set(err, OCF_ERR_GENERIC, "cannot make %s: %s", path, strerror(errno));
@@ -98,7 +98,7 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 	if (fresh) {
 		_cleanup_free_ char *name = str_printf(RELAY, ++work->relays);
 		work->relay_bytes = 0;
-		if (file_end(&work->relay, work->beside.data, err) || !(work->relay = file_give(work, work->beside.data, name, err)))
+		if (file_end(&work->relay, work->scratch.data, err) || !(work->relay = file_give(work, work->scratch.data, name, err)))
 			return -1;
 	}
 	if (work->unannounced || fresh) {
@@ -109,7 +109,7 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 	work->relay_bytes += transaction->size;
 	return fwrite(transaction->bytes, 1, transaction->size, work->relay) == transaction->size
 		   ? 0
-		   : file_end(&work->relay, work->beside.data, err);
+		   : file_end(&work->relay, work->scratch.data, err);
 }
 
 static int relay_stage(struct work *work, struct error *err)
@@ -122,23 +122,23 @@ static int relay_stage(struct work *work, struct error *err)
 		return error_remedy(err, "Move it away to restore from the one before");
 	}
 	int rc = plan->count ? plan_read(plan, transaction_stage, work, err) : 0;
-	return file_end(&work->relay, work->beside.data, rc ? NULL : err) ? -1 : rc;
+	return file_end(&work->relay, work->scratch.data, rc ? NULL : err) ? -1 : rc;
 }
 
 /* In front of what the server has listed there, and in the same file: it keeps that open. */
 static int relays_list(const struct work *work, struct error *err)
 {
-	_cleanup_free_ char *path = str_printf("%s/relay.index", work->beside.data), *own = NULL;
+	_cleanup_free_ char *path = str_printf("%s/relay.index", work->scratch.data), *own = NULL;
 	int fd = -1;
-	if (file_read(path, LIST_MAX, &own, err) || (own && file_open_of(path, work->beside.uid, &fd, err)))
+	if (file_read(path, LIST_MAX, &own, err) || (own && file_open_of(path, work->scratch.uid, &fd, err)))
 		return -1;
-	FILE *list = own ? fdopen(fd, "w") : file_give(work, work->beside.data, "relay.index", err);
+	FILE *list = own ? fdopen(fd, "w") : file_give(work, work->scratch.data, "relay.index", err);
 	if (!list)
 		return error_wrap(err, "the list of the relay log");
 	for (unsigned int i = 1; i <= work->relays; i++)
 		fprintf(list, "./" RELAY "\n", i);
 	fputs(own ? own : "", list);
-	return file_end(&list, work->beside.data, err);
+	return file_end(&list, work->scratch.data, err);
 }
 
 static int relay_begin(struct work *work, struct error *err)
@@ -225,7 +225,7 @@ static int server_use(struct work *work, struct error *err)
 	if (work->relays && (relay_begin(work, err) || relay_await(work, err) || context_do(on, STATEMENT_STOP_APPLIER, err, NULL) ||
 			     context_do(on, STATEMENT_FORGET_SOURCE, err, NULL)))
 		return -1;
-	on->credentials = work->beside.ctx->credentials;
+	on->credentials = work->scratch.ctx->credentials;
 	if ((replay->checks && tables_check(work, err)) || (replay->accounts && accounts_make(on, true, err)))
 		return -1;
 	return context_do(on, STATEMENT_REPLAY_LEAVE, err, "user", ACCOUNT, NULL);
@@ -237,11 +237,11 @@ static int server_watch(void *data, const struct proc *server, struct error *err
 	struct work *work = data;
 	if (work->done)
 		return 0;
-	work->on = *work->beside.ctx;
+	work->on = *work->scratch.ctx;
 	work->on.credentials = (struct credentials){.administration = {.user = user, .password = work->password}};
 	work->on.answer_ms = COPY_DEADLINE_MS;
 	work->on.deadline_ms = UINT64_MAX;
-	if (beside_connect(&work->beside, server, &work->on, err))
+	if (scratch_server_connect(&work->scratch, server, &work->on, err))
 		return -1;
 	work->done = server_use(work, err) == 0;
 	context_disconnect(&work->on);
@@ -264,9 +264,9 @@ static int account_prepare(struct work *work, struct error *err)
 		return error_set(err, OCF_ERR_GENERIC, "the kernel gives no random bytes");
 	snprintf(work->password, sizeof(work->password), "Aa1-Bb2+%016llx%016llx", random[0], random[1]);
 	const struct statement_arg args[] = {{"user", ACCOUNT}, {"password", work->password}};
-	_cleanup_free_ char *statements = statement_render(dialect_statement(work->beside.ctx->dialect, STATEMENT_REPLAY_ENTER), args,
+	_cleanup_free_ char *statements = statement_render(dialect_statement(work->scratch.ctx->dialect, STATEMENT_REPLAY_ENTER), args,
 							   ARRAY_LENGTH(args), quote_plain, NULL);
-	return text_give(work, work->beside.dir, "init.sql", statements, err);
+	return text_give(work, work->scratch.dir, "init.sql", statements, err);
 }
 
 /* Nothing needs to be on the disk before the end, nor in any order. Production may run beside, and keeps most of the memory. */
@@ -274,9 +274,9 @@ static int server_run(struct work *work, struct error *err)
 {
 	long processors = sysconf(_SC_NPROCESSORS_ONLN), appliers = processors < APPLIERS_MAX / 2 ? 2 * processors : APPLIERS_MAX;
 	long memory_mb = sysconf(_SC_PHYS_PAGES) / (1048576 / sysconf(_SC_PAGESIZE));
-	bool mariadb = work->beside.ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
-	const char *name = work->beside.ctx->dialect->says_source ? "replica" : "slave";
-	_cleanup_free_ char *init = str_printf("--init-file=%s/init.sql", work->beside.dir),
+	bool mariadb = work->scratch.ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
+	const char *name = work->scratch.ctx->dialect->says_source ? "replica" : "slave";
+	_cleanup_free_ char *init = str_printf("--init-file=%s/init.sql", work->scratch.dir),
 			    *pool = str_printf("--innodb-buffer-pool-size=%ldM", memory_mb / 16 > 128 ? memory_mb / 16 : 128),
 			    *workers = str_printf("--%s-parallel-workers=%ld", name, appliers),
 			    *order =
@@ -294,7 +294,7 @@ static int server_run(struct work *work, struct error *err)
 				       "--innodb-doublewrite=0",
 				       "--sync-relay-log-info=0",
 				       NULL};
-	if (beside_run(&work->beside, options, server_watch, work, err))
+	if (scratch_server_run(&work->scratch, options, server_watch, work, err))
 		return -1;
 	return work->done ? 0 : error_set(err, OCF_ERR_GENERIC, "the server on the copy has ended before the archive was applied");
 }
@@ -304,8 +304,8 @@ int replay_run(struct context *ctx, struct replay *replay, struct error *err)
 	_cleanup_free_ char *dir = str_dup(replay->scratch), *data = str_dup(replay->data), *socket = str_printf("%s/socket", dir),
 			    *position = gtid_set_format(replay->plan->to), *note = str_printf("-\t0\t%s\n", position);
 	_cleanup_free_ char *home = str_ndup(data, (size_t)(strrchr(data, '/') - data));
-	struct work work = {.beside = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .home = home}, .replay = replay};
-	if (account_ids(ctx->config.user, ctx->config.group, &work.beside.uid, &work.beside.gid, err))
+	struct work work = {.scratch = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .home = home}, .replay = replay};
+	if (account_ids(ctx->config.user, ctx->config.group, &work.scratch.uid, &work.scratch.gid, err))
 		return -1;
 	int rc = account_prepare(&work, err) ? -1 : server_run(&work, err);
 	gtid_set_free(work.from);

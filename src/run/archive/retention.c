@@ -18,7 +18,7 @@ enum {
 };
 
 struct candidate {
-	const struct timeline *timeline;
+	const struct archive_history *history;
 	uint64_t time_s;
 	bool stays;
 };
@@ -57,45 +57,45 @@ static int doomed_remove(struct sweep *sweep, const char *next_day, struct error
 }
 
 /* A damaged one stays, for people to look at. */
-static int piece_sweep(const struct shelved *shelved, void *data, struct error *err)
+static int piece_sweep(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct sweep *sweep = data;
 	_cleanup_(piece_close) struct opened_piece opened = {0};
-	if (piece_open(shelved, false, &opened, NULL))
+	if (piece_open(piece_file, false, &opened, NULL))
 		return 0;
-	if (sweep->doomed && doomed_remove(sweep, shelved->day, err))
+	if (sweep->doomed && doomed_remove(sweep, piece_file->day, err))
 		return -1;
 	for (size_t i = 0; i < sweep->count; i++)
 		if (!gtid_set_reaches(sweep->positions[i], opened.piece.after))
 			return 1;
 	free(sweep->doomed);
-	sweep->doomed = str_printf("%s/%s", shelved->day, shelved->file);
+	sweep->doomed = str_printf("%s/%s", piece_file->day, piece_file->file);
 	return 0;
 }
 
-static int piece_remove(const struct shelved *shelved, void *unused, struct error *err)
+static int piece_remove(const struct piece_file *piece_file, void *unused, struct error *err)
 {
-	_cleanup_free_ char *path = str_printf("%s/%s", shelved->day, shelved->file);
+	_cleanup_free_ char *path = str_printf("%s/%s", piece_file->day, piece_file->file);
 	(void)unused;
 	return file_remove(path, err);
 }
 
 /* Removes a history whose backups are gone. Readers see it until its last file goes, so an interrupted removal is taken up again. */
-static int history_remove(const struct timeline *timeline, struct error *err)
+static int history_remove(const struct archive_history *history, struct error *err)
 {
-	static const char *const notes[] = {TIMELINE_WANTED, TIMELINE_ENDED, TIMELINE_UNTIL, TIMELINE_ABOUT};
+	static const char *const notes[] = {HISTORY_WANTED, HISTORY_ENDED, HISTORY_UNTIL, HISTORY_ABOUT};
 	_cleanup_(names_clear) struct names days = {0};
-	if (timeline_days(timeline, &days, err))
+	if (archive_history_days(history, &days, err))
 		return -1;
 	for (size_t i = 0; i < days.count; i++)
 		if (day_visit(days.items[i], true, piece_remove, NULL, err) || directory_retire(days.items[i], err))
 			return -1;
 	for (size_t i = 0; i < ARRAY_LENGTH(notes); i++) {
-		_cleanup_free_ char *path = str_printf("%s/%s", timeline->dir, notes[i]);
+		_cleanup_free_ char *path = str_printf("%s/%s", history->dir, notes[i]);
 		if (file_remove(path, err))
 			return -1;
 	}
-	return directory_retire(timeline->dir, err);
+	return directory_retire(history->dir, err);
 }
 
 /* Lists the backups of the owner's histories, the oldest first. The caller frees. */
@@ -104,10 +104,10 @@ static struct candidate *candidates_list(const struct archive *archive, size_t *
 	struct candidate *all = NULL;
 	size_t count = 0;
 	for (size_t h = 0; h < archive->count; h++) {
-		const struct timeline *timeline = &archive->timelines[h];
-		for (size_t i = 0; timeline->number >= archive->owned_from && i < timeline->backup_count; i++) {
+		const struct archive_history *history = &archive->histories[h];
+		for (size_t i = 0; history->number >= archive->owned_from && i < history->backup_count; i++) {
 			all = mem_grow(all, count + 1, sizeof(*all));
-			all[count++] = (struct candidate){.timeline = timeline, .time_s = timeline->backups[i]};
+			all[count++] = (struct candidate){.history = history, .time_s = history->backups[i]};
 		}
 	}
 	*ret_count = count;
@@ -117,7 +117,7 @@ static struct candidate *candidates_list(const struct archive *archive, size_t *
 /* Refuses a file that is no backup of the owner's database. One without an identity is of a node that has not been upgraded. */
 static int candidate_check(const struct archive *archive, const struct candidate *candidate, struct error *err)
 {
-	_cleanup_free_ char *path = timeline_backup(candidate->timeline, candidate->time_s);
+	_cleanup_free_ char *path = archive_backup_path(candidate->history, candidate->time_s);
 	_cleanup_(file_unmap) struct file_map map = {0};
 	struct backup about;
 	if (file_map(path, &map, err))
@@ -132,17 +132,17 @@ static int candidate_check(const struct archive *archive, const struct candidate
 }
 
 /* Marks the backups that stay, and returns the history of the oldest of them. */
-static const struct timeline *candidates_choose(struct candidate *all, size_t count, uint64_t kept)
+static const struct archive_history *candidates_choose(struct candidate *all, size_t count, uint64_t kept)
 {
-	const struct timeline *oldest = NULL;
+	const struct archive_history *oldest = NULL;
 	uint64_t newest_s = all[count - 1].time_s + DRIFT_S;
 	bool covered = false; /* a backup that stays is as old as the last of `kept` nightly ones would be */
 	for (size_t i = count; i-- > 0;) {
 		bool old_enough = all[i].time_s <= newest_s && (newest_s - all[i].time_s) / DAY_S >= kept - 1;
-		bool first = i == 0 || all[i - 1].timeline != all[i].timeline || all[i - 1].time_s / DAY_S != all[i].time_s / DAY_S;
+		bool first = i == 0 || all[i - 1].history != all[i].history || all[i - 1].time_s / DAY_S != all[i].time_s / DAY_S;
 		all[i].stays = count - i <= kept || (!covered && (first || old_enough));
 		covered = covered || old_enough;
-		oldest = all[i].stays ? all[i].timeline : oldest;
+		oldest = all[i].stays ? all[i].history : oldest;
 	}
 	return oldest;
 }
@@ -159,23 +159,23 @@ int retention_apply(const struct archive *archive, uint64_t kept, uint64_t *ret_
 	for (size_t i = 0; i < count; i++)
 		if (candidate_check(archive, &all[i], err))
 			return -1;
-	const struct timeline *oldest = candidates_choose(all, count, kept);
+	const struct archive_history *oldest = candidates_choose(all, count, kept);
 	sweep.positions = mem_alloc(count * sizeof(*sweep.positions));
 	for (size_t i = 0; i < count; i++) {
 		_cleanup_gtid_ struct gtid_set *position =
-		    all[i].stays ? timeline_backup_position(all[i].timeline, all[i].time_s, err) : NULL;
+		    all[i].stays ? archive_backup_position(all[i].history, all[i].time_s, err) : NULL;
 		if (all[i].stays && !position)
 			return -1;
-		if (position && all[i].timeline == oldest)
+		if (position && all[i].history == oldest)
 			sweep.positions[sweep.count++] = gtid_set_copy(position);
 	}
 	for (size_t i = 0; i < count; i++) {
-		_cleanup_free_ char *path = timeline_backup(all[i].timeline, all[i].time_s);
+		_cleanup_free_ char *path = archive_backup_path(all[i].history, all[i].time_s);
 		if (!all[i].stays && file_remove(path, err))
 			return -1;
 		*ret_removed += !all[i].stays;
 	}
-	for (const struct timeline *older = archive->timelines; older < oldest; older++)
+	for (const struct archive_history *older = archive->histories; older < oldest; older++)
 		if (older->number >= archive->owned_from && history_remove(older, err))
 			return -1;
 	return pieces_forward(oldest, 0, piece_sweep, &sweep, err);

@@ -14,8 +14,8 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "run/archive/archive.h"
 #include "run/archive/append.h"
+#include "run/archive/archive.h"
 #include "run/archive/owner.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
@@ -34,10 +34,10 @@ enum {
 struct round {
 	struct archiver *archiver;
 	struct archive archive;
-	const struct timeline *timeline; /* the newest */
-	struct identity own;		 /* zeroes while the cluster's is not known, or is about to change */
+	const struct archive_history *history; /* the newest */
+	struct identity own;		       /* zeroes while the cluster's is not known, or is about to change */
 	struct tip tip;
-	struct crop crop;
+	struct committed_logs logs;
 	uint64_t generation, asked_s;
 };
 
@@ -46,7 +46,7 @@ static void round_clear(struct round *round)
 	context_disconnect(round->archiver->ctx);
 	archive_clear(&round->archive);
 	tip_clear(&round->tip);
-	crop_clear(&round->crop);
+	committed_logs_clear(&round->logs);
 }
 
 /* Where a mount is missing there is an empty directory. So only a primary makes an archive of one, and only if it knows of none there; a replica
@@ -54,7 +54,7 @@ static void round_clear(struct round *round)
 static int store_enter(struct round *round, struct error *err)
 {
 	const struct context *ctx = round->archiver->ctx;
-	const struct standing *standing = &round->archiver->standing;
+	const struct archiver_status *status = &round->archiver->status;
 	const char *dir = ctx->config.archive;
 	_cleanup_free_ char *known = store_read(ctx->archive_known_file, 4096), *marker = str_printf("%s/" ARCHIVE_MARKER, dir);
 	_cleanup_free_ char *presumed = str_printf("%s" NOT_SEEN, dir);
@@ -62,10 +62,10 @@ static int store_enter(struct round *round, struct error *err)
 	bool marked = file_size(marker, &bytes), is_new = !str_equal(known, dir) && !str_equal(known, presumed);
 	if (path_exists(dir) == PRESENCE_NO)
 		return error_set(err, OCF_ERR_ARGS, "there is no directory %s: make it, or mount it", dir);
-	if (standing->primary && (marked ? bytes == 0 : is_new) && path_exists(marker) != PRESENCE_UNKNOWN &&
+	if (status->primary && (marked ? bytes == 0 : is_new) && path_exists(marker) != PRESENCE_UNKNOWN &&
 	    archive_create(dir, ctx->config.instance.resource, err))
 		return -1;
-	if (is_new && (standing->primary || marked || clock_wall_s() > standing->since_s + standing_within_s(&ctx->config)) &&
+	if (is_new && (status->primary || marked || clock_wall_s() > status->since_s + archive_within_s(&ctx->config)) &&
 	    store_write_durably(ctx, ctx->archive_known_file, presumed, err))
 		return -1;
 	if (path_exists(marker) == PRESENCE_NO)
@@ -79,14 +79,14 @@ static int round_observe(struct round *round, struct error *err)
 {
 	struct context *ctx = round->archiver->ctx;
 	struct facts facts = {0};
-	if (context_find_dialect(ctx, err) || (round->timeline && tip_read(round->timeline, ctx->dialect->from.flavour, &round->tip, err)))
+	if (context_find_dialect(ctx, err) || (round->history && tip_read(round->history, ctx->dialect->from.flavour, &round->tip, err)))
 		return -1;
 	round->asked_s = clock_wall_s();
 	ctx->answer_ms = ANSWER_MS;
 	ctx->deadline_ms = UINT64_MAX;
 	credentials_clear(&ctx->credentials);
 	if (context_read_credentials(ctx, err) || context_connect(ctx, clock_now_ms() + ANSWER_MS, err) != SQL_OK ||
-	    crop_observe(ctx, &round->crop, err))
+	    committed_logs_observe(ctx, &round->logs, err))
 		return -1;
 	context_disconnect(ctx);
 	generation_observe(ctx, &facts);
@@ -100,7 +100,7 @@ static int role_check(const struct round *round, struct error *err)
 	struct local_state local;
 	if (local_read(round->archiver->ctx, &local, err))
 		return -1;
-	if (local.role != ROLE_PRIMARY || !round->crop.writable || local.record.mode == RECORD_UNMARKED)
+	if (local.role != ROLE_PRIMARY || !round->logs.writable || local.record.mode == RECORD_UNMARKED)
 		return error_set(err, OCF_ERR_GENERIC, "no replica has acknowledged this primary yet");
 	return 0;
 }
@@ -108,12 +108,12 @@ static int role_check(const struct round *round, struct error *err)
 /* Not while anybody goes on with the old one: this may be a primary that does not know yet that it was replaced. */
 static int history_leave(struct round *round, enum origin origin, struct error *err)
 {
-	uint64_t within_s = standing_within_s(&round->archiver->ctx->config);
-	if (origin != ORIGIN_FIRST && origin != ORIGIN_RESTORE && round->timeline->until_s + within_s >= round->asked_s &&
-	    round->timeline->until_s <= round->asked_s + within_s)
+	uint64_t within_s = archive_within_s(&round->archiver->ctx->config);
+	if (origin != ORIGIN_FIRST && origin != ORIGIN_RESTORE && round->history->until_s + within_s >= round->asked_s &&
+	    round->history->until_s <= round->asked_s + within_s)
 		return error_set(err, OCF_ERR_GENERIC, "%s", origin_words(origin));
-	_cleanup_gtid_ struct gtid_set *start = crop_start(&round->crop, err);
-	if (!start || timeline_begin(&round->archive, origin, round->generation, start, err))
+	_cleanup_gtid_ struct gtid_set *start = committed_logs_start(&round->logs, err);
+	if (!start || archive_history_begin(&round->archive, origin, round->generation, start, err))
 		return -1;
 	log_info("a new history begins in %s: %s", round->archive.dir, origin_words(origin));
 	return AGAIN;
@@ -123,12 +123,12 @@ static int supply_await(struct round *round, const struct gtid_set *missing, str
 {
 	struct archiver *archiver = round->archiver;
 	_cleanup_free_ char *wanted = gtid_set_format(missing);
-	if (archive_put_text(round->timeline->dir, TIMELINE_WANTED, wanted, err))
+	if (archive_put_text(round->history->dir, HISTORY_WANTED, wanted, err))
 		return -1;
 	if (!archiver->stuck_ms || archiver->stuck_at != round->tip.number)
 		archiver->stuck_ms = clock_now_ms();
 	archiver->stuck_at = round->tip.number;
-	if (clock_now_ms() - archiver->stuck_ms > SUPPLY_MS + 2000 * standing_within_s(&archiver->ctx->config))
+	if (clock_now_ms() - archiver->stuck_ms > SUPPLY_MS + 2000 * archive_within_s(&archiver->ctx->config))
 		return history_leave(round, ORIGIN_GAP, err);
 	return error_set(err, OCF_ERR_GENERIC,
 			 "this node no longer has the binary logs up to %.200s, and waits for a replica to archive them", wanted);
@@ -136,68 +136,68 @@ static int supply_await(struct round *round, const struct gtid_set *missing, str
 
 static int primary_round(struct round *round, struct error *err)
 {
-	const struct timeline *timeline = round->timeline;
-	struct harvest reaped;
+	const struct archive_history *history = round->history;
+	struct append_result result;
 	if (round_observe(round, err) || role_check(round, err))
 		return -1;
-	if (!timeline || archive_has(timeline->dir, TIMELINE_ENDED))
-		return history_leave(round, timeline ? ORIGIN_RESTORE : ORIGIN_FIRST, err);
-	if (timeline->generation != round->generation)
+	if (!history || archive_has(history->dir, HISTORY_ENDED))
+		return history_leave(round, history ? ORIGIN_RESTORE : ORIGIN_FIRST, err);
+	if (history->generation != round->generation)
 		return history_leave(round, ORIGIN_REWRITTEN, err);
-	if (!gtid_set_reaches(round->crop.limit, round->tip.piece.after))
+	if (!gtid_set_reaches(round->logs.limit, round->tip.piece.after))
 		return history_leave(round, ORIGIN_DIVERGED, err);
-	if (harvest(&round->crop, timeline, &round->tip, &round->archiver->furrow, &reaped, err))
+	if (archive_append(&round->logs, history, &round->tip, &round->archiver->cursor, &result, err))
 		return -1;
-	_cleanup_gtid_ struct gtid_set *missing = reaped.missing;
-	if (reaped.diverged || missing)
+	_cleanup_gtid_ struct gtid_set *missing = result.missing;
+	if (result.diverged || missing)
 		return missing ? supply_await(round, missing, err) : history_leave(round, ORIGIN_DIVERGED, err);
-	_cleanup_free_ char *wanted = str_printf("%s/" TIMELINE_WANTED, timeline->dir);
-	if (file_remove(wanted, err) || timeline_complete(timeline, round->asked_s, round->tip.number, err))
+	_cleanup_free_ char *wanted = str_printf("%s/" HISTORY_WANTED, history->dir);
+	if (file_remove(wanted, err) || archive_history_mark_complete(history, round->asked_s, round->tip.number, err))
 		return -1;
 	round->archiver->stuck_ms = 0;
-	round->archiver->standing.until_s = round->asked_s;
+	round->archiver->status.until_s = round->asked_s;
 	return 0;
 }
 
 /* All that is wanted is the true history, because the primary has it. */
 static int replica_round(struct round *round, struct error *err)
 {
-	_cleanup_free_ char *path = round->timeline ? str_printf("%s/" TIMELINE_WANTED, round->timeline->dir) : NULL,
+	_cleanup_free_ char *path = round->history ? str_printf("%s/" HISTORY_WANTED, round->history->dir) : NULL,
 			    *text = path ? store_read(path, GTID_TEXT_MAX) : NULL;
-	struct harvest reaped = {0};
+	struct append_result result = {0};
 	if (!text)
 		return 0;
 	if (round_observe(round, err))
 		return -1;
-	_cleanup_gtid_ struct gtid_set *wanted = gtid_set_parse(gtid_set_flavour(round->crop.limit), text);
-	if (round->timeline->generation != round->generation || !gtid_set_reaches(round->crop.limit, wanted))
+	_cleanup_gtid_ struct gtid_set *wanted = gtid_set_parse(gtid_set_flavour(round->logs.limit), text);
+	if (round->history->generation != round->generation || !gtid_set_reaches(round->logs.limit, wanted))
 		return 0;
-	gtid_set_free(round->crop.limit);
-	round->crop.limit = gtid_set_copy(wanted);
-	int rc = harvest(&round->crop, round->timeline, &round->tip, &round->archiver->furrow, &reaped, err);
-	gtid_set_free(reaped.missing);
+	gtid_set_free(round->logs.limit);
+	round->logs.limit = gtid_set_copy(wanted);
+	int rc = archive_append(&round->logs, round->history, &round->tip, &round->archiver->cursor, &result, err);
+	gtid_set_free(result.missing);
 	return round->tip.overtaken ? 0 : rc;
 }
 
-static void archive_note(const struct round *round, struct standing *standing)
+static void archive_note(const struct round *round, struct archiver_status *status)
 {
-	const struct timeline *timeline = round->timeline;
-	standing->backup_s = 0;
+	const struct archive_history *history = round->history;
+	status->backup_s = 0;
 	for (size_t i = 0; i < round->archive.count; i++)
-		if (round->archive.timelines[i].backup_count)
-			standing->backup_s = round->archive.timelines[i].backups[round->archive.timelines[i].backup_count - 1];
-	if (!timeline)
+		if (round->archive.histories[i].backup_count)
+			status->backup_s = round->archive.histories[i].backups[round->archive.histories[i].backup_count - 1];
+	if (!history)
 		return;
-	standing->until_s = timeline->until_s;
-	if (timeline->backup_count)
+	status->until_s = history->until_s;
+	if (history->backup_count)
 		return;
-	if (timeline->origin == ORIGIN_FIRST)
-		snprintf(standing->sentence, sizeof(standing->sentence),
+	if (history->origin == ORIGIN_FIRST)
+		snprintf(status->sentence, sizeof(status->sentence),
 			 "the archive has no backup yet, so nothing can be restored: systole backup");
 	else
-		snprintf(standing->sentence, sizeof(standing->sentence),
+		snprintf(status->sentence, sizeof(status->sentence),
 			 "history %llu of the archive has no backup yet (%s), so today's data cannot be restored: systole backup",
-			 (unsigned long long)timeline->number, origin_words(timeline->origin));
+			 (unsigned long long)history->number, origin_words(history->origin));
 }
 
 static int identity_read(struct round *round, struct error *err)
@@ -206,7 +206,7 @@ static int identity_read(struct round *round, struct error *err)
 	struct local_state local;
 	if (local_read(ctx, &local, err))
 		return -1;
-	if (!round->archiver->standing.primary || path_exists(ctx->accept_file) == PRESENCE_NO)
+	if (!round->archiver->status.primary || path_exists(ctx->accept_file) == PRESENCE_NO)
 		round->own = local.identity;
 	return 0;
 }
@@ -214,15 +214,15 @@ static int identity_read(struct round *round, struct error *err)
 /* Claims an archive of a released version, if this node can prove that its cluster wrote it. A replica that cannot may only be lagging. */
 static int ownerless_round(struct round *round, struct error *err)
 {
-	bool primary = round->archiver->standing.primary;
+	bool primary = round->archiver->status.primary;
 	if (!owner_was_here(round->archiver->ctx))
 		return primary ? owner_check(&round->archive, &round->own, err) : 0;
-	archive_note(round, &round->archiver->standing);
+	archive_note(round, &round->archiver->status);
 	if (!round->own.cluster) /* the primary has not been upgraded */
 		return replica_round(round, err);
 	if (round_observe(round, err))
 		return -1;
-	if (round->timeline->generation != round->generation || !crop_continues(&round->crop, &round->tip.piece))
+	if (round->history->generation != round->generation || !committed_logs_continue(&round->logs, &round->tip.piece))
 		return primary ? owner_check(&round->archive, &round->own, err) : 0;
 	log_info("%s gets this cluster's identity, because it ends in this node's binary logs", round->archive.dir);
 	return owner_claim(&round->archive, &round->own, err) ? -1 : AGAIN;
@@ -232,10 +232,10 @@ static int ownerless_round(struct round *round, struct error *err)
 static int owned_round(struct round *round, struct error *err)
 {
 	const struct context *ctx = round->archiver->ctx;
-	bool primary = round->archiver->standing.primary;
+	bool primary = round->archiver->status.primary;
 	if (!owner_was_here(ctx) && store_write_durably(ctx, ctx->archive_known_file, ctx->config.archive, err))
 		return -1;
-	archive_note(round, &round->archiver->standing);
+	archive_note(round, &round->archiver->status);
 	if (round->archive.owner.database == round->own.database)
 		return primary ? primary_round(round, err) : replica_round(round, err);
 	if (!primary)
@@ -246,15 +246,15 @@ static int owned_round(struct round *round, struct error *err)
 static int round_make(struct archiver *archiver, struct error *err)
 {
 	_cleanup_(round_clear) struct round round = {.archiver = archiver};
-	*archiver->standing.sentence = '\0';
+	*archiver->status.sentence = '\0';
 	archiver->owns = false;
 	if (store_enter(&round, err) || identity_read(&round, err))
 		return -1;
-	round.timeline = archive_newest(&round.archive);
-	bool primary = archiver->standing.primary;
+	round.history = archive_newest(&round.archive);
+	bool primary = archiver->status.primary;
 	if (primary && !round.own.cluster)
 		return owner_check(&round.archive, &round.own, err);
-	if (!round.archive.owner.cluster && round.timeline)
+	if (!round.archive.owner.cluster && round.history)
 		return ownerless_round(&round, err);
 	if (!round.archive.owner.cluster)
 		return !primary ? 0 : owner_claim(&round.archive, &round.own, err) ? -1 : AGAIN;
@@ -266,18 +266,18 @@ static int round_make(struct archiver *archiver, struct error *err)
 
 void archiver_round(struct archiver *archiver)
 {
-	struct standing *standing = &archiver->standing;
-	_cleanup_free_ char *before = str_dup(standing->sentence);
+	struct archiver_status *status = &archiver->status;
+	_cleanup_free_ char *before = str_dup(status->sentence);
 	struct error err = {0};
 	int rc = round_make(archiver, &err);
 	for (int step = 1; rc == AGAIN && step < STEPS_MAX; step++) {
 		archiver->stuck_ms = 0;
 		rc = round_make(archiver, &err);
 	}
-	if (rc < 0 && strncmp(err.sentence, before, sizeof(standing->sentence) - 1) != 0)
+	if (rc < 0 && strncmp(err.sentence, before, sizeof(status->sentence) - 1) != 0)
 		log_warning("nothing is archived: %s", err.sentence);
-	standing->failed = rc < 0;
-	standing->round_s = clock_wall_s();
+	status->failed = rc < 0;
+	status->round_s = clock_wall_s();
 	if (rc < 0)
-		snprintf(standing->sentence, sizeof(standing->sentence), "%.511s", err.sentence);
+		snprintf(status->sentence, sizeof(status->sentence), "%.511s", err.sentence);
 }

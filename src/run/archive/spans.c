@@ -98,7 +98,7 @@ static struct outline *days_outline(const struct names *days)
 /* --- Runs of pieces without a gap --- */
 
 struct survey {
-	const struct timeline *timeline;
+	const struct archive_history *history;
 	struct span *spans;
 	size_t count;
 	struct piece_name last; /* of the present run */
@@ -108,9 +108,9 @@ struct survey {
 /* By position, because a replica's backup may be far older than its name says. before NULL: any backup that is whole will do. */
 static void backup_find(struct survey *survey, const struct gtid_set *before)
 {
-	const struct timeline *timeline = survey->timeline;
-	for (; survey->backup < timeline->backup_count; survey->backup++) {
-		_cleanup_gtid_ struct gtid_set *position = timeline_backup_position(timeline, timeline->backups[survey->backup], NULL);
+	const struct archive_history *history = survey->history;
+	for (; survey->backup < history->backup_count; survey->backup++) {
+		_cleanup_gtid_ struct gtid_set *position = archive_backup_position(history, history->backups[survey->backup], NULL);
 		if (position && (!before || gtid_set_reaches(position, before)))
 			return;
 	}
@@ -118,15 +118,15 @@ static void backup_find(struct survey *survey, const struct gtid_set *before)
 
 static void run_end(struct survey *survey, uint64_t end_s)
 {
-	const struct timeline *timeline = survey->timeline;
-	if (survey->backup == timeline->backup_count || timeline->backups[survey->backup] >= end_s)
+	const struct archive_history *history = survey->history;
+	if (survey->backup == history->backup_count || history->backups[survey->backup] >= end_s)
 		return;
 	survey->spans = mem_grow(survey->spans, survey->count + 1, sizeof(*survey->spans));
-	survey->spans[survey->count++] = (struct span){timeline->backups[survey->backup] + 1, end_s};
+	survey->spans[survey->count++] = (struct span){history->backups[survey->backup] + 1, end_s};
 }
 
 /* Takes the pieces from first to last, among which none is missing. False: they would begin a run, and the first cannot be read. */
-static bool run_add(struct survey *survey, const struct shelved *first, const struct piece_name *last)
+static bool run_add(struct survey *survey, const struct piece_file *first, const struct piece_name *last)
 {
 	if (first->name.number > survey->last.number + 1) {
 		_cleanup_(piece_close) struct opened_piece opened = {0};
@@ -140,7 +140,7 @@ static bool run_add(struct survey *survey, const struct shelved *first, const st
 	return true;
 }
 
-static int piece_add(const struct shelved *piece, void *data, struct error *err)
+static int piece_add(const struct piece_file *piece, void *data, struct error *err)
 {
 	(void)err;
 	(void)run_add(data, piece, &piece->name);
@@ -150,10 +150,10 @@ static int piece_add(const struct shelved *piece, void *data, struct error *err)
 static int days_survey(struct survey *survey, struct error *err)
 {
 	_cleanup_(names_clear) struct names days = {0};
-	int rc = timeline_days(survey->timeline, &days, err);
+	int rc = archive_history_days(survey->history, &days, err);
 	_cleanup_free_ struct outline *outlines = days_outline(&days);
 	for (size_t i = 0; i < days.count; i++) {
-		const struct shelved first = {.day = days.items[i], .file = outlines[i].file, .name = outlines[i].first};
+		const struct piece_file first = {.day = days.items[i], .file = outlines[i].file, .name = outlines[i].first};
 		if (rc == 0 && (!first.file || !run_add(survey, &first, &outlines[i].last)))
 			rc = day_visit(first.day, true, piece_add, survey, err);
 		free(outlines[i].file);
@@ -161,15 +161,15 @@ static int days_survey(struct survey *survey, struct error *err)
 	return rc;
 }
 
-int spans_find(const struct timeline *timeline, struct span **ret, size_t *ret_count, struct error *err)
+int spans_find(const struct archive_history *history, struct span **ret, size_t *ret_count, struct error *err)
 {
-	struct survey survey = {.timeline = timeline};
+	struct survey survey = {.history = history};
 	backup_find(&survey, NULL);
-	if (timeline->backup_count && days_survey(&survey, err)) {
+	if (history->backup_count && days_survey(&survey, err)) {
 		free(survey.spans);
 		return -1;
 	}
-	run_end(&survey, survey.last.number < timeline->until_piece ? survey.last.time_s : timeline->until_s);
+	run_end(&survey, survey.last.number < history->until_piece ? survey.last.time_s : history->until_s);
 	*ret = survey.spans;
 	*ret_count = survey.count;
 	return 0;

@@ -23,13 +23,13 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
-#include "run/provision/scratch_server.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
 #include "run/provision/donate.h"
 #include "run/provision/dump.h"
 #include "run/provision/files.h"
 #include "run/provision/keyring.h"
+#include "run/provision/scratch_server.h"
 #include "run/server/datadir.h"
 #include "run/server/initialise.h"
 
@@ -207,7 +207,7 @@ struct gtid_set *backup_unpack(struct context *ctx, const struct backup *about, 
 
 int backup_prepare(struct context *ctx, backup_maker *maker, void *data, struct error *err)
 {
-	_cleanup_free_ char *dir = in_datadir(ctx, OWN_UNFINISHED "/" BESIDE_DATA);
+	_cleanup_free_ char *dir = in_datadir(ctx, OWN_UNFINISHED "/" SCRATCH_DATA);
 	uid_t uid;
 	gid_t gid;
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || data_is_together(ctx, err))
@@ -221,7 +221,7 @@ int backup_prepare(struct context *ctx, backup_maker *maker, void *data, struct 
 int backup_of_prepared(struct context *ctx, struct backup about, const char *position, int output, struct error *err)
 {
 	about.form = BACKUP_TREE;
-	_cleanup_free_ char *dir = in_datadir(ctx, OWN_UNFINISHED "/" BESIDE_DATA), *line = backup_format(&about),
+	_cleanup_free_ char *dir = in_datadir(ctx, OWN_UNFINISHED "/" SCRATCH_DATA), *line = backup_format(&about),
 			    *count = backup_count_path(ctx);
 	char *const to[] = {(char *)CHANNEL_PROGRAM, (char *)"pack", line, (char *)SILENT_S, (char *)"0", count, NULL};
 	const struct proc_helper writer = {.argv = to, .input = -1, .output = output};
@@ -253,7 +253,7 @@ int backup_leftovers_keep(const struct context *ctx, struct error *err)
 
 int backup_adopt(struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *home = in_datadir(ctx, OWN_UNFINISHED), *dir = str_printf("%s/" BESIDE_DATA, home);
+	_cleanup_free_ char *home = in_datadir(ctx, OWN_UNFINISHED), *dir = str_printf("%s/" SCRATCH_DATA, home);
 	if (dir_judge(ctx, err) || backup_leftovers_keep(ctx, err) || keyring_install(ctx, home, err) || old_binlogs_unlist(ctx, err) ||
 	    copy_dir_remove(ctx, err))
 		return -1;

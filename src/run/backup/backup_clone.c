@@ -22,12 +22,12 @@
 #include "io/sql.h"
 #include "run/backup/backup_place.h"
 #include "run/node/context.h"
-#include "run/provision/scratch_server.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
 #include "run/provision/dump_mysql.h"
 #include "run/provision/files.h"
 #include "run/provision/keyring.h"
+#include "run/provision/scratch_server.h"
 
 #define KEYRING_EMPTY_MAX 64 /* bytes of a keyring file without a key */
 
@@ -56,7 +56,7 @@ static char *quote(void *sql, const char *text)
 
 /* The copy, and whose it is. */
 struct copy {
-	struct beside beside;
+	struct scratch_server scratch;
 	const struct peer_facts *donor;
 	bool loaded;
 };
@@ -64,31 +64,31 @@ struct copy {
 /* It recovers, writes down where it stands, and ends. */
 static int copy_start(struct copy *copy, const char *statements, struct error *err)
 {
-	const char *file = copy->beside.ctx->backup_statements_file;
-	_cleanup_free_ char *files = str_printf("--secure-file-priv=%s", copy->beside.dir), *first = str_printf("--init-file=%s", file);
+	const char *file = copy->scratch.ctx->backup_statements_file;
+	_cleanup_free_ char *files = str_printf("--secure-file-priv=%s", copy->scratch.dir), *first = str_printf("--init-file=%s", file);
 	return file_write(file, statements, 0644, err)
 		   ? -1
-		   : beside_run(&copy->beside, (const char *[]){files, first, "--skip-log-bin", NULL}, NULL, NULL, err);
+		   : scratch_server_run(&copy->scratch, (const char *[]){files, first, "--skip-log-bin", NULL}, NULL, NULL, err);
 }
 
 /* Once its server listens. */
 static int copy_load(void *data, const struct proc *server, struct error *err)
 {
 	struct copy *copy = data;
-	struct context beside = *copy->beside.ctx;
+	struct context scratch = *copy->scratch.ctx;
 	struct error not_yet;
-	beside.sql = NULL;
-	beside.config.socket = copy->beside.socket;
-	if (copy->loaded || context_connect(&beside, clock_now_ms() + 5000, &not_yet) != SQL_OK)
+	scratch.sql = NULL;
+	scratch.config.socket = copy->scratch.socket;
+	if (copy->loaded || context_connect(&scratch, clock_now_ms() + 5000, &not_yet) != SQL_OK)
 		return 0;
-	copy->loaded = dump_mysql_load(&beside, copy->donor, err) == 0;
-	context_disconnect(&beside);
+	copy->loaded = dump_mysql_load(&scratch, copy->donor, err) == 0;
+	context_disconnect(&scratch);
 	return copy->loaded ? proc_signal(server, SIGTERM, err) : -1;
 }
 
 static uint64_t keyring_bytes(const struct copy *copy)
 {
-	_cleanup_free_ char *path = str_printf("%s/" KEYRING_COPY, copy->beside.dir);
+	_cleanup_free_ char *path = str_printf("%s/" KEYRING_COPY, copy->scratch.dir);
 	uint64_t bytes = 0;
 	(void)file_size(path, &bytes);
 	return bytes;
@@ -105,10 +105,10 @@ static int dump_run(struct copy *copy, struct error *err)
 					     "--default-time-zone=SYSTEM",
 					     NULL};
 	static const char *const loading[] = {"--skip-log-bin", "--default-time-zone=SYSTEM", NULL};
-	if (copy_check(copy->beside.ctx, copy->donor, COPY_STATEMENTS, err) || beside_run(&copy->beside, making, NULL, NULL, err))
+	if (copy_check(copy->scratch.ctx, copy->donor, COPY_STATEMENTS, err) || scratch_server_run(&copy->scratch, making, NULL, NULL, err))
 		return -1;
 	uint64_t before = keyring_bytes(copy);
-	if (beside_run(&copy->beside, loading, copy_load, copy, err))
+	if (scratch_server_run(&copy->scratch, loading, copy_load, copy, err))
 		return -1;
 	if (keyring_bytes(copy) > before && keyring_bytes(copy) > KEYRING_EMPTY_MAX)
 		return error_set(err, OCF_ERR_INSTALLED, "a dump encrypts tables with a new key, which would be lost: install xtrabackup");
@@ -126,18 +126,18 @@ int backup_tree_pack(const char *data, const struct proc_helper *writer, uid_t u
 
 static struct gtid_set *clone_in(struct copy *copy, uint64_t rate, const struct proc_helper *writer, struct error *err)
 {
-	struct context *ctx = copy->beside.ctx;
-	_cleanup_free_ char *note = str_printf("%s/xtrabackup_binlog_info", copy->beside.data);
+	struct context *ctx = copy->scratch.ctx;
+	_cleanup_free_ char *note = str_printf("%s/xtrabackup_binlog_info", copy->scratch.data);
 	const struct statement_arg file = {.name = "file", .text = note};
 	_cleanup_free_ char *statements =
 	    statement_render(dialect_statement(ctx->dialect, STATEMENT_NOTE_POSITION), &file, 1, quote, ctx->sql);
-	if (ctx->dialect->has_clone ? clone_run(ctx, copy->donor, copy->beside.data, rate, err) : dump_run(copy, err))
+	if (ctx->dialect->has_clone ? clone_run(ctx, copy->donor, copy->scratch.data, rate, err) : dump_run(copy, err))
 		return NULL;
 	context_disconnect(ctx);
 	if (copy_start(copy, statements, err))
 		return NULL;
-	struct gtid_set *position = files_finish(ctx, copy->beside.data, NULL, copy->beside.uid, copy->beside.gid, err);
-	if (!position || backup_tree_pack(copy->beside.data, writer, copy->beside.uid, copy->beside.gid, err) == 0)
+	struct gtid_set *position = files_finish(ctx, copy->scratch.data, NULL, copy->scratch.uid, copy->scratch.gid, err);
+	if (!position || backup_tree_pack(copy->scratch.data, writer, copy->scratch.uid, copy->scratch.gid, err) == 0)
 		return position;
 	gtid_set_free(position);
 	return NULL;
@@ -150,9 +150,9 @@ struct gtid_set *backup_clone(struct context *ctx, const struct peer_facts *dono
 	gid_t gid;
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || dir_make(ctx->backup_server_dir, 0700, uid, gid, err))
 		return NULL;
-	_cleanup_free_ char *dir = backup_place_make(ctx, place, uid, gid, err), *data = dir ? str_printf("%s/" BESIDE_DATA, dir) : NULL,
+	_cleanup_free_ char *dir = backup_place_make(ctx, place, uid, gid, err), *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : NULL,
 			    *socket = str_printf("%s/socket", ctx->backup_server_dir);
-	struct copy copy = {.beside = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid}, .donor = donor};
+	struct copy copy = {.scratch = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid}, .donor = donor};
 	struct gtid_set *position = dir ? clone_in(&copy, rate, writer, err) : NULL;
 	(void)backup_place_remove(ctx, NULL);
 	return position;

@@ -73,7 +73,7 @@ static void files_observe(const char *list, const char *directory, struct binlog
 static struct binlog_facts look(struct context *ctx)
 {
 	struct binlog_facts facts = {0};
-	struct standing standing;
+	struct archiver_status status;
 	struct sql_rows rows = {0};
 	struct error ignored;
 	_cleanup_free_ char *wanted = expiry_wanted(ctx);
@@ -84,8 +84,8 @@ static struct binlog_facts look(struct context *ctx)
 	facts.expire = expiry ? tri_of(strcmp(expiry, "0") != 0) : TRI_UNKNOWN;
 	const char *list = sql_value(&rows, 0, "list");
 	files_observe(list, sql_value(&rows, 0, "directory"), &facts);
-	if (standing_read(ctx, &standing))
-		facts.unarchived = tri_of(standing_is_late(&ctx->config, &standing, clock_wall_s()));
+	if (archiver_status_read(ctx, &status))
+		facts.unarchived = tri_of(archiver_is_late(&ctx->config, &status, clock_wall_s()));
 	facts.scarce = tri_of(room_foresee(list && *list == '/' ? list : ctx->config.datadir, &ignored) != 0);
 	sql_rows_clear(&rows);
 	return facts;

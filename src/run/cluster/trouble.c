@@ -18,8 +18,8 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
-#include "run/node/context.h"
 #include "run/node/archiver_status.h"
+#include "run/node/context.h"
 #include "run/node/store.h"
 
 /* Every change is written to the log of every node: of one that is in numbers only there is one in this time. */
@@ -80,15 +80,15 @@ static const char *restart_pending(const struct context *ctx)
 /* A primary has said that as its trouble; a replica is none the worse for it. */
 static void notes_say(struct context *ctx, bool renew)
 {
-	struct standing standing;
+	struct archiver_status status;
 	struct error why = {0};
-	bool archives = standing_read(ctx, &standing);
-	bool fails = archives && standing_judge(&ctx->config, &standing, clock_wall_s(), &why) && why.reason == REASON_ARCHIVE_LATE;
+	bool archives = archiver_status_read(ctx, &status);
+	bool fails = archives && archiver_status_check(&ctx->config, &status, clock_wall_s(), &why) && why.reason == REASON_ARCHIVE_LATE;
 	const char *pending = restart_pending(ctx);
-	_cleanup_free_ char *state = archives ? str_printf("%s %llu", fails ? "failing" : "ok", (unsigned long long)standing.backup_s)
+	_cleanup_free_ char *state = archives ? str_printf("%s %llu", fails ? "failing" : "ok", (unsigned long long)status.backup_s)
 					      : str_dup(""),
 			    *before = store_read(ctx->archive_said_file, 64);
-	say(ctx, "note", ctx->note_file, !*pending && fails && !standing.primary ? why.sentence : pending, renew);
+	say(ctx, "note", ctx->note_file, !*pending && fails && !status.primary ? why.sentence : pending, renew);
 	if ((renew && archives) || !str_equal(state, before ? before : ""))
 		say(ctx, "archive", ctx->archive_said_file, state, true);
 }

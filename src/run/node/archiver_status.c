@@ -6,14 +6,14 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 
-bool standing_read(const struct context *ctx, struct standing *ret)
+bool archiver_status_read(const struct context *ctx, struct archiver_status *ret)
 {
-	_cleanup_free_ char *text = ctx->config.archive ? store_read(ctx->standing_file, STANDING_MAX) : NULL;
-	return standing_parse(text, ret);
+	_cleanup_free_ char *text = ctx->config.archive ? store_read(ctx->archiver_status_file, ARCHIVER_STATUS_MAX) : NULL;
+	return archiver_status_parse(text, ret);
 }
 
-int standing_write(const struct context *ctx, const struct standing *standing, struct error *err)
+int archiver_status_write(const struct context *ctx, const struct archiver_status *status, struct error *err)
 {
-	_cleanup_free_ char *text = standing_format(standing);
-	return store_write(ctx, ctx->standing_file, text, err);
+	_cleanup_free_ char *text = archiver_status_format(status);
+	return store_write(ctx, ctx->archiver_status_file, text, err);
 }

@@ -33,7 +33,7 @@ static const struct {
 	const char *name, *meaning;
 } own_paths[] = {
     {OWN(applier_file), STORE_BOOT, "applier", "when the applier was last started again after an error"},
-    {OWN(standing_file), STORE_BOOT, "archive", "how the archive stands, as the archiver saw it last"},
+    {OWN(archiver_status_file), STORE_BOOT, "archive", "how the archive stands, as the archiver saw it last"},
     {OWN(archive_said_file), STORE_BOOT, "archive-said", "the same, as published for `systole`"},
     {OWN(archiver_marker), STORE_BOOT, "archiver", "the process that archives binary logs"},
     {OWN(archiver_for_file), STORE_BOOT, "archiver-for", "the role and the parameters that it was started with"},

@@ -252,7 +252,7 @@ struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct
 		return NULL;
 	/* Most copies have none, and start all the same. */
 	struct error why;
-	if (programs && ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB && beside_roll_back(ctx, dir, uid, gid, &why))
+	if (programs && ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB && scratch_server_roll_back(ctx, dir, uid, gid, &why))
 		log_warning("prepared transactions in the copy are not rolled back: %s", why.sentence);
 	struct gtid_set *position = position_read(ctx, dir, err);
 	if (!position || dir_sync_all(dir, err) == 0)

@@ -95,30 +95,30 @@ static void scratch_add(struct launch *launch, const struct user_options *option
 }
 
 /* Plans what the server may reach. Production's socket is covered, because a FEDERATED table could write through it. */
-static int isolation_plan(const struct beside *beside, const char *home, struct launch *launch, struct error *err)
+static int isolation_plan(const struct scratch_server *scratch, const char *home, struct launch *launch, struct error *err)
 {
 	static const char refused[] =
 	    "this system permits no mount and network namespaces, which keep a second server from production's files";
 	const struct keyring *keyring = &launch->keyring;
-	launch->socket_dir = str_ndup(beside->socket, (size_t)(basename(beside->socket) - beside->socket));
+	launch->socket_dir = str_ndup(scratch->socket, (size_t)(basename(scratch->socket) - scratch->socket));
 	launch->keyring_config = str_printf("%s/" KEYRING_COPY ".cnf", home);
 	launch->isolation = (struct isolation){
-	    .writable = {beside->dir, home, launch->socket_dir, path_exists(beside->data) == PRESENCE_YES ? beside->data : NULL},
-	    .substitutes = {{beside->ctx->config.socket, "/dev/null"},
+	    .writable = {scratch->dir, home, launch->socket_dir, path_exists(scratch->data) == PRESENCE_YES ? scratch->data : NULL},
+	    .substitutes = {{scratch->ctx->config.socket, "/dev/null"},
 			    {keyring->settings ? keyring->config : NULL, launch->keyring_config},
 			    {keyring->local_manifest ? keyring->manifest : NULL, keyring->local_manifest}},
 	    .network = keyring->remote};
 	launch->isolated = isolation_is_permitted();
 	if (launch->isolated)
 		return 0;
-	if (keyring->settings || beside->ctx->config.sandbox)
+	if (keyring->settings || scratch->ctx->config.sandbox)
 		return error_set(err, OCF_ERR_PERM, "%s: give the node CAP_SYS_ADMIN%s", refused,
 				 keyring->settings ? "" : ", or set sandbox=false");
 	log_warning("%s: it starts without them", refused);
 	return 0;
 }
 
-static char **beside_argv(const struct beside *beside, const struct user_options *options, const char *const *more)
+static char **scratch_argv(const struct scratch_server *scratch, const struct user_options *options, const char *const *more)
 {
 	static const char *const always[] = {"--skip-networking",
 					     "--loose-mysqlx=OFF",
@@ -133,11 +133,11 @@ static char **beside_argv(const struct beside *beside, const struct user_options
 					     "--loose-auto-generate-certs=OFF",
 					     "--loose-caching-sha2-password-auto-generate-rsa-keys=OFF",
 					     "--loose-sha256-password-auto-generate-rsa-keys=OFF"};
-	struct context *ctx = beside->ctx;
-	_cleanup_free_ char *log = str_printf("%s/error.log", beside->dir), *pid = str_printf("%s/pid", beside->dir);
+	struct context *ctx = scratch->ctx;
+	_cleanup_free_ char *log = str_printf("%s/error.log", scratch->dir), *pid = str_printf("%s/pid", scratch->dir);
 	struct config config = ctx->config;
-	config.datadir = beside->data;
-	config.socket = beside->socket;
+	config.datadir = scratch->data;
+	config.socket = scratch->socket;
 	config.log = log;
 	config.pid = pid;
 	char **argv = server_argv(&config, ctx->dialect, options, LAUNCH_PLAIN);
@@ -152,100 +152,100 @@ static char **beside_argv(const struct beside *beside, const struct user_options
 }
 
 /* Makes the server's temporary directory and keyring, and fills in `launch`, which the caller clears in any case. */
-static int launch_prepare(const struct beside *beside, const char *const *more, struct launch *launch, struct error *err)
+static int launch_prepare(const struct scratch_server *scratch, const char *const *more, struct launch *launch, struct error *err)
 {
 	_cleanup_(user_options_clear) struct user_options options = {0};
-	const char *home = beside->home ? beside->home : beside->dir;
-	launch->tmpdir = str_printf("%s/" BESIDE_TMP, home);
-	if (server_options(beside->ctx, &options, err) || keyring_find(beside->ctx, &options, &launch->keyring, err))
+	const char *home = scratch->home ? scratch->home : scratch->dir;
+	launch->tmpdir = str_printf("%s/" SCRATCH_TMP, home);
+	if (server_options(scratch->ctx, &options, err) || keyring_find(scratch->ctx, &options, &launch->keyring, err))
 		return -1;
-	launch->argv = beside_argv(beside, &options, more);
+	launch->argv = scratch_argv(scratch, &options, more);
 	scratch_add(launch, &options);
 	if (launch->keyring.option)
 		path_option_add(launch, launch->keyring.option, home, "/" KEYRING_COPY);
-	if (places_add(beside->ctx, &options, &launch->argv, err) || isolation_plan(beside, home, launch, err) ||
-	    dir_make(launch->tmpdir, 0700, beside->uid, beside->gid, err))
+	if (places_add(scratch->ctx, &options, &launch->argv, err) || isolation_plan(scratch, home, launch, err) ||
+	    dir_make(launch->tmpdir, 0700, scratch->uid, scratch->gid, err))
 		return -1;
-	return keyring_copy(&launch->keyring, home, beside->uid, beside->gid, err);
+	return keyring_copy(&launch->keyring, home, scratch->uid, scratch->gid, err);
 }
 
-static int has_ended(const struct beside *beside, struct error *err)
+static int has_ended(const struct scratch_server *scratch, struct error *err)
 {
-	_cleanup_free_ char *log = str_printf("%s/error.log", beside->dir), *cause = log_cause(log);
+	_cleanup_free_ char *log = str_printf("%s/error.log", scratch->dir), *cause = log_cause(log);
 	return error_set(err, OCF_ERR_GENERIC, "no server starts on the copy: %.400s", cause ? cause : "its log is empty");
 }
 
-int beside_run(const struct beside *beside, const char *const *more, int (*meanwhile)(void *, const struct proc *, struct error *),
-	       void *data, struct error *err)
+int scratch_server_run(const struct scratch_server *scratch, const char *const *more,
+		       int (*meanwhile)(void *, const struct proc *, struct error *), void *data, struct error *err)
 {
 	_cleanup_(launch_clear) struct launch launch = {0};
-	if (launch_prepare(beside, more, &launch, err))
+	if (launch_prepare(scratch, more, &launch, err))
 		return -1;
 	const struct proc_helper helper = {.argv = launch.argv,
 					   .input = -1,
-					   .uid = beside->uid,
-					   .gid = beside->gid,
+					   .uid = scratch->uid,
+					   .gid = scratch->gid,
 					   .watch = meanwhile,
 					   .data = data,
 					   .isolation = launch.isolated ? &launch.isolation : NULL};
 	int status = 0, rc = proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, NULL, err);
-	return rc || status == 0 ? rc : has_ended(beside, err);
+	return rc || status == 0 ? rc : has_ended(scratch, err);
 }
 
-int beside_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err)
+int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err)
 {
 	_cleanup_free_ char *dir = str_printf("%s%d", ctx->rollback_prefix, (int)getpid()), *data = str_dup(copy),
 			    *socket = str_printf("%s/socket", dir), *log = str_printf("%s/error.log", dir),
 			    *binlog = str_printf("--log-bin=%s/binlog", dir), *index = str_printf("--log-bin-index=%s/binlog.index", dir);
-	const struct beside beside = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid};
+	const struct scratch_server scratch = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .uid = uid, .gid = gid};
 	const char *const options[] = {"--tc-heuristic-recover=ROLLBACK", binlog, index, "--innodb-fast-shutdown=1", NULL};
 	if (store_remove_tree(dir, err) || dir_make(dir, 0700, uid, gid, err))
 		return -1;
 	/* With a binary log it ends by itself when it has done so, and calls that an error. */
-	bool done = beside_run(&beside, options, NULL, NULL, err) == 0 || log_says(log, "init tc log");
+	bool done = scratch_server_run(&scratch, options, NULL, NULL, err) == 0 || log_says(log, "init tc log");
 	(void)store_remove_tree(dir, NULL);
 	return done ? 0 : -1;
 }
 
 /* A refusal is an answer, too. */
-static int answer_await(const struct beside *beside, const struct proc *server, struct context *on, enum sql_outcome *ret,
+static int answer_await(const struct scratch_server *scratch, const struct proc *server, struct context *on, enum sql_outcome *ret,
 			struct error *err)
 {
 	on->sql = NULL;
-	on->config.socket = beside->socket;
+	on->config.socket = scratch->socket;
 	for (; proc_state(server) != PROC_DEAD; clock_pause_ms(LOOK_MS)) {
 		*ret = context_connect(on, clock_now_ms() + ANSWER_MS, err);
 		if (*ret != SQL_UNREACHABLE && *ret != SQL_UNKNOWN)
 			return 0;
 	}
-	return has_ended(beside, err);
+	return has_ended(scratch, err);
 }
 
-int beside_connect(const struct beside *beside, const struct proc *server, struct context *on, struct error *err)
+int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *on, struct error *err)
 {
 	enum sql_outcome outcome;
-	return answer_await(beside, server, on, &outcome, err) || outcome != SQL_OK ? -1 : 0;
+	return answer_await(scratch, server, on, &outcome, err) || outcome != SQL_OK ? -1 : 0;
 }
 
-int beside_launch(const struct beside *beside, struct error *err)
+int scratch_server_launch(const struct scratch_server *scratch, struct error *err)
 {
-	_cleanup_free_ char *log = str_printf("%s/error.log", beside->dir), *marker = str_printf("%s/.server", beside->dir);
+	_cleanup_free_ char *log = str_printf("%s/error.log", scratch->dir), *marker = str_printf("%s/.server", scratch->dir);
 	_cleanup_(launch_clear) struct launch launch = {0};
-	if (launch_prepare(beside, (const char *[]){"--skip-log-bin", NULL}, &launch, err))
+	if (launch_prepare(scratch, (const char *[]){"--skip-log-bin", NULL}, &launch, err))
 		return -1;
 	const struct proc_server process = {.argv = launch.argv,
-					    .uid = beside->uid,
-					    .gid = beside->gid,
+					    .uid = scratch->uid,
+					    .gid = scratch->gid,
 					    .log = log,
-					    .directory = beside->data,
+					    .directory = scratch->data,
 					    .lock_fd = -1,
 					    .marker = marker,
 					    .scope = "systole-restored",
 					    .isolation = launch.isolated ? &launch.isolation : NULL};
-	struct context on = *beside->ctx;
+	struct context on = *scratch->ctx;
 	struct proc server;
 	enum sql_outcome outcome = SQL_UNKNOWN;
-	int rc = proc_launch(&process, &server, err) || answer_await(beside, &server, &on, &outcome, err) ? -1 : 0;
+	int rc = proc_launch(&process, &server, err) || answer_await(scratch, &server, &on, &outcome, err) ? -1 : 0;
 	if (outcome == SQL_OK)
 		context_disconnect(&on);
 	return rc;

@@ -1,0 +1,16 @@
+/* cluster.h - the rules for Pacemaker's properties and Corosync's quorum. Pure. */
+#ifndef SYSTOLE_CLI_RULES_CLUSTER_H
+#define SYSTOLE_CLI_RULES_CLUSTER_H
+
+#include "cli/rules/query.h"
+
+char *why_not_right_property(struct rule_check *check);
+/* Whoever has chosen a value has a reason. */
+char *why_not_set_property(struct rule_check *check);
+char *why_not_quorum_respected(struct rule_check *check);
+/* Of these only one can go on without the other by itself. */
+bool cluster_is_lone_pair(const struct rule_check *check);
+char *why_not_right_two_node(struct rule_check *check);
+char *why_not_waiting_for_all(struct rule_check *check);
+
+#endif

@@ -1,0 +1,65 @@
+#include "cli/rules/constraints.h"
+
+#include "base/str.h"
+
+#define OF_DATABASE(rsc) "(" rsc "=$clone or " rsc "=$db)"
+#define WITH_PRIMARY \
+	CONSTRAINTS "/rsc_colocation[" OF_DATABASE("@with-rsc") "][" PROMOTED("@with-rsc-role") "][not(starts-with(@score, '-'))]/@rsc"
+/* One that follows nobody else, and has no place of its own as the addresses for reads have. */
+#define FOLLOWS_ANOTHER "@id=" CONSTRAINTS "/rsc_colocation[not(" OF_DATABASE("@with-rsc") ")]/@rsc"
+#define HAS_ITS_PLACE "@id=" CONSTRAINTS "/rsc_location[rule]/@rsc"
+#define LOOSE_ADDRESS CONFIGURATION "/resources/primitive[" IS_ADDRESS "][not(" FOLLOWS_ANOTHER " or " HAS_ITS_PLACE ")]"
+#define FOLLOWING_ADDRESS \
+	CONFIGURATION "/resources//*[self::primitive or self::group][descendant-or-self::primitive[" IS_ADDRESS "]][@id=" WITH_PRIMARY "]"
+
+char *rule_address_find(struct rule_check *check)
+{
+	if (rule_query_exists(check, CONSTRAINTS "//resource_ref[" OF_DATABASE("@id") "]"))
+		return NULL;
+	char *following = rule_query_text(check, "string(" FOLLOWING_ADDRESS "/@id)");
+	return following ? following : rule_query_text(check, "string(" LOOSE_ADDRESS "/@id)");
+}
+
+char *why_not_address_colocated(struct rule_check *check)
+{
+	return rule_query_exists(check, FOLLOWING_ADDRESS "[@id=$address]") ? NULL : str_dup("none");
+}
+
+/* What is there is to be removed first. */
+static char *wrong_order_describe(struct rule_check *check, const char *order, const char *present)
+{
+	_cleanup_free_ char *id = rule_query_text(check, order);
+	check->detail = id ? str_printf("%s delete %s; ", check->texts->pcs ? "pcs constraint" : "crm configure", id) : str_dup("");
+	return str_dup(id ? present : "none");
+}
+
+#define ORDER(action) CONSTRAINTS "/rsc_order[" OF_DATABASE("@first") " and @first-action='" action "' and @then=$address]"
+
+char *why_not_start_ordered(struct rule_check *check)
+{
+	return rule_query_exists(check, ORDER("promote") "[@symmetrical='false']")
+		   ? NULL
+		   : wrong_order_describe(check, "string(" ORDER("promote") "/@id)", "symmetrical");
+}
+
+char *why_not_stop_ordered(struct rule_check *check)
+{
+	return rule_query_exists(check, ORDER("demote") "[@kind='Optional' or @score='0']")
+		   ? NULL
+		   : wrong_order_describe(check, "string(" ORDER("demote") "/@id)", "mandatory");
+}
+
+char *why_not_restart_finished(struct rule_check *check)
+{
+	if (check->database->restarting_node)
+		return str_printf("it keeps the server of %s down", check->database->restarting_node);
+	return rule_query_exists(check, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")
+		   ? str_dup("it has changed parameters on some nodes")
+		   : NULL;
+}
+
+char *why_not_free_to_move(struct rule_check *check)
+{
+	check->detail = str_dup(check->database->pinned_to);
+	return check->detail ? str_printf("a constraint left by a move pins the primary to %s", check->detail) : NULL;
+}

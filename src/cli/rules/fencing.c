@@ -1,0 +1,121 @@
+#include "cli/rules/fencing.h"
+
+#include <stdlib.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/rules/cluster.h"
+#include "cli/view/fencing.h"
+#include "cli/view/safety.h"
+
+#define DEVICES \
+	CONFIGURATION "/resources//primitive[@class='stonith'][not(meta_attributes/nvpair[@name='target-role' and @value='Stopped'])]"
+#define DEVICE_PARAMETER(name) \
+	"string(" CONFIGURATION "/resources//primitive[@id=$one]/instance_attributes/nvpair[@name='" name "']/@value)"
+
+static bool fencing_is_off(struct rule_check *check)
+{
+	_cleanup_free_ char *value = rule_query_text(
+	    check, "string(" CONFIGURATION "/crm_config//nvpair[@name='stonith-enabled' or @name='fencing-enabled']/@value)");
+	bool on;
+	return value && parse_bool(value, &on) && !on;
+}
+
+char *why_not_pair_fenced(struct rule_check *check)
+{
+	bool needed = !check->overview->count && rule_query_exists(check, "count(" CONFIGURATION "/nodes/node) = 2");
+	for (size_t i = 0; i < check->overview->count; i++) {
+		const struct database *database = &check->overview->databases[i];
+		uint64_t leaves = 0;
+		for (size_t n = 0; n < database->count; n++)
+			leaves += database->nodes[n].non_voting;
+		needed = needed || (database->instances > 1 && database->instances < leaves + 3);
+	}
+	return needed ? why_not_right_property(check) : NULL;
+}
+
+char *why_not_others_fenced(struct rule_check *check)
+{
+	if (!fencing_is_off(check))
+		return NULL;
+	_cleanup_free_ char *others =
+	    rule_query_words(check, CONFIGURATION "/resources//primitive[not(@class='stonith' or @provider='systole' or " IS_ADDRESS
+						  ")][not(ancestor::clone[not(meta_attributes/nvpair[@name='promotable'])])]/@id");
+	return *others ? str_dup(others) : NULL;
+}
+
+char *why_not_failed_stop_ignored(struct rule_check *check)
+{
+	check->detail = rule_query_text(check, "string(" PRIMITIVE "/operations/op[@name='stop']/@timeout)");
+	if (!check->detail)
+		check->detail = str_dup("120s");
+	return fencing_is_off(check) && !rule_query_exists(check, PRIMITIVE "/operations/op[@name='stop'][@on-fail='ignore']")
+		   ? str_dup("blocks")
+		   : NULL;
+}
+
+char *why_not_address_reannounced(struct rule_check *check)
+{
+	check->detail =
+	    rule_query_text(check, "string(" CONFIGURATION "/resources//primitive[" IS_ADDRESS "][ancestor-or-self::*/@id=$address]"
+				   "[not(instance_attributes/nvpair[@name='arp_count_refresh'][@value > 0])]/@id)");
+	return fencing_is_off(check) && check->detail ? str_dup("not set") : NULL;
+}
+
+static bool device_covers(struct rule_check *check, const char *device, const char *node)
+{
+	rule_variable_set(check, "one", device);
+	_cleanup_free_ char *list = rule_query_text(check, DEVICE_PARAMETER("pcmk_host_list")),
+			    *map = rule_query_text(check, DEVICE_PARAMETER("pcmk_host_map"));
+	return fencing_covers(list, map, node);
+}
+
+char *why_not_all_nodes_fenced(struct rule_check *check)
+{
+	_cleanup_free_ char *devices = rule_query_words(check, DEVICES "/@id"),
+			    *nodes = rule_query_words(check, CONFIGURATION "/nodes/node[not(@type='remote')]/@uname"),
+			    *watchdog = rule_property(check, "stonith-watchdog-timeout"),
+			    *dog = rule_property(check, "fencing-watchdog-timeout");
+	if ((watchdog && !str_in_list("0 0s", watchdog)) || (dog && !str_in_list("0 0s", dog)) ||
+	    (fencing_is_off(check) && !check->texts->wants_fencing))
+		return NULL;
+	const char *at = nodes;
+	for (char *node = words_next(&at); node; node = words_next(&at)) {
+		bool covered = false;
+		const char *next = devices;
+		for (char *device = words_next(&next); device; device = words_next(&next)) {
+			covered = covered || device_covers(check, device, node);
+			free(device);
+		}
+		if (!covered) {
+			check->detail = node;
+			return str_printf("none for %s", node);
+		}
+		free(node);
+	}
+	check->detail = str_dup("NODE");
+	return *devices ? NULL : str_dup("none");
+}
+
+char *why_not_devices_working(struct rule_check *check)
+{
+	const struct node_view *node = check->overview->count ? database_unfenced_node(&check->overview->databases[0]) : NULL;
+	if (!node || node->fencing != FENCING_FAILED)
+		return NULL;
+	check->detail = str_dup(node->device);
+	return str_printf("%s has failed", node->device);
+}
+
+char *why_not_fencing_delayed(struct rule_check *check)
+{
+	_cleanup_free_ char *devices = rule_query_words(check, DEVICES "/@id"), *delay = rule_property(check, "priority-fencing-delay");
+	const char *at = devices;
+	if (!cluster_is_lone_pair(check) || delay || !*devices ||
+	    rule_query_exists(check, DEVICES "/instance_attributes/nvpair[@name='pcmk_delay_base' or @name='pcmk_delay_max']"))
+		return NULL;
+	check->detail = words_next(&at);
+	/* One device for both nodes would delay both. */
+	_cleanup_free_ char *second = words_next(&at), *node = rule_query_text(check, "string(" CONFIGURATION "/nodes/node/@uname)");
+	check->value = second || !node ? str_dup("5s") : str_printf("%s:5s", node);
+	return str_dup("none");
+}

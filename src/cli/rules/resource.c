@@ -1,0 +1,134 @@
+#include "cli/rules/resource.h"
+
+#include <stdlib.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/config/metadata.h"
+
+char *why_not_right_meta(struct rule_check *check)
+{
+	rule_variable_set(check, "what", check->rule->what);
+	_cleanup_free_ char *value = rule_query_text(check, "string((" CLONE " | " CONFIGURATION
+							    "/rsc_defaults)/meta_attributes[not(rule)]/nvpair[@name=$what]/@value)");
+	return why_not_right_value(check->rule, value);
+}
+
+char *why_not_promotable_clone(struct rule_check *check)
+{
+	return rule_query_exists(check, CLONE "[self::master]") ? NULL : why_not_right_meta(check);
+}
+
+char *why_not_managed(struct rule_check *check)
+{
+	check->detail =
+	    rule_query_text(check, "string(" CONFIGURATION "/resources//*[(@id=$db or @id=$clone) and meta_attributes/nvpair[@name="
+				   "'is-managed' and (@value='false' or @value='0')]]/@id)");
+	return check->detail ? str_dup("false") : NULL;
+}
+
+char *why_not_cloned(struct rule_check *check)
+{
+	return check->database->clone ? NULL : str_dup("a single resource");
+}
+
+#define MONITORS PRIMITIVE "/operations/op[@name='monitor'][not(@enabled='false' or @enabled='0')]"
+
+/* How many of them have this interval. */
+static size_t intervals_count(const char *intervals, uint64_t wanted_ms)
+{
+	size_t count = 0;
+	for (char *one = words_next(&intervals); one; one = words_next(&intervals)) {
+		uint64_t ms;
+		count += parse_duration_ms(one, &ms) && ms == wanted_ms;
+		free(one);
+	}
+	return count;
+}
+
+/* Of monitors with one interval Pacemaker runs none, whatever their roles are. free: intervals to choose from. */
+static char *why_not_two_monitors(struct rule_check *check, const char *own, const char *unused)
+{
+	_cleanup_free_ char *all = rule_query_words(check, MONITORS "/@interval"), *mine = rule_query_words(check, own);
+	size_t count = 0;
+	const char *at = mine;
+	for (char *one = words_next(&at); one; one = words_next(&at)) {
+		uint64_t ms;
+		count += parse_duration_ms(one, &ms) && ms > 0 && intervals_count(all, ms) == 1;
+		free(one);
+	}
+	for (char *one = words_next(&unused); one; one = check->detail ? NULL : words_next(&unused)) {
+		uint64_t ms;
+		if (parse_duration_ms(one, &ms) && intervals_count(all, ms) == 0)
+			check->detail = str_dup(one);
+		free(one);
+	}
+	return count >= 2 ? NULL : str_dup(count ? "one" : "none that Pacemaker runs");
+}
+
+char *why_not_primary_monitored(struct rule_check *check)
+{
+	return why_not_two_monitors(check, MONITORS "[" PROMOTED("@role") "]/@interval", "1s 10s 9s 8s 7s");
+}
+
+char *why_not_replicas_monitored(struct rule_check *check)
+{
+	return why_not_two_monitors(check, MONITORS "[not(@role) or @role='Unpromoted' or @role='Slave']/@interval", "2s 11s 12s 13s 14s");
+}
+
+char *why_not_long_timeouts(struct rule_check *check)
+{
+	struct strbuf present = {0}, detail = {0};
+	for (size_t i = 0; i < about_mysql.action_count; i++) {
+		const struct action_row *action = &about_mysql.actions[i];
+		uint64_t wanted_ms, ms;
+		if (!str_in_list("start stop promote demote notify", action->name) || !parse_duration_ms(action->timeout, &wanted_ms))
+			continue;
+		rule_variable_set(check, "one", action->name);
+		_cleanup_free_ char *given =
+		    rule_query_text(check, "string((" PRIMITIVE "/operations/op[@name=$one]/@timeout | " CONFIGURATION
+					   "/op_defaults/meta_attributes[not(rule)]/nvpair[@name='timeout']/@value)[1])");
+		const char *counts = given ? given : "20s"; /* Pacemaker's, whatever the metadata say */
+		if (!parse_duration_ms(counts, &ms) || ms * 2 >= wanted_ms)
+			continue;
+		strbuf_addf(&present, "%s%s %s", present.text ? ", " : "", action->name, counts);
+		strbuf_addf(&detail, " op %s timeout=%s", action->name, action->timeout);
+	}
+	check->detail = strbuf_take(&detail);
+	return present.text ? strbuf_take(&present) : NULL;
+}
+
+#define META_ATTRIBUTE(name)                                                                                                         \
+	"string((" PRIMITIVE "/ancestor-or-self::* | " CONFIGURATION "/rsc_defaults)/meta_attributes[not(rule)]/nvpair[@name='" name \
+	"']/@value)"
+
+char *why_not_failures_expiring(struct rule_check *check)
+{
+	_cleanup_free_ char *most = rule_query_text(check, META_ATTRIBUTE("migration-threshold")),
+			    *forgotten = rule_query_text(check, META_ATTRIBUTE("failure-timeout"));
+	if (!most || str_in_list("INFINITY +INFINITY 0", most) || (forgotten && !str_in_list("0 0s", forgotten)))
+		return NULL;
+	return str_printf("%s, with migration-threshold=%s", forgotten ? forgotten : "not set", most);
+}
+
+#define DATADIR "/var/lib/mysql" /* of all of them, where nothing is said */
+#define SUPERVISORS                                                                                                                \
+	CONFIGURATION "/resources//primitive[(@provider='heartbeat' and (@type='mysql' or @type='mariadb' or @type='galera')) or " \
+		      "((@class='systemd' or @class='service' or @class='lsb') and (@type='mysql' or @type='mysqld' or @type='mariadb'))]"
+#define DIRECTORY_OF(primitive) "string(" primitive "/instance_attributes/nvpair[@name='datadir']/@value)"
+
+char *why_not_sole_supervisor(struct rule_check *check)
+{
+	_cleanup_free_ char *own = rule_query_text(check, DIRECTORY_OF(PRIMITIVE)), *others = rule_query_words(check, SUPERVISORS "/@id");
+	const char *at = others;
+	for (char *other = words_next(&at); other; other = words_next(&at)) {
+		rule_variable_set(check, "one", other);
+		_cleanup_free_ char *its = rule_query_text(check, DIRECTORY_OF(SUPERVISORS "[@id=$one]"));
+		if (str_equal(own ? own : DATADIR, its ? its : DATADIR)) {
+			check->detail = other;
+			return str_printf("%s has the same data directory", other);
+		}
+		free(other);
+	}
+	return NULL;
+}
