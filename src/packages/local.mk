@@ -1,9 +1,19 @@
 EXTRA_DIST += \
 	src/packages/deb \
 	src/packages/debian \
+	src/packages/describe \
 	src/packages/resource-agents-systole.spec.in \
 	src/packages/rpmlint.toml \
 	src/packages/stamp
+
+# --- The commit, for `systole --version`: the file is written only when that has changed ---
+libbase_a_SOURCES += include/base/version.h
+nodist_libbase_a_SOURCES = gen/version.c
+CLEANFILES += gen/version.c
+gen/version.c: always
+	@text=$$(printf '#include "base/version.h"\nconst char version_commit[] = "%s";' "$$($(srcdir)/src/packages/describe $(srcdir))"); \
+	[ "$$text" = "$$(cat $@ 2>/dev/null)" ] || { $(MKDIR_P) $(@D) && echo "$$text" >$@; }
+.PHONY: always
 
 # --- What the system does for it ---
 dist_pkgdata_DATA = \

@@ -11,6 +11,7 @@ CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--wi
 NOT_BUILT = ("tests/lab/", "tests/bench/", "tests/cluster/")
 KEPT = 16
 RELEASED = PROJECT + "/tests/released"
+REVISION = "src/packages/revision"
 
 # $1: the work directory as the compiler sees it; $2: where to install; then configure's arguments.
 RECIPE = """set -e
@@ -31,7 +32,7 @@ def ensure(flavour, base, commit=None):
     files = source_files(top)
     if "configure.ac" not in files:
         raise LabError(f"there is nothing to build yet: {top} has no configure.ac (`--no-agent` goes without)")
-    installed = f"{CACHE}/agent/{flavour.name}-{source_hash(files, base, top)}"
+    installed = f"{CACHE}/agent/{flavour.name}-{source_hash(files, base + revision(top), top)}"
     if os.path.isdir(installed):
         os.utime(installed)
         return installed
@@ -69,6 +70,12 @@ def build(flavour, base, work, installed):
 
 def git(*arguments):
     return run(["git", "-C", PROJECT, "-c", f"safe.directory={PROJECT}", *arguments], check=False)
+
+
+def revision(top):
+    """Returns the commit that `systole --version` is to show; nothing for sources from before it showed one."""
+    describe = top + "/src/packages/describe"
+    return run([describe, top]).stdout if os.path.exists(describe) else ""
 
 
 def released():
@@ -126,6 +133,8 @@ def synchronise(files, work, top=PROJECT):
         if os.path.exists(f"{source}/{gone}"):
             os.unlink(f"{source}/{gone}")
     changed = [name for name in files if copy_changed(os.path.join(top, name), f"{source}/{name}")]
+    if REVISION in files:
+        write_text(f"{source}/{REVISION}", revision(top))
     write_text(work + "/files", "\n".join(files))
     if any(name.startswith("m4/") or os.path.basename(name) in ("configure.ac", "Makefile.am", "local.mk") for name in changed):
         write_text(work + "/again", "")
