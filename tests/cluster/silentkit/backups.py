@@ -14,11 +14,12 @@ from rejoinkit.data import fill
 VAULT = 'ssh() { shift; (cd /root; sh -c "$*"); }; mkdir -p /backup; cd /backup\n'
 
 
-def recipe(after):
+def recipe(heading, after=None):
     commit = os.environ.get("SYSTOLE_AGENT")
     top = build.sources_of(commit) if commit else PROJECT
     earlier = glob.glob("*/backups.md", root_dir=top)         # the page's name in older versions
-    return commands(earlier[0] if earlier else "doc/how-to/backup-restore.md", after, top).splitlines()
+    page = earlier[0] if earlier else "doc/how-to/backup-restore.md"
+    return commands(page, heading if earlier else after or heading, top).splitlines()
 
 
 def twice(lab):
@@ -28,7 +29,7 @@ def twice(lab):
     rows, precious = set(lab.rows(primary)), f"precious{time.monotonic_ns()}"
     lab.sql(primary, f"INSERT INTO lab.writes VALUES (-{time.monotonic_ns()}, 0, '{precious}')")
     for _ in range(2):
-        stop, *everywhere, restore, start = recipe("## Going back to one")
+        stop, *everywhere, restore, start = recipe("## Going back to one", "the same steps by hand")
         lab.node(primary).run(stop, timeout=300, check=True)
         check(not any(node.mysqld() for node in lab.nodes), "the files of a running server would be moved")
         for node in lab.nodes:
