@@ -46,6 +46,7 @@ EXTRA_DIST += \
 	doc/internals/source-map.md \
 	doc/reference/archive.md \
 	doc/reference/commands.md \
+	doc/reference/compatibility.md \
 	doc/reference/files.md \
 	doc/reference/glossary.md \
 	doc/reference/messages.md \
