@@ -13,6 +13,7 @@ EXTRA_DIST += \
 	doc/how-to/add-remove-nodes.md \
 	doc/how-to/applications.md \
 	doc/how-to/backup-restore.md \
+	doc/how-to/changes.md \
 	doc/how-to/configure-cluster.md \
 	doc/how-to/dumps.md \
 	doc/how-to/external-replicas.md \
@@ -26,11 +27,13 @@ EXTRA_DIST += \
 	doc/how-to/monitoring.md \
 	doc/how-to/non-voting-replicas.md \
 	doc/how-to/passwords.md \
+	doc/how-to/patching.md \
 	doc/how-to/point-in-time-restore.md \
 	doc/how-to/rebuild-replica.md \
 	doc/how-to/restarts.md \
 	doc/how-to/second-site.md \
 	doc/how-to/several-databases.md \
+	doc/how-to/ssh.md \
 	doc/how-to/switchover.md \
 	doc/how-to/systems.md \
 	doc/how-to/tls.md \
