@@ -1,26 +1,34 @@
 # shellcheck shell=sh disable=SC2154
 # The part of tests/layers that proves the order of the folders, from the symbols of the built objects.
 #
-# The rules: in core, run and cli a folder calls only itself and those before it in its list; files call each other in no ring but those named
+# The rules: in core, io, run and cli a folder calls only itself and those before it in its list; files call each other in no ring but those named
 # here; a folder has 12 sources at most, and a header of core or run declares 25 functions at most.
 
 core='binlog dialect config facts health replica election action report backup archive address setup'
+io='system log files net sql proc cluster'
 run='system node address cluster server binlog observe replication traffic provision backup archive contents action'
 cli='term view rules query setup commands upkeep restore adopt .'
 # A set of GTIDs has a table of functions for each flavour. Parameters and options judge each other. A step starts the worker, which runs the loop.
 rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/action/apply,loop,worker'
+# The parts of the interface to processes share their helpers.
+rings="$rings io/proc/proc,proc_child,proc_diag,proc_help,proc_isolation,proc_net,proc_unit"
 
 symbols() { # a line for each: FILE U NAME, or another letter where the file defines it
-	(cd "$src/src" && find core run cli -name '*.c' ! -name metadata_text.c) | sort | while read -r file; do
+	(cd "$src/src" && find core io run cli -name '*.c' ! -name metadata_text.c) | sort | while read -r file; do
 		file=${file%.c}
 		object=src/$file.o
+		# Of io, only what is in libio.a has such an object. A module is linked by itself, and can call no other folder.
+		if [ "${file%%/*}" = io ] && [ ! -e "$object" ]; then
+			echo "$file T module:$file"
+			continue
+		fi
 		[ -e "$object" ] || object=$(find "src/${file%/*}" -maxdepth 1 -name "*systole*-${file##*/}.o")
 		{ $nm -g "$object" || echo "? unbuilt"; } 2> /dev/null | $awk -v file="$file" '{ print file, $(NF - 1), $NF }'
 	done
 }
 
 violations() { # of the lines of symbols()
-	$awk -v core="$core" -v run="$run" -v cli="$cli" -v rings="$rings" '
+	$awk -v core="$core" -v io="$io" -v run="$run" -v cli="$cli" -v rings="$rings" '
 	function folder(file) { sub(/\/[^\/]*$/, "", file); return file ~ /\// ? file : file "/." }
 	function layer(file) { sub(/\/.*/, "", file); return file }
 	function order(name, list,    folders, i) { for (i = split(list, folders); i; i--) rank[name "/" folders[i]] = i }
@@ -30,7 +38,7 @@ violations() { # of the lines of symbols()
 			if (!((from, next_ones[i]) in reaches)) { reaches[from, next_ones[i]]; reach(from, next_ones[i]) }
 	}
 	BEGIN {
-		order("core", core); order("run", run); order("cli", cli)
+		order("core", core); order("io", io); order("run", run); order("cli", cli)
 		for (i = split(rings, each); i; i--)
 			for (n = split(substr(each[i], length(folder(each[i])) + 2), names, ","); n; n--) ring[folder(each[i]) "/" names[n]] = i
 	}
@@ -74,6 +82,7 @@ planted_symbols() { # LINES FOUND
 	expect "found: $2" "$2" "$(printf '%s\n%b\n' "$built" "$1" | violations)"
 }
 planted_symbols 'core/facts/x U decide_monitor' "core/facts/x calls decide_monitor of core/action/decide_monitor, a later folder"
+planted_symbols 'io/log/x U file_read' "io/log/x calls file_read of io/files/files, a later folder"
 planted_symbols 'run/node/x U observe' "run/node/x calls observe of run/observe/observe, a later folder"
 planted_symbols 'cli/view/x U overview_gather' "cli/view/x calls overview_gather of cli/query/gather, a later folder"
 planted_symbols 'run/node/x U room_check\nrun/node/x T x\nrun/node/room U x' "run/node/room and run/node/x are in a ring"

@@ -1,4 +1,4 @@
-/* cluster_module.h - what src/io/cluster.c asks of the module cluster.so, the only code that links with Pacemaker's and Corosync's
+/* cluster_module.h - what src/io/cluster/cluster.c asks of the module cluster.so, the only code that links with Pacemaker's and Corosync's
  * libraries. The module is built against one version of them and is replaced together with the agent; it never outlives a call's failure
  * with a half-open connection, and it knows no deadlines: it runs in a process that is killed when it is late. */
 #ifndef SYSTOLE_IO_CLUSTER_MODULE_H

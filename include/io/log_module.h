@@ -1,4 +1,4 @@
-/* log_module.h - what src/io/log.c asks of the module log.so, the only code that links with libqb. libqb brings systemd's and five
+/* log_module.h - what src/io/log/log.c asks of the module log.so, the only code that links with libqb. libqb brings systemd's and five
  * compression and cipher libraries along: loading them costs half of a quiet monitor, which logs nothing. So the module is loaded with the
  * first line. It never decides what is logged. */
 #ifndef SYSTOLE_IO_LOG_MODULE_H

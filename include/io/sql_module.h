@@ -1,4 +1,4 @@
-/* sql_module.h - what src/io/sql.c asks of sql-mariadb.so or sql-mysql.so, the only code that links with a client library. That one brings
+/* sql_module.h - what src/io/sql/sql.c asks of sql-mariadb.so or sql-mysql.so, the only code that links with a client library. That one brings
  * libraries along for TLS, compression and C++: loading them costs twice what a notification costs that asks the server nothing. So the
  * module is loaded with the first connection. */
 #ifndef SYSTOLE_IO_SQL_MODULE_H

@@ -13,48 +13,48 @@ libio_a_SOURCES = \
 	include/io/proc_isolation.h \
 	include/io/sql.h \
 	include/io/sql_module.h \
-	src/io/clock.c \
-	src/io/cluster.c \
-	src/io/cluster_speaker.c \
-	src/io/cluster_values.c \
-	src/io/cluster_wire.c \
-	src/io/cluster_wire.h \
-	src/io/disk.c \
-	src/io/files.c \
-	src/io/files_directories.c \
-	src/io/files_private.h \
-	src/io/kernel.c \
-	src/io/knock.c \
-	src/io/resolve.c \
-	src/io/log.c \
-	src/io/log_level.c \
-	src/io/log_load.c \
-	src/io/module.c \
-	src/io/proc.c \
-	src/io/proc_child.c \
-	src/io/proc_child.h \
-	src/io/proc_daemon.c \
-	src/io/proc_diag.c \
-	src/io/proc_diag.h \
-	src/io/proc_filter.c \
-	src/io/proc_filter.h \
-	src/io/proc_help.c \
-	src/io/proc_isolation.c \
-	src/io/proc_later.c \
-	src/io/proc_net.c \
-	src/io/proc_relay.c \
-	src/io/proc_unit.c \
-	src/io/proc_unit.h \
-	src/io/proc_server.c \
-	src/io/sql.c \
-	src/io/sql_load.c \
-	src/io/sql_rows.c \
-	src/io/sql_rows.h
+	src/io/cluster/cluster.c \
+	src/io/cluster/cluster_speaker.c \
+	src/io/cluster/cluster_values.c \
+	src/io/cluster/cluster_wire.c \
+	src/io/cluster/cluster_wire.h \
+	src/io/files/disk.c \
+	src/io/files/files.c \
+	src/io/files/files_directories.c \
+	src/io/files/files_private.h \
+	src/io/log/log.c \
+	src/io/log/log_level.c \
+	src/io/log/log_load.c \
+	src/io/proc/proc.c \
+	src/io/proc/proc_child.c \
+	src/io/proc/proc_child.h \
+	src/io/proc/proc_daemon.c \
+	src/io/proc/proc_diag.c \
+	src/io/proc/proc_diag.h \
+	src/io/proc/proc_filter.c \
+	src/io/proc/proc_filter.h \
+	src/io/proc/proc_help.c \
+	src/io/proc/proc_isolation.c \
+	src/io/proc/proc_later.c \
+	src/io/proc/proc_net.c \
+	src/io/proc/proc_relay.c \
+	src/io/proc/proc_server.c \
+	src/io/proc/proc_unit.c \
+	src/io/proc/proc_unit.h \
+	src/io/sql/knock.c \
+	src/io/sql/resolve.c \
+	src/io/sql/sql.c \
+	src/io/sql/sql_load.c \
+	src/io/sql/sql_rows.c \
+	src/io/sql/sql_rows.h \
+	src/io/system/clock.c \
+	src/io/system/kernel.c \
+	src/io/system/module.c
 if HAVE_MNL
 libio_a_SOURCES += \
 	include/io/net.h \
-	src/io/net.c \
-	src/io/net_neighbours.c
+	src/io/net/net.c \
+	src/io/net/net_neighbours.c
 endif
 
 # --- What only some actions load: Pacemaker's side of the cluster door, libqb's side of the log, the client library's side of the door to the server ---
@@ -64,21 +64,21 @@ MODULE_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(SANITIZE_CFLAGS) -fvisibility=
 MODULE_LDFLAGS = $(HARDEN_LDFLAGS) $(SANITIZE_CFLAGS) -module -avoid-version -shared
 if HAVE_ATTRD_CALLS
 ATTRD_SOURCES = \
-	src/io/cluster_attrd.c \
-	src/io/cluster_attrd.h
+	src/io/cluster/cluster_attrd.c \
+	src/io/cluster/cluster_attrd.h
 else
 ATTRD_SOURCES = \
-	src/io/cluster_attrd_xml.c \
-	src/io/cluster_attrd.h
+	src/io/cluster/cluster_attrd.h \
+	src/io/cluster/cluster_attrd_xml.c
 endif
 # Object files of its own, position independent: the layers' archives are not.
 cluster_la_SOURCES = \
-	src/io/cluster_cib.c \
-	src/io/cluster_cib.h \
-	src/io/cluster_instances.c \
-	src/io/cluster_instances.h \
-	src/io/cluster_pacemaker.c \
-	src/io/cluster_values.c \
+	src/io/cluster/cluster_cib.c \
+	src/io/cluster/cluster_cib.h \
+	src/io/cluster/cluster_instances.c \
+	src/io/cluster/cluster_instances.h \
+	src/io/cluster/cluster_pacemaker.c \
+	src/io/cluster/cluster_values.c \
 	$(ATTRD_SOURCES) \
 	$(BASE_SOURCES)
 cluster_la_CPPFLAGS = $(AM_CPPFLAGS) $(CLUSTER_CFLAGS)
@@ -86,22 +86,22 @@ cluster_la_CFLAGS = $(MODULE_CFLAGS)
 cluster_la_LDFLAGS = $(MODULE_LDFLAGS)
 cluster_la_LIBADD = $(CLUSTER_LIBS)
 log_la_SOURCES = \
-	src/io/log_qb.c \
-	src/io/log_level.c
+	src/io/log/log_level.c \
+	src/io/log/log_qb.c
 log_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 log_la_CFLAGS = $(MODULE_CFLAGS)
 log_la_LDFLAGS = $(MODULE_LDFLAGS)
 log_la_LIBADD = $(QB_LIBS)
 SQL_SOURCES = \
-	src/io/resolve.c \
-	src/io/resolve.h \
-	src/io/sql_client.c \
-	src/io/sql_outcome.c \
-	src/io/sql_outcome.h
+	src/io/sql/resolve.c \
+	src/io/sql/resolve.h \
+	src/io/sql/sql_client.c \
+	src/io/sql/sql_outcome.c \
+	src/io/sql/sql_outcome.h
 SQL_MODULE_SOURCES = \
 	$(SQL_SOURCES) \
-	src/io/clock.c \
-	src/io/sql_rows.c \
+	src/io/system/clock.c \
+	src/io/sql/sql_rows.c \
 	$(BASE_SOURCES)
 if HAVE_LIBMARIADB
 module_LTLIBRARIES += sql-mariadb.la

@@ -3,7 +3,7 @@
 #include "core/facts/facts.h"
 #include "simulation.h"
 
-/* As src/io/cluster_instances.c counts them: that one is left only an administrator says. */
+/* As src/io/cluster/cluster_instances.c counts them: that one is left only an administrator says. */
 uint64_t instances(void)
 {
 	uint64_t may_run = 0;

@@ -3,7 +3,7 @@
 
 #include <libxml/parser.h>
 
-#include "../../src/io/cluster_cib.h"
+#include "../../src/io/cluster/cluster_cib.h"
 
 static xmlDoc *parsed(const char *text)
 {

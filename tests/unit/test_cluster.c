@@ -23,9 +23,9 @@ static char *fake_dlerror(void);
 #define dlsym fake_dlsym
 #define dlclose fake_dlclose
 #define dlerror fake_dlerror
-#include "../../src/io/cluster.c"
-#include "../../src/io/cluster_speaker.c"
-#include "../../src/io/module.c"
+#include "../../src/io/cluster/cluster.c"
+#include "../../src/io/cluster/cluster_speaker.c"
+#include "../../src/io/system/module.c"
 
 static struct cluster_module fake;
 static struct {

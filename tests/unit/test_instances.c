@@ -2,7 +2,7 @@
 #include <libxml/parser.h>
 #include <stdio.h>
 
-#include "../../src/io/cluster_instances.h"
+#include "../../src/io/cluster/cluster_instances.h"
 #include "base/str.h"
 #include "unit.h"
 

@@ -17,7 +17,7 @@
 #include <sys/wait.h>
 #include <time.h>
 
-#include "../../src/io/proc_child.h"
+#include "../../src/io/proc/proc_child.h"
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"

@@ -15,7 +15,7 @@ static cs_error_t fake_finalize(quorum_handle_t handle);
 #define quorum_initialize fake_initialize
 #define quorum_getquorate fake_getquorate
 #define quorum_finalize fake_finalize
-#include "../../src/io/cluster_pacemaker.c"
+#include "../../src/io/cluster/cluster_pacemaker.c"
 
 static struct {
 	uint32_t type;

@@ -11,9 +11,9 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
-#include "../../src/io/resolve.h"
-#include "../../src/io/sql_outcome.h"
-#include "../../src/io/sql_rows.h"
+#include "../../src/io/sql/resolve.h"
+#include "../../src/io/sql/sql_outcome.h"
+#include "../../src/io/sql/sql_rows.h"
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/sql_module.h"

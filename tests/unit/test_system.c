@@ -4,7 +4,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-#include "../../src/io/proc_diag.h"
+#include "../../src/io/proc/proc_diag.h"
 #include "core/config/config.h"
 #include "core/config/options.h"
 #include "io/files.h"

@@ -1,4 +1,4 @@
-/* What the agent and its speaker say to each other over a socket. Private to src/io/cluster*.c. */
+/* What the agent and its speaker say to each other over a socket. Private to src/io/cluster. */
 #ifndef SYSTOLE_IO_CLUSTER_WIRE_H
 #define SYSTOLE_IO_CLUSTER_WIRE_H
 
