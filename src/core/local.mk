@@ -7,9 +7,9 @@ libcore_a_SOURCES = \
 	include/core/address/address.h \
 	include/core/address/address_config.h \
 	include/core/address/neighbour.h \
+	include/core/archive/archiver_status.h \
 	include/core/archive/event_summary.h \
 	include/core/archive/piece.h \
-	include/core/archive/archiver_status.h \
 	include/core/backup/backup.h \
 	include/core/binlog/binlog.h \
 	include/core/binlog/binlog_bytes.h \
@@ -75,9 +75,9 @@ libcore_a_SOURCES = \
 	src/core/address/address.c \
 	src/core/address/address_config.c \
 	src/core/address/neighbour.c \
+	src/core/archive/archiver_status.c \
 	src/core/archive/event_summary.c \
 	src/core/archive/piece.c \
-	src/core/archive/archiver_status.c \
 	src/core/backup/backup.c \
 	src/core/binlog/binlog.c \
 	src/core/binlog/binlog_gtids.c \
@@ -98,6 +98,9 @@ libcore_a_SOURCES = \
 	src/core/config/totem.c \
 	src/core/dialect/dialect.c \
 	src/core/dialect/dialect_grants.c \
+	src/core/dialect/dialect_mariadb.c \
+	src/core/dialect/dialect_mysql.c \
+	src/core/dialect/dialect_private.h \
 	src/core/dialect/dialect_text.c \
 	src/core/election/decide_reach.c \
 	src/core/election/decide_record.c \

@@ -11,9 +11,9 @@ librun_a_SOURCES = \
 	include/run/action/run.h \
 	include/run/action/warnings.h \
 	include/run/action/worker.h \
+	include/run/archive/append.h \
 	include/run/archive/archive.h \
 	include/run/archive/archiver.h \
-	include/run/archive/append.h \
 	include/run/archive/owner.h \
 	include/run/archive/plan.h \
 	include/run/archive/replay.h \
@@ -38,6 +38,7 @@ librun_a_SOURCES = \
 	include/run/cluster/trouble.h \
 	include/run/contents/events.h \
 	include/run/contents/identity.h \
+	include/run/node/archiver_status.h \
 	include/run/node/context.h \
 	include/run/node/contract.h \
 	include/run/node/local.h \
@@ -46,7 +47,6 @@ librun_a_SOURCES = \
 	include/run/node/rebuilds.h \
 	include/run/node/room.h \
 	include/run/node/scheduler.h \
-	include/run/node/archiver_status.h \
 	include/run/node/store.h \
 	include/run/observe/drain.h \
 	include/run/observe/grey.h \
@@ -57,7 +57,6 @@ librun_a_SOURCES = \
 	include/run/observe/stall.h \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
-	include/run/provision/scratch_server.h \
 	include/run/provision/copy.h \
 	include/run/provision/copy_check.h \
 	include/run/provision/donate.h \
@@ -67,6 +66,7 @@ librun_a_SOURCES = \
 	include/run/provision/keyring.h \
 	include/run/provision/provision.h \
 	include/run/provision/reader.h \
+	include/run/provision/scratch_server.h \
 	include/run/replication/cause.h \
 	include/run/replication/followers.h \
 	include/run/replication/replication.h \
@@ -104,10 +104,10 @@ librun_a_SOURCES = \
 	src/run/action/notify.c \
 	src/run/action/warnings.c \
 	src/run/action/worker.c \
+	src/run/archive/append.c \
 	src/run/archive/archive.c \
 	src/run/archive/archive_pieces.c \
 	src/run/archive/archiver.c \
-	src/run/archive/append.c \
 	src/run/archive/owner.c \
 	src/run/archive/plan.c \
 	src/run/archive/replay.c \
@@ -132,6 +132,7 @@ librun_a_SOURCES = \
 	src/run/cluster/trouble.c \
 	src/run/contents/events.c \
 	src/run/contents/identity.c \
+	src/run/node/archiver_status.c \
 	src/run/node/context.c \
 	src/run/node/contract.c \
 	src/run/node/local.c \
@@ -140,7 +141,6 @@ librun_a_SOURCES = \
 	src/run/node/rebuilds.c \
 	src/run/node/room.c \
 	src/run/node/scheduler.c \
-	src/run/node/archiver_status.c \
 	src/run/node/store.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \
@@ -151,7 +151,6 @@ librun_a_SOURCES = \
 	src/run/observe/stall.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
-	src/run/provision/scratch_server.c \
 	src/run/provision/copy.c \
 	src/run/provision/copy_check.c \
 	src/run/provision/donate.c \
@@ -161,6 +160,7 @@ librun_a_SOURCES = \
 	src/run/provision/keyring.c \
 	src/run/provision/provision.c \
 	src/run/provision/reader.c \
+	src/run/provision/scratch_server.c \
 	src/run/replication/cause.c \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \

@@ -1,4 +1,4 @@
-/* dialect_adopt.h - the rows of dialect.c for servers that Systole does not run, and which `systole adopt` looks at and takes over. */
+/* dialect_adopt.h - the statements of the dialect table for servers that Systole does not run, and which `systole adopt` looks at and takes over. */
 #ifndef SYSTOLE_CORE_DIALECT_DIALECT_ADOPT_H
 #define SYSTOLE_CORE_DIALECT_DIALECT_ADOPT_H
 

@@ -1,4 +1,4 @@
-/* dialect_archive.h - the rows of dialect.c for the archive, and for the second server that applies it. */
+/* dialect_archive.h - the statements of the dialect table for the archive, and for the second server that applies it. */
 #ifndef SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 #define SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 

@@ -1,4 +1,4 @@
-/* dialect_events.h - the rows of dialect.c for scheduled events. */
+/* dialect_events.h - the statements of the dialect table for scheduled events. */
 #ifndef SYSTOLE_CORE_DIALECT_DIALECT_EVENTS_H
 #define SYSTOLE_CORE_DIALECT_DIALECT_EVENTS_H
 

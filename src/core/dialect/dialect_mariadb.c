@@ -1,0 +1,191 @@
+/* The statements and columns of MariaDB, one row for each version that changed them. */
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_adopt.h"
+#include "core/dialect/dialect_archive.h"
+#include "core/dialect/dialect_events.h"
+#include "dialect_private.h"
+
+/* Keeps MariaDB from opening MEMORY tables for create_options: the first opening after a restart writes a GTID, which would be errant on the
+ * donor and in its copy. Only a condition on the names is evaluated before a table is opened. */
+#define TABLE_KEY "HEX(CONCAT(table_schema, '/', table_name, '/'))"
+#define AND_NOT_IN_MEMORY                                                                                                           \
+	" AND NOT FIND_IN_SET(" TABLE_KEY ", (SELECT IFNULL(GROUP_CONCAT(" TABLE_KEY "), '') FROM information_schema.tables WHERE " \
+	"engine = 'MEMORY' AND table_schema <> 'information_schema'))"
+/* InnoDB's are taken in from there, see copy_make(). */
+#define MARIADB_FILES_LOSE                                                                                                               \
+	"SELECT " LOST_TABLES(                                                                                                           \
+	    "CONCAT(table_schema, '.', table_name, ' (Aria with a DATA DIRECTORY)')") " FROM "                                           \
+										      "information_schema.tables WHERE engine = 'Aria' " \
+										      "AND create_options LIKE '%DIRECTORY=%'"
+/* Of versions that are told apart by their transactions the history cannot be dumped at all. */
+#define MARIADB_DUMP_LOSES                                                                                                     \
+	"SELECT " LOST_TABLES("CONCAT(table_schema, '.', table_name, IF(create_options LIKE '%DIRECTORY=%', ' (DATA "          \
+			      "DIRECTORY)', ' (history)'))") " "                                                               \
+							     "FROM information_schema.tables AS t WHERE (create_options LIKE " \
+							     "'%DIRECTORY=%' OR (table_type = 'SYSTEM VERSIONED' AND "         \
+							     "({history:raw} = 0 OR EXISTS (SELECT 1 FROM "                    \
+							     "information_schema.columns AS c WHERE c.table_schema = "         \
+							     "t.table_schema AND "                                             \
+							     "c.table_name = t.table_name AND c.generation_expression = 'ROW " \
+							     "START' AND c.data_type = 'bigint'))))"
+
+#define MARIADB_COLUMNS                                                                                                         \
+	.receiver_running = "Slave_IO_Running", .applier_running = "Slave_SQL_Running", .receiver_errno = "Last_IO_Errno",      \
+	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                \
+	.source_host = "Master_Host", .source_port = "Master_Port", .received = "Gtid_IO_Pos", .lag = "Seconds_Behind_Master",  \
+	.delay = "SQL_Delay", .auto_position = "Using_Gtid", .relay_file = "Relay_Log_File", .relay_position = "Relay_Log_Pos", \
+	.channel = "Connection_name", .waits_for_one = true
+
+/* MariaDB 10.5 to 11.x. Semi-sync is built in; its wait point is AFTER_COMMIT unless set. */
+const struct dialect dialect_mariadb_105 = {
+    .name = "mariadb-10.5",
+    .from = {GTID_FLAVOUR_MARIADB, 10, 5, 9}, /* brought REPLICA MONITOR */
+    .statements =
+	{
+	    [STATEMENT_SESSION] = SESSION "tx_isolation = 'REPEATABLE-READ', tx_read_only = 0, max_statement_time = 0",
+	    /* MySQL logs its own words in the place of a password. */
+	    [STATEMENT_UNLOGGED] = "SET SESSION sql_log_off = 1, slow_query_log = 0",
+	    [STATEMENT_OBSERVE] =
+		"SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.read_only AS super_read_only, @@GLOBAL.server_id AS server_id, "
+		"@@GLOBAL.server_id AS server_uuid, CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, "
+		"'')) AS executed, "
+		"'' AS purged, @@GLOBAL.gtid_domain_id AS domain, @@GLOBAL.event_scheduler AS scheduler, " LAWS
+		"@@GLOBAL.replicate_events_marked_for_skip AS replicate_events_marked_for_skip, IS_USED_LOCK(" COPY_LOCK ") AS copy_wanted",
+	    [STATEMENT_SEMISYNC] =
+		"SELECT @@GLOBAL.rpl_semi_sync_master_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_slave_enabled AS replica_enabled, "
+		"1 AS wait_count, @@GLOBAL.rpl_semi_sync_master_wait_point AS wait_point, "
+		"@@GLOBAL.rpl_semi_sync_master_wait_no_slave AS wait_without, @@GLOBAL.rpl_semi_sync_master_timeout AS timeout",
+	    [STATEMENT_SEMISYNC_STATUS] = "SHOW GLOBAL STATUS LIKE 'Rpl\\_semi\\_sync\\_%'",
+	    [STATEMENT_LOGGED] = "SHOW GLOBAL STATUS LIKE 'Binlog\\_bytes\\_written'",
+	    [STATEMENT_REPLICA_STATUS] = "SHOW ALL SLAVES STATUS",
+	    [STATEMENT_USER_DATA] =
+		"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS " LIMIT 1",
+	    [STATEMENT_ACCOUNT_EXISTS] = "SELECT 1 AS found FROM mysql.global_priv WHERE User = {user} LIMIT 1",
+	    [STATEMENT_ANONYMOUS] =
+		"SELECT Host AS host FROM mysql.global_priv WHERE User = '' AND Host NOT IN ('localhost', '%', '') LIMIT 1",
+	    [STATEMENT_SESSIONS] = SESSIONS,
+	    [STATEMENT_HOLDERS] = HOLDERS,
+	    [STATEMENT_DUMPS] = "SELECT id AS id, user AS user, host AS host FROM information_schema.processlist WHERE " DUMPS,
+	    [STATEMENT_WATCH] = WATCH("time_ms >= 150"),
+	    [STATEMENT_LOCKERS] = LOCKERS,
+	    /* HARD is MariaDB's default word for KILL, by which a session that waits for an acknowledgement would commit. */
+	    [STATEMENT_KILL_SESSION] = "KILL SOFT {id:raw}",
+	    [STATEMENT_SESSION_LIST] = "SHOW PROCESSLIST",
+	    [STATEMENT_ENGINE] = "SHOW ENGINE INNODB STATUS",
+	    [STATEMENT_CLOSE_WRITES] = "SET GLOBAL read_only = ON",
+	    [STATEMENT_OPEN_WRITES] = "SET GLOBAL read_only = OFF",
+	    [STATEMENT_AGENT_WRITES] = "DO 0", /* READ_ONLY ADMIN passes read_only */
+	    [STATEMENT_NO_BINLOG] = "SET SESSION sql_log_bin = 0",
+	    [STATEMENT_SEMISYNC_REPLICA] = "SET GLOBAL rpl_semi_sync_slave_enabled = {on:raw}",
+	    [STATEMENT_SEMISYNC_WAIT] = "SET GLOBAL rpl_semi_sync_master_timeout = {timeout:raw}",
+	    [STATEMENT_SEMISYNC_POINT] =
+		"SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL rpl_semi_sync_master_wait_no_slave = ON",
+	    [STATEMENT_SEMISYNC_SOURCE_ON] = "SET GLOBAL rpl_semi_sync_master_enabled = ON",
+	    [STATEMENT_SEMISYNC_SOURCE_OFF] = "SET GLOBAL rpl_semi_sync_master_enabled = OFF",
+	    [STATEMENT_SET_SOURCE] =
+		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
+		"MASTER_USE_GTID = slave_pos, " MASTER_TLS ", MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 2, "
+		"MASTER_DELAY = {delay:raw}",
+	    [STATEMENT_RELOAD_TLS] = "FLUSH LOCAL SSL",
+	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USE_GTID = slave_pos",
+	    [STATEMENT_RESUME_REPLICATION] = "START SLAVE",
+	    [STATEMENT_START_REPLICATION] = "START SLAVE",
+	    [STATEMENT_STOP_RECEIVER] = "STOP SLAVE IO_THREAD",
+	    [STATEMENT_STOP_APPLIER] = "STOP SLAVE SQL_THREAD",
+	    [STATEMENT_START_APPLIER] = "START SLAVE SQL_THREAD",
+	    [STATEMENT_RELAY_LIST] = "SELECT @@relay_log_index AS list, @@datadir AS directory",
+	    /* By GTID, the first thread that starts drops the relay log. The next SET_SOURCE goes back to it.
+	     * Several appliers compare the names of the source's log, and crash when there is none (10.11.19): so it gets one, of no file. */
+	    [STATEMENT_RELAY_POSITION] = "CHANGE MASTER TO MASTER_USE_GTID = no, MASTER_LOG_FILE = 'received.000000', MASTER_LOG_POS = 4, "
+					 "RELAY_LOG_FILE = {file}, RELAY_LOG_POS = {position:raw}",
+	    [STATEMENT_STOP_REPLICATION] = "STOP SLAVE",
+	    [STATEMENT_FORGET_SOURCE] = "RESET SLAVE ALL",
+	    [STATEMENT_SET_POSITION] = "SET GLOBAL gtid_slave_pos = {set}",
+	    [STATEMENT_COMMITTED] = "SELECT CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, '')) "
+				    "AS counted, @@GLOBAL.gtid_current_pos AS committed",
+	    [STATEMENT_POSITION] = "SELECT @@GLOBAL.gtid_slave_pos AS position",
+	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",
+	    [STATEMENT_DATA_SIZE] = "SELECT SUM(FILE_SIZE) AS bytes FROM information_schema.innodb_sys_tablespaces",
+	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_binlog_state = {set}",
+	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
+	    [STATEMENT_FILES_LOSE] = MARIADB_FILES_LOSE AND_NOT_IN_MEMORY,
+	    [STATEMENT_DUMP_LOSES] = MARIADB_DUMP_LOSES AND_NOT_IN_MEMORY,
+	    DUMP_STATEMENTS,
+	    [STATEMENT_PASSWORD_HASH] = "SELECT PASSWORD({password}) AS hash",
+	    [STATEMENT_PASSWORD_POLICY] = "SELECT @@GLOBAL.strict_password_validation AS strict",
+	    [STATEMENT_SET_PASSWORD_POLICY] = "SET GLOBAL strict_password_validation = {strict:raw}",
+	    EXPIRY_STATEMENTS("expire_logs_days", KEPT_DAYS),
+	    GROUP_STATEMENTS("binlog_commit_wait_usec", "binlog_commit_wait_count", "1000000"),
+	    [STATEMENT_GATE_SESSION] = "SET SESSION wait_timeout = 2",
+	    [STATEMENT_WAITS_CUT] = "SELECT variable_value AS waits FROM information_schema.global_status WHERE variable_name = "
+				    "'BINLOG_GROUP_COMMIT_TRIGGER_LOCK_WAIT' AND GET_LOCK('systole-gate', 0)",
+	    [STATEMENT_GATE_POST] = "LOCK TABLES systole.mark WRITE CONCURRENT",
+	    [STATEMENT_GATE_SHUT] = "SET STATEMENT max_statement_time = {seconds:raw} FOR /* Systole slows writes: max_backlog */ "
+				    "FLUSH TABLES WITH READ LOCK",
+	    [STATEMENT_GATE_UNPOST] = "UNLOCK TABLES",
+	    COPY_STATEMENTS,
+	    [STATEMENT_COPY_WAITERS] = "SELECT COUNT(*) AS waiters FROM information_schema.processlist "
+				       "WHERE state = 'Waiting for backup lock' AND time_ms >= {ms:raw}",
+	    ROTATE_STATEMENT,
+	    MARK_STATEMENTS,
+	    /* READ_ONLY ADMIN passes read_only; and a replica that got the statement itself would look at its own. */
+	    [STATEMENT_BY_ROWS] = "SET SESSION binlog_format = ROW",
+	    [STATEMENT_NOTE] = MARK_INSERT "SELECT {epoch:raw}, {node}, {reason} FROM DUAL WHERE "
+					   "CONCAT(@@GLOBAL.read_only) IN ('0', 'OFF')",
+	    SESSION_STATEMENTS,
+	    ADOPT_MARIADB,
+	    EVENTS_MARIADB,
+	    ARCHIVE_MARIADB,
+	    [STATEMENT_STOP_CHANNELS] = "STOP ALL SLAVES",
+	    [STATEMENT_SKIP_NUMBERS] = "SET SESSION gtid_seq_no = {number:raw}",
+	    /* Earlier transactions wait for its lock on that table, whether it has the lock or is next in line. */
+	    [STATEMENT_TANGLED] = "SELECT id AS id FROM information_schema.processlist WHERE command = 'Slave_worker' AND state IN ("
+				  "'Waiting for prior transaction to commit', 'Waiting for table metadata lock') AND info LIKE "
+				  "'%gtid_slave_pos%'",
+	    [STATEMENT_KEYLESS] = KEYLESS,
+	    [STATEMENT_UNGUARDED] = "SELECT IF(" PLUGIN_MISSING("systole_kill") ", @@GLOBAL.plugin_dir, NULL) AS found",
+	    [STATEMENT_PASS_READ_ONLY] = MARIADB_REMOTE_WRITERS,
+	    [STATEMENT_GRANTS] = "SHOW GRANTS",
+	    [STATEMENT_ACCOUNTS_LAPSING] =
+		"SELECT User AS user, Host AS host FROM mysql.global_priv WHERE User IN ({one}, {two}, {three}) AND User NOT IN ('', "
+		"'root') AND (JSON_VALUE(Priv, '$.account_locked') IN ('1', 'true') OR IFNULL(NULLIF(JSON_VALUE(Priv, "
+		"'$.password_lifetime'), '-1'), @@GLOBAL.default_password_lifetime) > 0)",
+	    [STATEMENT_ACCOUNT_KEEP] = KEEP_ACCOUNT,
+	    [STATEMENT_ACCOUNT_PASSWORD] = "ALTER USER {user}@{host} IDENTIFIED BY PASSWORD {hash}",
+	    [STATEMENT_ADMITTED] = "DO 0",
+	},
+    MARIADB_COLUMNS,
+    .expiry = "expire_logs_days",
+    .expiry_unit_s = 86400,
+};
+
+/* Binary logs expire by the second; days, also parts of one, are another name for it. */
+const struct dialect dialect_mariadb_106 = {
+    .name = "mariadb-10.6",
+    .from = {GTID_FLAVOUR_MARIADB, 10, 6, 0},
+    .base = &dialect_mariadb_105,
+    .statements =
+	{
+	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds", KEPT_SECONDS),
+	},
+    MARIADB_COLUMNS,
+    .expiry = "binlog_expire_logs_seconds",
+    .expiry_unit_s = 1,
+};
+
+/* The old names of transactions' variables are there, too, and are to go. */
+const struct dialect dialect_mariadb_114 = {
+    .name = "mariadb-11.4",
+    .from = {GTID_FLAVOUR_MARIADB, 11, 4, 0},
+    .base = &dialect_mariadb_106,
+    .statements =
+	{
+	    [STATEMENT_SESSION] = SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_statement_time = 0, "
+					  "default_master_connection = ''", /* global from 13.0 on */
+	},
+    MARIADB_COLUMNS,
+    .expiry = "binlog_expire_logs_seconds",
+    .expiry_unit_s = 1,
+    .purges_for_replicas = true,
+};

@@ -1,0 +1,296 @@
+/* The statements and columns of MySQL, one row for each version that changed them. */
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_adopt.h"
+#include "core/dialect/dialect_archive.h"
+#include "core/dialect/dialect_events.h"
+#include "dialect_private.h"
+
+/* Of metadata locks, which the global read lock is one of, and of row locks. */
+#define MYSQL_HOLDER                                                                                                               \
+	"SELECT h.processlist_id AS id, h.processlist_user AS user, h.processlist_host AS host, h.processlist_command <> 'Sleep' " \
+	"AS busy, h.processlist_time AS seconds, a.processlist_state AS awaited FROM performance_schema.threads AS a "
+#define MYSQL_HOLDERS                                                                                                                     \
+	MYSQL_HOLDER "JOIN performance_schema.metadata_locks AS wanted ON wanted.owner_thread_id = a.thread_id AND "                      \
+		     "wanted.lock_status = 'PENDING' JOIN performance_schema.metadata_locks AS held ON held.lock_status = 'GRANTED' AND " \
+		     "held.object_type = wanted.object_type AND held.object_schema <=> wanted.object_schema AND held.object_name <=> "    \
+		     "wanted.object_name JOIN performance_schema.threads AS h ON h.thread_id = held.owner_thread_id WHERE " MYSQL_APPLIER \
+		     " UNION " MYSQL_HOLDER "JOIN performance_schema.data_lock_waits ON requesting_thread_id = a.thread_id JOIN "         \
+		     "performance_schema.threads AS h ON h.thread_id = blocking_thread_id WHERE " MYSQL_APPLIER
+#define MYSQL_LOCKERS                                                                                                                   \
+	"SELECT processlist_id AS id, processlist_user AS user, processlist_host AS host, processlist_command <> 'Sleep' AS busy, "     \
+	"processlist_time AS seconds FROM performance_schema.threads WHERE processlist_id <> CONNECTION_ID() AND thread_id IN (SELECT " \
+	"owner_thread_id FROM performance_schema.metadata_locks WHERE object_type IN ('GLOBAL', 'COMMIT') AND lock_status = 'GRANTED' " \
+	"AND lock_duration = 'EXPLICIT')"
+/* A worker that applies a statement shows the name of the user who gave it. */
+#define MYSQL_APPLIER                                                                                            \
+	"a.name REGEXP '^thread/sql/(replica|slave)_' AND h.name NOT REGEXP '^thread/sql/(replica|slave)_' AND " \
+	"h.processlist_user NOT IN ('system user', 'event_scheduler', '') AND h.processlist_id <> CONNECTION_ID()"
+
+#define MYSQL_CLONE_LOSES                                                                                                                 \
+	"SELECT " LOST_TABLES(                                                                                                            \
+	    "IF(table_schema = 'mysql' AND table_name IN ('general_log', 'slow_log'), NULL, CONCAT(table_schema, '.', table_name, ' (', " \
+	    "engine, ')'))") " FROM information_schema.tables WHERE engine NOT IN ('InnoDB', 'MEMORY', 'BLACKHOLE', 'FEDERATED', "        \
+			     "'MRG_MYISAM', 'PERFORMANCE_SCHEMA')"
+/* CLONE brings them; with files their place here would be that of older ones. */
+#define MYSQL_FILES_LOSE                                                                                        \
+	"SELECT " LOST_TABLES("file_name") " FROM information_schema.files WHERE file_type = 'TABLESPACE' AND " \
+					   "file_name LIKE '/%' AND tablespace_name <> 'innodb_system'"
+/* MySQL would take all channels, or refuse. */
+#define OURS " FOR CHANNEL ''"
+/* The columns of STATEMENT_REPLICA_STATUS, and what else rows have in common. */
+#define MYSQL_57_COLUMNS                                                                                                              \
+	.receiver_running = "Slave_IO_Running", .applier_running = "Slave_SQL_Running", .receiver_errno = "Last_IO_Errno",            \
+	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                      \
+	.source_host = "Master_Host", .source_port = "Master_Port", .received = "Retrieved_Gtid_Set", .lag = "Seconds_Behind_Master", \
+	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name"
+
+#define MYSQL_80_COLUMNS                                                                                                              \
+	.receiver_running = "Replica_IO_Running", .applier_running = "Replica_SQL_Running", .receiver_errno = "Last_IO_Errno",        \
+	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                      \
+	.source_host = "Source_Host", .source_port = "Source_Port", .received = "Retrieved_Gtid_Set", .lag = "Seconds_Behind_Source", \
+	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name", .has_clone = true, .says_source = true
+
+/* MySQL 5.7.8 to 8.0.25: all of this is still valid in every 8.0, where the new words came one by one (8.0.22 SHOW REPLICA STATUS,
+ * 8.0.23 CHANGE REPLICATION SOURCE, 8.0.26 the semi-sync plugins' names). */
+const struct dialect dialect_mysql_57 = {
+    .name = "mysql-5.7",
+    .from = {GTID_FLAVOUR_MYSQL, 5, 7, 8}, /* brought super_read_only */
+    .statements =
+	{
+	    [STATEMENT_SESSION] = SESSION "tx_isolation = 'REPEATABLE-READ', tx_read_only = 0, max_execution_time = 0",
+	    [STATEMENT_OBSERVE] =
+		"SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.super_read_only AS super_read_only, @@GLOBAL.server_id AS server_id, "
+		"@@GLOBAL.server_uuid AS server_uuid, @@GLOBAL.gtid_executed AS executed, @@GLOBAL.gtid_purged AS purged, "
+		"@@GLOBAL.gtid_mode AS gtid_mode, @@GLOBAL.event_scheduler AS scheduler, " LAWS
+		"@@GLOBAL.binlog_error_action AS binlog_error_action, IS_USED_LOCK(" COPY_LOCK ") AS copy_wanted",
+	    [STATEMENT_SEMISYNC] =
+		"SELECT @@GLOBAL.rpl_semi_sync_master_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_slave_enabled AS replica_enabled, "
+		"@@GLOBAL.rpl_semi_sync_master_wait_for_slave_count AS wait_count, @@GLOBAL.rpl_semi_sync_master_wait_point AS wait_point, "
+		"@@GLOBAL.rpl_semi_sync_master_wait_no_slave AS wait_without, @@GLOBAL.rpl_semi_sync_master_timeout AS timeout",
+	    [STATEMENT_SEMISYNC_STATUS] = "SHOW GLOBAL STATUS LIKE 'Rpl\\_semi\\_sync\\_%'",
+	    [STATEMENT_COMMITTING] = "SELECT LENGTH(@@GLOBAL.gtid_owned) > 0 AS committing",
+	    [STATEMENT_REPLICA_STATUS] = "SHOW SLAVE STATUS",
+	    [STATEMENT_USER_DATA] =
+		"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS " LIMIT 1",
+	    [STATEMENT_ACCOUNT_EXISTS] = "SELECT 1 AS found FROM mysql.user WHERE user = {user} LIMIT 1",
+	    [STATEMENT_ANONYMOUS] = "SELECT host AS host FROM mysql.user WHERE user = '' AND host NOT IN ('localhost', '%') LIMIT 1",
+	    [STATEMENT_SESSIONS] = SESSIONS,
+	    [STATEMENT_HOLDERS] = HOLDERS,
+	    [STATEMENT_DUMPS] = "SELECT id AS id, user AS user, host AS host FROM information_schema.processlist WHERE " DUMPS,
+	    [STATEMENT_WATCH] = WATCH("time >= 1"),
+	    [STATEMENT_LOCKERS] = LOCKERS,
+	    [STATEMENT_KILL_SESSION] = "KILL {id:raw}",
+	    [STATEMENT_SESSION_LIST] = "SHOW PROCESSLIST",
+	    [STATEMENT_ENGINE] = "SHOW ENGINE INNODB STATUS",
+	    [STATEMENT_CLOSE_WRITES] = "SET GLOBAL super_read_only = ON", /* sets read_only too */
+	    [STATEMENT_OPEN_WRITES] = "SET GLOBAL read_only = OFF",	  /* clears both */
+	    [STATEMENT_AGENT_WRITES] = "SET GLOBAL super_read_only = OFF",
+	    [STATEMENT_NO_BINLOG] = "SET SESSION sql_log_bin = 0",
+	    [STATEMENT_SEMISYNC_REPLICA] = "SET GLOBAL rpl_semi_sync_slave_enabled = {on:raw}",
+	    [STATEMENT_SEMISYNC_WAIT] = "SET GLOBAL rpl_semi_sync_master_timeout = {timeout:raw}",
+	    [STATEMENT_SEMISYNC_COUNT] = "SET GLOBAL rpl_semi_sync_master_wait_for_slave_count = {k:raw}",
+	    [STATEMENT_SEMISYNC_POINT] =
+		"SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL rpl_semi_sync_master_wait_no_slave = ON",
+	    [STATEMENT_SEMISYNC_SOURCE_ON] = "SET GLOBAL rpl_semi_sync_master_enabled = ON",
+	    [STATEMENT_SEMISYNC_SOURCE_OFF] = "SET GLOBAL rpl_semi_sync_master_enabled = OFF",
+	    [STATEMENT_SET_SOURCE] =
+		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
+		"MASTER_AUTO_POSITION = 1, " MASTER_TLS ", MASTER_CONNECT_RETRY = 1, MASTER_RETRY_COUNT = 0, "
+		"MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
+	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}",
+	    [STATEMENT_RESUME_REPLICATION] = "START SLAVE",
+	    [STATEMENT_START_REPLICATION] = "START SLAVE" OURS,
+	    [STATEMENT_STOP_RECEIVER] = "STOP SLAVE IO_THREAD",
+	    [STATEMENT_START_APPLIER] = "START SLAVE SQL_THREAD" OURS,
+	    [STATEMENT_CLOSE_GAPS] = "START SLAVE SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS" OURS,
+	    [STATEMENT_STOP_APPLIER] = "STOP SLAVE SQL_THREAD",
+	    [STATEMENT_STOP_REPLICATION] = "STOP SLAVE",
+	    [STATEMENT_APPLIER] = "SELECT processlist_id AS id FROM performance_schema.threads WHERE name IN ('thread/sql/slave_sql', "
+				  "'thread/sql/replica_sql')",
+	    [STATEMENT_FORGET_SOURCE] = "RESET SLAVE ALL" OURS,
+	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",
+	    /* Of a server without binary logs. By it MySQL also knows from where it replicates. */
+	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_purged = {set}",
+	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_sys_tablespaces",
+	    [STATEMENT_FILES_LOSE] = MYSQL_FILES_LOSE,
+	    [STATEMENT_DUMP_LOSES] = MYSQL_CLONE_LOSES " AND table_schema NOT IN ('mysql', 'information_schema')",
+	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
+	    [STATEMENT_DUMP_UNLOCK] = "UNLOCK TABLES",
+	    DUMP_STATEMENTS,
+	    [STATEMENT_NOTE_POSITION] =
+		"SELECT CONCAT('-\\t0\\t', REPLACE(@@GLOBAL.gtid_executed, '\\n', ''), '\\n') INTO DUMPFILE {file};\nSHUTDOWN;\n",
+	    [STATEMENT_SECURE_ROOT] = "ALTER USER 'root'@'localhost' IDENTIFIED WITH auth_socket",
+	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
+	    /* MySQL 9.7 waits ten seconds for connected replicas when it shuts down, and they come back within one when they are cut. */
+	    [STATEMENT_TURN_AWAY] = "SET GLOBAL offline_mode = ON",
+	    EXPIRY_STATEMENTS("expire_logs_days", KEPT_DAYS),
+	    GROUP_STATEMENTS("binlog_group_commit_sync_delay", "binlog_group_commit_sync_no_delay_count", "0"),
+	    COPY_STATEMENTS,
+	    ROTATE_STATEMENT,
+	    MARK_STATEMENTS,
+	    [STATEMENT_BY_ROWS] = "DO 0",
+	    [STATEMENT_NOTE] = MARK_INSERT MARK_VALUES, /* super_read_only refuses it */
+	    SESSION_STATEMENTS,
+	    ADOPT_MYSQL_57,
+	    EVENTS_MYSQL_57,
+	    ARCHIVE_MYSQL_57,
+	    [STATEMENT_STOP_CHANNELS] = "STOP SLAVE",
+	    [STATEMENT_LOADERS] =
+		"SELECT processlist_id AS id, processlist_user AS user FROM performance_schema.variables_by_thread JOIN "
+		"performance_schema.threads USING (thread_id) WHERE variable_name = 'sql_log_bin' AND variable_value = 'OFF' AND "
+		"processlist_command IN ('Query', 'Execute', 'Sleep') AND (processlist_command <> 'Sleep' OR processlist_time < 300)",
+	    [STATEMENT_KEYLESS] = KEYLESS,
+	    [STATEMENT_GRANTS] = "SHOW GRANTS",
+	    [STATEMENT_ACCOUNTS_LAPSING] =
+		"SELECT user AS user, host AS host FROM mysql.user WHERE user IN ({one}, {two}, {three}) AND user NOT IN ('', 'root') AND "
+		"(account_locked = 'Y' OR IFNULL(password_lifetime, @@GLOBAL.default_password_lifetime) > 0)",
+	    [STATEMENT_ACCOUNT_KEEP] = KEEP_ACCOUNT,
+	    [STATEMENT_ACCOUNT_PASSWORD] = "ALTER USER {user}@{host} IDENTIFIED BY {password}",
+	},
+    MYSQL_57_COLUMNS,
+    .expiry = "expire_logs_days",
+    .expiry_unit_s = 86400,
+};
+
+/* Binary logs expire by the second, and after 30 days where nothing is said. */
+const struct dialect dialect_mysql_8011 = {
+    .name = "mysql-8.0.11",
+    .from = {GTID_FLAVOUR_MYSQL, 8, 0, 11},
+    .base = &dialect_mysql_57,
+    .statements =
+	{
+	    [STATEMENT_SESSION] = SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_execution_time = 0",
+	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_tablespaces",
+	    [STATEMENT_HOLDERS] = MYSQL_HOLDERS,
+	    [STATEMENT_LOCKERS] = MYSQL_LOCKERS,
+	    ADOPT_MYSQL_8011,
+	    [STATEMENT_APPLYING] = "SELECT COUNT(*) AS applying FROM performance_schema.replication_applier_status_by_worker WHERE "
+				   "applying_transaction <> ''",
+	    [STATEMENT_SWAP_GROUP_WAIT] = "SET GLOBAL binlog_group_commit_sync_delay = IF(@@GLOBAL.binlog_group_commit_sync_delay = "
+					  "{value:raw}, {delay:raw}, @@GLOBAL.binlog_group_commit_sync_delay)",
+	    /* GET_MASTER_PUBLIC_KEY: accounts have caching_sha2_password, which without TLS asks for it. */
+	    [STATEMENT_SET_SOURCE] =
+		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
+		"MASTER_AUTO_POSITION = 1, " MASTER_TLS ", GET_MASTER_PUBLIC_KEY = 1, MASTER_CONNECT_RETRY = 1, "
+		"MASTER_RETRY_COUNT = 0, MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
+	    [STATEMENT_RELOAD_TLS] = "ALTER INSTANCE RELOAD TLS", /* refused before 8.0.16 */
+	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds", KEPT_SECONDS),
+	},
+    MYSQL_57_COLUMNS,
+    .expiry = "binlog_expire_logs_seconds",
+    .expiry_unit_s = 1,
+    .expiry_default_s = 2592000,
+};
+
+/* What belongs to the receiver alone, and may be set while the applier runs. */
+#define MYSQL_80_RECEIVER                                                                                       \
+	"CHANGE REPLICATION SOURCE TO SOURCE_HOST = {host}, SOURCE_PORT = {port:raw}, SOURCE_SSL = {tls:raw}, " \
+	"SOURCE_SSL_CA = {ca}, SOURCE_SSL_VERIFY_SERVER_CERT = {verify:raw}, "                                  \
+	"GET_SOURCE_PUBLIC_KEY = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 0, SOURCE_HEARTBEAT_PERIOD = 2"
+
+/* Milliseconds are in the statement's own row, where the administrator has not switched those off. */
+#define MYSQL_LASTS                                                                                                                \
+	"(t.processlist_time >= 1 OR EXISTS (SELECT 1 FROM performance_schema.events_statements_current AS s WHERE s.thread_id = " \
+	"t.thread_id AND s.end_event_id IS NULL AND s.timer_wait >= 150000000000))"
+#define MYSQL_IS_DUMP "t.processlist_command IN ('Binlog Dump', 'Binlog Dump GTID')"
+#define MYSQL_DUMPS(columns)                                                                                                 \
+	"SELECT t.processlist_id AS id, t.processlist_user AS user, t.processlist_host AS host, (SELECT COUNT(*) FROM "      \
+	"performance_schema.user_variables_by_thread AS v WHERE v.thread_id = t.thread_id AND v.variable_name IN "           \
+	"('rpl_semi_sync_replica', 'rpl_semi_sync_slave')) AS acknowledges" columns " FROM performance_schema.threads AS t " \
+	"WHERE "
+
+const struct dialect dialect_mysql_80 = {
+    .name = "mysql-8.0",
+    .from = {GTID_FLAVOUR_MYSQL, 8, 0, 26},
+    .base = &dialect_mysql_8011,
+    .statements =
+	{
+	    [STATEMENT_SEMISYNC] = "SELECT @@GLOBAL.rpl_semi_sync_source_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_replica_enabled "
+				   "AS replica_enabled, "
+				   "@@GLOBAL.rpl_semi_sync_source_wait_for_replica_count AS wait_count, "
+				   "@@GLOBAL.rpl_semi_sync_source_wait_point AS wait_point, "
+				   "@@GLOBAL.rpl_semi_sync_source_wait_no_replica AS wait_without, "
+				   "@@GLOBAL.rpl_semi_sync_source_timeout AS timeout",
+	    [STATEMENT_REPLICA_STATUS] = "SHOW REPLICA STATUS",
+	    [STATEMENT_SESSIONS] =
+		"SELECT processlist_id AS id, processlist_command <> 'Sleep' OR trx_id IS NOT NULL AS busy, processlist_time AS seconds "
+		"FROM performance_schema.threads "
+		"LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = processlist_id WHERE type = 'FOREGROUND' AND "
+		"processlist_id <> CONNECTION_ID() AND processlist_user IS NOT NULL AND processlist_command NOT IN ('Binlog Dump', 'Binlog "
+		"Dump GTID', 'Daemon') AND SUBSTRING_INDEX(name, '_', 1) NOT IN ('thread/sql/replica', 'thread/sql/slave')",
+	    /* A replica that will acknowledge says so in a variable of its session. */
+	    [STATEMENT_DUMPS] = MYSQL_DUMPS("") MYSQL_IS_DUMP,
+	    [STATEMENT_WATCH] = MYSQL_DUMPS(", IF(" MYSQL_IS_DUMP ", NULL, t.processlist_state) AS awaited, t.processlist_time AS seconds")
+		MYSQL_IS_DUMP " OR " AWAITS("t.processlist_command", MYSQL_LASTS, "t.processlist_state"),
+	    [STATEMENT_SEMISYNC_REPLICA] = "SET GLOBAL rpl_semi_sync_replica_enabled = {on:raw}",
+	    [STATEMENT_SEMISYNC_WAIT] = "SET GLOBAL rpl_semi_sync_source_timeout = {timeout:raw}",
+	    [STATEMENT_SEMISYNC_COUNT] = "SET GLOBAL rpl_semi_sync_source_wait_for_replica_count = {k:raw}",
+	    [STATEMENT_SEMISYNC_POINT] =
+		"SET GLOBAL rpl_semi_sync_source_wait_point = AFTER_SYNC, GLOBAL rpl_semi_sync_source_wait_no_replica = ON",
+	    [STATEMENT_SEMISYNC_SOURCE_ON] = "SET GLOBAL rpl_semi_sync_source_enabled = ON",
+	    [STATEMENT_SEMISYNC_SOURCE_OFF] = "SET GLOBAL rpl_semi_sync_source_enabled = OFF",
+	    /* The account is given at START, so nothing of it is kept in the server's tables; GET_SOURCE_PUBLIC_KEY serves caching_sha2
+		 * without TLS. RETRY_COUNT 0 is for ever. */
+	    [STATEMENT_SET_SOURCE] = MYSQL_80_RECEIVER ", SOURCE_AUTO_POSITION = 1, SOURCE_DELAY = {delay:raw}" OURS,
+	    [STATEMENT_SET_RECEIVER] = MYSQL_80_RECEIVER OURS,
+	    [STATEMENT_START_RECEIVER] = "START REPLICA IO_THREAD USER = {user} PASSWORD = {password}" OURS,
+	    [STATEMENT_MOVE_SOURCE] = "CHANGE REPLICATION SOURCE TO SOURCE_HOST = {host}, SOURCE_PORT = {port:raw}",
+	    [STATEMENT_RESUME_REPLICATION] = "START REPLICA",
+	    [STATEMENT_START_REPLICATION] = "START REPLICA USER = {user} PASSWORD = {password}" OURS,
+	    [STATEMENT_STOP_RECEIVER] = "STOP REPLICA IO_THREAD",
+	    [STATEMENT_START_APPLIER] = "START REPLICA SQL_THREAD" OURS,
+	    [STATEMENT_CLOSE_GAPS] = "START REPLICA SQL_THREAD UNTIL SQL_AFTER_MTS_GAPS" OURS,
+	    [STATEMENT_STOP_APPLIER] = "STOP REPLICA SQL_THREAD",
+	    [STATEMENT_STOP_REPLICATION] = "STOP REPLICA",
+	    [STATEMENT_FORGET_SOURCE] = "RESET REPLICA ALL" OURS,
+	    [STATEMENT_CLONE_DONOR] = "SET GLOBAL clone_valid_donor_list = {donor}",
+	    /* Each is for one of the two sides, of which only this one is asked. */
+	    [STATEMENT_CLONE_RATE] = "SET GLOBAL clone_max_data_bandwidth = {rate:raw}, GLOBAL clone_max_network_bandwidth = {rate:raw}",
+	    [STATEMENT_CLONE] = "CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} {tls:raw}",
+	    [STATEMENT_CLONE_BESIDE] =
+		"CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} DATA DIRECTORY = {directory} {tls:raw}",
+	    [STATEMENT_CLONE_LOSES] = MYSQL_CLONE_LOSES,
+	    [STATEMENT_CLONE_PROGRESS] =
+		"SELECT FLOOR(100 * SUM(data) / GREATEST(SUM(estimate), 1)) AS percent FROM performance_schema.clone_progress",
+	    ADOPT_MYSQL_80,
+	    EVENTS_MYSQL_80,
+	    ARCHIVE_MYSQL_80,
+	    [STATEMENT_STOP_CHANNELS] = "STOP REPLICA",
+	    [STATEMENT_CLONE_MISSING] = "SELECT IF(" PLUGIN_MISSING("clone") ", 'mysql_clone.so', NULL) AS found",
+	},
+    MYSQL_80_COLUMNS,
+    .expiry = "binlog_expire_logs_seconds",
+    .expiry_unit_s = 1,
+    .expiry_default_s = 2592000,
+};
+
+/* A switch of its own for the expiry. */
+const struct dialect dialect_mysql_8029 = {
+    .name = "mysql-8.0.29",
+    .from = {GTID_FLAVOUR_MYSQL, 8, 0, 29},
+    .base = &dialect_mysql_80,
+    .statements =
+	{
+	    EXPIRY_STATEMENTS("binlog_expire_logs_auto_purge", KEPT_SECONDS),
+	},
+    MYSQL_80_COLUMNS,
+    .expiry = "binlog_expire_logs_auto_purge",
+    .expiry_default_s = 2592000,
+};
+
+/* 8.4 removed RESET MASTER (8.2 had brought the new words). */
+const struct dialect dialect_mysql_84 = {
+    .name = "mysql-8.4",
+    .from = {GTID_FLAVOUR_MYSQL, 8, 2, 0},
+    .base = &dialect_mysql_8029,
+    .statements =
+	{
+	    [STATEMENT_RESET_BINLOG] = "RESET BINARY LOGS AND GTIDS",
+	    ADOPT_MYSQL_84,
+	    EVENTS_MYSQL_84,
+	},
+    MYSQL_80_COLUMNS,
+    .expiry = "binlog_expire_logs_auto_purge",
+    .expiry_default_s = 2592000,
+};
