@@ -283,6 +283,7 @@ TEST(prometheus_reads_what_each_node_is)
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_RECOVERING, ROLE_REPLICA});
 	str_set(&overview.databases[0].nodes[0].trouble, "the disk of /var/lib/mysql is full");
 	overview.databases[0].nodes[0].trouble_id = REASON_DISK_FAULT;
+	str_set(&overview.databases[0].nodes[0].version, "0.4.1");
 	_cleanup_free_ char *text = metrics_text(&overview, NULL), *other = metrics_text(&overview, "shop");
 	static const char *const lines[] = {
 	    "systole_quorum{cluster=\"systole@db1\",database=\"db\"} 1\n",
@@ -297,6 +298,8 @@ TEST(prometheus_reads_what_each_node_is)
 	    "systole_state{cluster=\"systole@db1\",database=\"db\",node=\"db1\",state=\"primary, its disk is full\"} 1\n",
 	    "systole_state{cluster=\"systole@db1\",database=\"db\",node=\"db2\",state=\"provisioning\"} 1\n",
 	    "systole_state{cluster=\"systole@db1\",database=\"db\",node=\"db3\",state=\"promoting\"} 1\n",
+	    "systole_version_info{cluster=\"systole@db1\",database=\"db\",node=\"db1\",version=\"0.4.1\"} 1\n",
+	    "systole_version_info{cluster=\"systole@db1\",database=\"db\",node=\"db2\",version=\"unknown\"} 1\n",
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++)
 		if (!strstr(text, lines[i]))
@@ -357,6 +360,17 @@ TEST(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb)
 	overview_clear(&overview);
 }
 
+TEST(the_overview_answers_questions_to_its_cib)
+{
+	struct overview overview;
+	assert_int_equal(overview_read("<cib><node id='1' uname='db1'/><node id='2' uname='db2'/></cib>", &overview, NULL), 0);
+	_cleanup_free_ char *name = overview_find(&overview, "string(/cib/node[@id='%d']/@uname)", 2);
+	assert_string_equal(name, "db2");
+	assert_null(overview_find(&overview, "string(/cib/node[@id='3']/@uname)"));
+	overview_clear(&overview);
+	assert_null(overview_find(&overview, "string(/cib/node/@uname)"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -376,6 +390,7 @@ int main(void)
 	    cmocka_unit_test(prometheus_reads_what_each_node_is),
 	    cmocka_unit_test(what_is_no_cib_is_an_error),
 	    cmocka_unit_test(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb),
+	    cmocka_unit_test(the_overview_answers_questions_to_its_cib),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -245,6 +245,32 @@ TEST(what_people_have_given_up_is_read_in_the_cluster_property)
 	context_end(&ctx, &facts);
 }
 
+TEST(a_node_publishes_its_version_and_only_a_well_formed_one_is_read)
+{
+	struct context ctx = context_of("db", 3);
+	struct facts facts = {0};
+	_cleanup_free_ char *own = state_text(&ctx.config, &facts, true);
+	const struct {
+		const char *state, *version;
+	} rows[] = {
+	    {own, PACKAGE_VERSION},
+	    {STATE " systole=1.2.0~rc1", "1.2.0~rc1"},
+	    {STATE, NULL},
+	    {STATE " systole=", NULL},
+	    {STATE " systole=1\"}", NULL},
+	    {STATE " systole=12345678901234567890123456789012345678901", NULL},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_(fields_clear) struct fields fields = {0};
+		assert_true(fields_parse(rows[i].state, &fields));
+		if (rows[i].version)
+			assert_string_equal(peer_version(&fields), rows[i].version);
+		else
+			assert_null(peer_version(&fields));
+	}
+	context_end(&ctx, &facts);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -256,6 +282,7 @@ int main(void)
 	    cmocka_unit_test(a_state_of_another_resource_does_not_say_that_two_nodes_are_in_step),
 	    cmocka_unit_test(a_replica_says_that_its_disk_takes_no_writes),
 	    cmocka_unit_test(what_people_have_given_up_is_read_in_the_cluster_property),
+	    cmocka_unit_test(a_node_publishes_its_version_and_only_a_well_formed_one_is_read),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -32,6 +32,7 @@ enum column {
 	COLUMN_PROMOTION,
 	COLUMN_TROUBLE,
 	COLUMN_REASON,
+	COLUMN_VERSION,
 	COLUMN_COUNT
 };
 
@@ -49,6 +50,7 @@ static const struct {
     [COLUMN_PROMOTION] = {"MAY BE PROMOTED", "may_be_promoted", SCOLS_FL_WRAP},
     [COLUMN_TROUBLE] = {NULL, "trouble", 0},
     [COLUMN_REASON] = {NULL, "reason", 0},
+    [COLUMN_VERSION] = {NULL, "version", 0},
 };
 
 static struct libscols_table *table_new(bool json)
@@ -88,7 +90,8 @@ static void row_add(struct libscols_table *table, bool json, const struct databa
 			str_set(&state, "ok, throttled");
 	}
 	const char *const data[] = {
-	    database->name, node->name, node_role(node), state, behind, since, promotion, node->trouble, reason_id(node_reason(node))};
+	    database->name, node->name, node_role(node), state, behind, since, promotion, node->trouble, reason_id(node_reason(node)),
+	    node->version};
 	struct libscols_line *line = scols_table_new_line(table, NULL);
 	for (size_t i = 0, at = 0; line && i < COLUMN_COUNT; i++)
 		if (json || columns[i].heading)

@@ -50,8 +50,10 @@ int pacemaker_run(char *const *argv, uint64_t limit_ms, char **ret_output, struc
 static void said_take(struct node_view *node, const char *value)
 {
 	struct fields fields = {0};
-	if (fields_parse(value, &fields) && peer_text_is(&fields, false))
+	if (fields_parse(value, &fields) && peer_text_is(&fields, false)) {
 		peer_state(&node->published, &fields);
+		str_set(&node->version, peer_version(&fields));
+	}
 	fields_clear(&fields);
 	str_set(&node->published.name, node->name);
 }

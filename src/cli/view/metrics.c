@@ -23,6 +23,7 @@ enum metric {
 	METRIC_BACKUP,
 	METRIC_STATE,
 	METRIC_REASON,
+	METRIC_VERSION,
 	METRIC_COUNT
 };
 
@@ -42,6 +43,7 @@ static const struct {
     [METRIC_BACKUP] = {"systole_backup_timestamp_seconds", "When the newest backup in the archive was complete; 0: there is none.", true},
     [METRIC_STATE] = {"systole_state", "1 for the state that the node is in.", true},
     [METRIC_REASON] = {"systole_reason", "1 for the id of what is wrong with the node, or of why it cannot be promoted.", true},
+    [METRIC_VERSION] = {"systole_version_info", "1 for the version of Systole that the node runs.", true},
 };
 _Static_assert(ARRAY_LENGTH(metrics) == METRIC_COUNT, "every metric has a row");
 
@@ -72,6 +74,7 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 		return node->backup_at;
 	case METRIC_STATE:
 	case METRIC_REASON:
+	case METRIC_VERSION:
 	case METRIC_COUNT:
 		break;
 	}
@@ -117,6 +120,10 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 		_cleanup_free_ char *state = state_label(node);
 		strbuf_add(out, ",");
 		label_add(out, "state", state);
+	}
+	if (metric == METRIC_VERSION) {
+		strbuf_add(out, ",");
+		label_add(out, "version", node->version ? node->version : "unknown");
 	}
 	if (reason)
 		strbuf_addf(out, ",reason=\"%s\",severity=\"%s\"", reason_id(reason), severity_name(reason_severity(reason)));

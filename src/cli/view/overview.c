@@ -81,7 +81,7 @@ static void instance_read(xmlXPathContext *xpath, xmlNode *state, const struct d
 						   database->name),
 			    *actions = str_printf("%s/lrm_rsc_op", instance),
 			    *stopped = str_printf("%s/" LAST_ACTION "[@operation='stop' or (@operation='start' and @rc-code != 0) or "
-								    "@rc-code = 7] and not(%s[@call-id < 0][not(@interval > 0)])",
+						  "@rc-code = 7] and not(%s[@call-id < 0][not(@interval > 0)])",
 						  instance, actions);
 	xpath_each(xpath, state, actions, result_take, node);
 	node->stopped = xpath_is(xpath, state, stopped);
@@ -255,8 +255,8 @@ char *overview_find(const struct overview *overview, const char *xpath_format, .
 
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name,	 node->state,  node->throttled, node->trouble, node->unfit,	 node->note,
-			 node->saved_at, node->result, node->device,	node->failure, node->unclean_for};
+	char *owned[] = {node->name,	 node->state,  node->throttled, node->trouble, node->unfit,	  node->note,
+			 node->saved_at, node->result, node->device,	node->failure, node->unclean_for, node->version};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	/* As a set of facts has it. */

@@ -47,6 +47,7 @@ struct node_view {
 	uint64_t certified_until;	  /* the same, of its server's TLS certificate */
 	enum tri archiver_ok;		  /* NO: its archiver fails; UNKNOWN: it has none */
 	uint64_t backup_at;		  /* the newest in the archive, as it has seen that; 0: none */
+	char *version;			  /* of Systole on the node; NULL: unknown */
 	struct peer_facts published;
 };
 

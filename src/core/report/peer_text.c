@@ -13,6 +13,8 @@
 #include "core/facts/topology.h"
 #include "core/health/decide_grey.h"
 
+#define VERSION_MAX 40 /* characters */
+
 static enum role role_now(const struct facts *facts, bool leaves_known)
 {
 	/* Busy is not dead. */
@@ -79,7 +81,8 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 	/* Its last one as the primary may have reached nobody before it became a leaf. */
 	bool own = str_equal(facts->record.primary, config->instance.node);
 	_cleanup_free_ char *record = confirms || own ? record_fields(&facts->record) : NULL, *rare = rare_fields(facts);
-	return str_printf("v=1 role=%s epoch=%llu promised=%llu address=%s port=%llu server_id=%llu series=%llu data=%s%s%s%s%s%s%s",
+	return str_printf("v=1 role=%s epoch=%llu promised=%llu address=%s port=%llu server_id=%llu series=%llu data=%s%s%s%s%s%s%s"
+			  " systole=" PACKAGE_VERSION,
 			  role_name(role),
 			  (unsigned long long)(role != ROLE_PRIMARY	      ? 0
 					       : facts->opened_now == TRI_YES ? facts->promised
@@ -152,6 +155,13 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	str_set(&peer->address, fields_get(fields, "address"));
 	if (str_empty(peer->address) || peer->port == 0 || peer->port > 65535)
 		peer->role = ROLE_UNKNOWN;
+}
+
+const char *peer_version(const struct fields *fields)
+{
+	static const char allowed[] = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.+-~";
+	const char *version = fields_get(fields, "systole");
+	return str_empty(version) || strlen(version) > VERSION_MAX || version[strspn(version, allowed)] ? NULL : version;
 }
 
 void peer_report(struct peer_facts *peer, const struct fields *fields, enum gtid_flavour flavour)
