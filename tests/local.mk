@@ -16,6 +16,7 @@ UNIT_TESTS = \
 	tests/unit/test_adopt \
 	tests/unit/test_archive \
 	tests/unit/test_archive_words \
+	tests/unit/test_archiver \
 	tests/unit/test_backup \
 	tests/unit/test_base \
 	tests/unit/test_binlog \
@@ -121,6 +122,7 @@ tests_unit_test_address_LDADD = $(CORE_LDADD)
 tests_unit_test_adopt_LDADD = $(CORE_LDADD)
 tests_unit_test_archive_words_SOURCES = src/cli/term/moment.c tests/unit/test_archive_words.c
 tests_unit_test_archive_words_LDADD = $(CORE_LDADD)
+tests_unit_test_archiver_LDADD = $(CORE_LDADD)
 tests_unit_test_binlog_LDADD = $(CORE_LDADD)
 tests_unit_test_config_LDADD = $(CORE_LDADD)
 tests_unit_test_credentials_LDADD = $(CORE_LDADD)

@@ -8,7 +8,10 @@ libcore_a_SOURCES = \
 	include/core/address/address_config.h \
 	include/core/address/neighbour.h \
 	include/core/archive/archiver_status.h \
+	include/core/archive/decide_archive.h \
+	include/core/archive/decide_retention.h \
 	include/core/archive/event_summary.h \
+	include/core/archive/origin.h \
 	include/core/archive/piece.h \
 	include/core/backup/backup.h \
 	include/core/binlog/binlog.h \
@@ -76,7 +79,10 @@ libcore_a_SOURCES = \
 	src/core/address/address_config.c \
 	src/core/address/neighbour.c \
 	src/core/archive/archiver_status.c \
+	src/core/archive/decide_archive.c \
+	src/core/archive/decide_retention.c \
 	src/core/archive/event_summary.c \
+	src/core/archive/origin.c \
 	src/core/archive/piece.c \
 	src/core/backup/backup.c \
 	src/core/binlog/binlog.c \

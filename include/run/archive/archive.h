@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "core/archive/origin.h"
 #include "core/archive/piece.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/identity.h"
@@ -20,15 +21,6 @@
 #define HISTORY_ABOUT "about"
 #define HISTORY_UNTIL "until"
 #define BACKUP_SUFFIX ".backup"
-
-/* Why a history has begun. */
-enum origin {
-	ORIGIN_FIRST = 0,
-	ORIGIN_RESTORE,
-	ORIGIN_GAP,
-	ORIGIN_DIVERGED,
-	ORIGIN_REWRITTEN,
-};
 
 /* A history: transactions without a gap, and the backups that they go on from. Times are seconds since 1970. */
 struct archive_history {
@@ -69,8 +61,6 @@ int drafts_remove(const char *dir, const char *kept, struct error *err);
 int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start,
 			  struct error *err);
 int archive_history_mark_complete(const struct archive_history *history, uint64_t until_s, uint64_t piece, struct error *err);
-const char *origin_name(enum origin origin);  /* "restore" */
-const char *origin_words(enum origin origin); /* "the cluster was restored" */
 /* The path; the caller frees. */
 char *archive_backup_path(const struct archive_history *history, uint64_t time_s);
 /* Where that was taken; NULL, with the reason: it is damaged. The caller frees. */

@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "core/archive/archiver_status.h"
+#include "core/archive/decide_archive.h"
 #include "run/archive/append.h"
 #include "run/node/context.h"
 
@@ -14,7 +15,7 @@ struct archiver {
 	struct archiver_status status;
 	bool owns; /* the archive named this cluster in the last round */
 	struct read_cursor cursor;
-	uint64_t stuck_ms, stuck_at; /* since when the primary waits for a replica, and behind which piece */
+	struct supply_wait supply;
 };
 
 /* How it has gone is in archiver->standing afterwards. */

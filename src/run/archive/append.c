@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/archive/decide_archive.h"
 #include "core/archive/piece.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
@@ -21,7 +22,6 @@ enum {
 	LIST_MAX = 4 << 20,   /* bytes of the list of files */
 	PIECE_MAX = 64 << 20, /* bytes, and a transaction */
 	WAITS_BY_MS = 100,    /* a commit that is in the binary log is counted among those that wait */
-	CLOCKS_S = 60,	      /* a replica may give a transaction another time than its source did */
 };
 
 /* --- What is committed --- */
@@ -204,17 +204,6 @@ static int piece_end(struct piece_writer *writer, struct error *err)
 				   : 0;
 }
 
-/* MariaDB gives a number again after a restore, and its server may be the same; but then it is younger than the archive. */
-static bool replaces_tip(const struct piece_writer *writer, const struct binlog_gtid *gtid, const struct gtid_set *one, uint64_t time_s)
-{
-	const struct piece *tip = &writer->tip->piece;
-	uint64_t newest_s = tip->time_s > writer->history->until_s ? tip->time_s : writer->history->until_s;
-	if (gtid->flavour != GTID_FLAVOUR_MARIADB || !*tip->last || number_or(strrchr(tip->last, '-') + 1, 0) != gtid->sequence)
-		return false;
-	_cleanup_gtid_ struct gtid_set *last = gtid_set_parse(GTID_FLAVOUR_MARIADB, tip->last);
-	return gtid_set_reaches(one, last) && (!gtid_set_contains(one, last) || time_s > newest_s + CLOCKS_S);
-}
-
 /* MariaDB's replicas apply domains in an order of their own. So among the transactions to take may stand some that the history has, and some
  * beyond the limit. */
 static int transaction_take(struct piece_writer *writer, const struct binlog *binlog, uint64_t time_s, size_t end, struct error *err)
@@ -226,7 +215,7 @@ static int transaction_take(struct piece_writer *writer, const struct binlog *bi
 	writer->seen_at = end;
 	if (!one)
 		return error_set(err, OCF_ERR_GENERIC, "the binary log has a transaction without a GTID");
-	writer->diverged = replaces_tip(writer, &binlog->gtid, one, time_s);
+	writer->diverged = transaction_replaces_tip(&binlog->gtid, time_s, &writer->tip->piece, writer->history->until_s);
 	if (writer->diverged)
 		return 0;
 	if (!gtid_set_reaches(writer->logs->limit, one)) {

@@ -19,26 +19,6 @@
 #define HISTORY_PREFIX "history-"
 #define DRAFT_SUFFIX ".unfinished"
 
-static const struct {
-	const char *name, *words;
-} origins[] = {
-    [ORIGIN_FIRST] = {"first", "the archive was begun"},
-    [ORIGIN_RESTORE] = {"restore", "the cluster was restored"},
-    [ORIGIN_GAP] = {"gap", "a gap: binary logs were purged before they were archived"},
-    [ORIGIN_DIVERGED] = {"diverged", "the primary lacks transactions of the history before"},
-    [ORIGIN_REWRITTEN] = {"rewritten", "RESET MASTER or a dump has changed the GTIDs"},
-};
-
-const char *origin_name(enum origin origin)
-{
-	return origins[origin].name;
-}
-
-const char *origin_words(enum origin origin)
-{
-	return origins[origin].words;
-}
-
 /* No fields where there is no such file, or it is empty. */
 static int fields_read(const char *dir, const char *name, struct fields *ret, struct error *err)
 {
@@ -170,9 +150,7 @@ static int archive_history_read(struct archive *archive, const char *name, uint6
 					    .start = str_dup(fields_get(&about, "start")),
 					    .until_s = (uint32_t)number_or(fields_get(&until, "until"), 0),
 					    .until_piece = number_or(fields_get(&until, "piece"), 0)};
-	for (size_t i = 0; i < ARRAY_LENGTH(origins); i++)
-		if (str_equal(origins[i].name, fields_get(&about, "why")))
-			history->origin = (enum origin)i;
+	history->origin = origin_parse(fields_get(&about, "why"));
 	return backups_read(history, err);
 }
 
@@ -220,7 +198,7 @@ int archive_history_begin(const struct archive *archive, enum origin origin, uin
 	_cleanup_free_ char *dir = str_printf("%s/" HISTORY_PREFIX "%06llu", archive->dir, newest ? newest->number + 1ull : 1ull),
 			    *position = gtid_set_format(start),
 			    *about = str_printf("began=%llu why=%s generation=%llu start=%s\n", (unsigned long long)clock_wall_s(),
-						origins[origin].name, (unsigned long long)generation, position);
+						origin_name(origin), (unsigned long long)generation, position);
 	if (mkdir(dir, 0700) && errno != EEXIST)
 		return error_set(err, OCF_ERR_GENERIC, "cannot make %s: %s", dir, strerror(errno));
 	return archive_put_text(dir, HISTORY_ABOUT, about, err);

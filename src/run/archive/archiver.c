@@ -7,8 +7,8 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/archive/archiver_status.h"
+#include "core/archive/decide_archive.h"
 #include "core/facts/facts.h"
-#include "core/facts/topology.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -79,15 +79,13 @@ static int archiver_start(struct context *ctx, bool primary, bool anew, const ch
 
 void archiver_tend(struct context *ctx, const struct facts *facts, bool open)
 {
-	bool follows =
-	    facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO && facts->diverged_before != TRI_YES && facts_receives(facts);
-	bool wanted = ctx->config.archive && !facts_on_site(facts);
+	enum archiver_mode mode = decide_archiver_mode(&ctx->config, facts, open);
 	_cleanup_free_ char *before = store_read(ctx->archiver_for_file, 32), *purpose = str_printf("%d %u", open, ctx->config.checksum);
 	struct error err;
-	if (!wanted || (!open && !follows)) {
+	if (mode != ARCHIVER_ON) {
 		if (before)
 			archiver_end(ctx);
-		if (!wanted && before)
+		if (mode == ARCHIVER_OFF && before)
 			store_remove(ctx->archiver_status_file);
 		return;
 	}

@@ -6,22 +6,12 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/archive/decide_retention.h"
 #include "core/backup/backup.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/identity.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
-
-enum {
-	DAY_S = 86400,
-	DRIFT_S = 7200, /* nightly backups do not all end at the same time of day */
-};
-
-struct candidate {
-	const struct archive_history *history;
-	uint64_t time_s;
-	bool stays;
-};
 
 struct sweep {
 	struct gtid_set **positions; /* of the backups that stay in the history */
@@ -99,15 +89,15 @@ static int history_remove(const struct archive_history *history, struct error *e
 }
 
 /* Lists the backups of the owner's histories, the oldest first. The caller frees. */
-static struct candidate *candidates_list(const struct archive *archive, size_t *ret_count)
+static struct dated_backup *backups_list(const struct archive *archive, size_t *ret_count)
 {
-	struct candidate *all = NULL;
+	struct dated_backup *all = NULL;
 	size_t count = 0;
 	for (size_t h = 0; h < archive->count; h++) {
 		const struct archive_history *history = &archive->histories[h];
 		for (size_t i = 0; history->number >= archive->owned_from && i < history->backup_count; i++) {
 			all = mem_grow(all, count + 1, sizeof(*all));
-			all[count++] = (struct candidate){.history = history, .time_s = history->backups[i]};
+			all[count++] = (struct dated_backup){.history = h, .time_s = history->backups[i]};
 		}
 	}
 	*ret_count = count;
@@ -115,9 +105,9 @@ static struct candidate *candidates_list(const struct archive *archive, size_t *
 }
 
 /* Refuses a file that is no backup of the owner's database. One without an identity is of a node that has not been upgraded. */
-static int candidate_check(const struct archive *archive, const struct candidate *candidate, struct error *err)
+static int backup_identity_check(const struct archive *archive, const struct dated_backup *backup, struct error *err)
 {
-	_cleanup_free_ char *path = archive_backup_path(candidate->history, candidate->time_s);
+	_cleanup_free_ char *path = archive_backup_path(&archive->histories[backup->history], backup->time_s);
 	_cleanup_(file_unmap) struct file_map map = {0};
 	struct backup about;
 	if (file_map(path, &map, err))
@@ -131,46 +121,30 @@ static int candidate_check(const struct archive *archive, const struct candidate
 			 (unsigned long long)about.identity, (unsigned long long)archive->owner.database);
 }
 
-/* Marks the backups that stay, and returns the history of the oldest of them. */
-static const struct archive_history *candidates_choose(struct candidate *all, size_t count, uint64_t kept)
-{
-	const struct archive_history *oldest = NULL;
-	uint64_t newest_s = all[count - 1].time_s + DRIFT_S;
-	bool covered = false; /* a backup that stays is as old as the last of `kept` nightly ones would be */
-	for (size_t i = count; i-- > 0;) {
-		bool old_enough = all[i].time_s <= newest_s && (newest_s - all[i].time_s) / DAY_S >= kept - 1;
-		bool first = i == 0 || all[i - 1].history != all[i].history || all[i - 1].time_s / DAY_S != all[i].time_s / DAY_S;
-		all[i].stays = count - i <= kept || (!covered && (first || old_enough));
-		covered = covered || old_enough;
-		oldest = all[i].stays ? all[i].history : oldest;
-	}
-	return oldest;
-}
-
 /* Backups go before their pieces do, and nothing goes for the sake of one that cannot be read. */
 int retention_apply(const struct archive *archive, uint64_t kept, uint64_t *ret_removed, struct error *err)
 {
 	_cleanup_(sweep_clear) struct sweep sweep = {0};
 	size_t count;
-	_cleanup_free_ struct candidate *all = candidates_list(archive, &count);
+	_cleanup_free_ struct dated_backup *all = backups_list(archive, &count);
 	*ret_removed = 0;
 	if (!kept || !count || !archive->owner.cluster)
 		return 0;
 	for (size_t i = 0; i < count; i++)
-		if (candidate_check(archive, &all[i], err))
+		if (backup_identity_check(archive, &all[i], err))
 			return -1;
-	const struct archive_history *oldest = candidates_choose(all, count, kept);
+	const struct archive_history *oldest = &archive->histories[decide_retention(all, count, kept)];
 	sweep.positions = mem_alloc(count * sizeof(*sweep.positions));
 	for (size_t i = 0; i < count; i++) {
 		_cleanup_gtid_ struct gtid_set *position =
-		    all[i].stays ? archive_backup_position(all[i].history, all[i].time_s, err) : NULL;
+		    all[i].stays ? archive_backup_position(&archive->histories[all[i].history], all[i].time_s, err) : NULL;
 		if (all[i].stays && !position)
 			return -1;
-		if (position && all[i].history == oldest)
+		if (position && &archive->histories[all[i].history] == oldest)
 			sweep.positions[sweep.count++] = gtid_set_copy(position);
 	}
 	for (size_t i = 0; i < count; i++) {
-		_cleanup_free_ char *path = archive_backup_path(all[i].history, all[i].time_s);
+		_cleanup_free_ char *path = archive_backup_path(&archive->histories[all[i].history], all[i].time_s);
 		if (!all[i].stays && file_remove(path, err))
 			return -1;
 		*ret_removed += !all[i].stays;

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/archive/archiver_status.h"
+#include "core/archive/decide_archive.h"
 #include "core/binlog/gtid.h"
 #include "core/config/credentials.h"
 #include "core/facts/facts.h"
@@ -26,9 +27,8 @@
 
 enum {
 	ANSWER_MS = 5000,
-	SUPPLY_MS = 30000, /* and two times archive_within: so long replicas get to supply what the primary lacks */
-	AGAIN = 1,	   /* the archive has a new owner, or a history has begun */
-	STEPS_MAX = 3,	   /* of a round: both of those, and the harvest */
+	AGAIN = 1,     /* the archive has a new owner, or a history has begun */
+	STEPS_MAX = 3, /* of a round: both of those, and the harvest */
 };
 
 struct round {
@@ -49,8 +49,14 @@ static void round_clear(struct round *round)
 	committed_logs_clear(&round->logs);
 }
 
-/* Where a mount is missing there is an empty directory. So only a primary makes an archive of one, and only if it knows of none there; a replica
- * knows after a while that its primary has made one. */
+static enum archive_marker marker_observe(const char *path)
+{
+	uint64_t bytes;
+	if (file_size(path, &bytes))
+		return bytes ? MARKER_WRITTEN : MARKER_EMPTY;
+	return path_exists(path) == PRESENCE_NO ? MARKER_MISSING : MARKER_UNKNOWN;
+}
+
 static int store_enter(struct round *round, struct error *err)
 {
 	const struct context *ctx = round->archiver->ctx;
@@ -58,15 +64,16 @@ static int store_enter(struct round *round, struct error *err)
 	const char *dir = ctx->config.archive;
 	_cleanup_free_ char *known = store_read(ctx->archive_known_file, 4096), *marker = str_printf("%s/" ARCHIVE_MARKER, dir);
 	_cleanup_free_ char *presumed = str_printf("%s" NOT_SEEN, dir);
-	uint64_t bytes;
-	bool marked = file_size(marker, &bytes), is_new = !str_equal(known, dir) && !str_equal(known, presumed);
 	if (path_exists(dir) == PRESENCE_NO)
 		return error_set(err, OCF_ERR_ARGS, "there is no directory %s: make it, or mount it", dir);
-	if (status->primary && (marked ? bytes == 0 : is_new) && path_exists(marker) != PRESENCE_UNKNOWN &&
-	    archive_create(dir, ctx->config.instance.resource, err))
+	const struct directory_facts facts = {.primary = status->primary,
+					      .marker = marker_observe(marker),
+					      .remembered = str_equal(known, dir) || str_equal(known, presumed),
+					      .settled = clock_wall_s() > status->since_s + archive_within_s(&ctx->config)};
+	struct directory_verdict verdict = decide_archive_directory(&facts);
+	if (verdict.create && archive_create(dir, ctx->config.instance.resource, err))
 		return -1;
-	if (is_new && (status->primary || marked || clock_wall_s() > status->since_s + archive_within_s(&ctx->config)) &&
-	    store_write_durably(ctx, ctx->archive_known_file, presumed, err))
+	if (verdict.remember && store_write_durably(ctx, ctx->archive_known_file, presumed, err))
 		return -1;
 	if (path_exists(marker) == PRESENCE_NO)
 		return error_set(err, OCF_ERR_GENERIC, "%s is not mounted, or was emptied. Mount it; or to begin a new archive: touch %s",
@@ -100,7 +107,7 @@ static int role_check(const struct round *round, struct error *err)
 	struct local_state local;
 	if (local_read(round->archiver->ctx, &local, err))
 		return -1;
-	if (local.role != ROLE_PRIMARY || !round->logs.writable || local.record.mode == RECORD_UNMARKED)
+	if (!primary_may_archive(local.role, round->logs.writable, &local.record))
 		return error_set(err, OCF_ERR_GENERIC, "no replica has acknowledged this primary yet");
 	return 0;
 }
@@ -109,8 +116,7 @@ static int role_check(const struct round *round, struct error *err)
 static int history_leave(struct round *round, enum origin origin, struct error *err)
 {
 	uint64_t within_s = archive_within_s(&round->archiver->ctx->config);
-	if (origin != ORIGIN_FIRST && origin != ORIGIN_RESTORE && round->history->until_s + within_s >= round->asked_s &&
-	    round->history->until_s <= round->asked_s + within_s)
+	if (round->history && !history_may_begin(origin, round->history->until_s, round->asked_s, within_s))
 		return error_set(err, OCF_ERR_GENERIC, "%s", origin_words(origin));
 	_cleanup_gtid_ struct gtid_set *start = committed_logs_start(&round->logs, err);
 	if (!start || archive_history_begin(&round->archive, origin, round->generation, start, err))
@@ -125,13 +131,20 @@ static int supply_await(struct round *round, const struct gtid_set *missing, str
 	_cleanup_free_ char *wanted = gtid_set_format(missing);
 	if (archive_put_text(round->history->dir, HISTORY_WANTED, wanted, err))
 		return -1;
-	if (!archiver->stuck_ms || archiver->stuck_at != round->tip.number)
-		archiver->stuck_ms = clock_now_ms();
-	archiver->stuck_at = round->tip.number;
-	if (clock_now_ms() - archiver->stuck_ms > SUPPLY_MS + 2000 * archive_within_s(&archiver->ctx->config))
+	if (supply_wait_expires(&archiver->supply, round->tip.number, clock_now_ms(), archive_within_s(&archiver->ctx->config)))
 		return history_leave(round, ORIGIN_GAP, err);
 	return error_set(err, OCF_ERR_GENERIC,
 			 "this node no longer has the binary logs up to %.200s, and waits for a replica to archive them", wanted);
+}
+
+static struct history_facts history_observe(const struct round *round)
+{
+	const struct archive_history *history = round->history;
+	return (struct history_facts){.exists = history != NULL,
+				      .ended = history && archive_has(history->dir, HISTORY_ENDED),
+				      .same_generation = history && history->generation == round->generation,
+				      .archived = round->tip.piece.after,
+				      .executed = round->logs.limit};
 }
 
 static int primary_round(struct round *round, struct error *err)
@@ -140,12 +153,10 @@ static int primary_round(struct round *round, struct error *err)
 	struct append_result result;
 	if (round_observe(round, err) || role_check(round, err))
 		return -1;
-	if (!history || archive_has(history->dir, HISTORY_ENDED))
-		return history_leave(round, history ? ORIGIN_RESTORE : ORIGIN_FIRST, err);
-	if (history->generation != round->generation)
-		return history_leave(round, ORIGIN_REWRITTEN, err);
-	if (!gtid_set_reaches(round->logs.limit, round->tip.piece.after))
-		return history_leave(round, ORIGIN_DIVERGED, err);
+	const struct history_facts facts = history_observe(round);
+	enum origin origin;
+	if (decide_new_history(&facts, &origin))
+		return history_leave(round, origin, err);
 	if (archive_append(&round->logs, history, &round->tip, &round->archiver->cursor, &result, err))
 		return -1;
 	_cleanup_gtid_ struct gtid_set *missing = result.missing;
@@ -154,7 +165,7 @@ static int primary_round(struct round *round, struct error *err)
 	_cleanup_free_ char *wanted = str_printf("%s/" HISTORY_WANTED, history->dir);
 	if (file_remove(wanted, err) || archive_history_mark_complete(history, round->asked_s, round->tip.number, err))
 		return -1;
-	round->archiver->stuck_ms = 0;
+	round->archiver->supply = (struct supply_wait){0};
 	round->archiver->status.until_s = round->asked_s;
 	return 0;
 }
@@ -170,7 +181,8 @@ static int replica_round(struct round *round, struct error *err)
 	if (round_observe(round, err))
 		return -1;
 	_cleanup_gtid_ struct gtid_set *wanted = gtid_set_parse(gtid_set_flavour(round->logs.limit), text);
-	if (round->history->generation != round->generation || !gtid_set_reaches(round->logs.limit, wanted))
+	const struct history_facts facts = history_observe(round);
+	if (!replica_can_supply(&facts, wanted))
 		return 0;
 	gtid_set_free(round->logs.limit);
 	round->logs.limit = gtid_set_copy(wanted);
@@ -211,38 +223,42 @@ static int identity_read(struct round *round, struct error *err)
 	return 0;
 }
 
-/* Claims an archive of a released version, if this node can prove that its cluster wrote it. A replica that cannot may only be lagging. */
-static int ownerless_round(struct round *round, struct error *err)
-{
-	bool primary = round->archiver->status.primary;
-	if (!owner_was_here(round->archiver->ctx))
-		return primary ? owner_check(&round->archive, &round->own, err) : 0;
-	archive_note(round, &round->archiver->status);
-	if (!round->own.cluster) /* the primary has not been upgraded */
-		return replica_round(round, err);
-	if (round_observe(round, err))
-		return -1;
-	if (round->history->generation != round->generation || !committed_logs_continue(&round->logs, &round->tip.piece))
-		return primary ? owner_check(&round->archive, &round->own, err) : 0;
-	log_info("%s gets this cluster's identity, because it ends in this node's binary logs", round->archive.dir);
-	return owner_claim(&round->archive, &round->own, err) ? -1 : AGAIN;
-}
-
-/* Does the work in an archive that names this cluster. Its database differs after the cluster was restored from another one's backup. */
-static int owned_round(struct round *round, struct error *err)
+/* Does in the archive what decide_archive_access() says. Returns 0, AGAIN or -1. */
+static int access_apply(struct round *round, struct access_facts *facts, struct error *err)
 {
 	const struct context *ctx = round->archiver->ctx;
-	bool primary = round->archiver->status.primary;
-	if (!owner_was_here(ctx) && store_write_durably(ctx, ctx->archive_known_file, ctx->config.archive, err))
+	struct access_verdict verdict = decide_archive_access(facts);
+	round->archiver->owns = verdict.owns;
+	if (verdict.owns && !facts->used_before && store_write_durably(ctx, ctx->archive_known_file, ctx->config.archive, err))
 		return -1;
-	archive_note(round, &round->archiver->status);
-	if (round->archive.owner.database == round->own.database)
-		return primary ? primary_round(round, err) : replica_round(round, err);
-	if (!primary)
-		return 0;
-	return round_observe(round, err) || role_check(round, err) || owner_change(&round->archive, &round->own, err) ? -1 : AGAIN;
+	if (verdict.reports)
+		archive_note(round, &round->archiver->status);
+	switch (verdict.step) {
+	case ARCHIVE_WAIT:
+		break;
+	case ARCHIVE_REFUSE:
+		return owner_check(&round->archive, &round->own, err);
+	case ARCHIVE_COMPARE:
+		if (round_observe(round, err))
+			return -1;
+		facts->logs_continue =
+		    tri_of(history_observe(round).same_generation && committed_logs_continue(&round->logs, &round->tip.piece));
+		return access_apply(round, facts, err);
+	case ARCHIVE_CLAIM:
+		if (facts->has_history)
+			log_info("%s gets this cluster's identity, because it ends in this node's binary logs", round->archive.dir);
+		return owner_claim(&round->archive, &round->own, err) ? -1 : AGAIN;
+	case ARCHIVE_CHANGE_OWNER:
+		return round_observe(round, err) || role_check(round, err) || owner_change(&round->archive, &round->own, err) ? -1 : AGAIN;
+	case ARCHIVE_APPEND:
+		return primary_round(round, err);
+	case ARCHIVE_SUPPLY:
+		return replica_round(round, err);
+	}
+	return 0;
 }
 
+/* Reads the archive anew, and takes one step in it. Returns 0, AGAIN or -1. */
 static int round_make(struct archiver *archiver, struct error *err)
 {
 	_cleanup_(round_clear) struct round round = {.archiver = archiver};
@@ -251,17 +267,12 @@ static int round_make(struct archiver *archiver, struct error *err)
 	if (store_enter(&round, err) || identity_read(&round, err))
 		return -1;
 	round.history = archive_newest(&round.archive);
-	bool primary = archiver->status.primary;
-	if (primary && !round.own.cluster)
-		return owner_check(&round.archive, &round.own, err);
-	if (!round.archive.owner.cluster && round.history)
-		return ownerless_round(&round, err);
-	if (!round.archive.owner.cluster)
-		return !primary ? 0 : owner_claim(&round.archive, &round.own, err) ? -1 : AGAIN;
-	archiver->owns = round.archive.owner.cluster == round.own.cluster;
-	if (archiver->owns)
-		return owned_round(&round, err);
-	return round.own.cluster ? owner_check(&round.archive, &round.own, err) : 0;
+	struct access_facts facts = {.primary = archiver->status.primary,
+				     .own = round.own,
+				     .owner = round.archive.owner,
+				     .has_history = round.history != NULL,
+				     .used_before = owner_was_here(archiver->ctx)};
+	return access_apply(&round, &facts, err);
 }
 
 void archiver_round(struct archiver *archiver)
@@ -271,7 +282,7 @@ void archiver_round(struct archiver *archiver)
 	struct error err = {0};
 	int rc = round_make(archiver, &err);
 	for (int step = 1; rc == AGAIN && step < STEPS_MAX; step++) {
-		archiver->stuck_ms = 0;
+		archiver->supply = (struct supply_wait){0};
 		rc = round_make(archiver, &err);
 	}
 	if (rc < 0 && strncmp(err.sentence, before, sizeof(status->sentence) - 1) != 0)

@@ -1,0 +1,98 @@
+/* decide_archive.h - the archiver's decisions, in the order in which a round needs them. run/archive observes and acts. Pure. */
+#ifndef SYSTOLE_CORE_ARCHIVE_DECIDE_ARCHIVE_H
+#define SYSTOLE_CORE_ARCHIVE_DECIDE_ARCHIVE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/archive/origin.h"
+#include "core/archive/piece.h"
+#include "core/binlog/binlog.h"
+#include "core/binlog/gtid.h"
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/identity.h"
+#include "core/facts/record.h"
+
+enum archiver_mode {
+	ARCHIVER_OFF = 0, /* this site archives nothing */
+	ARCHIVER_PAUSED,  /* the node is neither the primary nor a working replica; its last status stays */
+	ARCHIVER_ON,
+};
+/* Decides whether this node runs an archiver. `primary` says that its server is the writable primary. */
+enum archiver_mode decide_archiver_mode(const struct config *config, const struct facts *facts, bool primary);
+
+enum archive_marker {
+	MARKER_UNKNOWN = 0,
+	MARKER_MISSING,
+	MARKER_EMPTY, /* an administrator asks for a new archive */
+	MARKER_WRITTEN,
+};
+struct directory_facts {
+	bool primary;
+	enum archive_marker marker;
+	bool remembered; /* this node has noted before that the directory is an archive */
+	bool settled;	 /* the archiver has had its role for longer than archive_within */
+};
+struct directory_verdict {
+	bool create, remember;
+};
+/* Decides whether to create an archive in the directory, and whether the node notes that one is there. A missing mount looks like an empty
+ * directory. So only a primary that remembers no archive creates one, and a replica assumes after a while that its primary has done so. */
+struct directory_verdict decide_archive_directory(const struct directory_facts *facts);
+
+struct access_facts {
+	bool primary;
+	struct identity own;   /* zeroes while the cluster's identity is unknown, or about to change */
+	struct identity owner; /* zeroes if the archive names none */
+	bool has_history;
+	bool used_before;	/* this node has used the directory as its archive */
+	enum tri logs_continue; /* the newest history ends in this node's binary logs; UNKNOWN: not compared yet */
+};
+enum archive_step {
+	ARCHIVE_WAIT = 0,
+	ARCHIVE_REFUSE,	      /* report that the archive is not known to be this cluster's */
+	ARCHIVE_COMPARE,      /* find out logs_continue, and decide again */
+	ARCHIVE_CLAIM,	      /* give an archive without an owner to this cluster */
+	ARCHIVE_CHANGE_OWNER, /* the cluster was restored from another database's backup */
+	ARCHIVE_APPEND,	      /* archive the primary's new transactions */
+	ARCHIVE_SUPPLY,	      /* archive what the primary asks its replicas for */
+};
+struct access_verdict {
+	enum archive_step step;
+	bool owns;    /* the archive names this cluster */
+	bool reports; /* the archive's backups and progress count for this node's status */
+};
+/* Decides what this node may do in the archive, from its role and the identities of cluster and archive. */
+struct access_verdict decide_archive_access(const struct access_facts *facts);
+
+/* Tells whether a primary's committed transactions may be archived. Its epoch marker must be acknowledged first, because crash recovery commits
+ * transactions that no other node may have. */
+bool primary_may_archive(enum role role, bool writable, const struct record *record);
+
+struct history_facts {
+	bool exists, ended;		 /* the newest history; ended: by a restore */
+	bool same_generation;		 /* no RESET MASTER or dump has changed the GTIDs since the history began */
+	const struct gtid_set *archived; /* where the history ends */
+	const struct gtid_set *executed; /* by this node's server */
+};
+/* Decides whether the primary needs a new history instead of appending to the newest one. If so, *ret_origin says why. */
+bool decide_new_history(const struct history_facts *facts, enum origin *ret_origin);
+/* Tells whether a new history may begin now, when the newest one was last complete at until_s. A history that is still being extended is not
+ * left, because this primary may not know yet that it was replaced. */
+bool history_may_begin(enum origin origin, uint64_t until_s, uint64_t now_s, uint64_t within_s);
+/* Tells whether a replica has all transactions up to `wanted`, the position that the primary asks for. */
+bool replica_can_supply(const struct history_facts *facts, const struct gtid_set *wanted);
+
+/* The primary's wait for replicas to archive transactions that it has purged. Zeroes: it does not wait. */
+struct supply_wait {
+	uint64_t since_ms, piece;
+};
+/* Records that the primary still waits at this last piece, and tells whether it should accept the gap. Each new piece restarts the wait. */
+bool supply_wait_expires(struct supply_wait *wait, uint64_t piece, uint64_t now_ms, uint64_t within_s);
+
+/* Tells whether a transaction has the sequence number of the history's last one, but is another transaction. MariaDB reuses numbers after a
+ * restore, even with the same server id; then the transaction is younger than until_s, up to which the history is complete. */
+bool transaction_replaces_tip(const struct binlog_gtid *gtid, uint64_t time_s, const struct piece *tip, uint64_t until_s);
+
+#endif

@@ -1,0 +1,19 @@
+/* decide_retention.h - which backups the archive keeps. Pure. */
+#ifndef SYSTOLE_CORE_ARCHIVE_DECIDE_RETENTION_H
+#define SYSTOLE_CORE_ARCHIVE_DECIDE_RETENTION_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct dated_backup {
+	size_t history; /* index among the archive's histories */
+	uint64_t time_s;
+	bool stays;
+};
+
+/* Marks the backups that stay, and returns the history of the oldest of them. The newest `kept` stay. So does the first one of each day and
+ * history, as far back as `kept` nightly backups would reach. `all` has the oldest first. Neither count nor kept may be 0. */
+size_t decide_retention(struct dated_backup *all, size_t count, uint64_t kept);
+
+#endif
