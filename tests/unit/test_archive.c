@@ -235,7 +235,7 @@ static int tear_down(void **state)
 	archive_clear(&archive);
 	committed_logs_clear(&logs);
 	strbuf_clear(&binlog);
-	str_set(&cursor.of, NULL);
+	str_set(&cursor.key, NULL);
 	return tree_remove("/dev/shm", strrchr(dir, '/') + 1, &err);
 }
 
@@ -275,7 +275,7 @@ TEST(a_new_primary_that_has_applied_domains_in_another_order_archives_nothing_tw
 	_cleanup_gtid_ struct gtid_set *other = gtid_set_parse(GTID_FLAVOUR_MARIADB, "7-1-1");
 	pieces_make(1);
 	names_clear(&logs.files);
-	str_set(&cursor.of, NULL);
+	str_set(&cursor.key, NULL);
 	rotate(10);
 	write_by(1, 11, 15, 0);
 	transaction_add(7, 1, 1, NOON + 20);

@@ -1,4 +1,5 @@
-/* archiver_status.h - how the archive stands, as the archiver of a node tells its monitors, which never touch the store themselves. Pure. */
+/* archiver_status.h - the status that a node's archiver leaves for the monitors, which never touch the archive's storage themselves.
+ * Pure. */
 #ifndef SYSTOLE_CORE_ARCHIVE_ARCHIVER_STATUS_H
 #define SYSTOLE_CORE_ARCHIVE_ARCHIVER_STATUS_H
 
@@ -10,24 +11,25 @@
 
 #define ARCHIVER_STATUS_MAX 1024 /* bytes */
 
-/* Times are seconds since 1970; 0: never, or not known. */
+/* The result of the archiver's last round. Times are seconds since 1970; 0 means never, or unknown. */
 struct archiver_status {
-	bool primary;	   /* the role in which it works */
-	uint64_t since_s;  /* in that role */
-	uint64_t round_s;  /* when it last came back from the store */
-	uint64_t until_s;  /* up to which the archive has everything */
-	uint64_t backup_s; /* of the newest backup */
-	bool failed;	   /* the last round; else the sentence says why no backup leads up to today, if none does */
+	bool primary;	   /* the archiver works as the primary's */
+	uint64_t since_s;  /* when the archiver began in this role */
+	uint64_t round_s;  /* when its last round ended */
+	uint64_t until_s;  /* the archive has all transactions up to this time */
+	uint64_t backup_s; /* when the newest backup was complete */
+	bool failed;	   /* `sentence` is the last round's error; otherwise it is empty, or says that a backup is missing */
 	char sentence[512];
 };
 
-char *archiver_status_format(const struct archiver_status *status); /* the caller frees */
+/* Returns the status as the line that is stored in its file. The caller frees. */
+char *archiver_status_format(const struct archiver_status *status);
 bool archiver_status_parse(const char *text, struct archiver_status *ret);
-/* The archive may lack transactions that are older than archive_within. */
+/* Tells whether the archive may lack transactions that are older than archive_within. */
 bool archiver_is_late(const struct config *config, const struct archiver_status *status, uint64_t now_s);
-/* What an administrator is to be told; -1 with a reason and the sentence, 0: nothing. */
+/* Checks that the archive is up to date and has a recent backup. Returns 0, or -1 with a reason and a message for the administrator. */
 int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err);
-/* archive_within in seconds; a round takes place twice in that time. */
+/* Returns the parameter archive_within in seconds, raised to its minimum. The archiver runs two rounds in that time. */
 uint64_t archive_within_s(const struct config *config);
 
 #endif

@@ -1,4 +1,5 @@
-/* event_summary.h - what a transaction in a binary log has done, for people who look for a moment. Pure; statements are users' text. */
+/* event_summary.h - describes the events of a binary log, for people who search for the moment to restore to. Pure. Statements are
+ * untrusted text. */
 #ifndef SYSTOLE_CORE_ARCHIVE_EVENT_SUMMARY_H
 #define SYSTOLE_CORE_ARCHIVE_EVENT_SUMMARY_H
 
@@ -6,9 +7,11 @@
 
 #include "core/binlog/binlog.h"
 
-/* One line: the statement, without passwords, or the table whose rows are changed. NULL: the event says neither. The caller frees. */
+/* Describes an event in one line: its statement without passwords, or the table whose rows it changes. Returns NULL for other events.
+ * The caller frees. */
 char *event_summary(const struct binlog_event *event);
-/* The statement drops, replaces or truncates this table, "schema.table" or "table", or drops its schema. NULL: any table. */
+/* Tells whether an event drops, replaces or truncates a table, or drops its schema. `table` is "schema.table", "table", or NULL for any
+ * table. */
 bool event_destroys_table(const struct binlog_event *event, const char *table);
 
 #endif

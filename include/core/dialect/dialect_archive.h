@@ -1,4 +1,4 @@
-/* dialect_archive.h - the statements of the dialect table for the archive, and for the second server that applies it. */
+/* dialect_archive.h - the statements of the dialect table for the archive, and for the scratch server that applies it. */
 #ifndef SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 #define SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 
@@ -16,7 +16,7 @@
 				  "NULL) AS found FROM information_schema.processlist WHERE user = 'system user'",                       \
 	[STATEMENT_REPLAY_CHECK] = "CHECK TABLE {table:raw}"
 
-/* No receiver is ever started: the host is one only because the applier wants a source. */
+/* No receiver is ever started: the host is named only because the applier needs a source. */
 #define ARCHIVE_MYSQL_57                                                                                                       \
 	ARCHIVE_COMMON,                                                                                                        \
 	    [STATEMENT_REPLAY_SOURCE] =                                                                                        \
@@ -28,7 +28,7 @@
 	[STATEMENT_REPLAY_SOURCE] = \
 	    "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'archive.invalid', RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4 FOR CHANNEL ''"
 
-/* The place moves on when a commit has been acknowledged, and is in the engine. */
+/* Binlog_snapshot_position advances when a commit has been acknowledged, and is in the engine. */
 #define ARCHIVE_MARIADB                                                                                                                    \
 	ARCHIVE_COMMON, [STATEMENT_ARCHIVE_COMMITTED] = "SHOW STATUS LIKE 'Binlog\\_snapshot\\_%'",                                        \
 			[STATEMENT_REPLAY_SOURCE] =                                                                                        \

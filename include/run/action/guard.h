@@ -1,5 +1,6 @@
-/* guard.h - without fencing, a detached process beside each server does what Pacemaker cannot when it is cut off, frozen or dead: it ends
- * a primary that has been replaced, and takes its addresses away. No acknowledged write depends on it, only where clients arrive and what they read. */
+/* guard.h - the guard, a detached process on each node of a cluster without fencing. When Pacemaker is cut off, frozen or dead, it
+ * kills the primary's server and removes its virtual IP. No acknowledged write depends on the guard, only where clients arrive and what
+ * they read. */
 #ifndef SYSTOLE_RUN_ACTION_GUARD_H
 #define SYSTOLE_RUN_ACTION_GUARD_H
 
@@ -7,9 +8,10 @@
 
 #include "run/node/context.h"
 
-/* Starts it where it is needed and missing. open: the server that runs is the primary. */
-void guard_tend(struct context *ctx, bool open);
-/* When the server has stopped. */
+/* Starts the guard if the cluster has no fencing and no guard is running. `primary` says that the running server is the writable
+ * primary. */
+void guard_tend(struct context *ctx, bool primary);
+/* Tells the guard to exit, by removing its marker file. Call it when the server has stopped. */
 void guard_end(struct context *ctx);
 
 #endif

@@ -1,5 +1,5 @@
-/* archive.h - the directory of the parameter archive: its histories, and their backups and pieces; doc/reference/archive.md. Every call may hang
- * for as long as the store does, so no action makes one. What is there may have been copied in part, or by anybody. */
+/* archive.h - reads and writes the archive's directory: histories, backups and pieces; see doc/reference/archive.md. Every call can
+ * hang as long as the storage does, so no OCF action makes one. The files are untrusted, and may be partial copies. */
 #ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVE_H
 #define SYSTOLE_RUN_ARCHIVE_ARCHIVE_H
 
@@ -15,9 +15,9 @@
 #include "io/files.h"
 
 #define ARCHIVE_MARKER "systole-archive"
-#define ARCHIVE_HURRY "now"	/* somebody waits for the next round */
+#define ARCHIVE_HURRY "now"	/* this file asks the archiver for a round at once */
 #define HISTORY_WANTED "wanted" /* the primary no longer has the binary logs up to this position */
-#define HISTORY_ENDED "ended"	/* a restore has left it */
+#define HISTORY_ENDED "ended"	/* a restore has ended the history */
 #define HISTORY_ABOUT "about"
 #define HISTORY_UNTIL "until"
 #define BACKUP_SUFFIX ".backup"
@@ -27,57 +27,63 @@ struct archive_history {
 	char *dir;
 	uint64_t number, generation, began_s;
 	enum origin origin;
-	char *start;		       /* the position in front of its first transaction */
-	uint64_t until_s, until_piece; /* with the pieces up to that number it has everything up to that time */
+	char *start;		       /* the position before the first transaction */
+	uint64_t until_s, until_piece; /* the pieces up to until_piece have all transactions up to until_s */
 	uint64_t *backups;	       /* when each was complete, the oldest first */
 	size_t backup_count;
 };
 
 struct archive {
 	char *dir, *resource;
-	struct identity owner;		   /* zeroes: it has none yet */
+	struct identity owner;		   /* zeroes: the archive has no owner yet */
 	uint64_t owned_from;		   /* the first history that is known to be of the owner's database */
 	struct archive_history *histories; /* the oldest first */
 	size_t count;
 };
 
-/* database: whose it must be; NULL: any. */
+/* Reads an archive's marker file, and lists its histories and backups. Fails if the archive is not that of the resource `database`;
+ * NULL accepts any. */
 int archive_open(const char *dir, const char *database, struct archive *ret, struct error *err);
 void archive_clear(struct archive *archive);
-/* Makes an archive of a directory, or of one whose marker is empty. */
+/* Makes a directory an archive of the resource `database`, by writing a marker file without an owner. */
 int archive_create(const char *dir, const char *database, struct error *err);
-/* Writes an owner into the marker. Only owner.h decides that. */
+/* Writes the owner's identity into the archive's marker file. Only the functions of owner.h call this. */
 int archive_mark(const struct archive *archive, const struct identity *owner, uint64_t owned_from, struct error *err);
-/* NULL: it has none. */
+/* Returns the archive's newest history, or NULL if it has none. */
 const struct archive_history *archive_newest(const struct archive *archive);
-/* A file in one of its directories, whole or not at all. */
+/* Writes a text file into a directory of the archive, atomically. */
 int archive_put_text(const char *dir, const char *name, const char *text, struct error *err);
 bool archive_has(const char *dir, const char *name);
-/* A file on its disk, under a name that readers ignore. Returns its path, which the caller frees; NULL, with the reason. */
+/* Writes the parts to a draft: a synced file in `dir` whose name readers ignore. Returns its path, which the caller frees, or NULL on
+ * error. */
 char *draft_write(const char *dir, const struct file_map *parts, size_t count, struct error *err);
-/* Destructive: all drafts in that directory but the one with that path. */
+/* Deletes all drafts in a directory, except the one whose path is `kept`. Destructive. */
 int drafts_remove(const char *dir, const char *kept, struct error *err);
 
+/* Creates the archive's next history, which begins at the position `start`. */
 int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start,
 			  struct error *err);
+/* Records that the history's pieces up to the number `piece` have all transactions up to the time until_s. */
 int archive_history_mark_complete(const struct archive_history *history, uint64_t until_s, uint64_t piece, struct error *err);
-/* The path; the caller frees. */
+/* Returns the path of the history's backup that was complete at time_s. The caller frees. */
 char *archive_backup_path(const struct archive_history *history, uint64_t time_s);
-/* Where that was taken; NULL, with the reason: it is damaged. The caller frees. */
+/* Reads the GTID position at which the history's backup of time_s was taken. Returns NULL with an error if the backup is damaged. The
+ * caller frees. */
 struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err);
 
 struct piece_file {
-	const char *day, *file; /* its directory's path, and its name there */
+	const char *day, *file; /* the path of the day's directory, and the piece's name in it */
 	struct piece_name name;
 };
-/* 0: go on; 1: enough; -1. */
+/* A callback for each piece of a listing. It returns 0 to go on, 1 to stop, or -1 on error. */
 typedef int piece_visit(const struct piece_file *piece, void *data, struct error *err);
-/* In the order of their numbers, from the day of that time on; 0: all. */
+/* Calls `visit` for a history's pieces in ascending order, beginning with the day of from_s. With from_s 0 it visits all. */
 int pieces_forward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
+/* Calls `visit` for a history's pieces in descending order, beginning with the day of from_s. With from_s 0 it visits all. */
 int pieces_backward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
-/* Adds the paths of its directories of pieces, the oldest first. */
+/* Adds the paths of a history's directories of pieces to `days`. There is one for each day, and the oldest comes first. */
 int archive_history_days(const struct archive_history *history, struct names *days, struct error *err);
-/* The pieces in one of those. Returns what the last visit has. */
+/* Calls `visit` for the pieces in one day's directory, and returns the result of the last call. */
 int day_visit(const char *day, bool forward, piece_visit *visit, void *data, struct error *err);
 
 struct opened_piece {
@@ -86,19 +92,21 @@ struct opened_piece {
 	struct binlog binlog;
 	size_t at; /* for binlog_next() */
 };
-/* whole: all of it is compared with its checksum. */
+/* Maps a piece into memory, and parses its header. With `whole`, it also verifies the checksum of the file. */
 int piece_open(const struct piece_file *piece_file, bool whole, struct opened_piece *ret, struct error *err);
 void piece_close(struct opened_piece *opened);
 
-/* Where a history ends. */
+/* The tip of a history: its last piece. */
 struct tip {
-	struct piece piece; /* of a history without any, only `after` */
+	struct piece piece; /* in a history without pieces, only `after` is set */
 	uint64_t number;
 	char *day;
 	bool overtaken; /* tip_add() has failed because another archiver is at work */
 };
+/* Finds the last piece of a history, and with it the position at which the history ends. */
 int tip_read(const struct archive_history *history, enum gtid_flavour flavour, struct tip *ret, struct error *err);
-/* The piece becomes the tip, which owns it then. head: see piece_begin(). */
+/* Writes the transactions as the history's next piece, and advances the tip, which takes ownership of *piece. For `head`, see
+ * piece_begin(). */
 int tip_add(const struct archive_history *history, struct tip *tip, struct piece *piece, const struct file_map *head,
 	    const struct file_map *transactions, size_t count, struct error *err);
 void tip_clear(struct tip *tip);

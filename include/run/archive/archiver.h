@@ -1,5 +1,6 @@
-/* archiver.h - a detached process beside each server that archives its binary logs. The primary's does the work; a replica's supplies what the
- * primary has purged, or never had. Nothing ever waits for it: it may hang with the store for as long as that does. */
+/* archiver.h - the archiver, a detached process on each node that archives the binary logs. The primary's archiver does the work; a
+ * replica's supplies what the primary has purged or never had. Nothing waits for an archiver, so it may hang as long as the storage
+ * does. */
 #ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVER_H
 #define SYSTOLE_RUN_ARCHIVE_ARCHIVER_H
 
@@ -8,9 +9,10 @@
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* Starts it where it is missing, and lets it end where it has no business. open: the server that runs is the primary. */
-void archiver_tend(struct context *ctx, const struct facts *facts, bool open);
-/* When the server has stopped. */
+/* Starts, replaces or ends this node's archiver, as the parameters and the node's role require. `primary` says that the running server
+ * is the writable primary. */
+void archiver_tend(struct context *ctx, const struct facts *facts, bool primary);
+/* Tells the archiver to exit, by removing its marker file. It does not wait. */
 void archiver_end(const struct context *ctx);
 
 #endif

@@ -1,4 +1,4 @@
-/* plan.h - which backup and which transactions of the archive lead to a moment. It changes nothing. */
+/* plan.h - plans a point-in-time restore: which backup and which transactions of the archive it needs. It changes nothing. */
 #ifndef SYSTOLE_RUN_ARCHIVE_PLAN_H
 #define SYSTOLE_RUN_ARCHIVE_PLAN_H
 
@@ -11,11 +11,11 @@
 #include "core/binlog/gtid.h"
 #include "run/archive/archive.h"
 
-/* Neither of the first two: as far as the archive goes. */
+/* The moment to restore to. Without until_s and before, it is the end of the archive. */
 struct target {
-	uint64_t until_s;	       /* nothing of this second, or later */
-	const struct gtid_set *before; /* one transaction: nothing from that on */
-	uint64_t history;	       /* 0: the newest that has it */
+	uint64_t until_s;	       /* leave out this second and all later ones */
+	const struct gtid_set *before; /* leave out this transaction and all later ones */
+	uint64_t history;	       /* its number; 0: the newest history that has the moment */
 };
 
 struct gtid_at_time {
@@ -24,22 +24,23 @@ struct gtid_at_time {
 };
 
 struct plan {
-	const struct archive_history *history; /* of the archive that it was made from */
+	const struct archive_history *history; /* points into the archive */
 	uint64_t backup_s;
-	struct gtid_set *from, *to;	/* the backup's position, and where it ends */
+	struct gtid_set *from, *to;	/* the backup's position, and the position after the restore */
 	uint64_t count, bytes;		/* of the transactions in between */
-	struct gtid_at_time last, next; /* the last of those, and the first that is left out */
-	bool cut_short;			/* the archive says that it had more pieces at its end */
+	struct gtid_at_time last, next; /* the last transaction to apply, and the first that is left out */
+	bool cut_short;			/* pieces are missing at the end of the history */
 	uint64_t first, first_s;	/* the first piece that may be needed, and its day */
 };
 
-/* Reads all that it needs of the pieces: a gap, damage and a moment that the archive does not have are errors. */
+/* Chooses the backup and the transactions that restore the target, and verifies the pieces that they are in. A gap, damage, or a target
+ * outside of the archive is an error. */
 int plan_make(const struct archive *archive, const struct target *target, struct plan *ret, struct error *err);
 void plan_clear(struct plan *plan);
 
-/* begins: it is the first that is given of this piece. */
+/* A callback for each transaction of a plan. `begins` is true for the first one that it gets from a piece. */
 typedef int plan_sink(const struct opened_piece *piece, bool begins, const struct file_map *transaction, void *data, struct error *err);
-/* Reads the plan's transactions once more, in their order. */
+/* Reads the plan's transactions from the archive again, and passes them to `sink` in order. */
 int plan_read(const struct plan *plan, plan_sink *sink, void *data, struct error *err);
 
 #endif

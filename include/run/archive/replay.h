@@ -1,4 +1,5 @@
-/* replay.h - a second server applies transactions of the archive to an unpacked backup. They are its relay log, so its parallel appliers do. */
+/* replay.h - applies archived transactions to an unpacked backup, with a scratch server. They become its relay log, so that its
+ * parallel appliers do the work. */
 #ifndef SYSTOLE_RUN_ARCHIVE_REPLAY_H
 #define SYSTOLE_RUN_ARCHIVE_REPLAY_H
 
@@ -11,15 +12,16 @@
 
 struct replay {
 	const struct plan *plan;
-	const char *data;    /* SCRATCH_DATA in a directory that is made for the second server */
+	const char *data;    /* SCRATCH_DATA in a directory that is made for the scratch server */
 	const char *scratch; /* a directory of the server's user, with a short path */
-	bool accounts;	     /* Systole's own are made what the credentials file says */
-	bool checks;	     /* CHECK TABLE, of all */
+	bool accounts;	     /* set Systole's accounts as the credentials file has them */
+	bool checks;	     /* run CHECK TABLE on all tables */
 	void (*show)(const char *unit, uint64_t done, uint64_t all);
-	uint64_t tables; /* that were checked */
+	uint64_t tables; /* result: how many were checked */
 };
 
-/* The server has ended cleanly afterwards, and the directory is a copy that was taken at plan->to. */
+/* Applies the plan's transactions to the backup in replay->data. On success the scratch server has shut down cleanly, and the directory
+ * is a copy at the position plan->to. */
 int replay_run(struct context *ctx, struct replay *replay, struct error *err);
 
 #endif

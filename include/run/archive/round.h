@@ -1,4 +1,4 @@
-/* round.h - one round of an archiver. It begins from what is in the store, so it may be killed at any moment. */
+/* round.h - one round of an archiver. Each round reads the archive anew, so the archiver may be killed at any moment. */
 #ifndef SYSTOLE_RUN_ARCHIVE_ROUND_H
 #define SYSTOLE_RUN_ARCHIVE_ROUND_H
 
@@ -18,7 +18,7 @@ struct archiver {
 	struct supply_wait supply;
 };
 
-/* How it has gone is in archiver->standing afterwards. */
+/* Runs one round of archiving for the node's role, and records the outcome in archiver->status. */
 void archiver_round(struct archiver *archiver);
 
 #endif

@@ -1,4 +1,5 @@
-/* spans.h - the times that a history can be restored to. It finds the pieces that are missing, and never reads enough to find damaged ones. */
+/* spans.h - the spans of time that a history can be restored to. It notices missing pieces, but reads too little to notice damaged
+ * ones. */
 #ifndef SYSTOLE_RUN_ARCHIVE_SPANS_H
 #define SYSTOLE_RUN_ARCHIVE_SPANS_H
 
@@ -12,7 +13,7 @@ struct span {
 	uint64_t from_s, to_s;
 };
 
-/* The oldest first. The caller frees. */
+/* Lists the spans of time that a history can be restored to, the oldest first. The caller frees. */
 int spans_find(const struct archive_history *history, struct span **ret, size_t *ret_count, struct error *err);
 
 #endif

@@ -1,4 +1,4 @@
-/* archiver_status.h - what this node's archiver has said last. It never touches the archive itself. */
+/* archiver_status.h - the local file with the archiver's last status. It never touches the archive itself. */
 #ifndef SYSTOLE_RUN_NODE_ARCHIVER_STATUS_H
 #define SYSTOLE_RUN_NODE_ARCHIVER_STATUS_H
 
@@ -8,7 +8,7 @@
 #include "core/archive/archiver_status.h"
 #include "run/node/context.h"
 
-/* False: nothing is archived here. */
+/* Reads the status that this node's archiver has last written. Returns false if the node archives nothing. */
 bool archiver_status_read(const struct context *ctx, struct archiver_status *ret);
 int archiver_status_write(const struct context *ctx, const struct archiver_status *status, struct error *err);
 

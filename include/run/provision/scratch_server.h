@@ -1,5 +1,5 @@
-/* scratch_server.h - a second server on this node, on a copy of the data. It has no network, and all but its own directories is read-only
- * for it. */
+/* scratch_server.h - the scratch server, a second server on this node that runs on a copy of the data. It has no network, and can write
+ * only to its own directories. */
 #ifndef SYSTOLE_RUN_PROVISION_SCRATCH_SERVER_H
 #define SYSTOLE_RUN_PROVISION_SCRATCH_SERVER_H
 
@@ -9,7 +9,7 @@
 #include "io/proc.h"
 #include "run/node/context.h"
 
-/* Its data stands below the directory that is made for it: InnoDB of MySQL 8 finds no files in one whose name begins with a dot. */
+/* The data is in a subdirectory, because InnoDB of MySQL 8 finds no files in a directory whose name begins with a dot. */
 #define SCRATCH_DATA "data"
 #define SCRATCH_TMP "tmp"
 
@@ -22,15 +22,17 @@ struct scratch_server {
 	gid_t gid;
 };
 
-/* Runs it until it ends; it does not outlive this process. more: options, NULL at the end. meanwhile: see struct proc_helper; may be NULL. */
+/* Runs the scratch server, and waits until it exits. It does not outlive this process. `more` has further options, and ends with NULL.
+ * `watch` is called while the server runs, and may be NULL; see struct proc_helper. */
 int scratch_server_run(const struct scratch_server *scratch, const char *const *more,
-		       int (*meanwhile)(void *, const struct proc *, struct error *), void *data, struct error *err);
-/* MariaDB's appliers prepare a transaction before it is their turn to commit. The backup program copies that, and no server starts on the result.
- * This rolls them back: they are beyond the copy's position, and come again. What clients have prepared with XA stays. */
+		       int (*watch)(void *, const struct proc *, struct error *), void *data, struct error *err);
+/* Rolls back the transactions that MariaDB's appliers had prepared when a copy was taken, because no server starts with them. They are
+ * beyond the copy's position, and are replicated again. Transactions that clients have prepared with XA stay. */
 int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err);
-/* Starts it, read-only, to stay; returns when it answers. */
+/* Starts a read-only scratch server that outlives this process, and waits until it answers. */
 int scratch_server_launch(const struct scratch_server *scratch, struct error *err);
-/* Waits until it lets in the administration account of `on`, a copy of the context with that socket. */
-int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *on, struct error *err);
+/* Waits until the scratch server answers, and logs in with the administration account of `session`. That is a copy of the context,
+ * which gets the server's socket and the connection. */
+int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *session, struct error *err);
 
 #endif

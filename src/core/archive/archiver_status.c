@@ -44,13 +44,13 @@ static bool is_older(uint64_t time_s, uint64_t limit_s, uint64_t now_s)
 	return now_s > time_s && now_s - time_s > limit_s;
 }
 
-/* A replica sees in its own round what the primary has written in the one before. */
 bool archiver_is_late(const struct config *config, const struct archiver_status *status, uint64_t now_s)
 {
+	/* A replica gets twice the time, because it reads what the primary wrote a round earlier. */
 	return is_older(status->until_s, archive_within_s(config) * (status->primary ? 1 : 2), now_s);
 }
 
-static int backup_judge(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err)
+static int backup_age_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err)
 {
 	if (*status->sentence)
 		return error_because(err, REASON_ARCHIVE_WITHOUT_BACKUP, OCF_ERR_GENERIC, "%s", status->sentence);
@@ -69,7 +69,7 @@ int archiver_status_check(const struct config *config, const struct archiver_sta
 	bool overdue = is_older(status->since_s, within_s, now_s), silent = is_older(heard_s, within_s, now_s);
 	bool late = status->primary && archiver_is_late(config, status, now_s);
 	if (!overdue || !(silent || late || (status->failed && !status->primary)))
-		return status->primary && !status->failed ? backup_judge(config, status, now_s, err) : 0;
+		return status->primary && !status->failed ? backup_age_check(config, status, now_s, err) : 0;
 	_cleanup_free_ char *why = !silent && status->failed ? str_dup(status->sentence)
 							     : str_printf("%.300s is slow, or hangs. Check its mount", config->archive);
 	if (!status->primary)

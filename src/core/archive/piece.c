@@ -61,7 +61,7 @@ void piece_clear(struct piece *piece)
 	gtid_set_freep(&piece->after);
 }
 
-static void number_add(struct strbuf *out, uint64_t value, size_t count)
+static void little_endian_add(struct strbuf *out, uint64_t value, size_t count)
 {
 	for (; count > 0; count--, value >>= 8)
 		strbuf_addn(out, &(char){(char)(value & 0xff)}, 1);
@@ -69,20 +69,21 @@ static void number_add(struct strbuf *out, uint64_t value, size_t count)
 
 static void checksum_add(struct strbuf *out, size_t from)
 {
-	number_add(out, piece_sum(0, (const uint8_t *)out->text + from, out->length - from), CHECKSUM_BYTES);
+	little_endian_add(out, piece_sum(0, (const uint8_t *)out->text + from, out->length - from), CHECKSUM_BYTES);
 }
 
-/* With the time and the server of the description in head, and a checksum if that says so. */
+/* Appends a binary log event to `out`. The format description in `head` gives its time and server id, and says whether it has a
+ * checksum. */
 static void event_add(struct strbuf *out, const uint8_t *head, size_t length, enum event_type type, const char *body, size_t body_length)
 {
 	bool summed = head[length - CHECKSUM_BYTES - 1] == 1;
 	size_t from = out->length;
 	strbuf_addn(out, (const char *)head + MAGIC_BYTES, 4);
-	number_add(out, type, 1);
+	little_endian_add(out, type, 1);
 	strbuf_addn(out, (const char *)head + MAGIC_BYTES + 5, 4);
-	number_add(out, HEADER_BYTES + body_length + (summed ? CHECKSUM_BYTES : 0), 4);
-	number_add(out, 0, 4);
-	number_add(out, type == EVENT_ROTATE ? 0 : MAY_BE_IGNORED, 2);
+	little_endian_add(out, HEADER_BYTES + body_length + (summed ? CHECKSUM_BYTES : 0), 4);
+	little_endian_add(out, 0, 4);
+	little_endian_add(out, type == EVENT_ROTATE ? 0 : MAY_BE_IGNORED, 2);
 	strbuf_addn(out, body, body_length);
 	if (summed)
 		checksum_add(out, from);
@@ -96,19 +97,19 @@ void piece_begin(const struct piece *piece, const uint8_t *head, size_t length, 
 					       piece->first, piece->last, (unsigned long long)piece->time_s);
 	size_t from = out->length + MAGIC_BYTES;
 	strbuf_addn(out, (const char *)head, length - CHECKSUM_BYTES);
-	/* It is closed, and no restart in front of it has ended the sessions. */
+	/* Mark the file as closed, and not as the first after a restart, which would end the sessions. */
 	out->text[from + FLAGS_AT] &= (char)~IN_USE;
 	memset(out->text + from + CREATED_AT, 0, 4);
 	checksum_add(out, from);
 	event_add(out, head, length, EVENT_IGNORABLE, note, strlen(note));
 }
 
-static bool gtid_take(const char *text, char ret[static BINLOG_GTID_TEXT])
+static bool gtid_copy(const char *text, char ret[static BINLOG_GTID_TEXT])
 {
 	return !str_empty(text) && snprintf(ret, BINLOG_GTID_TEXT, "%s", text) < BINLOG_GTID_TEXT;
 }
 
-static bool note_parse(const char *line, struct piece *ret)
+static bool header_fields_parse(const char *line, struct piece *ret)
 {
 	struct piece piece = {0};
 	struct fields fields;
@@ -119,8 +120,8 @@ static bool note_parse(const char *line, struct piece *ret)
 	piece.after = gtid_set_parse(flavour, fields_get(&fields, "after"));
 	piece.time_s = number_or(fields_get(&fields, "time"), UINT64_MAX);
 	bool valid = str_equal(fields_get(&fields, "systole-piece"), ARCHIVE_FORMAT) && gtid_set_reaches(piece.after, piece.before) &&
-		     piece.time_s <= UINT32_MAX && gtid_take(fields_get(&fields, "first"), piece.first) &&
-		     gtid_take(fields_get(&fields, "last"), piece.last);
+		     piece.time_s <= UINT32_MAX && gtid_copy(fields_get(&fields, "first"), piece.first) &&
+		     gtid_copy(fields_get(&fields, "last"), piece.last);
 	fields_clear(&fields);
 	if (valid)
 		*ret = piece;
@@ -139,15 +140,15 @@ bool piece_read(const uint8_t *bytes, size_t size, struct piece *ret, struct bin
 	    event.body_length > FIELDS_LINE_MAX)
 		return false;
 	_cleanup_free_ char *line = str_ndup((const char *)event.body, event.body_length);
-	if (!note_parse(line, ret))
+	if (!header_fields_parse(line, ret))
 		return false;
 	*ret_binlog = binlog;
 	*ret_at = at;
 	return true;
 }
 
-/* Parallel appliers take each piece for a file of their source's: after a rotation they know that its counters may begin anew. MySQL wants to be
- * told what came before a file. */
+/* Appends a piece's format description and a rotate event to a relay log. The rotation tells parallel appliers that the source's
+ * counters may begin anew. MySQL also needs a Previous_gtids event at the start of a file. */
 void piece_as_relay(const uint8_t *bytes, size_t size, enum gtid_flavour flavour, uint64_t number, bool fresh, struct strbuf *out)
 {
 	static const char no_gtids[8] = {0};
@@ -156,12 +157,13 @@ void piece_as_relay(const uint8_t *bytes, size_t size, enum gtid_flavour flavour
 	strbuf_addn(out, (const char *)bytes + from, length - from);
 	if (fresh && flavour == GTID_FLAVOUR_MYSQL)
 		event_add(out, bytes, length, EVENT_MYSQL_PREVIOUS, no_gtids, sizeof(no_gtids));
-	number_add(&rotation, MAGIC_BYTES, 8);
+	little_endian_add(&rotation, MAGIC_BYTES, 8);
 	strbuf_addf(&rotation, "archive.%06llu", (unsigned long long)number);
 	event_add(out, bytes, length, EVENT_ROTATE, rotation.text, rotation.length);
 }
 
-/* The last one has only its number where the rest is the first one's. Some file systems have no colons. */
+/* Builds the file name of a piece. The last GTID is shortened to its number if the rest equals the first GTID. Colons become dashes,
+ * because some file systems have none. */
 char *piece_name_format(const struct piece *piece, uint64_t number, uint32_t sum)
 {
 	char stamp[STAMP_TEXT];

@@ -9,7 +9,7 @@ enum {
 
 struct guard_verdict decide_guard(const struct guard_facts *facts)
 {
-	/* Nobody is promoted then, and people stop the cluster's daemons on purpose. */
+	/* In maintenance mode no node is promoted, and administrators stop the cluster's daemons on purpose. */
 	if (facts->managed == TRI_NO)
 		return (struct guard_verdict){0};
 	if (facts->superseded)

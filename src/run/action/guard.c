@@ -28,15 +28,15 @@
 #include "run/system/corosync.h"
 
 enum {
-	LOOK_MS = 250,
+	POLL_MS = 250,
 	ANSWER_MS = 500,
 	PEERS_MS = 1000,
-	SETTLE_MS = 1500, /* a switchover is over by then */
+	SETTLE_MS = 1500, /* a switchover takes less than this */
 	CONTROLLER_MS = 5000,
 	TOTEM_MS = 60000,
-	CRASHED_MS = 3000, /* the others elect first */
+	CRASHED_MS = 3000, /* before Corosync is restarted, so that the other nodes elect first */
 	REVIVE_MS = 30000,
-	RESETS_MS = 300, /* clients hear of the server's end as long as the address is here */
+	RESETS_MS = 300, /* clients get the resets of their connections only while the virtual IP is here */
 };
 
 #define CONTROLLER "pacemaker-controld"
@@ -48,14 +48,15 @@ struct guard {
 	bool needed;
 	char *addresses, *cib_state, *totem_state;
 	struct totem totem;
-	uint64_t epoch;	    /* of the last promotion that it has seen */
-	struct proc opened; /* by that; a later server may have the role in the local file, and is closed */
+	uint64_t epoch;		    /* of the last promotion that the guard has seen */
+	struct proc primary_server; /* made writable by the promotion of .epoch; a server started later is read-only */
 	struct proc controller;
-	uint64_t ticks;	     /* of that one */
-	uint64_t settled_ms; /* when a changed configuration is read; 0: none waits */
+	uint64_t ticks;	     /* the controller's processor time at the last check */
+	uint64_t settled_ms; /* when to read a changed CIB; 0: it has not changed */
 	uint64_t peers_ms, controller_ms, totem_ms, revived_ms;
 };
 
+/* Tells whether the time *next_ms has come, and if so schedules the next one. */
 static bool is_due(uint64_t *next_ms, uint64_t every_ms)
 {
 	if (clock_now_ms() < *next_ms)
@@ -69,8 +70,9 @@ static bool is_alive(const struct proc *proc)
 	return proc->pid && proc_state(proc) != PROC_DEAD;
 }
 
-/* What cannot be read stays as it was. */
-static void configuration_look(struct guard *guard)
+/* Reads from a changed CIB whether the resource is managed, whether a guard is needed, and the virtual IPs. A value that cannot be read
+ * stays as it was. */
+static void configuration_observe(struct guard *guard)
 {
 	const struct instance *in = &guard->ctx->config.instance;
 	_cleanup_free_ char *state = file_state(CLUSTER_CIB_FILE);
@@ -91,7 +93,8 @@ static void configuration_look(struct guard *guard)
 	free(clone.first);
 }
 
-/* Not at once while all is well: a switchover changes the configuration twice, and needs the processor and the CIB more. */
+/* Tells whether the guard should read the CIB now. On a healthy node it waits after a change, because a switchover changes the CIB
+ * twice and must not be slowed. */
 static bool configuration_is_due(struct guard *guard)
 {
 	const struct guard_facts *facts = &guard->facts;
@@ -105,16 +108,18 @@ static bool configuration_is_due(struct guard *guard)
 	return !well || !guard->cib_state || clock_now_ms() >= guard->settled_ms;
 }
 
-/* A script may have switched it on and stopped Pacemaker, which stores its configuration a moment later. */
-static void maintenance_look(struct guard *guard)
+/* Reads the CIB again after a pause, to see whether maintenance mode is on. A script may have switched it on and stopped Pacemaker,
+ * which stores the CIB a moment later. */
+static void maintenance_observe(struct guard *guard)
 {
-	clock_pause_ms(LOOK_MS);
+	clock_pause_ms(POLL_MS);
 	str_set(&guard->cib_state, NULL);
-	configuration_look(guard);
+	configuration_observe(guard);
 }
 
-/* Corosync reads its file when it is told to, which is after it was changed. */
-static void totem_look(struct guard *guard)
+/* Refreshes the guard's copy of Corosync's timeouts, every minute and soon after corosync.conf changes. Corosync reloads that file only
+ * some time after the change. */
+static void totem_observe(struct guard *guard)
 {
 	_cleanup_free_ char *state = file_state(COROSYNC_CONF);
 	if (guard->totem_state && !str_equal(state, guard->totem_state))
@@ -124,24 +129,27 @@ static void totem_look(struct guard *guard)
 		guard->totem = corosync_totem();
 }
 
-static bool quorum_is_late(uint64_t limit_ms, enum quorum *ret)
+/* Asks Corosync for the quorum, and tells whether no answer came within the limit. */
+static bool quorum_times_out(uint64_t limit_ms, enum quorum *ret)
 {
 	uint64_t deadline_ms = clock_now_ms() + limit_ms;
 	*ret = cluster_quorum(deadline_ms);
 	return *ret == QUORUM_UNKNOWN && clock_left_ms(deadline_ms) == 0;
 }
 
-/* Twice: it may have been this process that stood still. */
-static void quorum_look(struct guard *guard)
+/* Records whether the node has quorum, and whether Corosync hangs. A hang takes two timeouts, because the guard itself may have been
+ * stalled during the first. */
+static void quorum_observe(struct guard *guard)
 {
 	enum quorum quorum;
 	guard->facts.corosync_hangs =
-	    quorum_is_late(guard->totem.token_ms + guard->totem.consensus_ms, &quorum) && quorum_is_late(ANSWER_MS, &quorum);
+	    quorum_times_out(guard->totem.token_ms + guard->totem.consensus_ms, &quorum) && quorum_times_out(ANSWER_MS, &quorum);
 	guard->facts.quorum = quorum == QUORUM_UNKNOWN ? TRI_UNKNOWN : tri_of(quorum == QUORUM_YES);
-	guard->facts.unsure_ms = quorum == QUORUM_UNKNOWN ? guard->facts.unsure_ms + LOOK_MS : 0;
+	guard->facts.unsure_ms = quorum == QUORUM_UNKNOWN ? guard->facts.unsure_ms + POLL_MS : 0;
 }
 
-/* Busy is not dead. */
+/* Tells whether Pacemaker's controller shows a sign of life: it uses the processor, waits for it, or answers. A busy controller must
+ * not count as frozen. */
 static bool controller_works(struct guard *guard)
 {
 	_cleanup_free_ char *name = NULL;
@@ -154,7 +162,8 @@ static bool controller_works(struct guard *guard)
 	return usage.wants || usage.cpu_ticks != before || cluster_node_local(&name, &id, clock_now_ms() + ANSWER_MS, &ignored) == 0;
 }
 
-static void pacemaker_look(struct guard *guard)
+/* Records whether Pacemaker's controller has ended, and for how long it has been frozen. */
+static void pacemaker_observe(struct guard *guard)
 {
 	guard->facts.pacemaker_gone = guard->controller.pid && !is_alive(&guard->controller);
 	if (!is_alive(&guard->controller)) {
@@ -167,49 +176,53 @@ static void pacemaker_look(struct guard *guard)
 		guard->facts.frozen_ms = controller_works(guard) ? 0 : guard->facts.frozen_ms + CONTROLLER_MS;
 }
 
-/* The others first: in a switchover they promise when this node has given up the role. */
-static void role_look(struct guard *guard)
+/* Records whether the local server is the primary, and whether a later election has superseded it. The peers are read before the local
+ * role, because in a switchover they promise only after this node has given up the role. */
+static void role_observe(struct guard *guard)
 {
 	struct context *ctx = guard->ctx;
 	struct facts others = {0};
 	struct local_state local;
 	struct error ignored;
 	ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
-	if (guard->opened.pid && guard->facts.quorum == TRI_YES && is_due(&guard->peers_ms, PEERS_MS))
+	if (guard->primary_server.pid && guard->facts.quorum == TRI_YES && is_due(&guard->peers_ms, PEERS_MS))
 		peers_glance(ctx, &others);
 	bool known = local_read(ctx, &local, &ignored) == 0;
 	if (known && local.role != ROLE_PRIMARY)
-		guard->opened.pid = 0;
-	else if (known && local.primary_epoch != guard->epoch && proc_marker_read(ctx->server_marker, &guard->opened, &ignored) == 0)
+		guard->primary_server.pid = 0;
+	else if (known && local.primary_epoch != guard->epoch &&
+		 proc_marker_read(ctx->server_marker, &guard->primary_server, &ignored) == 0)
 		guard->epoch = local.primary_epoch;
 	others.primary_epoch = guard->epoch;
 	if (known)
 		others.identity = local.identity;
 	ownership_filter_peers(&others);
-	guard->facts.superseded = guard->epoch && is_alive(&guard->opened) && facts_superseding(&others);
+	guard->facts.superseded = guard->epoch && is_alive(&guard->primary_server) && facts_superseding(&others);
 	facts_clear(&others);
 }
 
-/* Destructive. A kill releases no commit that waits, and is as safe as any crash. The log comes last: its disk may hang. */
+/* Kills the server if it is the primary, and removes the virtual IPs. Destructive. A kill releases no waiting commit, and is as safe as
+ * any crash. Logging comes last, because the log's disk may hang. */
 static void step_down(struct guard *guard, const char *why)
 {
 	struct error ignored;
-	bool open = is_alive(&guard->opened) && !proc_is_killed(&guard->opened);
+	bool primary = is_alive(&guard->primary_server) && !proc_is_killed(&guard->primary_server);
 	(void)store_write(guard->ctx, guard->ctx->outside_file, "", &ignored);
-	if (open) {
+	if (primary) {
 		(void)store_write(guard->ctx, guard->ctx->killed_file, why, &ignored);
-		(void)proc_signal(&guard->opened, SIGKILL, &ignored);
-		(void)proc_wait_dead(&guard->opened, clock_now_ms() + RESETS_MS);
+		(void)proc_signal(&guard->primary_server, SIGKILL, &ignored);
+		(void)proc_wait_dead(&guard->primary_server, clock_now_ms() + RESETS_MS);
 	}
-	guard->opened.pid = 0;
+	guard->primary_server.pid = 0;
 	if (proc_drop_addresses(guard->addresses))
 		log_warning("%s, and there is no fencing: removes the virtual IP %s", why, guard->addresses);
-	if (open)
+	if (primary)
 		log_warning("%s, and there is no fencing: has killed the primary's server", why);
 }
 
-/* Destructive. The others see the node leave, and systemd starts Pacemaker again. */
-static void pacemaker_end(void)
+/* Kills all of Pacemaker's daemons on this node. Destructive. The other nodes see the node leave, and systemd starts Pacemaker
+ * again. */
+static void pacemaker_kill(void)
 {
 	static const char *const names[] = {"pacemakerd",      CONTROLLER,	   "pacemaker-schedulerd", "pacemaker-attrd",
 					    "pacemaker-execd", "pacemaker-fenced", "pacemaker-based"};
@@ -222,8 +235,9 @@ static void pacemaker_end(void)
 	log_warning("Pacemaker is frozen, and there is no fencing: has killed its daemons");
 }
 
-/* It ends when another has taken its place, and after an upgrade: the next monitor starts the new program's. */
-static bool is_in_charge(const struct context *ctx)
+/* Tells whether this process should go on as the guard: the marker file names it, and no upgrade has replaced its program. After an
+ * upgrade, the next monitor starts a new guard. */
+static bool is_current_guard(const struct context *ctx)
 {
 	struct proc named;
 	struct error ignored;
@@ -237,23 +251,23 @@ static int guard_main(void *data)
 	(void)setpriority(PRIO_PROCESS, 0, PRIO_MIN);
 	credentials_clear(&guard->ctx->credentials);
 	log_open(guard->ctx->config.instance.resource, "guard", NULL, NULL);
-	for (; is_in_charge(guard->ctx); clock_pause_ms(LOOK_MS)) {
-		totem_look(guard);
-		quorum_look(guard);
-		pacemaker_look(guard);
-		role_look(guard);
+	for (; is_current_guard(guard->ctx); clock_pause_ms(POLL_MS)) {
+		totem_observe(guard);
+		quorum_observe(guard);
+		pacemaker_observe(guard);
+		role_observe(guard);
 		if (configuration_is_due(guard))
-			configuration_look(guard);
+			configuration_observe(guard);
 		if (!guard->needed)
 			break;
 		if (guard->facts.pacemaker_gone && guard->facts.managed != TRI_NO)
-			maintenance_look(guard);
+			maintenance_observe(guard);
 		struct guard_verdict verdict = decide_guard(&guard->facts);
 		if (verdict.why)
 			step_down(guard, verdict.why);
 		if (verdict.ends_pacemaker)
-			pacemaker_end();
-		/* Its unit does not restart it, and Pacemaker waits for that. */
+			pacemaker_kill();
+		/* Corosync's systemd unit does not restart it after a crash, and Pacemaker waits for Corosync. */
 		if (verdict.why && guard->facts.unsure_ms >= CRASHED_MS && is_due(&guard->revived_ms, REVIVE_MS) && corosync_revive())
 			log_warning("Corosync has crashed, and there is no fencing: has started it again");
 	}
@@ -261,7 +275,7 @@ static int guard_main(void *data)
 	return 0;
 }
 
-void guard_tend(struct context *ctx, bool open)
+void guard_tend(struct context *ctx, bool primary)
 {
 	struct local_state local;
 	struct proc running;
@@ -271,8 +285,8 @@ void guard_tend(struct context *ctx, bool open)
 	    (proc_marker_read(ctx->guard_marker, &running, &err) == 0 && is_alive(&running)) || local_read(ctx, &local, &err))
 		return;
 	struct guard guard = {.ctx = ctx, .needed = true, .addresses = store_read(ctx->led_file, 4096), .epoch = local.primary_epoch};
-	if (open)
-		guard.opened = ctx->server;
+	if (primary)
+		guard.primary_server = ctx->server;
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
 	if (store_make(ctx, STORE_LASTING, &err) || proc_detach(ctx->guard_marker, ctx->worker_log, guard_main, &guard, &err))

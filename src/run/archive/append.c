@@ -20,12 +20,13 @@
 
 enum {
 	LIST_MAX = 4 << 20,   /* bytes of the list of files */
-	PIECE_MAX = 64 << 20, /* bytes, and a transaction */
-	WAITS_BY_MS = 100,    /* a commit that is in the binary log is counted among those that wait */
+	PIECE_MAX = 64 << 20, /* bytes; the transaction that reaches this size ends the piece */
+	WAITS_BY_MS = 100,    /* after this time, a logged commit is counted among the waiting sessions */
 };
 
 /* --- What is committed --- */
 
+/* Lists the paths of the server's binary logs, up to the file named `last`, or all if that is NULL. */
 static int files_list(struct context *ctx, const char *last, struct names *ret, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -44,7 +45,7 @@ static int files_list(struct context *ctx, const char *last, struct names *ret, 
 	return ret->count && !last ? 0 : error_set(err, OCF_ERR_GENERIC, "the list of the server's binary logs cannot be read");
 }
 
-static const char *status_of(const struct sql_rows *rows, const char *name)
+static const char *status_variable(const struct sql_rows *rows, const char *name)
 {
 	for (size_t i = 0; i < rows->rows; i++)
 		if (str_equal(sql_value(rows, i, "Variable_name"), name))
@@ -64,7 +65,8 @@ static bool has_transaction(const char *path, uint64_t end)
 	return event.ends;
 }
 
-/* A new file counts as committed up to its head, even while the last commits of the one before wait for their acknowledgement. */
+/* Fails if the newest binary log has no transaction yet while commits wait for a replica. MariaDB counts a new file as committed up to
+ * its header, even while the last commits of the previous file are unacknowledged. */
 static int rotation_check(struct context *ctx, const struct committed_logs *logs, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -73,7 +75,7 @@ static int rotation_check(struct context *ctx, const struct committed_logs *logs
 	clock_pause_ms(WAITS_BY_MS);
 	if (context_query(ctx, ctx->sql, STATEMENT_SEMISYNC_STATUS, &rows, err, NULL) != SQL_OK)
 		return -1;
-	return number_or(status_of(&rows, "Rpl_semi_sync_master_wait_sessions"), 0)
+	return number_or(status_variable(&rows, "Rpl_semi_sync_master_wait_sessions"), 0)
 		   ? error_set(err, OCF_ERR_GENERIC, "commits are waiting for a semi-sync replica")
 		   : 0;
 }
@@ -86,10 +88,10 @@ int committed_logs_observe(struct context *ctx, struct committed_logs *ret, stru
 	if ((by_place && context_query(ctx, ctx->sql, STATEMENT_ARCHIVE_COMMITTED, &committed, err, NULL) != SQL_OK) ||
 	    context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &server, err, NULL) != SQL_OK)
 		return -1;
-	const char *last = status_of(&committed, "Binlog_snapshot_file");
+	const char *last = status_variable(&committed, "Binlog_snapshot_file");
 	struct committed_logs logs = {.limit = gtid_set_parse(flavour, sql_value(&server, 0, "executed")),
 				      .purged = gtid_set_parse(flavour, sql_value(&server, 0, "purged")),
-				      .end = by_place ? number_or(status_of(&committed, "Binlog_snapshot_position"), 0) : UINT64_MAX,
+				      .end = by_place ? number_or(status_variable(&committed, "Binlog_snapshot_position"), 0) : UINT64_MAX,
 				      .writable = str_equal(sql_value(&server, 0, "read_only"), "0") ||
 						  str_equal(sql_value(&server, 0, "read_only"), "OFF")};
 	int rc = logs.limit && logs.purged && (last || !by_place) ? files_list(ctx, last, &logs.files, err)
@@ -109,8 +111,9 @@ void committed_logs_clear(struct committed_logs *logs)
 	gtid_set_freep(&logs->purged);
 }
 
-/* What a copy has brought, MySQL names in no file. */
-static struct gtid_set *all_before(const struct committed_logs *logs, size_t file, struct error *err)
+/* Returns the GTID position at the start of a binary log, or NULL with an error. The purged GTIDs are added, because MySQL lists those
+ * that came with a copy in no file. The caller frees. */
+static struct gtid_set *position_before(const struct committed_logs *logs, size_t file, struct error *err)
 {
 	_cleanup_(file_unmap) struct file_map map = {0};
 	struct binlog binlog = {0};
@@ -131,7 +134,7 @@ static struct gtid_set *all_before(const struct committed_logs *logs, size_t fil
 
 struct gtid_set *committed_logs_start(const struct committed_logs *logs, struct error *err)
 {
-	return all_before(logs, logs->files.count - 1, err);
+	return position_before(logs, logs->files.count - 1, err);
 }
 
 /* Tells whether a file has the tip's transaction. Two MariaDB clusters give the same GTIDs, so there its second must agree, too. */
@@ -159,7 +162,7 @@ bool committed_logs_continue(const struct committed_logs *logs, const struct pie
 	if (!gtid_set_reaches(logs->limit, tip->after))
 		return false;
 	for (size_t file = logs->files.count; file-- > 0;) {
-		_cleanup_gtid_ struct gtid_set *before = all_before(logs, file, NULL);
+		_cleanup_gtid_ struct gtid_set *before = position_before(logs, file, NULL);
 		if (!before)
 			return false;
 		if (*tip->last && !gtid_set_reaches(before, last))
@@ -169,19 +172,19 @@ bool committed_logs_continue(const struct committed_logs *logs, const struct pie
 	return adjoins;
 }
 
-/* --- Pieces of it --- */
+/* --- Writing pieces --- */
 
 struct piece_writer {
 	const struct committed_logs *logs;
 	const struct archive_history *history;
 	struct tip *tip;
 	struct file_map map;
-	const struct gtid_set *before; /* that file */
-	struct piece piece;	       /* that is being gathered; `after` NULL: none */
-	struct file_map *parts;	       /* its transactions in the file */
+	const struct gtid_set *before; /* the position at the start of the mapped file */
+	struct piece piece;	       /* the piece being collected; there is none while `after` is NULL */
+	struct file_map *parts;	       /* the piece's transactions in the mapped file */
 	size_t part_count, bytes;
-	size_t seen_at; /* the end of the transaction before */
-	size_t done_at; /* no transaction in front of this place is left for later */
+	size_t seen_at; /* the end of the previous transaction */
+	size_t done_at; /* no transaction before this offset is left for a later round */
 	bool passed_over, at_limit, diverged;
 };
 
@@ -197,20 +200,21 @@ static void part_add(struct piece_writer *writer, size_t from, size_t to)
 	writer->parts[writer->part_count++] = (struct file_map){writer->map.bytes + from, to - from};
 }
 
-static int piece_end(struct piece_writer *writer, struct error *err)
+/* Writes the piece that has been collected, if there is one, to the history. */
+static int piece_flush(struct piece_writer *writer, struct error *err)
 {
 	const struct file_map head = {writer->map.bytes, binlog_head(writer->map.bytes, writer->map.size)};
 	return writer->piece.after ? tip_add(writer->history, writer->tip, &writer->piece, &head, writer->parts, writer->part_count, err)
 				   : 0;
 }
 
-/* MariaDB's replicas apply domains in an order of their own. So among the transactions to take may stand some that the history has, and some
- * beyond the limit. */
-static int transaction_take(struct piece_writer *writer, const struct binlog *binlog, uint64_t time_s, size_t end, struct error *err)
+/* Adds the transaction just read to the current piece, unless the history has it or it is beyond the limit. Both kinds can occur among
+ * the wanted ones, because MariaDB's replicas apply domains in their own order. */
+static int transaction_collect(struct piece_writer *writer, const struct binlog *binlog, uint64_t time_s, size_t end, struct error *err)
 {
 	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&binlog->gtid);
 	struct piece *piece = &writer->piece;
-	/* With what stands between two transactions, such as an incident. */
+	/* Include the events between two transactions, such as an incident. */
 	size_t from = piece->after ? writer->seen_at : (size_t)binlog->begins_at;
 	writer->seen_at = end;
 	if (!one)
@@ -238,10 +242,11 @@ static int transaction_take(struct piece_writer *writer, const struct binlog *bi
 	gtid_set_add(piece->after, one);
 	binlog_gtid_format(&binlog->gtid, piece->last);
 	piece->time_s = time_s;
-	return writer->bytes >= PIECE_MAX ? piece_end(writer, err) : 0;
+	return writer->bytes >= PIECE_MAX ? piece_flush(writer, err) : 0;
 }
 
-/* Name and inode may come again after RESET MASTER. */
+/* Returns a text that identifies a binary log and the history's tip, to tell whether a read cursor is still valid. It includes the
+ * file's start position, because name and inode can recur after RESET MASTER. The caller frees. */
 static char *cursor_key(const struct piece_writer *writer, const char *path)
 {
 	_cleanup_free_ char *identity = path_identity(path), *tip = gtid_set_format(writer->tip->piece.after),
@@ -249,7 +254,8 @@ static char *cursor_key(const struct piece_writer *writer, const char *path)
 	return str_printf("%s %s %s %s %s", path, identity, before, writer->history->dir, tip);
 }
 
-/* What a crash has torn ends it; the next file says whether anything is missing then. */
+/* Appends the new transactions of one binary log, up to the offset `end`, to the history. Reading stops at an event that a crash has
+ * torn; the next file then shows whether anything is missing. */
 static int file_append(struct piece_writer *writer, const char *path, uint64_t end, struct read_cursor *cursor, struct error *err)
 {
 	_cleanup_free_ char *name = cursor_key(writer, path);
@@ -260,19 +266,19 @@ static int file_append(struct piece_writer *writer, const char *path, uint64_t e
 		return -1;
 	size_t size = writer->map.size < end ? writer->map.size : (size_t)end;
 	int rc = 0;
-	if (binlog_next(&binlog, writer->map.bytes, size, &at, &event) == BINLOG_WHOLE && str_equal(name, cursor->of))
+	if (binlog_next(&binlog, writer->map.bytes, size, &at, &event) == BINLOG_WHOLE && str_equal(name, cursor->key))
 		at = cursor->at;
 	writer->done_at = at;
 	while (rc == 0 && !writer->at_limit && !writer->diverged &&
 	       binlog_next(&binlog, writer->map.bytes, size, &at, &event) == BINLOG_WHOLE)
-		rc = event.ends ? transaction_take(writer, &binlog, event.time_s, at, err) : 0;
+		rc = event.ends ? transaction_collect(writer, &binlog, event.time_s, at, err) : 0;
 	if (rc == 0 && end != UINT64_MAX && at < end && !writer->at_limit && !writer->diverged)
 		rc = error_set(err, OCF_ERR_GENERIC, "%s is damaged at byte %zu: FLUSH BINARY LOGS lets a replica archive the rest", path,
 			       at);
-	rc = rc || writer->diverged ? rc : piece_end(writer, err);
+	rc = rc || writer->diverged ? rc : piece_flush(writer, err);
 	if (rc == 0) {
-		free(cursor->of);
-		*cursor = (struct read_cursor){.of = cursor_key(writer, path), .at = writer->done_at};
+		free(cursor->key);
+		*cursor = (struct read_cursor){.key = cursor_key(writer, path), .at = writer->done_at};
 	}
 	piece_clear(&writer->piece);
 	free(writer->parts);
@@ -281,11 +287,11 @@ static int file_append(struct piece_writer *writer, const char *path, uint64_t e
 	return rc;
 }
 
-/* The newest file in front of which the history lacks nothing; else the oldest. */
+/* Chooses the binary log at which archiving begins: the newest one before which the history lacks nothing, or else the oldest. */
 static int file_choose(const struct committed_logs *logs, const struct gtid_set *tip, size_t *ret, struct error *err)
 {
 	for (*ret = logs->files.count - 1; *ret > 0; --*ret) {
-		_cleanup_gtid_ struct gtid_set *before = all_before(logs, *ret, err);
+		_cleanup_gtid_ struct gtid_set *before = position_before(logs, *ret, err);
 		if (!before || gtid_set_reaches(tip, before))
 			return before ? 0 : -1;
 	}
@@ -301,7 +307,7 @@ int archive_append(const struct committed_logs *logs, const struct archive_histo
 	if (file_choose(logs, tip->piece.after, &file, err))
 		return -1;
 	for (; file < logs->files.count && !writer.at_limit && !writer.diverged; file++) {
-		_cleanup_gtid_ struct gtid_set *before = all_before(logs, file, err);
+		_cleanup_gtid_ struct gtid_set *before = position_before(logs, file, err);
 		if (!before)
 			return -1;
 		if (!gtid_set_reaches(tip->piece.after, before)) {

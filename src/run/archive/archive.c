@@ -19,7 +19,7 @@
 #define HISTORY_PREFIX "history-"
 #define DRAFT_SUFFIX ".unfinished"
 
-/* No fields where there is no such file, or it is empty. */
+/* Reads the key=value fields on the first line of a file. A missing or empty file gives no fields. */
 static int fields_read(const char *dir, const char *name, struct fields *ret, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", dir, name), *text = NULL;
@@ -36,6 +36,7 @@ bool archive_has(const char *dir, const char *name)
 	return path_exists(path) == PRESENCE_YES;
 }
 
+/* Reports errno as a failure to write to `dir`, deletes the draft, and returns -1. */
 static int draft_fail(const char *dir, const char *draft, struct error *err)
 {
 	error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", dir, strerror(errno));
@@ -43,7 +44,8 @@ static int draft_fail(const char *dir, const char *draft, struct error *err)
 	return -1;
 }
 
-/* Nobody is made the owner of anything: on NFS with root_squash that is refused. */
+/* Saves the parts under a hidden, unique name, and returns the path. The file's owner is not changed, because NFS with root_squash
+ * refuses that. */
 char *draft_write(const char *dir, const struct file_map *parts, size_t count, struct error *err)
 {
 	_cleanup_free_ char *draft = str_printf("%s/.%d-%llx" DRAFT_SUFFIX, dir, (int)getpid(), (unsigned long long)clock_now_ms());
@@ -132,7 +134,8 @@ static int backups_read(struct archive_history *history, struct error *err)
 	return 0;
 }
 
-/* One that does not say what it is, is being made, or removed. */
+/* Reads the history in the directory `name`, and adds it to the archive's list. A history without its file "about" is skipped, because
+ * it is being created or removed. */
 static int archive_history_read(struct archive *archive, const char *name, uint64_t number, struct error *err)
 {
 	_cleanup_free_ char *dir = str_printf("%s/%s", archive->dir, name);

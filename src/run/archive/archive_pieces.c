@@ -1,4 +1,4 @@
-/* The pieces of a history stand in a directory for each day, so that none of them grows without end. */
+/* Lists, opens and adds the pieces of a history. Each day has its own directory, so that no directory grows without end. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -89,7 +89,7 @@ void piece_close(struct opened_piece *opened)
 	piece_clear(&opened->piece);
 }
 
-static int tip_take(const struct piece_file *piece_file, void *data, struct error *err)
+static int tip_from_piece(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct tip *tip = data;
 	struct opened_piece opened;
@@ -103,7 +103,7 @@ static int tip_take(const struct piece_file *piece_file, void *data, struct erro
 int tip_read(const struct archive_history *history, enum gtid_flavour flavour, struct tip *ret, struct error *err)
 {
 	struct tip tip = {0};
-	if (pieces_backward(history, 0, tip_take, &tip, err))
+	if (pieces_backward(history, 0, tip_from_piece, &tip, err))
 		return -1;
 	if (!tip.piece.after)
 		tip.piece.after = gtid_set_parse(flavour, history->start);
@@ -111,34 +111,37 @@ int tip_read(const struct archive_history *history, enum gtid_flavour flavour, s
 	return 0;
 }
 
-static int tip_overtaken(struct tip *tip, struct error *err)
+static int overtaken_error(struct tip *tip, struct error *err)
 {
 	tip->overtaken = true;
 	return error_set(err, OCF_ERR_GENERIC, "another node is archiving the same transactions");
 }
 
+/* Fails if another archiver has added a piece to the history since the tip was read. */
 static int tip_check(const struct archive_history *history, struct tip *tip, struct error *err)
 {
 	_cleanup_(tip_clear) struct tip now = {0};
-	if (pieces_backward(history, 0, tip_take, &now, err))
+	if (pieces_backward(history, 0, tip_from_piece, &now, err))
 		return -1;
-	return now.number == tip->number ? 0 : tip_overtaken(tip, err);
+	return now.number == tip->number ? 0 : overtaken_error(tip, err);
 }
 
-/* Several archivers may go on from one tip, and a lock would stay with one that hangs. So each removes the others' drafts, and then looks at the
- * tip again. Of two, the later one either removes the other's draft or sees the piece that it has become. One that has lost
- * already leaves the winner's next draft alone. */
+/* Renames a draft to the history's next piece, unless another archiver was faster. There is no lock, because an archiver that hangs
+ * would keep it. Instead each archiver removes the others' drafts, and then checks the tip again. Of two archivers, the later one
+ * either removes the other's draft or sees the piece that it has become. An archiver that has already lost leaves the winner's next
+ * draft alone. */
 static int piece_store(const struct archive_history *history, struct tip *tip, const char *day, const char *draft, const char *name,
 		       struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", day, name);
 	if (path_exists(draft) == PRESENCE_NO)
-		return tip_overtaken(tip, err);
+		return overtaken_error(tip, err);
 	if (tip_check(history, tip, err) || drafts_remove(day, draft, err) || tip_check(history, tip, err))
 		return -1;
 	if (file_claim(draft, path))
 		return 0;
-	return errno == ENOENT ? tip_overtaken(tip, err) : error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", day, strerror(errno));
+	return errno == ENOENT ? overtaken_error(tip, err)
+			       : error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", day, strerror(errno));
 }
 
 int tip_add(const struct archive_history *history, struct tip *tip, struct piece *piece, const struct file_map *head,

@@ -21,12 +21,13 @@
 #include "run/node/store.h"
 
 enum {
-	LOOK_MS = 500,
+	POLL_MS = 500,
 	RETRY_MS = 2000,
 };
 
-/* It ends when another has taken its place, and after an upgrade: the next monitor starts the new program's. */
-static bool is_in_charge(const struct context *ctx)
+/* Tells whether this process should go on as the archiver: the marker file names it, and no upgrade has replaced its program. After an
+ * upgrade, the next monitor starts a new archiver. */
+static bool is_current_archiver(const struct context *ctx)
 {
 	struct proc named;
 	return proc_marker_read(ctx->archiver_marker, &named, NULL) == 0 && named.pid == getpid() && !proc_is_replaced(&named);
@@ -39,17 +40,17 @@ static int archiver_main(void *data)
 	_cleanup_free_ char *hurry = str_printf("%s/" ARCHIVE_HURRY, ctx->config.archive);
 	prctl(PR_SET_NAME, "systole-archive");
 	log_open(ctx->config.instance.resource, "archiver", NULL, NULL);
-	for (uint64_t next_ms = 0; is_in_charge(ctx); clock_pause_ms(LOOK_MS)) {
+	for (uint64_t next_ms = 0; is_current_archiver(ctx); clock_pause_ms(POLL_MS)) {
 		bool hurried = archiver->status.primary && archiver->owns && unlink(hurry) == 0;
 		uint64_t began_ms = clock_now_ms();
 		if (!hurried && began_ms < next_ms)
 			continue;
 		archiver_round(archiver);
-		next_ms = began_ms + (archiver->status.failed ? RETRY_MS : archive_within_s(&ctx->config) * 500 - LOOK_MS);
-		if (is_in_charge(ctx))
+		next_ms = began_ms + (archiver->status.failed ? RETRY_MS : archive_within_s(&ctx->config) * 500 - POLL_MS);
+		if (is_current_archiver(ctx))
 			(void)archiver_status_write(ctx, &archiver->status, NULL);
 	}
-	free(archiver->cursor.of);
+	free(archiver->cursor.key);
 	return 0;
 }
 
@@ -59,11 +60,12 @@ static bool archiver_runs(const struct context *ctx)
 	return proc_marker_read(ctx->archiver_marker, &running, NULL) == 0 && running.pid && proc_state(&running) != PROC_DEAD;
 }
 
-/* anew: in another role, or with other parameters. One that is started again and again must not look young for that. */
-static int archiver_start(struct context *ctx, bool primary, bool anew, const char *purpose, struct error *err)
+/* Starts a detached archiver. Its status is reset only if the role or the parameters have `changed`, so that an archiver that keeps
+ * crashing is still reported as late. `purpose` is stored to detect the next such change. */
+static int archiver_start(struct context *ctx, bool primary, bool changed, const char *purpose, struct error *err)
 {
 	struct archiver archiver = {.ctx = ctx};
-	if (!archiver_status_read(ctx, &archiver.status) || anew)
+	if (!archiver_status_read(ctx, &archiver.status) || changed)
 		archiver.status = (struct archiver_status){.primary = primary,
 							   .since_s = clock_wall_s(),
 							   .until_s = archiver.status.until_s,
@@ -77,10 +79,10 @@ static int archiver_start(struct context *ctx, bool primary, bool anew, const ch
 		   : 0;
 }
 
-void archiver_tend(struct context *ctx, const struct facts *facts, bool open)
+void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
 {
-	enum archiver_mode mode = decide_archiver_mode(&ctx->config, facts, open);
-	_cleanup_free_ char *before = store_read(ctx->archiver_for_file, 32), *purpose = str_printf("%d %u", open, ctx->config.checksum);
+	enum archiver_mode mode = decide_archiver_mode(&ctx->config, facts, primary);
+	_cleanup_free_ char *before = store_read(ctx->archiver_for_file, 32), *purpose = str_printf("%d %u", primary, ctx->config.checksum);
 	struct error err;
 	if (mode != ARCHIVER_ON) {
 		if (before)
@@ -89,8 +91,8 @@ void archiver_tend(struct context *ctx, const struct facts *facts, bool open)
 			store_remove(ctx->archiver_status_file);
 		return;
 	}
-	bool anew = !str_equal(before, purpose);
-	if ((anew || !archiver_runs(ctx)) && archiver_start(ctx, open, anew, purpose, &err))
+	bool changed = !str_equal(before, purpose);
+	if ((changed || !archiver_runs(ctx)) && archiver_start(ctx, primary, changed, purpose, &err))
 		log_warning("no binary logs are archived: %s", err.sentence);
 }
 

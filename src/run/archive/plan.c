@@ -14,23 +14,25 @@
 #define DAY_S 86400
 #define SEE_SPANS "To see what can be restored: systole backups"
 
-/* --- Along the pieces --- */
+/* --- Reading the pieces in order --- */
 
 struct walk {
 	struct plan *plan;
 	const struct target *target;
-	uint64_t most; /* transactions */
+	uint64_t most; /* stop after this many transactions */
 	plan_sink *sink;
 	void *data;
 	uint64_t number;     /* of the last piece that was seen */
-	struct error damage; /* of one since the last that was whole: it counts unless another one has the same */
+	struct error damage; /* a damaged piece since the last good one; harmless if another piece has its transactions */
 };
 
-static bool target_is(const struct target *target, const struct gtid_set *one, uint64_t time_s)
+static bool target_is_reached(const struct target *target, const struct gtid_set *one, uint64_t time_s)
 {
 	return target->before ? gtid_set_compare(target->before, one) == GTID_EQUAL : target->until_s && time_s >= target->until_s;
 }
 
+/* Adds a piece's new transactions to the plan, and passes them to the sink. Returns 1 at the target, 0 at the end of the piece, or
+ * -1. */
 static int transactions_walk(struct walk *walk, struct opened_piece *opened, struct error *err)
 {
 	struct plan *plan = walk->plan;
@@ -42,7 +44,7 @@ static int transactions_walk(struct walk *walk, struct opened_piece *opened, str
 		_cleanup_gtid_ struct gtid_set *one = event.ends ? binlog_gtid_set(&opened->binlog.gtid) : NULL;
 		if (!one || gtid_set_reaches(plan->to, one))
 			continue;
-		struct gtid_at_time *point = target_is(walk->target, one, event.time_s) ? &plan->next : &plan->last;
+		struct gtid_at_time *point = target_is_reached(walk->target, one, event.time_s) ? &plan->next : &plan->last;
 		binlog_gtid_format(&opened->binlog.gtid, point->gtid);
 		point->time_s = event.time_s;
 		if (point == &plan->next)
@@ -70,7 +72,8 @@ static int errant_check(const struct plan *plan, const struct piece *piece, stru
 	return error_remedy(err, "Move it away to restore from the one before");
 }
 
-/* Pieces may overlap: two archivers have been at work, or two directories were merged. */
+/* Verifies one piece and adds its transactions to the plan, or fails if a gap precedes it. Pieces may overlap, after two archivers were
+ * at work or two directories were merged. */
 static int piece_walk(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct walk *walk = data;
@@ -105,8 +108,9 @@ int plan_read(const struct plan *plan, plan_sink *sink, void *data, struct error
 
 /* --- Where to begin --- */
 
-/* A replica's backup may be far older than its name says. */
-static int first_find(const struct piece_file *piece_file, void *data, struct error *err)
+/* Records a piece as the plan's first, and stops the backward search, if it begins at or before the backup's position. Time alone would
+ * not do, because a replica's backup may be far older than its name says. */
+static int first_piece_find(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct plan *plan = data;
 	_cleanup_(piece_close) struct opened_piece opened = {0};
@@ -120,7 +124,7 @@ static int first_find(const struct piece_file *piece_file, void *data, struct er
 	return 1;
 }
 
-static int tip_has(const struct archive_history *history, const struct gtid_set *one, bool *ret, struct error *err)
+static int history_contains(const struct archive_history *history, const struct gtid_set *one, bool *ret, struct error *err)
 {
 	_cleanup_(tip_clear) struct tip tip = {0};
 	if (tip_read(history, gtid_set_flavour(one), &tip, err))
@@ -129,11 +133,11 @@ static int tip_has(const struct archive_history *history, const struct gtid_set 
 	return 0;
 }
 
-/* The newest one that lies before the target; plan->from stays NULL where there is none. */
+/* Begins the plan with the history's newest backup from before the target. plan->from stays NULL if there is none. */
 static int backup_choose(const struct archive_history *history, const struct target *target, struct plan *plan, struct error *err)
 {
 	bool has = true;
-	if (target->before && history->backup_count && tip_has(history, target->before, &has, err))
+	if (target->before && history->backup_count && history_contains(history, target->before, &has, err))
 		return -1;
 	for (size_t i = history->backup_count; has && i-- > 0;) {
 		if (target->until_s && history->backups[i] >= target->until_s)
@@ -150,6 +154,7 @@ static int backup_choose(const struct archive_history *history, const struct tar
 	return 0;
 }
 
+/* Chooses the history, the backup and the first piece of a plan. Fails if no backup precedes the target. */
 static int beginning_choose(const struct archive *archive, const struct target *target, struct plan *plan, struct error *err)
 {
 	for (size_t i = archive->count; !plan->from && i-- > 0;)
@@ -157,7 +162,7 @@ static int beginning_choose(const struct archive *archive, const struct target *
 		    backup_choose(&archive->histories[i], target, plan, err))
 			return -1;
 	if (plan->from)
-		return pieces_backward(plan->history, plan->backup_s + DAY_S, first_find, plan, err);
+		return pieces_backward(plan->history, plan->backup_s + DAY_S, first_piece_find, plan, err);
 	error_set(err, OCF_ERR_ARGS, "%s%s has %s", target->history ? "that history of " : "", archive->dir,
 		  target->before    ? "no such transaction after any backup"
 		  : target->until_s ? "no backup from before that time"
@@ -165,6 +170,7 @@ static int beginning_choose(const struct archive *archive, const struct target *
 	return error_remedy(err, SEE_SPANS);
 }
 
+/* Fails if the pieces ended before the target was reached. */
 static int end_check(const struct walk *walk, struct error *err)
 {
 	const struct target *target = walk->target;

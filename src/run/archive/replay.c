@@ -31,19 +31,19 @@
 #define ACCOUNT "systole_restore"
 #define RELAY "archive.%06u"
 enum {
-	RELAY_MAX = 256 << 20, /* bytes of a file, and a piece */
+	RELAY_MAX = 256 << 20, /* bytes; after this size, the next piece begins a new relay log */
 	LIST_MAX = 4096,
-	LOOK_MS = 100,
-	IDLE_LOOKS = 100,
+	POLL_MS = 100,
+	IDLE_POLLS = 100,
 	APPLIERS_MAX = 16,
 };
 
 struct work {
 	struct scratch_server scratch;
 	struct replay *replay;
-	struct context on; /* of the second server */
+	struct context session; /* connected to the scratch server */
 	char password[48];
-	struct gtid_set *from; /* where the backup really stands */
+	struct gtid_set *from; /* the backup's real position, as the server reports it */
 	FILE *relay;
 	unsigned int relays;
 	uint64_t pieces, staged, relay_bytes;
@@ -51,8 +51,9 @@ struct work {
 	bool done;
 };
 
-/* A new file that only the server can read, in a directory in which it could have put a link. */
-static FILE *file_give(const struct work *work, const char *dir, const char *name, struct error *err)
+/* Creates a file that only the server's user can read, and opens it for writing. It follows no link, because that user can write to the
+ * directory. */
+static FILE *server_file_create(const struct work *work, const char *dir, const char *name, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", dir, name);
 	(void)file_remove(path, NULL);
@@ -66,31 +67,33 @@ static FILE *file_give(const struct work *work, const char *dir, const char *nam
 	return NULL;
 }
 
-static int file_end(FILE **file, const char *dir, struct error *err)
+static int file_close_checked(FILE **file, const char *dir, struct error *err)
 {
 	bool failed = *file && (ferror(*file) | fclose(*file));
 	*file = NULL;
 	return failed ? error_set(err, OCF_ERR_GENERIC, "cannot write to %s: %s", dir, strerror(errno)) : 0;
 }
 
-static int text_give(const struct work *work, const char *dir, const char *name, const char *text, struct error *err)
+/* Writes a text into a new file that only the server's user can read. */
+static int server_file_write(const struct work *work, const char *dir, const char *name, const char *text, struct error *err)
 {
-	FILE *file = file_give(work, dir, name, err);
+	FILE *file = server_file_create(work, dir, name, err);
 	if (!file)
 		return -1;
 	fputs(text, file);
-	return file_end(&file, dir, err);
+	return file_close_checked(&file, dir, err);
 }
 
 /* --- The relay log --- */
 
+/* Appends one archived transaction to the relay log, unless the backup has it already. */
 static int transaction_stage(const struct opened_piece *piece, bool begins, const struct file_map *transaction, void *data,
 			     struct error *err)
 {
 	struct work *work = data;
 	_cleanup_strbuf_ struct strbuf head = {0};
 	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&piece->binlog.gtid);
-	/* MySQL from 8.4 on looks the last file over, and cuts it off where an XID comes again, as those of two servers do. */
+	/* The last transaction gets its own file: MySQL 8.4 truncates the last file where an XID recurs, as those of two servers do. */
 	bool fresh = ++work->staged == work->replay->plan->count || !work->relay || (begins && work->relay_bytes >= RELAY_MAX);
 	work->unannounced = work->unannounced || begins;
 	if (gtid_set_reaches(work->from, one))
@@ -98,7 +101,8 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 	if (fresh) {
 		_cleanup_free_ char *name = str_printf(RELAY, ++work->relays);
 		work->relay_bytes = 0;
-		if (file_end(&work->relay, work->scratch.data, err) || !(work->relay = file_give(work, work->scratch.data, name, err)))
+		if (file_close_checked(&work->relay, work->scratch.data, err) ||
+		    !(work->relay = server_file_create(work, work->scratch.data, name, err)))
 			return -1;
 	}
 	if (work->unannounced || fresh) {
@@ -109,70 +113,75 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 	work->relay_bytes += transaction->size;
 	return fwrite(transaction->bytes, 1, transaction->size, work->relay) == transaction->size
 		   ? 0
-		   : file_end(&work->relay, work->scratch.data, err);
+		   : file_close_checked(&work->relay, work->scratch.data, err);
 }
 
+/* Writes the plan's transactions into relay logs in the scratch server's data directory. */
 static int relay_stage(struct work *work, struct error *err)
 {
 	const struct plan *plan = work->replay->plan;
-	if (!(work->from = copy_position_found(&work->on, plan->from, err)))
+	if (!(work->from = copy_position_found(&work->session, plan->from, err)))
 		return -1;
 	if (*plan->next.gtid && !gtid_set_reaches(plan->to, work->from)) {
 		error_set(err, OCF_ERR_ARGS, "the backup has transactions from after that moment");
 		return error_remedy(err, "Move it away to restore from the one before");
 	}
 	int rc = plan->count ? plan_read(plan, transaction_stage, work, err) : 0;
-	return file_end(&work->relay, work->scratch.data, rc ? NULL : err) ? -1 : rc;
+	return file_close_checked(&work->relay, work->scratch.data, rc ? NULL : err) ? -1 : rc;
 }
 
-/* In front of what the server has listed there, and in the same file: it keeps that open. */
-static int relays_list(const struct work *work, struct error *err)
+/* Lists the staged relay logs in relay.index, before the server's own entries. The file is rewritten in place, because the server keeps
+ * it open. */
+static int relay_index_write(const struct work *work, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/relay.index", work->scratch.data), *own = NULL;
 	int fd = -1;
 	if (file_read(path, LIST_MAX, &own, err) || (own && file_open_of(path, work->scratch.uid, &fd, err)))
 		return -1;
-	FILE *list = own ? fdopen(fd, "w") : file_give(work, work->scratch.data, "relay.index", err);
+	FILE *list = own ? fdopen(fd, "w") : server_file_create(work, work->scratch.data, "relay.index", err);
 	if (!list)
 		return error_wrap(err, "the list of the relay log");
 	for (unsigned int i = 1; i <= work->relays; i++)
 		fprintf(list, "./" RELAY "\n", i);
 	fputs(own ? own : "", list);
-	return file_end(&list, work->scratch.data, err);
+	return file_close_checked(&list, work->scratch.data, err);
 }
 
-static int relay_begin(struct work *work, struct error *err)
+/* Points the scratch server's applier to the first staged relay log, and starts it. */
+static int applier_start(struct work *work, struct error *err)
 {
-	struct context *on = &work->on;
+	struct context *session = &work->session;
 	_cleanup_free_ char *first = str_printf(RELAY, 1u), *position = gtid_set_position(work->from);
-	if (context_do(on, STATEMENT_FORGET_SOURCE, err, NULL) ||
-	    (dialect_statement(on->dialect, STATEMENT_SET_POSITION) && context_do(on, STATEMENT_SET_POSITION, err, "set", position, NULL)))
+	if (context_do(session, STATEMENT_FORGET_SOURCE, err, NULL) ||
+	    (dialect_statement(session->dialect, STATEMENT_SET_POSITION) &&
+	     context_do(session, STATEMENT_SET_POSITION, err, "set", position, NULL)))
 		return -1;
-	if (relays_list(work, err) || context_do(on, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
+	if (relay_index_write(work, err) || context_do(session, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
 		return -1;
-	return context_do(on, STATEMENT_START_APPLIER, err, NULL);
+	return context_do(session, STATEMENT_START_APPLIER, err, NULL);
 }
 
 static int applier_check(struct work *work, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	const struct dialect *dialect = work->on.dialect;
-	if (context_query(&work->on, work->on.sql, STATEMENT_REPLICA_STATUS, &rows, err, NULL) != SQL_OK)
+	const struct dialect *dialect = work->session.dialect;
+	if (context_query(&work->session, work->session.sql, STATEMENT_REPLICA_STATUS, &rows, err, NULL) != SQL_OK)
 		return -1;
 	if (str_equal(sql_value(&rows, 0, dialect->applier_running), "Yes"))
 		return 0;
-	_cleanup_free_ char *found = context_found(&work->on, work->on.sql, STATEMENT_REPLAY_ERROR);
+	_cleanup_free_ char *found = context_found(&work->session, work->session.sql, STATEMENT_REPLAY_ERROR);
 	const char *why = found ? found : sql_value(&rows, 0, dialect->applier_error);
 	return error_set(err, OCF_ERR_GENERIC, "the server cannot apply the archive: %.600s",
 			 str_empty(why) ? "its applier has stopped" : why);
 }
 
-static int relay_await(struct work *work, struct error *err)
+/* Waits until the scratch server has applied the whole plan, and shows the progress. Fails if the applier stops or stays idle. */
+static int applier_wait(struct work *work, struct error *err)
 {
 	const struct plan *plan = work->replay->plan;
-	for (unsigned int idle = 0; idle < IDLE_LOOKS; clock_pause_ms(LOOK_MS)) {
+	for (unsigned int idle = 0; idle < IDLE_POLLS; clock_pause_ms(POLL_MS)) {
 		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-		if (context_query(&work->on, work->on.sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
+		if (context_query(&work->session, work->session.sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
 			return -1;
 		_cleanup_gtid_ struct gtid_set *now = gtid_set_parse(gtid_set_flavour(plan->to), sql_value(&rows, 0, "executed"));
 		if (gtid_set_add(now, plan->from) && gtid_set_reaches(now, plan->to))
@@ -181,7 +190,7 @@ static int relay_await(struct work *work, struct error *err)
 		work->replay->show("transactions applied", left < plan->count ? plan->count - left : 0, plan->count);
 		if (applier_check(work, err))
 			return -1;
-		_cleanup_free_ char *waits = context_found(&work->on, work->on.sql, STATEMENT_REPLAY_IDLE);
+		_cleanup_free_ char *waits = context_found(&work->session, work->session.sql, STATEMENT_REPLAY_IDLE);
 		idle = waits ? idle + 1 : 0;
 	}
 	return error_set(err, OCF_ERR_GENERIC, "the server has read all of the archive, and has not applied all of it");
@@ -192,7 +201,7 @@ static int relay_await(struct work *work, struct error *err)
 static int table_check(struct work *work, const char *table, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(&work->on, work->on.sql, STATEMENT_REPLAY_CHECK, &rows, err, "table", table, NULL) != SQL_OK)
+	if (context_query(&work->session, work->session.sql, STATEMENT_REPLAY_CHECK, &rows, err, "table", table, NULL) != SQL_OK)
 		return error_wrap(err, "CHECK TABLE %.200s", table);
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *type = sql_value(&rows, i, "Msg_type");
@@ -206,7 +215,7 @@ static int table_check(struct work *work, const char *table, struct error *err)
 static int tables_check(struct work *work, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(&work->on, work->on.sql, STATEMENT_REPLAY_TABLES, &rows, err, NULL) != SQL_OK)
+	if (context_query(&work->session, work->session.sql, STATEMENT_REPLAY_TABLES, &rows, err, NULL) != SQL_OK)
 		return -1;
 	for (; work->replay->tables < rows.rows; work->replay->tables++) {
 		work->replay->show("tables checked", work->replay->tables, rows.rows);
@@ -216,35 +225,38 @@ static int tables_check(struct work *work, struct error *err)
 	return 0;
 }
 
-static int server_use(struct work *work, struct error *err)
+/* Applies the archive on the running scratch server, checks tables and sets accounts if asked to, and drops the temporary account. */
+static int replay_steps_run(struct work *work, struct error *err)
 {
-	struct context *on = &work->on;
+	struct context *session = &work->session;
 	const struct replay *replay = work->replay;
 	if (relay_stage(work, err))
 		return -1;
-	if (work->relays && (relay_begin(work, err) || relay_await(work, err) || context_do(on, STATEMENT_STOP_APPLIER, err, NULL) ||
-			     context_do(on, STATEMENT_FORGET_SOURCE, err, NULL)))
+	if (work->relays &&
+	    (applier_start(work, err) || applier_wait(work, err) || context_do(session, STATEMENT_STOP_APPLIER, err, NULL) ||
+	     context_do(session, STATEMENT_FORGET_SOURCE, err, NULL)))
 		return -1;
-	on->credentials = work->scratch.ctx->credentials;
-	if ((replay->checks && tables_check(work, err)) || (replay->accounts && accounts_make(on, true, err)))
+	session->credentials = work->scratch.ctx->credentials;
+	if ((replay->checks && tables_check(work, err)) || (replay->accounts && accounts_make(session, true, err)))
 		return -1;
-	return context_do(on, STATEMENT_REPLAY_LEAVE, err, "user", ACCOUNT, NULL);
+	return context_do(session, STATEMENT_REPLAY_LEAVE, err, "user", ACCOUNT, NULL);
 }
 
+/* Connects to the started scratch server, runs the replay once, and tells the server to shut down. */
 static int server_watch(void *data, const struct proc *server, struct error *err)
 {
 	static char user[] = ACCOUNT;
 	struct work *work = data;
 	if (work->done)
 		return 0;
-	work->on = *work->scratch.ctx;
-	work->on.credentials = (struct credentials){.administration = {.user = user, .password = work->password}};
-	work->on.answer_ms = COPY_DEADLINE_MS;
-	work->on.deadline_ms = UINT64_MAX;
-	if (scratch_server_connect(&work->scratch, server, &work->on, err))
+	work->session = *work->scratch.ctx;
+	work->session.credentials = (struct credentials){.administration = {.user = user, .password = work->password}};
+	work->session.answer_ms = COPY_DEADLINE_MS;
+	work->session.deadline_ms = UINT64_MAX;
+	if (scratch_server_connect(&work->scratch, server, &work->session, err))
 		return -1;
-	work->done = server_use(work, err) == 0;
-	context_disconnect(&work->on);
+	work->done = replay_steps_run(work, err) == 0;
+	context_disconnect(&work->session);
 	return work->done ? proc_signal(server, SIGTERM, err) : -1;
 }
 
@@ -256,7 +268,8 @@ static char *quote_plain(void *unused, const char *text)
 	return str_printf("'%s'", text);
 }
 
-/* The passwords of that time may be forgotten: an account for this one run, with a password that any policy takes. */
+/* Writes an init file that creates a temporary account for the replay, because the backup's passwords may be forgotten. Its random
+ * password has all classes of characters, for password policies. */
 static int account_prepare(struct work *work, struct error *err)
 {
 	unsigned long long random[2];
@@ -266,10 +279,11 @@ static int account_prepare(struct work *work, struct error *err)
 	const struct statement_arg args[] = {{"user", ACCOUNT}, {"password", work->password}};
 	_cleanup_free_ char *statements = statement_render(dialect_statement(work->scratch.ctx->dialect, STATEMENT_REPLAY_ENTER), args,
 							   ARRAY_LENGTH(args), quote_plain, NULL);
-	return text_give(work, work->scratch.dir, "init.sql", statements, err);
+	return server_file_write(work, work->scratch.dir, "init.sql", statements, err);
 }
 
-/* Nothing needs to be on the disk before the end, nor in any order. Production may run beside, and keeps most of the memory. */
+/* Runs the scratch server with options for a fast replay, until the archive is applied. Durability and commit order do not matter
+ * before the end. Most of the memory is left to a production server on the same node. */
 static int server_run(struct work *work, struct error *err)
 {
 	long processors = sysconf(_SC_NPROCESSORS_ONLN), appliers = processors < APPLIERS_MAX / 2 ? 2 * processors : APPLIERS_MAX;
@@ -286,7 +300,7 @@ static int server_run(struct work *work, struct error *err)
 				       workers,
 				       order,
 				       "--skip-log-bin",
-				       "--server-id=4294967294", /* it passes over transactions with its own */
+				       "--server-id=4294967294", /* an applier skips transactions with its own server id */
 				       "--read-only=OFF",
 				       "--loose-super-read-only=OFF",
 				       "--loose-strict-password-validation=OFF",
@@ -311,5 +325,5 @@ int replay_run(struct context *ctx, struct replay *replay, struct error *err)
 	gtid_set_free(work.from);
 	if (rc)
 		return -1;
-	return text_give(&work, data, COPY_INFO, note, err) ? -1 : dir_sync_all(data, err);
+	return server_file_write(&work, data, COPY_INFO, note, err) ? -1 : dir_sync_all(data, err);
 }

@@ -13,21 +13,21 @@
 #include "io/files.h"
 #include "run/archive/archive.h"
 
-struct sweep {
+struct expiry {
 	struct gtid_set **positions; /* of the backups that stay in the history */
 	size_t count;
-	char *doomed; /* goes when there is one after it: the last piece says where the history ends */
+	char *expired; /* a piece that is removed once a later one is found: the last piece says where the history ends */
 };
 
-static void sweep_clear(struct sweep *sweep)
+static void expiry_clear(struct expiry *expiry)
 {
-	for (size_t i = 0; i < sweep->count; i++)
-		gtid_set_free(sweep->positions[i]);
-	free(sweep->positions);
-	free(sweep->doomed);
+	for (size_t i = 0; i < expiry->count; i++)
+		gtid_set_free(expiry->positions[i]);
+	free(expiry->positions);
+	free(expiry->expired);
 }
 
-/* Removes a directory that has nothing but what killed archivers have left. With anybody else's files it stays. */
+/* Removes a directory if it has nothing but the drafts of killed archivers. With any other file it stays. */
 static int directory_retire(const char *dir, struct error *err)
 {
 	if (drafts_remove(dir, NULL, err))
@@ -36,30 +36,31 @@ static int directory_retire(const char *dir, struct error *err)
 	return 0;
 }
 
-/* A day's directory goes with its last piece. */
-static int doomed_remove(struct sweep *sweep, const char *next_day, struct error *err)
+/* Deletes the expired piece, and also its day's directory if the next piece is of another day. */
+static int expired_remove(struct expiry *expiry, const char *next_day, struct error *err)
 {
-	char *day = sweep->doomed;
-	if (file_remove(sweep->doomed, err))
+	char *day = expiry->expired;
+	if (file_remove(expiry->expired, err))
 		return -1;
 	*strrchr(day, '/') = '\0';
 	return str_equal(day, next_day) ? 0 : directory_retire(day, err);
 }
 
-/* A damaged one stays, for people to look at. */
-static int piece_sweep(const struct piece_file *piece_file, void *data, struct error *err)
+/* Marks a piece as expired if all remaining backups have its transactions, and deletes the one marked before. Returns 1 at the first
+ * piece that is needed. A damaged piece stays, for people to look at. */
+static int piece_expire(const struct piece_file *piece_file, void *data, struct error *err)
 {
-	struct sweep *sweep = data;
+	struct expiry *expiry = data;
 	_cleanup_(piece_close) struct opened_piece opened = {0};
 	if (piece_open(piece_file, false, &opened, NULL))
 		return 0;
-	if (sweep->doomed && doomed_remove(sweep, piece_file->day, err))
+	if (expiry->expired && expired_remove(expiry, piece_file->day, err))
 		return -1;
-	for (size_t i = 0; i < sweep->count; i++)
-		if (!gtid_set_reaches(sweep->positions[i], opened.piece.after))
+	for (size_t i = 0; i < expiry->count; i++)
+		if (!gtid_set_reaches(expiry->positions[i], opened.piece.after))
 			return 1;
-	free(sweep->doomed);
-	sweep->doomed = str_printf("%s/%s", piece_file->day, piece_file->file);
+	free(expiry->expired);
+	expiry->expired = str_printf("%s/%s", piece_file->day, piece_file->file);
 	return 0;
 }
 
@@ -121,10 +122,11 @@ static int backup_identity_check(const struct archive *archive, const struct dat
 			 (unsigned long long)about.identity, (unsigned long long)archive->owner.database);
 }
 
-/* Backups go before their pieces do, and nothing goes for the sake of one that cannot be read. */
+/* Removes expired backups, histories and pieces, in that order, so that no backup is left without its pieces. Nothing is removed if a
+ * backup that should stay cannot be read. */
 int retention_apply(const struct archive *archive, uint64_t kept, uint64_t *ret_removed, struct error *err)
 {
-	_cleanup_(sweep_clear) struct sweep sweep = {0};
+	_cleanup_(expiry_clear) struct expiry expiry = {0};
 	size_t count;
 	_cleanup_free_ struct dated_backup *all = backups_list(archive, &count);
 	*ret_removed = 0;
@@ -134,14 +136,14 @@ int retention_apply(const struct archive *archive, uint64_t kept, uint64_t *ret_
 		if (backup_identity_check(archive, &all[i], err))
 			return -1;
 	const struct archive_history *oldest = &archive->histories[decide_retention(all, count, kept)];
-	sweep.positions = mem_alloc(count * sizeof(*sweep.positions));
+	expiry.positions = mem_alloc(count * sizeof(*expiry.positions));
 	for (size_t i = 0; i < count; i++) {
 		_cleanup_gtid_ struct gtid_set *position =
 		    all[i].stays ? archive_backup_position(&archive->histories[all[i].history], all[i].time_s, err) : NULL;
 		if (all[i].stays && !position)
 			return -1;
 		if (position && &archive->histories[all[i].history] == oldest)
-			sweep.positions[sweep.count++] = gtid_set_copy(position);
+			expiry.positions[expiry.count++] = gtid_set_copy(position);
 	}
 	for (size_t i = 0; i < count; i++) {
 		_cleanup_free_ char *path = archive_backup_path(&archive->histories[all[i].history], all[i].time_s);
@@ -152,5 +154,5 @@ int retention_apply(const struct archive *archive, uint64_t kept, uint64_t *ret_
 	for (const struct archive_history *older = archive->histories; older < oldest; older++)
 		if (older->number >= archive->owned_from && history_remove(older, err))
 			return -1;
-	return pieces_forward(oldest, 0, piece_sweep, &sweep, err);
+	return pieces_forward(oldest, 0, piece_expire, &expiry, err);
 }

@@ -27,8 +27,8 @@
 
 enum {
 	ANSWER_MS = 5000,
-	AGAIN = 1,     /* the archive has a new owner, or a history has begun */
-	STEPS_MAX = 3, /* of a round: both of those, and the harvest */
+	AGAIN = 1,     /* result of a step after which the archive must be read anew */
+	STEPS_MAX = 3, /* of a round: a new owner, a new history, and the appending */
 };
 
 struct round {
@@ -57,7 +57,8 @@ static enum archive_marker marker_observe(const char *path)
 	return path_exists(path) == PRESENCE_NO ? MARKER_MISSING : MARKER_UNKNOWN;
 }
 
-static int store_enter(struct round *round, struct error *err)
+/* Opens the archive for a round, after creating it if it is new. Fails if its directory is missing or not mounted. */
+static int round_archive_open(struct round *round, struct error *err)
 {
 	const struct context *ctx = round->archiver->ctx;
 	const struct archiver_status *status = &round->archiver->status;
@@ -81,7 +82,8 @@ static int store_enter(struct round *round, struct error *err)
 	return archive_open(dir, ctx->config.instance.resource, &round->archive, err);
 }
 
-/* The store first: it may keep us for hours, and what the server has said must be younger than that. */
+/* Reads the history's tip, and then the server's committed binary logs and generation. The storage can block for hours, and the
+ * server's answer must be the newer of the two. */
 static int round_observe(struct round *round, struct error *err)
 {
 	struct context *ctx = round->archiver->ctx;
@@ -101,7 +103,7 @@ static int round_observe(struct round *round, struct error *err)
 	return 0;
 }
 
-/* What is committed here is the true history once the epoch marker is acknowledged: a server that has crashed commits what nobody else may have. */
+/* Fails unless this node is the writable primary, and its epoch marker has been acknowledged. */
 static int role_check(const struct round *round, struct error *err)
 {
 	struct local_state local;
@@ -112,8 +114,9 @@ static int role_check(const struct round *round, struct error *err)
 	return 0;
 }
 
-/* Not while anybody goes on with the old one: this may be a primary that does not know yet that it was replaced. */
-static int history_leave(struct round *round, enum origin origin, struct error *err)
+/* Begins a new history at the start of the newest binary log, and returns AGAIN. Fails while another node may still be extending the
+ * old history. */
+static int new_history_begin(struct round *round, enum origin origin, struct error *err)
 {
 	uint64_t within_s = archive_within_s(&round->archiver->ctx->config);
 	if (round->history && !history_may_begin(origin, round->history->until_s, round->asked_s, within_s))
@@ -125,14 +128,16 @@ static int history_leave(struct round *round, enum origin origin, struct error *
 	return AGAIN;
 }
 
-static int supply_await(struct round *round, const struct gtid_set *missing, struct error *err)
+/* Asks the replicas to archive transactions that the primary has purged, and fails for this round. When they have made no progress for
+ * too long, it begins a new history instead. */
+static int supply_request(struct round *round, const struct gtid_set *missing, struct error *err)
 {
 	struct archiver *archiver = round->archiver;
 	_cleanup_free_ char *wanted = gtid_set_format(missing);
 	if (archive_put_text(round->history->dir, HISTORY_WANTED, wanted, err))
 		return -1;
 	if (supply_wait_expires(&archiver->supply, round->tip.number, clock_now_ms(), archive_within_s(&archiver->ctx->config)))
-		return history_leave(round, ORIGIN_GAP, err);
+		return new_history_begin(round, ORIGIN_GAP, err);
 	return error_set(err, OCF_ERR_GENERIC,
 			 "this node no longer has the binary logs up to %.200s, and waits for a replica to archive them", wanted);
 }
@@ -147,6 +152,7 @@ static struct history_facts history_observe(const struct round *round)
 				      .executed = round->logs.limit};
 }
 
+/* Appends the primary's new transactions to the newest history, or begins a new history if they do not continue it. */
 static int primary_round(struct round *round, struct error *err)
 {
 	const struct archive_history *history = round->history;
@@ -156,12 +162,12 @@ static int primary_round(struct round *round, struct error *err)
 	const struct history_facts facts = history_observe(round);
 	enum origin origin;
 	if (decide_new_history(&facts, &origin))
-		return history_leave(round, origin, err);
+		return new_history_begin(round, origin, err);
 	if (archive_append(&round->logs, history, &round->tip, &round->archiver->cursor, &result, err))
 		return -1;
 	_cleanup_gtid_ struct gtid_set *missing = result.missing;
 	if (result.diverged || missing)
-		return missing ? supply_await(round, missing, err) : history_leave(round, ORIGIN_DIVERGED, err);
+		return missing ? supply_request(round, missing, err) : new_history_begin(round, ORIGIN_DIVERGED, err);
 	_cleanup_free_ char *wanted = str_printf("%s/" HISTORY_WANTED, history->dir);
 	if (file_remove(wanted, err) || archive_history_mark_complete(history, round->asked_s, round->tip.number, err))
 		return -1;
@@ -170,7 +176,8 @@ static int primary_round(struct round *round, struct error *err)
 	return 0;
 }
 
-/* All that is wanted is the true history, because the primary has it. */
+/* Archives from a replica's binary logs the transactions that the primary has asked for, if any. They are safe to archive, because the
+ * primary has executed them. */
 static int replica_round(struct round *round, struct error *err)
 {
 	_cleanup_free_ char *path = round->history ? str_printf("%s/" HISTORY_WANTED, round->history->dir) : NULL,
@@ -191,7 +198,9 @@ static int replica_round(struct round *round, struct error *err)
 	return round->tip.overtaken ? 0 : rc;
 }
 
-static void archive_note(const struct round *round, struct archiver_status *status)
+/* Copies the archive's progress and the time of its newest backup into the status, with a message if the newest history has no
+ * backup. */
+static void status_update(const struct round *round, struct archiver_status *status)
 {
 	const struct archive_history *history = round->history;
 	status->backup_s = 0;
@@ -232,7 +241,7 @@ static int access_apply(struct round *round, struct access_facts *facts, struct 
 	if (verdict.owns && !facts->used_before && store_write_durably(ctx, ctx->archive_known_file, ctx->config.archive, err))
 		return -1;
 	if (verdict.reports)
-		archive_note(round, &round->archiver->status);
+		status_update(round, &round->archiver->status);
 	switch (verdict.step) {
 	case ARCHIVE_WAIT:
 		break;
@@ -259,12 +268,12 @@ static int access_apply(struct round *round, struct access_facts *facts, struct 
 }
 
 /* Reads the archive anew, and takes one step in it. Returns 0, AGAIN or -1. */
-static int round_make(struct archiver *archiver, struct error *err)
+static int round_step(struct archiver *archiver, struct error *err)
 {
 	_cleanup_(round_clear) struct round round = {.archiver = archiver};
 	*archiver->status.sentence = '\0';
 	archiver->owns = false;
-	if (store_enter(&round, err) || identity_read(&round, err))
+	if (round_archive_open(&round, err) || identity_read(&round, err))
 		return -1;
 	round.history = archive_newest(&round.archive);
 	struct access_facts facts = {.primary = archiver->status.primary,
@@ -280,10 +289,10 @@ void archiver_round(struct archiver *archiver)
 	struct archiver_status *status = &archiver->status;
 	_cleanup_free_ char *before = str_dup(status->sentence);
 	struct error err = {0};
-	int rc = round_make(archiver, &err);
+	int rc = round_step(archiver, &err);
 	for (int step = 1; rc == AGAIN && step < STEPS_MAX; step++) {
 		archiver->supply = (struct supply_wait){0};
-		rc = round_make(archiver, &err);
+		rc = round_step(archiver, &err);
 	}
 	if (rc < 0 && strncmp(err.sentence, before, sizeof(status->sentence) - 1) != 0)
 		log_warning("nothing is archived: %s", err.sentence);

@@ -15,15 +15,15 @@
 
 #define READERS 4
 
-/* --- Days at a glance --- */
+/* --- The first and last piece of each day --- */
 
 struct outline {
 	struct piece_name first, last;
-	char *file; /* of the first; NULL: the day has a gap, has no piece, or cannot be read */
+	char *file; /* the first piece's name; NULL: the day has a gap, has no piece, or cannot be read */
 };
 
-/* Counting is not enough, because two pieces may have one number. */
-static bool is_unbroken(const uint64_t *numbers, size_t count, uint64_t first, uint64_t last)
+/* Tells whether `numbers` has every piece number from first to last. Counting is not enough, because two pieces may have one number. */
+static bool has_no_gap(const uint64_t *numbers, size_t count, uint64_t first, uint64_t last)
 {
 	if (last - first >= count)
 		return false;
@@ -62,7 +62,7 @@ static struct outline day_outline(const char *day)
 			outline.last = name;
 		numbers[count++] = name.number;
 	}
-	if (is_unbroken(numbers, count, outline.first.number, outline.last.number))
+	if (has_no_gap(numbers, count, outline.first.number, outline.last.number))
 		outline.file = str_dup(first);
 	return outline;
 }
@@ -81,7 +81,8 @@ static void *reader_run(void *data)
 	return NULL;
 }
 
-/* One for each day. This thread reads too, so the others need not start. */
+/* Finds the first and last piece of each day, in several threads. The calling thread reads too, so it is no error if the others cannot
+ * start. The caller frees. */
 static struct outline *days_outline(const struct names *days)
 {
 	struct reading reading = {.days = days, .outlines = mem_alloc((days->count + 1) * sizeof(*reading.outlines))};
@@ -101,11 +102,12 @@ struct survey {
 	const struct archive_history *history;
 	struct span *spans;
 	size_t count;
-	struct piece_name last; /* of the present run */
-	size_t backup;		/* the first that this run goes on from; a later run goes on from no earlier one */
+	struct piece_name last; /* the last piece of the current run */
+	size_t backup;		/* the first backup that this run continues; a later run continues no earlier one */
 };
 
-/* By position, because a replica's backup may be far older than its name says. before NULL: any backup that is whole will do. */
+/* Advances survey->backup to the first readable backup that reaches the position `before`, or to any readable one if that is NULL. It
+ * goes by position, because a replica's backup may be far older than its name says. */
 static void backup_find(struct survey *survey, const struct gtid_set *before)
 {
 	const struct archive_history *history = survey->history;
@@ -116,6 +118,7 @@ static void backup_find(struct survey *survey, const struct gtid_set *before)
 	}
 }
 
+/* Ends the current run of pieces, and records the span from its backup to end_s, if it has a backup. */
 static void run_end(struct survey *survey, uint64_t end_s)
 {
 	const struct archive_history *history = survey->history;
@@ -125,7 +128,8 @@ static void run_end(struct survey *survey, uint64_t end_s)
 	survey->spans[survey->count++] = (struct span){history->backups[survey->backup] + 1, end_s};
 }
 
-/* Takes the pieces from first to last, among which none is missing. False: they would begin a run, and the first cannot be read. */
+/* Adds the consecutive pieces from first to last to the current run, or begins a new run after a gap. Returns false if the first piece
+ * of a new run cannot be read. */
 static bool run_add(struct survey *survey, const struct piece_file *first, const struct piece_name *last)
 {
 	if (first->name.number > survey->last.number + 1) {

@@ -23,11 +23,12 @@
 
 enum {
 	ANSWER_MS = 5000,
-	LOOK_MS = 100,
+	POLL_MS = 100,
 };
 
-/* What it writes, and where it stands, must be inside: the other server runs on. MySQL notes such paths in its data; MariaDB can be told others. */
-static int places_add(const struct context *ctx, const struct user_options *options, char ***argv, struct error *err)
+/* Adds options that point the storage engines' absolute paths into the copy, because the production server still uses the originals.
+ * Fails for a path other than the data directory, and on MySQL, which records such paths in its data. */
+static int engine_paths_add(const struct context *ctx, const struct user_options *options, char ***argv, struct error *err)
 {
 	static const char *const names[] = {
 	    "innodb_data_home_dir",	   "innodb_log_group_home_dir",	 "innodb_undo_directory", "innodb_doublewrite_dir",
@@ -47,7 +48,7 @@ static int places_add(const struct context *ctx, const struct user_options *opti
 	return 0;
 }
 
-/* How a second server is started. It owns what `isolation` points to. */
+/* How a scratch server is started. It owns what `isolation` points to. */
 struct launch {
 	char **argv;
 	char *tmpdir, *socket_dir, *keyring_config;
@@ -72,7 +73,7 @@ static void path_option_add(struct launch *launch, const char *name, const char 
 }
 
 /* Points the options for temporary files and logs to the server's own directory. A server deletes all temporary tables in its tmpdir at start. */
-static void scratch_add(struct launch *launch, const struct user_options *options)
+static void temporary_paths_add(struct launch *launch, const struct user_options *options)
 {
 	static const struct {
 		const char *name, *file;
@@ -160,23 +161,24 @@ static int launch_prepare(const struct scratch_server *scratch, const char *cons
 	if (server_options(scratch->ctx, &options, err) || keyring_find(scratch->ctx, &options, &launch->keyring, err))
 		return -1;
 	launch->argv = scratch_argv(scratch, &options, more);
-	scratch_add(launch, &options);
+	temporary_paths_add(launch, &options);
 	if (launch->keyring.option)
 		path_option_add(launch, launch->keyring.option, home, "/" KEYRING_COPY);
-	if (places_add(scratch->ctx, &options, &launch->argv, err) || isolation_plan(scratch, home, launch, err) ||
+	if (engine_paths_add(scratch->ctx, &options, &launch->argv, err) || isolation_plan(scratch, home, launch, err) ||
 	    dir_make(launch->tmpdir, 0700, scratch->uid, scratch->gid, err))
 		return -1;
 	return keyring_copy(&launch->keyring, home, scratch->uid, scratch->gid, err);
 }
 
-static int has_ended(const struct scratch_server *scratch, struct error *err)
+/* Reports that the scratch server did not start, with the cause from its error log. Returns -1. */
+static int start_error(const struct scratch_server *scratch, struct error *err)
 {
 	_cleanup_free_ char *log = str_printf("%s/error.log", scratch->dir), *cause = log_cause(log);
 	return error_set(err, OCF_ERR_GENERIC, "no server starts on the copy: %.400s", cause ? cause : "its log is empty");
 }
 
 int scratch_server_run(const struct scratch_server *scratch, const char *const *more,
-		       int (*meanwhile)(void *, const struct proc *, struct error *), void *data, struct error *err)
+		       int (*watch)(void *, const struct proc *, struct error *), void *data, struct error *err)
 {
 	_cleanup_(launch_clear) struct launch launch = {0};
 	if (launch_prepare(scratch, more, &launch, err))
@@ -185,11 +187,11 @@ int scratch_server_run(const struct scratch_server *scratch, const char *const *
 					   .input = -1,
 					   .uid = scratch->uid,
 					   .gid = scratch->gid,
-					   .watch = meanwhile,
+					   .watch = watch,
 					   .data = data,
 					   .isolation = launch.isolated ? &launch.isolation : NULL};
 	int status = 0, rc = proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, NULL, err);
-	return rc || status == 0 ? rc : has_ended(scratch, err);
+	return rc || status == 0 ? rc : start_error(scratch, err);
 }
 
 int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, gid_t gid, struct error *err)
@@ -201,30 +203,31 @@ int scratch_server_roll_back(struct context *ctx, const char *copy, uid_t uid, g
 	const char *const options[] = {"--tc-heuristic-recover=ROLLBACK", binlog, index, "--innodb-fast-shutdown=1", NULL};
 	if (store_remove_tree(dir, err) || dir_make(dir, 0700, uid, gid, err))
 		return -1;
-	/* With a binary log it ends by itself when it has done so, and calls that an error. */
+	/* With a binary log the server exits after the rollback, and calls that an error. */
 	bool done = scratch_server_run(&scratch, options, NULL, NULL, err) == 0 || log_says(log, "init tc log");
 	(void)store_remove_tree(dir, NULL);
 	return done ? 0 : -1;
 }
 
-/* A refusal is an answer, too. */
-static int answer_await(const struct scratch_server *scratch, const struct proc *server, struct context *on, enum sql_outcome *ret,
+/* Tries to connect until the scratch server answers, and fails if it exits first. A refused login counts as an answer; *ret has the
+ * outcome. */
+static int answer_await(const struct scratch_server *scratch, const struct proc *server, struct context *session, enum sql_outcome *ret,
 			struct error *err)
 {
-	on->sql = NULL;
-	on->config.socket = scratch->socket;
-	for (; proc_state(server) != PROC_DEAD; clock_pause_ms(LOOK_MS)) {
-		*ret = context_connect(on, clock_now_ms() + ANSWER_MS, err);
+	session->sql = NULL;
+	session->config.socket = scratch->socket;
+	for (; proc_state(server) != PROC_DEAD; clock_pause_ms(POLL_MS)) {
+		*ret = context_connect(session, clock_now_ms() + ANSWER_MS, err);
 		if (*ret != SQL_UNREACHABLE && *ret != SQL_UNKNOWN)
 			return 0;
 	}
-	return has_ended(scratch, err);
+	return start_error(scratch, err);
 }
 
-int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *on, struct error *err)
+int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *session, struct error *err)
 {
 	enum sql_outcome outcome;
-	return answer_await(scratch, server, on, &outcome, err) || outcome != SQL_OK ? -1 : 0;
+	return answer_await(scratch, server, session, &outcome, err) || outcome != SQL_OK ? -1 : 0;
 }
 
 int scratch_server_launch(const struct scratch_server *scratch, struct error *err)
@@ -242,11 +245,11 @@ int scratch_server_launch(const struct scratch_server *scratch, struct error *er
 					    .marker = marker,
 					    .scope = "systole-restored",
 					    .isolation = launch.isolated ? &launch.isolation : NULL};
-	struct context on = *scratch->ctx;
+	struct context session = *scratch->ctx;
 	struct proc server;
 	enum sql_outcome outcome = SQL_UNKNOWN;
-	int rc = proc_launch(&process, &server, err) || answer_await(scratch, &server, &on, &outcome, err) ? -1 : 0;
+	int rc = proc_launch(&process, &server, err) || answer_await(scratch, &server, &session, &outcome, err) ? -1 : 0;
 	if (outcome == SQL_OK)
-		context_disconnect(&on);
+		context_disconnect(&session);
 	return rc;
 }
