@@ -36,7 +36,7 @@ enum column {
 	COLUMN_COUNT
 };
 
-/* For people only the columns with a heading; for programs all. */
+/* The JSON has all columns. The table for people has only those with a heading. */
 static const struct {
 	const char *heading, *key;
 	int flags;
@@ -66,7 +66,8 @@ static struct libscols_table *table_new(bool json)
 	return table;
 }
 
-/* Transactions of the primary that it has not applied. The caller frees. */
+/* Returns, as text, how many of the primary's transactions a node has not applied: "-" for the primary, "?" if unknown. The caller
+ * frees. */
 static char *behind_text(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
@@ -114,7 +115,7 @@ static void notes_print(const struct database *database, const struct node_view 
 	notes_clear(&notes);
 }
 
-static void now_show(void *data, const struct finding *finding)
+static void urgent_finding_print(void *data, const struct finding *finding)
 {
 	const char **before = data;
 	if (!finding->now)
@@ -124,11 +125,11 @@ static void now_show(void *data, const struct finding *finding)
 	finding_show(finding);
 }
 
-/* What keeps everybody from taking over. */
+/* Prints the faults of the cluster's configuration that impair failover now. `before` is printed ahead of the first. */
 static void configuration_show(const struct overview *overview, const char *before)
 {
 	const struct rules_texts texts = {.cib = overview->cib, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
-	(void)rules_check(&texts, overview, now_show, &before);
+	(void)rules_check(&texts, overview, urgent_finding_print, &before);
 }
 
 int status(const struct request *request, struct overview *overview)
@@ -168,8 +169,8 @@ int status(const struct request *request, struct overview *overview)
 	return served ? 0 : 1;
 }
 
-/* Of a node of which nothing is wrong. */
-static void why_print(const struct database *database, const struct node_view *node, int64_t now)
+/* Prints that a node is the primary, or is ready for promotion. It prints nothing for a node that cannot be promoted. */
+static void readiness_print(const struct database *database, const struct node_view *node, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
 	_cleanup_free_ char *unfit = why_not_promotable(database, node), *age = primary ? age_text(primary->since, now) : NULL,
@@ -183,7 +184,7 @@ static void why_print(const struct database *database, const struct node_view *n
 		printf("%s is ready for promotion, and waits for Pacemaker.\n", node->name);
 }
 
-static const struct node_view *named(const struct database *database, const char *name)
+static const struct node_view *node_find_or_complain(const struct database *database, const char *name)
 {
 	const struct node_view *node = database_node(database, name);
 	if (!node)
@@ -194,7 +195,7 @@ static const struct node_view *named(const struct database *database, const char
 int why(const struct request *request, struct overview *overview)
 {
 	struct database *database = chosen(request, overview);
-	const struct node_view *one = database && request->node ? named(database, request->node) : NULL;
+	const struct node_view *one = database && request->node ? node_find_or_complain(database, request->node) : NULL;
 	int64_t now = time(NULL);
 	if (!database || (request->node && !one))
 		return 2;
@@ -205,7 +206,7 @@ int why(const struct request *request, struct overview *overview)
 	}
 	for (size_t i = 0; i < database->count; i++)
 		if (!one || one == &database->nodes[i])
-			why_print(database, &database->nodes[i], now);
+			readiness_print(database, &database->nodes[i], now);
 	notes_print(database, one, true);
 	if (one && one->online && one->published.role != ROLE_UNKNOWN && one->published.role != ROLE_RECOVERING && one->result) {
 		_cleanup_free_ char *ago = age_text(one->result_at, now), *whole = node_result(one),
@@ -219,7 +220,7 @@ int why(const struct request *request, struct overview *overview)
 int may_stop(const struct request *request, struct overview *overview)
 {
 	struct database *database = chosen(request, overview);
-	const struct node_view *node = database && request->node ? named(database, request->node) : NULL;
+	const struct node_view *node = database && request->node ? node_find_or_complain(database, request->node) : NULL;
 	if (!request->node)
 		fputs("Which node? systole may-stop NODE\n", stderr);
 	if (!node)

@@ -30,7 +30,7 @@
 enum {
 	CIB_MS = 1500,
 	ATTRIBUTES_MS = 1000,
-	SERVERS_MS = 1500, /* all of them together */
+	SERVERS_MS = 1500, /* for all servers together */
 	NAME_MS = 1000,
 };
 
@@ -47,7 +47,7 @@ int pacemaker_run(char *const *argv, uint64_t limit_ms, char **ret_output, struc
 	return error_set(err, OCF_ERR_GENERIC, "%s: %.300s", argv[0], str_empty(said) ? "it has failed" : said);
 }
 
-static void said_take(struct node_view *node, const char *value)
+static void state_store(struct node_view *node, const char *value)
 {
 	struct fields fields = {0};
 	if (fields_parse(value, &fields) && peer_text_is(&fields, false)) {
@@ -58,18 +58,19 @@ static void said_take(struct node_view *node, const char *value)
 	str_set(&node->published.name, node->name);
 }
 
-static void trouble_take(struct node_view *node, const char *value)
+static void trouble_store(struct node_view *node, const char *value)
 {
 	str_set(&node->trouble, value);
 }
 
-static void unfit_take(struct node_view *node, const char *value)
+static void unfit_store(struct node_view *node, const char *value)
 {
 	str_set(&node->unfit, value);
 }
 
-/* After the sentences: an id counts only beside its own. */
-static void reason_take(struct node_view *node, const char *value)
+/* Stores the ids of a node's messages `trouble` and `unfit`. The messages must be read first, because an id without its message is
+ * ignored. */
+static void reason_ids_store(struct node_view *node, const char *value)
 {
 	if (!value)
 		return;
@@ -79,44 +80,47 @@ static void reason_take(struct node_view *node, const char *value)
 	node->unfit_id = str_empty(node->unfit) || !comma ? REASON_NONE : reason_of_id(comma + 1);
 }
 
-static void note_take(struct node_view *node, const char *value)
+static void note_store(struct node_view *node, const char *value)
 {
 	str_set(&node->note, value);
 }
 
-/* When a monitor saw that. */
-static void receives_take(struct node_view *node, const char *value)
+/* Stores whether a node receives from the primary. The value counts only if the monitor wrote it under the node's current promise and
+ * epoch record. */
+static void receives_store(struct node_view *node, const char *value)
 {
 	node->receives = str_empty(value)
 			     ? TRI_UNKNOWN
 			     : tri_of(number_or(value, UINT64_MAX) == counts_stamp(node->published.promised, &node->published.record));
 }
 
-/* A monitor has run since: a released agent has started it, or somebody by hand. */
-static void failure_take(struct node_view *node, const char *value)
+/* Stores why a node's last start failed, unless a monitor has run since. An older agent, or a start by hand, leaves that attribute
+ * behind. */
+static void failure_store(struct node_view *node, const char *value)
 {
 	str_set(&node->failure,
 		str_empty(value) || node->receives || str_in_list("primary replica leaf", node->state ? node->state : "-") ? NULL : value);
 }
 
-static void asides_take(struct node_view *node, const char *value)
+static void saved_at_store(struct node_view *node, const char *value)
 {
 	str_set(&node->saved_at, value);
 }
 
-static void certificate_take(struct node_view *node, const char *value)
+static void certificate_store(struct node_view *node, const char *value)
 {
 	node->certified_until = number_or(value, 0);
 }
 
-static void archive_take(struct node_view *node, const char *value)
+static void archiver_store(struct node_view *node, const char *value)
 {
 	const char *blank = value ? strchr(value, ' ') : NULL;
 	node->archiver_ok = blank ? tri_of(str_starts(value, "ok ")) : TRI_UNKNOWN;
 	node->backup_at = blank ? number_or(blank + 1, 0) : 0;
 }
 
-static void attributes_read(struct database *database, const char *format, void (*take)(struct node_view *, const char *),
+/* Queries one attribute of all nodes, and calls `store` with each node's value. A % in `format` stands for the resource's name. */
+static void attributes_read(struct database *database, const char *format, void (*store)(struct node_view *, const char *),
 			    uint64_t deadline_ms)
 {
 	struct attr_values values = {0};
@@ -130,12 +134,12 @@ static void attributes_read(struct database *database, const char *format, void 
 	for (size_t i = 0; i < values.count; i++) {
 		struct node_view *node = database_node(database, values.items[i].node);
 		if (node)
-			take(node, values.items[i].value);
+			store(node, values.items[i].value);
 	}
 	attr_values_clear(&values);
 }
 
-static void losses_date(struct database *database)
+static void unclean_ages_set(struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		int64_t at = database->nodes[i].unclean ? corosync_changed_at() : 0;
@@ -161,19 +165,19 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 	for (size_t i = 0; i < ret->count; i++) {
 		struct database *database = &ret->databases[i];
 		known = known || str_equal(database->name, only) || str_equal(database->clone, only);
-		/* The second is where a resource says it whose name ends like one of another's attributes, but for released agents. */
-		attributes_read(database, "systole-%", said_take, deadline_ms);
-		attributes_read(database, "systole:%", said_take, deadline_ms);
-		attributes_read(database, "systole-%:trouble", trouble_take, deadline_ms);
-		attributes_read(database, "systole-%:unfit", unfit_take, deadline_ms);
-		attributes_read(database, "systole-%:reason", reason_take, deadline_ms);
-		attributes_read(database, "systole-%:note", note_take, deadline_ms);
-		attributes_read(database, "systole-%:receives", receives_take, deadline_ms);
-		attributes_read(database, "systole-%:failure", failure_take, deadline_ms);
-		attributes_read(database, "systole-%:aside", asides_take, deadline_ms);
-		attributes_read(database, "systole-%:certificate", certificate_take, deadline_ms);
-		attributes_read(database, "systole-%:archive", archive_take, deadline_ms);
-		losses_date(database);
+		/* A resource with a name like db-report publishes its state under the second name; see name_is_met(). */
+		attributes_read(database, "systole-%", state_store, deadline_ms);
+		attributes_read(database, "systole:%", state_store, deadline_ms);
+		attributes_read(database, "systole-%:trouble", trouble_store, deadline_ms);
+		attributes_read(database, "systole-%:unfit", unfit_store, deadline_ms);
+		attributes_read(database, "systole-%:reason", reason_ids_store, deadline_ms);
+		attributes_read(database, "systole-%:note", note_store, deadline_ms);
+		attributes_read(database, "systole-%:receives", receives_store, deadline_ms);
+		attributes_read(database, "systole-%:failure", failure_store, deadline_ms);
+		attributes_read(database, "systole-%:aside", saved_at_store, deadline_ms);
+		attributes_read(database, "systole-%:certificate", certificate_store, deadline_ms);
+		attributes_read(database, "systole-%:archive", archiver_store, deadline_ms);
+		unclean_ages_set(database);
 	}
 	cluster_close();
 	return known ? 0 : error_set(err, OCF_ERR_ARGS, "there is no resource %s of type ocf:systole:mysql", only);
@@ -191,7 +195,7 @@ struct database *database_gather_again(const struct database *database, struct o
 	return NULL;
 }
 
-static struct sql *server_try(struct context *ctx, const struct node_view *node, enum sql_outcome *ret_outcome)
+static struct sql *server_connect(struct context *ctx, const struct node_view *node, enum sql_outcome *ret_outcome)
 {
 	struct sql *sql = NULL;
 	struct server_version version;
@@ -212,15 +216,16 @@ static struct sql *server_try(struct context *ctx, const struct node_view *node,
 struct sql *server_open(struct context *ctx, const struct node_view *node)
 {
 	enum sql_outcome ignored;
-	return server_try(ctx, node, &ignored);
+	return server_connect(ctx, node, &ignored);
 }
 
-/* One that is late may only be busy. */
+/* Asks a node's server for its position, and records whether it answered or denied the login. A timeout leaves that unknown, because
+ * the server may only be busy. */
 static void position_ask(struct context *ctx, struct node_view *node)
 {
 	struct error ignored;
 	enum sql_outcome outcome;
-	struct sql *sql = server_try(ctx, node, &outcome);
+	struct sql *sql = server_connect(ctx, node, &outcome);
 	if (outcome == SQL_UNREACHABLE)
 		node->published.asked = TRI_NO;
 	node->published.denied = tri_of(outcome == SQL_DENIED);
@@ -229,7 +234,7 @@ static void position_ask(struct context *ctx, struct node_view *node)
 	sql_close(sql);
 }
 
-static void old_ask(struct context *ctx, struct database *database)
+static void old_primary_ask(struct context *ctx, struct database *database)
 {
 	const struct follower *old = &ctx->config.old_primary;
 	struct node_view node = {.published = {.name = old->host, .address = old->host, .port = old->port}};
@@ -252,7 +257,7 @@ void positions_gather(struct database *database)
 			if (database->nodes[i].online)
 				position_ask(&ctx, &database->nodes[i]);
 	if (database->adopting)
-		old_ask(&ctx, database);
+		old_primary_ask(&ctx, database);
 	context_close(&ctx);
 }
 

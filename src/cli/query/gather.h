@@ -8,18 +8,22 @@
 #include "cli/view/overview.h"
 #include "run/node/context.h"
 
-/* only: the database to look at, or NULL for all. Each part has its own deadline: what did not answer in time is missing. */
+/* Builds the overview of all databases from the live CIB and the nodes' private attributes. Attributes that do not arrive in time are
+ * left out. Fails if Pacemaker does not answer, or if `only` is given and names no database. */
 int overview_gather(const char *only, struct overview *ret, struct error *err);
-/* The same database once more. NULL: it cannot be asked now. The caller clears the overview in any case. */
+/* Gathers a new overview into *ret, and returns the same database in it, or NULL if that fails. The caller clears the overview in any
+ * case. */
 struct database *database_gather_again(const struct database *database, struct overview *ret);
-/* How far behind the primary the replicas are, in peer_facts.position of each node. */
+/* Asks the server of each online node for its GTID position, and stores it in the node's published.position. */
 void positions_gather(struct database *database);
-/* A connection to the node's server, whose dialect the context has then; NULL: it does not answer within ctx->answer_ms. */
+/* Connects to a node's server, and sets the context's dialect to that server's. Returns NULL if it cannot log in within
+ * ctx->answer_ms. */
 struct sql *server_open(struct context *ctx, const struct node_view *node);
-/* The environment of an action of the clone on this node. The caller clears. */
+/* Builds the environment that Pacemaker would give an action of the database on this node. Free it with environment_clear(). */
 char **environment_make(const struct database *database);
 void environment_clear(char **env);
-/* A program of Pacemaker's. ret_output: may be NULL. */
+/* Runs one of Pacemaker's programs with a time limit, and fails unless it exits with 0. *ret_output gets its output; ret_output may be
+ * NULL. */
 int pacemaker_run(char *const *argv, uint64_t limit_ms, char **ret_output, struct error *err);
 
 #endif

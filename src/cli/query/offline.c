@@ -12,7 +12,7 @@
 #include "run/node/local.h"
 #include "run/node/store.h"
 
-static void one_print(const struct context *ctx, const char *name)
+static void local_state_print(const struct context *ctx, const char *name)
 {
 	struct local_state local;
 	struct error err = {0};
@@ -37,7 +37,7 @@ void offline_print(void)
 		struct context ctx = {0};
 		store_open(&ctx, name);
 		if (path_exists(ctx.local_file) == PRESENCE_YES)
-			one_print(&ctx, name);
+			local_state_print(&ctx, name);
 		store_close(&ctx);
 	}
 }

@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_CLI_QUERY_OFFLINE_H
 #define SYSTOLE_CLI_QUERY_OFFLINE_H
 
+/* Prints, for each database, this node's last role and the last primary that it knows of, from its local files. */
 void offline_print(void);
 
 #endif

@@ -14,7 +14,7 @@
 #include "run/node/context.h"
 
 enum {
-	CONNECT_MS = 300, /* a node that is off does not refuse */
+	CONNECT_MS = 300, /* short, because a node that is off does not refuse the connection */
 	COMMIT_MS = 1000,
 	VERIFY_MS = 10000,
 };

@@ -103,7 +103,8 @@ static void setting_put(struct settings *settings, const char *name, const char 
 	str_set(&setting->line, line);
 }
 
-/* Adds one option. Its line begins with loose-, because an empty node lacks the plugins that were installed with INSTALL PLUGIN. */
+/* Adds one option to the settings, if it should be equal on all nodes. Its line for an option file begins with loose-, because an empty
+ * node lacks the plugins that were installed with INSTALL PLUGIN. */
 static void option_add(struct settings *settings, const char *text)
 {
 	_cleanup_(user_options_clear) struct user_options parsed = {0};

@@ -22,14 +22,15 @@ struct settings {
 	size_t count;
 };
 
-/* Adds the site's settings among options as on a command line. A later option replaces an earlier one of its name. */
+/* Parses server options in the form "--name=value --name", and adds those that should be equal on all nodes. A later option replaces an
+ * earlier one of its name. */
 void settings_add_options(struct settings *settings, const char *printed);
-/* Adds a global variable if it is a setting of the site. */
+/* Adds a global variable to the settings, if it should be equal on all nodes. */
 void settings_add_variable(struct settings *settings, const char *name, const char *value);
 void settings_remove(struct settings *settings, const char *name);
 void settings_clear(struct settings *settings);
 
-/* Both point into the settings that were compared. Either is NULL where an option is not set. */
+/* A setting that differs between two servers. Both members point into the settings that were compared. Either is NULL where an option is not set. */
 struct difference {
 	const struct setting *source, *target;
 };
@@ -38,9 +39,9 @@ struct differences {
 	size_t count;
 };
 
-/* Returns what differs. A variable that only one server has is no difference, because versions and plugins add variables. */
+/* Returns the settings that differ between two servers. A variable that only one server has is no difference, because versions and plugins add variables. */
 struct differences settings_compare(const struct settings *source, const struct settings *target);
-/* Returns "max_connections: 400 on db1, 151 on db2", without the values of a secret. The caller frees. */
+/* Describes a difference, as in "max_connections: 400 on db1, 151 on db2", without the values of a secret. The caller frees. */
 char *difference_text(const struct difference *difference, const char *source, const char *target);
 void differences_clear(struct differences *differences);
 

@@ -10,9 +10,11 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 
-/* Reads the site's settings of a server, without those that the resource's parameters set for a role. An empty answer is an error. */
+/* Reads a server's global variables that should be equal on all nodes. Those that the resource's parameters set for a role are left
+ * out. An empty answer is an error. */
 int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, struct error *err);
-/* Returns the differences that affect clients, or the others, as one line; NULL if there are none. The caller frees. */
+/* Describes in one line the variables that differ between two servers: either those that affect clients, or the others. Returns NULL if
+ * there are none. The caller frees. */
 char *variables_differing(const char *source, const struct settings *its, const char *target, const struct settings *own,
 			  bool affecting_clients);
 /* Returns a sentence if validate_password would refuse a password of Systole's accounts, else NULL. The caller frees. */

@@ -5,10 +5,10 @@
 #include "cli/rules/query.h"
 
 char *why_not_right_property(struct rule_check *check);
-/* Whoever has chosen a value has a reason. */
+/* Returns "not set" if the rule's cluster property has no value, else NULL. Any value that an administrator has chosen passes. */
 char *why_not_set_property(struct rule_check *check);
 char *why_not_quorum_respected(struct rule_check *check);
-/* Of these only one can go on without the other by itself. */
+/* Tells whether corosync.conf has two nodes and no quorum device. */
 bool cluster_is_lone_pair(const struct rule_check *check);
 char *why_not_right_two_node(struct rule_check *check);
 char *why_not_waiting_for_all(struct rule_check *check);

@@ -5,7 +5,7 @@
 #define OF_DATABASE(rsc) "(" rsc "=$clone or " rsc "=$db)"
 #define WITH_PRIMARY \
 	CONSTRAINTS "/rsc_colocation[" OF_DATABASE("@with-rsc") "][" PROMOTED("@with-rsc-role") "][not(starts-with(@score, '-'))]/@rsc"
-/* One that follows nobody else, and has no place of its own as the addresses for reads have. */
+/* A loose address is colocated with no other resource, and has no location rule, as the addresses for reads have. */
 #define FOLLOWS_ANOTHER "@id=" CONSTRAINTS "/rsc_colocation[not(" OF_DATABASE("@with-rsc") ")]/@rsc"
 #define HAS_ITS_PLACE "@id=" CONSTRAINTS "/rsc_location[rule]/@rsc"
 #define LOOSE_ADDRESS CONFIGURATION "/resources/primitive[" IS_ADDRESS "][not(" FOLLOWS_ANOTHER " or " HAS_ITS_PLACE ")]"
@@ -25,7 +25,7 @@ char *why_not_address_colocated(struct rule_check *check)
 	return rule_query_exists(check, FOLLOWING_ADDRESS "[@id=$address]") ? NULL : str_dup("none");
 }
 
-/* What is there is to be removed first. */
+/* Returns `present` if the XPath `order` finds a constraint, else "none". The fix then begins by deleting that constraint. */
 static char *wrong_order_describe(struct rule_check *check, const char *order, const char *present)
 {
 	_cleanup_free_ char *id = rule_query_text(check, order);

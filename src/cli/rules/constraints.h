@@ -4,7 +4,8 @@
 
 #include "cli/rules/query.h"
 
-/* Sets of resources say the same in other words, which are not read here. */
+/* Returns the id of the virtual IP that goes with the primary, or should. Returns NULL if there is none, or if the constraints use
+ * resource sets, which are not read here. The caller frees. */
 char *rule_address_find(struct rule_check *check);
 char *why_not_address_colocated(struct rule_check *check);
 char *why_not_start_ordered(struct rule_check *check);

@@ -4,9 +4,11 @@
 
 #include "cli/rules/query.h"
 
-/* Of an only instance nobody takes over. */
+/* Returns the value of the property that switches fencing off, if a database has fewer than three voters; else NULL. A single instance
+ * passes, because it has no failover. */
 char *why_not_pair_fenced(struct rule_check *check);
-/* A clone runs on all nodes anyway. Two nodes that answer for an address do no harm to any data. */
+/* Returns the other resources that could run twice because fencing is off, or NULL. Plain clones run on all nodes anyway, and a doubled
+ * address harms no data. */
 char *why_not_others_fenced(struct rule_check *check);
 char *why_not_failed_stop_ignored(struct rule_check *check);
 char *why_not_address_reannounced(struct rule_check *check);

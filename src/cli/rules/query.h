@@ -1,4 +1,4 @@
-/* query.h - questions to the CIB, for the rules. Pure. */
+/* query.h - what all rules share: their form, and queries on the CIB. Pure. */
 #ifndef SYSTOLE_CLI_RULES_QUERY_H
 #define SYSTOLE_CLI_RULES_QUERY_H
 
@@ -7,12 +7,12 @@
 
 #include "cli/rules/rules.h"
 
-/* For whom there is a rule. */
+/* What a rule applies to. */
 enum scope {
 	SCOPE_CLUSTER,
 	SCOPE_DATABASE,
-	SCOPE_CLONE,   /* that has a clone around it */
-	SCOPE_ADDRESS, /* and an address for its clients */
+	SCOPE_CLONE,   /* a database that has a clone around it */
+	SCOPE_ADDRESS, /* a cloned database that has a virtual IP */
 };
 
 struct rule_check {
@@ -21,16 +21,16 @@ struct rule_check {
 	const struct database *database; /* NULL: the rules of the cluster */
 	xmlXPathContext *xpath;
 	const struct rule *rule;
-	char *address;	      /* the resource that goes with the primary, or should; NULL: there is none */
-	char *detail, *value; /* of the command that mends it */
+	char *address;	      /* the virtual IP's resource; NULL: there is none */
+	char *detail, *value; /* set by a rule, for {detail} and {value} in its command */
 };
 
 struct rule {
 	const char *what;
 	enum scope scope;
-	/* What is there instead of what is right; NULL: it is right. The caller frees. */
+	/* Returns the wrong value that is configured, or NULL if the rule passes. The caller frees. */
 	char *(*why_not)(struct rule_check *check);
-	const char *unset; /* what Pacemaker takes where nothing is said */
+	const char *unset; /* Pacemaker's default */
 	const char *right, *why;
 	const char *pcs, *plain; /* commands; see fix_command_render() for the names in braces */
 };
@@ -45,15 +45,18 @@ struct rule {
 #define IS_ADDRESS "@type='IPaddr2' or (@provider='systole' and @type='address')"
 
 void rule_variable_set(struct rule_check *check, const char *name, const char *text);
-/* NULL for "". The caller frees, here and below. */
+/* Evaluates an XPath expression on the CIB, and returns the result as text, or NULL if it is empty. The caller frees. */
 char *rule_query_text(struct rule_check *check, const char *expression);
 bool rule_query_exists(struct rule_check *check, const char *expression);
-/* Of the attributes that are found: names and times, which have no blanks, with blanks between them. */
+/* Returns the values of all attributes that an XPath expression finds, separated by blanks. It suits names and times, which have none.
+ * The caller frees. */
 char *rule_query_words(struct rule_check *check, const char *expression);
-/* The next one; NULL: there is none. */
+/* Returns the next blank-separated word, and advances *at. Returns NULL at the end. The caller frees. */
 char *words_next(const char **at);
+/* Returns the value of a cluster property, or NULL if it is not set. The caller frees. */
 char *rule_property(struct rule_check *check, const char *name);
-/* As it is written; true, yes and 1 are the same. */
+/* Returns NULL if a value, or its default, is the one that the rule wants; else the value, or "not set". true, yes and 1 are equal. The
+ * caller frees. */
 char *why_not_right_value(const struct rule *rule, const char *value);
 
 #endif

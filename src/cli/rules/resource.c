@@ -34,7 +34,7 @@ char *why_not_cloned(struct rule_check *check)
 
 #define MONITORS PRIMITIVE "/operations/op[@name='monitor'][not(@enabled='false' or @enabled='0')]"
 
-/* How many of them have this interval. */
+/* Counts the durations in a blank-separated list that equal wanted_ms. */
 static size_t intervals_count(const char *intervals, uint64_t wanted_ms)
 {
 	size_t count = 0;
@@ -46,7 +46,8 @@ static size_t intervals_count(const char *intervals, uint64_t wanted_ms)
 	return count;
 }
 
-/* Of monitors with one interval Pacemaker runs none, whatever their roles are. free: intervals to choose from. */
+/* Returns NULL if at least two of the monitors that the XPath `own` selects have a unique interval; else how many do, in words.
+ * Pacemaker runs no monitors that share an interval, whatever their roles. The fix gets the first free interval of `unused`. */
 static char *why_not_two_monitors(struct rule_check *check, const char *own, const char *unused)
 {
 	_cleanup_free_ char *all = rule_query_words(check, MONITORS "/@interval"), *mine = rule_query_words(check, own);
@@ -111,7 +112,7 @@ char *why_not_failures_expiring(struct rule_check *check)
 	return str_printf("%s, with migration-threshold=%s", forgotten ? forgotten : "not set", most);
 }
 
-#define DATADIR "/var/lib/mysql" /* of all of them, where nothing is said */
+#define DATADIR "/var/lib/mysql" /* the default of all these agents */
 #define SUPERVISORS                                                                                                                \
 	CONFIGURATION "/resources//primitive[(@provider='heartbeat' and (@type='mysql' or @type='mariadb' or @type='galera')) or " \
 		      "((@class='systemd' or @class='service' or @class='lsb') and (@type='mysql' or @type='mysqld' or @type='mariadb'))]"

@@ -4,17 +4,19 @@
 
 #include "cli/rules/query.h"
 
-/* What is said of a primitive inside does not count: Pacemaker asks the clone, and then the defaults. */
+/* Returns the value of the rule's meta attribute if it is wrong, else NULL. A value on the primitive does not count: Pacemaker reads
+ * the clone, and then the defaults. */
 char *why_not_right_meta(struct rule_check *check);
 char *why_not_promotable_clone(struct rule_check *check);
-/* Of the clone, or of what is in it: commands put it on either. */
+/* Returns "false" if is-managed is off on the clone or on its primitive, else NULL. Tools set it on either. */
 char *why_not_managed(struct rule_check *check);
 char *why_not_cloned(struct rule_check *check);
 char *why_not_primary_monitored(struct rule_check *check);
 char *why_not_replicas_monitored(struct rule_check *check);
-/* Half of what the metadata say is enough for many. */
+/* Returns the operations whose timeout is less than half of what the metadata advise, or NULL. Half is enough for many sites. */
 char *why_not_long_timeouts(struct rule_check *check);
-/* Finite, it keeps a node out until somebody cleans up, unless failures are forgotten. */
+/* Returns the settings if migration-threshold is finite and there is no failure-timeout, else NULL. They keep a node out until somebody
+ * cleans up. */
 char *why_not_failures_expiring(struct rule_check *check);
 char *why_not_sole_supervisor(struct rule_check *check);
 

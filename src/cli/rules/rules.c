@@ -99,7 +99,7 @@ static const struct rule rules[] = {
      "crm_resource --clear --resource {clone} --node {detail}", "crm_resource --clear --resource {clone} --node {detail}"},
 };
 
-#define URGENT_RULES "maintenance-mode is-managed notify role fencing restart" /* see struct finding */
+#define URGENT_RULES "maintenance-mode is-managed notify role fencing restart" /* see `now` in struct finding */
 
 static char *quote_nothing(void *context, const char *text)
 {

@@ -1,4 +1,4 @@
-/* rules.h - what Pacemaker and Corosync should be told for a database, compared with what they are told. Pure: texts are handed in. */
+/* rules.h - compares the configuration of Pacemaker and Corosync with what a database needs. Pure: texts are handed in. */
 #ifndef SYSTOLE_CLI_RULES_RULES_H
 #define SYSTOLE_CLI_RULES_RULES_H
 
@@ -9,13 +9,14 @@
 #include "cli/view/overview.h"
 
 struct rules_texts {
-	const char *cib;      /* that the overview was made from */
+	const char *cib;      /* the text that the overview was made from, for the forecast */
 	const char *corosync; /* corosync.conf; NULL: it is not known */
 	bool wants_fencing;   /* devices are looked for also where fencing is switched off */
 	bool pcs;	      /* commands are to be those of pcs; else Pacemaker's own, and crmsh's */
 };
 
-/* Calls back for each thing that is not right, and returns how many are right. A matter of taste is right. */
+/* Checks the cluster's configuration against all rules, calls `tell` for each violation, and returns how many rules passed. Matters of
+ * taste pass. */
 size_t rules_check(const struct rules_texts *texts, const struct overview *overview,
 		   void (*tell)(void *data, const struct finding *finding), void *data);
 

@@ -17,8 +17,8 @@ enum {
 	DAY_S = 24 * HOUR_S,
 };
 
-/* What a clock on the wall shows, and which wall. */
-struct wall {
+/* A date and time of day as typed, and the name of its zone. */
+struct local_time {
 	struct tm tm;
 	enum {
 		DAY_GIVEN,
@@ -29,7 +29,7 @@ struct wall {
 	const char *zone;
 };
 
-static bool word_take(const char **at, const char *word)
+static bool word_skip(const char **at, const char *word)
 {
 	if (strncasecmp(*at, word, strlen(word)) != 0)
 		return false;
@@ -49,7 +49,7 @@ static bool ago_parse(const char *at, uint64_t now_s, uint64_t *ret_s)
 		return false;
 	at += strspn(at, BLANKS);
 	_cleanup_free_ char *unit = str_ndup(at, strspn(at, LETTERS));
-	if (!*unit || !word_take(&at, unit) || !word_take(&at, "ago") || *at)
+	if (!*unit || !word_skip(&at, unit) || !word_skip(&at, "ago") || *at)
 		return false;
 	for (size_t i = 0; i < ARRAY_LENGTH(units); i++)
 		if (str_in_list(units[i].names, unit) && count < now_s / units[i].seconds) {
@@ -59,8 +59,9 @@ static bool ago_parse(const char *at, uint64_t now_s, uint64_t *ret_s)
 	return false;
 }
 
-/* strptime() takes a year of two digits as it stands. */
-static const char *format_take(const char *at, const char *const *formats, struct tm *tm)
+/* Parses the text with the first strptime() format that fits, and returns the rest, or NULL. Years before 1970 do not fit, because
+ * strptime() takes a year of two digits literally. */
+static const char *formats_try(const char *at, const char *const *formats, struct tm *tm)
 {
 	for (; *formats; formats++) {
 		struct tm read = *tm;
@@ -73,35 +74,35 @@ static const char *format_take(const char *at, const char *const *formats, struc
 	return NULL;
 }
 
-static bool wall_parse(const char *at, struct wall *ret)
+static bool local_time_parse(const char *at, struct local_time *ret)
 {
 	static const char *const dates[] = {"%Y-%m-%d", "%Y/%m/%d", "%d.%m.%Y", NULL};
 	static const char *const times[] = {"%I:%M:%S %p", "%I:%M %p", "%H:%M:%S", "%H:%M", NULL};
 	static const char *const stamps[] = {"%Y%m%dT%H%M%S", NULL};
-	struct wall wall = {.tm = {.tm_year = 70}};
-	const char *rest = format_take(at, stamps, &wall.tm);
+	struct local_time local = {.tm = {.tm_year = 70}};
+	const char *rest = formats_try(at, stamps, &local.tm);
 	if (!rest) {
-		const char *dated = format_take(at, dates, &wall.tm);
+		const char *dated = formats_try(at, dates, &local.tm);
 		if (dated)
 			at = dated + strspn(dated, "Tt_," BLANKS);
 		else
-			wall.day = word_take(&at, "today") ? DAY_TODAY : word_take(&at, "yesterday") ? DAY_YESTERDAY : DAY_LAST;
-		rest = dated && !*at ? at : format_take(at, times, &wall.tm);
+			local.day = word_skip(&at, "today") ? DAY_TODAY : word_skip(&at, "yesterday") ? DAY_YESTERDAY : DAY_LAST;
+		rest = dated && !*at ? at : formats_try(at, times, &local.tm);
 	}
 	if (!rest)
 		return false;
 	/* Binary logs have whole seconds. */
 	if ((*rest == '.' || *rest == ',') && strspn(rest + 1, "0123456789"))
 		rest += 1 + strspn(rest + 1, "0123456789");
-	wall.zone = rest + strspn(rest, BLANKS);
-	*ret = wall;
+	local.zone = rest + strspn(rest, BLANKS);
+	*ret = local;
 	return true;
 }
 
-/* "Z", "UTC", "+01", "+0100", "UTC+1:00" */
+/* Parses an offset from UTC, such as "Z", "UTC", "+01", "+0100" or "UTC+1:00", into seconds. */
 static bool offset_parse(const char *at, long *ret_s)
 {
-	bool named = word_take(&at, "UTC") || word_take(&at, "GMT") || word_take(&at, "Z");
+	bool named = word_skip(&at, "UTC") || word_skip(&at, "GMT") || word_skip(&at, "Z");
 	long sign = *at == '-' ? -1 : 1;
 	uint64_t hours, minutes = 0;
 	*ret_s = 0;
@@ -120,22 +121,23 @@ static bool offset_parse(const char *at, long *ret_s)
 	return !*at && hours <= 14 && minutes < 60;
 }
 
-static bool shows(time_t time, const struct tm *wanted, const char *abbreviation)
+static bool local_time_matches(time_t time, const struct tm *wanted, const char *abbreviation)
 {
 	struct tm tm;
 	return localtime_r(&time, &tm) && tm.tm_mon == wanted->tm_mon && tm.tm_mday == wanted->tm_mday && tm.tm_hour == wanted->tm_hour &&
 	       tm.tm_min == wanted->tm_min && (!*abbreviation || strcasecmp(tm.tm_zone, abbreviation) == 0);
 }
 
-/* How often the clocks of the zone that is in force show it: the offset is that of the day before, or that of the day after. */
-static int wall_count(const struct tm *wanted, const char *abbreviation, time_t *ret)
+/* Counts how often a local time occurs in the current zone (0, 1 or 2), and stores the last occurrence in *ret. It tries the zone's
+ * offsets of the day before and the day after. */
+static int occurrences_count(const struct tm *wanted, const char *abbreviation, time_t *ret)
 {
 	struct tm copy = *wanted, near;
 	time_t as_utc = timegm(&copy);
 	int count = 0;
 	for (time_t at = as_utc - DAY_S; at <= as_utc + DAY_S; at += 2 * DAY_S) {
 		time_t time = localtime_r(&at, &near) ? as_utc - near.tm_gmtoff : 0;
-		if (shows(time, wanted, abbreviation) && (!count || time != *ret)) {
+		if (local_time_matches(time, wanted, abbreviation) && (!count || time != *ret)) {
 			*ret = time;
 			count++;
 		}
@@ -154,18 +156,20 @@ static void day_set(struct tm *tm, time_t now, int days_back)
 	tm->tm_mday = today.tm_mday;
 }
 
-static int wall_resolve(struct wall *wall, const char *abbreviation, time_t now, time_t *ret)
+/* Fills in the date of a time that was typed without one, and converts it into *ret. Returns how often that local time occurs. */
+static int local_time_resolve(struct local_time *local, const char *abbreviation, time_t now, time_t *ret)
 {
-	if (wall->day != DAY_GIVEN)
-		day_set(&wall->tm, now, wall->day == DAY_YESTERDAY);
-	int count = wall_count(&wall->tm, abbreviation, ret);
-	if (wall->day != DAY_LAST || (count && *ret <= now))
+	if (local->day != DAY_GIVEN)
+		day_set(&local->tm, now, local->day == DAY_YESTERDAY);
+	int count = occurrences_count(&local->tm, abbreviation, ret);
+	if (local->day != DAY_LAST || (count && *ret <= now))
 		return count;
-	day_set(&wall->tm, now, 1);
-	return wall_count(&wall->tm, abbreviation, ret);
+	day_set(&local->tm, now, 1);
+	return occurrences_count(&local->tm, abbreviation, ret);
 }
 
-/* As TZ has it; NULL: it is none, or an abbreviation, which only this machine's zone can explain. The caller frees. */
+/* Converts a typed offset or zone name into a value for TZ. Returns NULL for anything else, such as an abbreviation, which only this
+ * machine's zone can explain. The caller frees. */
 static char *zone_find(const char *zone)
 {
 	_cleanup_free_ char *path = str_printf("/usr/share/zoneinfo/%s", zone);
@@ -188,25 +192,25 @@ static void zone_use(const char *zone)
 int moment_parse(const char *text, uint64_t now_s, uint64_t *ret_s, struct error *err)
 {
 	_cleanup_free_ char *typed = str_dup(text + strspn(text, BLANKS)), *own = str_dup(getenv("TZ"));
-	struct wall wall;
+	struct local_time local;
 	time_t time = 0;
 	for (size_t n = strlen(typed); n > 0 && strchr(BLANKS, typed[n - 1]); n--)
 		typed[n - 1] = '\0';
 	if ((*typed == '@' && parse_u64(typed + 1, 1, UINT32_MAX, ret_s)) || ago_parse(typed, now_s, ret_s))
 		return 0;
-	if (!wall_parse(typed, &wall))
+	if (!local_time_parse(typed, &local))
 		return error_set(err, OCF_ERR_ARGS, "'%.80s' is not a time. Write it as '2026-12-28 14:32:07', 14:32, or '10 minutes ago'",
 				 typed);
-	_cleanup_free_ char *zone = zone_find(wall.zone);
+	_cleanup_free_ char *zone = zone_find(local.zone);
 	zone_use(zone ? zone : own);
-	int count = wall_resolve(&wall, zone ? "" : wall.zone, (time_t)now_s, &time);
+	int count = local_time_resolve(&local, zone ? "" : local.zone, (time_t)now_s, &time);
 	zone_use(own);
 	if (count > 1)
 		return error_set(err, OCF_ERR_ARGS, "'%.80s' occurs twice, because the clocks are set back: add the offset, such as +02:00",
 				 typed);
-	if (!count && !zone && *wall.zone)
+	if (!count && !zone && *local.zone)
 		return error_set(err, OCF_ERR_ARGS,
-				 "'%.40s' is not this machine's time zone at that time: write UTC, +01:00 or Europe/Berlin", wall.zone);
+				 "'%.40s' is not this machine's time zone at that time: write UTC, +01:00 or Europe/Berlin", local.zone);
 	if (!count || time <= 0 || time > UINT32_MAX)
 		return error_set(err, OCF_ERR_ARGS, "there is no such time as '%.80s'", typed);
 	*ret_s = (uint64_t)time;

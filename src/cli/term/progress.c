@@ -15,7 +15,7 @@ static void *progress_show(void *data)
 	uint64_t began_ms = clock_now_ms(), all = progress->all;
 	while (!clock_posted_within(&progress->end, SHOW_MS)) {
 		uint64_t bytes = backup_counted(progress->count_path), ms = clock_now_ms() - began_ms;
-		if (!bytes) { /* a server makes a copy first, or another node has yet to hear of it */
+		if (!bytes) { /* the donor makes a copy first, or has not seen the request yet */
 			fputs("\rwaits for the data\033[K", stderr);
 			began_ms = clock_now_ms();
 			continue;

@@ -1,4 +1,4 @@
-/* progress.h - how far a long step is, on a terminal only. */
+/* progress.h - shows the progress of a long step, on a terminal only. */
 #ifndef SYSTOLE_CLI_TERM_PROGRESS_H
 #define SYSTOLE_CLI_TERM_PROGRESS_H
 
@@ -9,7 +9,7 @@
 
 #include "run/node/context.h"
 
-/* Of the bytes of a backup, by a thread of its own. */
+/* A thread that shows how many bytes of a backup have been transferred. */
 struct progress {
 	char *count_path;
 	uint64_t all; /* bytes; 0: not known */
@@ -18,10 +18,11 @@ struct progress {
 	bool runs;
 };
 
+/* Starts showing the transferred bytes of a backup every second, until progress_end(). `all` is the expected size, or 0. */
 void progress_begin(struct progress *progress, const struct context *ctx, uint64_t all);
 void progress_end(struct progress *progress);
 
-/* Of anything that is counted. unit NULL: the line is wiped. */
+/* Replaces the progress line with "DONE of ALL UNIT". A NULL unit erases the line. */
 void progress_count(const char *unit, uint64_t done, uint64_t all);
 
 #endif

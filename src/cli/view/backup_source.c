@@ -5,18 +5,19 @@
 #include "cli/view/overview.h"
 #include "core/facts/facts.h"
 
-/* It says that nothing is wrong with it. The state that crm_mon shows may be seconds older. */
-static bool in_sync(const struct node_view *node)
+/* Tells whether a node reports that it is a replica with data and without trouble. It ignores db-state, which may be seconds older. */
+static bool is_healthy_replica(const struct node_view *node)
 {
-	const struct peer_facts *said = &node->published;
-	return node->online && (said->role == ROLE_REPLICA || said->role == ROLE_LEAF) && said->data == TRI_YES &&
-	       said->diverged != TRI_YES && said->worker != TRI_YES && str_empty(node->trouble);
+	const struct peer_facts *published = &node->published;
+	return node->online && (published->role == ROLE_REPLICA || published->role == ROLE_LEAF) && published->data == TRI_YES &&
+	       published->diverged != TRI_YES && published->worker != TRI_YES && str_empty(node->trouble);
 }
 
-/* A voter first: others may replicate from one that is late. */
-static int rank(const struct database *database, const struct node_view *node, const char *here)
+/* Rates a node as the donor of a backup: higher is better, and 0 is unfit. Voters rank first, because a non-voting replica may
+ * replicate from a delayed one. */
+static int donor_rank(const struct database *database, const struct node_view *node, const char *here)
 {
-	if (!in_sync(node) || (node->delayed && node->published.role == ROLE_LEAF) ||
+	if (!is_healthy_replica(node) || (node->delayed && node->published.role == ROLE_LEAF) ||
 	    (node->receives == TRI_NO && database_primary(database)))
 		return 0;
 	return (node->published.role == ROLE_REPLICA ? 3 : 1) + str_equal(node->name, here);
@@ -26,7 +27,7 @@ const struct node_view *backup_source_choose(const struct database *database, co
 {
 	const struct node_view *best = NULL;
 	for (size_t i = 0; i < database->count; i++)
-		if (rank(database, &database->nodes[i], here) > (best ? rank(database, best, here) : 0))
+		if (donor_rank(database, &database->nodes[i], here) > (best ? donor_rank(database, best, here) : 0))
 			best = &database->nodes[i];
 	return best ? best : database_primary(database);
 }

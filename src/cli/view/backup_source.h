@@ -1,11 +1,11 @@
-/* backup_source_choose.h - whose data a backup takes. Pure. */
+/* backup_source.h - chooses the node that a backup is taken from. Pure. */
 #ifndef SYSTOLE_CLI_VIEW_BACKUP_SOURCE_H
 #define SYSTOLE_CLI_VIEW_BACKUP_SOURCE_H
 
 #include "cli/view/overview.h"
 
-/* Pure: the node whose copy is taken, the one called `here` if it is as good as any: a replica that is in sync, or the primary where there is none.
- * NULL: nobody has all the data. */
+/* Chooses the donor of a backup: a replica that is in sync, or else the primary. Among equal replicas it prefers the node named `here`.
+ * Returns NULL if no node has all the data. */
 const struct node_view *backup_source_choose(const struct database *database, const char *here);
 
 #endif

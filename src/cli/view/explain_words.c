@@ -45,7 +45,7 @@ static bool verdicts_equal(const struct verdict *a, const struct verdict *b)
 	       str_equal(a->target, b->target) && str_equal(one, other) && str_equal(a->reason, b->reason);
 }
 
-/* All but one of the fields. */
+/* Joins the fields into a key=value line, without the field at the index left_out. The caller frees. */
 static char *line_without(const struct fields *fields, size_t left_out)
 {
 	struct strbuf line = {0};
@@ -55,7 +55,8 @@ static char *line_without(const struct fields *fields, size_t left_out)
 	return strbuf_take(&line);
 }
 
-static bool matters(const struct decision *decision, const struct fields *fields, size_t which, const struct verdict *verdict)
+/* Tells whether the verdict changes when the fact at the index `which` is left out. */
+static bool fact_matters(const struct decision *decision, const struct fields *fields, size_t which, const struct verdict *verdict)
 {
 	_cleanup_free_ char *line = line_without(fields, which);
 	struct facts facts;
@@ -69,7 +70,7 @@ static bool matters(const struct decision *decision, const struct fields *fields
 
 #define VALUE_MAX 60
 
-/* "server.source_on=no": "server source on: no". */
+/* Appends a fact as a readable line: "server.source_on=no" becomes "server source on: no". */
 static void fact_add(struct strbuf *out, const struct field *fact)
 {
 	_cleanup_free_ char *name = str_dup(fact->key), *value = str_ndup(fact->value, VALUE_MAX);
@@ -94,7 +95,7 @@ char *explain_facts(const struct decision *decision, const struct facts *facts)
 	size_t before = out.length;
 	if (fields_parse(line, &fields))
 		for (size_t i = 0; i < fields.count; i++)
-			if (matters(decision, &fields, i, &verdict)) {
+			if (fact_matters(decision, &fields, i, &verdict)) {
 				if (out.length == before)
 					strbuf_add(&out, "The facts that decided it:\n");
 				fact_add(&out, &fields.items[i]);
@@ -105,8 +106,8 @@ char *explain_facts(const struct decision *decision, const struct facts *facts)
 	return strbuf_take(&out);
 }
 
-/* Cuts off what follows the last bar. */
-static char *last_part(char *line)
+/* Cuts a line at its last " | ", and returns the part after it. Returns NULL if there is no such separator. */
+static char *last_part_cut(char *line)
 {
 	char *bar = NULL;
 	for (char *next = strstr(line, " | "); next; next = strstr(next + 1, " | "))
@@ -116,13 +117,14 @@ static char *last_part(char *line)
 	return bar ? bar + strlen(" | ") : NULL;
 }
 
-/* The last two parts of a trace's line; of a golden case the line without an indent, and those that have one. */
+/* Splits a trace line or a golden case into the decision and its facts. In a trace line they are the last two parts. In a golden case
+ * the facts are the indented lines. */
 static void text_split(const char *text, char **ret_decision, char **ret_facts)
 {
 	struct strbuf facts = {0};
 	for (const char *at = text; *at; at += strcspn(at, "\n"), at += *at == '\n') {
 		_cleanup_free_ char *line = str_ndup(at, strcspn(at, "\n"));
-		const char *seen = *line == '\t' ? line + 1 : last_part(line), *decision = seen ? last_part(line) : line;
+		const char *seen = *line == '\t' ? line + 1 : last_part_cut(line), *decision = seen ? last_part_cut(line) : line;
 		if (seen)
 			strbuf_addf(&facts, "%s%s", facts.length ? " " : "", seen);
 		if (*line != '\t' && *line && *line != '#' && *line != '=' && !*ret_decision)
@@ -136,7 +138,7 @@ char *explain_text(const char *text, struct error *err)
 	_cleanup_free_ char *head = NULL, *line = NULL;
 	struct decision decision;
 	struct facts facts;
-	char *said = NULL;
+	char *explanation = NULL;
 	text_split(text, &head, &line);
 	if (decision_parse(head ? head : "", &decision, err)) {
 		error_wrap(err, "not a trace line");
@@ -145,9 +147,9 @@ char *explain_text(const char *text, struct error *err)
 	if (!decision.decide)
 		error_set(err, OCF_ERR_ARGS, "there is no decision \"%.60s\"", decision.name);
 	else if (facts_parse(line, decision.flavour, &facts, err) == 0) {
-		said = explain_facts(&decision, &facts);
+		explanation = explain_facts(&decision, &facts);
 		facts_clear(&facts);
 	}
 	decision_clear(&decision);
-	return said;
+	return explanation;
 }

@@ -1,4 +1,4 @@
-/* explain_words.h - a decision in words. Pure. */
+/* explain_words.h - explains a decision of the resource agent, for `systole explain`. Pure. */
 #ifndef SYSTOLE_CLI_VIEW_EXPLAIN_WORDS_H
 #define SYSTOLE_CLI_VIEW_EXPLAIN_WORDS_H
 
@@ -6,10 +6,11 @@
 #include "core/action/decision.h"
 #include "core/facts/facts.h"
 
-/* Pure. text: a line of a trace, or a case of tests/golden. The decision is made anew, and once more without each of its facts: those that
- * change it mattered. The caller frees; NULL: it is neither. */
+/* Explains the decision in a trace line, or in a case of tests/golden, as explain_facts() does. Returns NULL with an error if the text
+ * is neither. The caller frees. */
 char *explain_text(const char *text, struct error *err);
-/* The same of facts that are at hand. */
+/* Returns a text with the verdict of a decision, its reason, and the facts that decided it. It finds those by deciding again without
+ * each fact. The caller frees. */
 char *explain_facts(const struct decision *decision, const struct facts *facts);
 
 #endif

@@ -19,8 +19,9 @@ bool fencing_covers(const char *list, const char *map, const char *node)
 	return (!list && !map) || str_in_list(names, node);
 }
 
-/* Pacemaker uses one that is not started, too. */
-static bool has_failed(xmlXPathContext *xpath, xmlNode *device, const char *id)
+/* Tells whether a fencing device has a failed action, and runs on no node. A device that is merely not started has not failed, because
+ * Pacemaker still uses it. */
+static bool device_has_failed(xmlXPathContext *xpath, xmlNode *device, const char *id)
 {
 	_cleanup_free_ char *results = str_printf("/cib/status/node_state[@join='member']/lrm/lrm_resources/lrm_resource[@id='%s']", id),
 			    *failed = str_printf("%s/lrm_rsc_op[@call-id > 0 and @rc-code != 0 and @rc-code != 7] and "
@@ -29,7 +30,7 @@ static bool has_failed(xmlXPathContext *xpath, xmlNode *device, const char *id)
 	return xpath_is(xpath, device, failed);
 }
 
-static void device_take(xmlXPathContext *xpath, xmlNode *device, void *data)
+static void device_read(xmlXPathContext *xpath, xmlNode *device, void *data)
 {
 	struct node_view *node = data;
 	_cleanup_free_ char *id = xpath_text(xpath, device, "string(@id)"),
@@ -37,7 +38,7 @@ static void device_take(xmlXPathContext *xpath, xmlNode *device, void *data)
 			    *map = xpath_text(xpath, device, "string(instance_attributes/nvpair[@name='pcmk_host_map']/@value)");
 	if (!id || strchr(id, '\'') || node->fencing == FENCING_WORKS || !fencing_covers(list, map, node->name))
 		return;
-	node->fencing = has_failed(xpath, device, id) ? FENCING_FAILED : FENCING_WORKS;
+	node->fencing = device_has_failed(xpath, device, id) ? FENCING_FAILED : FENCING_WORKS;
 	str_set(&node->device, id);
 }
 
@@ -54,5 +55,5 @@ void fencing_read(xmlXPathContext *xpath, xmlNode *from, struct node_view *node)
 	else if (watchdog && !str_in_list("0 0s", watchdog))
 		node->fencing = FENCING_WORKS;
 	else
-		xpath_each(xpath, from, "/cib/configuration/resources//primitive[@class='stonith'][not(" DISABLED ")]", device_take, node);
+		xpath_each(xpath, from, "/cib/configuration/resources//primitive[@class='stonith'][not(" DISABLED ")]", device_read, node);
 }

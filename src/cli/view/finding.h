@@ -7,13 +7,13 @@
 #include "core/facts/reason.h"
 
 struct finding {
-	const char *what;	 /* "notify" */
+	const char *what;	 /* the subject, such as "notify" */
 	const char *where;	 /* a resource or a node; NULL: the cluster */
-	const char *present;	 /* what it is now, or a whole sentence */
-	const char *right, *why; /* NULL: the sentence says it */
-	const char *command;	 /* that mends it; NULL: the sentence says it */
-	bool now;		 /* while it is so, nobody takes over as he should */
-	enum reason reason;	 /* of what the agent says */
+	const char *present;	 /* the current value, or a whole sentence */
+	const char *right, *why; /* the recommended value, and the reason; NULL if `present` is a sentence */
+	const char *command;	 /* the fix; NULL if `present` names it */
+	bool now;		 /* it impairs failover now, so `systole status` shows it too */
+	enum reason reason;	 /* the id, if the message is the agent's */
 };
 #define FINDING_FENCING_DEVICE "fencing device"
 

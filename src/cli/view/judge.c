@@ -53,8 +53,8 @@ const char *node_role(const struct node_view *node)
 	return "-";
 }
 
-/* What its agent says is of itself, and not of the others. */
-static bool is_ill(const struct node_view *node)
+/* Tells whether a node's agent reports a problem or a warning. A note does not count, because it is not about the node itself. */
+static bool is_degraded(const struct node_view *node)
 {
 	return !str_empty(node->trouble) && reason_severity(node->trouble_id) != SEVERITY_NOTE;
 }
@@ -73,9 +73,9 @@ char *node_state(const struct node_view *node)
 		return str_dup(node->published.role == ROLE_RECOVERING ? "recovering" : "not running");
 	if (str_starts(node->state, STATE_STARTING))
 		return str_dup(STATE_STARTING);
-	/* The role says that. */
+	/* These states would only repeat the role. */
 	if (str_empty(node->state) || str_in_list("primary replica leaf", node->state))
-		return str_dup(is_ill(node) ? "degraded" : node->throttled ? STATE_THROTTLED : "ok");
+		return str_dup(is_degraded(node) ? "degraded" : node->throttled ? STATE_THROTTLED : "ok");
 	return str_dup(str_starts(node->state, "primary, ") ? node->state + strlen("primary, ") : node->state);
 }
 
@@ -84,7 +84,7 @@ static bool has_started(const struct node_view *node)
 	return !str_empty(node->state) && !str_starts(node->state, STATE_STARTING);
 }
 
-static bool is_to_vote(const struct node_view *node)
+static bool should_vote(const struct node_view *node)
 {
 	return !node->non_voting || node->trouble_id == REASON_TOO_FEW_VOTERS;
 }
@@ -92,31 +92,34 @@ static bool is_to_vote(const struct node_view *node)
 bool node_receives(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
-	const struct peer_facts *said = &node->published;
-	bool says = node->receives ? node->receives == TRI_YES : str_equal(node->state, "replica") && !is_ill(node);
-	return says && is_to_vote(node) && primary && node->online && !node->standby && !node->stopped && !node->failure &&
-	       said->role == ROLE_REPLICA && said->diverged != TRI_YES && said->ill != TRI_YES &&
-	       said->generation == primary->published.generation && said->promised == primary->published.epoch && said->asked != TRI_NO;
+	const struct peer_facts *published = &node->published;
+	bool reports_receiving = node->receives ? node->receives == TRI_YES : str_equal(node->state, "replica") && !is_degraded(node);
+	return reports_receiving && should_vote(node) && primary && node->online && !node->standby && !node->stopped && !node->failure &&
+	       published->role == ROLE_REPLICA && published->diverged != TRI_YES && published->ill != TRI_YES &&
+	       published->generation == primary->published.generation && published->promised == primary->published.epoch &&
+	       published->asked != TRI_NO;
 }
 
-/* One that starts votes until it has heard that it does not. */
+/* Tells whether a running node is about to become a voter, or to cease being one. A starting node votes until it has read its node
+ * attribute. */
 static bool vote_changes(const struct node_view *node)
 {
-	return node->online && !node->stopped && !node->standby && is_to_vote(node) == (node->published.role == ROLE_LEAF);
+	return node->online && !node->stopped && !node->standby && should_vote(node) == (node->published.role == ROLE_LEAF);
 }
 
 enum gtid_flavour database_flavour(const struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
-		const struct peer_facts *said = &database->nodes[i].published;
-		if (said->flavour || said->position)
-			return said->flavour ? said->flavour : gtid_set_flavour(said->position);
+		const struct peer_facts *published = &database->nodes[i].published;
+		if (published->flavour || published->position)
+			return published->flavour ? published->flavour : gtid_set_flavour(published->position);
 	}
 	return GTID_FLAVOUR_UNKNOWN;
 }
 
-/* The peers still belong to the overview. An unknown flavour gets MariaDB's rules, which promise less. */
-static struct facts facts_of(const struct database *database, const struct node_view *primary)
+/* Builds the facts that the primary's agent would have, for counting votes. The caller frees only the array of peers, whose contents
+ * belong to the overview. An unknown flavour gets MariaDB's rules, which promise less. */
+static struct facts primary_facts_make(const struct database *database, const struct node_view *primary)
 {
 	struct facts facts = {.record = database->record,
 			      .local_role = ROLE_PRIMARY,
@@ -137,8 +140,9 @@ static struct facts facts_of(const struct database *database, const struct node_
 	return facts;
 }
 
-/* An election without the primary goes by the record that this one has stored. */
-static bool has_the_record(const struct database *database, const struct node_view *node)
+/* Tells whether a replica's epoch record is current: it names all working replicas, and does not wrongly say that the primary runs
+ * without replicas. An election without the primary goes by that record. */
+static bool has_current_record(const struct database *database, const struct node_view *node)
 {
 	if (node->published.record.mode == RECORD_ALONE &&
 	    record_newer(&database_primary(database)->published.record, &node->published.record))
@@ -155,7 +159,7 @@ bool tally_count(const struct database *database, struct tally *ret)
 	if (!primary || !database->durability)
 		return false;
 	struct config config = {.durability = database->durability, .instance.node = primary->name};
-	struct facts facts = facts_of(database, primary);
+	struct facts facts = primary_facts_make(database, primary);
 	/* The record knows which nodes are banned, or do not vote, also of those that are off. */
 	config.instance.clone_max = facts.record.epoch ? facts.record.voters : database->instances;
 	*ret = (struct tally){.voters = facts_electors(&config, &facts),
@@ -171,7 +175,7 @@ bool tally_count(const struct database *database, struct tally *ret)
 		const struct node_view *node = &database->nodes[i];
 		ret->replicas += node_receives(database, node);
 		ret->changes = ret->changes || (node != primary && vote_changes(node)) ||
-			       (node_receives(database, node) && !has_the_record(database, node));
+			       (node_receives(database, node) && !has_current_record(database, node));
 	}
 	if (primary->published.asked == TRI_YES && ret->acknowledgers && primary->published.clients < ret->replicas)
 		ret->gone = ret->replicas - primary->published.clients;
@@ -180,8 +184,8 @@ bool tally_count(const struct database *database, struct tally *ret)
 	return true;
 }
 
-/* Of a replica whose agent has nothing against it. */
-static char *succession_refused(const struct database *database, const struct node_view *node)
+/* Returns why an election could not promote a replica that is itself healthy, or NULL if it could. The caller frees. */
+static char *why_not_electable(const struct database *database, const struct node_view *node)
 {
 	struct tally tally;
 	if (!tally_count(database, &tally))
@@ -190,7 +194,7 @@ static char *succession_refused(const struct database *database, const struct no
 		return str_printf("%s has unreplicated writes", database_primary(database)->name);
 	if (!node_receives(database, node))
 		return str_dup("it is not known to replicate from the primary");
-	uint64_t there = tally.replicas + is_to_vote(database_primary(database));
+	uint64_t there = tally.replicas + should_vote(database_primary(database));
 	return there < tally.reports ? str_printf("only %llu of the %llu nodes that an election needs are in sync",
 						  (unsigned long long)there, (unsigned long long)tally.reports)
 				     : NULL;
@@ -204,7 +208,7 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup("in standby");
 	if (node->not_adopted)
 		return str_dup(node->why_not_allowed);
-	if (node->published.role == ROLE_LEAF || (node->published.role == ROLE_REPLICA && !is_to_vote(node)))
+	if (node->published.role == ROLE_LEAF || (node->published.role == ROLE_REPLICA && !should_vote(node)))
 		return str_dup("it does not vote");
 	if (node->failure || node->stopped)
 		return str_dup(node->failure ? "its start has failed" : "the server is not up");
@@ -214,7 +218,7 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup("it has not reported its state");
 	if (node->published.role != ROLE_REPLICA)
 		return node->published.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
-	return node->why_not_allowed ? str_dup(node->why_not_allowed) : succession_refused(database, node);
+	return node->why_not_allowed ? str_dup(node->why_not_allowed) : why_not_electable(database, node);
 }
 
 bool node_is_silent(const struct node_view *node)

@@ -1,4 +1,4 @@
-/* judge.h - what the overview means, in words. */
+/* judge.h - draws conclusions from the overview: the primary, the votes, and each node's role and state. Pure. */
 #ifndef SYSTOLE_CLI_VIEW_JUDGE_H
 #define SYSTOLE_CLI_VIEW_JUDGE_H
 
@@ -7,32 +7,34 @@
 
 #include "cli/view/overview.h"
 
-/* The primary by its own word, or NULL. */
+/* Returns the running node that reports itself as the primary, or NULL. Of several, it returns the one with the highest epoch. */
 const struct node_view *database_primary(const struct database *database);
 /* Returns the flavour that a node has published, or that its server has shown to positions_gather(). */
 enum gtid_flavour database_flavour(const struct database *database);
-/* What there is, and what the primary's agent would say is needed. */
+/* How many voters and replicas a database has, and how many a commit and an election need. */
 struct tally {
 	uint64_t voters, acknowledgers, reports;
-	uint64_t replicas; /* that receive */
-	uint64_t gone;	   /* that say so, and are not connected to the primary's server: which ones is not known */
+	uint64_t replicas; /* voters that receive from the primary */
+	uint64_t gone;	   /* replicas that report so, but are not connected to the primary; which ones is unknown */
 	bool alone, may_go_alone;
 	bool changes; /* a node is about to vote, or not to vote any more, or an election has begun */
 };
-/* False: there is no primary, or its parameters are not valid. */
+/* Counts the voters, the working replicas, and the acknowledgements and reports needed, by the agent's own rules. Returns false if
+ * there is no primary, or the parameters are invalid. */
 bool tally_count(const struct database *database, struct tally *ret);
-/* One of primary, replica, non-voting replica, "-". */
+/* Returns a node's role for display: "primary", "replica", "non-voting replica" or "-". */
 const char *node_role(const struct node_view *node);
-#define STATE_THROTTLED "ok, commits are slowed" /* as programs know it from the JSON */
-/* What it is doing, in a few words. The caller frees. */
+#define STATE_THROTTLED "ok, commits are slowed" /* a released value of the JSON */
+/* Returns a node's state in a few words, such as "ok" or "start failed". The caller frees. */
 char *node_state(const struct node_view *node);
-/* Why it cannot be promoted now; NULL: it can. The caller frees. */
+/* Returns why a node cannot be promoted now, or NULL if it can be or is the primary. The caller frees. */
 char *why_not_promotable(const struct database *database, const struct node_view *node);
-/* A voter that was seen to receive from the primary, and could hand that over. */
+/* Tells whether a node is a healthy voter that receives from the current primary, and so counts in a failover. */
 bool node_receives(const struct database *database, const struct node_view *node);
-/* An instance runs there, by the CIB, and the node says nothing of itself: its attribute manager was restarted, or did not answer. */
+/* Tells whether the CIB shows the resource running on a node that has published no state. Its attribute manager was restarted, or did
+ * not answer. */
 bool node_is_silent(const struct node_view *node);
-/* "3 d", "12 min". The caller frees. */
+/* Formats the time from `since` to `now`, such as "3 d" or "12 min". Returns "-" if `since` is 0. The caller frees. */
 char *age_text(int64_t since, int64_t now);
 
 #endif

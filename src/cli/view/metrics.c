@@ -47,7 +47,8 @@ static const struct {
 };
 _Static_assert(ARRAY_LENGTH(metrics) == METRIC_COUNT, "every metric has a row");
 
-static uint64_t value_of(enum metric metric, const struct overview *overview, const struct database *database, const struct node_view *node)
+static uint64_t metric_value(enum metric metric, const struct overview *overview, const struct database *database,
+			     const struct node_view *node)
 {
 	switch (metric) {
 	case METRIC_QUORUM:
@@ -81,7 +82,8 @@ static uint64_t value_of(enum metric metric, const struct overview *overview, co
 	return 1;
 }
 
-/* Without what counts: each number would be a time series of its own. */
+/* Returns a node's state without details and numbers, as a label's value. Each number would make a time series of its own. The caller
+ * frees. */
 static char *state_label(const struct node_view *node)
 {
 	char *state = node->online && !node->failure && !str_empty(node->state) ? str_dup(node->state) : node_state(node);
@@ -92,7 +94,7 @@ static char *state_label(const struct node_view *node)
 	return state;
 }
 
-/* Names of nodes and resources, and the agent's words, need no escapes but for these. */
+/* Appends name="value", with quotes and backslashes escaped. Names and states have no other character that needs an escape. */
 static void label_add(struct strbuf *out, const char *name, const char *value)
 {
 	strbuf_addf(out, "%s=\"", name);
@@ -127,7 +129,7 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 	}
 	if (reason)
 		strbuf_addf(out, ",reason=\"%s\",severity=\"%s\"", reason_id(reason), severity_name(reason_severity(reason)));
-	strbuf_addf(out, "} %llu\n", (unsigned long long)value_of(metric, overview, database, node));
+	strbuf_addf(out, "} %llu\n", (unsigned long long)metric_value(metric, overview, database, node));
 }
 
 char *metrics_text(const struct overview *overview, const char *name)

@@ -13,7 +13,7 @@
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 
-#define PACEMAKER_CUTS 128 /* bytes are left of a longer one, up to 2.1.11 and 3.0.1 */
+#define EXIT_REASON_MAX 128 /* bytes; Pacemaker up to 2.1.11 and 3.0.1 truncates longer ones */
 
 char *agent_text_shorten(const char *text, const char *node)
 {
@@ -26,13 +26,13 @@ char *agent_text_shorten(const char *text, const char *node)
 
 char *node_result(const struct node_view *node)
 {
-	if (strlen(node->result) != PACEMAKER_CUTS)
+	if (strlen(node->result) != EXIT_REASON_MAX)
 		return str_dup(node->result);
 	if (str_starts(node->trouble, node->result))
 		return str_dup(node->trouble);
 	/* Only the log has the rest, so the clause that Pacemaker has cut is left out. */
-	size_t length = PACEMAKER_CUTS;
-	for (size_t i = 1; i < PACEMAKER_CUTS; i++)
+	size_t length = EXIT_REASON_MAX;
+	for (size_t i = 1; i < EXIT_REASON_MAX; i++)
 		if (node->result[i] == ' ' && strchr(".,:;", node->result[i - 1]))
 			length = i - 1;
 		else if (node->result[i] == ' ' && node->result[i + 1] == '(')
@@ -40,8 +40,9 @@ char *node_result(const struct node_view *node)
 	return str_printf("%.*s. The full message is in Pacemaker's log on %s", (int)length, node->result, node->name);
 }
 
-/* Of a text that ends with the command, the clause that leads up to it is cut off. */
-static char *advice_take(char *text, const char *node)
+/* Cuts the last clause off a message that ends with `systole rebuild NODE`, and returns that command. Returns NULL for any other
+ * message. The caller frees. */
+static char *rebuild_advice_cut(char *text, const char *node)
 {
 	_cleanup_free_ char *command = str_printf("systole rebuild %s", node);
 	size_t length = strlen(text), part = strlen(command);
@@ -58,7 +59,7 @@ static bool is_up(const struct node_view *node)
 	return node->published.role == ROLE_PRIMARY || node->published.role == ROLE_REPLICA || node->published.role == ROLE_LEAF;
 }
 
-static bool another_is_let_in(const struct database *database)
+static bool any_replica_receives(const struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++)
 		if (node_receives(database, &database->nodes[i]))
@@ -72,7 +73,7 @@ static char *credentials_advice(const struct database *database, const struct no
 	const char *path = env_get(database->parameters, "OCF_RESKEY_credentials"), *name = path ? strrchr(path, '/') : NULL;
 	if (!primary || !name)
 		return NULL;
-	if (node == primary || !another_is_let_in(database))
+	if (node == primary || !any_replica_receives(database))
 		return str_printf("systole accounts     # on %s, when all nodes have the same %s", primary->name, name + 1);
 	return str_printf("scp -p %s:%s %.*s     # on %s", primary->name, path, (int)(name + 1 - path), path, node->name);
 }
@@ -83,13 +84,15 @@ enum reason node_reason(const struct node_view *node)
 													 : node->trouble_id;
 }
 
-/* What loses data is never offered for a node that is there. */
-static bool may_be_lost(const struct node_view *node)
+/* Tells whether a node's data may be gone: the node is removed, offline or empty. Only then is a command advised that gives up its
+ * writes. */
+static bool data_may_be_lost(const struct node_view *node)
 {
 	return !node || !node->online || node->published.data == TRI_NO;
 }
 
-static char *advice_of(const struct database *database, const struct node_view *node, char *text)
+/* Returns the command that fixes a node's trouble, or NULL. A command at the end of `text` is cut from it. The caller frees. */
+static char *node_advice(const struct database *database, const struct node_view *node, char *text)
 {
 	const struct record *record = database_record(database);
 	enum reason reason = node_reason(node);
@@ -101,16 +104,16 @@ static char *advice_of(const struct database *database, const struct node_view *
 		return str_printf("crm_standby --node %s --delete", node->name);
 	if (node->failure)
 		return str_printf("crm_resource --cleanup --resource %s     # after you have fixed the cause", database->name);
-	if (reason == REASON_PRIMARY_RAN_ALONE && may_be_lost(database_node(database, record->primary)))
+	if (reason == REASON_PRIMARY_RAN_ALONE && data_may_be_lost(database_node(database, record->primary)))
 		return str_printf("systole give-up %s     # only if its disk is lost; otherwise start that node", record->primary);
 	if (reason == REASON_SWITCHOVER_REFUSED)
 		return str_printf("systole switchover --to %s     # when that is over", node->name);
 	if (reason == REASON_REPLICATION_DENIED || reason == REASON_REPLICATION_PASSWORD_CHANGED || reason == REASON_ADMINISTRATION_DENIED)
 		return credentials_advice(database, node);
-	return advice_take(text, node->name);
+	return rebuild_advice_cut(text, node->name);
 }
 
-static char *fencing_awaited(const struct node_view *node)
+static char *unclean_message(const struct node_view *node)
 {
 	_cleanup_free_ char *lost = node->unclean_for ? str_printf("it was lost %s ago", node->unclean_for) : str_dup("it is lost");
 	if (node->fencing != FENCING_WORKS)
@@ -120,14 +123,15 @@ static char *fencing_awaited(const struct node_view *node)
 	    node->device ? node->device : "its watchdog or device", node->name);
 }
 
-/* What the agent says comes first; of a server that is not up, its last failure says why. */
-static char *text_of(const struct database *database, const struct node_view *node)
+/* Returns the most important message about a node, or NULL. The agent's current trouble comes before the last failed action, which
+ * explains only a server that is not up. The caller frees. */
+static char *node_message(const struct database *database, const struct node_view *node)
 {
 	_cleanup_free_ char *unfit = why_not_promotable(database, node);
 	if (str_starts(node->state, STATE_PROMOTING))
 		return str_dup(node->state);
 	if (node->unclean)
-		return fencing_awaited(node);
+		return unclean_message(node);
 	if (node->online && !node->standby && node->failure)
 		return str_printf("%s: %s", unfit, node->failure);
 	if (!node->online || node->standby || node->published.role == ROLE_LEAF)
@@ -147,10 +151,10 @@ static char *text_of(const struct database *database, const struct node_view *no
 
 static void note_add(struct notes *notes, const struct database *database, const struct node_view *node)
 {
-	_cleanup_free_ char *said = text_of(database, node), *unfit = why_not_promotable(database, node);
-	if (str_empty(said))
+	_cleanup_free_ char *message = node_message(database, node), *unfit = why_not_promotable(database, node);
+	if (str_empty(message))
 		return;
-	char *text = agent_text_shorten(said, node->name), *advice = advice_of(database, node, text);
+	char *text = agent_text_shorten(message, node->name), *advice = node_advice(database, node, text);
 	for (size_t i = 0; i < notes->count; i++) {
 		struct note *note = &notes->items[i];
 		if (str_equal(note->text, text) && str_equal(note->advice, advice) && note->unfit == (unfit != NULL)) {

@@ -1,4 +1,4 @@
-/* notes.h - what is wrong with whom, and what to type. Pure. */
+/* notes.h - the messages below the table of `systole status`: what is wrong with which node, and what to type. Pure. */
 #ifndef SYSTOLE_CLI_VIEW_NOTES_H
 #define SYSTOLE_CLI_VIEW_NOTES_H
 
@@ -9,26 +9,29 @@
 #include "core/facts/reason.h"
 
 struct note {
-	char *nodes;  /* "node1, node2": those of which the same is true */
-	bool unfit;   /* and for that they cannot be promoted */
+	char *nodes;  /* all nodes with this message, such as "node1, node2" */
+	bool unfit;   /* these nodes cannot be promoted */
 	char *text;   /* no full stop at its end */
-	char *advice; /* a command, with what to know beside it; NULL: the text says it, or time does */
+	char *advice; /* a command, perhaps with a shell comment; NULL: none is needed, or the text has it */
 };
 struct notes {
 	struct note *items;
 	size_t count;
 };
 
-/* only: of this node; NULL: of all. The caller clears. */
+/* Collects the message and advice for the node `only`, or for all nodes if that is NULL. Nodes with the same message share a note. The
+ * caller clears. */
 struct notes notes_collect(const struct database *database, const struct node_view *only);
 void notes_clear(struct notes *notes);
 
-/* What its agent says is wrong with it, or else why it cannot be promoted. */
+/* Returns the id of a node's trouble, or else of the reason why it cannot be promoted. */
 enum reason node_reason(const struct node_view *node);
 
-/* The exit reason of its last failed action, which it must have; never with an end that Pacemaker has cut. The caller frees. */
+/* Returns the exit reason of a node's last failed action. If Pacemaker has truncated it, it is completed or ends at a whole clause.
+ * node->result must be set. The caller frees. */
 char *node_result(const struct node_view *node);
-/* What the agent says for crm_mon, with the short command in place of the long one. The caller frees. */
+/* Returns a copy of an agent's message, with `systole rebuild NODE` in place of the long command that it has for crm_mon. The caller
+ * frees. */
 char *agent_text_shorten(const char *text, const char *node);
 
 #endif

@@ -27,7 +27,7 @@ static void parameter_add(struct database *database, const char *name, const cha
 	database->parameters[count + 1] = NULL;
 }
 
-static void parameter_take(xmlXPathContext *xpath, xmlNode *pair, void *data)
+static void parameter_read(xmlXPathContext *xpath, xmlNode *pair, void *data)
 {
 	_cleanup_free_ char *name = xpath_text(xpath, pair, "string(@name)"), *value = xpath_text(xpath, pair, "string(@value)");
 	if (!name)
@@ -36,15 +36,16 @@ static void parameter_take(xmlXPathContext *xpath, xmlNode *pair, void *data)
 	parameter_add(data, variable, value ? value : "");
 }
 
-static char *attribute(xmlXPathContext *xpath, xmlNode *state, const struct database *database, const char *suffix)
+static char *transient_attribute(xmlXPathContext *xpath, xmlNode *state, const struct database *database, const char *suffix)
 {
 	_cleanup_free_ char *expression =
 	    str_printf("string(transient_attributes/instance_attributes/nvpair[@name='%s%s']/@value)", database->name, suffix);
 	return xpath_text(xpath, state, expression);
 }
 
-/* Of an action's record. */
-static void result_take(xmlXPathContext *xpath, xmlNode *action, void *data)
+/* Reads one action of a node's history in the CIB, and keeps the time of the newest change of role and the newest failure's exit
+ * reason. */
+static void action_result_read(xmlXPathContext *xpath, xmlNode *action, void *data)
 {
 	struct node_view *node = data;
 	_cleanup_free_ char *reason = xpath_text(xpath, action, "string(@exit-reason)"),
@@ -64,14 +65,14 @@ static void result_take(xmlXPathContext *xpath, xmlNode *action, void *data)
 
 struct reading {
 	struct overview *overview;
-	struct database *database; /* that its nodes are read for */
+	struct database *database; /* whose nodes are being read */
 };
 
 static bool is_online(xmlXPathContext *xpath, xmlNode *state)
 {
 	_cleanup_free_ char *crmd = xpath_text(xpath, state, "string(@crmd)"), *member = xpath_text(xpath, state, "string(@in_ccm)"),
 			    *join = xpath_text(xpath, state, "string(@join)");
-	/* Since when it is so, or 0; before 2.1.7 words. */
+	/* crmd and in_ccm are time stamps, or 0 for no. Before Pacemaker 2.1.7 they are words. */
 	return str_equal(join, "member") && crmd && !str_in_list("0 offline false", crmd) && member && !str_in_list("0 false", member);
 }
 
@@ -83,11 +84,12 @@ static void instance_read(xmlXPathContext *xpath, xmlNode *state, const struct d
 			    *stopped = str_printf("%s/" LAST_ACTION "[@operation='stop' or (@operation='start' and @rc-code != 0) or "
 						  "@rc-code = 7] and not(%s[@call-id < 0][not(@interval > 0)])",
 						  instance, actions);
-	xpath_each(xpath, state, actions, result_take, node);
+	xpath_each(xpath, state, actions, action_result_read, node);
 	node->stopped = xpath_is(xpath, state, stopped);
 }
 
-static const char *bar_of(xmlXPathContext *xpath, xmlNode *from, const struct database *database, const struct node_view *node)
+static const char *why_not_allowed_by_cib(xmlXPathContext *xpath, xmlNode *from, const struct database *database,
+					  const struct node_view *node)
 {
 	_cleanup_free_ char *banned =
 	    str_printf("boolean(/cib/configuration/constraints/rsc_location[@rsc='%s' or @rsc='%s'][@node='%s'][@score='-INFINITY'])",
@@ -101,7 +103,7 @@ static const char *bar_of(xmlXPathContext *xpath, xmlNode *from, const struct da
 	return xpath_is(xpath, from, banned) ? "a location constraint bans it" : NULL;
 }
 
-static void node_take(xmlXPathContext *xpath, xmlNode *one, void *data)
+static void node_read(xmlXPathContext *xpath, xmlNode *one, void *data)
 {
 	struct reading *reading = data;
 	struct database *database = reading->database;
@@ -117,20 +119,20 @@ static void node_take(xmlXPathContext *xpath, xmlNode *one, void *data)
 	node.maintenance = xpath_is(xpath, one, "string(instance_attributes/nvpair[@name='maintenance']/@value)");
 	_cleanup_free_ char *standby = xpath_text(xpath, one, "string(instance_attributes/nvpair[@name='standby']/@value)");
 	node.standby = str_in_list("on true", standby ? standby : "-");
-	_cleanup_free_ char *late =
+	_cleanup_free_ char *delay_query =
 	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-delay'][@value!='' and @value!='0'])", database->name);
-	_cleanup_free_ char *leaf =
+	_cleanup_free_ char *source_query =
 	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-source'][@value!=''])", database->name);
-	node.non_voting = xpath_is(xpath, one, leaf);
-	node.delayed = xpath_is(xpath, one, late);
+	node.non_voting = xpath_is(xpath, one, source_query);
+	node.delayed = xpath_is(xpath, one, delay_query);
 	_cleanup_free_ char *ban = adopt_ban_id(database->name, node.name),
-			    *waits = str_printf("boolean(/cib/configuration/constraints/rsc_location[@id='%s'])", ban);
-	node.not_adopted = xpath_is(xpath, one, waits);
+			    *ban_query = str_printf("boolean(/cib/configuration/constraints/rsc_location[@id='%s'])", ban);
+	node.not_adopted = xpath_is(xpath, one, ban_query);
 	fencing_read(xpath, one, &node);
 	if (state) {
 		node.online = is_online(xpath, state);
-		node.state = attribute(xpath, state, database, "-state");
-		node.throttled = attribute(xpath, state, database, "-slowed");
+		node.state = transient_attribute(xpath, state, database, "-state");
+		node.throttled = transient_attribute(xpath, state, database, "-slowed");
 		node.unclean =
 		    node.fencing != FENCING_OFF && xpath_is(xpath, state, "@expected='member' and (@in_ccm='false' or @in_ccm='0')");
 		instance_read(xpath, state, database, &node);
@@ -150,13 +152,13 @@ static void durability_read(struct database *database)
 	config_clear(&config);
 }
 
-static char *restart_of(xmlXPathContext *xpath, xmlNode *from, const char *name)
+static char *restarting_node_read(xmlXPathContext *xpath, xmlNode *from, const char *name)
 {
 	_cleanup_free_ char *path = str_printf("string(/cib/configuration/constraints/rsc_location[@id='" RESTART_ID "%s']//@value)", name);
 	return xpath_text(xpath, from, path);
 }
 
-static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data)
+static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data)
 {
 	struct reading *reading = data;
 	struct overview *overview = reading->overview;
@@ -167,10 +169,10 @@ static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	}
 	database.clone = xpath_text(xpath, primitive, "string(ancestor::*[self::clone or self::master][1]/@id)");
 	parameter_add(&database, "OCF_RESOURCE_INSTANCE", database.name);
-	xpath_each(xpath, primitive, "instance_attributes[not(rule)]/nvpair", parameter_take, &database);
+	xpath_each(xpath, primitive, "instance_attributes[not(rule)]/nvpair", parameter_read, &database);
 	durability_read(&database);
 	reading->database = &database;
-	xpath_each(xpath, primitive, "/cib/configuration/nodes/node[not(@type='remote')]", node_take, reading);
+	xpath_each(xpath, primitive, "/cib/configuration/nodes/node[not(@type='remote')]", node_read, reading);
 	_cleanup_free_ char *most = xpath_text(xpath, primitive, "string(ancestor::*/meta_attributes/nvpair[@name='clone-max']/@value)"),
 			    *record_path =
 				str_printf("string(/cib/configuration/crm_config//nvpair[@name='systole-%s']/@value)", database.name),
@@ -179,7 +181,7 @@ static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data
 						   "(@rsc='%s' or @rsc='%s')]/@node)",
 						   database.name, database.clone ? database.clone : "");
 	database.pinned_to = xpath_text(xpath, primitive, tie_path);
-	database.restarting_node = restart_of(xpath, primitive, database.name);
+	database.restarting_node = restarting_node_read(xpath, primitive, database.name);
 	database.managed =
 	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
 	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
@@ -195,13 +197,14 @@ static void database_take(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	if (!most || !parse_u64(most, 1, 64, &database.instances))
 		database.instances = database.count;
 	for (size_t i = 0; i < database.count; i++)
-		database.nodes[i].why_not_allowed = bar_of(xpath, primitive, &database, &database.nodes[i]);
+		database.nodes[i].why_not_allowed = why_not_allowed_by_cib(xpath, primitive, &database, &database.nodes[i]);
 	(void)record_parse(record, &database.record);
 	overview->databases = mem_grow(overview->databases, overview->count + 1, sizeof(*overview->databases));
 	overview->databases[overview->count++] = database;
 }
 
-/* `systole setup` gives all clusters one name, and so do distributions. */
+/* Returns a name that tells this cluster from others. A default name, which `systole setup` or a distribution gives every cluster, gets
+ * the first node's name appended. The caller frees. */
 static char *cluster_name(xmlXPathContext *xpath, xmlNode *root)
 {
 	_cleanup_free_ char *name = xpath_text(xpath, root, "string(/cib/configuration/crm_config//nvpair[@name='cluster-name']/@value)"),
@@ -227,7 +230,7 @@ int overview_read(const char *cib, struct overview *ret, struct error *err)
 	ret->cluster = cluster_name(xpath, root);
 	ret->quorum = str_in_list("1 true", quorum ? quorum : "-");
 	xpath_each(xpath, root, "/cib/configuration/resources//primitive[@class='ocf' and @provider='systole' and @type='mysql']",
-		   database_take, &reading);
+		   database_read, &reading);
 	xmlXPathFreeContext(xpath);
 	ret->document = document;
 	if (ret->count)
@@ -259,10 +262,10 @@ static void node_clear(struct node_view *node)
 			 node->saved_at, node->result, node->device,	node->failure, node->unclean_for, node->version};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
-	/* As a set of facts has it. */
-	struct facts said = {.peers = mem_alloc(sizeof(node->published)), .peer_count = 1};
-	said.peers[0] = node->published;
-	facts_clear(&said);
+	/* Only facts_clear() knows how to free a peer's facts. */
+	struct facts owner = {.peers = mem_alloc(sizeof(node->published)), .peer_count = 1};
+	owner.peers[0] = node->published;
+	facts_clear(&owner);
 }
 
 void overview_clear(struct overview *overview)

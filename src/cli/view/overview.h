@@ -1,4 +1,5 @@
-/* overview.h - each database of the cluster, as Pacemaker's CIB has it and as its nodes say. Pure: texts are handed in. */
+/* overview.h - the state of each database of the cluster, from Pacemaker's CIB and from what the nodes publish. Pure: texts are handed
+ * in. */
 #ifndef SYSTOLE_CLI_VIEW_OVERVIEW_H
 #define SYSTOLE_CLI_VIEW_OVERVIEW_H
 
@@ -14,7 +15,7 @@
 #include "core/facts/record.h"
 
 enum fencing {
-	FENCING_MISSING = 0, /* Pacemaker would wait for it, and no device is known */
+	FENCING_MISSING = 0, /* fencing is enabled, but no device covers the node */
 	FENCING_FAILED,
 	FENCING_WORKS,
 	FENCING_OFF,
@@ -22,46 +23,46 @@ enum fencing {
 
 struct node_view {
 	char *name;
-	bool online; /* Pacemaker works there */
+	bool online; /* Pacemaker runs on the node */
 	bool standby, maintenance;
-	bool unclean;			  /* it is lost, and Pacemaker waits until it is fenced */
-	char *unclean_for;		  /* for how long, "12 s"; NULL: it is not, or that is not known */
+	bool unclean;			  /* the node is lost, and Pacemaker waits until it is fenced */
+	char *unclean_for;		  /* such as "12 s"; NULL: not unclean, or unknown */
 	bool stopped;			  /* by Pacemaker's last action there, no instance runs */
-	enum fencing fencing;		  /* of this node */
-	char *device;			  /* that is to do it */
-	const char *why_not_allowed;	  /* why Pacemaker would not promote it, whatever its agent says; NULL: it would */
+	enum fencing fencing;		  /* whether this node can be fenced */
+	char *device;			  /* the fencing device for this node */
+	const char *why_not_allowed;	  /* why Pacemaker's configuration forbids its promotion; NULL: it does not */
 	enum tri receives;		  /* see replica_counts(); UNKNOWN: a released agent, or no monitor has run yet */
-	char *failure;			  /* of its last start; NULL: that has succeeded */
-	bool non_voting;		  /* by its node attribute, of which its agent may not have heard yet */
+	char *failure;			  /* why its last start failed; NULL: it succeeded */
+	bool non_voting;		  /* by its node attribute, which its agent may not have read yet */
 	bool not_adopted;		  /* `systole adopt` has yet to let an instance run there */
-	bool delayed;			  /* on purpose, by its node attribute */
+	bool delayed;			  /* its node attribute sets a replication delay */
 	char *state;			  /* the attribute db-state; NULL: it runs no instance, or not yet */
-	char *throttled;		  /* db-slowed */
+	char *throttled;		  /* the attribute db-slowed */
 	char *trouble;			  /* what is wrong with it now; NULL: nothing, or it does not say */
 	char *unfit;			  /* why it is not to be promoted; NULL: it may be */
-	enum reason trouble_id, unfit_id; /* of those two */
-	char *note;			  /* what is worth knowing, and no trouble; NULL: nothing */
-	char *saved_at;			  /* when it has set something aside that is still there; NULL: never, or it does not say */
-	char *result;			  /* of its actions the newest that was not good: it may be over */
+	enum reason trouble_id, unfit_id; /* the ids of `trouble` and `unfit` */
+	char *note;			  /* a message that is no trouble; NULL: none */
+	char *saved_at;			  /* the time stamps of the saved data on the node; NULL: none, or unknown */
+	char *result;			  /* the exit reason of its last failed action, which may be past */
 	int64_t result_at, since;	  /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */
-	uint64_t certified_until;	  /* the same, of its server's TLS certificate */
+	uint64_t certified_until;	  /* when its TLS certificate expires, in seconds since 1970 */
 	enum tri archiver_ok;		  /* NO: its archiver fails; UNKNOWN: it has none */
-	uint64_t backup_at;		  /* the newest in the archive, as it has seen that; 0: none */
+	uint64_t backup_at;		  /* the time of the newest backup that its archiver has seen; 0: none */
 	char *version;			  /* of Systole on the node; NULL: unknown */
 	struct peer_facts published;
 };
 
 struct database {
 	char *name, *clone;	       /* the resource, and the clone around it */
-	char *pinned_to;	       /* a move that was not cleared ties the role to this node; NULL: none */
-	char *restarting_node;	       /* `systole restart` keeps the server of this node down; NULL: of none */
+	char *pinned_to;	       /* a constraint left by a move pins the primary to this node; NULL: none */
+	char *restarting_node;	       /* `systole restart` keeps the server of this node down; NULL: none */
 	bool adopting;		       /* `systole adopt` keeps all nodes from being promoted */
-	struct gtid_set *old_position; /* of the old primary then; NULL: not asked, or no answer */
+	struct gtid_set *old_position; /* of the old primary during an adoption; NULL: unknown */
 	bool managed;
 	bool notifies;		    /* the clone has notifications, in which elections run */
-	uint64_t instances;	    /* that there should be */
+	uint64_t instances;	    /* how many the clone should have */
 	char **parameters;	    /* as an action's environment has them */
-	enum durability durability; /* by those; 0: they are not valid */
+	enum durability durability; /* from the parameters; 0: they are invalid */
 	struct record record;
 	struct node_view *nodes;
 	size_t count;
@@ -70,17 +71,18 @@ struct database {
 struct overview {
 	xmlDoc *document; /* the CIB, parsed */
 	char *cib;	  /* the text of the CIB; NULL unless a running Pacemaker gave it */
-	char *cluster;	  /* tells it from others */
+	char *cluster;	  /* a name that tells this cluster from others */
 	bool quorum;
 	uint64_t members, size; /* nodes that are in the cluster now, and all */
 	struct database *databases;
 	size_t count;
 };
 
-/* With the resource's name behind it: the id of that constraint, and how those of the parameters for single nodes begin. */
+/* The prefix of the ids that `systole restart` gives its constraint and its parameters for single nodes. The resource's name
+ * follows. */
 #define RESTART_ID "systole-restart-"
 
-/* cib: what `cibadmin --query` prints. */
+/* Parses a CIB, as `cibadmin --query` prints it, into an overview. What the nodes publish privately is added by overview_gather(). */
 int overview_read(const char *cib, struct overview *ret, struct error *err);
 /* Evaluates an XPath expression on the CIB, and returns the result as text. Returns NULL if the result is empty, or the overview has no CIB.
  * Arguments are not quoted, so a name from outside must be checked first. The caller frees. */

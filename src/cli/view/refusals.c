@@ -1,4 +1,4 @@
-/* When a person's decision is refused, because it is not needed, or would lose more than it says. */
+/* Refuses a command that is not needed, or that would lose more data than it says. */
 #include "cli/view/refusals.h"
 
 #include <stdlib.h>
@@ -28,8 +28,9 @@ const struct record *database_record(const struct database *database)
 	return newest;
 }
 
-/* Whatever it took is on its disk, as long as there is one. */
-static char *may_come_back(const char *name, const struct node_view *node, enum tri clean)
+/* Returns why a node cannot count as lost with its data, or NULL if it is removed, empty, or known to be down. As long as its disk
+ * exists, so do its unreplicated writes. The caller frees. */
+static char *why_not_lost(const char *name, const struct node_view *node, enum tri clean)
 {
 	if (!node)
 		return NULL;
@@ -64,7 +65,7 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 		return str_dup("no node is known to have unreplicated writes. To see why no node is promoted: systole why");
 	if (!str_equal(record->primary, name))
 		return str_printf("the node with unreplicated writes is %s", record->primary);
-	char *back = may_come_back(name, database_node(database, name), clean);
+	char *back = why_not_lost(name, database_node(database, name), clean);
 	if (back)
 		return back;
 	for (size_t i = 0; i < database->count; i++)
@@ -74,8 +75,9 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 		       "data gone\" in the guide");
 }
 
-/* While the other of two was off, the lost one may have been promoted again and again, ten epochs later each time. Its disk, should it come back,
- * must hold nothing that is newer. Of more voters, one that is there has taken part, and says so. */
+/* How far giving up advances the epoch of two voters. While the survivor was off, the lost node may have been promoted many times, ten
+ * epochs later each time. If its disk comes back, it must hold no newer record. With more voters, a survivor has taken part in each
+ * election. */
 #define EPOCHS_UNSEEN 1000
 
 struct record record_given_up(const struct record *record)
@@ -100,8 +102,9 @@ const struct node_view *node_lacking_record(const struct database *database, con
 	return NULL;
 }
 
-/* As the agent on that node sees the others. They still belong to the overview. */
-static struct facts facts_of(const struct database *database, const struct node_view *node)
+/* Builds the facts that a node's agent would have when asked to rebuild. The caller frees only the array of peers, whose contents
+ * belong to the overview. */
+static struct facts node_facts_make(const struct database *database, const struct node_view *node)
 {
 	struct facts facts = {
 	    .record = node->published.record, .promised = node->published.promised, .fill_asked = TRI_YES, .peers_known = TRI_YES};
@@ -113,8 +116,9 @@ static struct facts facts_of(const struct database *database, const struct node_
 	return facts;
 }
 
-/* The agent's own rule: it would keep the data, and say so only later. */
-static char *is_needed(const struct database *database, const struct node_view *node)
+/* Returns why a node's agent would refuse to replace its data, or NULL. It applies the agent's own rule, so that the user hears of a
+ * refusal at once. The caller frees. */
+static char *why_not_replaceable(const struct database *database, const struct node_view *node)
 {
 	struct config config;
 	struct error err = {0};
@@ -123,7 +127,7 @@ static char *is_needed(const struct database *database, const struct node_view *
 	str_set(&config.instance.node, node->name);
 	config.instance.clone_max = database->instances;
 	config.instance.clustered = true;
-	struct facts facts = facts_of(database, node);
+	struct facts facts = node_facts_make(database, node);
 	const struct peer_facts *primary = facts_primary(&facts), *other = facts_without_data(&facts);
 	char *why = NULL;
 	if (!primary)
@@ -161,7 +165,7 @@ char *why_not_rebuild(const struct overview *overview, const struct database *da
 		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway, put it into standby, run `systole "
 				  "restore --empty` there, and end the standby",
 				  node->name);
-	return is_needed(database, node);
+	return why_not_replaceable(database, node);
 }
 
 char *why_not_drill(const struct overview *overview, const struct database *database)

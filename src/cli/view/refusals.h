@@ -1,4 +1,4 @@
-/* refusals.h - what only a person may decide: to give up what one node took alone, and to have a node filled again. */
+/* refusals.h - the conditions of the commands give-up, rebuild and drill. Pure. */
 #ifndef SYSTOLE_CLI_VIEW_REFUSALS_H
 #define SYSTOLE_CLI_VIEW_REFUSALS_H
 
@@ -8,20 +8,22 @@
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 
-/* --- Pure: a sentence that says why it is refused, which the caller frees; or NULL --- */
-
-/* The newest that the cluster property or any node has. */
+/* Returns the newest epoch record that the cluster property or any node has. */
 const struct record *database_record(const struct database *database);
-/* name: perhaps of a node that was removed from the cluster. clean: that it runs nothing, by the CIB. */
+/* Returns why the unreplicated writes of the node `name` may not be given up, or NULL if they may. The node may have been removed from
+ * the cluster. `clean` says whether the CIB shows that it runs nothing. The caller frees. */
 char *why_not_give_up(const struct overview *overview, const struct database *database, const char *name, enum tri clean);
-/* What takes the place of the record: it binds nobody, and every node takes it for newer. */
+/* Returns the epoch record that replaces `record` when its unreplicated writes are given up. It lets other nodes be promoted, and every
+ * node takes it for newer. */
 struct record record_given_up(const struct record *record);
-/* Nodes that run and have not taken this record over yet: the first one, or NULL. */
+/* Returns the first online replica whose epoch record is older than `record`, or NULL. */
 const struct node_view *node_lacking_record(const struct database *database, const struct record *record);
-/* Its data is not the primary's, or not there, by any of the things that it says: they arrive one after another. */
+/* Tells whether a node reports that it has diverged or is not provisioned. Any of its attributes counts, because they arrive one after
+ * another. */
 bool node_needs_data(const struct node_view *node);
+/* Returns why a node may not be rebuilt now, or NULL if it may. The caller frees. */
 char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node);
-/* Every node is there and well, and one may fail. */
+/* Returns why a failover drill is unsafe now, or NULL if all nodes are healthy and the cluster can lose one. The caller frees. */
 char *why_not_drill(const struct overview *overview, const struct database *database);
 
 #endif

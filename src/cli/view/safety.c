@@ -19,18 +19,20 @@ const struct node_view *database_unfenced_node(const struct database *database)
 	return NULL;
 }
 
-/* Of two nodes Corosync goes on with one, when it is told so, as README has it. */
+/* Tells whether the cluster keeps quorum after losing `gone` more nodes. A cluster of two is assumed to have Corosync's two_node, and
+ * needs one. */
 static bool quorum_stays(const struct overview *overview, uint64_t gone)
 {
 	return overview->quorum && overview->members >= gone + (overview->size == 2 ? 1 : overview->size / 2 + 1);
 }
 
-static bool commits_go_on(const struct tally *tally, uint64_t replicas)
+static bool commits_continue(const struct tally *tally, uint64_t replicas)
 {
 	return replicas >= tally->acknowledgers || (tally->voters == 2 && tally->may_go_alone);
 }
 
-static uint64_t successors(const struct database *database, const struct tally *tally)
+/* Counts the replicas that could be promoted if the primary failed. */
+static uint64_t successors_count(const struct database *database, const struct tally *tally)
 {
 	uint64_t count = 0;
 	for (size_t i = 0; i < database->count; i++) {
@@ -38,7 +40,7 @@ static uint64_t successors(const struct database *database, const struct tally *
 		_cleanup_free_ char *unfit = why_not_promotable(database, node);
 		if (!node->online || node->published.role != ROLE_REPLICA)
 			continue;
-		/* Pacemaker may choose one that the others do not reach, whose commits would wait for them. */
+		/* Pacemaker may choose a replica that the other nodes do not reach, and its commits would wait for them. */
 		if (tally->acknowledgers && !tally->may_go_alone && str_empty(node->unfit) && !node->why_not_allowed &&
 		    !node_receives(database, node))
 			return 0;
@@ -47,43 +49,47 @@ static uint64_t successors(const struct database *database, const struct tally *
 	return count > tally->gone ? count - tally->gone : 0;
 }
 
-/* At worst they are the primary and those that could succeed it. */
-static bool survives(const struct overview *overview, const struct tally *tally, uint64_t gone)
+/* Tells whether quorum, an election and commits are still possible after `gone` nodes fail. It assumes the worst: they are the primary
+ * and working replicas. */
+static bool survives_loss(const struct overview *overview, const struct tally *tally, uint64_t gone)
 {
-	return quorum_stays(overview, gone) && tally->replicas + 1 - gone >= tally->reports && commits_go_on(tally, tally->replicas - gone);
+	return quorum_stays(overview, gone) && tally->replicas + 1 - gone >= tally->reports &&
+	       commits_continue(tally, tally->replicas - gone);
 }
 
-static bool is_watched(const struct database *database)
+static bool failover_is_enabled(const struct database *database)
 {
 	return database->managed && database->notifies && !database_primary(database)->maintenance;
 }
 
-/* Its server is gone, or would let no replica connect anew; monitors see that later. */
+/* Tells whether the primary's server was unreachable, or denied the login, when this command asked it. No replica could reconnect then,
+ * and monitors notice that only later. */
 static bool primary_refuses(const struct database *database)
 {
-	const struct peer_facts *said = &database_primary(database)->published;
-	return said->asked == TRI_NO || said->denied == TRI_YES;
+	const struct peer_facts *published = &database_primary(database)->published;
+	return published->asked == TRI_NO || published->denied == TRI_YES;
 }
 
 uint64_t database_failures_tolerated(const struct overview *overview, const struct database *database)
 {
 	struct tally tally;
 	uint64_t spare = 0;
-	if (!tally_count(database, &tally) || tally.alone || tally.changes || !is_watched(database) || database_unfenced_node(database) ||
-	    primary_refuses(database) || (tally.voters == 2 && database_primary(database)->fencing == FENCING_OFF))
+	if (!tally_count(database, &tally) || tally.alone || tally.changes || !failover_is_enabled(database) ||
+	    database_unfenced_node(database) || primary_refuses(database) ||
+	    (tally.voters == 2 && database_primary(database)->fencing == FENCING_OFF))
 		return 0;
-	while (spare < successors(database, &tally) && survives(overview, &tally, spare + 1))
+	while (spare < successors_count(database, &tally) && survives_loss(overview, &tally, spare + 1))
 		spare++;
 	return spare;
 }
 
-static char *safety(const struct overview *overview, const struct database *database)
+static char *tolerance_sentence(const struct overview *overview, const struct database *database)
 {
 	struct tally tally;
 	uint64_t spare = database_failures_tolerated(overview, database);
 	if (tally_count(database, &tally) && tally.alone && tally.voters > 1)
 		return str_dup("It is running without replicas: new commits exist only on that node.");
-	if (!is_watched(database))
+	if (!failover_is_enabled(database))
 		return str_dup("No failover is possible now.");
 	if (database_unfenced_node(database))
 		return str_dup("The cluster cannot survive the loss of a node: fencing does not work.");
@@ -93,16 +99,17 @@ static char *safety(const struct overview *overview, const struct database *data
 			  : str_printf("The cluster can survive the loss of %llu nodes.", (unsigned long long)spare);
 }
 
-static bool goes_on_without(const struct overview *overview, const struct database *database, const struct node_view *node)
+static bool writes_continue_without(const struct overview *overview, const struct database *database, const struct node_view *node)
 {
 	struct tally tally;
 	if (!quorum_stays(overview, 1) || !tally_count(database, &tally) || tally.changes)
 		return false;
-	/* It may be asked to vote again while others are missing. */
+	/* A non-voting replica may have to vote again while voters are missing. */
 	if (node->published.role == ROLE_LEAF)
 		return tally.replicas >= tally.acknowledgers;
 	uint64_t left = tally.replicas - (tally.replicas && node_receives(database, node));
-	return tally.voters == 1 || (!tally.alone && is_watched(database) && !primary_refuses(database) && commits_go_on(&tally, left));
+	return tally.voters == 1 ||
+	       (!tally.alone && failover_is_enabled(database) && !primary_refuses(database) && commits_continue(&tally, left));
 }
 
 char *node_stop_verdict(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)
@@ -110,7 +117,7 @@ char *node_stop_verdict(const struct overview *overview, const struct database *
 	const struct node_view *primary = database_primary(database);
 	uint64_t spare = database_failures_tolerated(overview, database);
 	*ret_may = TRI_UNKNOWN;
-	/* Whoever is not seen here may be the primary over there. */
+	/* A node that looks offline may be the primary in the other partition. */
 	if (!overview->quorum)
 		return str_dup("Not known: this part of the cluster has no quorum. Run this on a node in the other part.");
 	if (node_is_silent(node) || (!primary && node->published.role == ROLE_UNKNOWN))
@@ -118,7 +125,7 @@ char *node_stop_verdict(const struct overview *overview, const struct database *
 	*ret_may = TRI_NO;
 	if (node == primary)
 		return str_printf("No: %s is the primary. First: systole switchover", node->name);
-	if (node->online && !goes_on_without(overview, database, node))
+	if (node->online && !writes_continue_without(overview, database, node))
 		return str_printf("No: without %s there would be no primary that takes writes safely. systole status says what is missing.",
 				  node->name);
 	*ret_may = TRI_YES;
@@ -188,7 +195,7 @@ char *database_summary(const struct overview *overview, const struct database *d
 		return str_printf("%s: no primary, so nobody can write.", database->name);
 	_cleanup_free_ char *age = age_text(primary->since, now),
 			    *since = primary->since ? str_printf(", promoted %s ago", age) : str_dup(""),
-			    *safe = safety(overview, database);
+			    *safe = tolerance_sentence(overview, database);
 	return str_printf("%s: %s is the primary%s.\n%s", database->name, primary->name, since, safe);
 }
 
