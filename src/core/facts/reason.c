@@ -141,8 +141,8 @@ static const struct {
 	" or replace the files if the CA is yours. A running server keeps its old certificate while the files are not valid."},
     [REASON_PERSISTED_VARIABLE] = {"persisted-variable", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_OPTIONS,
 	"\"mysqld-auto.cnf holds NAME, which the resource agent manages\"",
-	"Somebody used SET PERSIST. Start the server by hand, run RESET PERSIST NAME, and stop the server. Then run `pcs "
-	"resource cleanup db-clone`."},
+	"Somebody used SET PERSIST. While the server is down, move mysqld-auto.cnf out of the data directory, and put the "
+	"settings that you want to keep into the option file. Then run `pcs resource cleanup db-clone`."},
     [REASON_VARIABLE_CHANGED] = {"variable-changed", SEVERITY_WARNING, CONDITION_NONE, TOPIC_OPTIONS,
 	"\"somebody has set NAME=VALUE: SET GLOBAL NAME=..., because ...\"",
 	"Run the statement in the message. After a change of slave_exec_mode or a filter, rebuild the node, because it may have "
@@ -217,7 +217,7 @@ static const struct {
     [REASON_RESTART_NEEDED] = {"restart-needed", SEVERITY_WARNING, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the server has the old value of parameter NAME: restart it on this node\", \"... and is restarted first\"",
 	"Pacemaker had [forgotten that restart](../how-to/maintenance.md#if-pacemaker-skips-a-restart). If the message asks for a restart, run "
-	"`pcs resource restart db-clone NODE`."},
+	"`systole restart NODE`."},
     [REASON_SERVER_GONE] = {"server-gone", SEVERITY_WARNING, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the server process has exited; see LOG\"",
 	"The server crashed, or was shut down without Pacemaker. Pacemaker restarts it. LOG says why it exited."},
