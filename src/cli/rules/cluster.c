@@ -1,4 +1,4 @@
-#include "cli/rules/cluster.h"
+#include "cluster.h"
 
 #include "base/str.h"
 #include "core/config/totem.h"

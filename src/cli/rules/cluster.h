@@ -2,7 +2,7 @@
 #ifndef SYSTOLE_CLI_RULES_CLUSTER_H
 #define SYSTOLE_CLI_RULES_CLUSTER_H
 
-#include "cli/rules/query.h"
+#include "query.h"
 
 char *why_not_right_property(struct rule_check *check);
 /* Returns "not set" if the rule's cluster property has no value, else NULL. Any value that an administrator has chosen passes. */

@@ -1,4 +1,4 @@
-#include "cli/rules/constraints.h"
+#include "constraints.h"
 
 #include "base/str.h"
 

@@ -2,7 +2,7 @@
 #ifndef SYSTOLE_CLI_RULES_CONSTRAINTS_H
 #define SYSTOLE_CLI_RULES_CONSTRAINTS_H
 
-#include "cli/rules/query.h"
+#include "query.h"
 
 /* Returns the id of the virtual IP that goes with the primary, or should. Returns NULL if there is none, or if the constraints use
  * resource sets, which are not read here. The caller frees. */

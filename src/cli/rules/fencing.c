@@ -1,12 +1,12 @@
-#include "cli/rules/fencing.h"
+#include "fencing.h"
 
 #include <stdlib.h>
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "cli/rules/cluster.h"
 #include "cli/view/fencing.h"
 #include "cli/view/safety.h"
+#include "cluster.h"
 
 #define DEVICES \
 	CONFIGURATION "/resources//primitive[@class='stonith'][not(meta_attributes/nvpair[@name='target-role' and @value='Stopped'])]"

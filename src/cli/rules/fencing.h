@@ -2,7 +2,7 @@
 #ifndef SYSTOLE_CLI_RULES_FENCING_H
 #define SYSTOLE_CLI_RULES_FENCING_H
 
-#include "cli/rules/query.h"
+#include "query.h"
 
 /* Returns the value of the property that switches fencing off, if a database has fewer than three voters; else NULL. A single instance
  * passes, because it has no failover. */

@@ -1,4 +1,4 @@
-#include "cli/rules/query.h"
+#include "query.h"
 
 #include <libxml/xpathInternals.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "cli/rules/resource.h"
+#include "resource.h"
 
 #include <stdlib.h>
 

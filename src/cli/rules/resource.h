@@ -2,7 +2,7 @@
 #ifndef SYSTOLE_CLI_RULES_RESOURCE_H
 #define SYSTOLE_CLI_RULES_RESOURCE_H
 
-#include "cli/rules/query.h"
+#include "query.h"
 
 /* Returns the value of the rule's meta attribute if it is wrong, else NULL. A value on the primitive does not count: Pacemaker reads
  * the clone, and then the defaults. */

@@ -1,13 +1,13 @@
 #include "cli/rules/rules.h"
 
 #include "base/str.h"
-#include "cli/rules/cluster.h"
-#include "cli/rules/constraints.h"
-#include "cli/rules/fencing.h"
-#include "cli/rules/query.h"
-#include "cli/rules/resource.h"
+#include "cluster.h"
+#include "constraints.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
+#include "fencing.h"
+#include "query.h"
+#include "resource.h"
 
 #define MENDS_PROPERTY .pcs = "pcs property set {what}={right}", .plain = "crm_attribute --name {what} --update {right}"
 #define MENDS_META                                         \
