@@ -82,6 +82,10 @@ static void assert_cause(const char *from, struct ending ending, const char *cau
 TEST(the_cause_is_what_was_seen_and_never_a_guess)
 {
 	assert_cause(NULL, (struct ending){0}, "first start", "Pacemaker");
+	assert_cause(NULL, (struct ending){.adopted = "old1"}, "adoption from old1", "Pacemaker");
+	assert_cause("db1", (struct ending){.adopted = "old1", .gone = true}, "db1 was lost", "Pacemaker");
+	assert_cause("db1", (struct ending){.drill = true, .failure = "monitor: gone"}, "drill: db1 was crashed on purpose", "Pacemaker");
+	assert_cause("db1", (struct ending){.drill = true, .fenced = true}, "drill: db1 failed and was fenced", "Pacemaker");
 	assert_cause("db1", (struct ending){0}, "db1 was demoted, and no failure is on record", "Pacemaker");
 	assert_cause("db1", (struct ending){.started = true}, "start after the database was stopped", "Pacemaker");
 	assert_cause("db1", (struct ending){.started = true, .booted = true}, "start after a reboot or a power cut", "Pacemaker");

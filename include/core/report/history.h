@@ -48,6 +48,8 @@ struct ending {
 	bool back;	     /* it is the primary again */
 	bool started, booted; /* this node has followed no primary since its server was started; since it was booted */
 	const char *failure; /* of its instance, "ACTION: REASON"; NULL: none */
+	const char *adopted; /* the old primary outside of the cluster, whose writes it takes over; NULL: none */
+	bool drill;	     /* `systole drill` has asked for the crash */
 };
 /* Sets cause and by; a change that was asked for took no time to be noticed. change->from: NULL when there was no primary before. */
 void change_explain(struct change *change, const struct ending *ending);

@@ -77,8 +77,12 @@ void change_explain(struct change *change, const struct ending *ending)
 	/* What goes wrong on the way of a change that was asked for is not its cause. */
 	if (failure && str_starts(ending->failure, "demote: ") && (ending->standby || ending->left || ending->moved))
 		failure = NULL;
-	if (!from)
+	if (ending->adopted && (!from || !(failure || ending->fenced || ending->gone || ending->moved)))
+		cause = str_printf("adoption from %s", ending->adopted);
+	else if (!from)
 		cause = str_dup("first start");
+	else if (ending->drill)
+		cause = str_printf("drill: %s%s", from, ending->fenced ? WAS_FENCED : " was crashed on purpose");
 	else if (ending->ill) /* what came of it, also a server that could not be ended, is no cause */
 		cause = str_printf("%s: %.*s", from, (int)strcspn(ending->ill, ":;"), ending->ill);
 	else if (ending->fenced)

@@ -47,6 +47,20 @@ int drill_ask(const struct context *ctx, const char *drill, uint64_t epoch, bool
 	return cluster_attr_set(name, text, ATTR_PRIVATE, clock_now_ms() + ANSWER_MS, err);
 }
 
+bool drill_asked_since(const struct context *ctx, uint64_t since_s)
+{
+	_cleanup_free_ char *name = request_name(ctx);
+	_cleanup_(attr_values_clear) struct attr_values requests = {0};
+	struct error ignored;
+	(void)cluster_attr_query(name, &requests, clock_now_ms() + ANSWER_MS, &ignored);
+	for (size_t i = 0; i < requests.count; i++) {
+		_cleanup_(fields_clear) struct fields request = {0};
+		if (fields_parse(requests.items[i].value, &request) && number_or(fields_get(&request, "drill"), 0) >= since_s)
+			return true;
+	}
+	return false;
+}
+
 /* Where root has a password, an administrator grants it. */
 static int probes_allow(struct context *ctx, struct error *err)
 {

@@ -18,6 +18,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
+#include "run/action/drill.h"
 #include "run/binlog/tail.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -391,6 +392,8 @@ static void write_down(void *data)
 		 since = clock_wall_s() - (clock_now_ms() - moments->begun_ms) / 1000 - RECENT_S;
 	since = promoted > since ? promoted : since;
 	ending.failure = failed_at >= since ? failure : NULL;
+	ending.adopted = ctx->config.old_primary.host;
+	ending.drill = change.from && !ending.moved && drill_asked_since(ctx, since);
 	ending_observe(ctx, &change, &later->begun, since, ending);
 	_cleanup_free_ char *reason = change_format(&change);
 	_cleanup_free_ char *sentence = change_sentence(&change, ctx->config.instance.node);
