@@ -54,6 +54,7 @@ PKG_CHECK_MODULES([XML], [libxml-2.0])
 # For the channel of copies; pacemaker-dev brings it.
 PKG_CHECK_MODULES([GNUTLS], [gnutls >= 3.6.3])
 PKG_CHECK_MODULES([CLUSTER], [pacemaker >= 2.1.2 pacemaker-cib libquorum libcmap libxml-2.0 glib-2.0])
+PKG_CHECK_MODULES([CPG], [libcpg])
 AM_CONDITIONAL([HAVE_ATTRD_CALLS], [$PKG_CONFIG --atleast-version=2.1.6 pacemaker])
 PKG_CHECK_MODULES([MNL], [libmnl], [have_mnl=yes], [have_mnl=no])
 AM_CONDITIONAL([HAVE_MNL], [test $have_mnl = yes])

@@ -41,6 +41,7 @@ EXTRA_DIST += \
 	doc/how-to/upgrades.md \
 	doc/how-to/without-fencing.md \
 	doc/index.md \
+	doc/internals/commands.md \
 	doc/internals/deletions.md \
 	doc/internals/design.md \
 	doc/internals/protocol-changes.md \

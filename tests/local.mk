@@ -142,9 +142,20 @@ tests_unit_test_health_CPPFLAGS = $(AM_CPPFLAGS) -DHEALTH_PROGRAM='"$(abs_buildd
 tests_unit_test_health_LDADD = $(CORE_LDADD)
 tests_unit_test_history_LDADD = $(CORE_LDADD)
 tests_unit_test_options_LDADD = $(CORE_LDADD)
-tests_unit_test_decisions_SOURCES = $(CLI_SOURCES) tests/unit/test_decisions.c
 tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-tests_unit_test_decisions_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_decisions_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
+# The commands run against fake_cluster.c, which takes the place of these functions.
+FAKED = proc_help cluster_begin cluster_cib cluster_attr_query cluster_node_local cluster_nodes_query cluster_clone cluster_group_claim \
+	sql_load positions_gather server_open file_read file_read_secret path_exists clock_now_ms clock_left_ms clock_pause_ms getaddrinfo prompt_confirm
+if HAVE_SMARTCOLS
+UNIT_TESTS += tests/unit/test_command_line tests/unit/test_commands
+endif
+tests_unit_test_commands_SOURCES = tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/test_commands.c
+tests_unit_test_commands_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_commands_LDFLAGS = $(AM_LDFLAGS) $(FAKED:%=-Wl,--wrap=%)
+tests_unit_test_commands_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
+tests_unit_test_command_line_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_command_line_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_guard_LDADD = $(CORE_LDADD)
 tests_unit_test_identity_LDADD = $(CORE_LDADD)
 tests_unit_test_events_LDADD = $(CORE_LDADD)
@@ -152,9 +163,8 @@ tests_unit_test_plugin_SOURCES = src/plugin/kill.c src/plugin/kill_text.c tests/
 tests_unit_test_plugin_LDADD = $(CORE_LDADD)
 tests_unit_test_silent_SOURCES = src/plugin/kill_text.c tests/unit/test_silent.c
 tests_unit_test_silent_LDADD = $(CORE_LDADD)
-tests_unit_test_overview_SOURCES = $(CLI_SOURCES) tests/unit/test_overview.c
 tests_unit_test_overview_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-tests_unit_test_overview_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_overview_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_pace_LDADD = $(CORE_LDADD)
 tests_unit_test_record_LDADD = $(CORE_LDADD)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
@@ -163,9 +173,8 @@ tests_unit_test_settings_LDADD = $(CORE_LDADD)
 tests_unit_test_setup_LDADD = $(CORE_LDADD)
 tests_unit_test_restore_SOURCES = src/run/backup/backup.c tests/unit/test_restore.c
 tests_unit_test_restore_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
-tests_unit_test_rules_SOURCES = $(CLI_SOURCES) src/cli/setup/forecast.c tests/unit/test_rules.c
 tests_unit_test_rules_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-tests_unit_test_rules_LDADD = $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_rules_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation.c \
 	tests/unit/simulation.h \

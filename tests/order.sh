@@ -7,14 +7,14 @@
 core='binlog dialect config facts health replica election action report backup archive address setup'
 io='system log files net sql proc cluster'
 run='system node address cluster server binlog observe replication traffic provision backup archive contents action'
-cli='term view rules query setup commands upkeep restore adopt .'
+cli='term view rules query job setup commands upkeep restore adopt .'
 # A set of GTIDs has a table of functions for each flavour. Parameters and options judge each other. A step starts the worker, which runs the loop.
 rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/action/apply,loop,worker'
 # The parts of the interface to processes share their helpers.
 rings="$rings io/proc/proc,proc_child,proc_diag,proc_help,proc_isolation,proc_net,proc_unit"
 
 symbols() { # a line for each: FILE U NAME, or another letter where the file defines it
-	(cd "$src/src" && find core io run cli -name '*.c' ! -name metadata_text.c) | sort | while read -r file; do
+	(cd "$src/src" && find core io run cli -name '*.c' ! -name metadata_text.c ! -name scripts_text.c) | sort | while read -r file; do
 		file=${file%.c}
 		object=src/$file.o
 		# Of io, only what is in libio.a has such an object. A module is linked by itself, and can call no other folder.
@@ -76,6 +76,12 @@ expect() { # SENTENCE WANTED FOUND
 built=$(symbols)
 expect "folders call only those before them, and files form no other rings" "" "$(echo "$built" | violations)"
 expect "no header declares more than 25 functions" "" "$(long_headers "$src"/include/core/*/*.h "$src"/include/run/*/*.h)"
+
+beside_the_frame() { # FILES
+	grep -nE '"ssh|cibadmin|signal\(|gethostname' "$@" | grep -v '/cli/job/'
+}
+expect "only cli/job logs in, changes the CIB, handles signals and knows the host name" "" "$(beside_the_frame "$src"/src/cli/*.c "$src"/src/cli/*/*.c)"
+expect "found: a signal handler in a command" "1:signal(SIGINT, x);" "$(echo 'signal(SIGINT, x);' | beside_the_frame)"
 
 # --- A rule that finds nothing may be blind: each must find what is planted among the real symbols, and nothing else ---
 planted_symbols() { # LINES FOUND

@@ -2,37 +2,20 @@
 
 #include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/str.h"
 #include "cli/term/fold.h"
 
 #define ANY_EXIT "Every command exits with status 2 if its arguments are wrong, or if it cannot query the cluster."
 
 static const char *const groups[] = {[false] = "Commands that change nothing in the cluster", [true] = "Commands that make changes"};
 
-static const struct command_option general[] = {
-    {"--database NAME", "Choose one of several databases, by the name of its resource."},
-    {"--help", "Show the commands, or the details of one."},
-    {"--version", "Show the version of Systole and of the client library."},
-    {NULL, NULL},
-};
-
 static int name_length(const struct command_option *option)
 {
 	return (int)strcspn(option->typed, " ");
 }
 
-bool command_has_option(const struct command *command, const char *name)
-{
-	for (const struct command_option *option = command->options; option->typed; option++)
-		if ((size_t)name_length(option) == strlen(name) && str_starts(option->typed, name))
-			return true;
-	return false;
-}
-
-/* The caller frees. */
+/* Returns the sentences that describe a command. The caller frees. */
 static char *description(const struct command *command)
 {
 	return str_printf("%c%s.%s%s", toupper((unsigned char)*command->does), command->does + 1, command->more ? " " : "",
@@ -54,16 +37,16 @@ static void options_print(const struct command_option *options, FILE *out)
 		paragraph(options->typed, options->does, out);
 }
 
-static void usage(const struct command *commands, size_t command_count, FILE *out)
+static void usage(FILE *out)
 {
 	fputs("usage: systole [COMMAND] [OPTION]...\nRun it as root, on any node. The default command is status.\n", out);
 	for (size_t group = 0; group < ARRAY_LENGTH(groups); group++) {
 		fprintf(out, "\n%s:\n", groups[group]);
-		for (size_t i = 0; i < command_count; i++)
-			if (commands[i].changes == group)
+		for (size_t i = 0; commands[i].name; i++)
+			if ((commands[i].job != NULL) == group)
 				fprintf(out, "  %-12s %s\n", commands[i].name, commands[i].does);
 	}
-	options_print(general, out);
+	options_print(common_options, out);
 	fputs("\nFor a command's options and an example: systole COMMAND --help\n", out);
 }
 
@@ -81,7 +64,7 @@ int help_command(const struct command *command, FILE *out)
 
 /* --- The manual page --- */
 
-/* One line. A hyphen of roff is not the one that is typed. */
+/* Prints `before` and the text as one line of roff, with hyphens and quotes escaped. */
 static void roff(const char *before, const char *text, FILE *out)
 {
 	fputs(before, out);
@@ -98,17 +81,17 @@ static void roff_options(const struct command_option *options, FILE *out)
 	}
 }
 
-static void manual(const struct command *commands, size_t command_count, FILE *out)
+static void manual(FILE *out)
 {
 	fputs(".TH SYSTOLE 8\n.SH NAME\nsystole \\- manage highly available MySQL and MariaDB on Pacemaker\n.SH SYNOPSIS\n"
 	      ".B systole\n[COMMAND] [OPTION]...\n.SH DESCRIPTION\n"
 	      "Run it as root, on any node of the cluster. The default command is\n.BR status .\n.SH OPTIONS\n",
 	      out);
-	roff_options(general, out);
+	roff_options(common_options, out);
 	for (size_t group = 0; group < ARRAY_LENGTH(groups); group++) {
 		fprintf(out, ".SH %s\n", groups[group]);
-		for (const struct command *command = commands; command < commands + command_count; command++) {
-			if (command->changes != group)
+		for (const struct command *command = commands; command->name; command++) {
+			if ((command->job != NULL) != group)
 				continue;
 			_cleanup_free_ char *synopsis = str_printf("%s %s", command->name, command->arguments),
 					    *text = description(command);
@@ -133,20 +116,20 @@ static void option_names(const struct command_option *options, FILE *out)
 		fprintf(out, " %.*s", name_length(options), options->typed);
 }
 
-static void completion(const struct command *commands, size_t command_count, FILE *out)
+static void completion(FILE *out)
 {
 	fputs("_systole() {\n\tlocal word words='", out);
-	for (size_t i = 0; i < command_count; i++)
+	for (size_t i = 0; commands[i].name; i++)
 		fprintf(out, " %s", commands[i].name);
 	option_names(commands->options, out); /* of the default command */
 	fputs("'\n\tfor word in \"${COMP_WORDS[@]:1:COMP_CWORD-1}\"; do\n\t\tcase $word in\n", out);
-	for (size_t i = 0; i < command_count; i++) {
+	for (size_t i = 0; commands[i].name; i++) {
 		fprintf(out, "\t\t%s) words='", commands[i].name);
 		option_names(commands[i].options, out);
 		fputs("'; break ;;\n", out);
 	}
 	fputs("\t\tesac\n\tdone\n\tmapfile -t COMPREPLY < <(compgen -W \"$words", out);
-	option_names(general, out);
+	option_names(common_options, out);
 	fputs("\" -- \"${COMP_WORDS[COMP_CWORD]}\")\n}\ncomplete -o default -F _systole systole\n", out);
 }
 
@@ -159,19 +142,19 @@ static void page_options(const struct command_option *options, FILE *out)
 		fprintf(out, "| `%s` | %s |\n", options->typed, options->does);
 }
 
-static void page(const struct command *commands, size_t command_count, FILE *out)
+static void page(FILE *out)
 {
 	for (size_t group = 0; group < ARRAY_LENGTH(groups); group++) {
 		fprintf(out, "| %s | |\n|---|---|\n", groups[group]);
-		for (size_t i = 0; i < command_count; i++)
-			if (commands[i].changes == group)
+		for (size_t i = 0; commands[i].name; i++)
+			if ((commands[i].job != NULL) == group)
 				fprintf(out, "| [%s](#systole-%s) | %s |\n", commands[i].name, commands[i].name, commands[i].does);
 		fputs("\n", out);
 	}
 	fputs("## Common options\n", out);
-	page_options(general, out);
+	page_options(common_options, out);
 	fputs("\n" ANY_EXIT "\n", out);
-	for (const struct command *command = commands; command < commands + command_count; command++) {
+	for (const struct command *command = commands; command->name; command++) {
 		_cleanup_free_ char *text = description(command);
 		fprintf(out, "\n## systole %s\n\n`systole %s %s`\n\n%s\n", command->name, command->name, command->arguments, text);
 		page_options(command->options, out);
@@ -180,15 +163,15 @@ static void page(const struct command *commands, size_t command_count, FILE *out
 	}
 }
 
-int help_print(const struct command *commands, size_t command_count, const char *what, FILE *out)
+int help_print(const char *what, FILE *out)
 {
 	if (str_equal(what, "man"))
-		manual(commands, command_count, out);
+		manual(out);
 	else if (str_equal(what, "completion"))
-		completion(commands, command_count, out);
+		completion(out);
 	else if (str_equal(what, "page"))
-		page(commands, command_count, out);
+		page(out);
 	else
-		usage(commands, command_count, out);
+		usage(out);
 	return 0;
 }

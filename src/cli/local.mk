@@ -1,47 +1,7 @@
-# --- The command for administrators ---
-# What is pure, and so is tested without a cluster.
-CLI_SOURCES = \
-	src/cli/rules/cluster.c \
-	src/cli/rules/cluster.h \
-	src/cli/rules/constraints.c \
-	src/cli/rules/constraints.h \
-	src/cli/rules/fencing.c \
-	src/cli/rules/fencing.h \
-	src/cli/rules/query.c \
-	src/cli/rules/query.h \
-	src/cli/rules/resource.c \
-	src/cli/rules/resource.h \
-	src/cli/rules/rules.c \
-	src/cli/rules/rules.h \
-	src/cli/term/fold.c \
-	src/cli/term/fold.h \
-	src/cli/term/moment.c \
-	src/cli/term/moment.h \
-	src/cli/view/backup_source.c \
-	src/cli/view/backup_source.h \
-	src/cli/view/explain_words.c \
-	src/cli/view/explain_words.h \
-	src/cli/view/fencing.c \
-	src/cli/view/fencing.h \
-	src/cli/view/finding.h \
-	src/cli/view/judge.c \
-	src/cli/view/judge.h \
-	src/cli/view/metrics.c \
-	src/cli/view/metrics.h \
-	src/cli/view/notes.c \
-	src/cli/view/notes.h \
-	src/cli/view/overview.c \
-	src/cli/view/overview.h \
-	src/cli/view/refusals.c \
-	src/cli/view/refusals.h \
-	src/cli/view/safety.c \
-	src/cli/view/safety.h \
-	src/cli/view/xpath.c \
-	src/cli/view/xpath.h
-if HAVE_SMARTCOLS
-sbin_PROGRAMS = src/cli/systole
-src_cli_systole_SOURCES = \
-	$(CLI_SOURCES) \
+# --- The command for administrators. All but main.c is a library, which the unit tests link with ---
+noinst_LIBRARIES += libsystole.a
+libsystole_a_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
+libsystole_a_SOURCES = \
 	src/cli/adopt/adopt.c \
 	src/cli/adopt/adopt.h \
 	src/cli/adopt/compare.c \
@@ -62,26 +22,42 @@ src_cli_systole_SOURCES = \
 	src/cli/commands/accounts.h \
 	src/cli/commands/backup.c \
 	src/cli/commands/backup.h \
-	src/cli/commands/check.c \
-	src/cli/commands/check.h \
+	src/cli/commands/check_nodes.c \
+	src/cli/commands/check_nodes.h \
 	src/cli/commands/check_site.c \
 	src/cli/commands/check_site.h \
-	src/cli/commands/command.c \
-	src/cli/commands/command.h \
 	src/cli/commands/drill.c \
 	src/cli/commands/drill.h \
 	src/cli/commands/explain.c \
 	src/cli/commands/explain.h \
 	src/cli/commands/give_up.c \
 	src/cli/commands/give_up.h \
-	src/cli/commands/history.c \
-	src/cli/commands/history.h \
-	src/cli/commands/rebuild.c \
-	src/cli/commands/rebuild.h \
-	src/cli/commands/status.c \
-	src/cli/commands/status.h \
 	src/cli/commands/switchover.c \
 	src/cli/commands/switchover.h \
+	src/cli/help.c \
+	src/cli/help.h \
+	src/cli/job/job.c \
+	src/cli/job/job.h \
+	src/cli/job/local_node.c \
+	src/cli/job/local_node.h \
+	src/cli/job/lock.c \
+	src/cli/job/lock.h \
+	src/cli/job/pacemaker.c \
+	src/cli/job/pacemaker.h \
+	src/cli/job/program.c \
+	src/cli/job/program.h \
+	src/cli/job/remote.c \
+	src/cli/job/remote.h \
+	src/cli/job/request.c \
+	src/cli/job/request.h \
+	src/cli/job/secret.c \
+	src/cli/job/secret.h \
+	src/cli/job/signals.c \
+	src/cli/job/signals.h \
+	src/cli/job/wait.c \
+	src/cli/job/wait.h \
+	src/cli/options.c \
+	src/cli/options.h \
 	src/cli/query/gather.c \
 	src/cli/query/gather.h \
 	src/cli/query/offline.c \
@@ -108,47 +84,111 @@ src_cli_systole_SOURCES = \
 	src/cli/restore/source.h \
 	src/cli/restore/take_over.c \
 	src/cli/restore/take_over.h \
+	src/cli/rules/cluster.c \
+	src/cli/rules/cluster.h \
+	src/cli/rules/constraints.c \
+	src/cli/rules/constraints.h \
+	src/cli/rules/fencing.c \
+	src/cli/rules/fencing.h \
+	src/cli/rules/query.c \
+	src/cli/rules/query.h \
+	src/cli/rules/resource.c \
+	src/cli/rules/resource.h \
+	src/cli/rules/rules.c \
+	src/cli/rules/rules.h \
+	src/cli/setup/apply.c \
+	src/cli/setup/apply.h \
 	src/cli/setup/forecast.c \
 	src/cli/setup/forecast.h \
 	src/cli/setup/installation.c \
 	src/cli/setup/installation.h \
 	src/cli/setup/leftovers.c \
 	src/cli/setup/leftovers.h \
-	src/cli/setup/local_node.c \
-	src/cli/setup/local_node.h \
+	src/cli/setup/questions.c \
+	src/cli/setup/questions.h \
 	src/cli/setup/setup.c \
 	src/cli/setup/setup.h \
 	src/cli/setup/setup_certificates.c \
 	src/cli/setup/setup_certificates.h \
 	src/cli/setup/setup_existing.c \
 	src/cli/setup/setup_existing.h \
-	src/cli/setup/setup_look.c \
-	src/cli/setup/setup_look.h \
 	src/cli/setup/setup_nodes.c \
 	src/cli/setup/setup_nodes.h \
 	src/cli/setup/setup_wait.c \
 	src/cli/setup/setup_wait.h \
 	src/cli/setup/site_options.c \
 	src/cli/setup/site_options.h \
+	src/cli/table.c \
+	src/cli/table.h \
+	src/cli/term/fold.c \
+	src/cli/term/fold.h \
+	src/cli/term/moment.c \
+	src/cli/term/moment.h \
 	src/cli/term/progress.c \
 	src/cli/term/progress.h \
 	src/cli/term/prompt.c \
 	src/cli/term/prompt.h \
 	src/cli/upkeep/certificates.c \
 	src/cli/upkeep/certificates.h \
-	src/cli/upkeep/job.c \
-	src/cli/upkeep/job.h \
 	src/cli/upkeep/nodes.c \
 	src/cli/upkeep/nodes.h \
 	src/cli/upkeep/passwords.c \
 	src/cli/upkeep/passwords.h \
+	src/cli/upkeep/reboot.c \
+	src/cli/upkeep/reboot.h \
+	src/cli/upkeep/rebuild.c \
+	src/cli/upkeep/rebuild.h \
 	src/cli/upkeep/restart.c \
 	src/cli/upkeep/restart.h \
-	src/cli/help.c \
-	src/cli/help.h \
-	src/cli/main.c
-src_cli_systole_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
-src_cli_systole_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS)
+	src/cli/upkeep/server_steps.c \
+	src/cli/upkeep/server_steps.h \
+	src/cli/view/backup_source.c \
+	src/cli/view/backup_source.h \
+	src/cli/view/explain_words.c \
+	src/cli/view/explain_words.h \
+	src/cli/view/fencing.c \
+	src/cli/view/fencing.h \
+	src/cli/view/finding.h \
+	src/cli/view/judge.c \
+	src/cli/view/judge.h \
+	src/cli/view/metrics.c \
+	src/cli/view/metrics.h \
+	src/cli/view/notes.c \
+	src/cli/view/notes.h \
+	src/cli/view/overview.c \
+	src/cli/view/overview.h \
+	src/cli/view/refusals.c \
+	src/cli/view/refusals.h \
+	src/cli/view/safety.c \
+	src/cli/view/safety.h \
+	src/cli/view/xpath.c \
+	src/cli/view/xpath.h
+CLI_SHELL = \
+	src/cli/job/scripts/adopt.sh \
+	src/cli/job/scripts/certificates.sh \
+	src/cli/job/scripts/common.sh \
+	src/cli/job/scripts/installation.sh \
+	src/cli/job/scripts/membership.sh \
+	src/cli/job/scripts/upkeep.sh
+EXTRA_DIST += $(CLI_SHELL)
+nodist_libsystole_a_SOURCES = src/cli/scripts_text.c
+CLEANFILES += src/cli/scripts_text.c
+src/cli/scripts_text.c: $(CLI_SHELL)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && { echo 'extern const char remote_scripts[]; const char remote_scripts[] ='; \
+		(cd $(srcdir) && sed -e '/^#/d' -e 's/[\\"?]/\\&/g' -e 's/.*/"&\\n"/' $(CLI_SHELL)) && echo ';'; } >$@.tmp && mv $@.tmp $@
+CLI_LIBS = libsystole.a librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS) $(CPG_LIBS)
+if HAVE_SMARTCOLS
+libsystole_a_SOURCES += \
+	src/cli/commands/check.c \
+	src/cli/commands/check.h \
+	src/cli/commands/history.c \
+	src/cli/commands/history.h \
+	src/cli/commands/status.c \
+	src/cli/commands/status.h
+sbin_PROGRAMS = src/cli/systole
+src_cli_systole_SOURCES = src/cli/main.c
+src_cli_systole_CPPFLAGS = $(libsystole_a_CPPFLAGS)
+src_cli_systole_LDADD = $(CLI_LIBS)
 doc/systole.8: src/cli/systole$(EXEEXT)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && src/cli/systole --generate=man >$@.tmp && mv $@.tmp $@
 src/cli/completion/systole: src/cli/systole$(EXEEXT)

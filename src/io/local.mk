@@ -1,6 +1,7 @@
 libio_a_SOURCES = \
 	include/io/clock.h \
 	include/io/cluster.h \
+	include/io/cluster_group.h \
 	include/io/cluster_module.h \
 	include/io/disk.h \
 	include/io/files.h \
@@ -14,6 +15,7 @@ libio_a_SOURCES = \
 	include/io/sql.h \
 	include/io/sql_module.h \
 	src/io/cluster/cluster.c \
+	src/io/cluster/cluster_group.c \
 	src/io/cluster/cluster_speaker.c \
 	src/io/cluster/cluster_values.c \
 	src/io/cluster/cluster_wire.c \

@@ -147,7 +147,7 @@ SUITES = [
     *(Suite("unfenced-" + server, "random faults without fencing",
             program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
     *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",
-            suite("cluster/upkeep", "--server", server), 5, ("parameter that needs", "die after"), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
+            suite("cluster/upkeep", "--server", server), 5, ("parameter that needs a", "die after", "begun at once", "one node is restarted"), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("adopt-" + server, "databases that run come under Systole, and go back, under writes",
             suite("cluster/adopt", "--server", server), 20, ("semi-synchronous",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("restore-" + server, "the archive under faults, and restores to a point in time", suite("cluster/restore", "--server", server), 25, rare=True)

@@ -39,7 +39,7 @@ static void world(enum adopt_stage stage)
 		    .name = str_printf("db%zu", i + 1),
 		    .is_node = true,
 		    .online = true,
-		    .waits = i == 0 || stage == ADOPT_FOLLOW,
+		    .not_adopted = i == 0 || stage == ADOPT_FOLLOW,
 		    .login = LOGIN_NOBODY,
 		    .machine = {
 			.seen = TRI_YES, .version = {GTID_FLAVOUR_MARIADB, 10, 11, 6}, .server_id = i + 1, .free_bytes = 1ull << 30}};

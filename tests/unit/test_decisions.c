@@ -126,7 +126,7 @@ static void begin_diverged(void)
 
 static void assert_not_rebuilt(size_t node, const char *why)
 {
-	_cleanup_free_ char *refused = why_not_rebuild(&overview, &database, &nodes[node]);
+	_cleanup_free_ char *refused = why_not_rebuild(&overview, &database, &nodes[node], false);
 	if (!why && refused)
 		fail_msg("refused: %s", refused);
 	else if (why && (!refused || !strstr(refused, why)))

@@ -43,7 +43,7 @@ static void collect(void *data, const struct finding *finding)
 /* One line for each thing that is not right. The caller frees. */
 static char *findings(const char *cib, const char *corosync, bool pcs)
 {
-	const struct rules_texts texts = {.cib = cib, .corosync = corosync, .pcs = pcs};
+	const struct rules_texts texts = { .corosync = corosync, .pcs = pcs};
 	struct overview overview;
 	struct strbuf found = {0};
 	struct error err = {0};
@@ -244,18 +244,24 @@ TEST(two_voters_and_other_resources_need_fencing)
 	assert_true(str_starts(of_other, "resources without fencing: disk -> "));
 }
 
+static struct forecast forecast_of(const char *cib, struct totem totem, uint64_t fenced_ms)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	assert_int_equal(overview_read(cib, &overview, NULL), 0);
+	return forecast_make(&overview, &(struct rules_texts){.pcs = true}, totem, fenced_ms);
+}
+
 TEST(the_forecast_has_each_setting_and_what_shortens_it)
 {
 	_cleanup_free_ char *usual = cib_read("readme-pcs"),
 			    *ours =
 				changed(usual, OPTIONS, OPTIONS PROPERTY("stonith-enabled", "false") PROPERTY("transition-delay", "100ms"));
-	const struct rules_texts watchdog = {
-	    .cib = "<cib><configuration><crm_config>" PROPERTY("stonith-watchdog-timeout", "12") "</crm_config></configuration></cib>"};
-	_cleanup_(forecast_clear) struct forecast slow = forecast_make(&(struct rules_texts){.cib = usual, .pcs = true},
+	const char *watchdog = "<cib><configuration><crm_config>" PROPERTY("stonith-watchdog-timeout", "12") "</crm_config></configuration></cib>";
+	_cleanup_(forecast_clear) struct forecast slow = forecast_of(usual,
 								       totem_of_file(THREE_NODES), 15000),
 						  quick =
-						      forecast_make(&(struct rules_texts){.cib = ours}, (struct totem){1000, 1200}, 15000),
-						  reset = forecast_make(&watchdog, (struct totem){1000, 1200}, PHASE_UNKNOWN);
+						      forecast_of(ours, (struct totem){1000, 1200}, 15000),
+						  reset = forecast_of(watchdog, (struct totem){1000, 1200}, PHASE_UNKNOWN);
 	_cleanup_free_ char *advice = forecast_text(&slow), *none = forecast_text(&quick);
 	assert_int_equal(slow.ms, 3650 + 4380 + 15000 + slow.parts[FORECAST_SCHEDULER].ms + slow.parts[FORECAST_PROMOTION].ms);
 	assert_int_equal(quick.ms, 2300 + quick.parts[FORECAST_PROMOTION].ms);

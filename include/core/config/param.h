@@ -37,6 +37,7 @@ struct param {
 	bool required;	      /* it has no default */
 	bool unique;	      /* no two resources of a node may share the value */
 	bool reloadable;      /* takes effect without a restart of the server */
+	bool at_start;	      /* Pacemaker restarts nothing for it, but it takes effect only at the server's next start */
 	const char *shortdesc;
 	const char *longdesc;
 };

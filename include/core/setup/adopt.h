@@ -38,9 +38,9 @@ struct adopt_server {
 	char *name;
 	uint64_t port;
 	bool is_node, online;
-	bool waits;	/* Pacemaker runs no instance on this node yet */
-	bool is_source; /* the old primary replicates from it */
-	char *unfit;	/* what the agent of this node says against a promotion */
+	bool not_adopted; /* Pacemaker runs no instance on this node yet */
+	bool is_source;	  /* the old primary replicates from it */
+	char *unfit;	  /* what the agent of this node says against a promotion */
 	enum adopt_login login;
 	char *error;
 	struct server_version version;
@@ -50,7 +50,7 @@ struct adopt_server {
 	char *datadir, *pid_file;
 	bool elsewhere; /* a node's server works in another directory than the resource's */
 	char *manager, *binlog_filter;
-	char *lacks; /* privileges of the account */
+	char *lacks;				  /* privileges of the account */
 	char *client_variables, *other_variables; /* of a node: how they differ from the old primary's */
 	/* Of the old primary: */
 	char *unsafe_tables, *conversions; /* the first tables without transactions, and a line of SQL for each of them all */
@@ -58,11 +58,11 @@ struct adopt_server {
 	char *invalid_views; /* at which a dump would fail */
 	bool has_prepared;   /* an XA transaction, which a dump would lack */
 	char *weak_password; /* why its policy would refuse one of Systole's */
-	char *lost;	 /* tables that a copy would lose */
-	char *passing;	 /* accounts that write although it is read-only */
-	char *anonymous; /* the host of an account without a name */
-	char *busy;	 /* what a pause would hold up, or undo */
-	char *taken;	 /* an account with the name of Systole's and another password */
+	char *lost;	     /* tables that a copy would lose */
+	char *passing;	     /* accounts that write although it is read-only */
+	char *anonymous;     /* the host of an account without a name */
+	char *busy;	     /* what a pause would hold up, or undo */
+	char *taken;	     /* an account with the name of Systole's and another password */
 	struct adopt_machine machine;
 };
 

@@ -33,7 +33,7 @@ extern const char setup_fencing_ways[];
 #define SETTINGS_REMEDY "Make the option files equal, or add --settings copy or --settings keep"
 
 struct words {
-	char **items;
+	char **items; /* NULL follows the last one */
 	size_t count;
 };
 
@@ -66,6 +66,7 @@ struct command_line {
 struct command_lines {
 	struct command_line *items;
 	size_t count;
+	size_t creating; /* so many of the first ones create the cluster */
 };
 struct setup_way {
 	bool crmsh;	  /* and not pcs */

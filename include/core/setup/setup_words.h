@@ -28,8 +28,10 @@ void words_clear(struct words *words);
 
 /* As a shell reads it, folded. The caller frees. */
 char *command_text(const struct command_line *line);
-/* Adds a line to a script for sh that sets a variable. NULL sets it to the empty text. */
-void script_variable_add(struct strbuf *script, const char *name, const char *value);
+/* Returns the words with blanks between them. The caller frees. */
+char *words_joined(const struct words *words);
+/* Returns a copy of an action's environment in which these parameters, NAME=VALUE, take precedence. The caller clears. */
+struct words parameters_over(char *const *env, const struct words *parameters);
 /* Returns the value of the first line "key=value" that a script has printed; NULL if there is none, or it is empty. The caller frees. */
 char *line_value(const char *text, const char *key);
 

@@ -8,6 +8,7 @@
 #include "core/config/totem.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
+#define COROSYNC_CONF_MAX (1 << 20)
 
 /* As it says; where it does not answer, by its file. */
 struct totem corosync_totem(void);

@@ -1,14 +1,6 @@
 #include "cli/adopt/compare.h"
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/adopt/survey.h"
-#include "cli/query/settings.h"
 #include "cli/query/variables.h"
-#include "cli/setup/installation.h"
-#include "cli/setup/site_options.h"
-#include "cli/upkeep/job.h"
-#include "core/setup/adopt.h"
 
 static int old_options_take(struct survey *survey, struct site_options *site)
 {
@@ -25,14 +17,14 @@ static int old_options_take(struct survey *survey, struct site_options *site)
 int compare_options(struct survey *survey, struct site_options *site)
 {
 	struct adoption *seen = &survey->seen;
-	*site =
-	    (struct site_options){.config = &survey->config, .choice = survey->job->request->settings, .outside = !seen->servers->is_node};
+	*site = (struct site_options){
+	    .config = &survey->config, .choice = settings_choice_of(survey->job->request->settings), .outside = !seen->servers->is_node};
 	if (seen->servers->login != LOGIN_DONE)
 		return 0;
 	if (old_options_take(survey, site))
 		return -1;
 	for (const struct adopt_server *node = seen->servers; site->source && node < seen->servers + seen->count; node++)
-		if (node->is_node && node->waits && node->machine.seen == TRI_YES &&
+		if (node->is_node && node->not_adopted && node->machine.seen == TRI_YES &&
 		    site_options_compare(site, node->name, &survey->job->err))
 			return -1;
 	seen->options_unseen = !site->source;
@@ -43,20 +35,20 @@ int compare_options(struct survey *survey, struct site_options *site)
 int compare_variables(struct survey *survey)
 {
 	_cleanup_(settings_clear) struct settings its = {0};
-	struct adopt_server *old = survey->seen.servers;
+	struct adopt_server *servers = survey->seen.servers, *old = servers;
 	struct error *err = &survey->job->err;
 	if (variables_read(survey->links[0], survey->links[0]->sql, &its, err))
 		return error_wrap(err, "%s", old->name);
 	old->weak_password = why_not_accept_passwords(&its, &survey->links[0]->credentials);
-	survey->seen.keeps_settings = survey->job->request->settings == SETTINGS_KEEP;
+	survey->seen.keeps_settings = settings_choice_of(survey->job->request->settings) == SETTINGS_KEEP;
 	for (size_t i = 1; i < survey->seen.count; i++) {
 		_cleanup_(settings_clear) struct settings own = {0};
-		if (!old[i].is_node || old[i].waits || old[i].login != LOGIN_DONE)
+		if (!servers[i].is_node || servers[i].not_adopted || servers[i].login != LOGIN_DONE)
 			continue;
 		if (variables_read(survey->links[i], survey->links[i]->sql, &own, err))
-			return error_wrap(err, "%s", old[i].name);
-		old[i].client_variables = variables_differing(old->name, &its, old[i].name, &own, true);
-		old[i].other_variables = variables_differing(old->name, &its, old[i].name, &own, false);
+			return error_wrap(err, "%s", servers[i].name);
+		servers[i].client_variables = variables_differing(old->name, &its, servers[i].name, &own, true);
+		servers[i].other_variables = variables_differing(old->name, &its, servers[i].name, &own, false);
 	}
 	return 0;
 }

@@ -1,11 +1,6 @@
 #include "cli/adopt/old_events.h"
 
-#include "base/error.h"
-#include "base/str.h"
 #include "cli/adopt/outside.h"
-#include "core/dialect/dialect.h"
-#include "core/facts/facts.h"
-#include "run/node/context.h"
 #include "run/contents/events.h"
 
 int old_events_record(struct context *link, struct error *err)

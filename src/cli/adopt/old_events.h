@@ -3,8 +3,6 @@
 #ifndef SYSTOLE_CLI_ADOPT_OLD_EVENTS_H
 #define SYSTOLE_CLI_ADOPT_OLD_EVENTS_H
 
-#include <stdbool.h>
-
 #include "base/error.h"
 #include "run/node/context.h"
 

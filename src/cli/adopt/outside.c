@@ -1,19 +1,8 @@
 #include "cli/adopt/outside.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/error.h"
 #include "base/parse.h"
-#include "base/str.h"
-#include "cli/setup/setup_nodes.h"
-#include "core/binlog/gtid.h"
-#include "core/config/credentials.h"
-#include "core/dialect/dialect.h"
-#include "core/facts/facts.h"
+#include "cli/job/secret.h"
 #include "io/clock.h"
-#include "io/sql.h"
-#include "run/node/context.h"
 #include "run/node/marks.h"
 #include "run/observe/observe_server.h"
 #include "run/server/accounts.h"
@@ -60,7 +49,7 @@ int outside_observe(struct context *link, struct server_facts *facts, struct err
 	return error_set(err, OCF_ERR_GENERIC, "%s", link->last.sentence);
 }
 
-int outside_await(struct context *link, const struct gtid_set *wanted, uint64_t patience_ms, uint64_t limit_ms, struct error *err)
+int outside_wait(struct context *link, const struct gtid_set *wanted, uint64_t patience_ms, uint64_t limit_ms, struct error *err)
 {
 	_cleanup_(server_facts_clear) struct server_facts now = {0};
 	uint64_t began_ms = clock_now_ms(), moved_ms = began_ms, least = UINT64_MAX;
@@ -79,7 +68,7 @@ int outside_await(struct context *link, const struct gtid_set *wanted, uint64_t 
 	return -1;
 }
 
-/* Until it is read-only, only those that have been at something for a second: they are what holds that up. */
+/* Kills the clients' sessions on the server: all, or only those that have been busy for a second and so keep it from becoming read-only. */
 static int sessions_kill(struct context *link, bool all, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -128,7 +117,8 @@ int outside_mark(struct context *link, const char *name, uint64_t above, bool al
 	return context_do(link, STATEMENT_MARK, err, "epoch", epoch, "node", name, "reason", "outside of the cluster", NULL);
 }
 
-/* It would wait for acknowledgements of what it applies, or be taken for a node. A plugin may have the old names, or the new ones. */
+/* Switches semi-sync off on the server, under the plugin's old and new names. Otherwise it would wait for acknowledgements of what it
+ * applies, or be taken for a node. */
 static int semisync_off(struct context *link, struct error *err)
 {
 	static const char *const names[] = {"rpl_semi_sync_master_enabled", "rpl_semi_sync_slave_enabled", "rpl_semi_sync_source_enabled",
@@ -171,5 +161,5 @@ int outside_attach(struct context *replica, struct context *primary, const char 
 	primary->credentials = own;
 	return rc || outside_follow(replica, host, port, &follower.replication, err) || outside_observe(primary, &source, err)
 		   ? -1
-		   : outside_await(replica, source.executed, CONNECT_MS, 0, err);
+		   : outside_wait(replica, source.executed, CONNECT_MS, 0, err);
 }

@@ -3,31 +3,30 @@
 #ifndef SYSTOLE_CLI_ADOPT_OUTSIDE_H
 #define SYSTOLE_CLI_ADOPT_OUTSIDE_H
 
-#include <stdint.h>
-
 #include "base/error.h"
-#include "core/binlog/gtid.h"
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* Replaces *value by one of the first row: NULL where there is none, or where this server has no such statement. */
+/* Runs a statement, and replaces *value by a column of its first row: NULL if there is none, or if this server has no such statement. */
 int outside_ask(struct context *link, enum statement statement, const char *column, char **value, struct error *err);
-/* The same, where no answer is as bad as no value. The caller frees. */
+/* Runs a statement, and returns a column of its first row, or NULL if there is none or the query fails. The caller frees. */
 char *outside_value(struct context *link, enum statement statement, const char *column);
-/* Replaces what facts holds. -1: its position, or whether it is writable, is not known. */
+/* Reads the server's state into facts. Fails if its position, or whether it is writable, is not known. */
 int outside_observe(struct context *link, struct server_facts *facts, struct error *err);
-/* Until it has applied all of that; it gives up when nothing has been applied for patience_ms, or at once after limit_ms, unless that is 0. */
-int outside_await(struct context *link, const struct gtid_set *wanted, uint64_t patience_ms, uint64_t limit_ms, struct error *err);
+/* Waits until the server has applied the wanted GTIDs. Fails when it has applied nothing for patience_ms, or after limit_ms unless that
+ * is 0. */
+int outside_wait(struct context *link, const struct gtid_set *wanted, uint64_t patience_ms, uint64_t limit_ms, struct error *err);
 
-/* Makes it read-only, and kills the connections of its clients. */
+/* Makes the server read-only, and kills the connections of its clients. */
 int outside_close(struct context *link, struct error *err);
-/* The one place that lets clients write on the old primary again. */
+/* Makes the server writable. Nothing else lets clients write on the old primary again. */
 int outside_open(struct context *link, struct error *err);
-/* Writes the mark of an epoch above this one and above its own, unless always is false and it has such a one: nodes follow only who has. */
+/* Writes an epoch marker on the server, higher than `above` and than its own, because nodes follow only a server that has one. Without
+ * `always`, a marker that is high enough stays. */
 int outside_mark(struct context *link, const char *name, uint64_t above, bool always, struct error *err);
-/* Has a server that is read-only replicate from host, without semi-sync. */
+/* Makes a read-only server replicate from host, without semi-sync. */
 int outside_follow(struct context *link, const char *host, uint64_t port, const struct account *account, struct error *err);
 /* Creates the account on the primary, with a new password, and has the replica, which is read-only, follow host with it. */
 int outside_attach(struct context *replica, struct context *primary, const char *host, uint64_t port, struct error *err);

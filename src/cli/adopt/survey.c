@@ -1,34 +1,23 @@
 #include "cli/adopt/survey.h"
 
-#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/error.h"
 #include "base/parse.h"
-#include "base/str.h"
 #include "cli/adopt/compare.h"
 #include "cli/adopt/machine.h"
 #include "cli/adopt/outside.h"
-#include "cli/commands/switchover.h"
-#include "cli/upkeep/job.h"
-#include "cli/view/overview.h"
-#include "core/config/config.h"
-#include "core/config/credentials.h"
-#include "core/config/param.h"
-#include "core/dialect/dialect.h"
+#include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
 #include "core/dialect/dialect_text.h"
-#include "core/facts/facts.h"
-#include "core/facts/reason.h"
-#include "core/setup/adopt.h"
 #include "core/setup/adopt_constraints.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/knock.h"
-#include "io/sql.h"
-#include "run/node/context.h"
 
 enum {
 	CONNECT_MS = 5000,
@@ -44,34 +33,18 @@ enum {
 	"@with-rsc-role='Master']/@rsc][*/nvpair/@name='ip']"
 #define HOST_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:"
 
-static bool hosts_meet(const char *one, const char *other)
-{
-	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-	struct addrinfo *first = NULL, *second = NULL;
-	bool same = strcasecmp(one, other) == 0;
-	if (!same && getaddrinfo(one, NULL, &hints, &first) == 0 && getaddrinfo(other, NULL, &hints, &second) == 0)
-		for (const struct addrinfo *a = first; a; a = a->ai_next)
-			for (const struct addrinfo *b = second; b; b = b->ai_next)
-				same = same || (a->ai_addrlen == b->ai_addrlen && memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen) == 0);
-	if (first)
-		freeaddrinfo(first);
-	if (second)
-		freeaddrinfo(second);
-	return same;
-}
-
-/* It goes to ssh. */
+/* Returns whether the text has only the characters of a host name or address, so that it is safe to pass to ssh. */
 static bool host_is_plain(const char *host)
 {
 	return *host && *host != '-' && !host[strspn(host, HOST_LETTERS)];
 }
 
-/* The number of the one at that host, which is added unless it is known. */
+/* Returns the index of the server at that host in the survey, and adds it first if it is new. */
 static size_t server_add(struct survey *survey, const char *host, uint64_t port)
 {
 	struct adoption *seen = &survey->seen;
 	for (size_t i = 0; i < seen->count; i++)
-		if (hosts_meet(seen->servers[i].name, host))
+		if (hosts_are_same(seen->servers[i].name, host))
 			return i;
 	seen->servers = mem_grow(seen->servers, seen->count + 1, sizeof(*seen->servers));
 	survey->links = mem_grow(survey->links, seen->count + 1, sizeof(struct context *));
@@ -125,7 +98,7 @@ static int variables_look(struct context *link, struct adopt_server *server, str
 	return 0;
 }
 
-/* The account that the nodes will use exists, and is somebody else's. */
+/* Returns the name of the replication account if the old primary has such an account with another password, else NULL. The caller frees. */
 static char *account_taken(struct context *link, const struct adopt_server *old)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -175,7 +148,8 @@ static int tables_look(struct context *link, struct adopt_server *old, struct er
 	return failed ? -1 : 0;
 }
 
-/* An account that lacks privileges is an obstacle itself, and is not asked what it may not know. */
+/* Reads the old primary's accounts and obstacles, and with for_copies also its tables. It reads nothing if the account of --user lacks
+ * privileges, which is an obstacle itself. */
 static int old_look(struct context *link, struct adopt_server *old, bool for_copies, struct error *err)
 {
 	if (old->lacks)
@@ -189,7 +163,8 @@ static int old_look(struct context *link, struct adopt_server *old, bool for_cop
 		   : 0;
 }
 
-/* Its replicas are taken to listen on the same port. Those with Systole's account are nodes, perhaps by another network. */
+/* Adds a server's replicas to the survey, and for the old primary also its source. Replicas are taken to listen on the same port. Those
+ * with Systole's account are nodes, perhaps on another network. */
 static int neighbours_add(struct survey *survey, size_t number)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -203,7 +178,7 @@ static int neighbours_add(struct survey *survey, size_t number)
 		const char *from = sql_value(&rows, i, "host"), *colon = from ? strchr(from, ':') : NULL;
 		_cleanup_free_ char *host = colon && !strchr(colon + 1, ':') ? str_ndup(from, (size_t)(colon - from)) : str_dup(from);
 		if (host && host_is_plain(host) && !str_equal(sql_value(&rows, i, "user"), link->credentials.replication.user) &&
-		    !(survey->seen.address && hosts_meet(host, survey->seen.address)))
+		    !(survey->seen.address && hosts_are_same(host, survey->seen.address)))
 			(void)server_add(survey, host, survey->seen.servers[number].port);
 	}
 	const struct server_facts *old = &survey->seen.servers[0].facts;
@@ -215,10 +190,10 @@ static int neighbours_add(struct survey *survey, size_t number)
 	return 0;
 }
 
-static bool directory_differs(const char *said, const char *wanted)
+static bool directory_differs(const char *reported, const char *wanted)
 {
 	_cleanup_free_ char *whole = str_printf("%s/", wanted);
-	return said && !str_equal(said, wanted) && !str_equal(said, whole) && path_same(said, wanted) != PRESENCE_YES;
+	return reported && !str_equal(reported, wanted) && !str_equal(reported, whole) && path_same(reported, wanted) != PRESENCE_YES;
 }
 
 static int server_look(struct survey *survey, size_t number)
@@ -238,30 +213,24 @@ static int server_look(struct survey *survey, size_t number)
 static int config_take(struct survey *survey)
 {
 	struct job *job = survey->job;
-	_cleanup_(words_clear) struct words env = {0};
-	const char *named = job->request->node ? job->request->node : env_get(job->database->parameters, PARAMETER);
+	const char *named = job->request->host ? job->request->host : env_get(job->database->parameters, PARAMETER);
 	if (str_empty(named))
-		return error_set(&job->err, OCF_ERR_ARGS, "name the old primary: systole adopt HOST");
+		return job_fail(job, "name the old primary: systole adopt HOST");
 	survey->named = str_dup(named);
-	_cleanup_free_ char *variable = str_printf(PARAMETER "=%s", named);
-	words_add_one(&env, variable);
-	for (char **one = job->database->parameters; *one; one++)
-		if (!str_starts(*one, PARAMETER "="))
-			words_add_one(&env, *one);
-	env.items = mem_grow(env.items, env.count + 1, sizeof(*env.items));
-	env.items[env.count] = NULL;
+	_cleanup_free_ char *word = str_printf(OLD_PRIMARY_WORD "%s", named);
+	_cleanup_(words_clear) struct words env = parameters_over(job->database->parameters, &(struct words){&word, 1});
 	if (config_load(env.items, &survey->config, &job->err))
 		return -1;
 	if (survey->config.other_site.host)
-		return error_set(&job->err, OCF_ERR_ARGS, "the resource has the parameter other_site: set up a second site afterwards");
-	return host_is_plain(survey->config.old_primary.host) ? 0 : error_set(&job->err, OCF_ERR_ARGS, "%.200s is not a host name", named);
+		return job_fail(job, "the resource has the parameter other_site: set up a second site afterwards");
+	return host_is_plain(survey->config.old_primary.host) ? 0 : job_fail(job, "%.200s is not a host name", named);
 }
 
 bool survey_is_pair(const struct survey *survey)
 {
 	const struct database *database = survey->job->database;
 	for (size_t i = 0; database->count == 2 && i < database->count; i++)
-		if (database->nodes[i].not_adopted && hosts_meet(database->nodes[i].name, survey->config.old_primary.host))
+		if (database->nodes[i].not_adopted && hosts_are_same(database->nodes[i].name, survey->config.old_primary.host))
 			return true;
 	return false;
 }
@@ -271,12 +240,13 @@ static void cluster_look(struct survey *survey)
 	const struct job *job = survey->job;
 	const char *clone = job->database->clone, *old = survey->config.old_primary.host;
 	struct adoption *seen = &survey->seen;
-	survey->address_resource = job_find(job, "string(" ADDRESS "/@id)", clone);
-	survey->prefix = job_find(job, "string(" ADDRESS "/*/nvpair[@name='cidr_netmask']/@value)", clone);
-	seen->address = job_find(job, "string(" ADDRESS "/*/nvpair[@name='ip']/@value)", clone);
-	seen->old_resource = job_find(job, "string(//primitive[@provider='heartbeat'][@type='mysql' or @type='mariadb']/@id)");
+	survey->address_resource = overview_find(&job->overview, "string(" ADDRESS "/@id)", clone);
+	survey->prefix = overview_find(&job->overview, "string(" ADDRESS "/*/nvpair[@name='cidr_netmask']/@value)", clone);
+	seen->address = overview_find(&job->overview, "string(" ADDRESS "/*/nvpair[@name='ip']/@value)", clone);
+	seen->old_resource =
+	    overview_find(&job->overview, "string(//primitive[@provider='heartbeat'][@type='mysql' or @type='mariadb']/@id)");
 	seen->manages_events = survey->config.manage_events || seen->preview;
-	seen->named_by_address = seen->address && hosts_meet(old, seen->address);
+	seen->named_by_address = seen->address && hosts_are_same(old, seen->address);
 	(void)server_add(survey, old, survey->config.old_primary.port);
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
 		size_t number = server_add(survey, node->name, survey->config.port);
@@ -284,13 +254,14 @@ static void cluster_look(struct survey *survey)
 		str_set(&server->name, node->name);
 		server->is_node = true;
 		server->online = node->online && !node->standby;
-		server->waits = node->not_adopted;
+		server->not_adopted = node->not_adopted;
 		bool excused = survey_is_pair(survey) && node->unfit_id == REASON_TOO_FEW_NODES;
 		server->unfit = str_empty(node->unfit) || node->published.role != ROLE_REPLICA || excused ? NULL : str_dup(node->unfit);
 	}
 }
 
-/* After the machines: what a killed command has begun there goes on, and an address that was released meanwhile is nobody else's. */
+/* Notes whether anything answers at the virtual IP. It runs after the machines were read, because a killed command may still be
+ * releasing that address. */
 static void address_look(struct survey *survey)
 {
 	struct adoption *seen = &survey->seen;
@@ -315,8 +286,7 @@ int survey_take(struct survey *survey)
 		return 0;
 	_cleanup_free_ char *taken = outside_value(survey->links[0], STATEMENT_ADOPT_TURN, "taken");
 	if (!str_equal(taken, "1"))
-		return error_set(&job->err, OCF_ERR_GENERIC, "another systole adopt is running against %s, or that server does not answer",
-				 old->name);
+		return job_fail(job, "another systole adopt is running against %s, or that server does not answer", old->name);
 	if (old_look(survey->links[0], old, !job->request->finish && !job->request->back, &job->err))
 		return error_wrap(&job->err, "%s", old->name);
 	if (job->database->adopting && !job->request->back && compare_variables(survey))
@@ -351,37 +321,39 @@ int survey_judge(struct survey *survey, enum adopt_stage stage)
 	_cleanup_(obstacles_clear) struct obstacles found = adopt_obstacles(&survey->seen, stage);
 	obstacles_print(&found, false, "Worth knowing:\n");
 	obstacles_print(&found, true, "In the way:\n");
-	return !found.blocking ? 0
-			       : error_set(&survey->job->err, OCF_ERR_GENERIC, "%zu %s in the way", found.blocking,
-					   found.blocking == 1 ? "thing is" : "things are");
+	return !found.blocking
+		   ? 0
+		   : job_fail(survey->job, "%zu %s in the way", found.blocking, found.blocking == 1 ? "thing is" : "things are");
 }
 
-int survey_name(struct survey *survey, const char *value)
+int old_primary_store(struct survey *survey, const char *value)
 {
 	struct job *job = survey->job;
-	_cleanup_free_ char *quoted = word_quoted(value ? value : "");
 	if (str_equal(value, env_get(job->database->parameters, PARAMETER)))
 		return 0;
-	if (value ? job_do(job, "crm_resource --resource %s --set-parameter old_primary --parameter-value %s", job->database->name, quoted)
-		  : job_do(job, "crm_resource --resource %s --delete-parameter old_primary", job->database->name))
+	if (resource_call(job, job->database->name,
+			  value ? WORDS("--set-parameter", "old_primary", "--parameter-value", value)
+				: WORDS("--delete-parameter", "old_primary")))
 		return -1;
-	reload_await();
+	reload_wait(job);
 	return 0;
 }
 
-int survey_admit(struct survey *survey, size_t number, job_condition *missing)
+int node_adopt(struct survey *survey, size_t number, job_why_not *why_not)
 {
 	struct job *job = survey->job;
+	const struct config *config = &survey->config;
 	const struct adopt_server *server = &survey->seen.servers[number];
-	_cleanup_free_ char *ban = adopt_ban_id(job->database->name, server->name);
-	if (server->waits && server->machine.seen == TRI_YES) {
-		job_say("%s: %s ...", server->name, server->machine.serves ? "stopping its own server" : "masking the system's service");
-		if (machine_stop_server(&survey->config, server->name, &job->err))
-			return -1;
-	}
-	if (server->waits && job_do(job, "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", ban))
+	_cleanup_free_ char *ban = adopt_ban_id(job->database->name, server->name), *datadir = str_printf("datadir=%s", config->datadir),
+			    *file = str_printf("config=%s", config->config),
+			    *port = str_printf("port=%llu", (unsigned long long)config->port),
+			    *mask = setup_mask_command(&(struct setup){.parameters = {(char *[]){datadir, file, port, NULL}, 3}});
+	if (server->not_adopted && server->machine.seen == TRI_YES &&
+	    remote_run_long(server->name, WORDS("server_stop", config->datadir, mask), &job->err))
 		return -1;
-	return job_await(job, server->name, job_started, START_MS) ? -1 : job_await(job, server->name, missing, JOB_SOON_MS);
+	if ((server->not_adopted && constraints_delete(job, ban, NULL)) || job_wait(job, server->name, why_not_started, START_MS))
+		return -1;
+	return job_wait(job, server->name, why_not, WAIT_SOON_MS);
 }
 
 void survey_clear(struct survey *survey)

@@ -2,14 +2,9 @@
 #ifndef SYSTOLE_CLI_ADOPT_SURVEY_H
 #define SYSTOLE_CLI_ADOPT_SURVEY_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#include "cli/upkeep/job.h"
-#include "core/config/config.h"
-#include "core/config/credentials.h"
+#include "cli/job/job.h"
+#include "cli/job/wait.h"
 #include "core/setup/adopt.h"
-#include "run/node/context.h"
 
 struct survey {
 	struct job *job;
@@ -21,20 +16,20 @@ struct survey {
 	struct context **links; /* to each of those servers; without a session where its login is not done */
 };
 
-/* job and login are filled in. -1: it cannot even begin. */
+/* Finds the old primary, the nodes and their replicas, and reads each server and machine. The caller has filled in job and login. */
 int survey_take(struct survey *survey);
-/* A new session to that server. */
+/* Opens a new session to the server with that index, and notes how the login went. */
 int survey_connect(struct survey *survey, size_t number);
-/* Of the server on that node; 0, as for the old primary's: there is none. */
+/* Returns the index of the server with that name, or 0, the old primary's, if there is none. */
 size_t survey_number(const struct survey *survey, const char *node);
-/* Two nodes, of which one still has the old primary. */
+/* Returns whether the cluster has two nodes, of which one still runs the old primary. */
 bool survey_is_pair(const struct survey *survey);
 /* Prints what is in the way, and what is worth knowing; -1: something is in the way. */
 int survey_judge(struct survey *survey, enum adopt_stage stage);
-/* Makes the resource's parameter old_primary this; NULL: removes it. */
-int survey_name(struct survey *survey, const char *value);
-/* Stops the node's own server, has Pacemaker start one in its place, and waits until that is as wanted. */
-int survey_admit(struct survey *survey, size_t number, job_condition *missing);
+/* Sets the resource's parameter old_primary, or deletes it if value is NULL, and waits for the reload. */
+int old_primary_store(struct survey *survey, const char *value);
+/* Stops the node's own server, has Pacemaker start one in its place, and waits until why_not returns NULL for it. */
+int node_adopt(struct survey *survey, size_t number, job_why_not *why_not);
 void survey_clear(struct survey *survey);
 
 #endif

@@ -2,96 +2,59 @@
 
 #include <stdio.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/commands/command.h"
-#include "cli/query/gather.h"
-#include "cli/term/prompt.h"
+#include "cli/job/local_node.h"
+#include "cli/job/wait.h"
 #include "cli/view/judge.h"
-#include "cli/view/overview.h"
-#include "core/config/credentials.h"
-#include "core/facts/facts.h"
 #include "io/clock.h"
-#include "io/cluster.h"
-#include "io/sql.h"
-#include "run/node/context.h"
-#include "run/node/parameters.h"
 #include "run/observe/observe_server.h"
 #include "run/server/accounts.h"
 
-#define ANSWER_MS 10000
-
-static void plan_print(const struct context *ctx)
+/* Creates the accounts on this node's server, sets their grants and passwords, and tries the replication account. */
+static int accounts_repair(const struct job_step *step)
 {
-	const struct credentials *c = &ctx->credentials;
-	printf("These are created where missing, and get their grants and the passwords of\n%s. Nothing is revoked.\n",
-	       ctx->config.credentials);
-	if (c->administration.user && !str_equal(c->administration.user, "root"))
-		printf("  %s@localhost\n", c->administration.user);
-	if (c->replication.user)
-		printf("  %s@%%\n", c->replication.user);
-	if (c->site.user)
-		printf("  %s@%%\n", c->site.user);
-}
-
-static int repair(struct context *ctx, const struct node_view *primary, struct error *err)
-{
-	struct server_facts server = {0};
+	_cleanup_(server_facts_clear) struct server_facts server = {0};
+	struct job *job = step->job;
+	struct context *ctx = &job->ctx;
 	struct sql *sql = NULL;
-	ctx->answer_ms = ANSWER_MS;
-	ctx->deadline_ms = clock_now_ms() + 6 * ANSWER_MS;
-	if (context_connect(ctx, ctx->deadline_ms, err) != SQL_OK)
+	ctx->answer_ms = WAIT_ANSWER_MS;
+	ctx->deadline_ms = clock_now_ms() + WAIT_SOON_MS;
+	if (context_connect(ctx, ctx->deadline_ms, &job->err) != SQL_OK)
 		return -1;
-	/* The answer to the question may have taken long. */
-	bool open = follower_observe(ctx, &server) == SQL_OK && server.writable == TRI_YES;
-	server_facts_clear(&server);
-	if (!open)
-		return error_set(err, OCF_ERR_GENERIC, "this node is no longer the primary");
+	if (follower_observe(ctx, &server) != SQL_OK || server.writable != TRI_YES)
+		return job_fail(job, "this node is no longer the primary");
 	/* Whichever password has let it in, it sets those of `systole passwords` when that is under way. */
 	credentials_clear(&ctx->credentials);
-	if (context_read_credentials(ctx, err))
+	if (context_read_credentials(ctx, &job->err))
 		return -1;
 	account_swap(&ctx->credentials.administration);
 	account_swap(&ctx->credentials.replication);
-	if (accounts_grant(ctx, true, err) ||
-	    (ctx->credentials.replication.user && context_connect_peer(ctx, &primary->published, ctx->deadline_ms, &sql, err) != SQL_OK))
+	if (accounts_grant(ctx, true, &job->err) ||
+	    (ctx->credentials.replication.user &&
+	     context_connect_peer(ctx, &database_primary(job->database)->published, ctx->deadline_ms, &sql, &job->err) != SQL_OK))
 		return -1;
 	sql_close(sql);
 	return 0;
 }
 
-static int repair_if_agreed(struct context *ctx, const struct node_view *primary, bool yes, struct error *err)
+int accounts_command(struct job *job)
 {
-	if (!primary)
-		return error_set(err, OCF_ERR_GENERIC, "there is no primary: systole why");
-	if (!str_equal(primary->name, ctx->config.instance.node))
-		return error_set(err, OCF_ERR_GENERIC, "run it on the primary, %s", primary->name);
-	if (!ctx->config.credentials)
-		return error_set(err, OCF_ERR_ARGS, "the resource has no parameter credentials");
-	if (context_read_credentials(ctx, err) || credentials_certain(&ctx->credentials, err))
+	const struct credentials *accounts = &job->ctx.credentials;
+	if (job_begin(job, JOB_NAMES_HOLDER | JOB_ASKS | JOB_NEEDS_PRIMARY))
 		return -1;
-	plan_print(ctx);
-	return prompt_confirm(yes) ? repair(ctx, primary, err) : -1;
-}
-
-int accounts(const struct request *request, struct overview *overview)
-{
-	const struct database *database = chosen(request, overview);
-	struct context ctx;
-	struct error err = {0};
-	if (!database)
-		return 2;
-	char **env = environment_make(database);
-	int rc = parameters_open(&ctx, env, &err);
-	if (rc == 0) {
-		rc = repair_if_agreed(&ctx, database_primary(database), request->yes, &err);
-		context_close(&ctx);
-	}
-	environment_clear(env);
-	cluster_close();
-	if (rc == 0)
-		puts("Done. The replicas notice it within half a minute.");
-	else if (*err.sentence)
-		printf("Not done: %s\n", err.sentence);
-	return rc ? 1 : 0;
+	if (!node_is_here(database_primary(job->database)->name))
+		return job_fail(job, "run it on the primary, %s", database_primary(job->database)->name);
+	if (job_context(job, true) || credentials_certain(accounts, &job->err))
+		return -1;
+	if (!job->ctx.config.credentials)
+		return job_fail(job, "the resource has no parameter credentials");
+	printf("The accounts of %s:\n", job->ctx.config.credentials);
+	if (accounts->administration.user && !str_equal(accounts->administration.user, "root"))
+		printf("  %s@localhost\n", accounts->administration.user);
+	if (accounts->replication.user)
+		printf("  %s@%%\n", accounts->replication.user);
+	if (accounts->site.user)
+		printf("  %s@%%\n", accounts->site.user);
+	job_leaves(job, "Some accounts may be repaired. " JOB_AGAIN);
+	job_add(job, accounts_repair, NULL, NULL, "Create missing accounts, set passwords and grants, and revoke nothing");
+	return job_run(job) ? -1 : job_say("Done. The replicas notice it within half a minute.");
 }

@@ -1,10 +1,9 @@
-/* accounts.h - puts the accounts of the credentials file right, as the first promotion has made them. */
+/* accounts.h - `systole accounts`: makes the accounts of the credentials file as the first promotion has made them. */
 #ifndef SYSTOLE_CLI_COMMANDS_ACCOUNTS_H
 #define SYSTOLE_CLI_COMMANDS_ACCOUNTS_H
 
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-int accounts(const struct request *request, struct overview *overview);
+int accounts_command(struct job *job);
 
 #endif

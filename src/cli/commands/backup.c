@@ -8,25 +8,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/error.h"
 #include "base/parse.h"
-#include "base/str.h"
-#include "cli/query/gather.h"
+#include "cli/job/local_node.h"
 #include "cli/term/progress.h"
 #include "cli/view/backup_source.h"
 #include "cli/view/judge.h"
-#include "cli/view/overview.h"
 #include "core/backup/backup.h"
-#include "core/binlog/gtid.h"
-#include "core/config/param.h"
-#include "io/cluster.h"
 #include "io/files.h"
-#include "io/proc.h"
 #include "run/backup/backup.h"
-#include "run/node/context.h"
-#include "run/node/parameters.h"
-
-#define RATE_MAX (1 << 20)
 
 struct output {
 	int fd;
@@ -34,7 +23,8 @@ struct output {
 	char *unfinished; /* what it is called until it is whole */
 };
 
-/* Whose our files are in that directory: on NFS with root_squash they are nobody's. */
+/* Finds the owner that root's new files get in a directory, which is nobody on NFS with root_squash. Refuses a directory where others
+ * could read them. */
 static int owner_find(const char *place, uid_t *ret, struct error *err)
 {
 	_cleanup_free_ char *trial = str_printf("%s/.systole-XXXXXX", place);
@@ -103,45 +93,7 @@ static int output_end(struct output *output, int rc, struct error *err)
 	return rc;
 }
 
-/* env: outlives it. */
-static int context_make(struct context *ctx, char *const *env, struct error *err)
-{
-	if (parameters_open(ctx, env, err))
-		return -1;
-	if (context_read_credentials(ctx, err) == 0)
-		return 0;
-	context_close(ctx);
-	return -1;
-}
-
-static int backup_write(const struct database *database, const struct node_view *node, char *const *env, uint64_t rate, const char *file,
-			const char *scratch, char **ret_position, struct error *err)
-{
-	const char *slash = strrchr(file, '/');
-	_cleanup_free_ char *place = !slash ? str_dup(".") : str_ndup(file, slash == file ? 1 : (size_t)(slash - file));
-	struct backup_order order = {.donor = &node->published, .place = scratch ? scratch : place, .rate = rate};
-	struct backup about = {.identity = node->published.data_identity.database};
-	struct context ctx;
-	struct output output;
-	struct progress progress;
-	if (context_make(&ctx, env, err))
-		return -1;
-	order.here = str_equal(node->name, ctx.config.instance.node);
-	snprintf(about.database, sizeof(about.database), "%s", database->name);
-	snprintf(about.node, sizeof(about.node), "%s", node->name);
-	int rc = output_open(file, place, &output, err);
-	if (rc == 0) {
-		progress_begin(&progress, &ctx, 0);
-		order.output = output.fd;
-		rc = output_end(&output, backup_make(&ctx, &order, &about, ret_position, err), err);
-		progress_end(&progress);
-	}
-	context_close(&ctx);
-	cluster_close();
-	return rc;
-}
-
-/* How old the data is, by what the primary had when the backup began. */
+/* Prints how many transactions the backup lacks of those that the primary had when it began. */
 static void age_print(const struct node_view *primary, const char *position)
 {
 	const struct gtid_set *then = primary ? primary->published.position : NULL;
@@ -155,29 +107,32 @@ static void age_print(const struct node_view *primary, const char *position)
 			(unsigned long long)(gtid_set_count(then) - gtid_set_count(taken)));
 }
 
-int backup(struct database *database, const char *file, const char *scratch, const char *rate, char **ret_position)
+int backup_take(struct job *job, const char *file, const char *scratch, char **position)
 {
-	struct error err = {0};
-	uint64_t limit = 0;
-	if (rate && !parse_u64(rate, 1, RATE_MAX, &limit)) {
-		fputs("--rate takes megabytes per second, a number from 1 on.\n", stderr);
-		return 2;
-	}
-	positions_gather(database);
-	char **env = environment_make(database);
-	_cleanup_free_ char *position = NULL;
-	const struct node_view *source = backup_source_choose(database, env_get(env, "OCF_RESKEY_CRM_meta_on_node"));
-	int rc = source ? backup_write(database, source, env, limit, file, scratch, &position, &err) : -1;
-	if (!source)
-		fprintf(stderr, "Refused: no node is known to have all the data of %s.\n", database->name);
-	else if (rc)
-		fprintf(stderr, "There is no backup: %s\n", err.sentence);
-	else
-		fprintf(stderr, "%s as of %s, from %s.\n", database->name, position, source->name);
-	if (rc == 0)
-		age_print(database_primary(database), position);
-	if (rc == 0 && ret_position)
-		*ret_position = str_dup(position);
-	environment_clear(env);
-	return rc ? 1 : 0;
+	const struct node_view *node = backup_source_choose(job->database, local_node_name());
+	const char *slash = strrchr(file, '/');
+	_cleanup_free_ char *place = !slash ? str_dup(".") : str_ndup(file, slash == file ? 1 : (size_t)(slash - file));
+	struct output output;
+	struct progress progress;
+	if (!node)
+		return job_fail(job, "no node is known to have all the data of %s", job->database->name);
+	if (job_context(job, true) || output_open(file, place, &output, &job->err))
+		return -1;
+	struct backup_order order = {.donor = &node->published,
+				     .place = scratch ? scratch : place,
+				     .rate = number_or(job->request->rate, 0),
+				     .here = node_is_here(node->name),
+				     .output = output.fd};
+	struct backup about = {.identity = node->published.data_identity.database};
+	snprintf(about.database, sizeof(about.database), "%s", job->database->name);
+	snprintf(about.node, sizeof(about.node), "%s", node->name);
+	str_set(position, NULL);
+	progress_begin(&progress, &job->ctx, 0);
+	int rc = output_end(&output, backup_make(&job->ctx, &order, &about, position, &job->err), &job->err);
+	progress_end(&progress);
+	if (rc)
+		return -1;
+	fprintf(stderr, "%s as of %s, from %s.\n", job->database->name, *position, node->name);
+	age_print(database_primary(job->database), *position);
+	return 0;
 }

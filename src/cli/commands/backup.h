@@ -1,11 +1,11 @@
-/* backup.h - a copy of a database in a file. FILE "-": standard output. */
+/* backup.h - writes a backup of a database to a file. */
 #ifndef SYSTOLE_CLI_COMMANDS_BACKUP_H
 #define SYSTOLE_CLI_COMMANDS_BACKUP_H
 
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-/* Returns an exit status. scratch: where MySQL makes its copy; NULL: beside the file. rate: MiB/s, as it was typed; NULL for no limit.
- * ret_position: may be NULL; the caller frees. */
-int backup(struct database *database, const char *file, const char *scratch, const char *rate, char **ret_position);
+/* Takes a backup from the best node into the file, or to standard output for "-", and replaces *position by its GTIDs.
+ * MySQL makes its copy in the directory scratch, or beside the file if that is NULL. */
+int backup_take(struct job *job, const char *file, const char *scratch, char **position);
 
 #endif

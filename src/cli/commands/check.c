@@ -1,31 +1,26 @@
 #include "cli/commands/check.h"
 
 #include <libsmartcols.h>
-#include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "base/error.h"
 #include "base/parse.h"
-#include "base/str.h"
+#include "cli/commands/check_nodes.h"
 #include "cli/commands/check_site.h"
-#include "cli/commands/command.h"
 #include "cli/commands/history.h"
+#include "cli/job/local_node.h"
+#include "cli/job/lock.h"
+#include "cli/job/signals.h"
 #include "cli/query/gather.h"
 #include "cli/rules/rules.h"
 #include "cli/setup/forecast.h"
 #include "cli/term/fold.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
-#include "cli/view/overview.h"
 #include "cli/view/safety.h"
-#include "core/config/config.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_grants.h"
-#include "core/facts/facts.h"
-#include "core/facts/identity.h"
-#include "core/facts/reason.h"
 #include "core/report/history.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -41,8 +36,8 @@
 #include "run/system/units.h"
 
 enum {
-	WAYS_MS = 2000, /* to all the others together */
-	ALL_S = 8,	/* only a disk or a daemon that hangs takes so long */
+	CONNECTIONS_MS = 2000, /* to all the others together */
+	ALL_S = 8,	       /* only a disk or a daemon that hangs takes so long */
 	CIB_MAX = 64 << 20,
 	NEW_DATA = 256 << 20, /* bytes of a new data directory, at least */
 };
@@ -85,7 +80,7 @@ static void row_add(struct libscols_table *table, const char *result, const stru
 
 #define WAY_TO "way to " /* a name that programs know from the JSON */
 
-/* The name of a check as people read it. The caller frees. */
+/* Returns the name of a check as people read it. The caller frees. */
 static char *heading_of(const char *what)
 {
 	return str_starts(what, WAY_TO) ? str_printf("connection to %s", what + strlen(WAY_TO)) : str_dup(what);
@@ -113,18 +108,18 @@ static void finding_print(struct report *report, const char *result, const struc
 	finding_show(finding);
 }
 
-static void problem(void *data, const struct finding *finding)
+static void problem_report(void *data, const struct finding *finding)
 {
 	struct report *report = data;
 	report->problems++;
 	finding_print(report, "problem", finding);
 }
 
-/* A sentence that says all. */
-static void problem_said(struct report *report, const struct database *database, const char *what, const struct error *err)
+/* Reports an error's sentence as a problem of that check. */
+static void error_report(struct report *report, const struct database *database, const char *what, const struct error *err)
 {
-	problem(report,
-		&(struct finding){.what = what, .where = database->name, .present = err->sentence, .reason = (enum reason)err->reason});
+	problem_report(
+	    report, &(struct finding){.what = what, .where = database->name, .present = err->sentence, .reason = (enum reason)err->reason});
 }
 
 static void unseen(struct report *report, const char *what, const char *why)
@@ -143,7 +138,7 @@ static void result(struct report *report, const struct database *database, const
 	if (right)
 		report->passed++;
 	else
-		problem_said(report, database, what, err);
+		error_report(report, database, what, err);
 }
 
 /* --- This node --- */
@@ -166,14 +161,14 @@ static void supervisor_check(struct report *report, const struct database *datab
 					.why = "because both resources would start and stop the same server",
 					.command = ctx->stranger ? ctx->stranger : service};
 	if (ctx->stranger || enabled)
-		problem(report, &finding);
+		problem_report(report, &finding);
 	else if (service)
 		finding_print(report, "note", &finding);
 	else
 		report->passed++;
 }
 
-static void note_said(struct report *report, const struct database *database, const char *what, const char *sentence)
+static void note_report(struct report *report, const struct database *database, const char *what, const char *sentence)
 {
 	finding_print(report, "note", &(struct finding){.what = what, .where = database->name, .present = sentence});
 }
@@ -182,15 +177,15 @@ static void confinement_check(struct report *report, const struct database *data
 {
 	_cleanup_free_ char *remedy = confinement_apparmor_remedy("", ctx->config.binary);
 	if (remedy)
-		problem(report, &(struct finding){.what = "AppArmor",
-						  .where = database->name,
-						  .present = "the server's profile is enforced, and does not allow Systole's files",
-						  .command = remedy});
+		problem_report(report, &(struct finding){.what = "AppArmor",
+							 .where = database->name,
+							 .present = "the server's profile is enforced, and does not allow Systole's files",
+							 .command = remedy});
 	if (confinement_selinux_enforces(""))
-		note_said(report, database, "SELinux", "it is enforcing, which is untested: see \"AppArmor and SELinux\" in the guide");
+		note_report(report, database, "SELinux", "it is enforcing, which is untested: see \"AppArmor and SELinux\" in the guide");
 }
 
-/* What a server says of the size of its data; 0: it does not. */
+/* Returns the bytes of data that a server says it has, or 0 if it does not answer. */
 static uint64_t data_size(struct context *ctx, struct sql *sql)
 {
 	struct sql_rows rows = {0};
@@ -209,14 +204,15 @@ static void grants_check(struct report *report, const struct database *database,
 {
 	_cleanup_free_ char *lacks = context_lacks(ctx, sql, grants), *present = str_printf("%s lacks %s", user, lacks ? lacks : "");
 	if (lacks)
-		problem(report, &(struct finding){.what = "grants",
-						  .where = database->name,
-						  .present = present,
-						  .command = "systole accounts     # on the primary",
-						  .reason = REASON_GRANTS_MISSING});
+		problem_report(report, &(struct finding){.what = "grants",
+							 .where = database->name,
+							 .present = present,
+							 .command = "systole accounts     # on the primary",
+							 .reason = REASON_GRANTS_MISSING});
 }
 
-/* What is in the database, and will matter at a failover. */
+/* Reports what on this node's server would matter at a failover: a missing plugin, large tables without a key, accounts that can write
+ * on a replica, and missing grants. */
 static void contents_check(struct report *report, const struct database *database, struct context *ctx)
 {
 	_cleanup_free_ char
@@ -226,11 +222,12 @@ static void contents_check(struct report *report, const struct database *databas
 		"restart the server here, with systole_kill.so in %s. If its error log says \"API version\", upgrade Systole first",
 		directory ? directory : "");
 	if (directory && ctx->config.durability != DURABILITY_ASYNC)
-		problem(report, &(struct finding){.what = "plugin systole_kill",
-						  .where = database->name,
-						  .present = "it is not loaded: a client's KILL can release a commit that no replica has",
-						  .command = command,
-						  .reason = REASON_PLUGIN_MISSING});
+		problem_report(report,
+			       &(struct finding){.what = "plugin systole_kill",
+						 .where = database->name,
+						 .present = "it is not loaded: a client's KILL can release a commit that no replica has",
+						 .command = command,
+						 .reason = REASON_PLUGIN_MISSING});
 	if (tables)
 		finding_print(report, "note",
 			      &(struct finding){.what = "large tables without a key",
@@ -253,16 +250,16 @@ static void contents_check(struct report *report, const struct database *databas
 
 /* --- From here to the others --- */
 
-/* Its agent says that clients and replicas find a server there. */
+/* Returns whether the node's agent says that its server runs with data. */
 static bool is_up(const struct node_view *node)
 {
 	return node->published.role == ROLE_PRIMARY ||
 	       (node->published.data == TRI_YES && (node->published.role == ROLE_REPLICA || node->published.role == ROLE_LEAF));
 }
 
-/* The largest size that one of them says is in *bytes. */
-static void way_check(struct report *report, const struct database *database, struct context *ctx, const struct node_view *node,
-		      uint64_t *bytes)
+/* Checks that the replication account can connect from here to the node's server, and raises *bytes to the size of its data. */
+static void connection_check(struct report *report, const struct database *database, struct context *ctx, const struct node_view *node,
+			     uint64_t *bytes)
 {
 	struct peer_facts peer = {.name = node->name,
 				  .address = node->published.address ? node->published.address : node->name,
@@ -294,12 +291,12 @@ static void way_check(struct report *report, const struct database *database, st
 		break;
 	}
 	if (node->online)
-		problem_said(report, database, what, &err);
+		error_report(report, database, what, &err);
 	else
 		unseen(report, what, err.sentence);
 }
 
-/* "10.11" */
+/* Returns a release series as text, such as "10.11" for 1011. The caller frees. */
 static char *series_text(uint64_t series)
 {
 	return str_printf("%llu.%llu", (unsigned long long)series / 100, (unsigned long long)series % 100);
@@ -321,16 +318,16 @@ static void versions_check(struct report *report, const struct database *databas
 	}
 	_cleanup_free_ char *present = strbuf_take(&all);
 	if (!same)
-		problem(report,
-			&(struct finding){.what = "versions of the servers",
-					  .where = database->name,
-					  .present = present,
-					  .right = "the same",
-					  .why = "because an older server may fail to replicate from a newer one: upgrade it soon"});
+		problem_report(report,
+			       &(struct finding){.what = "versions of the servers",
+						 .where = database->name,
+						 .present = present,
+						 .right = "the same",
+						 .why = "because an older server may fail to replicate from a newer one: upgrade it soon"});
 	report->passed += first && same;
 }
 
-static void others_say(struct report *report, const struct database *database)
+static void troubles_report(struct report *report, const struct database *database)
 {
 	for (size_t i = 0; i < database->count; i++) {
 		_cleanup_free_ char *what = str_printf("%s says", database->nodes[i].name),
@@ -339,12 +336,13 @@ static void others_say(struct report *report, const struct database *database)
 		    .what = what, .where = database->name, .present = trouble, .reason = node_reason(&database->nodes[i])};
 		if (str_empty(trouble))
 			report->passed += database->nodes[i].published.role != ROLE_UNKNOWN;
-		else if (reason_severity(database->nodes[i].trouble_id) == SEVERITY_PROBLEM)
-			problem(report, &finding);
+		else if (reason_severity(database->nodes[i].trouble_id) == SEVERITY_PROBLEM ||
+			 database->nodes[i].trouble_id == REASON_REPLICATION_DENIED)
+			problem_report(report, &finding);
 		else
 			finding_print(report, "note", &finding);
 		if (database->nodes[i].note)
-			note_said(report, database, what, database->nodes[i].note);
+			note_report(report, database, what, database->nodes[i].note);
 	}
 }
 
@@ -362,20 +360,20 @@ static void site_finding(void *data, enum site_result outcome, const struct find
 		finding_print(report, "note", finding);
 		break;
 	case SITE_PROBLEM:
-		problem(report, finding);
+		problem_report(report, finding);
 		break;
 	}
 }
 
-static void ways_check(struct report *report, const struct database *database, struct context *ctx)
+static void servers_check(struct report *report, const struct database *database, struct context *ctx)
 {
 	uint64_t bytes = 0;
 	struct error err = {0};
 	if (!ctx->credentials.replication.user) /* validation has stopped before it came to them */
 		(void)context_read_credentials(ctx, &err);
-	ctx->answer_ms = WAYS_MS / (database->count ? database->count : 1);
+	ctx->answer_ms = CONNECTIONS_MS / (database->count ? database->count : 1);
 	if (ctx->server.pid && context_connect(ctx, clock_now_ms() + ctx->answer_ms, &err) == SQL_DENIED)
-		problem_said(report, database, "account", &err);
+		error_report(report, database, "account", &err);
 	else
 		bytes = data_size(ctx, ctx->sql);
 	if (ctx->sql)
@@ -385,7 +383,7 @@ static void ways_check(struct report *report, const struct database *database, s
 	report->grants_seen = false;
 	for (size_t i = 0; i < database->count && ctx->credentials.replication.user; i++)
 		if (!str_equal(database->nodes[i].name, ctx->config.instance.node))
-			way_check(report, database, ctx, &database->nodes[i], &bytes);
+			connection_check(report, database, ctx, &database->nodes[i], &bytes);
 	if (ctx->sql)
 		site_check(ctx, database, site_finding, report);
 	result(report, database, "disk space",
@@ -399,16 +397,16 @@ static void node_check(struct report *report, const struct database *database)
 	struct error err = {0};
 	char **env = environment_make(database);
 	if (context_open(&ctx, env, &err)) {
-		problem_said(report, database, "parameters", &err);
+		error_report(report, database, "parameters", &err);
 	} else {
 		/* The agent's own validate-all. */
 		result(report, database, "this node", server_foresee(&ctx, &err) == 0, &err);
 		supervisor_check(report, database, &ctx);
 		confinement_check(report, database, &ctx);
 		if (ctx.dialect && provision_foresee(&ctx, &err))
-			problem_said(report, database, "provisioning", &err);
+			error_report(report, database, "provisioning", &err);
 		if (path_exists(ctx.config.datadir) == PRESENCE_YES)
-			ways_check(report, database, &ctx);
+			servers_check(report, database, &ctx);
 		context_close(&ctx);
 	}
 	environment_clear(env);
@@ -428,7 +426,8 @@ static char *file_take(const char *path, struct overview *overview, struct error
 	return cib;
 }
 
-/* Pacemaker's configuration, and the overview of it; where Pacemaker does not run, as it was stored here. NULL: there is none. */
+/* Returns the CIB and fills the overview, from Pacemaker or else from the file that it has stored here. NULL: there is none. The caller
+ * frees. */
 static char *cib_take(struct report *report, struct overview *overview, struct error *err)
 {
 	if (overview_gather(NULL, overview, err) == 0)
@@ -437,22 +436,12 @@ static char *cib_take(struct report *report, struct overview *overview, struct e
 	return file_take(STORED_CIB, overview, err);
 }
 
-static void late(int signal)
-{
-	static const char text[] = "Not checked: the rest, because a disk or a daemon hangs on this node\n";
-	ssize_t ignored = write(STDERR_FILENO, text, sizeof(text) - 1);
-	(void)ignored;
-	(void)signal;
-	_exit(2);
-}
-
-/* Those that are asked for; what is in it stays the overview's. */
-static struct overview choose(const struct request *request, const struct overview *overview)
+/* Returns a view of the overview with only the databases that the request selects. Its contents stay the overview's. */
+static struct overview databases_select(const struct request *request, const struct overview *overview)
 {
 	struct overview chosen = *overview;
 	for (size_t i = 0; request->database && i < overview->count; i++)
-		if (str_equal(overview->databases[i].name, request->database) ||
-		    str_equal(overview->databases[i].clone, request->database)) {
+		if (request_selects(request, &overview->databases[i])) {
 			chosen.databases = &overview->databases[i];
 			chosen.count = 1;
 			return chosen;
@@ -476,10 +465,10 @@ static void databases_check(struct report *report, const struct overview *chosen
 	for (size_t i = 0; i < chosen->count; i++) {
 		node_check(report, &chosen->databases[i]);
 		versions_check(report, &chosen->databases[i]);
-		others_say(report, &chosen->databases[i]);
+		troubles_report(report, &chosen->databases[i]);
 		identity_print(report, &chosen->databases[i]);
 		if (chosen->cib)
-			safety_check(chosen, &chosen->databases[i], problem, report);
+			safety_check(chosen, &chosen->databases[i], problem_report, report);
 	}
 	if (chosen->count)
 		return;
@@ -487,10 +476,10 @@ static void databases_check(struct report *report, const struct overview *chosen
 	node_check(report, &(struct database){.parameters = parameters, .instances = 2});
 }
 
-/* Not for programs: those that take each row for something to look at would have one for ever. */
-static void forecast_print(const struct report *report, const struct rules_texts *texts)
+/* Prints how long a failover would pause writes. The JSON leaves it out, because programs take each row for a finding. */
+static void forecast_print(const struct report *report, const struct overview *overview, const struct rules_texts *texts)
 {
-	_cleanup_(forecast_clear) struct forecast forecast = forecast_make(texts, corosync_totem(), report->fenced_ms);
+	_cleanup_(forecast_clear) struct forecast forecast = forecast_make(overview, texts, corosync_totem(), report->fenced_ms);
 	_cleanup_free_ char *text = forecast_text(&forecast);
 	fputs(text, stdout);
 }
@@ -506,31 +495,39 @@ static int report_end(const struct report *report)
 	return report->problems ? 1 : report->unseen ? 2 : 0;
 }
 
-int check(const struct request *request, struct overview *overview)
+static int local_check(const struct request *request, struct overview *overview)
 {
 	struct report report = {.table = request->json ? table_new() : NULL, .fenced_ms = PHASE_UNKNOWN};
 	struct error err = {0};
-	_cleanup_free_ char *corosync = NULL;
-	signal(SIGALRM, late);
-	alarm(ALL_S);
-	_cleanup_free_ char *cib = request->node ? file_take(request->node, overview, &err) : cib_take(&report, overview, &err);
-	const struct overview chosen = choose(request, overview);
-	if ((request->node && !cib) || (request->database && !chosen.count)) {
+	_cleanup_free_ char *corosync = NULL, *holder = request->file ? NULL : lock_holder();
+	signals_time_limit(ALL_S, "Not checked: the rest, because a disk or a daemon hangs on this node");
+	_cleanup_free_ char *cib = request->file ? file_take(request->file, overview, &err) : cib_take(&report, overview, &err);
+	const struct overview chosen = databases_select(request, overview);
+	if ((request->file && !cib) || (request->database && !chosen.count)) {
 		fprintf(stderr, "%s\n", cib ? "There is no such resource of type ocf:systole:mysql." : err.sentence);
 		return 2;
 	}
 	if (!cib)
 		unseen(&report, "configuration of the cluster", err.sentence);
-	(void)file_read(COROSYNC_CONF, 1 << 20, &corosync, &err);
-	const struct rules_texts texts = {.cib = cib, .corosync = corosync, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
+	(void)file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &err);
+	const struct rules_texts texts = {
+	    .command_runs = holder, .corosync = corosync, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
 	if (cib)
-		report.passed += rules_check(&texts, &chosen, problem, &report);
+		report.passed += rules_check(&texts, &chosen, problem_report, &report);
 	fflush(stdout); /* whatever hangs from here on */
 	databases_check(&report, &chosen);
 	cluster_close();
 	if (!report.table && cib && corosync && chosen.count && chosen.databases[0].instances > 1)
-		forecast_print(&report, &texts);
+		forecast_print(&report, overview, &texts);
 	if (!report.table && chosen.count && chosen.databases[0].count > 1)
-		puts("Connections were tested from this node only. Run `systole check` on each node.");
+		puts(CHECKED_FROM_HERE " Run `systole check` on each node.");
 	return report_end(&report);
+}
+
+int check_command(const struct request *request)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	if (request->options_only)
+		return option_files_check(request);
+	return request->ssh && !request->file ? nodes_check(request) : local_check(request, &overview);
 }

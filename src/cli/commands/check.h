@@ -2,12 +2,11 @@
 #ifndef SYSTOLE_CLI_COMMANDS_CHECK_H
 #define SYSTOLE_CLI_COMMANDS_CHECK_H
 
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
-#include "cli/rules/rules.h"
+#include "cli/job/request.h"
+#include "cli/view/finding.h"
 
-/* In a sentence, and below it the command. */
+/* Prints a finding as a sentence, with the command that fixes it below. */
 void finding_show(const struct finding *finding);
-int check(const struct request *request, struct overview *overview);
+int check_command(const struct request *request);
 
 #endif

@@ -1,18 +1,8 @@
 #include "cli/commands/check_site.h"
 
-#include "base/error.h"
-#include "base/str.h"
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
-#include "cli/rules/rules.h"
-#include "cli/view/judge.h"
-#include "cli/view/overview.h"
-#include "core/config/param.h"
-#include "core/dialect/dialect.h"
-#include "core/facts/facts.h"
-#include "io/sql.h"
-#include "run/node/context.h"
 
 #define VARIABLES "variables that differ between nodes"
 

@@ -3,8 +3,8 @@
 #ifndef SYSTOLE_CLI_COMMANDS_CHECK_SITE_H
 #define SYSTOLE_CLI_COMMANDS_CHECK_SITE_H
 
+#include "cli/view/finding.h"
 #include "cli/view/overview.h"
-#include "cli/rules/rules.h"
 #include "run/node/context.h"
 
 enum site_result {

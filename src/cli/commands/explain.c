@@ -3,19 +3,13 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/commands/command.h"
-#include "cli/query/gather.h"
+#include "cli/job/local_node.h"
+#include "cli/job/program.h"
 #include "cli/view/explain_words.h"
-#include "cli/view/overview.h"
 #include "core/action/decide.h"
 #include "core/action/decision.h"
-#include "core/binlog/gtid.h"
 #include "core/election/decide_record.h"
-#include "core/facts/facts.h"
 #include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -24,7 +18,6 @@
 #include "run/node/store.h"
 #include "run/observe/observe.h"
 
-#define COPY_MS 2000
 #define TEXT_MAX (1 << 20)
 
 static char *standard_input(void)
@@ -37,7 +30,7 @@ static char *standard_input(void)
 	return strbuf_take(&text);
 }
 
-/* As a monitor decides: what it wants to see is looked at, and nothing is done. */
+/* Prints what a monitor would decide on this node now, and why. It observes what the decision asks for, and acts on nothing. */
 static void decide_now(struct context *ctx)
 {
 	struct facts facts = {0};
@@ -61,8 +54,8 @@ static void decide_now(struct context *ctx)
 	} while (verdict.step == STEP_LOOK && look != before);
 	decision.flavour = facts_flavour(&facts) ? facts_flavour(&facts) : GTID_FLAVOUR_MARIADB;
 	decision.config = ctx->config;
-	_cleanup_free_ char *said = explain_facts(&decision, &facts);
-	fputs(said, stdout);
+	_cleanup_free_ char *explanation = explain_facts(&decision, &facts);
+	fputs(explanation, stdout);
 	facts_clear(&facts);
 }
 
@@ -76,14 +69,11 @@ static int database_explain(const struct database *database)
 		rc = error_set(&err, OCF_ERR_GENERIC, "cannot create a directory in /run");
 		context_close(&ctx);
 	} else if (rc == 0) {
-		char *const copy[] = {(char *)"/bin/cp", (char *)"-aT", ctx.run_dir, directory, NULL}, *const drop[] = {(char *)"/bin/rm",
-															(char *)"-rf",
-															directory, NULL};
-		(void)pacemaker_run(copy, COPY_MS, NULL, &err); /* there are none before the first start */
+		(void)program_call(WORDS("cp", "-aT", ctx.run_dir, directory), &err); /* there are none before the first start */
 		str_set(&ctx.run_dir, directory);
 		context_name_files(&ctx);
 		decide_now(&ctx);
-		(void)pacemaker_run(drop, COPY_MS, NULL, &err);
+		(void)program_call(WORDS("rm", "-rf", directory), &err);
 		context_close(&ctx);
 	}
 	if (rc)
@@ -92,25 +82,23 @@ static int database_explain(const struct database *database)
 	return rc;
 }
 
-int explain_command(const struct request *request, struct overview *overview)
+int explain_command(const struct request *request)
 {
+	_cleanup_(overview_clear) struct overview overview = {0};
 	struct error err = {0};
 	int rc = 0;
-	if (request->node) {
-		_cleanup_free_ char *text = str_equal(request->node, "-") ? standard_input() : str_dup(request->node),
-				    *said = explain_text(text, &err);
-		fputs(said ? said : err.sentence, said ? stdout : stderr);
-		fputs(said ? "" : "\n", stderr);
-		return said ? 0 : 2;
+	if (request->line) {
+		_cleanup_free_ char *text = str_equal(request->line, "-") ? standard_input() : str_dup(request->line),
+				    *explanation = explain_text(text, &err);
+		fputs(explanation ? explanation : err.sentence, explanation ? stdout : stderr);
+		fputs(explanation ? "" : "\n", stderr);
+		return explanation ? 0 : 2;
 	}
-	if (overview_gather(request->database, overview, &err)) {
-		fprintf(stderr, "%s\n", err.sentence);
+	if (request_gather(request, &overview))
 		return 2;
-	}
-	for (size_t i = 0; i < overview->count; i++)
-		if (!request->database || str_equal(overview->databases[i].name, request->database) ||
-		    str_equal(overview->databases[i].clone, request->database))
-			rc = database_explain(&overview->databases[i]) ? 2 : rc;
+	for (size_t i = 0; i < overview.count; i++)
+		if (request_selects(request, &overview.databases[i]) && database_explain(&overview.databases[i]))
+			rc = 2;
 	cluster_close();
 	return rc;
 }

@@ -2,9 +2,8 @@
 #ifndef SYSTOLE_CLI_COMMANDS_EXPLAIN_H
 #define SYSTOLE_CLI_COMMANDS_EXPLAIN_H
 
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
+#include "cli/job/request.h"
 
-int explain_command(const struct request *request, struct overview *overview);
+int explain_command(const struct request *request);
 
 #endif

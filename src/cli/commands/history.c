@@ -6,23 +6,17 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/commands/command.h"
 #include "cli/query/gather.h"
 #include "cli/view/judge.h"
-#include "cli/view/overview.h"
 #include "core/report/history.h"
 #include "io/clock.h"
-#include "io/sql.h"
 #include "run/action/history.h"
-#include "run/node/context.h"
 #include "run/node/parameters.h"
 
 #define ANSWER_MS 1500
 #define WIDTH 80
 
-/* The primary has the latest. */
+/* Reads the history of failovers from the primary, which has the latest, or else from any server that answers. */
 static int changes_read(const struct database *database, struct history *ret)
 {
 	struct context ctx;
@@ -101,8 +95,9 @@ static char *time_text(int64_t at, enum time_for whom)
 	return str_dup(text);
 }
 
-/* By the old primary, before it lost the role again. Each name has `before` in front of it. The caller frees; NULL: nothing, or it is gone. */
-static char *asides_of(const struct database *database, const struct history *changes, size_t which, const char *before)
+/* Returns the names of the directories in which the old primary of a change has saved errant transactions, each with `before` in front,
+ * or NULL. It counts those until that node lost the role again. The caller frees. */
+static char *saved_names(const struct database *database, const struct history *changes, size_t which, const char *before)
 {
 	const struct change *change = &changes->items[which];
 	const struct node_view *node = change->from ? database_node(database, change->from) : NULL;
@@ -150,8 +145,8 @@ static void json_add(struct libscols_table *table, const struct database *databa
 	cell(line, &column, time_text(change->at, FOR_PROGRAMS));
 	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++)
 		cell(line, &column, str_dup(texts[i]));
-	_cleanup_free_ char *asides = asides_of(database, changes, which, " ");
-	cell(line, &column, asides ? str_dup(asides + 1) : NULL);
+	_cleanup_free_ char *saved = saved_names(database, changes, which, " ");
+	cell(line, &column, saved ? str_dup(saved + 1) : NULL);
 	cell(line, &column, number_text(change_pause(change)));
 	for (size_t i = 0; i < PHASE_COUNT; i++)
 		cell(line, &column, number_text(change->took_ms[i]));
@@ -188,22 +183,22 @@ static void changes_print(const struct database *database, const struct history 
 		cell(line, &column, time_text(change->at, FOR_PEOPLE));
 		cell(line, &column, str_dup(change->to));
 		cell(line, &column, pause == PHASE_UNKNOWN ? str_dup("?") : str_printf("%.2f s", (double)pause / 1000));
-		_cleanup_free_ char *story = change_story(change, width), *asides = asides_of(database, changes, i, "\n");
+		_cleanup_free_ char *story = change_story(change, width), *saved = saved_names(database, changes, i, "\n");
 		cell(line, &column,
-		     asides ? str_printf("%s\nerrant transactions saved on %s since:%s", story, change->from, asides) : str_dup(story));
+		     saved ? str_printf("%s\nerrant transactions saved on %s since:%s", story, change->from, saved) : str_dup(story));
 	}
 	scols_print_table(table);
 	scols_unref_table(table);
 }
 
-int history(const struct request *request, struct overview *overview)
+int history_command(const struct request *request, struct overview *overview)
 {
 	struct libscols_table *json = request->json ? json_table() : NULL;
 	int rc = 0;
 	for (size_t i = 0; i < overview->count; i++) {
 		const struct database *database = &overview->databases[i];
 		struct history changes = {0};
-		if (request->database && !str_equal(database->name, request->database) && !str_equal(database->clone, request->database))
+		if (!request_selects(request, database))
 			continue;
 		if (changes_read(database, &changes)) {
 			fprintf(stderr, "%s: the history is not available, because no server that has it answers\n", database->name);

@@ -5,21 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
-#include "base/str.h"
 #include "cli/commands/check.h"
-#include "cli/commands/command.h"
+#include "cli/job/lock.h"
 #include "cli/query/gather.h"
 #include "cli/rules/rules.h"
 #include "cli/term/prompt.h"
+#include "cli/view/finding.h"
 #include "cli/view/judge.h"
+#include "cli/view/metrics.h"
 #include "cli/view/notes.h"
-#include "cli/view/overview.h"
 #include "cli/view/safety.h"
-#include "core/binlog/gtid.h"
-#include "core/facts/facts.h"
-#include "core/facts/reason.h"
 #include "io/files.h"
 
 enum column {
@@ -128,11 +124,14 @@ static void urgent_finding_print(void *data, const struct finding *finding)
 /* Prints the faults of the cluster's configuration that impair failover now. `before` is printed ahead of the first. */
 static void configuration_show(const struct overview *overview, const char *before)
 {
-	const struct rules_texts texts = {.cib = overview->cib, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
+	_cleanup_free_ char *holder = lock_holder();
+	if (holder)
+		printf("%s%s.\n", before, holder);
+	const struct rules_texts texts = {.command_runs = holder, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
 	(void)rules_check(&texts, overview, urgent_finding_print, &before);
 }
 
-int status(const struct request *request, struct overview *overview)
+int status_command(const struct request *request, struct overview *overview)
 {
 	int64_t now = time(NULL);
 	bool served = overview->count > 0;
@@ -141,7 +140,7 @@ int status(const struct request *request, struct overview *overview)
 	struct libscols_table *table = request->json ? table_new(true) : NULL;
 	for (size_t i = 0; i < overview->count; i++) {
 		struct database *database = &overview->databases[i];
-		if (request->database && !str_equal(database->name, request->database) && !str_equal(database->clone, request->database))
+		if (!request_selects(request, database))
 			continue;
 		positions_gather(database);
 		served = served && database_primary(database);
@@ -192,9 +191,9 @@ static const struct node_view *node_find_or_complain(const struct database *data
 	return node;
 }
 
-int why(const struct request *request, struct overview *overview)
+int why_command(const struct request *request, struct overview *overview)
 {
-	struct database *database = chosen(request, overview);
+	struct database *database = request_database(request, overview);
 	const struct node_view *one = database && request->node ? node_find_or_complain(database, request->node) : NULL;
 	int64_t now = time(NULL);
 	if (!database || (request->node && !one))
@@ -217,12 +216,10 @@ int why(const struct request *request, struct overview *overview)
 	return 0;
 }
 
-int may_stop(const struct request *request, struct overview *overview)
+int may_stop_command(const struct request *request, struct overview *overview)
 {
-	struct database *database = chosen(request, overview);
+	struct database *database = request_database(request, overview);
 	const struct node_view *node = database && request->node ? node_find_or_complain(database, request->node) : NULL;
-	if (!request->node)
-		fputs("Which node? systole may-stop NODE\n", stderr);
 	if (!node)
 		return 2;
 	enum tri may;
@@ -230,4 +227,20 @@ int may_stop(const struct request *request, struct overview *overview)
 	_cleanup_free_ char *sentence = node_stop_verdict(overview, database, node, &may);
 	puts(sentence);
 	return may == TRI_YES ? 0 : may == TRI_NO ? 1 : 2;
+}
+
+int metrics_command(const struct request *request)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	struct error err;
+	int status = overview_gather(request->database, &overview, &err) ? 2 : 0;
+	_cleanup_free_ char *text = metrics_text(status ? NULL : &overview, request->database);
+	if (status)
+		fprintf(stderr, "%s\n", err.sentence);
+	if (!request->file || str_equal(request->file, "-"))
+		return fputs(text, stdout) < 0 && !status ? 1 : status;
+	if (file_deliver(request->file, text, &err) == 0)
+		return status;
+	fprintf(stderr, "%s was not written: %s\n", request->file, err.sentence);
+	return status ? status : 1;
 }

@@ -1,273 +1,194 @@
 #include "cli/commands/switchover.h"
 
-#include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
-
-#include "base/error.h"
-#include "base/str.h"
+#include "base/parse.h"
 #include "cli/commands/history.h"
+#include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/signals.h"
+#include "cli/job/wait.h"
 #include "cli/query/gather.h"
-#include "cli/term/fold.h"
 #include "cli/view/judge.h"
-#include "cli/view/overview.h"
-#include "core/binlog/gtid.h"
-#include "core/dialect/dialect.h"
 #include "io/clock.h"
-#include "io/sql.h"
-#include "run/node/context.h"
-#include "run/node/parameters.h"
 
 enum {
-	MOVE_MS = 180000,  /* what is refused is told long before */
-	ANSWER_MS = 10000, /* of Pacemaker's programs */
-	LOOK_MS = 500,	   /* between two looks at the cluster */
-	WATCH_MS = 10,	   /* and at the servers */
-	ACCOUNT_MS =
-	    12000, /* the new primary writes it down some four seconds after the first client's write, for which the address moves */
+	MOVE_MS = 180000,   /* a refusal comes long before */
+	LOOK_MS = 500,	    /* between two looks at the cluster */
+	WATCH_MS = 10,	    /* and at the servers */
+	HISTORY_MS = 12000, /* the new primary writes its history some four seconds after a client's first write */
 };
 
-static volatile sig_atomic_t interrupted;
-
-static void interrupt(int signal)
+/* Returns a node's rank as the next primary, by its promotion score. Of equal ones, the node that is yet to be rebooted ranks lower. */
+static uint64_t node_rank(const struct job *job, const struct node_view *node)
 {
-	(void)signal;
-	interrupted = 1;
+	_cleanup_free_ char *score = overview_find(&job->overview, "string(//node_state[@uname='%s']//nvpair[@name='master-%s']/@value)",
+						   node->name, job->database->name);
+	return 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
 }
 
-/* The best that may be promoted: the least behind. */
-static const struct node_view *target_choose(const struct database *database, const struct node_view *primary)
+const struct node_view *switchover_target(const struct job *job)
 {
-	const struct node_view *best = NULL;
-	uint64_t least = UINT64_MAX;
-	for (size_t i = 0; i < database->count; i++) {
-		const struct node_view *node = &database->nodes[i];
-		_cleanup_free_ char *unfit = why_not_promotable(database, node);
-		uint64_t behind = gtid_set_missing_count(primary->published.position, node->published.position);
-		if (node == primary || unfit || (best && behind >= least))
+	const struct node_view *primary = database_primary(job->database), *best = NULL;
+	uint64_t least = UINT64_MAX, highest = 0;
+	for (size_t i = 0; primary && i < job->database->count; i++) {
+		const struct node_view *node = &job->database->nodes[i];
+		_cleanup_free_ char *unfit = why_not_promotable(job->database, node);
+		uint64_t behind = gtid_set_missing_count(primary->published.position, node->published.position),
+			 rank = node_rank(job, node);
+		if (node == primary || unfit || (best && (rank < highest || (rank == highest && behind >= least))))
 			continue;
 		best = node;
 		least = behind;
+		highest = rank;
 	}
 	return best;
 }
 
-/* When clients could no longer write on the old primary, and when they could on the new one. */
-struct watch {
-	struct context ctx;
-	struct sql *from, *to;
-	uint64_t closed_ms, opened_ms;
+struct switchover {
+	struct job *job;
+	const struct node_view *from, *to;
+	struct sql *old_server, *new_server;
+	uint64_t closed_ms, opened_ms; /* when the old primary stopped taking writes, and the new one began */
 };
 
-static void watch_open(struct watch *watch, const struct database *database, const struct node_view *from, const struct node_view *to)
+static bool server_is_writable(struct context *ctx, struct sql *sql)
 {
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error ignored;
-	if (parameters_open(&watch->ctx, database->parameters, &ignored) || context_read_credentials(&watch->ctx, &ignored))
-		return;
-	watch->ctx.answer_ms = 1000;
-	watch->from = server_open(&watch->ctx, from);
-	watch->to = server_open(&watch->ctx, to);
+	return context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) == SQL_OK &&
+	       tri_read_only(sql_value(&rows, 0, "read_only")) == TRI_NO;
 }
 
-/* 1, 0, or -1 when it does not say. */
-static int read_only(struct watch *watch, struct sql *sql)
+/* Asks the cluster how the switchover stands. Returns 1 if the target is the primary, 0 while that is open, and -1 if it has failed. */
+static int outcome_read(const struct switchover *move)
 {
-	struct sql_rows rows = {0};
-	struct error ignored;
-	if (context_query(&watch->ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) != SQL_OK)
-		return -1;
-	int closed = tri_read_only(sql_value(&rows, 0, "read_only")) != TRI_NO;
-	sql_rows_clear(&rows);
-	return closed;
-}
-
-static void watch_look(struct watch *watch)
-{
-	if (!watch->closed_ms && watch->from && read_only(watch, watch->from) != 0)
-		watch->closed_ms = clock_now_ms();
-	if (!watch->opened_ms && watch->closed_ms && watch->to && read_only(watch, watch->to) == 0)
-		watch->opened_ms = clock_now_ms();
-}
-
-static void watch_close(struct watch *watch)
-{
-	sql_close(watch->from);
-	sql_close(watch->to);
-	context_close(&watch->ctx);
-}
-
-enum outcome {
-	OUTCOME_WAITS,
-	OUTCOME_MOVED,
-	OUTCOME_REFUSED,
-	OUTCOME_ELSEWHERE,
-};
-
-/* ret_reason: of a refusal, or whoever has the role. */
-static enum outcome look(const struct database *before, const char *from, const char *to, char **ret_reason)
-{
-	struct overview overview = {0};
-	struct error ignored;
-	enum outcome outcome = OUTCOME_WAITS;
-	const struct database *now = overview_gather(before->name, &overview, &ignored) == 0 ? &overview.databases[0] : NULL;
-	for (size_t i = 0; now && i < overview.count; i++)
-		if (str_equal(overview.databases[i].name, before->name))
-			now = &overview.databases[i];
-	const struct node_view *primary = now ? database_primary(now) : NULL, *target = now ? database_node(now, to) : NULL;
-	if (primary && str_equal(primary->name, to)) {
-		outcome = OUTCOME_MOVED;
-	} else if (primary && !str_equal(primary->name, from)) {
-		outcome = OUTCOME_ELSEWHERE;
-		str_set(ret_reason, primary->name);
-	} else if (primary && target && !str_empty(target->unfit)) {
-		outcome = OUTCOME_REFUSED;
-		str_set(ret_reason, target->unfit);
-	}
-	overview_clear(&overview);
-	return outcome;
-}
-
-static enum outcome wait_moved(const struct database *database, struct watch *watch, const char *from, const char *to, char **ret_reason)
-{
-	uint64_t end_ms = clock_now_ms() + MOVE_MS, next_ms = 0;
-	while (!interrupted && clock_now_ms() < end_ms) {
-		watch_look(watch);
-		if (clock_now_ms() >= next_ms || (watch->opened_ms && next_ms)) {
-			enum outcome outcome = look(database, from, to, ret_reason);
-			if (outcome != OUTCOME_WAITS)
-				return outcome;
-			next_ms = clock_now_ms() + LOOK_MS;
-		}
-		clock_pause_ms(WATCH_MS);
-	}
-	return OUTCOME_WAITS;
-}
-
-/* As clients have felt it, which the history has in a moment; where none writes, as the servers were open. */
-static void pause_print(const struct database *database, const struct watch *watch, const char *to)
-{
-	uint64_t end_ms = clock_now_ms() + ACCOUNT_MS;
-	_cleanup_free_ char *text = NULL;
-	while (!text && !interrupted && clock_now_ms() < end_ms) {
-		clock_pause_ms(LOOK_MS);
-		text = history_pause(database, to);
-	}
-	if (!text && watch->closed_ms && watch->opened_ms)
-		text = str_printf("No server took writes for %.2f s.", (double)(watch->opened_ms - watch->closed_ms) / 1000);
-	_cleanup_free_ char *folded = text ? text_fold(text) : NULL;
-	if (folded)
-		puts(folded);
-}
-
-static int outcome_print(enum outcome outcome, const char *to, const char *reason, uint64_t took_ms)
-{
-	switch (outcome) {
-	case OUTCOME_MOVED:
-		printf("%s is the primary now, %.1f s after the request.\n", to, (double)took_ms / 1000);
-		fflush(stdout);
+	_cleanup_(overview_clear) struct overview overview = {0};
+	struct job *job = move->job;
+	const struct database *now = database_gather_again(job->database, &overview);
+	const struct node_view *primary = now ? database_primary(now) : NULL, *target = now ? database_node(now, move->to->name) : NULL;
+	if (!primary || primary == target)
+		return primary != NULL;
+	if (!str_equal(primary->name, move->from->name))
+		return job_fail(job, "%s is the primary now, and not %s: systole why %s", primary->name, move->to->name, move->to->name);
+	if (!target || str_empty(target->unfit))
 		return 0;
-	case OUTCOME_REFUSED:
-		printf("Refused, and nothing has changed: %s\n", reason);
-		return 1;
-	case OUTCOME_ELSEWHERE:
-		printf("%s is the primary now, and not %s:\n    systole why %s\n", reason, to, to);
-		return 1;
-	case OUTCOME_WAITS:
-		break;
+	job->failure = job->step == job->steps ? JOB_REFUSED : NULL;
+	return job_fail(job, "%s", target->unfit);
+}
+
+/* Waits until the target is the primary, and notes meanwhile when each server's writes end and begin. */
+static int move_wait(struct switchover *move)
+{
+	struct context *ctx = &move->job->ctx;
+	uint64_t next_ms = 0;
+	for (struct wait wait = {.limit_ms = MOVE_MS, .every_ms = WATCH_MS}; wait_more(&wait);) {
+		if (!move->closed_ms && move->old_server && !server_is_writable(ctx, move->old_server))
+			move->closed_ms = clock_now_ms();
+		if (!move->opened_ms && move->closed_ms && move->new_server && server_is_writable(ctx, move->new_server))
+			move->opened_ms = clock_now_ms();
+		if (clock_left_ms(next_ms) && !move->opened_ms)
+			continue;
+		int outcome = outcome_read(move);
+		if (outcome)
+			return outcome < 0 ? -1 : 0;
+		next_ms = clock_now_ms() + LOOK_MS;
 	}
-	printf("%s: no switchover to %s. See systole status.\n", interrupted ? "Cancelled" : "Timed out", to);
-	return 1;
+	return job_fail(move->job, "the switchover to %s %s", move->to->name, signals_cancelled() ? "was cancelled" : "has timed out");
 }
 
-/* A former primary with a failure on record counts as promoted again until Pacemaker has restarted it, and Pacemaker 3 moves nothing then. */
-static int move_ask(char *const *argv, struct error *err)
+/* Prints for how long writes have paused: as the history has it, or, where no client writes, as the servers showed it. */
+static void pause_print(const struct switchover *move)
 {
-	for (uint64_t end_ms = clock_now_ms() + ANSWER_MS; pacemaker_run(argv, ANSWER_MS, NULL, err); clock_pause_ms(500))
-		if (interrupted || clock_left_ms(end_ms) == 0)
-			return -1;
-	return 0;
+	_cleanup_free_ char *text = NULL;
+	for (struct wait wait = {HISTORY_MS, LOOK_MS, clock_now_ms()}; !text && wait_more(&wait);)
+		text = history_pause(move->job->database, move->to->name);
+	if (text)
+		job_say("%s", text);
+	else if (move->opened_ms)
+		job_say("No server took writes for %.2f s.", (double)(move->opened_ms - move->closed_ms) / 1000);
 }
 
-void reload_await(void)
+static int switchover_run(struct job *job, const struct node_view *target)
 {
-	char *const argv[] = {(char *)"/usr/sbin/crm_resource", (char *)"--wait", (char *)"--timeout", (char *)"5s", NULL};
-	struct error other_work;
-	if (pacemaker_run(argv, ANSWER_MS, NULL, &other_work) == 0)
-		return;
-	puts("Pacemaker is still busy after 5 s (crm_mon -1 shows with what). Going on.");
-	fflush(stdout);
+	const char *clone = job->database->clone ? job->database->clone : job->database->name;
+	struct switchover move = {.job = job, .from = database_primary(job->database), .to = target};
+	int rc = -1;
+	reload_wait(job);
+	if (job_context(job, true) == 0) {
+		job->ctx.answer_ms = 1000;
+		move.old_server = server_open(&job->ctx, move.from);
+		move.new_server = server_open(&job->ctx, move.to);
+	}
+	signals_set(SIGNALS_CANCEL, NULL); /* the constraint must not stay */
+	uint64_t began_ms = clock_now_ms();
+	/* A former primary with a failure on record counts as promoted until it is restarted, and Pacemaker 3 moves nothing until then. */
+	for (struct wait wait = {.limit_ms = WAIT_ANSWER_MS, .every_ms = LOOK_MS}; rc && wait_more(&wait);)
+		rc = resource_call(job, clone, WORDS("--move", "--promoted", "--node", target->name));
+	if (rc == 0 && (rc = move_wait(&move)) == 0) {
+		job_say("%s is the primary now, %.1f s after the request.", target->name, (double)(clock_now_ms() - began_ms) / 1000);
+		pause_print(&move);
+	}
+	/* Clearing makes Pacemaker calculate anew, so it waits until clients write. Without --node it would lift an administrator's bans, too. */
+	if (resource_call(job, clone, WORDS("--clear", "--node", target->name)))
+		job_say("A location constraint still pins the primary to %s: %s", target->name, job->err.sentence);
+	sql_close(move.old_server);
+	sql_close(move.new_server);
+	signals_set(SIGNALS_END, NULL);
+	return rc;
 }
 
-int switchover(struct database *database, const char *to)
+/* Returns why the primary cannot hand over to the target, which may be NULL, or NULL if it can. */
+static char *why_not_switch(const struct database *database, const struct node_view *target)
 {
 	const struct node_view *primary = database_primary(database);
-	const char *clone = database->clone ? database->clone : database->name;
-	struct error err = {0};
-	if (!primary) {
-		printf("%s has no primary to switch over from:\n    systole why\n", database->name);
-		return 1;
-	}
-	positions_gather(database);
-	const struct node_view *target = to ? database_node(database, to) : target_choose(database, primary);
-	_cleanup_free_ char *unfit = target ? why_not_promotable(database, target)
-					    : str_dup(to ? "there is no such node" : "no other node can be promoted: systole why"),
-			    *reason = NULL;
-	if (!target || unfit) {
-		printf("%s%s%s\n", to ? to : "", to ? ": " : "", unfit);
-		return 1;
-	}
-	if (target != primary && primary->published.channels) {
-		printf("Refused: a switchover would end the replication of %s from outside of the cluster, by %s.\nStop that replication "
-		       "first, and set it up on the new primary afterwards.\n",
-		       primary->name, primary->published.channels);
-		return 1;
-	}
-	if (target == primary) {
-		printf("%s is the primary already\n", target->name);
+	_cleanup_free_ char *unfit = target ? why_not_promotable(database, target) : NULL;
+	if (!target || unfit)
+		return target ? str_printf("%s: %s", target->name, unfit) : str_dup("no other node can be promoted: systole why");
+	if (!primary->published.channels)
+		return NULL;
+	return str_printf("a switchover would end the replication of %s from outside of the cluster, by %s. Stop that replication first, "
+			  "and set it up on the new primary afterwards",
+			  primary->name, primary->published.channels);
+}
+
+static char *why_not_hand_over(const struct job *job, const struct node_view *node)
+{
+	return node == database_primary(job->database) ? why_not_switch(job->database, switchover_target(job)) : NULL;
+}
+
+int primary_hand_over(const struct job_step *step)
+{
+	struct job *job = step->job;
+	if (job_wait(job, step->node, why_not_hand_over, WAIT_SOON_MS))
+		return -1;
+	const struct node_view *primary = database_primary(job->database), *planned = database_node(job->database, step->data);
+	if (database_node(job->database, step->node) != primary)
 		return 0;
-	}
-	char *const begin[] = {(char *)"/usr/sbin/crm_resource",
-			       (char *)"--move",
-			       (char *)"--promoted",
-			       (char *)"--resource",
-			       (char *)clone,
-			       (char *)"--node",
-			       (char *)target->name,
-			       NULL};
-	/* Only this tie: without a node it would lift an administrator's bans, too. */
-	char *const end[] = {(char *)"/usr/sbin/crm_resource",
-			     (char *)"--clear",
-			     (char *)"--resource",
-			     (char *)clone,
-			     (char *)"--node",
-			     (char *)target->name,
-			     NULL};
-	struct watch watch = {0};
-	watch_open(&watch, database, primary, target);
-	/* None of them may leave the tie behind. */
-	signal(SIGINT, interrupt);
-	signal(SIGTERM, interrupt);
-	if (signal(SIGHUP, interrupt) == SIG_IGN)
-		signal(SIGHUP, SIG_IGN); /* nohup */
-	signal(SIGPIPE, SIG_IGN);
-	printf("%s hands over to %s ...\n", primary->name, target->name);
-	fflush(stdout);
-	reload_await();
-	uint64_t began_ms = clock_now_ms();
-	int rc = move_ask(begin, &err);
-	enum outcome outcome = rc ? OUTCOME_WAITS : wait_moved(database, &watch, primary->name, target->name, &reason);
-	uint64_t took_ms = clock_now_ms() - began_ms;
-	if (rc)
-		printf("%s\n", err.sentence);
-	else
-		rc = outcome_print(outcome, target->name, reason, took_ms);
-	/* The tie is lifted when clients write again: Pacemaker calculates anew then, and the address would wait for whatever is under way. */
-	if (outcome == OUTCOME_MOVED)
-		pause_print(database, &watch, target->name);
-	/* Whatever came of it: the tie would be there for ever. */
-	struct error left = {0};
-	if (pacemaker_run(end, ANSWER_MS, NULL, &left))
-		printf("A location constraint still pins the primary to %s: %s\n", target->name, left.sentence);
-	watch_close(&watch);
-	return rc ? 1 : 0;
+	_cleanup_free_ char *why = why_not_switch(job->database, planned);
+	if (switchover_run(job, why || planned == primary ? switchover_target(job) : planned))
+		return -1;
+	return signals_cancelled() ? job_fail(job, "interrupted after the switchover") : 0;
+}
+
+static int switchover_step(const struct job_step *step)
+{
+	return switchover_run(step->job, database_node(step->job->database, step->node));
+}
+
+int switchover_command(struct job *job)
+{
+	const char *name = job->request->node;
+	if (job_begin(job, JOB_LOCKS | JOB_NEEDS_PRIMARY))
+		return -1;
+	const struct node_view *primary = database_primary(job->database),
+			       *target = name ? database_node(job->database, name) : switchover_target(job);
+	if (name && !target)
+		return job_fail(job, "%s: there is no such node", name);
+	if (target == primary)
+		return job_say("%s is the primary already", name);
+	if (job_refuse(job, why_not_switch(job->database, target)))
+		return -1;
+	job_leaves(job, "Pacemaker finishes what it has begun. `systole` shows which node is the primary.");
+	job_add(job, switchover_step, NULL, target->name, "Switch over from %s to %s", primary->name, target->name);
+	return job_run(job);
 }

@@ -2,13 +2,12 @@
 #ifndef SYSTOLE_CLI_COMMANDS_SWITCHOVER_H
 #define SYSTOLE_CLI_COMMANDS_SWITCHOVER_H
 
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-/* From the reload of a parameter until it has promoted the primary once more, Pacemaker takes that for a replica: it would promote another node
- * without a demotion, which is a failover. Waits some seconds at most, for other resources may keep it busy, and says so then. */
-void reload_await(void);
-
-/* to: a node, or NULL for the best one. Prints what comes of it; returns an exit status. */
-int switchover(struct database *database, const char *to);
+int switchover_command(struct job *job);
+/* Returns the replica that should become the primary: the best by promotion score, then by lag. NULL: none may be promoted. */
+const struct node_view *switchover_target(const struct job *job);
+/* Switches over if the step's node is the primary: to the node that step->data names while that may be promoted, else to the best one. */
+int primary_hand_over(const struct job_step *step);
 
 #endif

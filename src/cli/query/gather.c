@@ -31,21 +31,7 @@ enum {
 	CIB_MS = 1500,
 	ATTRIBUTES_MS = 1000,
 	SERVERS_MS = 1500, /* for all servers together */
-	NAME_MS = 1000,
 };
-
-int pacemaker_run(char *const *argv, uint64_t limit_ms, char **ret_output, struct error *err)
-{
-	const struct proc_helper helper = {.argv = argv, .input = -1};
-	_cleanup_free_ char *said = NULL;
-	int status = 0;
-	if (proc_help(&helper, clock_now_ms() + limit_ms, &status, ret_output, &said, err))
-		return -1;
-	if (WIFEXITED(status) && WEXITSTATUS(status) == 0)
-		return 0;
-	str_plain(said, ' ');
-	return error_set(err, OCF_ERR_GENERIC, "%s: %.300s", argv[0], str_empty(said) ? "it has failed" : said);
-}
 
 static void state_store(struct node_view *node, const char *value)
 {
@@ -259,34 +245,4 @@ void positions_gather(struct database *database)
 	if (database->adopting)
 		old_primary_ask(&ctx, database);
 	context_close(&ctx);
-}
-
-char **environment_make(const struct database *database)
-{
-	struct error ignored;
-	char *name = NULL, host[256] = "";
-	uint64_t id = 0;
-	size_t count = 0;
-	if (cluster_node_local(&name, &id, clock_now_ms() + NAME_MS, &ignored)) {
-		(void)gethostname(host, sizeof(host) - 1);
-		name = str_dup(host);
-	}
-	while (database->parameters[count])
-		count++;
-	char **env = mem_alloc((count + 5) * sizeof(*env));
-	for (size_t i = 0; i < count; i++)
-		env[i] = str_dup(database->parameters[i]);
-	env[count] = str_printf("OCF_RESKEY_CRM_meta_on_node=%s", name);
-	env[count + 1] = str_printf("OCF_RESKEY_CRM_meta_on_node_uuid=%llu", (unsigned long long)(id ? id : 1));
-	env[count + 2] = str_printf("OCF_RESKEY_CRM_meta_clone_max=%llu", (unsigned long long)database->instances);
-	env[count + 3] = str_dup("OCF_RESKEY_CRM_meta_notify=true"); /* `systole check` has a rule for it */
-	free(name);
-	return env;
-}
-
-void environment_clear(char **env)
-{
-	for (char **one = env; *one; one++)
-		free(*one);
-	free(env);
 }

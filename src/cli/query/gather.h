@@ -19,11 +19,5 @@ void positions_gather(struct database *database);
 /* Connects to a node's server, and sets the context's dialect to that server's. Returns NULL if it cannot log in within
  * ctx->answer_ms. */
 struct sql *server_open(struct context *ctx, const struct node_view *node);
-/* Builds the environment that Pacemaker would give an action of the database on this node. Free it with environment_clear(). */
-char **environment_make(const struct database *database);
-void environment_clear(char **env);
-/* Runs one of Pacemaker's programs with a time limit, and fails unless it exits with 0. *ret_output gets its output; ret_output may be
- * NULL. */
-int pacemaker_run(char *const *argv, uint64_t limit_ms, char **ret_output, struct error *err);
 
 #endif

@@ -2,37 +2,33 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
-#include "base/error.h"
-#include "base/str.h"
+#include "base/parse.h"
 #include "cli/commands/backup.h"
+#include "cli/job/local_node.h"
+#include "cli/job/wait.h"
 #include "cli/query/gather.h"
 #include "cli/restore/restoring.h"
 #include "cli/restore/source.h"
 #include "cli/restore/take_over.h"
-#include "cli/setup/setup_nodes.h"
-#include "cli/upkeep/job.h"
 #include "cli/view/backup_source.h"
 #include "cli/view/judge.h"
-#include "core/binlog/gtid.h"
-#include "core/config/config.h"
 #include "io/clock.h"
 #include "io/files.h"
-#include "io/proc.h"
 #include "run/archive/archive.h"
 #include "run/archive/retention.h"
 #include "run/backup/backup_place.h"
 #include "run/provision/scratch_server.h"
 
-#define NO_BACKUP "There is no backup"
 enum {
 	ATTEMPTS = 3,
 	REPAIR_MS = 90000, /* until a replica's monitor has dropped an errant transaction that changes no data */
-	LOOK_MS = 1000,
+	RATE_MAX = 1 << 20,
 };
 
-/* For a second copy of the data: the archive may be a mount on which the server's user can have no directory. */
+/* Returns the directory for a temporary copy of the data. The archive is not used, because the server's user may have no access there. */
 static const char *scratch_place(void)
 {
 	const char *place = getenv("TMPDIR");
@@ -41,7 +37,8 @@ static const char *scratch_place(void)
 
 /* --- Into the archive --- */
 
-/* Only a history that the primary goes on with is one that today's data belongs to. */
+/* Opens the database's archive, and fails unless its primary keeps the newest history up to date. Only then does a new backup belong to
+ * that history. */
 static int history_find(const struct database *database, struct archive *archive, struct error *err)
 {
 	const struct node_view *primary = database_primary(database);
@@ -63,7 +60,8 @@ static struct gtid_set *position_parse(const char *position)
 	return gtid_set_parse(strchr(position, ':') ? GTID_FLAVOUR_MYSQL : GTID_FLAVOUR_MARIADB, position);
 }
 
-/* The name says when it was complete: all that it holds is older. */
+/* Renames a finished backup into the archive's newest history, if that is still the one with this number. Its name is the present time,
+ * so all that it holds is older. */
 static int backup_store(const struct database *database, uint64_t history_number, const char *file, const char *position, struct error *err)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
@@ -85,8 +83,11 @@ static int backup_store(const struct database *database, uint64_t history_number
 	return 0;
 }
 
-static int old_remove(const struct database *database, struct error *err)
+static int old_remove(const struct job_step *step)
 {
+	const struct database *database = step->job->database;
+	struct error *err = &step->job->err;
+	step->job->failure = "The backup is complete, but nothing old was removed";
 	_cleanup_(archive_clear) struct archive archive = {0};
 	_cleanup_(config_clear) struct config config = {0};
 	uint64_t removed;
@@ -121,80 +122,51 @@ static bool is_errant(struct database *database, const char *position, size_t *r
 
 /* Takes a backup at a position of the primary's history. A MariaDB replica writes a GTID of its own when a MEMORY table is first opened.
  * A restore from there would skip the primary's transaction with that number. */
-static int backup_of_history(const char *rate, struct database *database, const char *file, char **position)
+static int backup_of_history(struct job *job, const char *file, char **position)
 {
-	struct error err = {0};
-	size_t holders;
-	for (int attempt = 1;; attempt++) {
-		str_set(position, NULL);
-		int status = backup(database, file, scratch_place(), rate, position);
-		if (status || !is_errant(database, *position, &holders))
-			return status;
+	size_t holders = 0;
+	for (int attempt = 1; attempt <= ATTEMPTS && !holders; attempt++) {
+		int rc = backup_take(job, file, scratch_place(), position);
+		if (rc || !is_errant(job->database, *position, &holders))
+			return rc;
 		(void)file_remove(file, NULL);
 		job_say("That backup has an errant transaction. Waiting until its replica has dropped it ...");
-		for (uint64_t end_ms = clock_now_ms() + REPAIR_MS; holders && clock_left_ms(end_ms); clock_pause_ms(LOOK_MS))
-			(void)is_errant(database, *position, &holders);
-		if (holders || attempt == ATTEMPTS)
-			break;
+		for (struct wait wait = {.limit_ms = REPAIR_MS}; holders && wait_more(&wait);)
+			(void)is_errant(job->database, *position, &holders);
 	}
-	error_set(&err, OCF_ERR_GENERIC, "the replica is at %.300s, which the primary lacks. To see why: systole why", *position);
-	return failure_print(NO_BACKUP, &err);
+	return job_fail(job, "the replica is at %.300s, which the primary lacks. To see why: systole why", *position);
 }
 
-int backup_into_archive(const char *rate, struct database *database)
+int backup_into_archive(const struct job_step *step)
 {
+	struct job *job = step->job;
 	_cleanup_(archive_clear) struct archive archive = {0};
-	_cleanup_free_ char *position = NULL;
-	struct error err = {0};
-	char host[256] = "";
-	if (history_find(database, &archive, &err))
-		return failure_print(NO_BACKUP, &err);
-	(void)gethostname(host, sizeof(host) - 1);
-	_cleanup_free_ char *file = str_printf("%s/new-from-%s", archive.dir, host);
+	if (history_find(job->database, &archive, &job->err))
+		return -1;
+	_cleanup_free_ char *position = NULL, *file = str_printf("%s/new-from-%s", archive.dir, local_node_name());
 	(void)file_remove(file, NULL);
-	int status = backup_of_history(rate, database, file, &position);
-	if (status)
-		return status;
-	if (backup_store(database, archive_newest(&archive)->number, file, position, &err)) {
+	if (backup_of_history(job, file, &position))
+		return -1;
+	int rc = backup_store(job->database, archive_newest(&archive)->number, file, position, &job->err);
+	if (rc)
 		(void)file_remove(file, NULL);
-		return failure_print(NO_BACKUP, &err);
-	}
-	return 0;
+	return rc;
 }
 
-static int backup_and_expire(const struct request *request, struct database *database)
+/* --- The command --- */
+
+static int backup_into_file(const struct job_step *step)
 {
-	struct error err = {0};
-	int status = backup_into_archive(request->rate, database);
-	if (status)
-		return status;
-	return old_remove(database, &err) ? failure_print("The backup is complete, but nothing old was removed", &err) : 0;
+	_cleanup_free_ char *position = NULL;
+	return backup_take(step->job, step->job->request->file, NULL, &position);
 }
 
-/* All nodes see the same, and come to the same one. */
-static int backups_scheduled(const struct request *request, struct overview *overview)
+/* Restores the backup in a temporary directory, checks its tables, and removes that directory. */
+static int trial_restore(const struct job_step *step)
 {
-	int status = 0;
-	for (size_t i = 0; i < overview->count; i++) {
-		struct database *database = &overview->databases[i];
-		if (request->database && !str_equal(database->name, request->database) && !str_equal(database->clone, request->database))
-			continue;
-		const struct node_view *source = backup_source_choose(database, NULL);
-		if (!source_directory(database))
-			printf("%s has no archive, so no backup is taken.\n", database->name);
-		else if (source && !node_is_here(source->name))
-			printf("%s takes the backup of %s.\n", source->name, database->name);
-		else
-			status |= backup_and_expire(request, database);
-	}
-	return status ? 1 : 0;
-}
-
-/* --- Trying one --- */
-
-static int verify(struct restoring *restoring, struct error *err)
-{
-	struct context *ctx = &restoring->ctx;
+	struct restoring *restoring = step->data;
+	struct context *ctx = restoring->ctx;
+	struct error *err = &step->job->err;
 	int lock = -1;
 	if (proc_lock(ctx->backup_lock, &lock, err))
 		return error_wrap(err, "a backup is being taken here");
@@ -207,41 +179,72 @@ static int verify(struct restoring *restoring, struct error *err)
 	return rc;
 }
 
-static int backup_verify(const struct request *request, const struct database *database)
+static int backup_verify(struct job *job)
 {
 	_cleanup_(restoring_clear) struct restoring restoring = {.replay.checks = true};
-	struct error err = {0};
-	if (restoring_open(&restoring, request, database, &err) || verify(&restoring, &err))
-		return failure_print("Not verified", &err);
+	job->failure = "Not verified";
+	job_leaves(job, "The next backup or verification on this node removes the temporary copy.");
+	job_add(job, trial_restore, &restoring, NULL, "Restore the backup in %s, check all tables, and remove that copy", scratch_place());
+	if (restoring_open(&restoring, job) || job_run(job))
+		return -1;
 	restoring_end_print(&restoring);
-	job_say("Verified: a server runs on it, and CHECK TABLE finds nothing wrong with its %llu tables.",
-		(unsigned long long)restoring.replay.tables);
-	return 0;
+	return job_say("Verified: a server runs on it, and CHECK TABLE finds nothing wrong with its %llu tables.",
+		       (unsigned long long)restoring.replay.tables);
 }
 
-int backup_command(const struct request *request, struct overview *overview)
+static int backup_job(struct job *job)
 {
-	if ((request->scheduled && (request->node || request->verify)) || (request->from && !request->verify)) {
-		fputs("--scheduled takes no FILE and no --verify, and --from is for --verify. See: systole backup --help\n", stderr);
-		return 2;
-	}
-	if (request->take_over && (request->node || request->verify || request->scheduled)) {
-		fputs("--take-over is for the directory of the parameter archive, and takes no FILE, --verify or --scheduled.\n", stderr);
-		return 2;
-	}
-	if (request->scheduled)
-		return backups_scheduled(request, overview);
-	struct database *database = chosen(request, overview);
-	if (!database)
-		return 2;
+	const struct request *request = job->request;
+	job->errors = stderr;
+	job->failure = request->take_over ? NULL : "There is no backup";
+	if (job_begin(job, request->take_over ? JOB_LOCKS : JOB_SILENT))
+		return -1;
 	if (request->verify)
-		return backup_verify(request, database);
-	if (request->node)
-		return backup(database, request->node, NULL, request->rate, NULL);
-	if (source_directory(database) && request->take_over)
-		return archive_take_over(request, database) ? 1 : backup_into_archive(request->rate, database);
-	if (source_directory(database))
-		return backup_and_expire(request, database);
-	fputs("Which file? Give its name, or - for standard output. Without one, the resource needs the parameter archive.\n", stderr);
+		return backup_verify(job);
+	if (!request->file && !source_directory(job->database)) {
+		job_fail(job,
+			 "Which file? Give its name, or - for standard output. Without one, the resource needs the parameter archive.");
+		return job_misused(job);
+	}
+	job_leaves(job, "There is no new backup. " JOB_AGAIN);
+	if (request->take_over && take_over_add(job))
+		return -1;
+	job_add(job, request->file ? backup_into_file : backup_into_archive, NULL, NULL, "Take a backup into %s",
+		request->file ? request->file : source_directory(job->database));
+	job_leaves(job, "The backup is complete. The next one removes what is old.");
+	if (!request->file && !request->take_over)
+		job_add(job, old_remove, NULL, NULL, "Remove the backups beyond backups_kept, and the binary logs before them");
+	return job_run(job);
+}
+
+/* Backs up each database for which this node is the best source. The timer fires on every node, and all choose the same one. */
+static int backups_scheduled(const struct request *request)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	struct request one = *request;
+	int status = 0;
+	if (request_gather(request, &overview))
+		return 2;
+	for (size_t i = 0; i < overview.count; i++) {
+		const struct database *database = &overview.databases[i];
+		const struct node_view *source = backup_source_choose(database, NULL);
+		one.database = database->name;
+		if (!request_selects(request, database))
+			continue;
+		if (!source_directory(database))
+			printf("%s has no archive, so no backup is taken.\n", database->name);
+		else if (source && !node_is_here(source->name))
+			printf("%s takes the backup of %s.\n", source->name, database->name);
+		else
+			status |= job_main(&one, backup_job);
+	}
+	return status ? 1 : 0;
+}
+
+int backup_command(const struct request *request)
+{
+	if (!request->rate || parse_u64(request->rate, 1, RATE_MAX, &(uint64_t){0}))
+		return request->scheduled ? backups_scheduled(request) : job_main(request, backup_job);
+	fputs("--rate takes megabytes per second, a number from 1 on.\n", stderr);
 	return 2;
 }

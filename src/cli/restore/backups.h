@@ -1,12 +1,11 @@
-/* backups.h - `systole backup`: into a file, into the archive, by schedule; and trying one. Each returns an exit status. */
+/* backups.h - `systole backup`: into a file, into the archive, by schedule; and verifying one. */
 #ifndef SYSTOLE_CLI_RESTORE_BACKUPS_H
 #define SYSTOLE_CLI_RESTORE_BACKUPS_H
 
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-int backup_command(const struct request *request, struct overview *overview);
-/* Adds a backup to the archive, and removes nothing. rate: of --rate, or NULL. Returns an exit status. */
-int backup_into_archive(const char *rate, struct database *database);
+int backup_command(const struct request *request);
+/* Takes a backup into the archive, and removes nothing there. */
+int backup_into_archive(const struct job_step *step);
 
 #endif

@@ -4,15 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/error.h"
-#include "base/str.h"
+#include "cli/job/job.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
-#include "cli/upkeep/job.h"
 #include "core/archive/event_summary.h"
 #include "core/binlog/binlog.h"
-#include "core/binlog/gtid.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "run/archive/archive.h"
@@ -23,37 +20,37 @@ enum {
 	WORDS_MAX = 200, /* bytes about one transaction, and one more table or statement */
 };
 
-struct sighting {
+struct match {
 	char gtid[BINLOG_GTID_TEXT];
 	uint64_t time_s;
 	char *words;
 };
 
 /* The last SHOWN that were added. */
-struct sightings {
-	struct sighting items[SHOWN];
+struct matches {
+	struct match items[SHOWN];
 	size_t count;
 };
 
 struct search {
 	const char *table;
 	uint64_t around_s, pieces; /* around_s 0: for what destroys */
-	struct sightings before, after, destroying;
+	struct matches before, after, destroying;
 	struct gtid_set *seen; /* in pieces that overlap */
 };
 
-static void sighting_add(struct sightings *list, const struct binlog *binlog, uint64_t time_s, const char *words)
+static void match_add(struct matches *list, const struct binlog *binlog, uint64_t time_s, const char *words)
 {
-	struct sighting *one = &list->items[list->count++ % SHOWN];
+	struct match *one = &list->items[list->count++ % SHOWN];
 	binlog_gtid_format(&binlog->gtid, one->gtid);
 	one->time_s = time_s;
 	str_set(&one->words, words ? words : "(nothing)");
 }
 
-static void sightings_print(const struct sightings *list)
+static void matches_print(const struct matches *list)
 {
 	for (size_t i = list->count > SHOWN ? list->count - SHOWN : 0; i < list->count; i++) {
-		const struct sighting *one = &list->items[i % SHOWN];
+		const struct match *one = &list->items[i % SHOWN];
 		printf("%s  %s  %s\n", moment_format(one->time_s).text, one->gtid, one->words);
 	}
 }
@@ -85,12 +82,12 @@ static void transaction_note(struct search *search, const struct binlog *binlog,
 		return;
 	if (event_destroys_table(end, search->table) && (!around_s || (time_s + NEAR_S >= around_s && time_s <= around_s + NEAR_S))) {
 		_cleanup_free_ char *statement = event_summary(end);
-		sighting_add(&search->destroying, binlog, time_s, statement);
+		match_add(&search->destroying, binlog, time_s, statement);
 	}
 	if (around_s && time_s < around_s && !search->after.count)
-		sighting_add(&search->before, binlog, time_s, words);
+		match_add(&search->before, binlog, time_s, words);
 	else if (around_s && search->after.count < SHOWN)
-		sighting_add(&search->after, binlog, time_s, words);
+		match_add(&search->after, binlog, time_s, words);
 }
 
 static void summary_add(struct strbuf *words, const struct binlog_event *event)
@@ -122,10 +119,11 @@ static int piece_search(const struct piece_file *piece_file, void *data, struct 
 	return search->around_s ? piece_file->name.time_s > search->around_s + NEAR_S : search->destroying.count > 0;
 }
 
-static void command_print(const struct request *request, const struct archive_history *history, const struct sightings *destroying)
+/* Prints the command that restores the data as it was before the last match. With a directory, it names that with --from. */
+static void command_print(const char *directory, const struct archive_history *history, const struct matches *destroying)
 {
-	const struct sighting *last = &destroying->items[(destroying->count - 1) % SHOWN];
-	_cleanup_free_ char *from = request->from ? word_quoted(request->from) : NULL;
+	const struct match *last = &destroying->items[(destroying->count - 1) % SHOWN];
+	_cleanup_free_ char *from = directory ? word_quoted(directory) : NULL;
 	printf("To get the data as it was just before%s, beside the cluster:\n    systole restore --before %s --history %llu%s%s --to "
 	       "/var/tmp/restored\n",
 	       destroying->count > 1 ? " the last one" : "", last->gtid, (unsigned long long)history->number, from ? " --from " : "",
@@ -135,16 +133,17 @@ static void command_print(const struct request *request, const struct archive_hi
 static void search_print(const struct search *search)
 {
 	if (search->around_s) {
-		sightings_print(&search->before);
+		matches_print(&search->before);
 		printf("--- %s ---\n", moment_format(search->around_s).text);
-		sightings_print(&search->after);
+		matches_print(&search->after);
 	}
 	if (search->around_s && search->destroying.count)
 		puts("\nDROP and TRUNCATE within five minutes of that time:");
-	sightings_print(&search->destroying);
+	matches_print(&search->destroying);
 }
 
-/* For a time, the history that was written then. *ret NULL: nothing is found. */
+/* Searches the archive's histories, newest first, and sets *ret to the one in which it has found something, or NULL. For --around it
+ * searches the history that was written at that time. */
 static int archive_search(const struct archive *archive, uint64_t history_number, struct search *search, const struct archive_history **ret,
 			  struct error *err)
 {
@@ -168,8 +167,8 @@ static int archive_search(const struct archive *archive, uint64_t history_number
 int find_command(const struct request *request, struct overview *overview)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
-	_cleanup_(search_clear) struct search search = {.table = request->node};
-	const struct database *database = chosen(request, overview);
+	_cleanup_(search_clear) struct search search = {.table = request->table};
+	const struct database *database = request_database(request, overview);
 	const struct archive_history *history = NULL;
 	struct error err = {0};
 	uint64_t history_number;
@@ -178,22 +177,22 @@ int find_command(const struct request *request, struct overview *overview)
 		return 2;
 	if (source_history(request, &history_number, &err) ||
 	    (request->around && moment_parse(request->around, clock_wall_s(), &search.around_s, &err)))
-		return failure_print("Refused", &err) + 1;
+		return failure_print(stderr, "Refused", &err) + 1;
 	bool failed = source_open(request, database, search.around_s ? search.around_s + NEAR_S : UINT64_MAX, &archive, &behind, &err) ||
 		      archive_search(&archive, history_number, &search, &history, &err);
 	progress_count(NULL, 0, 0);
 	if (failed)
-		return failure_print("The archive cannot be searched", &err);
+		return failure_print(stderr, "The archive cannot be searched", &err);
 	if (behind && archive.count && !request->from)
 		job_say("The archive has everything up to %s only.", moment_format(archive_newest(&archive)->until_s).text);
 	if (!history && search.around_s)
 		job_say("The archive has no transaction around %s.", moment_format(search.around_s).text);
 	else if (!history)
 		job_say("The archive has no DROP or TRUNCATE%s%s. To look around a time:\n    systole find --around TIME",
-			request->node ? " of " : "", request->node ? request->node : "");
+			request->table ? " of " : "", request->table ? request->table : "");
 	else
 		search_print(&search);
 	if (history && search.destroying.count)
-		command_print(request, history, &search.destroying);
+		command_print(request->from || history->number < archive.owned_from ? archive.dir : NULL, history, &search.destroying);
 	return history ? 0 : 1;
 }

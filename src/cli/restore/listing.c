@@ -1,13 +1,12 @@
 #include "cli/restore/listing.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
-#include "base/error.h"
-#include "base/str.h"
+#include "cli/job/job.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
-#include "cli/upkeep/job.h"
-#include "core/binlog/gtid.h"
+#include "core/archive/origin.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
 #include "run/archive/spans.h"
@@ -34,7 +33,8 @@ static bool backup_is_whole(const struct archive_history *history, size_t i)
 	return position != NULL;
 }
 
-/* since_s: of the first backup that is whole. */
+/* Prints the spans of time that can be restored from a history, and the gaps between them. since_s is the time of its first whole
+ * backup. */
 static void spans_print(const struct listed *listed, uint64_t since_s)
 {
 	for (size_t i = 0; i < listed->span_count; i++) {
@@ -85,18 +85,18 @@ static void json_print(const struct listed *listed, bool first)
 int backups_command(const struct request *request, struct overview *overview)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
-	const struct database *database = chosen(request, overview);
+	const struct database *database = request_database(request, overview);
 	struct error err = {0};
 	bool behind, any = false;
 	if (!database)
 		return 2;
 	if (source_open(request, database, 0, &archive, &behind, &err))
-		return failure_print("The archive cannot be read", &err);
+		return failure_print(stderr, "The archive cannot be read", &err);
 	fputs(request->json ? "[" : "", stdout);
 	for (size_t i = 0; i < archive.count; i++) {
 		struct listed listed = {.history = &archive.histories[i]};
 		if (spans_find(listed.history, &listed.spans, &listed.span_count, &err))
-			return failure_print("The archive cannot be read", &err);
+			return failure_print(stderr, "The archive cannot be read", &err);
 		if (request->json)
 			json_print(&listed, i == 0);
 		else

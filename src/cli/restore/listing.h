@@ -2,7 +2,7 @@
 #ifndef SYSTOLE_CLI_RESTORE_LISTING_H
 #define SYSTOLE_CLI_RESTORE_LISTING_H
 
-#include "cli/commands/command.h"
+#include "cli/job/request.h"
 #include "cli/view/overview.h"
 
 int backups_command(const struct request *request, struct overview *overview);

@@ -8,15 +8,11 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "base/error.h"
-#include "base/str.h"
+#include "cli/job/local_node.h"
+#include "cli/job/wait.h"
 #include "cli/restore/restore_cluster.h"
 #include "cli/restore/restoring.h"
-#include "cli/restore/source.h"
-#include "cli/setup/setup_nodes.h"
 #include "cli/view/judge.h"
-#include "core/binlog/gtid.h"
-#include "core/facts/record.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -25,16 +21,14 @@
 #include "run/provision/keyring.h"
 #include "run/provision/scratch_server.h"
 
-#define ANSWER_MS 10000 /* Pacemaker's */
-
-/* --- Beside the cluster --- */
+/* --- Into a scratch server --- */
 
 static void scratch_print(const struct restoring *restoring, const struct scratch_server *scratch)
 {
-	bool mariadb = restoring->ctx.dialect->from.flavour == GTID_FLAVOUR_MARIADB;
+	bool mariadb = restoring->ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
 	const char *client = mariadb ? "mariadb" : "mysql";
 	_cleanup_free_ char *socket = word_quoted(scratch->socket), *dir = word_quoted(scratch->dir),
-			    *own = word_quoted(restoring->ctx.config.socket);
+			    *own = word_quoted(restoring->ctx->config.socket);
 	printf("A read-only server runs on it, with the accounts of that time. To look:\n    %s --socket=%s\n", client, socket);
 	printf("To put a table back, dump it here, and load the file on the primary:\n    %s --socket=%s%s SCHEMA TABLE > table.sql\n"
 	       "    %s --socket=%s SCHEMA < table.sql\n",
@@ -42,7 +36,7 @@ static void scratch_print(const struct restoring *restoring, const struct scratc
 	printf("When you are done:\n    %s --socket=%s shutdown && rm -r %s\n", mariadb ? "mariadb-admin" : "mysqladmin", socket, dir);
 }
 
-/* The server works there as its own user. */
+/* Checks that the server's user may enter each directory above this one. */
 static int reach_check(const char *dir, uid_t uid, gid_t gid, struct error *err)
 {
 	_cleanup_free_ char *above = str_dup(dir);
@@ -57,7 +51,7 @@ static int reach_check(const char *dir, uid_t uid, gid_t gid, struct error *err)
 
 static int directory_judge(const struct restoring *restoring, const struct scratch_server *scratch, struct error *err)
 {
-	_cleanup_free_ char *datadir = realpath(restoring->ctx.config.datadir, NULL), *within = str_printf("%s/", datadir ? datadir : "-");
+	_cleanup_free_ char *datadir = realpath(restoring->ctx->config.datadir, NULL), *within = str_printf("%s/", datadir ? datadir : "-");
 	if (str_equal(scratch->dir, datadir) || str_starts(scratch->dir, within))
 		return error_set(err, OCF_ERR_ARGS, "%s is in the data directory: choose another one", scratch->dir);
 	if (strlen(scratch->socket) >= sizeof(((struct sockaddr_un *)NULL)->sun_path))
@@ -92,9 +86,13 @@ static bool is_unused(const char *dir)
 	return path_exists(found) == PRESENCE_NO || dir_is_empty(found) == PRESENCE_YES;
 }
 
-/* Only a new or empty directory, because it is given to the server's user, and people are told to remove it. */
-static int restore_to_scratch(struct restoring *restoring, const char *to, struct error *err)
+/* Restores into the directory of --to, and starts a read-only server there. It must be new or empty, because it is given to the server's
+ * user, and people are told to remove it. */
+static int restore_to_scratch(const struct job_step *step)
 {
+	struct restoring *restoring = step->data;
+	const char *to = step->job->request->directory;
+	struct error *err = &step->job->err;
 	bool made = mkdir(to, 0700) == 0;
 	if (!made && (errno != EEXIST || !is_unused(to)))
 		return error_set(err, OCF_ERR_ARGS, "%s is no empty directory, and cannot be made one: choose a new one", to);
@@ -103,7 +101,7 @@ static int restore_to_scratch(struct restoring *restoring, const char *to, struc
 		return error_set(err, OCF_ERR_ARGS, "cannot find %s: %s", to, strerror(errno));
 	_cleanup_free_ char *data = str_printf("%s/" SCRATCH_DATA, dir), *socket = str_printf("%s/socket", dir);
 	const struct scratch_server scratch = {
-	    .ctx = &restoring->ctx, .dir = dir, .data = data, .socket = socket, .uid = restoring->uid, .gid = restoring->gid};
+	    .ctx = restoring->ctx, .dir = dir, .data = data, .socket = socket, .uid = restoring->uid, .gid = restoring->gid};
 	if (scratch_make(restoring, &scratch, err)) {
 		if (made)
 			(void)rmdir(dir);
@@ -116,12 +114,13 @@ static int restore_to_scratch(struct restoring *restoring, const char *to, struc
 
 /* --- Into this node's empty data directory --- */
 
-/* Without a primary, old data could win an election. With one, it is only where this node begins. */
+/* Refuses a restore into this node while the database runs here, or, without a primary, anywhere: the old data could win an election.
+ * With a primary it also refuses a point in time, because the node would catch up. */
 static int node_check(const struct request *request, const struct database *database, struct error *err)
 {
 	struct cluster_nodes nodes = {0};
 	const struct node_view *primary = database_primary(database);
-	int rc = cluster_nodes_query(database->name, &nodes, clock_now_ms() + ANSWER_MS, err);
+	int rc = cluster_nodes_query(database->name, &nodes, clock_now_ms() + WAIT_ANSWER_MS, err);
 	if (rc == 0 && primary && (request->until || request->before))
 		rc = error_set(err, OCF_ERR_ARGS,
 			       "%s is the primary, and this node would catch up with it. Add --to DIRECTORY or --cluster", primary->name);
@@ -146,9 +145,9 @@ static int node_check(const struct request *request, const struct database *data
 static void next_print(const struct database *database, const struct restoring *restoring)
 {
 	const struct record *record = &database->record;
-	const char *here = restoring->ctx.config.instance.node;
+	const char *here = restoring->ctx->config.instance.node;
 	_cleanup_free_ char *position = gtid_set_format(restoring->plan.to);
-	printf("%s has the data of %s as of %s.\n", restoring->ctx.config.datadir, restoring->about.database, position);
+	printf("%s has the data of %s as of %s.\n", restoring->ctx->config.datadir, restoring->about.database, position);
 	restoring_end_print(restoring);
 	if (database_primary(database)) {
 		printf("This node replicates the rest when it is started:\n    pcs node unstandby %s\n", here);
@@ -162,52 +161,38 @@ static void next_print(const struct database *database, const struct restoring *
 		       record->primary, record->primary);
 }
 
-static int restore_node(struct restoring *restoring, const struct database *database, struct error *err)
+static int restore_to_node(const struct job_step *step)
 {
-	struct context *ctx = &restoring->ctx;
-	if (restoring_fits(restoring, ctx->config.datadir, err) || backup_restore(ctx, restoring_make, restoring, err))
+	struct job *job = step->job;
+	if (restoring_fits(step->data, job->ctx.config.datadir, &job->err) ||
+	    backup_restore(&job->ctx, restoring_make, step->data, &job->err))
 		return -1;
-	next_print(database, restoring);
+	next_print(job->database, step->data);
 	return 0;
 }
 
 /* --- The command --- */
 
-static const char *request_fault(const struct request *request)
-{
-	int sources = !!request->node + !!request->until + !!request->before + request->latest;
-	if (request->empty)
-		return sources || request->to || request->cluster ? "--empty restores nothing, and takes no file or moment." : NULL;
-	if (sources != 1)
-		return "Say what to restore, with one of: FILE, --until TIME, --before GTID, --latest. Put a TIME with blanks in quotes.";
-	if (request->node && (request->from || request->history))
-		return "--from and --history choose from an archive, and FILE is one backup.";
-	if (request->to && request->cluster)
-		return "Say where to restore it, with one of: --to DIRECTORY, --cluster.";
-	return request->cluster && str_equal(request->node, "-") && !request->yes ? "The backup comes by standard input, so add --yes."
-										  : NULL;
-}
-
-int restore_command(const struct request *request, struct overview *overview)
+int restore_command(struct job *job)
 {
 	_cleanup_(restoring_clear) struct restoring restoring = {0};
-	const char *fault = request_fault(request);
-	struct error err = {0};
-	if (fault) {
-		fprintf(stderr, "%s\n", fault);
-		return 2;
-	}
-	if (request->cluster || request->empty)
-		return request->empty ? restore_empty(request, overview) : restore_cluster(request, overview);
-	const struct database *database = chosen(request, overview);
-	if (!database)
-		return 2;
-	if (!request->to && node_check(request, database, &err))
-		return failure_print("Refused", &err);
-	if (restoring_open(&restoring, request, database, &err))
-		return failure_print("Nothing was restored", &err) + !restoring.opened;
-	if (request->dry_run)
-		return puts("Nothing has changed: this was a dry run.") < 0;
-	int rc = request->to ? restore_to_scratch(&restoring, request->to, &err) : restore_node(&restoring, database, &err);
-	return rc ? failure_print("Nothing was restored", &err) : 0;
+	const struct request *request = job->request;
+	if (request->cluster)
+		return restore_cluster(job);
+	job->errors = stderr;
+	if (request->empty)
+		return restore_empty(job);
+	if (job_begin(job, request->directory ? 0 : JOB_NAMES_HOLDER) ||
+	    (!request->directory && node_check(request, job->database, &job->err)))
+		return -1;
+	job->failure = "Nothing was restored";
+	if (restoring_open(&restoring, job))
+		return job->ctx.config.datadir ? -1 : job_misused(job);
+	job_leaves(job, "Nothing is restored. %s" JOB_AGAIN, request->directory ? "Remove the directory. " : "");
+	if (request->directory)
+		job_add(job, restore_to_scratch, &restoring, NULL, "Restore the data into %s, and start a read-only server on it",
+			request->directory);
+	else
+		job_add(job, restore_to_node, &restoring, NULL, "Restore the data into %s", job->ctx.config.datadir);
+	return job_run(job);
 }

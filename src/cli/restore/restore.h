@@ -2,9 +2,8 @@
 #ifndef SYSTOLE_CLI_RESTORE_RESTORE_H
 #define SYSTOLE_CLI_RESTORE_RESTORE_H
 
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-int restore_command(const struct request *request, struct overview *overview);
+int restore_command(struct job *job);
 
 #endif

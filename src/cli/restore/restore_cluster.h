@@ -1,13 +1,11 @@
-/* restore_cluster.h - all nodes go back. Their data is moved aside only when the restored data is ready, and is never removed. */
+/* restore_cluster.h - takes all nodes back to restored data. Their own is moved aside only when that is ready, and is never removed. */
 #ifndef SYSTOLE_CLI_RESTORE_RESTORE_CLUSTER_H
 #define SYSTOLE_CLI_RESTORE_RESTORE_CLUSTER_H
 
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-/* Each returns an exit status. */
-int restore_cluster(const struct request *request, struct overview *overview);
-/* The step of that on each node. */
-int restore_empty(const struct request *request, struct overview *overview);
+int restore_cluster(struct job *job);
+/* Runs `systole restore --empty`, which moves this stopped node's data aside. */
+int restore_empty(struct job *job);
 
 #endif

@@ -1,39 +1,23 @@
 #include "cli/restore/restoring.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/query/gather.h"
+#include "cli/job/program.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
-#include "cli/upkeep/job.h"
 #include "cli/view/judge.h"
-#include "core/backup/backup.h"
-#include "core/binlog/gtid.h"
 #include "core/dialect/dialect_text.h"
-#include "core/facts/identity.h"
 #include "io/clock.h"
-#include "io/cluster.h"
-#include "io/files.h"
-#include "io/proc.h"
-#include "run/archive/plan.h"
-#include "run/archive/replay.h"
 #include "run/backup/backup.h"
-#include "run/node/context.h"
-#include "run/node/parameters.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
 
-#define ANSWER_MS 10000
-
-/* One transaction: of MariaDB, a set stands for all up to it. */
+/* Parses the GTID of exactly one transaction, or returns NULL. On MariaDB the result stands for all transactions up to that one. */
 static struct gtid_set *transaction_parse(enum gtid_flavour flavour, const char *text)
 {
 	struct gtid_set *one = strchr(text, ',') ? NULL : gtid_set_parse(flavour, text);
@@ -66,7 +50,7 @@ static void plan_print(const struct plan *plan, bool behind)
 
 static int plan_choose(struct restoring *restoring, const struct request *request, const struct database *database, struct error *err)
 {
-	enum gtid_flavour flavour = restoring->ctx.dialect->from.flavour;
+	enum gtid_flavour flavour = restoring->ctx->dialect->from.flavour;
 	_cleanup_gtid_ struct gtid_set *before = request->before ? transaction_parse(flavour, request->before) : NULL;
 	struct target target = {.before = before};
 	bool behind;
@@ -83,11 +67,9 @@ static int plan_choose(struct restoring *restoring, const struct request *reques
 
 static int server_judge(const struct context *ctx, const struct backup *about, struct error *err)
 {
-	char *const argv[] = {ctx->config.binary, (char *)"--no-defaults", (char *)"--version", NULL};
-	const struct proc_helper helper = {.argv = argv, .input = -1};
 	_cleanup_free_ char *out = NULL;
 	struct server_version here;
-	if (proc_help(&helper, clock_now_ms() + ANSWER_MS, NULL, &out, NULL, err))
+	if (program_run(&(struct program){.argv = WORDS(ctx->config.binary, "--no-defaults", "--version"), .ret_output = &out}, err))
 		return -1;
 	const struct server_version *from = &about->server;
 	if (!server_version_parse(out ? out : "", &here))
@@ -108,16 +90,13 @@ static int input_open(struct restoring *restoring, const char *file, struct erro
 	if (!restoring->input)
 		return error_set(err, OCF_ERR_ARGS, "%s cannot be read: %s", file, strerror(errno));
 	restoring->size = fstat(fileno(restoring->input), &st) == 0 && S_ISREG(st.st_mode) ? (uint64_t)st.st_size : 0;
-	return backup_open(fileno(restoring->input), &restoring->about, err) ? -1 : server_judge(&restoring->ctx, &restoring->about, err);
+	return backup_open(fileno(restoring->input), &restoring->about, err) ? -1 : server_judge(restoring->ctx, &restoring->about, err);
 }
 
-static int context_take(struct restoring *restoring, const struct database *database, struct error *err)
+static int context_take(struct restoring *restoring, struct error *err)
 {
-	struct context *ctx = &restoring->ctx;
-	restoring->env = environment_make(database);
-	cluster_close();
-	restoring->opened = parameters_open(ctx, restoring->env, err) == 0;
-	if (!restoring->opened || context_read_credentials(ctx, err) || context_find_dialect(ctx, err) || data_is_together(ctx, err) ||
+	struct context *ctx = restoring->ctx;
+	if (context_find_dialect(ctx, err) || data_is_together(ctx, err) ||
 	    account_ids(ctx->config.user, ctx->config.group, &restoring->uid, &restoring->gid, err) || store_make(ctx, STORE_BOOT, err))
 		return -1;
 	restoring->locked = proc_lock(ctx->restore_lock, &restoring->lock, err) == 0;
@@ -133,7 +112,7 @@ static int identity_judge(const struct restoring *restoring, const struct reques
 {
 	const struct archive *archive = &restoring->archive;
 	bool owned = restoring->plan.history && restoring->plan.history->number >= archive->owned_from;
-	bool seeds = !request->to && !request->cluster && !request->verify && database_primary(database);
+	bool seeds = !request->directory && !request->cluster && !request->verify && database_primary(database);
 	unsigned long long own = source_identity(database).database, its = restoring->about.identity;
 	if (!its && owned)
 		its = archive->owner.database;
@@ -143,23 +122,26 @@ static int identity_judge(const struct restoring *restoring, const struct reques
 		return 0;
 	_cleanup_free_ char *both =
 	    str_printf("backup is of another database, " IDENTITY_FORMAT ", and this cluster has database " IDENTITY_FORMAT, its, own);
-	if (seeds || (!request->node && !request->from))
+	if (seeds || (!request->file && !request->from))
 		return error_set(err, OCF_ERR_ARGS, "the %s. To restore it all the same, %s", both,
 				 seeds ? "add --to DIRECTORY or --cluster" : "name the archive with --from");
 	job_say("The %s.", both);
 	return 0;
 }
 
-int restoring_open(struct restoring *restoring, const struct request *request, const struct database *database, struct error *err)
+int restoring_open(struct restoring *restoring, struct job *job)
 {
-	if (context_take(restoring, database, err) || (!request->node && plan_choose(restoring, request, database, err)))
+	const struct request *request = job->request;
+	const struct database *database = job->database;
+	struct error *err = &job->err;
+	restoring->ctx = &job->ctx;
+	if (job_context(job, true) || context_take(restoring, err) || (!request->file && plan_choose(restoring, request, database, err)))
 		return -1;
 	_cleanup_free_ char *file =
-	    request->node ? str_dup(request->node) : archive_backup_path(restoring->plan.history, restoring->plan.backup_s);
+	    request->file ? str_dup(request->file) : archive_backup_path(restoring->plan.history, restoring->plan.backup_s);
 	return input_open(restoring, file, err) ? -1 : identity_judge(restoring, request, database, err);
 }
 
-/* The transactions are there twice for a while: as the relay log, and as what they have written. */
 int restoring_fits(const struct restoring *restoring, const char *dir, struct error *err)
 {
 	return space_check(dir, restoring->size + 2 * restoring->plan.bytes, "the backup", err);
@@ -167,13 +149,13 @@ int restoring_fits(const struct restoring *restoring, const char *dir, struct er
 
 static int archive_apply(struct restoring *restoring, const char *data, struct error *err)
 {
-	struct context *ctx = &restoring->ctx;
+	struct context *ctx = restoring->ctx;
 	struct replay *replay = &restoring->replay;
 	replay->plan = &restoring->plan;
 	replay->data = data;
 	replay->scratch = ctx->restore_dir;
 	replay->show = progress_count;
-	if (restoring->plan.count)
+	if (restoring->plan.count && program_verbose)
 		job_say("Applying the archive ...");
 	(void)store_remove_tree(ctx->restore_dir, NULL);
 	int rc = dir_make(ctx->restore_dir, 0700, restoring->uid, restoring->gid, err) ? -1 : replay_run(ctx, replay, err);
@@ -187,10 +169,10 @@ int restoring_make(void *context, const char *data, struct error *err)
 	struct restoring *restoring = context;
 	struct plan *plan = &restoring->plan;
 	struct progress progress;
-	if (plan->history)
+	if (program_verbose)
 		job_say("Unpacking the backup ...");
-	progress_begin(&progress, &restoring->ctx, restoring->size);
-	_cleanup_gtid_ struct gtid_set *position = backup_unpack(&restoring->ctx, &restoring->about, fileno(restoring->input), data, err);
+	progress_begin(&progress, restoring->ctx, restoring->size);
+	_cleanup_gtid_ struct gtid_set *position = backup_unpack(restoring->ctx, &restoring->about, fileno(restoring->input), data, err);
 	progress_end(&progress);
 	if (!position)
 		return -1;
@@ -222,8 +204,4 @@ void restoring_clear(struct restoring *restoring)
 		close(restoring->lock);
 	plan_clear(&restoring->plan);
 	archive_clear(&restoring->archive);
-	if (restoring->opened)
-		context_close(&restoring->ctx);
-	if (restoring->env)
-		environment_clear(restoring->env);
 }

@@ -2,25 +2,18 @@
 #ifndef SYSTOLE_CLI_RESTORE_RESTORING_H
 #define SYSTOLE_CLI_RESTORE_RESTORING_H
 
-#include <stdbool.h>
-#include <stdint.h>
 #include <stdio.h>
-#include <sys/types.h>
 
-#include "base/error.h"
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 #include "core/backup/backup.h"
 #include "run/archive/archive.h"
 #include "run/archive/plan.h"
 #include "run/archive/replay.h"
-#include "run/node/context.h"
 
 /* Zeroed at first. */
 struct restoring {
-	char **env;
-	struct context ctx;
-	bool opened, locked;
+	struct context *ctx; /* the job's */
+	bool locked;
 	int lock;
 	uid_t uid; /* the server's */
 	gid_t gid;
@@ -32,13 +25,15 @@ struct restoring {
 	struct replay replay;
 };
 
-/* Chooses by the request, refuses what cannot be restored, and prints what will be. It changes nothing. */
-int restoring_open(struct restoring *restoring, const struct request *request, const struct database *database, struct error *err);
-/* The file system of that directory has room for it. */
+/* Chooses the backup and the transactions that the request asks for, refuses what cannot be restored, and prints the choice. It changes
+ * nothing. */
+int restoring_open(struct restoring *restoring, struct job *job);
+/* Checks that the directory's file system has room for the backup, and twice for the transactions: as relay log, and as data. */
 int restoring_fits(const struct restoring *restoring, const char *dir, struct error *err);
-/* A backup_maker, whose context is a struct restoring. data: an empty directory of the server's user. */
+/* Unpacks the backup into `data`, an empty directory of the server's user, and applies the archive's transactions. The context is a
+ * struct restoring. */
 int restoring_make(void *context, const char *data, struct error *err);
-/* At which transaction and time it has ended. */
+/* Prints the transaction and the time with which the restored data ends. */
 void restoring_end_print(const struct restoring *restoring);
 void restoring_clear(struct restoring *restoring);
 

@@ -1,19 +1,11 @@
 #include "cli/restore/source.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/error.h"
 #include "base/parse.h"
-#include "base/str.h"
-#include "cli/query/gather.h"
-#include "cli/term/fold.h"
+#include "cli/job/local_node.h"
+#include "cli/job/wait.h"
 #include "cli/view/judge.h"
-#include "core/config/param.h"
-#include "core/facts/identity.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "run/archive/archive.h"
 #include "run/archive/owner.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
@@ -84,12 +76,12 @@ int source_open(const struct request *request, const struct database *database, 
 {
 	const char *dir = request->from ? request->from : source_directory(database);
 	bool grows = !request->from && database_primary(database);
-	uint64_t next_s = clock_wall_s() + 1, end_ms = clock_now_ms() + ROUND_MS;
+	uint64_t next_s = clock_wall_s() + 1;
 	if (!dir)
 		return error_set(err, OCF_ERR_CONFIGURED, "%s has no archive. To keep one: pcs resource update %s archive=DIRECTORY",
 				 database->name, database->name);
 	/* Also where there is none yet: the primary may be about to begin it, or to claim it. */
-	for (;; clock_pause_ms(LOOK_MS)) {
+	for (struct wait wait = {ROUND_MS, LOOK_MS, clock_now_ms()};;) {
 		struct error failed = {0};
 		int rc = archive_open(dir, request->from ? NULL : database->name, ret, &failed);
 		if (rc == 0 && !request->from && (rc = source_check(database, ret, &failed))) {
@@ -97,10 +89,10 @@ int source_open(const struct request *request, const struct database *database, 
 			archive_clear(ret);
 		}
 		*ret_behind = rc || !is_complete(ret, needed_s < next_s ? needed_s : next_s);
-		if (!*ret_behind || !grows || clock_left_ms(end_ms) == 0)
-			return rc ? error_set(err, failed.code, "%s", failed.sentence) : 0;
-		if (rc == 0 && !archive_has(dir, ARCHIVE_HURRY))
+		if (rc == 0 && *ret_behind && grows && !archive_has(dir, ARCHIVE_HURRY))
 			(void)archive_put_text(dir, ARCHIVE_HURRY, "", NULL);
+		if (!*ret_behind || !grows || !wait_more(&wait))
+			return rc ? error_set(err, failed.code, "%s", failed.sentence) : 0;
 		if (rc == 0)
 			archive_clear(ret);
 	}
@@ -112,12 +104,4 @@ int source_history(const struct request *request, uint64_t *ret, struct error *e
 	return !request->history || parse_u64(request->history, 1, UINT32_MAX, ret)
 		   ? 0
 		   : error_set(err, OCF_ERR_ARGS, "--history takes a number. To see them: systole backups");
-}
-
-int failure_print(const char *outcome, const struct error *err)
-{
-	_cleanup_free_ char *why = text_split_command(err->sentence), *text = str_printf("%s: %s", outcome, why), *folded = text_fold(text);
-	fflush(stdout);
-	fprintf(stderr, "%s\n", folded);
-	return 1;
 }

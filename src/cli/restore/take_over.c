@@ -1,20 +1,13 @@
 #include "cli/restore/take_over.h"
 
-#include "base/error.h"
-#include "base/str.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
-#include "cli/term/prompt.h"
-#include "cli/upkeep/job.h"
 #include "cli/view/judge.h"
 #include "core/archive/archiver_status.h"
-#include "core/config/config.h"
-#include "core/facts/identity.h"
 #include "io/clock.h"
 #include "run/archive/archive.h"
 #include "run/archive/owner.h"
 
-#define REFUSED "The archive is not taken over"
 #define QUIET_LEAST_S 60 /* two rounds of an owner with the default of archive_within */
 
 /* Opens the archive, which the caller clears in any case, and refuses one that is in use or of another database. */
@@ -38,22 +31,23 @@ static int archive_examine(const struct database *database, const struct identit
 			 moment_format(newest->until_s).text, (unsigned long long)quiet_s);
 }
 
-int archive_take_over(const struct request *request, const struct database *database)
+static int owner_replace(const struct job_step *step)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
-	const struct identity own = source_identity(database);
-	struct error err = {0};
-	if (archive_examine(database, &own, &archive, &err))
-		return failure_print(REFUSED, &err);
+	const struct identity own = source_identity(step->job->database);
+	return archive_examine(step->job->database, &own, &archive, &step->job->err) ? -1 : owner_change(&archive, &own, &step->job->err);
+}
+
+int take_over_add(struct job *job)
+{
+	_cleanup_(archive_clear) struct archive archive = {0};
+	const struct identity own = source_identity(job->database);
+	if (archive_examine(job->database, &own, &archive, &job->err))
+		return -1;
 	if (archive.owner.cluster == own.cluster)
 		return 0;
-	job_say(
-	    "This cluster becomes the owner of %s, and begins a new history there with a backup. The cluster that wrote it can no longer "
-	    "archive there. Its backups %s. Do not do this on a staging copy.",
-	    archive.dir, archive.owner.cluster ? "expire with later backups, by this cluster's backups_kept" : "never expire");
-	if (!prompt_confirm(request->yes))
-		return 1;
-	/* The answer may have taken long. */
-	archive_clear(&archive);
-	return archive_examine(database, &own, &archive, &err) || owner_change(&archive, &own, &err) ? failure_print(REFUSED, &err) : 0;
+	job->rules |= JOB_ASKS;
+	job_add(job, owner_replace, NULL, NULL, "Make this cluster the owner of %s, with a new history", archive.dir);
+	return job_say("The cluster that wrote the archive can no longer archive there. Its backups %s. Do not do this on a staging copy.",
+		       archive.owner.cluster ? "expire with later backups, by this cluster's backups_kept" : "never expire");
 }

@@ -2,10 +2,9 @@
 #ifndef SYSTOLE_CLI_RESTORE_TAKE_OVER_H
 #define SYSTOLE_CLI_RESTORE_TAKE_OVER_H
 
-#include "cli/commands/command.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-/* Checks, says what it will do, asks, and changes the owner. Returns an exit status, which is 0 also if the cluster is the owner already. */
-int archive_take_over(const struct request *request, const struct database *database);
+/* Checks the archive, and adds the step that changes its owner, unless this cluster owns it already. */
+int take_over_add(struct job *job);
 
 #endif

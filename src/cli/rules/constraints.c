@@ -51,6 +51,13 @@ char *why_not_stop_ordered(struct rule_check *check)
 
 char *why_not_restart_finished(struct rule_check *check)
 {
+	if (check->texts->command_runs)
+		return NULL;
+	_cleanup_free_ char *command = overview_find(
+	    check->overview, "substring-after(//rule[starts-with(@id, '" RESTART_ID "%s')]/@id, '" RESTART_BY "')", check->database->name);
+	check->detail = str_equal(command, "rebuild")
+			    ? str_printf("rebuild %s --force --ssh", check->database->restarting_node)
+			    : str_dup(str_equal(command, "certificates") ? "certificates --ssh" : "restart     # with the same options");
 	if (check->database->restarting_node)
 		return str_printf("it keeps the server of %s down", check->database->restarting_node);
 	return rule_query_exists(check, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")
@@ -61,5 +68,7 @@ char *why_not_restart_finished(struct rule_check *check)
 char *why_not_free_to_move(struct rule_check *check)
 {
 	check->detail = str_dup(check->database->pinned_to);
-	return check->detail ? str_printf("a constraint left by a move pins the primary to %s", check->detail) : NULL;
+	return check->detail && !check->texts->command_runs
+		   ? str_printf("a constraint left by a move pins the primary to %s", check->detail)
+		   : NULL;
 }

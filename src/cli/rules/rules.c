@@ -94,7 +94,7 @@ static const struct rule rules[] = {
      "{detail}pcs constraint order demote {clone} then stop {address} kind=Optional symmetrical=false",
      "{detail}crm configure order {address}-after-demotion Optional: {clone}:demote {address}:stop symmetrical=false"},
     {"restart", SCOPE_CLONE, why_not_restart_finished, NULL, "finished", "so run the command again if it was interrupted",
-     "systole restart     # with the same options", "systole restart     # with the same options"},
+     "systole {detail}", "systole {detail}"},
     {"role", SCOPE_CLONE, why_not_free_to_move, NULL, "no such constraint", "because it moves the primary back to that node",
      "crm_resource --clear --resource {clone} --node {detail}", "crm_resource --clear --resource {clone} --node {detail}"},
 };

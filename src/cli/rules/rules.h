@@ -9,7 +9,7 @@
 #include "cli/view/overview.h"
 
 struct rules_texts {
-	const char *cib;      /* the text that the overview was made from, for the forecast */
+	bool command_runs;    /* one holds the cluster lock, so its constraints are no leftovers */
 	const char *corosync; /* corosync.conf; NULL: it is not known */
 	bool wants_fencing;   /* devices are looked for also where fencing is switched off */
 	bool pcs;	      /* commands are to be those of pcs; else Pacemaker's own, and crmsh's */

@@ -1,13 +1,6 @@
 #include "cli/setup/forecast.h"
 
-#include <libxml/parser.h>
-#include <string.h>
-
 #include "base/parse.h"
-#include "base/str.h"
-#include "cli/rules/rules.h"
-#include "cli/view/xpath.h"
-#include "core/config/totem.h"
 #include "core/report/history.h"
 #include "core/setup/timing.h"
 
@@ -22,22 +15,23 @@ enum {
 
 #define PROPERTY(condition) "string(/cib/configuration/crm_config//nvpair[" condition "]/@value)"
 
-static struct forecast_part scheduler_part(xmlXPathContext *xpath, xmlNode *root)
+static struct forecast_part scheduler_part(const struct overview *overview)
 {
-	_cleanup_free_ char *delay = xpath_text(xpath, root, PROPERTY("@name='transition-delay'"));
+	_cleanup_free_ char *delay = overview_find(overview, PROPERTY("@name='transition-delay'"));
 	uint64_t ms = 0;
 	if (!delay || !parse_duration_ms(delay, &ms) || !ms)
 		return (struct forecast_part){SLEEPS_MS, "Pacemaker sleeps, without a transition-delay", str_dup(TIMING_DELAY_COMMAND)};
 	return (struct forecast_part){ms, "Pacemaker's transition-delay", ms >= 1000 ? str_dup(TIMING_DELAY_COMMAND) : NULL};
 }
 
-static struct forecast_part fencing_part(xmlXPathContext *xpath, xmlNode *root, uint64_t fenced_ms)
+static struct forecast_part fencing_part(const struct overview *overview, uint64_t fenced_ms)
 {
-	_cleanup_free_ char *enabled = xpath_text(xpath, root, PROPERTY("@name='stonith-enabled' or @name='fencing-enabled'")),
+	_cleanup_free_ char *enabled = overview_find(overview, PROPERTY("@name='stonith-enabled' or @name='fencing-enabled'")),
 			    *watchdog =
-				xpath_text(xpath, root, PROPERTY("@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout'"));
-	bool on,
-	    device = xpath_is(xpath, root, "boolean(/cib/configuration/resources//primitive[@class='stonith'][@type!='fence_watchdog'])");
+				overview_find(overview, PROPERTY("@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout'"));
+	_cleanup_free_ char *device =
+	    overview_find(overview, "string(/cib/configuration/resources//primitive[@class='stonith'][@type!='fence_watchdog']/@id)");
+	bool on;
 	uint64_t ms;
 	if (enabled && parse_bool(enabled, &on) && !on)
 		return (struct forecast_part){.what = "no fencing"};
@@ -49,14 +43,10 @@ static struct forecast_part fencing_part(xmlXPathContext *xpath, xmlNode *root, 
 	return (struct forecast_part){.ms = fenced_ms, .what = "fencing, as long as it took last time; see \"Fencing\" in the guide"};
 }
 
-struct forecast forecast_make(const struct rules_texts *texts, struct totem totem, uint64_t fenced_ms)
+struct forecast forecast_make(const struct overview *overview, const struct rules_texts *texts, struct totem totem, uint64_t fenced_ms)
 {
 	const struct timing *usual = &timings[TIMING_DEFAULT];
 	_cleanup_free_ char *arbiter = corosync_value(texts->corosync, "device");
-	xmlDoc *document =
-	    xmlReadMemory(texts->cib, (int)strlen(texts->cib), NULL, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
-	xmlXPathContext *xpath = xmlXPathNewContext(document);
-	xmlNode *root = xmlDocGetRootElement(document);
 	bool slow = totem.token_ms + totem.consensus_ms > usual->token_ms * 11 / 5;
 	struct forecast forecast = {.parts = {
 					[FORECAST_TOKEN] = {totem.token_ms, "Corosync detects the failure (token)",
@@ -65,14 +55,12 @@ struct forecast forecast_make(const struct rules_texts *texts, struct totem tote
 								arbiter ? "the other nodes agree (consensus), and the quorum device votes"
 									: "the other nodes agree (consensus)",
 								NULL},
-					[FORECAST_SCHEDULER] = scheduler_part(xpath, root),
-					[FORECAST_FENCING] = fencing_part(xpath, root, fenced_ms),
+					[FORECAST_SCHEDULER] = scheduler_part(overview),
+					[FORECAST_FENCING] = fencing_part(overview, fenced_ms),
 					[FORECAST_PROMOTION] = {PROMOTION_MS, "election, promotion and virtual IP", NULL},
 				    }};
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
 		forecast.ms += forecast.parts[i].ms;
-	xmlXPathFreeContext(xpath);
-	xmlFreeDoc(document);
 	return forecast;
 }
 

@@ -2,9 +2,8 @@
 #ifndef SYSTOLE_CLI_SETUP_FORECAST_H
 #define SYSTOLE_CLI_SETUP_FORECAST_H
 
-#include <stdint.h>
-
 #include "cli/rules/rules.h"
+#include "cli/view/overview.h"
 #include "core/config/totem.h"
 
 enum forecast_kind {
@@ -25,9 +24,9 @@ struct forecast {
 	uint64_t ms;
 };
 
-/* fenced_ms: what the last fencing of a primary took; PHASE_UNKNOWN: there was none. */
-struct forecast forecast_make(const struct rules_texts *texts, struct totem totem, uint64_t fenced_ms);
-/* Lines for a screen. The caller frees. */
+/* Estimates the pause of writes at a failover, phase by phase. fenced_ms is what the last fencing of a primary took, or PHASE_UNKNOWN. */
+struct forecast forecast_make(const struct overview *overview, const struct rules_texts *texts, struct totem totem, uint64_t fenced_ms);
+/* Returns the forecast as lines for a screen, with the commands that would shorten it. The caller frees. */
 char *forecast_text(const struct forecast *forecast);
 void forecast_clear(struct forecast *forecast);
 

@@ -5,21 +5,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/error.h"
-#include "base/str.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
 #include "cli/setup/installation.h"
-#include "cli/setup/setup_nodes.h"
-#include "core/config/config.h"
 #include "core/config/options.h"
 #include "core/setup/setup_words.h"
 #include "io/files.h"
-#include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/server/datadir.h"
 #include "run/system/corosync.h"
-
-static const char can_save[] =
-    "systole setup --help | grep -q -e --save-data || { echo 'it has data of earlier use: upgrade Systole there first' >&2; exit 1; }";
 
 /* Returns where a directory of the resource is saved. The dot keeps it from being taken for another resource's. The caller frees. */
 static char *saved_path(const char *directory, const char *stamp)
@@ -28,41 +22,36 @@ static char *saved_path(const char *directory, const char *stamp)
 	return str_printf("%.*s.%s-%s", (int)(name - directory), directory, name, stamp);
 }
 
-int leftovers_find(const char *host, const struct config *config, char **ret_plan, struct error *err)
+static int leftovers_save(const struct job_step *step)
+{
+	const struct config *config = step->data;
+	_cleanup_free_ char *word = str_printf("datadir=%s", config->datadir), *parameters = word_quoted(word);
+	return remote_run_long(step->node,
+			       WORDS("systole", "setup", "--apply", "--save-data", config->instance.resource, "--parameters", parameters),
+			       &step->job->err);
+}
+
+int leftovers_add(struct job *job, const char *host, struct config *config)
 {
 	_cleanup_(installation_clear) struct installation data = {0};
 	_cleanup_(store_close) struct context paths = {.config.datadir = config->datadir};
-	_cleanup_strbuf_ struct strbuf script = {0}, plan = {0};
 	store_open(&paths, config->instance.resource);
-	_cleanup_free_ char *said = NULL, *saved = saved_path(paths.state_dir, "TIME");
-	script_variable_add(&script, "state", paths.state_dir);
-	strbuf_add(&script, "[ -e \"$state\" ] || echo state=none\n");
-	if (installation_read(host, config->binary, config->config, config->datadir, &data, err) || node_run(host, script.text, &said, err))
+	_cleanup_free_ char *state = NULL, *saved = saved_path(paths.state_dir, "TIME");
+	if (installation_read(host, config->binary, config->config, config->datadir, &data, &job->err) ||
+	    remote_run(host, WORDS("path_print", paths.state_dir), &state, &job->err))
 		return -1;
-	bool has_state = !strstr(said, "state=none");
 	if (*data.schemas)
-		strbuf_addf(&plan, "%s has data of earlier use, with the schemas: %s\n", host, data.schemas);
-	if (has_state)
-		strbuf_addf(&plan, "%s has been a node before. Its state is saved to %s.\n", host, saved);
-	if (plan.text)
-		strbuf_addf(&plan, "Its data is saved to %s/" OWN_DAMAGED "/TIME, and stays until you remove it.\n", config->datadir);
-	if (plan.text && node_run(host, can_save, NULL, err))
-		return -1;
-	*ret_plan = str_dup(plan.text);
-	return 0;
+		job_say("%s has data of earlier use, with the schemas: %s", host, data.schemas);
+	if (*state)
+		job_say("%s has been a node before. Its state is saved to %s.", host, saved);
+	if (!*data.schemas && !*state)
+		return 0;
+	job_add(job, leftovers_save, config, host, "Save its data to %s/" OWN_DAMAGED "/TIME, until you remove it", config->datadir);
+	return remote_run(host, WORDS("systole_has", "--save-data", "setup"), NULL, &job->err);
 }
 
-int leftovers_save(const char *host, const struct config *config, struct error *err)
-{
-	_cleanup_strbuf_ struct strbuf script = {0};
-	_cleanup_free_ char *word = str_printf("datadir=%s", config->datadir), *parameters = word_quoted(word);
-	script_variable_add(&script, "resource", config->instance.resource);
-	script_variable_add(&script, "parameters", parameters);
-	strbuf_add(&script, "systole setup --apply --save-data \"$resource\" --parameters \"$parameters\" < /dev/null\n");
-	return node_run_long(host, script.text, err);
-}
-
-/* Moves Systole's own entries too: the agent would put an unfinished copy in place, and delete data that a copy has replaced. */
+/* Moves Systole's own hidden entries of the data directory aside. Left there, an unfinished copy would be put in place, and replaced
+ * data deleted. */
 static int hidden_move(const char *path, int datadir, int aside, struct error *err)
 {
 	_cleanup_(names_clear) struct names names = {0};

@@ -3,13 +3,10 @@
 #ifndef SYSTOLE_CLI_SETUP_LEFTOVERS_H
 #define SYSTOLE_CLI_SETUP_LEFTOVERS_H
 
-#include "base/error.h"
-#include "core/config/config.h"
+#include "cli/job/job.h"
 
-/* Sets *ret_plan to sentences on what would be saved on that machine, or to NULL if it has nothing. The caller frees. */
-int leftovers_find(const char *host, const struct config *config, char **ret_plan, struct error *err);
-/* Runs leftovers_save_here() on that machine, whose server must be down. */
-int leftovers_save(const char *host, const struct config *config, struct error *err);
+/* Looks for data and state on the machine. If it has any, it prints that and adds the step that saves them, for which its server must be down. */
+int leftovers_add(struct job *job, const char *host, struct config *config);
 /* Moves this machine's data and state aside, for `systole setup --save-data`. Refuses on a node of a cluster. */
 int leftovers_save_here(const char *resource, const char *datadir, struct error *err);
 

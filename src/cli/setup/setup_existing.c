@@ -1,18 +1,11 @@
 #include "cli/setup/setup_existing.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/error.h"
 #include "base/parse.h"
-#include "base/str.h"
-#include "cli/query/settings.h"
-#include "cli/setup/installation.h"
-#include "cli/setup/local_node.h"
-#include "cli/setup/site_options.h"
-#include "core/config/config.h"
-#include "core/setup/setup.h"
+#include "cli/job/local_node.h"
+#include "cli/job/remote.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
 
@@ -74,7 +67,7 @@ static int datadir_confirm(const struct config *config, struct existing *found, 
 	return installation_read(found->node, config->binary, config->config, config->datadir, &found->installation, err);
 }
 
-/* Ranks the nodes as sources of the settings. */
+/* Returns a node's rank as the source of the settings: the old primary first, then a running server, then one with data, then this node. */
 static int rank_of(const struct config *config, const struct existing *found)
 {
 	if (!found->node)
@@ -110,14 +103,14 @@ static int parameters_take(struct setup *setup, const struct config *config, con
 	return setup_config(setup, &checked, err) ? error_wrap(err, "the options of %s", existing->node) : 0;
 }
 
-int existing_find(struct setup *setup, bool ssh, struct existing *existing, struct error *err)
+int existing_find(struct setup *setup, struct existing *existing, struct error *err)
 {
 	_cleanup_(config_clear) struct config config = {0};
 	if (setup_config(setup, &config, err))
 		return -1;
 	for (size_t i = 0; i < setup->nodes.count; i++) {
 		_cleanup_(existing_clear) struct existing found = {.node = setup->nodes.items[i]};
-		if (!ssh && !node_is_here(found.node))
+		if (!remote_is_allowed(found.node))
 			continue;
 		if (node_look(setup, &config, &found, err) || (is_given(setup, "datadir") && datadir_confirm(&config, &found, err)))
 			return -1;
@@ -164,12 +157,11 @@ int existing_compare(const struct setup *setup, bool ssh, const struct existing 
 	if (!ssh)
 		puts("Without --ssh, the other nodes' settings are not compared. Afterwards, run: systole check");
 	for (size_t i = 0; i < setup->nodes.count; i++)
-		if ((ssh || node_is_here(setup->nodes.items[i])) && site_options_compare(site, setup->nodes.items[i], err))
-			return error_wrap(err, "Nothing was changed");
+		if (remote_is_allowed(setup->nodes.items[i]) && site_options_compare(site, setup->nodes.items[i], err))
+			return -1;
 	if (site->stops)
-		return error_set(err, OCF_ERR_ARGS,
-				 "Nothing was changed, because a failover would change these settings. " SETTINGS_REMEDY ".");
-	return ssh && server_ids_check(setup, site->config, err) ? error_wrap(err, "Nothing was changed") : 0;
+		return error_set(err, OCF_ERR_ARGS, "a failover would change these settings. " SETTINGS_REMEDY ".");
+	return ssh && server_ids_check(setup, site->config, err) ? -1 : 0;
 }
 
 void existing_clear(struct existing *existing)

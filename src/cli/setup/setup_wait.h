@@ -1,11 +1,10 @@
-/* setup_wait.h - the end of `systole setup --apply`: it is done when what it has configured is seen to run. */
+/* setup_wait.h - the last step of `systole setup --apply`. */
 #ifndef SYSTOLE_CLI_SETUP_SETUP_WAIT_H
 #define SYSTOLE_CLI_SETUP_SETUP_WAIT_H
 
-#include "base/error.h"
-#include "core/setup/setup.h"
+#include "cli/job/job.h"
 
-/* Waits for a primary, the virtual IP and the fencing devices, and says so. -1: one of them has failed, or is still missing after minutes. */
-int setup_wait(const struct setup *setup, struct error *err);
+/* Waits until the fencing devices, a primary and the virtual IP run, and says so. The step's data is a struct setup. */
+int first_start_wait(const struct job_step *step);
 
 #endif

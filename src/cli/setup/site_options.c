@@ -1,38 +1,19 @@
 #include "cli/setup/site_options.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/query/settings.h"
-#include "cli/setup/installation.h"
-#include "cli/setup/setup_nodes.h"
-#include "core/config/config.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
 #include "core/setup/setup_words.h"
 
 static const struct {
 	const char *name, *fallback;
 } locations[] = {{"datadir", "/var/lib/mysql"}, {"socket", "/run/mysqld/mysqld.sock"}, {"port", "3306"}};
 
-/* Appends $lines where the server reads them last. A file of their own leaves the package's file as it is, so that upgrades ask no question. */
-static const char append[] =
-    "set -e; umask 022\n"
-    "directory=$(tr -d '\\r' < \"$config\" | grep -v '^\\s*\\([#;]\\|$\\)' | sed -n '$s/^\\s*!includedir\\s*\\(\\S*\\)\\s*$/\\1/p')\n"
-    "file=$(readlink -f \"$config\")\n"
-    "[ ! -d \"$directory\" ] || file=${directory%/}/zz-site.cnf\n"
-    "if [ -e \"$file\" ]; then cp -a \"$file\" \"$file.systole\"; else : > \"$file.systole\"; fi\n"
-    "printf '\\n# Copied from %s by Systole.\\n[mysqld]\\n%s' \"$source\" \"$lines\" >> \"$file.systole\"\n"
-    "sync \"$file.systole\"; mv \"$file.systole\" \"$file\"; sync \"${file%/*}\"\n"
-    "echo \"file=$file\"\n";
-
-bool settings_choice_parse(const char *text, enum settings_choice *ret)
+enum settings_choice settings_choice_of(const char *text)
 {
-	*ret = str_equal(text, "copy") ? SETTINGS_COPY : str_equal(text, "keep") ? SETTINGS_KEEP : SETTINGS_STOP;
-	if (*ret == SETTINGS_STOP)
-		fputs("--settings: expected copy or keep\n", stderr);
-	return *ret != SETTINGS_STOP;
+	return str_equal(text, "copy") ? SETTINGS_COPY : text ? SETTINGS_KEEP : SETTINGS_STOP;
 }
 
 /* Collects the settings in the order in which the server applies them. A location on a command line is left out: the resource's parameter
@@ -73,7 +54,6 @@ static int node_read(const struct site_options *site, const char *node, struct s
 /* Checks that a node can use an option. The server creates its logs and its keyring, and needs only their directories. */
 static int copy_check(const char *node, const struct setting *setting, struct error *err)
 {
-	_cleanup_strbuf_ struct strbuf script = {0};
 	if (setting_is_secret(setting->name))
 		return error_set(err, OCF_ERR_ARGS, "%s is a secret, and is not copied: set it on %s yourself", setting->name, node);
 	if (*setting->value != '/' || str_equal(setting->name, "socket"))
@@ -82,9 +62,7 @@ static int copy_check(const char *node, const struct setting *setting, struct er
 		       str_in_list("log_slow_query_file keyring_file_data server_audit_file_path mysqlx_socket", setting->name);
 	_cleanup_free_ char *path =
 	    str_ndup(setting->value, created ? (size_t)(strrchr(setting->value, '/') - setting->value) + 1 : strcspn(setting->value, ":"));
-	script_variable_add(&script, "path", path);
-	strbuf_add(&script, "[ -e \"$path\" ] || { echo \"$path is not there: create or copy it first\" >&2; exit 1; }\n");
-	return node_run(node, script.text, NULL, err) ? error_wrap(err, "%s cannot be copied", setting->name) : 0;
+	return remote_run(node, WORDS("files_require", path), NULL, err) ? error_wrap(err, "%s cannot be copied", setting->name) : 0;
 }
 
 int site_options_compare(struct site_options *site, const char *node, struct error *err)
@@ -125,31 +103,24 @@ static char *lines_missing(const struct site_options *site, const char *node, st
 	return strbuf_take(&lines);
 }
 
-static int node_copy(const struct site_options *site, const char *node, struct error *err)
+/* Appends the missing options on the step's node, and reads them again. */
+static int options_copy(const struct job_step *step)
 {
-	_cleanup_strbuf_ struct strbuf script = {0};
-	_cleanup_free_ char *lines = lines_missing(site, node, err), *said = NULL;
-	script_variable_add(&script, "config", site->config->config);
-	script_variable_add(&script, "source", site->source);
-	script_variable_add(&script, "lines", lines);
-	strbuf_add(&script, append);
-	if (!lines || node_run(node, script.text, &said, err))
+	const struct site_options *site = step->data;
+	struct error *err = &step->job->err;
+	_cleanup_free_ char *lines = lines_missing(site, step->node, err), *file = NULL, *left = NULL;
+	if (!lines || remote_run(step->node, WORDS("options_append", site->config->config, site->source, lines), &file, err) ||
+	    !(left = lines_missing(site, step->node, err)))
 		return -1;
-	_cleanup_free_ char *file = line_value(said, "file"), *left = lines_missing(site, node, err);
-	if (!left)
-		return -1;
-	if (*left || !file)
-		return error_set(err, OCF_ERR_GENERIC, "on %s, a later option overrides the copied %.300s", node, left);
-	printf("%s: the settings of %s were added to %s\n", node, site->source, file);
-	return 0;
+	return *left ? job_fail(step->job, "on %s, a later option overrides the copied %.300s", step->node, left)
+		     : job_say("They were added to %s.", file);
 }
 
-int site_options_copy(const struct site_options *site, struct error *err)
+void site_options_add(struct job *job, struct site_options *site)
 {
 	for (size_t i = 0; i < site->lacking.count; i++)
-		if (node_copy(site, site->lacking.items[i], err))
-			return -1;
-	return 0;
+		job_add(job, options_copy, site, site->lacking.items[i], "Copy the settings of %s to %s", site->source,
+			site->lacking.items[i]);
 }
 
 void site_options_clear(struct site_options *site)

@@ -3,13 +3,9 @@
 #ifndef SYSTOLE_CLI_SETUP_SITE_OPTIONS_H
 #define SYSTOLE_CLI_SETUP_SITE_OPTIONS_H
 
-#include <stdbool.h>
-
-#include "base/error.h"
+#include "cli/job/job.h"
 #include "cli/query/settings.h"
 #include "cli/setup/installation.h"
-#include "core/config/config.h"
-#include "core/setup/setup.h"
 
 struct site_options {
 	const struct config *config;
@@ -21,14 +17,14 @@ struct site_options {
 	bool stops;	      /* a node differs, and nobody has said what to do */
 };
 
-/* Parses the value of --settings, and prints what is wrong with it. */
-bool settings_choice_parse(const char *text, enum settings_choice *ret);
+/* Returns the choice for the value of --settings, which may be NULL. */
+enum settings_choice settings_choice_of(const char *text);
 /* Takes a server's options as the site's. The caller has filled in config, choice and outside. */
 void site_options_take(struct site_options *site, const char *host, const struct installation *installation);
 /* Prints how a node differs, and changes nothing. Fails if the node cannot be read, or could not use an option that is to be copied. */
 int site_options_compare(struct site_options *site, const char *node, struct error *err);
-/* Appends the missing options on the nodes that were compared, and reads them again. */
-int site_options_copy(const struct site_options *site, struct error *err);
+/* Adds a step for each compared node that is to get the options that it lacks. */
+void site_options_add(struct job *job, struct site_options *site);
 void site_options_clear(struct site_options *site);
 
 #endif

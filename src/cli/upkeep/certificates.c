@@ -1,161 +1,119 @@
 #include "cli/upkeep/certificates.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/commands/command.h"
-#include "cli/setup/setup_certificates.h"
-#include "cli/upkeep/job.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/wait.h"
 #include "cli/upkeep/restart.h"
-#include "cli/view/judge.h"
-#include "cli/view/overview.h"
 #include "core/config/certificates.h"
-#include "core/config/config.h"
-#include "core/setup/setup.h"
 #include "core/setup/setup_words.h"
 
 #define ADDRESSES "(//primitive[@type='IPaddr2' or @type='address']/instance_attributes/nvpair[@name='ip'])"
 #define SERIES_RELOADS 800 /* MySQL 5.7 reads a certificate only when it starts */
 
-struct certifying {
-	struct job *job;
-	struct config config;
-	struct authority authority;
-	struct words nodes;
-	bool reloads;
-};
-
-static void certifying_clear(struct certifying *work)
-{
-	config_clear(&work->config);
-	authority_clear(&work->authority);
-	words_clear(&work->nodes);
-}
-
-static const char *address_of(const struct job *job, const char *name)
+static const char *node_address(const struct job *job, const char *name)
 {
 	const struct node_view *node = database_node(job->database, name);
 	return node && node->published.address ? node->published.address : name;
 }
 
-char *certificate_names(const struct job *job, const char *node)
+/* Returns the names for a node's certificate: its replication address, its name, and the virtual IPs. The caller frees. */
+static char *certificate_names(const struct job *job, const char *node)
 {
 	struct strbuf names = {0};
-	strbuf_add(&names, address_of(job, node));
+	strbuf_add(&names, node_address(job, node));
 	if (!str_equal(names.text, node))
 		strbuf_addf(&names, " %s", node);
 	for (size_t i = 1;; i++) {
-		_cleanup_free_ char *ip = job_find(job, "string(" ADDRESSES "[%zu]/@value)", i);
+		_cleanup_free_ char *ip = overview_find(&job->overview, "string(" ADDRESSES "[%zu]/@value)", i);
 		if (!ip)
 			return strbuf_take(&names);
 		strbuf_addf(&names, " %s", ip);
 	}
 }
 
-static unsigned int restarts_needed(const struct certifying *work)
+/* Reads the nodes' CA. Refuses invalid certificates of an administrator's CA, and a first CA of ours where another one is relied on. */
+static int authority_check(struct job *job, const struct words *nodes, struct authority *authority)
 {
-	bool verifies = work->config.tls == TLS_VERIFY;
-	return (unsigned int)(!work->config.certificates || !work->reloads) + !verifies;
-}
-
-static int certifying_check(struct certifying *work)
-{
-	struct job *job = work->job;
-	struct error why;
-	uint64_t until_s;
-	if (job->request->node || job->request->run || job->request->set)
-		return error_set(&job->err, OCF_ERR_ARGS, "this command acts on all nodes, and takes no name, --run or --set");
-	if (config_load(job->database->parameters, &work->config, &job->err))
+	if (remote_run_each(nodes, WORDS("systole_has", "certificates"), &job->err) || authority_find(nodes, authority, &job->err))
 		return -1;
-	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (node->why_not_allowed && node->stopped)
-			continue;
-		words_add_one(&work->nodes, node->name);
-		work->reloads = work->reloads && (!node->published.series || node->published.series >= SERIES_RELOADS);
-		if (job_reaches(job, node->name) || job_knows(job, node->name, "certificates"))
+	for (size_t i = 0; authority_is_foreign(authority) && i < nodes->count; i++)
+		if (certificate_inspect(nodes->items[i], node_address(job, nodes->items[i]), authority, &job->err))
 			return -1;
-	}
-	if (authority_find(&work->nodes, &work->config, &work->authority, &job->err))
-		return -1;
-	bool foreign = authority_is_foreign(&work->authority);
-	for (size_t i = 0; foreign && i < work->nodes.count; i++)
-		if (node_inspect(work->nodes.items[i], address_of(job, work->nodes.items[i]), &work->config, &until_s, &job->err))
-			return -1;
-	if (!foreign && !work->authority.secret && certificates_may_be_ours(&work->nodes, &work->config, &why))
-		return error_set(&job->err, OCF_ERR_ARGS, "%.500s: see \"With your own CA\" in the guide", why.sentence);
-	return restarts_needed(work) ? restart_possible(job) : 0;
+	if (!authority->trusted && !authority->secret && own_authority_check(nodes, authority, &job->err))
+		return error_remedy(&job->err, "See \"With your own CA\" in the guide");
+	return 0;
 }
 
-static char *plan_of(const struct certifying *work)
+static int certificate_renew(const struct job_step *step)
 {
-	static const char *const restarts[] = {"The servers load them while they run. Writes do not pause.",
-					       "The servers are restarted one at a time. Writes pause once, for a switchover.",
-					       "The servers are restarted one at a time, twice: first to present them, then to\n"
-					       "verify them. Writes pause twice, for a switchover each."};
-	const char *what = authority_is_foreign(&work->authority) ? "The certificates of your CA are valid on all nodes"
-			   : work->authority.secret		  ? "Each node gets a new certificate of the cluster's CA"
-								  : "A CA is made for the cluster, and each node gets a certificate";
-	return str_printf("%s,\nin %s.\n%s\n", what, work->config.certificates ? work->config.certificates : CERTIFICATES_DIRECTORY,
-			  restarts[restarts_needed(work)]);
+	_cleanup_free_ char *names = certificate_names(step->job, step->node);
+	return certificate_make(step->node, names, step->data, &step->job->err);
 }
 
-static char *has_loaded(const struct job *job, const struct node_view *node)
+void certificate_add(struct job *job, const char *node, struct authority *authority)
 {
-	if (node->stopped || node->certified_until == job->wanted)
+	_cleanup_free_ char *names = certificate_names(job, node);
+	job_add(job, certificate_renew, authority, node, "Make a certificate on %s, for: %s", node, names);
+}
+
+static char *why_not_loaded(const struct job *job, const struct node_view *node)
+{
+	const struct authority *authority = job->step->data;
+	if (node->stopped || node->certified_until == authority->inspected_until_s)
 		return NULL;
 	return str_dup(node->trouble_id == REASON_CERTIFICATE ? node->trouble : "its server has yet to load the certificate");
 }
 
-static int servers_load(struct certifying *work)
+static int load_wait(const struct job_step *step)
 {
-	struct job *job = work->job;
-	const char *set = work->config.certificates ? NULL : "certificates=" CERTIFICATES_DIRECTORY;
-	if (set || !work->reloads)
-		return restart_servers(job, set);
-	for (size_t i = 0; i < work->nodes.count; i++) {
-		const char *node = work->nodes.items[i];
-		if (node_inspect(node, address_of(job, node), &work->config, &job->wanted, &job->err) ||
-		    job_await(job, node, has_loaded, JOB_SOON_MS))
-			return -1;
+	struct job *job = step->job;
+	return certificate_inspect(step->node, node_address(job, step->node), step->data, &job->err)
+		   ? -1
+		   : job_wait(job, step->node, why_not_loaded, WAIT_SOON_MS);
+}
+
+static void certificates_add(struct job *job, const struct words *nodes, struct authority *authority, bool reloads)
+{
+	job_leaves(job, "Each node has its old certificate or a new one, and replication goes on. " JOB_AGAIN);
+	for (size_t i = 0; !authority_is_foreign(authority) && i < nodes->count; i++)
+		certificate_add(job, nodes->items[i], authority);
+	for (size_t i = 0; reloads && i < nodes->count; i++)
+		job_add(job, load_wait, authority, nodes->items[i], "Wait until the server of %s has loaded its certificate",
+			nodes->items[i]);
+}
+
+int certificates_command(struct job *job)
+{
+	static const char *const pauses[] = {
+	    "Writes do not pause.", "Writes pause once, for a switchover.",
+	    "The servers are restarted first to present them, and then to verify them. Writes pause twice, for a switchover each."};
+	_cleanup_(config_clear) struct config config = {0};
+	_cleanup_(authority_clear) struct authority authority = {.config = &config};
+	_cleanup_(restart_clear) struct restart present = {0}, verify = {0};
+	_cleanup_(words_clear) struct words nodes = {0};
+	if (job_begin(job, JOB_UPKEEP) || config_load(job->database->parameters, &config, &job->err))
+		return -1;
+	bool reloads = config.certificates, verifies = config.tls == TLS_VERIFY;
+	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
+		if (node->why_not_allowed && node->stopped)
+			continue;
+		words_add_one(&nodes, node->name);
+		reloads = reloads && (!node->published.series || node->published.series >= SERIES_RELOADS);
 	}
-	return 0;
-}
-
-static int servers_verify(struct certifying *work)
-{
-	struct job *job = work->job;
-	job_say("All servers present their certificates.");
-	/* The node that was restarted last has only just come back. */
-	for (size_t i = 0; !job->database->restarting_node && i < work->nodes.count; i++)
-		if (database_node(job->database, work->nodes.items[i]) != database_primary(job->database) &&
-		    job_await(job, work->nodes.items[i], job_may_stop, JOB_SOON_MS))
-			return -1;
-	return restart_servers(job, "tls=verify");
-}
-
-static int certify_all(struct job *job)
-{
-	_cleanup_(certifying_clear) struct certifying work = {.job = job, .reloads = true};
-	if (certifying_check(&work))
+	if (authority_check(job, &nodes, &authority))
 		return -1;
-	_cleanup_free_ char *plan = plan_of(&work);
-	if (!job_agreed(job, plan))
+	certificates_add(job, &nodes, &authority, reloads);
+	words_add(&present.parameters, config.certificates ? "" : "certificates=" CERTIFICATES_DIRECTORY);
+	words_add(&verify.parameters, "tls=verify");
+	if (!reloads && restart_add(job, &present))
 		return -1;
-	for (size_t i = 0; !authority_is_foreign(&work.authority) && i < work.nodes.count; i++) {
-		_cleanup_free_ char *names = certificate_names(job, work.nodes.items[i]);
-		if (node_certify(work.nodes.items[i], names, &work.config, &work.authority, &job->err))
-			return -1;
-		job_say("%s has a certificate for: %s", work.nodes.items[i], names);
-	}
-	if (servers_load(&work) || (work.config.tls != TLS_VERIFY && servers_verify(&work)))
+	verify.primary = present.successor;
+	if (!verifies && restart_add(job, &verify))
 		return -1;
-	job_say("Done: the nodes verify each other's certificates.");
-	return 0;
-}
-
-int certificates(const struct request *request, struct overview *overview)
-{
-	return job_run(request, overview, certify_all);
+	job_say("%s, in %s. %s",
+		authority_is_foreign(&authority) ? "The certificates of your CA are valid on all nodes"
+		: authority.secret		 ? "Each node gets a new certificate of the cluster's CA"
+						 : "A CA is made for the cluster, and each node gets a certificate",
+		certificates_directory(&config), pauses[!reloads + !verifies]);
+	return job_run(job) ? -1 : job_say("Done: the nodes verify each other's certificates.");
 }

@@ -3,12 +3,11 @@
 #ifndef SYSTOLE_CLI_UPKEEP_CERTIFICATES_H
 #define SYSTOLE_CLI_UPKEEP_CERTIFICATES_H
 
-#include "cli/commands/command.h"
-#include "cli/upkeep/job.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
+#include "cli/setup/setup_certificates.h"
 
-int certificates(const struct request *request, struct overview *overview);
-/* What the certificate of that node is to name: its address for replication first, its name, and the addresses that move. The caller frees. */
-char *certificate_names(const struct job *job, const char *node);
+int certificates_command(struct job *job);
+/* Adds the step that gives a node a new certificate of the cluster's own CA. */
+void certificate_add(struct job *job, const char *node, struct authority *authority);
 
 #endif

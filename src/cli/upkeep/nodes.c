@@ -1,151 +1,131 @@
 #include "cli/upkeep/nodes.h"
 
-#include <libxml/parser.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/error.h"
 #include "base/parse.h"
-#include "base/str.h"
-#include "cli/commands/command.h"
+#include "cli/commands/switchover.h"
+#include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/secret.h"
+#include "cli/job/wait.h"
 #include "cli/setup/installation.h"
 #include "cli/setup/leftovers.h"
-#include "cli/setup/local_node.h"
 #include "cli/setup/setup_certificates.h"
-#include "cli/setup/setup_look.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/setup/site_options.h"
 #include "cli/upkeep/certificates.h"
-#include "cli/upkeep/job.h"
-#include "cli/upkeep/restart.h"
+#include "cli/upkeep/server_steps.h"
 #include "cli/view/fencing.h"
 #include "cli/view/judge.h"
-#include "cli/view/overview.h"
-#include "core/config/config.h"
-#include "core/facts/record.h"
-#include "core/setup/setup.h"
+#include "core/config/totem.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
 #include "io/files.h"
 #include "run/system/corosync.h"
 
-#define RECORDED_MS (3 * JOB_SOON_MS) /* a change is seen within half a minute, recorded, and then stored by each node */
-#define STOP_MS 3600000		      /* Pacemaker has its own limit */
-#define CONF_MAX (1 << 20)
+#define RECORDED_MS (3 * WAIT_SOON_MS) /* a change is seen within half a minute, recorded, and then stored by each node */
 
-static const char membership_pack[] =
-    "cd /; tar -czf - $(ls -d etc/corosync etc/pacemaker etc/default/sbd etc/sysconfig/sbd 2> /dev/null) | base64";
-
-struct change {
-	struct job *job;
+struct membership_change {
 	const char *name;
 	struct words others; /* that are up, and run the database */
 	struct setup setup;  /* of this one node */
 	struct config config;
 	struct authority authority;
 	struct site_options site;
-	char *leftovers; /* the plan for what the machine has from earlier use; NULL: it has nothing */
-	bool listed;	 /* in Corosync's configuration */
-	bool joined;	 /* the machine has that configuration, too */
+	char *corosync; /* this node's corosync.conf */
+	bool listed;	/* in that */
+	bool votes;	/* afterwards */
 };
 
-static void change_clear(struct change *change)
+static void membership_change_clear(struct membership_change *change)
 {
 	words_clear(&change->others);
 	setup_clear(&change->setup);
 	config_clear(&change->config);
 	authority_clear(&change->authority);
 	site_options_clear(&change->site);
-	free(change->leftovers);
+	free(change->corosync);
 }
 
-/* What a majority is changes: nobody may be missing then, or behind. */
-static int others_check(struct change *change)
+/* Lists the other nodes, and refuses unless all are in sync and known to pcs, because the size of a majority is about to change. */
+static int others_check(struct job *job, struct membership_change *change)
 {
-	struct job *job = change->job;
-	_cleanup_strbuf_ struct strbuf names = {0};
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
 		if (str_equal(node->name, change->name) || (node->why_not_allowed && (node->stopped || !node->online)))
 			continue;
-		_cleanup_free_ char *why = job_in_sync(job, node);
-		if (why)
-			return error_set(&job->err, OCF_ERR_GENERIC, "all other nodes must be in sync, and %s is not: %s", node->name, why);
+		if (job_refuse(job, why_not_in_sync(job, node)))
+			return error_wrap(&job->err, "all other nodes must be in sync, and %s is not", node->name);
 		words_add_one(&change->others, node->name);
-		strbuf_addf(&names, " %s", node->name);
 	}
-	if (job_do(job, "pcs status pcsd%s", names.text ? names.text : ""))
-		return error_wrap(&job->err, "pcs does not reach all nodes (pcs host auth%s)", names.text ? names.text : "");
+	_cleanup_free_ char *names = words_joined(&change->others);
+	if (program_run(&(struct program){.argv = WORDS("pcs", "status", "pcsd"), .more = &change->others}, &job->err))
+		return error_wrap(&job->err, "pcs does not reach all nodes (pcs host auth %s)", names);
 	return 0;
 }
 
-static int change_check(struct change *change)
+static int change_begin(struct job *job, struct membership_change *change)
 {
-	struct job *job = change->job;
-	if (!change->name || !job_name_is_plain(change->name))
-		return error_set(&job->err, OCF_ERR_ARGS, "name the node, in letters, digits and .-_");
+	*change = (struct membership_change){.name = job->request->node, .authority.config = &change->config};
+	if (job_begin(job, JOB_UPKEEP) || file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &change->corosync, &job->err))
+		return -1;
+	if (!name_is_plain(change->name))
+		return job_fail(job, "name the node, in letters, digits and .-_");
 	if (node_is_here(change->name))
-		return error_set(&job->err, OCF_ERR_ARGS, "%s is this node: run the command on another one", change->name);
-	if (job->overview->count > 1)
-		return error_set(&job->err, OCF_ERR_ARGS, "the cluster has several databases: see \"Without the commands\" in the guide");
-	change->listed = job_do(job, "grep -qE '^\\s*(name|ring0_addr):\\s*%s\\s*$' " COROSYNC_CONF, change->name) == 0;
-	return config_load(job->database->parameters, &change->config, &job->err) || others_check(change) ? -1 : 0;
+		return job_fail(job, "%s is this node: run the command on another one", change->name);
+	if (job->overview.count > 1)
+		return job_fail(job, "the cluster has several databases: see \"Without the commands\" in the guide");
+	change->listed = corosync_lists(change->corosync, change->name);
+	return config_load(job->database->parameters, &change->config, &job->err) ? -1 : others_check(job, change);
 }
 
-/* Where clone-max is not set, Pacemaker counts by itself. */
+/* Changes clone-max to that count, if it is set. Otherwise Pacemaker counts by itself. */
 static int instances_set(struct job *job, size_t count)
 {
-	_cleanup_free_ char *now =
-	    job_find(job, "string(//*[@id='%s']/meta_attributes/nvpair[@name='clone-max']/@value)", job->database->clone);
-	if (!now || number_or(now, 0) == count)
-		return 0;
-	return job_do(job, "crm_resource --resource %s --meta --set-parameter clone-max --parameter-value %zu", job->database->clone,
-		      count);
+	_cleanup_free_ char *now = overview_find(&job->overview, "string(//*[@id='%s']/meta_attributes/nvpair[@name='clone-max']/@value)",
+						 job->database->clone),
+			    *wanted = str_printf("%zu", count);
+	return !now || str_equal(now, wanted) ? 0 : meta_set(job, "clone-max", wanted);
 }
 
-static int ban_lift(struct change *change)
+/* Returns NULL once the node is in sync and its record has the new set of voters, else what is awaited. */
+static char *why_not_recorded(const struct job *job, const struct node_view *node)
 {
-	struct job *job = change->job;
-	return job_do(job, "cibadmin --delete --xml-text '<rsc_location id=\"cli-ban-%s-on-%s\"/>'", job->database->clone, change->name);
-}
-
-/* job->wanted: whether it is to vote. */
-static char *is_recorded(const struct job *job, const struct node_view *node)
-{
+	const struct membership_change *change = job->step->data;
 	const struct record *record = &node->published.record;
-	bool votes = record_names(record, job->request->node);
 	if (job->database->durability == DURABILITY_ASYNC || node->published.role == ROLE_LEAF ||
-	    (record->mode == RECORD_MAJORITY && record_named_count(record) == record->voters && votes == job->wanted))
-		return job_in_sync(job, node);
+	    (record->mode == RECORD_MAJORITY && record_named_count(record) == record->voters &&
+	     record_names(record, change->name) == change->votes))
+		return why_not_in_sync(job, node);
 	return str_dup("it has yet to record who votes");
 }
 
-static int voters_await(struct change *change, bool votes)
+static int voters_wait(const struct job_step *step)
 {
-	change->job->wanted = votes;
+	const struct membership_change *change = step->data;
 	for (size_t i = 0; i < change->others.count; i++)
-		if (job_await(change->job, change->others.items[i], is_recorded, RECORDED_MS))
+		if (job_wait(step->job, change->others.items[i], why_not_recorded, RECORDED_MS))
 			return -1;
 	return 0;
 }
 
 /* --- Adding --- */
 
-static enum fencing fencing_of(const struct job *job, const char *name)
+static bool lacks_fencing(const struct job *job, const char *name)
 {
 	struct node_view node = {.name = (char *)name};
-	xmlDoc *document = xmlReadDoc(BAD_CAST job->overview->cib, NULL, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
-	xmlXPathContext *xpath = xmlXPathNewContext(document);
-	fencing_read(xpath, xmlDocGetRootElement(document), &node);
+	xmlXPathContext *xpath = xmlXPathNewContext(job->overview.document);
+	fencing_read(xpath, xmlDocGetRootElement(job->overview.document), &node);
 	xmlXPathFreeContext(xpath);
-	xmlFreeDoc(document);
 	free(node.device);
-	return node.fencing;
+	return node.fencing == FENCING_MISSING;
 }
 
 /* Compares the new machine's option files with this node's, or with the primary's where this node does not run the database. */
-static int options_check(struct change *change)
+static int options_compare(struct job *job, struct membership_change *change)
 {
-	struct job *job = change->job;
 	const struct config *config = &change->config;
 	const char *source = database_primary(job->database)->name;
 	_cleanup_(installation_clear) struct installation ours = {0}, its = {0};
@@ -158,207 +138,179 @@ static int options_check(struct change *change)
 	_cleanup_free_ char *id = installation_option(&its, "server_id");
 	for (size_t i = 0; id && i < change->others.count; i++)
 		if (database_node(job->database, change->others.items[i])->published.server_id == number_or(id, UINT64_MAX))
-			return error_set(&job->err, OCF_ERR_ARGS, "the option files of %s say server_id=%s, which %s has. Remove that line",
-					 change->name, id, change->others.items[i]);
-	change->site = (struct site_options){.config = config, .choice = job->request->settings};
+			return job_fail(job, "the option files of %s say server_id=%s, which %s has. Remove that line", change->name, id,
+					change->others.items[i]);
+	change->site = (struct site_options){.config = config, .choice = settings_choice_of(job->request->settings)};
 	site_options_take(&change->site, source, &ours);
 	if (site_options_compare(&change->site, change->name, &job->err))
 		return -1;
-	return change->site.stops ? error_set(&job->err, OCF_ERR_ARGS, "a failover would change these settings. " SETTINGS_REMEDY) : 0;
+	return change->site.stops ? job_fail(job, "a failover would change these settings. " SETTINGS_REMEDY) : 0;
 }
 
-static int machine_check(struct change *change)
+/* Makes the machine a member of Corosync's cluster. One that replaces a listed node gets a copy of the configuration, because pcs would first
+ * have to remove that node, and for a while fewer would vote. */
+static int machine_join(const struct job_step *step)
 {
-	struct job *job = change->job;
-	_cleanup_free_ char *ours = NULL, *its = NULL, *binary = word_quoted(change->config.binary),
-			    *file = word_quoted(change->config.config), *datadir = word_quoted(change->config.datadir),
-			    *script = str_printf(
-				"for file in %s %s %s; do [ -e \"$file\" ] || { echo \"$file is not there\" >&2; exit 1; }; done\n"
-				"[ ! -e " COROSYNC_CONF " ] || cat " COROSYNC_CONF,
-				binary, file, datadir);
+	const struct membership_change *change = step->data;
+	_cleanup_(secret_free) char *packed = NULL;
+	struct error *err = &step->job->err;
+	if (!change->listed)
+		return program_call(WORDS("pcs", "cluster", "node", "add", step->node), err);
+	return remote_run(change->others.items[0], WORDS("membership_pack"), &packed, err)
+		   ? -1
+		   : remote_run(step->node, WORDS("membership_unpack", packed), NULL, err);
+}
+
+/* Checks a machine that is no member yet, and adds the steps that make it one. */
+static int machine_steps_add(struct job *job, struct membership_change *change)
+{
+	const char *name = change->name;
 	bool serves = false;
-	if (job_reaches(job, change->name) || job_knows(job, change->name, "add") || node_run(change->name, script, &its, &job->err) ||
-	    file_read(COROSYNC_CONF, CONF_MAX, &ours, &job->err))
-		return -1;
-	change->joined = change->listed && str_equal(ours, its);
-	if (change->joined)
-		return 0;
-	if (look_at_nodes(&change->setup, true, true, &job->err) || look_at_servers(&change->setup, true, &serves, &job->err))
-		return -1;
-	if (serves)
-		return error_set(&job->err, OCF_ERR_GENERIC,
-				 "its data would be replaced. If that data is not needed, stop that server first");
-	return options_check(change) || leftovers_find(change->name, &change->config, &change->leftovers, &job->err) ? -1 : 0;
-}
-
-static int add_check(struct change *change)
-{
-	struct job *job = change->job;
-	uint64_t until_s;
-	if (change_check(change))
-		return -1;
-	words_add_one(&change->setup.nodes, change->name);
+	words_add_one(&change->setup.nodes, name);
 	for (char **one = job->database->parameters; *one; one++)
 		if (str_starts(*one, "OCF_RESKEY_"))
 			words_add_one(&change->setup.parameters, *one + strlen("OCF_RESKEY_"));
-	if (fencing_of(job, change->name) == FENCING_MISSING)
-		return error_set(&job->err, OCF_ERR_GENERIC,
-				 "no device could fence %s. First: pcs stonith create fence-%s ... pcmk_host_list=%s", change->name,
-				 change->name, change->name);
-	if (machine_check(change))
+	if (machines_check(&change->setup, true, &job->err) || running_servers_print(&change->setup, &serves, &job->err))
 		return -1;
-	if (!change->config.certificates)
-		return 0;
-	if (authority_find(&change->others, &change->config, &change->authority, &job->err))
+	if (serves)
+		return job_fail(job, "its data would be replaced. If that data is not needed, stop that server first");
+	if (options_compare(job, change) || credentials_compare(&change->setup, &job->err))
 		return -1;
-	return change->authority.secret ? 0 : node_inspect(change->name, change->name, &change->config, &until_s, &job->err);
-}
-
-static char *add_plan(const struct change *change)
-{
-	struct strbuf plan = {0};
-	size_t count = change->others.count + 1;
-	strbuf_add(&plan, change->leftovers ? change->leftovers : "");
-	if (!change->joined)
-		strbuf_addf(&plan, "%s gets the credentials%s, and its own server is stopped and masked.\n", change->name,
-			    change->authority.secret ? " and a certificate" : "");
-	strbuf_addf(&plan, "%s %s, and copies the data. Writes do not pause.\n", change->name,
-		    change->listed && !change->joined ? "takes the place of the old machine of that name" : "joins the cluster");
-	strbuf_addf(&plan, "Then %zu nodes run the database%s.\n", count,
-		    count % 2 ? "" : ", which tolerate no more failures than one node fewer would");
-	return strbuf_take(&plan);
-}
-
-/* pcs would first have to remove the node, and for a while fewer would vote. */
-static int membership_copy(struct change *change)
-{
-	struct job *job = change->job;
-	_cleanup_(secret_free) char *packed = NULL, *script = NULL;
-	if (node_run(change->others.items[0], membership_pack, &packed, &job->err))
+	job_add(job, credentials_distribute, &change->setup, NULL, "Copy the credentials file to %s", name);
+	job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
+	if (change->authority.secret)
+		certificate_add(job, name, &change->authority);
+	site_options_add(job, &change->site);
+	job_add(job, units_mask, &change->setup, NULL, "Stop and mask the database service of %s", name);
+	if (leftovers_add(job, name, &change->config))
 		return -1;
-	script = str_printf("base64 -d <<'END' | tar -C / -xzpf -\n%sEND\n", packed);
-	return node_run(change->name, script, NULL, &job->err);
-}
-
-static int machine_join(struct change *change)
-{
-	struct job *job = change->job;
-	_cleanup_free_ char *names = certificate_names(job, change->name),
-			    *watchdog = job_find(job, "string(//nvpair[@name='have-watchdog' and @value='true']/@value)"),
-			    *start = str_printf("%ssystemctl enable --now corosync pacemaker < /dev/null",
-						watchdog ? "systemctl enable sbd && " : "");
-	if (!change->joined) {
-		if (nodes_prepare(&change->setup, change->config.credentials, true, &job->err) ||
-		    (change->authority.secret && node_certify(change->name, names, &change->config, &change->authority, &job->err)) ||
-		    site_options_copy(&change->site, &job->err) || nodes_mask(&change->setup, true, &job->err) ||
-		    (change->leftovers && leftovers_save(change->name, &change->config, &job->err)))
-			return -1;
-		job_say("%s: joining the cluster ...", change->name);
-		if (change->listed ? membership_copy(change) : job_do(job, "pcs cluster node add %s", change->name))
-			return -1;
-	}
-	return node_run(change->name, start, NULL, &job->err);
-}
-
-static int add(struct job *job)
-{
-	_cleanup_(change_clear) struct change change = {.job = job, .name = job->request->node};
-	if (add_check(&change))
-		return -1;
-	_cleanup_free_ char *plan = add_plan(&change);
-	if (!job_agreed(job, plan) || machine_join(&change) || instances_set(job, change.others.count + 1) || ban_lift(&change) ||
-	    job_await(job, change.name, job_in_sync, RECORDED_MS) ||
-	    voters_await(&change, !database_node(job->database, change.name)->non_voting))
-		return -1;
-	job_say("Done: %s is in sync, and %zu nodes run the database.", change.name, change.others.count + 1);
+	job_add(job, machine_join, change, name, "Add %s to the cluster%s", name,
+		change->listed ? ", where it takes the place of the old machine" : "");
 	return 0;
 }
 
-int add_command(const struct request *request, struct overview *overview)
+/* Starts the cluster on the new node, lets the database run there, and waits until it is in sync. */
+static int instance_start(const struct job_step *step)
 {
-	return job_run(request, overview, add);
+	struct job *job = step->job;
+	struct membership_change *change = step->data;
+	_cleanup_free_ char *watchdog = overview_find(&job->overview, "string(//nvpair[@name='have-watchdog' and @value='true']/@value)"),
+			    *ban = str_printf("cli-ban-%s-on-%s", job->database->clone, step->node);
+	if ((watchdog && remote_run(step->node, WORDS("systemctl", "enable", "sbd"), NULL, &job->err)) ||
+	    remote_run(step->node, WORDS("systemctl", "enable", "--now", "corosync", "pacemaker"), NULL, &job->err) ||
+	    instances_set(job, change->others.count + 1) || constraints_delete(job, ban, NULL) ||
+	    job_wait(job, step->node, why_not_in_sync, RECORDED_MS))
+		return -1;
+	change->votes = !database_node(job->database, step->node)->non_voting;
+	return 0;
+}
+
+int add_command(struct job *job)
+{
+	_cleanup_(membership_change_clear) struct membership_change change = {0};
+	_cleanup_free_ char *its_corosync = NULL;
+	const struct config *config = &change.config;
+	const char *name = job->request->node;
+	if (change_begin(job, &change))
+		return -1;
+	if (lacks_fencing(job, name))
+		return job_fail(job, "no device could fence %s. First: pcs stonith create fence-%s ... pcmk_host_list=%s", name, name,
+				name);
+	if (remote_run(name, WORDS("systole_has", "add"), NULL, &job->err) ||
+	    remote_run(name, WORDS("files_require", config->binary, config->config, config->datadir), NULL, &job->err) ||
+	    remote_run(name, WORDS("file_print", COROSYNC_CONF), &its_corosync, &job->err))
+		return -1;
+	if (config->certificates && (authority_find(&change.others, &change.authority, &job->err) ||
+				     (!change.authority.secret && certificate_inspect(name, name, &change.authority, &job->err))))
+		return -1;
+	job_leaves(job, "The other nodes work as before, and %s is added in part. " JOB_AGAIN, name);
+	if (!(change.listed && str_equal(change.corosync, its_corosync)) && machine_steps_add(job, &change))
+		return -1;
+	size_t count = change.others.count + 1;
+	job_add(job, instance_start, &change, name, "Start %s, and wait until it has copied the data", name);
+	job_add(job, voters_wait, &change, NULL, "Wait until all nodes have recorded who votes");
+	job_say("Writes do not pause. Then %zu nodes run the database%s.", count,
+		count % 2 ? "" : ", which tolerate no more failures than one node fewer would");
+	return job_run(job) ? -1 : job_say("Done: %s is in sync, and %zu nodes run the database.", name, count);
 }
 
 /* --- Removing --- */
 
-static int remove_check(struct change *change)
+static int remove_check(struct job *job, const struct membership_change *change)
 {
-	struct job *job = change->job;
-	if (change_check(change))
-		return -1;
 	_cleanup_free_ char *begun =
-	    job_find(job, "string(//rsc_location[@id='cli-ban-%s-on-%s']/@id)", job->database->clone, change->name);
-	if (!change->listed && !begun)
-		return error_set(&job->err, OCF_ERR_ARGS, "the cluster has no node %s", change->name);
+	    overview_find(&job->overview, "string(//rsc_location[@id='cli-ban-%s-on-%s']/@id)", job->database->clone, change->name);
 	size_t voters = 0, fenced = 0;
+	if (!change->listed && !begun)
+		return job_fail(job, "the cluster has no node %s", change->name);
 	for (size_t i = 0; i < change->others.count; i++) {
 		const struct node_view *node = database_node(job->database, change->others.items[i]);
 		voters += !node->non_voting;
 		fenced += !node->non_voting && node->device;
 	}
 	if (voters < 2 || (voters == 2 && fenced < 2))
-		return error_set(&job->err, OCF_ERR_GENERIC, "%s. Add a node first; systole add also replaces a destroyed machine",
-				 voters < 2 ? "one node would be left" : "two voters would be left, and they need a fencing device");
+		return job_fail(job, "%s. Add a node first; systole add also replaces a destroyed machine",
+				voters < 2 ? "one node would be left" : "two voters would be left, and they need a fencing device");
 	if (database_node(job->database, change->name) == database_primary(job->database) && job->database->pinned_to)
-		return error_set(&job->err, OCF_ERR_GENERIC, "a location constraint pins the primary: systole check");
+		return job_fail(job, "a location constraint pins the primary: systole check");
 	return 0;
 }
 
-static char *has_left(const struct job *job, const struct node_view *node)
+static char *why_not_left(const struct job *job, const struct node_view *node)
 {
-	return node->online ? job_stopped(job, node) : node->unclean ? str_dup("it is lost, and has yet to be fenced") : NULL;
+	return node->online ? why_not_stopped(job, node) : node->unclean ? str_dup("it is lost, and has yet to be fenced") : NULL;
 }
 
-/* The ban first: when only the number shrinks, Pacemaker may stop the primary. */
-static int instance_remove(struct change *change)
+/* Bans the database from the node, and then lowers clone-max. If only the number shrank, Pacemaker might stop the primary.
+ * The ban stays, because Pacemaker may put a removed node back into the CIB from a cache, where it would count as a voter again. */
+static int instance_stop(const struct job_step *step)
 {
-	struct job *job = change->job;
-	const struct node_view *node = database_node(job->database, change->name);
-	if (!node)
-		return 0;
-	if (node == database_primary(job->database) && role_hand_over(job, change->name))
+	struct job *job = step->job;
+	const struct membership_change *change = step->data;
+	if (node_vacate(step) || resource_call(job, job->database->clone, WORDS("--ban", "--node", step->node, "--quiet")))
 		return -1;
-	if (job_await(job, change->name, job_may_stop, JOB_SOON_MS))
-		return -1;
-	job_say("%s: stopping its server ...", change->name);
-	if (job_do(job, "crm_resource --resource %s --ban --node %s --quiet", job->database->clone, change->name) ||
-	    job_await(job, change->name, has_left, STOP_MS) || instances_set(job, change->others.count))
-		return -1;
-	return voters_await(change, false);
+	return job_wait(job, step->node, why_not_left, WAIT_ACTION_MS) ? -1 : instances_set(job, change->others.count);
 }
 
-/* The ban stays: Pacemaker may put a removed node back into the CIB, from a cache, and it would count as a voter again. */
-static int remove_node(struct job *job)
+static int machine_remove(const struct job_step *step)
 {
-	_cleanup_(change_clear) struct change change = {.job = job, .name = job->request->node};
-	if (remove_check(&change))
+	const struct membership_change *change = step->data;
+	const struct node_view *node = database_node(step->job->database, step->node);
+	return program_call(change->listed ? WORDS("pcs", "cluster", "node", "remove", step->node,
+						   node && node->online ? NULL : "--skip-offline", "--force")
+					   : WORDS("crm_node", "--force", "--remove", step->node),
+			    &step->job->err);
+}
+
+static int device_delete(const struct job_step *step)
+{
+	return program_call(WORDS("pcs", "stonith", "delete", step->data), &step->job->err);
+}
+
+int remove_command(struct job *job)
+{
+	_cleanup_(membership_change_clear) struct membership_change change = {0};
+	const char *name = job->request->node;
+	if (change_begin(job, &change) || remove_check(job, &change))
 		return -1;
-	const struct node_view *node = database_node(job->database, change.name);
+	const struct node_view *node = database_node(job->database, name);
 	bool online = node && node->online;
-	_cleanup_free_ char *device = job_find(job,
-					       "string(//primitive[@class='stonith'][instance_attributes/nvpair[@name='pcmk_host_list' and "
-					       "@value='%s']]/@id)",
-					       change.name),
-			    *plan = str_printf("%s leaves the cluster%s%s. Its data stays on it.\n%s\nThen %zu nodes run the database.\n",
-					       change.name, device ? ", with its fencing device " : "", device ? device : "",
-					       node == database_primary(job->database)
-						   ? "It is the primary: writes pause once, for a switchover."
-						   : "Writes do not pause.",
-					       change.others.count);
-	if (!job_agreed(job, plan) || instance_remove(&change))
-		return -1;
-	job_say("%s: leaving the cluster ...", change.name);
-	if ((change.listed && job_do(job, "pcs cluster node remove %s%s", change.name, online ? "" : " --skip-offline --force")) ||
-	    (!change.listed && job_do(job, "crm_node --force --remove %s", change.name)) ||
-	    (device && job_name_is_plain(device) && job_do(job, "pcs stonith delete %s", device)))
+	_cleanup_free_ char *device = overview_find(
+	    &job->overview, "string(//primitive[@class='stonith'][instance_attributes/nvpair[@name='pcmk_host_list' and @value='%s']]/@id)",
+	    name);
+	job_say("%s keeps its data. Then %zu nodes run the database.", name, change.others.count);
+	job_leaves(job, "The other nodes work, and %s is removed in part. " JOB_AGAIN, name);
+	if (node == database_primary(job->database))
+		job_add(job, primary_hand_over, NULL, name, "Switch over from %s to the best replica: writes pause", name);
+	if (node) {
+		job_add(job, instance_stop, &change, name, "Stop the server of %s for good", name);
+		job_add(job, voters_wait, &change, NULL, "Wait until all nodes have recorded who votes");
+	}
+	job_add(job, machine_remove, &change, name, "Remove %s from the cluster", name);
+	if (device)
+		job_add(job, device_delete, device, NULL, "Delete its fencing device %s", device);
+	if (job_run(job))
 		return -1;
 	job_say("Done: %zu nodes run the database.", change.others.count);
-	if (!online)
-		job_say("%s was not reached. If it ever starts again, run there: pcs cluster destroy", change.name);
-	return 0;
-}
-
-int remove_command(const struct request *request, struct overview *overview)
-{
-	return job_run(request, overview, remove_node);
+	return online ? 0 : job_say("%s was not reached. If it ever starts again, run there: pcs cluster destroy", name);
 }

@@ -1,31 +1,22 @@
 #include "cli/upkeep/passwords.h"
 
 #include <stdlib.h>
-#include <string.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/commands/command.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/secret.h"
+#include "cli/job/wait.h"
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
-#include "cli/setup/setup_nodes.h"
-#include "cli/upkeep/job.h"
 #include "cli/view/judge.h"
-#include "cli/view/overview.h"
-#include "core/config/credentials.h"
-#include "core/config/param.h"
-#include "core/setup/setup.h"
 #include "core/setup/setup_words.h"
 #include "io/files.h"
-#include "io/sql.h"
-#include "run/node/context.h"
 #include "run/node/parameters.h"
 
 #define TEXT_MAX 65536
 
 struct renewal {
-	struct job *job;
 	char *path, *next; /* the two files */
 	char *text;	   /* with the new passwords */
 	struct words nodes, absent;
@@ -40,151 +31,136 @@ static void renewal_clear(struct renewal *renewal)
 	words_clear(&renewal->absent);
 }
 
-/* What an earlier run has begun is finished: a server may have those passwords already. */
-static int node_look(struct renewal *renewal, const char *node)
+/* Takes over the new passwords that an interrupted run has left on the node, because a server may have them already. */
+static int leftover_read(struct job *job, struct renewal *renewal, const char *node)
 {
-	_cleanup_free_ char *next = word_quoted(renewal->next), *script = str_printf("[ ! -e %s ] || cat %s", next, next);
 	_cleanup_(secret_free) char *begun = NULL;
-	if (job_reaches(renewal->job, node) || job_knows(renewal->job, node, "passwords") ||
-	    node_run(node, script, &begun, &renewal->job->err))
+	if (remote_run(node, WORDS("systole_has", "passwords"), NULL, &job->err) ||
+	    remote_run(node, WORDS("file_print", renewal->next), &begun, &job->err))
 		return -1;
-	if (str_empty(begun))
-		return 0;
-	if (renewal->text && !str_equal(begun, renewal->text))
-		return error_set(&renewal->job->err, OCF_ERR_GENERIC, "%s differs between the nodes: remove it where it is older",
-				 renewal->next);
-	str_set(&renewal->text, begun);
+	if (*begun && renewal->text && !str_equal(begun, renewal->text))
+		return job_fail(job, "%s differs between the nodes: remove it where it is older", renewal->next);
+	if (*begun)
+		str_set(&renewal->text, begun);
 	return 0;
 }
 
 /* Checks the passwords against the primary's policy. A primary that the replication account cannot query judges them itself, later. */
-static int policy_check(const struct renewal *renewal, const struct credentials *credentials, bool resumed, struct error *err)
+static int policy_check(struct job *job, const struct credentials *credentials, const char *leftover)
 {
-	const struct database *database = renewal->job->database;
 	_cleanup_(settings_clear) struct settings variables = {0};
-	struct context ctx;
-	if (parameters_open(&ctx, database->parameters, err))
-		return -1;
-	struct sql *sql = context_read_credentials(&ctx, err) ? NULL : server_open(&ctx, database_primary(database));
-	int rc = sql ? variables_read(&ctx, sql, &variables, err) : 0;
+	struct sql *sql = job_context(job, true) ? NULL : server_open(&job->ctx, database_primary(job->database));
+	int rc = sql ? variables_read(&job->ctx, sql, &variables, &job->err) : 0;
 	sql_close(sql);
-	context_close(&ctx);
 	_cleanup_free_ char *refusal = why_not_accept_passwords(&variables, credentials);
 	if (!refusal)
 		return rc;
-	return resumed ? error_set(err, OCF_ERR_ARGS,
-				   "%s. Remove %s on all nodes, and run systole accounts on the primary if one is locked out", refusal,
-				   renewal->next)
-		       : error_set(err, OCF_ERR_ARGS, "%s. Lower that rule on all nodes while the passwords are changed", refusal);
+	return leftover ? job_fail(job, "%s. Remove %s on all nodes, and run systole accounts on the primary if one is locked out", refusal,
+				   leftover)
+			: job_fail(job, "%s. Lower that rule on all nodes while the passwords are changed", refusal);
 }
 
-static int text_make(struct renewal *renewal, struct error *err)
+/* Makes the text of the new credentials file, unless an interrupted run has left one, and checks it. */
+static int text_make(struct job *job, struct renewal *renewal)
 {
 	_cleanup_(secret_free) char *old = NULL, *administration = secret_make(), *replication = secret_make();
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
-	if (!renewal->text && file_read_secret(renewal->path, TEXT_MAX, &old, err))
+	if (!renewal->text && file_read_secret(renewal->path, TEXT_MAX, &old, &job->err))
 		return -1;
 	if (old)
 		renewal->text = credentials_renewed(old, administration, replication);
 	if (!renewal->text)
-		return error_set(err, OCF_ERR_ARGS, "%s is missing or invalid on this node: systole check", renewal->path);
-	return credentials_parse(renewal->next, renewal->text, &parsed, err) || credentials_certain(&parsed, err) ||
-		       policy_check(renewal, &parsed, !old, err)
-		   ? -1
-		   : 0;
+		return job_fail(job, "%s is missing or invalid on this node: systole check", renewal->path);
+	if (credentials_parse(renewal->next, renewal->text, &parsed, &job->err) || credentials_certain(&parsed, &job->err))
+		return -1;
+	return policy_check(job, &parsed, old ? NULL : renewal->next);
 }
 
-static int put_everywhere(struct renewal *renewal, const char *path)
+static int next_file_put(const struct job_step *step)
 {
-	for (size_t i = 0; i < renewal->nodes.count; i++)
-		if (node_put(renewal->nodes.items[i], path, renewal->text, &renewal->job->err))
-			return -1;
-	return 0;
+	const struct renewal *renewal = step->data;
+	return remote_run_each(&renewal->nodes, WORDS("file_put", renewal->next, renewal->text), &step->job->err);
 }
 
-/* Administration's is changed first, so who takes replication's has both. */
-static char *takes_them(const struct job *job, const struct node_view *node)
+static int accounts_change(const struct job_step *step)
 {
-	_cleanup_free_ char *next = str_printf("%s" CREDENTIALS_NEXT, env_get(job->database->parameters, "OCF_RESKEY_credentials"));
-	struct context ctx;
-	struct error err = {0};
-	struct sql *sql = NULL;
-	if (parameters_open(&ctx, job->database->parameters, &err))
+	return remote_run(step->node, WORDS("systole_call", "accounts", "--yes", "--database", step->job->database->name), NULL,
+			  &step->job->err);
+}
+
+/* Returns NULL once the node's server accepts the new replication password, which is changed last, else what is awaited. */
+static char *why_not_changed(const struct job *job, const struct node_view *node)
+{
+	const struct renewal *renewal = job->step->data;
+	_cleanup_(context_close) struct context ctx = {0};
+	struct error err;
+	if (parameters_open(&ctx, job->database->parameters, &err) ||
+	    credentials_parse(renewal->next, renewal->text, &ctx.credentials, &err))
 		return str_dup(err.sentence);
-	str_set(&ctx.config.credentials, next);
-	if (context_read_credentials(&ctx, &err) == 0)
-		sql = server_open(&ctx, node);
+	struct sql *sql = server_open(&ctx, node);
 	char *why = sql ? NULL : str_dup("its server does not have the new passwords yet");
 	sql_close(sql);
-	context_close(&ctx);
 	return why;
 }
 
-static int node_finish(struct renewal *renewal, const char *name)
+/* Replaces the credentials file on each node whose server has the new passwords. When all have, it deletes the second file. */
+static int files_replace(const struct job_step *step)
 {
-	struct job *job = renewal->job;
-	const struct node_view *node = database_node(job->database, name);
-	_cleanup_free_ char *later = node && (node->delayed || (node->stopped && !node->why_not_allowed)) ? takes_them(job, node) : NULL;
-	if (later) {
-		words_add_one(&renewal->absent, name);
-		return 0;
+	struct job *job = step->job;
+	struct renewal *renewal = step->data;
+	for (char **name = renewal->nodes.items; *name; name++) {
+		const struct node_view *node = database_node(job->database, *name);
+		_cleanup_free_ char *later =
+		    node && (node->delayed || (node->stopped && !node->why_not_allowed)) ? why_not_changed(job, node) : NULL;
+		if (later)
+			words_add_one(&renewal->absent, *name);
+		else if ((!(node && node->stopped) && job_wait(job, *name, why_not_changed, WAIT_SOON_MS)) ||
+			 remote_run(*name, WORDS("file_put", renewal->path, renewal->text), NULL, &job->err))
+			return -1;
 	}
-	if (!(node && node->stopped) && job_await(job, name, takes_them, JOB_SOON_MS))
-		return -1;
-	return node_put(name, renewal->path, renewal->text, &job->err);
+	return renewal->absent.count ? 0 : remote_run_each(&renewal->nodes, WORDS("rm", "-f", renewal->next), &job->err);
 }
 
-static int renew(struct renewal *renewal)
+/* Refuses a database that has no credentials file, or shares it or its accounts with another. */
+static int sharing_check(struct job *job, const char *path)
 {
-	struct job *job = renewal->job;
-	_cleanup_free_ char *change = str_printf("systole accounts --yes --database %s", job->database->name),
-			    *next = word_quoted(renewal->next), *remove = str_printf("rm -f %s", next);
-	if (put_everywhere(renewal, renewal->next))
-		return -1;
-	job_say("The nodes know the old and the new passwords.");
-	if (node_run(database_primary(job->database)->name, change, NULL, &job->err))
-		return -1;
-	job_say("The primary has the new passwords.");
-	for (size_t i = 0; i < renewal->nodes.count; i++)
-		if (node_finish(renewal, renewal->nodes.items[i]))
-			return -1;
-	for (size_t i = 0; !renewal->absent.count && i < renewal->nodes.count; i++)
-		if (node_run(renewal->nodes.items[i], remove, NULL, &job->err))
-			return -1;
-	job_say("Done: the new passwords are in %s.", renewal->path);
-	for (size_t i = 0; i < renewal->absent.count; i++)
-		job_say("%s still has the old ones. When it is back, or has applied the change, run this command again.",
-			renewal->absent.items[i]);
+	if (str_empty(path))
+		return job_fail(job, "the resource has no parameter credentials");
+	for (const struct database *other = job->overview.databases; other < job->overview.databases + job->overview.count; other++)
+		if (other != job->database && str_equal(env_get(other->parameters, "OCF_RESKEY_credentials"), path))
+			return job_fail(job, "%s uses %s, too: give that resource its own copy first", other->name, path);
+	if (!str_empty(env_get(job->database->parameters, "OCF_RESKEY_other_site")))
+		return job_fail(job, "the other site has the same accounts: see \"By hand, in maintenance mode\" in the guide");
 	return 0;
 }
 
-static int passwords_change(struct job *job)
+int passwords_command(struct job *job)
 {
-	const char *path = env_get(job->database->parameters, "OCF_RESKEY_credentials");
-	if (str_empty(path))
-		return error_set(&job->err, OCF_ERR_ARGS, "the resource has no parameter credentials");
-	for (const struct database *other = job->overview->databases; other < job->overview->databases + job->overview->count; other++)
-		if (other != job->database && str_equal(env_get(other->parameters, "OCF_RESKEY_credentials"), path))
-			return error_set(&job->err, OCF_ERR_ARGS, "%s uses %s, too: give that resource its own copy first", other->name,
-					 path);
-	if (!str_empty(env_get(job->database->parameters, "OCF_RESKEY_other_site")))
-		return error_set(&job->err, OCF_ERR_ARGS,
-				 "the other site has the same accounts: see \"By hand, in maintenance mode\" in the guide");
-	_cleanup_(renewal_clear) struct renewal renewal = {
-	    .job = job, .path = str_dup(path), .next = str_printf("%s" CREDENTIALS_NEXT, path)};
+	_cleanup_(renewal_clear) struct renewal renewal = {0};
+	if (job_begin(job, JOB_UPKEEP) ||
+	    sharing_check(job, renewal.path = str_dup(env_get(job->database->parameters, "OCF_RESKEY_credentials"))))
+		return -1;
+	renewal.next = str_printf("%s" CREDENTIALS_NEXT, renewal.path);
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
 		words_add_one(node->online ? &renewal.nodes : &renewal.absent, node->name);
-		if (node->online && node_look(&renewal, node->name))
+		if (node->online && leftover_read(job, &renewal, node->name))
 			return -1;
 	}
-	_cleanup_free_ char *plan = str_printf(
-	    "The accounts of [administration] and [replication] get %s%s.\n%s is replaced on %zu of %zu nodes. Writes do not pause.\n",
-	    renewal.text ? "the passwords of\n" : "random new passwords", renewal.text ? renewal.next : "", path, renewal.nodes.count,
-	    job->database->count);
-	return text_make(&renewal, &job->err) || !job_agreed(job, plan) ? -1 : renew(&renewal);
-}
-
-int passwords(const struct request *request, struct overview *overview)
-{
-	return job_run(request, overview, passwords_change);
+	bool resumes = renewal.text;
+	if (text_make(job, &renewal))
+		return -1;
+	job_say("The accounts of [administration] and [replication] get %s%s. Writes do not pause.",
+		resumes ? "the passwords of " : "random new passwords", resumes ? renewal.next : "");
+	job_leaves(job, "The nodes try both the old and the new passwords, so the cluster works. " JOB_AGAIN);
+	job_add(job, next_file_put, &renewal, NULL, "Give the nodes the new passwords, beside the old ones");
+	job_add(job, accounts_change, NULL, database_primary(job->database)->name, "Change the passwords on the primary");
+	job_add(job, files_replace, &renewal, NULL, "Replace %s on %zu of %zu nodes", renewal.path, renewal.nodes.count,
+		job->database->count);
+	if (job_run(job))
+		return -1;
+	job_say("Done: the new passwords are in %s.", renewal.path);
+	for (size_t i = 0; i < renewal.absent.count; i++)
+		job_say("%s still has the old ones. When it is back, or has applied the change, run this command again.",
+			renewal.absent.items[i]);
+	return 0;
 }

@@ -1,279 +1,227 @@
 #include "cli/upkeep/restart.h"
 
 #include <stdlib.h>
-#include <string.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "cli/commands/command.h"
 #include "cli/commands/switchover.h"
-#include "cli/setup/setup_nodes.h"
-#include "cli/upkeep/job.h"
+#include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/wait.h"
+#include "cli/upkeep/reboot.h"
+#include "cli/upkeep/server_steps.h"
 #include "cli/view/judge.h"
-#include "cli/view/overview.h"
-#include "core/config/config.h"
-#include "core/facts/facts.h"
-#include "core/setup/setup.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
-#include "io/clock.h"
 #include "io/files.h"
 
-/* By a rule: a plain ban would change the number of voters. The ids of rule and expression, and the node. */
-#define ON_NODE(score) \
-	"<rule id=\"%s-rule\" score=\"" score "\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"%s\"/></rule>"
-#define ACTION_MS 3600000 /* Pacemaker has its own limits for a stop and a start */
-#define MONITOR_MS 1000
-#define FROM_INPUT " --xml-pipe <<'END'\n"
-
-struct restart {
-	struct job *job;
-	const char *set;
-	struct setup changed; /* its parameters */
-	struct words order;
-	char *id;
+/* The order of the nodes. A replica may have a newer server than its source, and never an older one. */
+enum turn {
+	TURN_UNFINISHED,
+	TURN_NON_VOTING,
+	TURN_REPLICA,
+	TURN_PRIMARY,
+	TURN_NEVER
 };
 
-static void restart_clear(struct restart *restart)
+void restart_clear(struct restart *restart)
 {
-	setup_clear(&restart->changed);
+	words_clear(&restart->parameters);
 	words_clear(&restart->order);
-	free(restart->id);
+	free(restart->successor);
 }
 
-/* A replica may be newer than its source, and never older. */
-static int turn_of(const struct database *database, const struct node_view *node)
+/* Returns the node's place in the order. One that an earlier run has left down, or that is not in sync, comes first. */
+static enum turn node_turn(const struct job *job, const struct node_view *node, const char *primary)
 {
-	return str_equal(node->name, database->restarting_node) ? 0
-	       : node->published.role == ROLE_LEAF		? 1
-	       : node != database_primary(database)		? 2
-								: 3;
+	_cleanup_free_ char *trouble = why_not_in_sync(job, node);
+	const char *down = job->database->restarting_node;
+	if ((node->why_not_allowed && node->stopped) || (job->request->node && !str_equal(node->name, job->request->node)))
+		return TURN_NEVER;
+	if (str_equal(node->name, primary))
+		return TURN_PRIMARY;
+	if (down ? str_equal(node->name, down) : trouble && node != database_primary(job->database))
+		return TURN_UNFINISHED;
+	return node->published.role == ROLE_LEAF ? TURN_NON_VOTING : TURN_REPLICA;
 }
 
-static void order_make(struct restart *restart)
+/* Refuses a node that is not up, that cannot be reached for --run or --reboot, or whose server would refuse its options. */
+static int node_check(struct job *job, const struct node_view *node)
 {
-	const struct database *database = restart->job->database;
-	/* Who has not come back last time comes first, too. */
-	for (int turn = 0; turn <= 3; turn++)
-		for (size_t i = 0; i < database->count; i++) {
-			const struct node_view *node = &database->nodes[i];
-			_cleanup_free_ char *trouble = node != database_primary(database) ? job_in_sync(restart->job, node) : NULL;
-			if ((trouble && !database->restarting_node ? 0 : turn_of(database, node)) == turn &&
-			    !(node->why_not_allowed && node->stopped))
-				words_add_one(&restart->order, node->name);
-		}
-}
-
-/* Refuses a new datadir in which this node has data that Systole has never served. A command of --run may be about to move the data there. */
-static int datadir_check(struct restart *restart)
-{
-	const char *word = words_find(&restart->changed.parameters, "datadir=");
-	if (!word || restart->job->request->run)
-		return 0;
-	const char *datadir = strchr(word, '=') + 1;
-	_cleanup_free_ char *tables = str_printf("%s/" DATADIR_HEART, datadir), *schema = str_printf("%s/systole", datadir);
-	if (path_exists(tables) == PRESENCE_NO || path_exists(schema) == PRESENCE_YES)
-		return 0;
-	return error_set(&restart->job->err, OCF_ERR_ARGS,
-			 "%s holds other data than the cluster's. See \"Two data directories\" in the guide", datadir);
-}
-
-static int restart_check(struct restart *restart)
-{
-	struct job *job = restart->job;
-	if (job->request->node)
-		return error_set(&job->err, OCF_ERR_ARGS, "this command restarts all servers, and takes no name");
-	if (restart->set && (setup_take(&restart->changed, SETUP_PARAMETERS, restart->set, &job->err) || datadir_check(restart)))
+	const struct request *request = job->request;
+	_cleanup_free_ char *state = node_state(node);
+	if (!node->online || node->standby)
+		return job_fail(job, "%s: %s", node->name, state);
+	if ((request->run || request->reboot) && remote_run(node->name, WORDS(request->reboot ? "reboot_check" : "true"), NULL, &job->err))
 		return -1;
-	if (restart->order.count < 2 || job->database->pinned_to || database_primary(job->database)->published.channels)
-		return error_set(&job->err, OCF_ERR_GENERIC, "the primary could not hand over: systole check");
+	/* The command of --run may be about to change the options, or the server. */
+	if (request->run || !remote_is_allowed(node->name))
+		return 0;
+	return remote_run(node->name, WORDS("options_check", job->database->name, OR_EMPTY(request->set)), NULL, &job->err);
+}
+
+static int restart_check(struct job *job, const struct restart *restart)
+{
+	const struct database *database = job->database;
+	const struct node_view *primary = database_primary(database),
+			       *first = restart->order.count ? database_node(database, restart->order.items[0]) : NULL;
+	if (!first)
+		return job_fail(job, "the database runs on no node called %s", OR_EMPTY(job->request->node));
+	if (database->restarting_node && !str_equal(database->restarting_node, first->name))
+		return job_fail(job, "an interrupted command keeps another server down. First: systole restart %s",
+				database->restarting_node);
+	bool switches = !job->request->node || first == primary;
+	first = first == primary ? switchover_target(job) : first;
+	if (!first || (switches && (database->pinned_to || primary->published.channels)))
+		return job_fail(job, "the primary could not hand over: systole check");
+	for (size_t i = 0; i < restart->order.count; i++)
+		if (node_check(job, database_node(database, restart->order.items[i])))
+			return -1;
+	return job_refuse(job, why_not_stoppable(job, first)) ? error_wrap(&job->err, "%s", first->name) : 0;
+}
+
+static int user_command_run(const struct job_step *step)
+{
+	return remote_run_long(step->node, WORDS("user_command_run", step->job->request->run), &step->job->err);
+}
+
+/* Runs mariadb-upgrade on the node. Its changes are not replicated, and it ends at once where there is nothing to do. */
+static int tables_upgrade(const struct job_step *step)
+{
+	struct job *job = step->job;
+	return job_context(job, false)
+		   ? -1
+		   : remote_run_long(step->node,
+				     WORDS("mariadb-upgrade", "--silent", "--skip-write-binlog", "--socket", job->ctx.config.socket),
+				     &job->err);
+}
+
+static int parameters_store(const struct job_step *step)
+{
+	return parameters_set(step->job, step->data);
+}
+
+static void switchover_add(struct job *job, const char *node, char *successor)
+{
+	job_leaves(job, "All servers run, and %s is still to be restarted. " JOB_AGAIN, node);
+	job_add(job, primary_hand_over, successor, node, "Switch over from %s to %s: writes pause", node,
+		successor ? successor : "the best replica");
+}
+
+static void node_steps_add(struct job *job, struct restart *restart, const char *node)
+{
+	const struct request *request = job->request;
+	bool reboots_last = request->reboot && node_is_here(node);
+	if (reboots_last && !request->run && !request->set && node_turn(job, database_node(job->database, node), NULL) != TURN_UNFINISHED)
+		return;
+	server_stop_add(job, node);
+	if (request->run) {
+		job_leaves(job,
+			   "The server of %s stays down. An interruption does not end your command there, whose output is in "
+			   "/run/systole-restart.log. " JOB_AGAIN,
+			   node);
+		job_add(job, user_command_run, NULL, node, "Run your command on %s", node);
+	}
+	if (request->reboot && !reboots_last)
+		reboot_add(job, node);
+	server_start_add(job, node, &restart->parameters);
+	job_leaves(job, "All servers run. " JOB_AGAIN);
+	if (request->run && database_flavour(job->database) == GTID_FLAVOUR_MARIADB)
+		job_add(job, tables_upgrade, NULL, node, "Run mariadb-upgrade on %s", node);
+}
+
+int restart_add(struct job *job, struct restart *restart)
+{
+	const char *primary = restart->primary ? restart->primary : database_primary(job->database)->name;
+	const struct node_view *best = restart->primary ? NULL : switchover_target(job);
+	for (enum turn turn = 0; turn < TURN_NEVER; turn++)
+		for (size_t i = 0; i < job->database->count; i++)
+			if (node_turn(job, &job->database->nodes[i], primary) == turn) {
+				words_add_one(&restart->order, job->database->nodes[i].name);
+				best = turn == TURN_UNFINISHED ? NULL : best; /* that node may be the best when it is back */
+			}
+	if (!restart->primary && restart_check(job, restart))
+		return -1;
+	restart->successor = best ? str_dup(best->name) : NULL;
 	for (size_t i = 0; i < restart->order.count; i++) {
-		const struct node_view *node = database_node(job->database, restart->order.items[i]);
-		_cleanup_free_ char *why = !node->online || node->standby ? node_state(node) : i ? NULL : job_may_stop(job, node);
-		if (why)
-			return error_set(&job->err, OCF_ERR_GENERIC, "%s: %s", node->name, why);
-		if (job->request->run && job_reaches(job, node->name))
-			return -1;
+		if (str_equal(restart->order.items[i], primary))
+			switchover_add(job, primary, restart->successor);
+		node_steps_add(job, restart, restart->order.items[i]);
 	}
+	if (restart->parameters.count)
+		job_add(job, parameters_store, &restart->parameters, NULL, "Store the parameters in the resource");
 	return 0;
 }
 
-static char *plan_of(const struct restart *restart)
+/* Parses --set, and refuses values that are invalid beside the resource's other parameters, and a datadir with data that Systole has never
+ * served. The command of --run may be about to move the data there. */
+static int parameters_parse(struct job *job, struct words *ret)
 {
-	const struct request *request = restart->job->request;
-	struct strbuf plan = {0};
-	strbuf_add(&plan, "The servers are restarted one at a time, each when the one before is in sync:\n");
-	for (size_t i = 0; i < restart->order.count; i++)
-		strbuf_addf(&plan, "  %s%s\n", restart->order.items[i],
-			    i + 1 == restart->order.count ? ", after a switchover: writes pause once" : "");
-	if (request->run)
-		strbuf_addf(&plan, "While a server is down, its node runs: %s\n", request->run);
-	if (request->set)
-		strbuf_addf(&plan, "Each starts with: %s\n", request->set);
-	return strbuf_take(&plan);
-}
-
-/* Pacemaker restarts an instance when the parameters that apply to its node change, so those of one node change while it has none. */
-static int parameters_give(struct restart *restart, const char *node)
-{
-	const struct words *words = &restart->changed.parameters;
-	_cleanup_free_ char *id = str_printf("%s-on-%s", restart->id, node);
-	_cleanup_strbuf_ struct strbuf pairs = {0};
-	for (size_t i = 0; i < words->count; i++) {
-		size_t length = strcspn(words->items[i], "=");
-		_cleanup_free_ char *value = word_as_xml(words->items[i] + length + 1);
-		strbuf_addf(&pairs, "<nvpair id=\"%s-%zu\" name=\"%.*s\" value=\"%s\"/>", id, i, (int)length, words->items[i], value);
-	}
-	if (job_do(restart->job, "cibadmin --delete --xml-text '<instance_attributes id=\"%s\"/>'", id))
-		return -1;
-	return !words->count ? 0
-			     : job_do(restart->job,
-				      "cibadmin --modify --scope resources" FROM_INPUT
-				      "<primitive id=\"%s\"><instance_attributes id=\"%s\" score=\"1000\">" ON_NODE(
-					  "0") "%s</instance_attributes></primitive>\nEND\n",
-				      restart->job->database->name, id, id, id, node, pairs.text);
-}
-
-/* For cibadmin: the pair that is for all nodes, where there is one. The caller frees. */
-static char *parameter_update(const struct job *job, const char *name, const char *value)
-{
-	_cleanup_free_ char *sets = str_printf("//primitive[@id='%s']/instance_attributes[not(rule)]", job->database->name),
-			    *set = job_find(job, "string(%s/@id)", sets),
-			    *pair = job_find(job, "string(%s/nvpair[@name='%s']/@id)", sets, name);
-	if (pair)
-		return str_printf("<nvpair id=\"%s\" value=\"%s\"/>", pair, value);
-	return str_printf("<instance_attributes id=\"%s\"><nvpair id=\"%s-%s\" name=\"%s\" value=\"%s\"/></instance_attributes>", set, set,
-			  name, name, value);
-}
-
-/* In this order nothing changes for any node. */
-static int parameters_settle(struct restart *restart)
-{
-	const struct words *words = &restart->changed.parameters;
-	for (size_t i = 0; i < words->count; i++) {
-		size_t length = strcspn(words->items[i], "=");
-		_cleanup_free_ char *name = str_ndup(words->items[i], length), *value = word_as_xml(words->items[i] + length + 1),
-				    *xml = parameter_update(restart->job, name, value);
-		if (job_do(restart->job, "cibadmin --modify --scope resources" FROM_INPUT "%s\nEND\n", xml))
-			return -1;
-	}
-	return !words->count
-		   ? 0
-		   : job_do(restart->job, "cibadmin --delete-all --force --xpath \"//instance_attributes[starts-with(@id, '%s-on-')]\"",
-			    restart->id);
-}
-
-static int command_run(struct job *job, const char *node)
-{
-	_cleanup_free_ char *command = word_quoted(job->request->run), *script = str_printf("sh -c %s < /dev/null", command);
-	job_say("%s: running the command ...", node);
-	return node_run_long(node, script, &job->err) ? error_wrap(&job->err, "the server of %s stays down", node) : 0;
-}
-
-/* MySQL does that when it starts. What this changes is not replicated, and it ends at once where there is nothing to do. */
-static int tables_upgrade(struct job *job, const char *node)
-{
+	_cleanup_(setup_clear) struct setup typed = {0};
 	_cleanup_(config_clear) struct config config = {0};
-	if (database_flavour(job->database) != GTID_FLAVOUR_MARIADB || !job->request->run)
+	if (setup_take(&typed, SETUP_PARAMETERS, job->request->set, &job->err))
+		return -1;
+	words_copy(ret, &typed.parameters, 0);
+	_cleanup_(words_clear) struct words env = parameters_over(job->database->parameters, ret);
+	if (config_load(env.items, &config, &job->err))
+		return -1;
+	_cleanup_free_ char *tables = str_printf("%s/" DATADIR_HEART, config.datadir), *schema = str_printf("%s/systole", config.datadir);
+	if (!words_find(ret, "datadir=") || job->request->run || path_exists(tables) == PRESENCE_NO || path_exists(schema) == PRESENCE_YES)
 		return 0;
-	if (config_load(job->database->parameters, &config, &job->err))
-		return -1;
-	_cleanup_free_ char *socket = word_quoted(config.socket),
-			    *script = str_printf("mariadb-upgrade --silent --skip-write-binlog --socket=%s < /dev/null", socket);
-	job_say("%s: mariadb-upgrade ...", node);
-	return node_run_long(node, script, &job->err) ? error_wrap(&job->err, "mariadb-upgrade") : 0;
+	return job_fail(job, "%s holds other data than the cluster's. See \"Two data directories\" in the guide", config.datadir);
 }
 
-static char *has_successor(const struct job *job, const struct node_view *node)
+/* Returns whether the request only sets parameters that take effect at once, and no earlier restart is to be finished. */
+static bool reload_suffices(const struct job *job, const struct words *parameters)
 {
-	for (size_t i = 0; i < job->database->count; i++) {
-		_cleanup_free_ char *unfit = why_not_promotable(job->database, &job->database->nodes[i]);
-		if (!unfit && &job->database->nodes[i] != node)
-			return NULL;
+	_cleanup_free_ char *unfinished =
+	    overview_find(&job->overview, "string(//*[starts-with(@id, '" RESTART_ID "%s-on-')]/@id)", job->database->name);
+	for (size_t i = 0; i < param_count; i++) {
+		_cleanup_free_ char *prefix = str_printf("%s=", param_table[i].name);
+		if ((!param_table[i].reloadable || param_table[i].at_start) && words_find(parameters, prefix))
+			return false;
 	}
-	return str_dup("no other node can be promoted");
+	return parameters->count && !job->request->run && !job->request->reboot && !job->database->restarting_node && !unfinished;
 }
 
-int role_hand_over(struct job *job, const char *node)
+static int parameters_reload(const struct job_step *step)
 {
-	if (job_await(job, node, has_successor, JOB_SOON_MS))
+	if (parameters_store(step))
 		return -1;
-	if (database_node(job->database, node) == database_primary(job->database) && switchover(job->database, NULL))
-		return error_set(&job->err, OCF_ERR_GENERIC, "%s has not handed over", node);
+	reload_wait(step->job);
 	return 0;
 }
 
-/* The first monitor says that the server replicates, and a moment later what is wrong with it. */
-static int node_await(struct job *job, const char *node)
+int restart_command(struct job *job)
 {
-	if (job_await(job, node, job_started, ACTION_MS) || job_await(job, node, job_in_sync, JOB_SOON_MS))
+	_cleanup_(restart_clear) struct restart restart = {0};
+	const struct request *request = job->request;
+	if (job_begin(job, JOB_UPKEEP) || (request->set && parameters_parse(job, &restart.parameters)))
 		return -1;
-	clock_pause_ms(MONITOR_MS);
-	return job_await(job, node, job_in_sync, JOB_SOON_MS);
-}
-
-static int node_restart(struct restart *restart, const char *node)
-{
-	struct job *job = restart->job;
-	if (role_hand_over(job, node) || job_await(job, node, job_may_stop, JOB_SOON_MS))
+	if (reload_suffices(job, &restart.parameters)) {
+		job_leaves(job, "The parameters are set on all nodes or on none. " JOB_AGAIN);
+		job_add(job, parameters_reload, &restart.parameters, NULL, "Set %s, which needs no restart", request->set);
+		return job_run(job) ? -1 : job_say("Done: no server was restarted.");
+	}
+	if (request->reboot && job->overview.count > 1)
+		return job_fail(job,
+				"the cluster has several databases: reboot each node yourself, when `systole may-stop` allows it for all");
+	if (restart_add(job, &restart))
 		return -1;
-	job_say("%s: stopping ...", node);
-	/* Fails when the same command is at work on another node. */
-	if (!str_equal(job->database->restarting_node, node) &&
-	    job_do(job,
-		   "cibadmin --create --scope constraints" FROM_INPUT
-		   "<rsc_location id=\"%s\" rsc=\"%s\">" ON_NODE("-INFINITY") "</rsc_location>\nEND\n",
-		   restart->id, job->database->clone, restart->id, restart->id, node))
+	const char *here = local_node_name();
+	const struct node_view *own = database_node(job->database, here);
+	bool reboots_here = request->reboot && own && node_turn(job, own, NULL) != TURN_NEVER;
+	if (reboots_here && !request->node && str_equal(restart.successor, here))
+		switchover_add(job, here, NULL);
+	if (reboots_here)
+		own_reboot_add(job, here);
+	if (request->run)
+		job_say("While a server is down, its node runs: %s", request->run);
+	if (request->set)
+		job_say("Each server starts with: %s", request->set);
+	if (job_run(job))
 		return -1;
-	if (job_await(job, node, job_stopped, ACTION_MS) || parameters_give(restart, node) ||
-	    (job->request->run && command_run(job, node)) ||
-	    job_do(job, "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", restart->id) || node_await(job, node) ||
-	    tables_upgrade(job, node))
-		return -1;
-	job_say("%s is back, and in sync.", node);
-	return 0;
-}
-
-static int restart_prepare(struct restart *restart)
-{
-	restart->id = str_printf(RESTART_ID "%s", restart->job->database->name);
-	order_make(restart);
-	return restart_check(restart);
-}
-
-static int restart_do(struct restart *restart)
-{
-	for (size_t i = 0; i < restart->order.count; i++)
-		if (node_restart(restart, restart->order.items[i]))
-			return -1;
-	return parameters_settle(restart);
-}
-
-int restart_possible(struct job *job)
-{
-	_cleanup_(restart_clear) struct restart restart = {.job = job};
-	return restart_prepare(&restart);
-}
-
-int restart_servers(struct job *job, const char *set)
-{
-	_cleanup_(restart_clear) struct restart restart = {.job = job, .set = set};
-	return restart_prepare(&restart) ? -1 : restart_do(&restart);
-}
-
-static int restart_all(struct job *job)
-{
-	_cleanup_(restart_clear) struct restart restart = {.job = job, .set = job->request->set};
-	if (restart_prepare(&restart))
-		return -1;
-	_cleanup_free_ char *plan = plan_of(&restart);
-	if (!job_agreed(job, plan) || restart_do(&restart))
-		return -1;
-	job_say("Done: all servers were restarted.");
-	return 0;
-}
-
-int restart_command(const struct request *request, struct overview *overview)
-{
-	return job_run(request, overview, restart_all);
+	if (reboots_here)
+		return job_say("Done: this node reboots now. `systole` on another node shows when it is back.");
+	return request->node ? job_say("Done: %s was restarted.", request->node) : job_say("Done: all servers were restarted.");
 }

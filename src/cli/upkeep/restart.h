@@ -1,18 +1,21 @@
-/* restart.h - all servers, one at a time. What it leaves when it is interrupted is in the CIB: a constraint that keeps one replica down, and
- * parameters of single nodes. */
+/* restart.h - restarts servers, one at a time. All that an interrupted restart leaves is in the CIB: a constraint that keeps one replica down,
+ * and parameters of single nodes. */
 #ifndef SYSTOLE_CLI_UPKEEP_RESTART_H
 #define SYSTOLE_CLI_UPKEEP_RESTART_H
 
-#include "cli/commands/command.h"
-#include "cli/upkeep/job.h"
-#include "cli/view/overview.h"
+#include "cli/job/job.h"
 
-int restart_command(const struct request *request, struct overview *overview);
+/* One restart of all servers. It must outlive job_run(). */
+struct restart {
+	struct words parameters; /* NAME=VALUE */
+	const char *primary;	 /* when it begins; NULL: the present one */
+	char *successor;	 /* NULL: chosen at the switchover */
+	struct words order;
+};
 
-/* For other jobs. Whether it could begin now, and the same without a question; set: parameters as --set takes them, or NULL. */
-int restart_possible(struct job *job);
-int restart_servers(struct job *job, const char *set);
-/* A switchover, if that node is the primary. */
-int role_hand_over(struct job *job, const char *node);
+int restart_command(struct job *job);
+/* Refuses a restart that could not be finished, and else adds its steps to the job's plan. */
+int restart_add(struct job *job, struct restart *restart);
+void restart_clear(struct restart *restart);
 
 #endif

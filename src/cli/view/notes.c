@@ -132,6 +132,8 @@ static char *node_message(const struct database *database, const struct node_vie
 		return str_dup(node->state);
 	if (node->unclean)
 		return unclean_message(node);
+	if (node->online && node->stopped && str_equal(node->name, database->restarting_node))
+		return str_dup("a command of systole has stopped its server");
 	if (node->online && !node->standby && node->failure)
 		return str_printf("%s: %s", unfit, node->failure);
 	if (!node->online || node->standby || node->published.role == ROLE_LEAF)

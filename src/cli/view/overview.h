@@ -81,6 +81,7 @@ struct overview {
 /* The prefix of the ids that `systole restart` gives its constraint and its parameters for single nodes. The resource's name
  * follows. */
 #define RESTART_ID "systole-restart-"
+#define RESTART_BY ".by-" /* in the id of their rules, before the name of the command */
 
 /* Parses a CIB, as `cibadmin --query` prints it, into an overview. What the nodes publish privately is added by overview_gather(). */
 int overview_read(const char *cib, struct overview *ret, struct error *err);

@@ -148,7 +148,7 @@ bool node_needs_data(const struct node_view *node)
 	       str_starts(node->state, STATE_DIVERGED) || str_starts(node->state, STATE_NOT_FILLED);
 }
 
-char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node)
+char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node, bool forced)
 {
 	const struct node_view *primary = database_primary(database);
 	if (!overview->quorum)
@@ -157,14 +157,13 @@ char *why_not_rebuild(const struct overview *overview, const struct database *da
 		return str_dup("there is no primary to copy the data from: systole why");
 	if (node == primary)
 		return str_printf("%s is the primary. First: systole switchover", node->name);
-	if (!node->online || node->published.role == ROLE_UNKNOWN)
+	if (!node->online || (forced ? node->standby || (node->why_not_allowed && node->stopped) : node->published.role == ROLE_UNKNOWN))
 		return str_printf("%s does not run the resource: start it there first", node->name);
 	if (node->published.worker == TRI_YES)
 		return str_printf("%s is already being provisioned, or is recovering", node->name);
-	if (!node_needs_data(node))
-		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway, put it into standby, run `systole "
-				  "restore --empty` there, and end the standby",
-				  node->name);
+	if (!forced && !node_needs_data(node))
+		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway: systole rebuild %s --force --ssh",
+				  node->name, node->name);
 	return why_not_replaceable(database, node);
 }
 

@@ -21,8 +21,8 @@ const struct node_view *node_lacking_record(const struct database *database, con
 /* Tells whether a node reports that it has diverged or is not provisioned. Any of its attributes counts, because they arrive one after
  * another. */
 bool node_needs_data(const struct node_view *node);
-/* Returns why a node may not be rebuilt now, or NULL if it may. The caller frees. */
-char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node);
+/* Returns why the node's data must not be replaced by a copy now, or NULL. Unless forced, its agent must have found a fault in that data. */
+char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node, bool forced);
 /* Returns why a failover drill is unsafe now, or NULL if all nodes are healthy and the cluster can lose one. The caller frees. */
 char *why_not_drill(const struct overview *overview, const struct database *database);
 

@@ -164,6 +164,7 @@ const struct param param_table[] = {
      .type = PARAM_BOOL,
      .fallback = "false",
      .offset = FIELD(sandbox),
+     .at_start = true,
      .reloadable = true,
      .shortdesc = "Protect the system from the server",
      .longdesc = "Where systemd runs, /usr, /boot and /etc are read-only for the server, and /home, /root and /run/user are hidden, as in "

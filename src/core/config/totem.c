@@ -28,12 +28,30 @@ char *corosync_value(const char *text, const char *key)
 	return value;
 }
 
-size_t corosync_nodes(const char *text)
+/* Counts the lines with this key and this value, or with any value if that is NULL. */
+static size_t lines_count(const char *text, const char *key, const char *wanted)
 {
 	size_t count = 0;
-	for (const char *at = text ? text : ""; (at = strstr(at, "ring0_addr")); at++)
-		count++;
+	for (const char *at = text ? text : ""; *at; at += strcspn(at, "\n"), at += *at == '\n') {
+		_cleanup_free_ char *line = str_ndup(at, strcspn(at, "\n")), *value = corosync_value(line, key);
+		count += value && (!wanted || str_equal(value, wanted));
+	}
 	return count;
+}
+
+size_t corosync_nodes(const char *text)
+{
+	return lines_count(text, "ring0_addr", NULL);
+}
+
+bool corosync_lists(const char *text, const char *node)
+{
+	return lines_count(text, "name", node) || lines_count(text, "ring0_addr", node);
+}
+
+bool corosync_is_alone(const char *text)
+{
+	return corosync_nodes(text) == 1 && lines_count(text, "ring0_addr", "127.0.0.1");
 }
 
 static uint64_t time_of(const char *text, const char *key, uint64_t fallback_ms)

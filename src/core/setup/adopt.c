@@ -42,12 +42,12 @@ __attribute__((format(printf, 4, 5))) static void say(struct judge *judge, const
 
 bool adopt_is_empty(const struct adopt_server *server)
 {
-	return server->is_node && server->waits && server->login != LOGIN_DONE && !server->machine.schemas;
+	return server->is_node && server->not_adopted && server->login != LOGIN_DONE && !server->machine.schemas;
 }
 
 bool adopt_is_beyond_reach(const struct adopt_server *server)
 {
-	return server->is_node && server->waits && server->login != LOGIN_NOBODY && server->machine.seen != TRI_YES;
+	return server->is_node && server->not_adopted && server->login != LOGIN_NOBODY && server->machine.seen != TRI_YES;
 }
 
 bool adopt_lacks_gtids(const struct adoption *adoption)
@@ -95,7 +95,7 @@ static const char *flavour_name(const struct server_version *version)
 /* Of the server that the agent will start there. */
 static uint64_t future_id(const struct adopt_server *server)
 {
-	return server->is_node && server->waits && server->machine.server_id ? server->machine.server_id : server->facts.server_id;
+	return server->is_node && server->not_adopted && server->machine.server_id ? server->machine.server_id : server->facts.server_id;
 }
 
 static void id_judge(struct judge *judge, const struct adopt_server *server)
@@ -160,8 +160,8 @@ static void errant_judge(struct judge *judge, const struct adopt_server *server)
 		return;
 	say(judge, "errant", server->is_node || server->is_source, "%s has errant transactions, which the old primary lacks: %.200s\n%s%s",
 	    server->name, missing ? missing : "its position is not known",
-	    server->is_node && !server->waits ? "Save what you need of them, then: systole rebuild "
-					      : "Save what you need of them, then stop the server and empty the data directory of ",
+	    server->is_node && !server->not_adopted ? "Save what you need of them, then: systole rebuild "
+						    : "Save what you need of them, then stop the server and empty the data directory of ",
 	    server->name);
 }
 
@@ -175,7 +175,7 @@ static void replica_judge(struct judge *judge, const struct adopt_server *server
 		    facts->applier_error    ? facts->applier_error
 		    : facts->receiver_error ? facts->receiver_error
 					    : "replication is stopped, or not set up",
-		    server->is_node && !server->waits ? "systole why" : "Fix that, or stop its server.");
+		    server->is_node && !server->not_adopted ? "systole why" : "Fix that, or stop its server.");
 	if (server->lacks && adopt_lacks_gtids(judge->adoption))
 		say(judge, "privileges", true,
 		    "The account of --user lacks on %s, whose own replicas may be hidden from it: %s\nGRANT ALL ON *.* TO it there.",
@@ -199,10 +199,10 @@ static void replica_judge(struct judge *judge, const struct adopt_server *server
 
 static void other_judge(struct judge *judge, const struct adopt_server *server)
 {
-	bool has_instance = server->is_node && !server->waits;
+	bool has_instance = server->is_node && !server->not_adopted;
 	if (server->is_node && !server->online)
 		say(judge, "offline", true, "%s is offline or in standby.\nsystole status", server->name);
-	else if (judge->stage != ADOPT_FOLLOW && server->is_node && server->waits)
+	else if (judge->stage != ADOPT_FOLLOW && server->is_node && server->not_adopted)
 		say(judge, "not-adopted", true,
 		    "%s does not replicate from the old primary yet.\nRun systole adopt without --finish first.", server->name);
 	else if (judge->stage != ADOPT_FOLLOW && has_instance && server->unfit)
@@ -396,7 +396,7 @@ static void address_judge(struct judge *judge)
 
 static void reach_judge(struct judge *judge, const struct adopt_server *server)
 {
-	if (!server->is_node || !server->waits || server->machine.seen != TRI_UNKNOWN || judge->stage > ADOPT_FINISH)
+	if (!server->is_node || !server->not_adopted || server->machine.seen != TRI_UNKNOWN || judge->stage > ADOPT_FINISH)
 		return;
 	if (server == judge->old && judge->stage == ADOPT_FINISH)
 		say(judge, "needs-ssh", true, "The server on %s has to be stopped afterwards.\nRun this on %s, or add --ssh.", server->name,
@@ -431,7 +431,7 @@ struct obstacles adopt_obstacles(const struct adoption *adoption, enum adopt_sta
 			continue;
 		machine_judge(&judge, server);
 		reach_judge(&judge, server);
-		if (server->is_node && server->waits && stage <= ADOPT_FINISH)
+		if (server->is_node && server->not_adopted && stage <= ADOPT_FINISH)
 			node_judge(&judge, server);
 		if (server != old)
 			other_judge(&judge, server);

@@ -352,6 +352,7 @@ static void pcs_commands(const struct setup *setup, const struct setup_way *way,
 	const char *file = way->file;
 	if (!way->cib)
 		cluster_make(setup, out);
+	out->creating = out->count;
 	words_add_one(line_new(out, "pcs cluster cib"), file);
 	for (size_t i = 0; i < setup->device_count; i++)
 		device_add(pcs_new(out, file, "stonith create"), setup, i, 0, way->hide);

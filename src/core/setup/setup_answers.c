@@ -269,16 +269,10 @@ static int parameter_check(const char *word, struct error *err)
 
 int setup_config(const struct setup *setup, struct config *ret, struct error *err)
 {
-	_cleanup_(words_clear) struct words env = {0};
-	words_add(&env, "OCF_RESOURCE_INSTANCE=db");
-	for (size_t i = 0; i < setup->parameters.count; i++) {
-		_cleanup_free_ char *variable = str_printf("OCF_RESKEY_%s", setup->parameters.items[i]);
-		words_add_one(&env, variable);
+	_cleanup_(words_clear) struct words env = parameters_over((char *[]){(char *)"OCF_RESOURCE_INSTANCE=db", NULL}, &setup->parameters);
+	for (size_t i = 0; i < setup->parameters.count; i++)
 		if (parameter_check(setup->parameters.items[i], err))
 			return -1;
-	}
-	env.items = mem_grow(env.items, env.count + 1, sizeof(*env.items));
-	env.items[env.count] = NULL;
 	return config_load(env.items, ret, err);
 }
 

@@ -11,8 +11,9 @@
 
 void words_add_one(struct words *words, const char *word)
 {
-	words->items = mem_grow(words->items, words->count + 1, sizeof(*words->items));
+	words->items = mem_grow(words->items, words->count + 2, sizeof(*words->items));
 	words->items[words->count++] = str_dup(word);
+	words->items[words->count] = NULL;
 }
 
 void words_add(struct words *words, const char *text)
@@ -149,8 +150,22 @@ char *line_value(const char *text, const char *key)
 	return NULL;
 }
 
-void script_variable_add(struct strbuf *script, const char *name, const char *value)
+char *words_joined(const struct words *words)
 {
-	_cleanup_free_ char *quoted = word_quoted(value ? value : "");
-	strbuf_addf(script, "%s=%s\n", name, quoted);
+	struct strbuf text = {0};
+	for (size_t i = 0; i < words->count; i++)
+		strbuf_addf(&text, "%s%s", i ? " " : "", words->items[i]);
+	return strbuf_take(&text);
+}
+
+struct words parameters_over(char *const *env, const struct words *parameters)
+{
+	struct words all = {0};
+	for (size_t i = 0; i < parameters->count; i++) {
+		_cleanup_free_ char *variable = str_printf("OCF_RESKEY_%s", parameters->items[i]);
+		words_add_one(&all, variable);
+	}
+	for (; *env; env++)
+		words_add_one(&all, *env);
+	return all;
 }

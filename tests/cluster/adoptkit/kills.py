@@ -17,14 +17,14 @@ hold() {
 """
 PROGRAMS = {
     "ssh": """script=$(cat)
-case $script in *'address delete'*) step=release ;; *complete=1*) step=look ;; *'--apply'*) step=stop ;; esac
+case $script in *"'; address_release"*) step=release ;; *"'; machine_describe"*) step=look ;; *"'; server_stop"*) step=stop ;; esac
 hold "before $step"; printf '%s\\n' "$script" | /usr/bin/ssh "$@" || exit; hold "after $step"
 """,
     "cibadmin": """case $* in *--delete-all*) step=promotion ;; esac
 hold "before $step"; /usr/sbin/cibadmin.real "$@" || exit; hold "after $step"
 """}
 HELD = ("before release", "after release", "before promotion", "after promotion")
-SAID = ("making it read-only", "making it a replica")
+SAID = ("Move the writes", "an external replica")
 
 
 def wrap(lab):

@@ -119,6 +119,7 @@ def whole(lab, old, kept=(), meanwhile=None):
         check(not [moment for moment, *_ in log.refused.values() if moment < began], "writes were refused before --finish")
         check(before.files_of(lab, kept) == files, "a replica that was in sync was copied again")
         says(lab, HERE, "A commit is acknowledged when 2 nodes have it")
+        says(lab, HERE, "adoption from", "history")
         code, text = systole(lab, HERE, "switchover")
         check(code == 0, text)
         acknowledged(application)

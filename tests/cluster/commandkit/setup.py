@@ -46,7 +46,7 @@ def begin(lab):
     before = configuration(lab)
     code, text = systole(lab, "node1", "setup", *given)
     check(code == 0 and ("crm configure <<" if crmsh else "pcs -f systole.cib resource create db") in plain(text), text)
-    code, text = systole(lab, "node1", "setup", *given, "--parameters", "datadri=/srv")
+    code, text = systole(lab, "node1", "setup", *answers(lab)[:-1], "datadri=/srv")
     check(code == 2 and "no such parameter" in plain(text), text)
     code, text = systole(lab, "node1", "setup", "--apply", *given)
     check(code == 1 and f"scp -p {CREDENTIALS} node2:{CREDENTIALS}" in text and "run this again" in plain(text), text)

@@ -10,7 +10,7 @@ from .look import DATADIR, break_server, crm_mon, expect_nobody_open, mend_serve
 
 def give_up(lab, at, name, *words):
     result = lab.node(at).run(["systole", "give-up", name, *words], timeout=240)
-    return result.returncode, result.stdout + result.stderr
+    return result.returncode, " ".join((result.stdout + result.stderr).split())
 
 
 def taken_alone(lab):

@@ -35,8 +35,8 @@ def no_resource(lab):
 
 def no_keys(lab):
     with nothing_changes(lab, 1, "mv .ssh/known_hosts .", "mv known_hosts .ssh"):
-        said = refused(lab.node(1), SETUP, "Host key verification failed", "ssh-copy-id root@node2", answers=answers(lab))
-    check("Fencing:" not in said and "Copying " not in said, f"it went on before it had looked: {said}")
+        said = refused(lab.node(1), SETUP, "Host key verification failed", "accept its host key", answers=answers(lab))
+    check("Fencing:" not in said and "[1/" not in said, f"it went on before it had looked: {said}")
 
 
 def refusal(node, mistake, undone, *words, fencing=None):
@@ -75,7 +75,7 @@ def by_readme(lab):
     said = typed(lab.node(1), SETUP, answers(lab, "none"))
     shown = typed(lab.node(1), "systole")
     check("is the primary" in plain(shown), f"it was done without a primary: {shown}")
-    check(said.index("resource create db") < said.find("systemctl mask"), f"the servers were not stopped last: {said}")
+    check(said.index("Prepare Pacemaker's configuration") < said.find("Stop and mask"), f"the servers were not stopped last: {said}")
     note = first_writes(lab)
     everywhere(lab, "systole check")
     return f"{said.strip().splitlines()[-1]} {note}"

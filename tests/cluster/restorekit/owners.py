@@ -95,7 +95,7 @@ def successor(lab):
         ends(lab, 1, 1, "another cluster is still writing", *TAKE_OVER)
     expect_untouched(lab)
     before = backups(lab)
-    lab.wait_until(lambda: "becomes the owner" in (said := systole(lab, 1, *TAKE_OVER[:2])[1]) or said, 90, "the archive to count as left")
+    lab.wait_until(lambda: "Make this cluster the owner" in (said := systole(lab, 1, *TAKE_OVER[:2])[1]) or said, 90, "the archive to count as left")
     expect_untouched(lab)
     ends(lab, 1, 0, "The backup is", *TAKE_OVER)
     check_law(before.items() < backups(lab).items(), "backups of the first cluster are gone")

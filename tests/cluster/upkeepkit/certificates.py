@@ -84,7 +84,7 @@ def moved(lab):
     """It is killed once, when some nodes have the CA and others do not."""
     ready(lab)
     with Trial(lab) as trial:
-        killed_at(lab, 1, "has a certificate for", " ".join(RENEW))
+        killed_at(lab, 1, "Make a certificate on node2", " ".join(RENEW))
         text = ends(lab, 2, 0, "Done", *RENEW)
     check(moves(trial.log) == 2, f"the role has moved {moves(trial.log)} times")
     expect_verified(lab)

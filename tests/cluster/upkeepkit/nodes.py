@@ -48,7 +48,7 @@ def refused(lab):
     spare = lab.node_class(lab, 4)
     before = site.typed(lab.node(1), "cat /etc/corosync/corosync.conf")
     ends(lab, 1, 1, "add --ssh", "add", "node4", "--yes")
-    ends(lab, 1, 1, "name the node", "add", "--ssh", "--yes")
+    ends(lab, 1, 2, "it needs a NODE", "add", "--ssh", "--yes")
     ends(lab, 1, 1, "name the node", "add", "node4;reboot", "--ssh", "--yes")
     ends(lab, 1, 0, "Then 4 nodes", "add", "node4", "--ssh", "--dry-run")
     site.typed(spare, "mariadb -e 'CREATE DATABASE shop'")
@@ -64,7 +64,7 @@ def grown(lab):
     """The second time the command is killed in the middle."""
     with Trial(lab, expect_move=False) as trial:
         text = ends(lab, 1, 0, "Done", "add", "node4", "--ssh", "--yes")
-        killed_at(lab, 1, "node5: [^j]", "add node5 --ssh --yes")
+        killed_at(lab, 1, "Start node5", "add node5 --ssh --yes")
         ends(lab, 1, 0, "5 nodes run the database", "add", "node5", "--ssh", "--yes")
         lab.look_at(5)
     expect_voters(lab)

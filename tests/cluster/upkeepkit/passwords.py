@@ -71,5 +71,5 @@ def in_the_middle(said):
 
 TESTS = [("passwords are changed", changed),
          ("passwords are changed with one node down", one_down),
-         ("the command and the primary die before the passwords are set", in_the_middle("The nodes know")),
-         ("the command and the primary die after the passwords are set", in_the_middle("The primary has"))]
+         ("the command and the primary die before the passwords are set", in_the_middle("Change the passwords")),
+         ("the command and the primary die after the passwords are set", in_the_middle("Replace /etc"))]

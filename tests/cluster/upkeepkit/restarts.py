@@ -54,11 +54,11 @@ def parameter(lab):
 
 def refused(lab):
     replica, before = others(lab, ready(lab))[0], starts(lab)
-    ends(lab, 1, 0, "after a switchover", "restart", "--yes", "--dry-run")
+    ends(lab, 1, 0, "Switch over from", "restart", "--yes", "--dry-run")
     ends(lab, 1, 1, "--yes", "restart")
     ends(lab, 1, 1, "add --ssh", "restart", "--yes", "--run", "true")
     ends(lab, 1, 1, "port", "restart", "--yes", "--set", "port=33o6")
-    ends(lab, 1, 2, "no --dry-run", "switchover", "--dry-run")
+    ends(lab, 1, 0, "dry run", "switchover", "--dry-run")
     ends(lab, 1, 1, "is this node", "remove", lab.node(1).name, "--dry-run")
     lab.fault("kill-node", replica)
     asked = others(lab, replica)[0]
@@ -76,9 +76,9 @@ def stopped(lab):
     with Trial(lab, expect_move=True) as trial:
         ends(lab, primary, 1, f"{first} stays down", "restart", "--yes", "--ssh", "--run", "false")
         says(lab, second, f"it keeps the server of {first} down")
-        text = ends(lab, second, 1, "no_such_option", "restart", "--yes", "--set", "additional_parameters=--no_such_option")
+        text = ends(lab, second, 1, "no_such_option", "restart", "--yes", "--ssh", "--run", "true", "--set", "additional_parameters=--no_such_option")
         check([lab.node(name).mysqld() for name in (primary, second)] == servers, "it has gone on to another node")
-        killed_at(lab, second, f"{second}: running", "restart --yes --ssh --run true")
+        killed_at(lab, second, f"Run your command on {second}", "restart --yes --ssh --run true")
         trial.application.wait_for_ack()
         ends(lab, primary, 0, "Done", "restart", "--yes")
     check("systole-restart" not in lab.on_live_node("cibadmin --query --scope configuration").stdout, "it has left something in the CIB")

@@ -1,0 +1,14 @@
+/* check_nodes.h - `systole check --ssh` and `systole check --options`. Neither changes anything, and each returns an exit status. */
+#ifndef SYSTOLE_CLI_COMMANDS_CHECK_NODES_H
+#define SYSTOLE_CLI_COMMANDS_CHECK_NODES_H
+
+#include "cli/job/request.h"
+
+#define CHECKED_FROM_HERE "Connections were tested from this node only."
+
+/* Runs `systole check` on every node, and prints each finding once, under the nodes that have it. */
+int nodes_check(const struct request *request);
+/* Checks that this node's server would accept its option files, with the parameters of --set. */
+int option_files_check(const struct request *request);
+
+#endif

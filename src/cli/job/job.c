@@ -1,0 +1,213 @@
+#include "cli/job/job.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/job/local_node.h"
+#include "cli/job/lock.h"
+#include "cli/job/signals.h"
+#include "cli/query/gather.h"
+#include "cli/term/fold.h"
+#include "cli/term/prompt.h"
+#include "cli/view/judge.h"
+#include "io/cluster.h"
+#include "run/node/parameters.h"
+
+#define FORMATTED(text, format)                                \
+	do {                                                   \
+		va_list arguments;                             \
+		va_start(arguments, format);                   \
+		if (vasprintf(&(text), format, arguments) < 0) \
+			abort();                               \
+		va_end(arguments);                             \
+	} while (0)
+
+int job_say(const char *format, ...)
+{
+	_cleanup_free_ char *text = NULL;
+	FORMATTED(text, format);
+	line_print(text);
+	return 0;
+}
+
+int job_refuse(struct job *job, char *why)
+{
+	_cleanup_free_ char *owned = why;
+	return owned ? job_fail(job, "%s", owned) : 0;
+}
+
+int job_misused(struct job *job)
+{
+	job->status = 2;
+	return -1;
+}
+
+bool name_is_plain(const char *name)
+{
+	return *name && *name != '-' && !name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_")];
+}
+
+bool job_refresh(struct job *job)
+{
+	struct overview now;
+	struct database *database = database_gather_again(job->database, &now);
+	overview_clear(database ? &job->overview : &now);
+	if (!database)
+		return false;
+	job->overview = now;
+	job->database = database;
+	positions_gather(database);
+	return true;
+}
+
+int job_context(struct job *job, bool credentials)
+{
+	context_close(&job->ctx);
+	job->ctx = (struct context){0};
+	return parameters_open(&job->ctx, job->env, &job->err) || (credentials && context_read_credentials(&job->ctx, &job->err)) ? -1 : 0;
+}
+
+static int rules_require(struct job *job)
+{
+	const struct database *database = job->database;
+	bool managed = job->rules & JOB_NEEDS_MANAGED;
+	if ((managed && !database->clone) || ((job->rules & JOB_NEEDS_PRIMARY) && !database_primary(database)))
+		return job_fail(job, "there is no primary: systole why");
+	for (size_t i = 0; managed && i < database->count; i++) {
+		if (!name_is_plain(database->nodes[i].name))
+			return job_fail(job, "the name %s has more than letters, digits and .-_", database->nodes[i].name);
+		if (!database->managed || database->nodes[i].maintenance)
+			return job_fail(job, "end the maintenance first: systole check");
+	}
+	return 0;
+}
+
+int job_begin(struct job *job, unsigned int rules)
+{
+	const struct request *request = job->request;
+	bool locks = (rules & JOB_LOCKS) && !request->dry_run;
+	_cleanup_free_ char *holder = !locks && (rules & (JOB_LOCKS | JOB_NAMES_HOLDER)) ? lock_holder() : NULL;
+	job->rules = rules;
+	if (holder)
+		job_say("Note: %s.", holder);
+	/* The lock comes first, so that no other command changes what this one sees. */
+	int rc = locks ? lock_take(request->command, &job->err) : 0;
+	if (rules & JOB_NO_DATABASE)
+		return rc;
+	if (request_gather(request, &job->overview) || !(job->database = request_database(request, &job->overview))) {
+		job->err = (struct error){0};
+		return job_misused(job);
+	}
+	job->env = environment_make(job->database);
+	positions_gather(job->database);
+	return rc ? rc : rules_require(job);
+}
+
+void job_leaves(struct job *job, const char *format, ...)
+{
+	free(job->leaves);
+	FORMATTED(job->leaves, format);
+}
+
+void job_add(struct job *job, int (*run)(const struct job_step *step), void *data, const char *node, const char *format, ...)
+{
+	struct job_step step = {.job = job, .run = run, .data = data, .node = str_dup(node), .leaves = str_dup(job->leaves)};
+	FORMATTED(step.text, format);
+	job->steps = mem_grow(job->steps, job->step_count + 1, sizeof(*job->steps));
+	job->steps[job->step_count++] = step;
+}
+
+/* Returns the state of the nodes on which a plan rests, as a text that can be compared. The caller frees. */
+static char *state_digest(const struct database *database)
+{
+	struct strbuf digest = {0};
+	for (size_t i = 0; database && i < database->count; i++) {
+		const struct node_view *node = &database->nodes[i];
+		strbuf_addf(&digest, "%s %d%d%d%d%d%d %llu ", node->name, node->online, node->standby, node->stopped,
+			    node->maintenance || !database->managed, node == database_primary(database), node_receives(database, node),
+			    (unsigned long long)node->published.epoch);
+	}
+	return strbuf_take(&digest);
+}
+
+/* Asks for confirmation, and refuses if the cluster has changed while the question was open. */
+static int plan_confirm(struct job *job)
+{
+	_cleanup_free_ char *before = state_digest(job->database);
+	if (!prompt_confirm())
+		return -1;
+	_cleanup_free_ char *after = !job->database || job_refresh(job) ? state_digest(job->database) : NULL;
+	return str_equal(before, after) ? 0
+					: job_fail(job, "the cluster is no longer as it was when the plan was made. Run the command again");
+}
+
+static int step_run(struct job *job, size_t number)
+{
+	const struct job_step *step = job->step = &job->steps[number - 1];
+	_cleanup_free_ char *text = str_printf("Interrupted at step %zu of %zu. %s", number, job->step_count, step->leaves),
+			    *folded = text_fold(text);
+	signals_set(SIGNALS_END, folded);
+	if (signals_cancelled())
+		return job_fail(job, "interrupted");
+	/* A network partition or a restart of Corosync may have let another command begin. */
+	if (number > 1 && (job->rules & JOB_LOCKS) && lock_take(job->request->command, &job->err))
+		return -1;
+	if (!(job->rules & JOB_SILENT))
+		job_say("[%zu/%zu] %s", number, job->step_count, step->text);
+	return step->run(step);
+}
+
+int job_run(struct job *job)
+{
+	bool asks = (job->rules & JOB_ASKS) && !job->request->yes;
+	job->err = (struct error){0};
+	for (size_t i = 0; (asks || job->request->dry_run) && i < job->step_count; i++)
+		job_say("%zu. %s", i + 1, job->steps[i].text);
+	if (job->request->dry_run) {
+		job->status = job_say("Nothing has changed: this was a dry run.");
+		return -1;
+	}
+	if (asks && plan_confirm(job))
+		return -1;
+	for (size_t number = 1; number <= job->step_count; number++)
+		if (step_run(job, number))
+			return -1;
+	return 0;
+}
+
+int failure_print(FILE *out, const char *heading, const struct error *err)
+{
+	_cleanup_free_ char *why = text_split_command(err->sentence), *text = str_printf("%s%s%s", heading, *heading ? ": " : "", why),
+			    *folded = text_fold(text);
+	fflush(stdout);
+	fprintf(out, "%s\n", folded);
+	return 1;
+}
+
+int job_main(const struct request *request, int (*command)(struct job *job))
+{
+	struct job job = {.request = request, .errors = stdout, .status = 1, .leaves = str_dup("The earlier steps are done. " JOB_AGAIN)};
+	signals_set(SIGNALS_END, "Interrupted. Nothing has changed.");
+	int status = command(&job) ? job.status : 0;
+	if (status == 2 && *job.err.sentence)
+		failure_print(stderr, "", &job.err);
+	else if (status && *job.err.sentence)
+		failure_print(job.errors, job.failure ? job.failure : job.step ? "Stopped" : JOB_REFUSED, &job.err);
+	if (status && job.step && !job.failure)
+		job_say("%s", job.step->leaves);
+	for (size_t i = 0; i < job.step_count; i++) {
+		free(job.steps[i].node);
+		free(job.steps[i].text);
+		free(job.steps[i].leaves);
+	}
+	free(job.steps);
+	free(job.leaves);
+	context_close(&job.ctx);
+	if (job.env)
+		environment_clear(job.env);
+	overview_clear(&job.overview);
+	cluster_close();
+	return status;
+}

@@ -1,0 +1,81 @@
+/* job.h - the frame under every command that changes something.
+ *
+ * A command calls job_begin(), checks what it needs, lists its steps with job_add(), and calls job_run(), which shows and runs that list.
+ * Nothing changes outside of a step. A function that fails returns -1 with the reason in job->err, which job_main() prints. */
+#ifndef SYSTOLE_CLI_JOB_JOB_H
+#define SYSTOLE_CLI_JOB_JOB_H
+
+#include <stdio.h>
+
+#include "base/error.h"
+#include "cli/job/request.h"
+#include "cli/view/overview.h"
+#include "run/node/context.h"
+
+enum job_rule {
+	JOB_LOCKS = 1 << 0,	   /* it takes the cluster lock */
+	JOB_NAMES_HOLDER = 1 << 1, /* it is for emergencies, and only says who has the lock */
+	JOB_ASKS = 1 << 2,
+	JOB_NEEDS_PRIMARY = 1 << 3,
+	JOB_NEEDS_MANAGED = 1 << 4, /* a clone that is not in maintenance mode, on nodes with plain names */
+	JOB_NO_DATABASE = 1 << 5,
+	JOB_SILENT = 1 << 6, /* it prints no steps, because its output is data */
+	JOB_UPKEEP = JOB_LOCKS | JOB_ASKS | JOB_NEEDS_PRIMARY | JOB_NEEDS_MANAGED,
+};
+
+#define JOB_AGAIN "To go on, run the same command again."
+#define JOB_REFUSED "Refused, and nothing has changed"
+
+struct job_step {
+	struct job *job;
+	int (*run)(const struct job_step *step);
+	void *data;
+	char *node, *text;
+	char *leaves; /* what is left if the command ends in this step */
+};
+
+struct job {
+	const struct request *request;
+	struct overview overview;
+	struct database *database; /* job_refresh() replaces it, and its nodes */
+	unsigned int rules;
+	struct job_step *steps;
+	size_t step_count;
+	const struct job_step *step; /* the running one; NULL: nothing has changed */
+	char *leaves;
+	FILE *errors;
+	const char *failure; /* the heading of any error, in place of the frame's */
+	int status;	     /* the exit status after -1 */
+	struct error err;
+	struct context ctx;
+	char **env;
+};
+
+/* Runs a command in the frame, prints why it has failed, and returns the exit status. */
+int job_main(const struct request *request, int (*command)(struct job *job));
+/* Takes the lock, finds the database, and refuses a cluster that does not meet the rules, which are of enum job_rule. */
+int job_begin(struct job *job, unsigned int rules);
+/* Appends a step to the plan. The data must outlive job_run(), and node may be NULL. */
+void job_add(struct job *job, int (*run)(const struct job_step *step), void *data, const char *node, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
+/* Sets the sentences that say what is left if the command ends in one of the steps that are added from now on. */
+void job_leaves(struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Shows the plan, asks for confirmation, and runs the steps. A dry run and a declined question also return -1. */
+int job_run(struct job *job);
+/* Replaces the job's overview by a new one. Returns false, and keeps the old one, if Pacemaker does not answer. */
+bool job_refresh(struct job *job);
+/* Opens job->ctx anew as the agent would on this node, and reads the credentials file if asked to. */
+int job_context(struct job *job, bool credentials);
+/* Prints a sentence, folded for the screen. Returns 0. */
+int job_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+#define job_fail(job, ...) error_set(&(job)->err, OCF_ERR_GENERIC, __VA_ARGS__)
+/* Fails with the result of a why_not function, which it frees. Returns 0 if that is NULL. */
+int job_refuse(struct job *job, char *why);
+/* Marks job->err as a mistake in the arguments, which gives exit status 2. Returns -1. */
+int job_misused(struct job *job);
+/* Prints "HEADING: SENTENCE", folded, with a command at its end on a line of its own. Returns exit status 1. */
+int failure_print(FILE *out, const char *heading, const struct error *err);
+/* Returns whether a name has only letters, digits and .-_, so that it is safe in XML, XPath and a command line. */
+bool name_is_plain(const char *name);
+
+#endif

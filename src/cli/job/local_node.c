@@ -1,0 +1,127 @@
+#include "cli/job/local_node.h"
+
+#include <ifaddrs.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "core/config/totem.h"
+#include "core/setup/setup.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/files.h"
+#include "run/system/corosync.h"
+
+#define ANSWER_MS 2000
+
+static char *local;
+static uint64_t local_id;
+static struct cluster_nodes nodes;
+
+/* Asks Pacemaker for the local node's name and for all nodes, and keeps its first answer. The cluster of Debian's package calls every
+ * machine node1, so it is asked only if a database runs in it. */
+static void nodes_read(bool has_database)
+{
+	_cleanup_free_ char *corosync = NULL;
+	struct error ignored;
+	uint64_t deadline_ms = clock_now_ms() + ANSWER_MS;
+	if (local || file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &ignored) || !corosync ||
+	    (corosync_is_alone(corosync) && !has_database))
+		return;
+	if (cluster_node_local(&local, &local_id, deadline_ms, &ignored) == 0)
+		(void)cluster_nodes_query(NULL, &nodes, deadline_ms, &ignored);
+	cluster_close();
+}
+
+const char *local_node_name(void)
+{
+	static char host[256];
+	nodes_read(false);
+	(void)gethostname(host, sizeof(host) - 1);
+	return local ? local : host;
+}
+
+/* Compares an address with an interface's. The loopback interface has all of 127/8, where Debian puts the host name. */
+static bool interface_has(const struct sockaddr *own, const struct sockaddr *address)
+{
+	if (!own || own->sa_family != address->sa_family)
+		return false;
+	if (address->sa_family == AF_INET6) {
+		const struct sockaddr_in6 *one = (const void *)own, *other = (const void *)address;
+		return memcmp(&one->sin6_addr, &other->sin6_addr, sizeof(one->sin6_addr)) == 0;
+	}
+	const struct sockaddr_in *one = (const void *)own, *other = (const void *)address;
+	return one->sin_addr.s_addr == other->sin_addr.s_addr || ntohl(other->sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+}
+
+static enum tri resolves_here(const char *name)
+{
+	struct addrinfo *found = NULL;
+	struct ifaddrs *interfaces = NULL;
+	enum tri here = TRI_UNKNOWN;
+	if (getaddrinfo(name, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &found))
+		return here;
+	if (getifaddrs(&interfaces) == 0) {
+		here = TRI_NO;
+		for (const struct addrinfo *one = found; one; one = one->ai_next)
+			for (const struct ifaddrs *own = interfaces; own; own = own->ifa_next)
+				here = interface_has(own->ifa_addr, one->ai_addr) ? TRI_YES : here;
+		freeifaddrs(interfaces);
+	}
+	freeaddrinfo(found);
+	return here;
+}
+
+static bool is_short_for(const char *name, const char *qualified)
+{
+	return strncasecmp(name, qualified, strlen(name)) == 0 && qualified[strlen(name)] == '.';
+}
+
+bool node_is_here(const char *node)
+{
+	const char *own = local_node_name();
+	if (strcasecmp(node, own) == 0)
+		return true;
+	for (size_t i = 0; i < nodes.count; i++)
+		if (strcasecmp(node, nodes.items[i].name) == 0)
+			return false;
+	/* The address counts before the short name, because db1.other-site is not the host db1. */
+	enum tri here = resolves_here(node);
+	return here == TRI_UNKNOWN ? is_short_for(node, own) || is_short_for(own, node) : here == TRI_YES;
+}
+
+bool hosts_are_same(const char *one, const char *other)
+{
+	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+	struct addrinfo *first = NULL, *second = NULL;
+	bool same = strcasecmp(one, other) == 0;
+	if (!same && getaddrinfo(one, NULL, &hints, &first) == 0 && getaddrinfo(other, NULL, &hints, &second) == 0)
+		for (const struct addrinfo *a = first; a; a = a->ai_next)
+			for (const struct addrinfo *b = second; b; b = b->ai_next)
+				same = same || (a->ai_addrlen == b->ai_addrlen && memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen) == 0);
+	if (first)
+		freeaddrinfo(first);
+	if (second)
+		freeaddrinfo(second);
+	return same;
+}
+
+char **environment_make(const struct database *database)
+{
+	nodes_read(true);
+	_cleanup_free_ char *node = str_printf("CRM_meta_on_node=%s", local_node_name()),
+			    *id = str_printf("CRM_meta_on_node_uuid=%llu", (unsigned long long)(local_id ? local_id : 1)),
+			    *instances = str_printf("CRM_meta_clone_max=%llu", (unsigned long long)database->instances);
+	char *meta[] = {node, id, instances, (char *)"CRM_meta_notify=true"}; /* `systole check` has a rule for notify */
+	return parameters_over(database->parameters, &(struct words){meta, ARRAY_LENGTH(meta)}).items;
+}
+
+void environment_clear(char **env)
+{
+	for (char **one = env; *one; one++)
+		free(*one);
+	free(env);
+}

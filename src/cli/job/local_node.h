@@ -1,0 +1,19 @@
+/* local_node.h - tells whether a name means this machine. A node's name need not be its host name. */
+#ifndef SYSTOLE_CLI_JOB_LOCAL_NODE_H
+#define SYSTOLE_CLI_JOB_LOCAL_NODE_H
+
+#include "cli/view/overview.h"
+
+/* Returns whether the name is this machine's. Pacemaker decides for the nodes of its cluster. Any other name is compared with the host name and
+ * with the addresses of the local interfaces. */
+bool node_is_here(const char *node);
+/* Returns this node's name in the cluster, or the host name outside of one. */
+const char *local_node_name(void);
+/* Returns whether two names or addresses are equal, or resolve to a common address. */
+bool hosts_are_same(const char *one, const char *other);
+
+/* Builds the environment that Pacemaker would give an action of the database on this node. Free it with environment_clear(). */
+char **environment_make(const struct database *database);
+void environment_clear(char **env);
+
+#endif

@@ -1,0 +1,65 @@
+#include "cli/job/lock.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/str.h"
+#include "cli/job/local_node.h"
+#include "cli/job/program.h"
+#include "io/clock.h"
+#include "io/cluster_group.h"
+#include "io/proc.h"
+
+/* The holder is the process that has found the Corosync process group LOCK empty. It then joins "LOCK COMMAND NODE", for others to read. */
+#define LOCK "systole-lock"
+#define ANSWER_MS 2000
+#define TAKE_MS 15000 /* Corosync answers nobody while it forms a membership */
+
+static char *own_entry; /* "COMMAND NODE|PID|" */
+
+/* Reads from Corosync whether this process has the lock, and replaces *other by a sentence about any other holder. */
+static int holders_read(bool *ret_own, char **other, struct error *err)
+{
+	_cleanup_free_ char *groups = NULL;
+	char command[32], node[128], pid[16];
+	if (program_run(
+		&(struct program){
+		    .argv = WORDS("corosync-cpgtool", "-d", "|"), .limit_ms = ANSWER_MS, .ret_output = &groups, .unlogged = true},
+		err))
+		return -1;
+	for (const char *at = groups; (at = strstr(at, "\n" LOCK " "));) {
+		at += strlen("\n" LOCK " ");
+		if (own_entry && str_starts(at, own_entry))
+			*ret_own = true;
+		else if (!*other && sscanf(at, "%31s %127[^|\n]|%15[0-9]", command, node, pid) == 3)
+			*other = str_printf("systole %s is running on %s, as process %s", command, node, pid);
+	}
+	return 0;
+}
+
+char *lock_holder(void)
+{
+	char *other = NULL;
+	(void)holders_read(&(bool){false}, &other, &(struct error){0});
+	return other;
+}
+
+int lock_take(const char *command, struct error *err)
+{
+	_cleanup_free_ char *label = str_printf(LOCK " %s %.90s", command, local_node_name()), *other = NULL;
+	bool own = false;
+	if (!own_entry)
+		own_entry = str_printf("%s|%d|", label + strlen(LOCK " "), (int)getpid());
+	for (uint64_t end_ms = clock_now_ms() + TAKE_MS; clock_left_ms(end_ms); clock_pause_ms(100)) {
+		if (holders_read(&own, &other, err)) {
+			if (!proc_find_daemon("corosync", "root").pid)
+				break;
+		} else if (other) {
+			return error_set(err, OCF_ERR_GENERIC, "%s. Wait for its end, or interrupt it", other);
+		} else if (own || cluster_group_claim(LOCK, label, end_ms, err) == 0) {
+			return 0;
+		}
+	}
+	return error_wrap(err, "the cluster lock cannot be taken");
+}

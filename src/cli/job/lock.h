@@ -1,0 +1,13 @@
+/* lock.h - the cluster lock, which lets one command at a time change the cluster. It ends with its holder's process or node.
+ * The resource agent never looks at it. */
+#ifndef SYSTOLE_CLI_JOB_LOCK_H
+#define SYSTOLE_CLI_JOB_LOCK_H
+
+#include "base/error.h"
+
+/* Takes the lock for this process, or confirms that it still has it. Fails with a sentence that names another holder. */
+int lock_take(const char *command, struct error *err);
+/* Returns "systole restart is running on node1, as process 7" if another process has the lock, else NULL. The caller frees. */
+char *lock_holder(void);
+
+#endif

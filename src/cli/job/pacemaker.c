@@ -1,0 +1,149 @@
+#include "cli/job/pacemaker.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/job/program.h"
+#include "cli/job/wait.h"
+#include "core/setup/setup_words.h"
+
+/* A rule for one node, whose id names the command for `systole`. Its arguments: an id, the command, that id again, and the node. */
+#define NODE_RULE(score)                                 \
+	"<rule id=\"%s" RESTART_BY "%s\" score=\"" score \
+	"\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"%s\"/></rule>"
+
+/* Runs cibadmin with an operation and XML on its input, and frees that XML. */
+static int cib_change(struct job *job, const char *operation, char *xml)
+{
+	_cleanup_free_ char *input = xml;
+	_cleanup_(words_clear) struct words options = {0};
+	words_add(&options, operation);
+	if (program_verbose)
+		printf("  + cibadmin %s: %s\n", operation, input);
+	return program_run(&(struct program){.argv = WORDS("cibadmin", "--xml-pipe"), .more = &options, .input = input, .unlogged = true},
+			   &job->err);
+}
+
+/* Deletes all elements of the CIB that the XPath finds, and frees that XPath. */
+static int cib_delete(struct job *job, char *xpath)
+{
+	_cleanup_free_ char *owned = xpath;
+	return program_call(WORDS("cibadmin", "--delete-all", "--force", "--xpath", owned), &job->err);
+}
+
+int cib_replace(struct job *job, const char *xpath, const char *xml)
+{
+	return program_call(WORDS("cibadmin", "--replace", "--xpath", xpath, "--xml-text", xml), &job->err);
+}
+
+int constraints_add(struct job *job, const struct words *constraints)
+{
+	_cleanup_strbuf_ struct strbuf xml = {0};
+	for (size_t i = 0; i < constraints->count; i++)
+		strbuf_add(&xml, constraints->items[i]);
+	return cib_change(job, "--modify --allow-create --scope constraints", str_printf("<constraints>%s</constraints>", xml.text));
+}
+
+int constraints_delete(struct job *job, const char *id, const char *other_id)
+{
+	return other_id ? cib_delete(job, str_printf("//rsc_location[@id='%s' or @id='%s']", id, other_id))
+			: cib_change(job, "--delete", str_printf("<rsc_location id=\"%s\"/>", id));
+}
+
+int server_ban(struct job *job, const char *node)
+{
+	_cleanup_free_ char *id = str_printf(RESTART_ID "%s", job->database->name);
+	const char *banned = job->database->restarting_node;
+	if (banned)
+		return str_equal(banned, node) ? 0 : job_fail(job, "another command keeps the server of %s down", banned);
+	return cib_change(job, "--create --scope constraints",
+			  str_printf("<rsc_location id=\"%s\" rsc=\"%s\">" NODE_RULE("-INFINITY") "</rsc_location>", id,
+				     job->database->clone, id, job->request->command, id, node));
+}
+
+int server_unban(struct job *job)
+{
+	_cleanup_free_ char *id = str_printf(RESTART_ID "%s", job->database->name);
+	return constraints_delete(job, id, NULL);
+}
+
+/* Appends NAME=VALUE as an nvpair of the set with that id. A pair that the set has already keeps its id. */
+static void pair_add(const struct job *job, struct strbuf *xml, const char *set, const char *word)
+{
+	_cleanup_free_ char *name = str_ndup(word, strcspn(word, "=")), *value = word_as_xml(word + strlen(name) + 1),
+			    *new_id = str_printf("%s-%s", set, name),
+			    *id = overview_find(&job->overview, "string(//*[@id='%s']/nvpair[@name='%s']/@id)", set, name);
+	strbuf_addf(xml, "<nvpair id=\"%s\" name=\"%s\" value=\"%s\"/>", id ? id : new_id, name, value);
+}
+
+int node_parameters_set(struct job *job, const char *node, const struct words *parameters)
+{
+	_cleanup_free_ char *id = str_printf(RESTART_ID "%s-on-%s", job->database->name, node);
+	_cleanup_strbuf_ struct strbuf pairs = {0};
+	for (size_t i = 0; i < parameters->count; i++)
+		pair_add(job, &pairs, id, parameters->items[i]);
+	int rc = cib_change(job, "--delete", str_printf("<instance_attributes id=\"%s\"/>", id));
+	if (rc || !pairs.text)
+		return rc;
+	return cib_change(job, "--modify --scope resources",
+			  str_printf("<primitive id=\"%s\"><instance_attributes id=\"%s\" score=\"1000\">" NODE_RULE(
+					 "0") "%s</instance_attributes></primitive>",
+				     job->database->name, id, id, job->request->command, id, node, pairs.text));
+}
+
+int parameters_set(struct job *job, const struct words *parameters)
+{
+	const char *name = job->database->name;
+	_cleanup_strbuf_ struct strbuf xml = {0};
+	for (size_t i = 0; i < parameters->count; i++) {
+		const char *word = parameters->items[i];
+		/* The set that has the parameter, else the first one for all nodes. */
+		_cleanup_free_ char *
+		    has = str_printf("nvpair/@name='%.*s'", (int)strcspn(word, "="), word),
+		   *set = overview_find(
+		       &job->overview,
+		       "string(//primitive[@id='%s']/instance_attributes[not(rule)][%s or not(../instance_attributes[not(rule)][%s])]/@id)",
+		       name, has, has);
+		set = set ? set : str_printf("%s-instance_attributes", name);
+		strbuf_addf(&xml, "<instance_attributes id=\"%s\">", set);
+		pair_add(job, &xml, set, word);
+		strbuf_add(&xml, "</instance_attributes>");
+	}
+	if (cib_change(job, "--modify --scope resources", str_printf("<primitive id=\"%s\">%s</primitive>", name, xml.text)))
+		return -1;
+	return cib_delete(job, str_printf("//instance_attributes[starts-with(@id, '" RESTART_ID "%s-on-')]", name));
+}
+
+int resource_call(struct job *job, const char *resource, const char *const *options)
+{
+	_cleanup_(words_clear) struct words more = {0};
+	for (; *options; options++)
+		words_add_one(&more, *options);
+	return program_run(
+	    &(struct program){.argv = WORDS("crm_resource", "--resource", resource), .more = &more, .limit_ms = WAIT_SOON_MS}, &job->err);
+}
+
+int meta_set(struct job *job, const char *name, const char *value)
+{
+	return resource_call(job, job->database->clone, WORDS("--meta", "--set-parameter", name, "--parameter-value", value));
+}
+
+int node_attribute_set(struct job *job, const char *node, const char *suffix, const char *value, enum attr_kind kind)
+{
+	_cleanup_free_ char *name = str_printf("systole-%s-%s", job->database->name, suffix);
+	bool private = kind == ATTR_PRIVATE;
+	return program_call(WORDS(private ? "attrd_updater" : "crm_attribute", private ? "--private" : "--lifetime=reboot", "--node", node,
+				  "--name", name, value ? "--update" : "--delete", value),
+			    &job->err);
+}
+
+int pacemaker_settle(struct job *job, const char *timeout)
+{
+	return program_call(WORDS("crm_resource", "--wait", "--timeout", timeout), &job->err);
+}
+
+void reload_wait(struct job *job)
+{
+	if (pacemaker_settle(job, "5s"))
+		puts("Pacemaker is still busy after 5 s (crm_mon -1 shows with what). Going on.");
+}

@@ -1,0 +1,34 @@
+/* pacemaker.h - the door through which commands change Pacemaker's configuration of the job's database. */
+#ifndef SYSTOLE_CLI_JOB_PACEMAKER_H
+#define SYSTOLE_CLI_JOB_PACEMAKER_H
+
+#include "cli/job/job.h"
+#include "io/cluster.h"
+
+/* Adds the constraints, which are XML elements, to the CIB in one change. */
+int constraints_add(struct job *job, const struct words *constraints);
+/* Deletes the location constraints with these ids in one change; other_id may be NULL. A missing one is no error. */
+int constraints_delete(struct job *job, const char *id, const char *other_id);
+/* Makes Pacemaker stop the node's server and keep it down, by a constraint that names the command. The node still counts as a voter. */
+int server_ban(struct job *job, const char *node);
+/* Deletes the constraint of server_ban(), so that the server starts. */
+int server_unban(struct job *job);
+/* Replaces the parameters, NAME=VALUE, that apply to one node only. */
+int node_parameters_set(struct job *job, const char *node, const struct words *parameters);
+/* Sets parameters, NAME=VALUE, for all nodes in one change, and then deletes those of single nodes. */
+int parameters_set(struct job *job, const struct words *parameters);
+/* Runs crm_resource with these options on a resource. */
+int resource_call(struct job *job, const char *resource, const char *const *options);
+/* Sets a meta attribute of the database's clone. */
+int meta_set(struct job *job, const char *name, const char *value);
+/* Sets the attribute systole-DATABASE-SUFFIX of a node until its reboot. A NULL value deletes it. */
+int node_attribute_set(struct job *job, const char *node, const char *suffix, const char *value, enum attr_kind kind);
+/* Replaces the element of the CIB that the XPath finds, and fails if it finds none. Pacemaker tests and writes in one step. */
+int cib_replace(struct job *job, const char *xpath, const char *xml);
+/* Waits until Pacemaker has no action left to run, for a time such as "5s" at most. */
+int pacemaker_settle(struct job *job, const char *timeout);
+/* Waits up to five seconds until Pacemaker has finished reloading a parameter. Until then it takes the primary for a replica, and would promote
+ * another node without a demotion, which is a failover. */
+void reload_wait(struct job *job);
+
+#endif

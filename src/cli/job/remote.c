@@ -1,0 +1,170 @@
+#include "cli/job/remote.h"
+
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/job/local_node.h"
+#include "cli/job/program.h"
+#include "cli/job/secret.h"
+#include "core/setup/setup_words.h"
+
+#define LONG_MS 86400000
+#define BEGUN "--- systole ---" /* separates the script's output from what a login prints */
+#define AS_ROOT "sh -c '[ \"$(id -u)\" = 0 ] || set -- sudo -n -H \"$@\"; exec \"$@\"' sh "
+
+extern const char remote_scripts[]; /* made of scripts/ by the build */
+
+/* The ways to log in, in the order in which they are tried. */
+enum login {
+	LOGIN_CONFIGURED,  /* with root's keys, as --ssh-user or root's ssh configuration says */
+	LOGIN_SUDO_CALLER, /* with the keys and configuration of the user who has called sudo */
+	LOGIN_ROOT,	   /* as root, whichever user the configuration names */
+	LOGIN_WAYS,
+};
+
+static bool ssh_allowed;
+static const char *ssh_user;
+static struct strbuf reached[LOGIN_WAYS]; /* the hosts that each way has worked for */
+
+void remote_configure(bool ssh, const char *user)
+{
+	ssh_allowed = ssh;
+	ssh_user = user;
+}
+
+bool remote_is_allowed(const char *host)
+{
+	return ssh_allowed || node_is_here(host);
+}
+
+static const struct passwd *sudo_caller(void)
+{
+	uid_t uid = (uid_t)number_or(getenv("SUDO_UID"), 0);
+	return uid ? getpwuid(uid) : NULL;
+}
+
+/* Returns the way to log in that has worked for the host, or LOGIN_WAYS. */
+static enum login login_known(const char *host)
+{
+	enum login login = 0;
+	while (login < LOGIN_WAYS && !str_in_list(reached[login].text, host))
+		login++;
+	return login;
+}
+
+static int ssh_run(const char *host, enum login login, const char *command, struct program program, struct error *err)
+{
+	const struct passwd *caller = login == LOGIN_SUDO_CALLER ? sudo_caller() : NULL;
+	const char *user = login == LOGIN_ROOT ? "root" : ssh_user, *socket = getenv("SSH_AUTH_SOCK");
+	_cleanup_free_ char *home = str_printf("HOME=%s", caller ? caller->pw_dir : "/root"),
+			    *agent = str_printf("SSH_AUTH_SOCK=%s", OR_EMPTY(socket)),
+			    *to = str_printf("%s%s%s", OR_EMPTY(user), user ? "@" : "", host), *whole = str_printf(AS_ROOT "%s", command);
+	program.argv = WORDS(home, agent, "ssh", "-T", "-oBatchMode=yes", "-oConnectTimeout=10", "-oServerAliveInterval=15",
+			     "-oRemoteCommand=none", "--", to, whole);
+	program.uid = caller ? caller->pw_uid : 0;
+	program.gid = caller ? caller->pw_gid : 0;
+	return program_run(&program, err);
+}
+
+/* Adds to the error of a failed login what helps against its cause. Returns -1. */
+static int login_advise(const char *host, struct error *err)
+{
+	static const struct {
+		const char *cause, *advice;
+		bool names_host;
+	} rows[] = {
+	    {"has changed", "If the machine was replaced, run this and then log in once: ssh-keygen -R ", true},
+	    {"Host key verification", "Log in once, to accept its host key: ssh ", true},
+	    {"sudo", "That account needs sudo without a password", false},
+	    {"Permission denied", "If root may not log in, add --ssh-user USER, an account with sudo. To install a key: ssh-copy-id ",
+	     true},
+	    {"connect to host", "If sshd listens on another port, set Port in ~/.ssh/config", false},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *advice = str_printf("%s%s", rows[i].advice, rows[i].names_host ? host : "");
+		if (strstr(err->sentence, rows[i].cause))
+			return error_remedy(err, advice);
+	}
+	return -1;
+}
+
+/* Runs the script over ssh. For a new host it tries each way to log in, until the script has begun. */
+static int login_run(const char *host, const struct program *program, struct error *err)
+{
+	enum login known = login_known(host);
+	for (enum login login = 0; login < LOGIN_WAYS; login++) {
+		struct error why = {.sentence = "the account runs no commands"};
+		/* ssh names the account that was refused. Root need not be tried twice, nor a host that does not answer. */
+		bool pointless = login == LOGIN_ROOT
+				     ? ssh_user || strstr(err->sentence, "root@") || strstr(err->sentence, "connect to host")
+				     : login == LOGIN_SUDO_CALLER && !sudo_caller();
+		if (known < LOGIN_WAYS ? login != known : pointless)
+			continue;
+		int rc = ssh_run(host, login, "sh", *program, &why);
+		bool begun = strstr(*program->ret_output, BEGUN "\n");
+		if (begun && login != known)
+			strbuf_addf(&reached[login], "%s ", host);
+		if (begun ? rc : login != LOGIN_ROOT || login == known)
+			*err = why;
+		if (begun)
+			return rc;
+	}
+	return login_advise(host, err);
+}
+
+/* Runs the call on the host, and replaces *output by what it has printed, also when it fails. */
+static int script_run(const char *host, const char *const *call, uint64_t limit_ms, char **output, struct error *err)
+{
+	struct strbuf text = {0};
+	if (!remote_is_allowed(host))
+		return error_set(err, OCF_ERR_ARGS, "this command must run steps on %s: add --ssh to let it log in there", host);
+	if (program_verbose)
+		printf("  + on %s: %s\n", host, call[0]);
+	/* With the braces, a script that was cut short does nothing. */
+	strbuf_addf(&text, "%s\n{ cd; echo '" BEGUN "';", remote_scripts);
+	for (; *call; call++) {
+		_cleanup_(secret_free) char *word = word_quoted(*call);
+		strbuf_addf(&text, " %s", word);
+	}
+	strbuf_add(&text, "; } < /dev/null\n");
+	_cleanup_(secret_free) char *script = text.text, *printed = NULL;
+	const struct program program = {
+	    .argv = WORDS("sh"), .input = script, .limit_ms = limit_ms, .ret_output = &printed, .unlogged = true};
+	int rc = node_is_here(host) ? program_run(&program, err) : login_run(host, &program, err);
+	const char *begun = strstr(printed, BEGUN "\n");
+	str_set(output, begun ? begun + strlen(BEGUN "\n") : "");
+	return rc ? error_wrap(err, "%s%s", begun ? "" : "ssh ", host) : 0;
+}
+
+int remote_run(const char *host, const char *const *call, char **ret_output, struct error *err)
+{
+	_cleanup_(secret_free) char *ignored = NULL;
+	return script_run(host, call, 0, ret_output ? ret_output : &ignored, err);
+}
+
+int remote_run_each(const struct words *hosts, const char *const *call, struct error *err)
+{
+	for (size_t i = 0; i < hosts->count; i++)
+		if (remote_run(hosts->items[i], call, NULL, err))
+			return -1;
+	return 0;
+}
+
+int remote_run_long(const char *host, const char *const *call, struct error *err)
+{
+	_cleanup_free_ char *output = NULL;
+	int rc = script_run(host, call, LONG_MS, &output, err);
+	fputs(OR_EMPTY(output), stdout);
+	return rc;
+}
+
+int remote_feed(const char *host, const char *command, int input_fd, struct error *err)
+{
+	return ssh_run(host, login_known(host), command, (struct program){.input_fd = input_fd, .limit_ms = LONG_MS, .unlogged = true}, err)
+		   ? error_wrap(err, "%s", host)
+		   : 0;
+}

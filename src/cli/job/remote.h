@@ -1,0 +1,24 @@
+/* remote.h - the door to the machines: runs a function of scripts/, or a program, as root on this node or over ssh.
+ * The call travels on standard input, so a function's arguments may be secrets. */
+#ifndef SYSTOLE_CLI_JOB_REMOTE_H
+#define SYSTOLE_CLI_JOB_REMOTE_H
+
+#include "base/error.h"
+#include "core/setup/setup.h"
+
+#define OR_EMPTY(text) ((text) ? (text) : "")
+
+/* Allows or forbids ssh for this process. With user NULL, ssh's configuration chooses the account. */
+void remote_configure(bool ssh, const char *user);
+/* Returns whether the host is this machine, or ssh is allowed. */
+bool remote_is_allowed(const char *host);
+/* Runs the call on the host, for five minutes at most. ret_output gets what it prints and may be NULL; the caller frees. */
+int remote_run(const char *host, const char *const *call, char **ret_output, struct error *err);
+/* Runs the call on each host in turn, and stops at the first failure. */
+int remote_run_each(const struct words *hosts, const char *const *call, struct error *err);
+/* Runs the call on the host for up to a day, and then prints its output. */
+int remote_run_long(const char *host, const char *const *call, struct error *err);
+/* Runs a command line on a host that was reached before, with the descriptor as its standard input. */
+int remote_feed(const char *host, const char *command, int input_fd, struct error *err);
+
+#endif

@@ -1,0 +1,39 @@
+#include "cli/job/request.h"
+
+#include <stdio.h>
+
+#include "cli/query/gather.h"
+#include "cli/query/offline.h"
+
+bool request_selects(const struct request *request, const struct database *database)
+{
+	return !request->database || str_equal(database->name, request->database) || str_equal(database->clone, request->database);
+}
+
+struct database *request_database(const struct request *request, struct overview *overview)
+{
+	struct database *found = NULL;
+	for (size_t i = 0; i < overview->count; i++) {
+		if (!request_selects(request, &overview->databases[i]))
+			continue;
+		if (found) {
+			fputs("There are several databases: name one with --database.\n", stderr);
+			return NULL;
+		}
+		found = &overview->databases[i];
+	}
+	if (!found)
+		fputs(NO_RESOURCE, stderr);
+	return found;
+}
+
+int request_gather(const struct request *request, struct overview *ret)
+{
+	struct error err = {0};
+	if (overview_gather(request->database, ret, &err) == 0)
+		return 0;
+	fprintf(stderr, "%s\n", err.sentence);
+	if (err.code != OCF_ERR_ARGS)
+		offline_print();
+	return -1;
+}

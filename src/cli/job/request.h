@@ -1,0 +1,31 @@
+/* request.h - the parsed command line. The table of commands says which option or operand fills each field. */
+#ifndef SYSTOLE_CLI_JOB_REQUEST_H
+#define SYSTOLE_CLI_JOB_REQUEST_H
+
+#include "cli/view/overview.h"
+#include "core/setup/setup.h"
+
+struct request {
+	const char *command;
+	const char *database; /* NULL: all, or the only one */
+	const char *node, *host, *file, *table, *line, *directory;
+	const char *run, *set, *settings, *rate, *user, *ssh_user;
+	const char *until, *before, *around, *history, *from;
+	const char *answers[SETUP_QUESTIONS], *save_data;
+	bool help, version, json, watch, yes, dry_run, verbose, ssh;
+	bool whole_node, reboot, force, options_only;
+	bool latest, cluster, empty, verify, scheduled, take_over;
+	bool finish, back, lost, describe_node;
+	bool apply, crmsh, mask_units, without_fencing;
+};
+
+#define NO_RESOURCE "This cluster has no resource of type ocf:systole:mysql. To make one:\n    systole setup\n"
+
+/* Returns whether --database names this database, or was not given. */
+bool request_selects(const struct request *request, const struct database *database);
+/* Returns the one database that the request selects. If there is none or several, it prints that and returns NULL. */
+struct database *request_database(const struct request *request, struct overview *overview);
+/* Asks the cluster for an overview. If that fails, it prints why and what this node has stored, and returns -1. */
+int request_gather(const struct request *request, struct overview *ret);
+
+#endif

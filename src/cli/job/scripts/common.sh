@@ -1,0 +1,35 @@
+# shellcheck shell=sh
+# Functions that remote_run() calls as root. All files of this folder are sent together, so the machine need not have Systole.
+
+refuse() { echo "$*" >&2; exit 1; }
+
+# Prints the ids of the processes whose name matches the pattern $1.
+processes() { grep -lsx "$1" /proc/[0-9]*/comm | cut -d / -f 3; }
+
+# Runs a command as the user of the process $1.
+as_user_of() {
+	status=/proc/$1/status; shift
+	setpriv --reuid="$(awk '/^Uid:/ { print $2 }' "$status")" --regid="$(awk '/^Gid:/ { print $2 }' "$status")" --clear-groups "$@"
+}
+
+# Runs systole, and makes all that it prints part of the error.
+systole_call() { systole "$@" >&2; }
+
+# Fails unless the installed systole has the command or option $1 in the help that the other arguments select.
+systole_has() {
+	word=$1; shift
+	systole "$@" --help 2>&1 | grep -q -e "^ *${word}[ :]" || refuse 'install or upgrade Systole there first'
+}
+
+# Prints the file $1, or nothing if it is missing.
+file_print() { [ ! -e "$1" ] || cat "$1"; }
+
+files_require() { for file; do [ -e "$file" ] || refuse "$file is not there: create or copy it first"; done; }
+
+# Replaces the file $1 by the text $2, whole or not at all, for root only. printf is built in, so the text is in no command line.
+file_put() {
+	set -e; umask 077
+	mkdir -p "${1%/*}"
+	printf %s "$2" > "$1.new"
+	sync "$1.new"; mv "$1.new" "$1"; sync "${1%/*}"
+}

@@ -1,0 +1,46 @@
+# shellcheck shell=sh
+# What `systole setup` and `systole add` do to make a machine a node.
+
+corosync_conf=/etc/corosync/corosync.conf
+
+# Fails unless this machine can join a new cluster of the nodes $1 without the loss of another cluster.
+cluster_joinable() {
+	for name in $1; do
+		address=$(getent ahosts "$name" | sed 's/ .*//' | grep -m 1 -x '127\..*\|::1') || continue
+		line=$(grep -w "^ *$address" /etc/hosts | grep -m 1 -w -F "$name")
+		refuse "$name resolves to $address there, and Corosync forms no cluster with that. In /etc/hosts, take $name out of the line" \
+			"'$line', and give it the address that the other nodes reach"
+	done
+	if [ -e $corosync_conf ] && { [ "$(grep -c 'ring0_addr:' $corosync_conf)" != 1 ] || ! grep -q 'ring0_addr: *127' $corosync_conf; }; then
+		refuse 'it is a node of a cluster already'
+	fi
+	resources=$({ cibadmin --query || cat /var/lib/pacemaker/cib/cib.xml; } 2> /dev/null | sed -n 's/.*<primitive.* id="\([^"]*\)".*/\1/p')
+	[ -z "$resources" ] || refuse "its own cluster has resources: $resources. If they may go, run there: pcs cluster destroy"
+	command -v pcs > /dev/null || refuse 'pcs is not installed there'
+}
+
+watchdog_require() {
+	command -v sbd > /dev/null || refuse 'sbd is not installed there'
+	[ -c /dev/watchdog ] || refuse 'there is no /dev/watchdog: see "A watchdog" in the guide'
+}
+
+# Fails if the credentials file $1 has passwords, and is not the text $2.
+credentials_compare() {
+	! grep -qs '^password *= *[^ ]' "$1" || [ "$(cat "$1")" = "$(printf %s "$2")" ] ||
+		refuse "its $1 has other passwords: bring that one here, or remove it there"
+}
+
+# Destroys the package's one-node cluster, and starts pcsd with the password $1. Newer packages make hacluster as expired, which pcsd refuses.
+pcsd_prepare() {
+	cluster_joinable ''
+	set -e
+	[ ! -e $corosync_conf ] || pcs cluster destroy
+	echo "hacluster:$1" | chpasswd
+	chage --expiredate -1 hacluster
+	systemctl enable --now pcsd
+}
+
+# Prints the files that make this machine a node, with their keys, for membership_unpack.
+membership_pack() { cd / && ls -d etc/corosync etc/pacemaker etc/default/sbd etc/sysconfig/sbd 2> /dev/null | tar -czf - -T - | base64; }
+
+membership_unpack() { printf %s "$1" | base64 -d | tar -C / -xzpf -; }

@@ -1,0 +1,85 @@
+#include "cli/job/wait.h"
+
+#include "cli/job/signals.h"
+#include "cli/view/judge.h"
+#include "cli/view/notes.h"
+#include "cli/view/safety.h"
+#include "io/clock.h"
+
+#define QUIET_MS 15000 /* a longer wait shows its reason also without --verbose */
+
+bool wait_more(struct wait *wait)
+{
+	if (!wait->since_ms) {
+		wait->since_ms = clock_now_ms();
+		return true;
+	}
+	if (signals_cancelled() || !clock_left_ms(wait->since_ms + wait->limit_ms))
+		return false;
+	clock_pause_ms(wait->every_ms ? wait->every_ms : 1000);
+	return true;
+}
+
+int job_wait(struct job *job, const char *name, job_why_not *why_not, uint64_t limit_ms)
+{
+	_cleanup_free_ char *shown = NULL;
+	uint64_t quiet_ms = job->request->verbose ? 0 : clock_now_ms() + QUIET_MS;
+	for (struct wait wait = {.limit_ms = limit_ms}; wait_more(&wait);) {
+		bool answers = job_refresh(job);
+		const struct node_view *node = answers && name ? database_node(job->database, name) : NULL;
+		_cleanup_free_ char *why = node || (answers && !name) ? why_not(job, node) : str_dup("Pacemaker reports nothing about it");
+		if (!why)
+			return 0;
+		job_fail(job, "%s%s%s", name ? name : "", name ? ": " : "", why);
+		if (!str_equal(why, shown) && !clock_left_ms(quiet_ms)) {
+			job_say("Waiting: %s", job->err.sentence);
+			str_set(&shown, why);
+		}
+		if (node && !node->failure && (node->published.worker == TRI_YES || node->trouble_id == REASON_REPLICATION_LAG))
+			wait.since_ms = clock_now_ms();
+	}
+	return -1;
+}
+
+bool node_is_troubled(const struct node_view *node)
+{
+	static const enum reason harmless[] = {REASON_CERTIFICATE, REASON_ARCHIVE_LATE, REASON_ARCHIVE_WITHOUT_BACKUP,
+					       REASON_KILL_PLUGIN_MISSING, REASON_EVENTS_NOT_RUNNING};
+	for (size_t i = 0; i < ARRAY_LENGTH(harmless); i++)
+		if (node->trouble_id == harmless[i])
+			return false;
+	return !str_empty(node->trouble);
+}
+
+char *why_not_in_sync(const struct job *job, const struct node_view *node)
+{
+	bool runs = node->online && !node->stopped;
+	if (node->failure || (runs && node_is_troubled(node)))
+		return agent_text_shorten(node->failure ? node->failure : node->trouble, node->name);
+	/* Until the primary has seen the replica, it runs without one, and nobody could take over. */
+	if (node->unfit_id == REASON_PRIMARY_RAN_ALONE && node_receives(job->database, node))
+		return str_dup("the primary does not wait for it yet");
+	bool non_voting = runs && node->published.role == ROLE_LEAF && str_equal(node->state, "leaf");
+	if (non_voting || node == database_primary(job->database) || node_receives(job->database, node))
+		return NULL;
+	return runs && !node->standby && node->published.worker != TRI_YES ? str_dup("it does not replicate yet") : node_state(node);
+}
+
+char *why_not_stoppable(const struct job *job, const struct node_view *node)
+{
+	enum tri may;
+	_cleanup_free_ char *answer = node_stop_verdict(&job->overview, job->database, node, &may);
+	return may == TRI_YES ? NULL : str_printf("may it stop? %s", answer);
+}
+
+char *why_not_started(const struct job *job, const struct node_view *node)
+{
+	(void)job;
+	return node->failure || (!node->stopped && node->published.role != ROLE_UNKNOWN) ? NULL : str_dup("its server is starting");
+}
+
+char *why_not_stopped(const struct job *job, const struct node_view *node)
+{
+	(void)job;
+	return node->stopped ? NULL : str_dup("its server is stopping");
+}

@@ -1,0 +1,38 @@
+/* wait.h - how commands wait, and the states of a node that they wait for. */
+#ifndef SYSTOLE_CLI_JOB_WAIT_H
+#define SYSTOLE_CLI_JOB_WAIT_H
+
+#include "cli/job/job.h"
+
+enum {
+	WAIT_ANSWER_MS = 10000,	  /* for a question to Pacemaker or a server */
+	WAIT_SOON_MS = 60000,	  /* monitors look at everything twice in this time */
+	WAIT_ACTION_MS = 3600000, /* for a stop or a start, on which Pacemaker has its own limits */
+};
+
+/* For: for (struct wait wait = {.limit_ms = ...}; wait_more(&wait);) */
+struct wait {
+	uint64_t limit_ms;
+	uint64_t every_ms; /* 0: a second */
+	uint64_t since_ms; /* from which the limit counts; 0: it has not begun */
+};
+
+/* Pauses between two tries, and returns false once the limit has passed or the command is cancelled. The first call returns true at once. */
+bool wait_more(struct wait *wait);
+
+/* Returns NULL if the node is in the awaited state, else the reason why not, which the caller frees. */
+typedef char *job_why_not(const struct job *job, const struct node_view *node);
+/* Refreshes the overview until why_not returns NULL for the node, and fails with its reason after limit_ms. Time in which the node recovers,
+ * is provisioned or catches up does not count. Without a node, why_not gets NULL. */
+int job_wait(struct job *job, const char *node, job_why_not *why_not, uint64_t limit_ms);
+/* Returns whether the node reports a trouble that bears on replication, and so holds a command up. */
+bool node_is_troubled(const struct node_view *node);
+/* Returns NULL if the node is the primary or replicates without trouble, else what is wrong with it. */
+job_why_not why_not_in_sync;
+/* Returns NULL if writes would go on without the node, else why they would not. */
+job_why_not why_not_stoppable;
+/* Returns NULL once the start of the node's server has ended, well or not, else what is still awaited. */
+job_why_not why_not_started;
+job_why_not why_not_stopped;
+
+#endif

@@ -1,0 +1,153 @@
+#include "cli/setup/apply.h"
+
+#include <stdio.h>
+
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/secret.h"
+#include "cli/setup/setup_certificates.h"
+#include "cli/setup/setup_nodes.h"
+#include "cli/setup/setup_wait.h"
+#include "core/config/certificates.h"
+#include "core/setup/setup_answers.h"
+#include "core/setup/setup_words.h"
+#include "io/files.h"
+
+#define PREPARED "/run/systole-setup.cib"
+#define CIB_MAX (64 << 20)
+
+/* A run of the commands that `systole setup` prints. */
+struct line_range {
+	const struct setup *setup;
+	const struct command_line *first, *end;
+};
+
+static int lines_run(const struct job_step *step)
+{
+	const struct line_range *range = step->data;
+	struct error *err = &step->job->err;
+	for (const struct command_line *line = range->first; line < range->end; line++) {
+		_cleanup_(secret_free) char *input = line->input ? setup_reveal(range->setup, line->input, false) : NULL;
+		if (line->by_hand || program_run(&(struct program){.more = &line->words, .input = input}, err) == 0)
+			continue;
+		_cleanup_free_ char *failed = command_shown(line),
+				    *before = line > range->first && line[-1].by_hand ? command_text(line - 1) : NULL;
+		puts(failed);
+		return before ? error_wrap(err, "the nodes may not be authenticated to each other yet; if so, first run: %s", before) : -1;
+	}
+	return 0;
+}
+
+/* Has pcs write the configuration into a file that only root can read. */
+static int configuration_prepare(const struct job_step *step)
+{
+	return file_write(PREPARED, "", 0600, &step->job->err) ? -1 : lines_run(step);
+}
+
+/* Loads the configuration into the cluster. The fencing passwords, which were in no command line of pcs, go into its file first. */
+static int configuration_load(const struct job_step *step)
+{
+	const struct line_range *range = step->data;
+	_cleanup_(secret_free) char *hidden = NULL, *whole = NULL;
+	if (file_read(PREPARED, CIB_MAX, &hidden, &step->job->err))
+		return -1;
+	whole = setup_reveal(range->setup, OR_EMPTY(hidden), true);
+	int rc = file_write(PREPARED, whole, 0600, &step->job->err) ? -1 : lines_run(step);
+	(void)file_remove(PREPARED, NULL);
+	return rc;
+}
+
+struct first_certificates {
+	const struct setup *setup;
+	struct authority *authority;
+};
+
+static int certificates_make(const struct job_step *step)
+{
+	const struct first_certificates *work = step->data;
+	for (char **node = work->setup->nodes.items; *node; node++) {
+		_cleanup_free_ char *names = str_printf("%s %s", *node, OR_EMPTY(work->setup->ip));
+		if (certificate_make(*node, names, work->authority, &step->job->err))
+			return -1;
+	}
+	return 0;
+}
+
+/* Adds tls=verify and returns true if setup is to make certificates. Otherwise it says why not, unless the parameters have settled TLS. */
+static bool tls_choose(struct job *job, struct setup *setup, struct authority *authority)
+{
+	if (words_find(&setup->parameters, "tls=") || authority->config->certificates)
+		return false;
+	if (setup_old_primary(setup))
+		job_say("Replication will not be encrypted, because the old primary has no certificate of this cluster. After the "
+			"adoption, see \"TLS\" in the guide.");
+	else if (!job->request->ssh)
+		job_say("Replication will not be encrypted without --ssh. See \"TLS\" in the guide.");
+	else if (authority_find(&setup->nodes, authority, &job->err) || own_authority_check(&setup->nodes, authority, &job->err))
+		job_say("Replication will not be encrypted: %s. See \"TLS\" in the guide.", job->err.sentence);
+	else
+		words_add(&setup->parameters, "tls=verify");
+	return words_find(&setup->parameters, "tls=");
+}
+
+/* Makes the job ask for confirmation if it would stop a server that runs with data. */
+static int outage_announce(struct job *job, const struct setup *setup)
+{
+	bool serving = false;
+	if (!setup_old_primary(setup) && running_servers_print(setup, &serving, &job->err))
+		return -1;
+	job->rules |= serving ? JOB_ASKS : 0;
+	return !serving ? 0
+			: job_say("Such a server is stopped, and its clients have no database until Pacemaker has promoted a node. To "
+				  "learn which node's data is used, see \"Migrating with an outage\" in the guide. To take it over while "
+				  "it runs, add: --adopt HOST");
+}
+
+int setup_apply(struct job *job, struct setup *setup, struct setup_way way, const struct existing *existing)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	_cleanup_(site_options_clear) struct site_options site = {.config = &config, .choice = settings_choice_of(job->request->settings)};
+	_cleanup_(authority_clear) struct authority authority = {.config = &config};
+	_cleanup_(command_lines_clear) struct command_lines lines = {0};
+	bool ssh = job->request->ssh, adopts = setup_old_primary(setup);
+	if (setup_config(setup, &config, &job->err) || existing_compare(setup, ssh, existing, &site, &job->err))
+		return -1;
+	bool verifies = tls_choose(job, setup, &authority);
+	way.file = PREPARED;
+	way.hide = true;
+	if (setup_commands(setup, &way, &lines, &job->err) || devices_check(setup, &job->err) || credentials_compare(setup, &job->err) ||
+	    outage_announce(job, setup))
+		return -1;
+	const struct command_line *last = lines.items + lines.count - 1;
+	struct line_range create = {setup, lines.items, lines.items + lines.creating}, prepare = {setup, create.end, last},
+			  load = {setup, last, last + 1};
+	struct first_certificates certificates = {setup, &authority};
+	job_leaves(job, "No database server was touched. " JOB_AGAIN);
+	site_options_add(job, &site);
+	job_add(job, credentials_distribute, setup, NULL, "Write the credentials file%s", ssh ? " on all nodes" : "");
+	if (ssh && !way.cib)
+		job_add(job, pcs_prepare, setup, NULL, "Prepare the nodes for pcs");
+	if (verifies)
+		job_add(job, certificates_make, &certificates, NULL, "Make TLS certificates in " CERTIFICATES_DIRECTORY " on all nodes");
+	if (!way.cib)
+		job_add(job, lines_run, &create, NULL, "Create the cluster, and start it");
+	if (!way.crmsh)
+		job_add(job, configuration_prepare, &prepare, NULL, "Prepare Pacemaker's configuration");
+	if (!adopts) {
+		job_leaves(job, "The nodes' own servers may be stopped, and the cluster has no database yet. " JOB_AGAIN);
+		job_add(job, units_mask, setup, NULL, "Stop and mask the nodes' own database services");
+	}
+	job_add(job, configuration_load, &load, NULL, "Load the configuration into the cluster");
+	job_leaves(job, "The cluster is configured, and goes on by itself. `systole` and `crm_mon -1` show more.");
+	if (!adopts)
+		job_add(job, first_start_wait, setup, NULL, "Wait for a primary");
+	if (job_run(job))
+		return -1;
+	const char *user = job->request->ssh_user;
+	return !adopts ? 0
+		       : job_say("Done: the cluster is configured, and no server was touched. Next:\n    systole adopt --user NAME%s%s",
+				 user  ? " --ssh-user "
+				 : ssh ? " --ssh"
+				       : "     # on each node",
+				 OR_EMPTY(user));
+}

@@ -1,0 +1,212 @@
+#include "cli/table.h"
+
+#include "cli/adopt/adopt.h"
+#include "cli/commands/accounts.h"
+#include "cli/commands/check.h"
+#include "cli/commands/drill.h"
+#include "cli/commands/explain.h"
+#include "cli/commands/give_up.h"
+#include "cli/commands/history.h"
+#include "cli/commands/status.h"
+#include "cli/commands/switchover.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/restore/backups.h"
+#include "cli/restore/find.h"
+#include "cli/restore/listing.h"
+#include "cli/restore/restore.h"
+#include "cli/setup/setup.h"
+#include "cli/upkeep/certificates.h"
+#include "cli/upkeep/nodes.h"
+#include "cli/upkeep/passwords.h"
+#include "cli/upkeep/rebuild.h"
+#include "cli/upkeep/restart.h"
+
+#define AT(field) .offset = offsetof(struct request, field)
+#define EXITS_ACTION "0: done. 1: refused, declined or failed."
+#define CREATING "--ssh --nodes --fencing --without-fencing --address --timing --adopt --settings"
+/* clang-format off */
+#define OPTION_JSON {"--json", AT(json), "Print JSON.", .letter = 'j'}
+#define OPTION_YES {"--yes", AT(yes), "Do not ask for confirmation. Required without a terminal."}
+#define OPTION_DRY_RUN {"--dry-run", AT(dry_run), "Only check, and show the plan."}
+#define OPTIONS_STEPS OPTION_DRY_RUN, {"--verbose", AT(verbose), "Also show the programs that each step runs, and what it waits for."}
+#define OPTIONS_PLAN OPTION_YES, OPTIONS_STEPS
+#define OPTION_FROM(...) {"--from DIRECTORY", AT(from), "Read this archive, such as a copy, instead of the one that the parameter names.", .excludes = "FILE --empty", __VA_ARGS__}
+#define OPTION_HISTORY(...) {"--history N", AT(history), "Use this history of the archive. The default is the newest that has what you ask for.", .excludes = "FILE --empty", __VA_ARGS__}
+#define OPTION_SETTINGS {"--settings CHOICE", AT(settings), "If a node's option files differ from the database's: copy the settings to it, or keep them different.", .choices = "copy keep"}
+#define OPTION_SSH_USER {"--ssh-user USER", AT(ssh_user), "As --ssh, but log in as USER, who needs sudo without a password."}
+#define OPTIONS_SSH {"--ssh", AT(ssh), "Log in on the other nodes with ssh keys, as root or as an account with sudo."}, OPTION_SSH_USER
+#define OPERAND(name, field) .operand = {name, AT(field)}
+#define NEEDS_NODE OPERAND("NODE", node), .needs = "NODE"
+
+const struct command_option common_options[] = {
+    {"--database NAME", AT(database), "Choose one of several databases, by the name of its resource.", .letter = 'd'},
+    {"--yes", AT(yes), "Do not ask for confirmation. Every command accepts it."},
+    {"--ssh", AT(ssh), "Allow logins on the other nodes. Every command accepts it."},
+    {"--help", AT(help), "Show the commands, or the details of one.", .letter = 'h'},
+    {"--version", AT(version), "Show the version of Systole and of the client library."},
+    {0},
+};
+
+const struct command commands[] = {
+    {"status", "[--json] [--watch]", "show the primary, the replicas and any problems", .show = status_command,
+	.more = "This is the default command. Each problem comes with the command that helps. BEHIND is the replication lag in transactions.",
+	.options = {OPTION_JSON, {"--watch", AT(watch), "Refresh every two seconds.", .letter = 'w'}},
+	.exits = "0: every database has a primary. 1: one has none, or there is no database.",
+	.example = "systole status --watch", .page = "reference/states.md"},
+    {"why", "[NODE]", "explain why a node is not the primary, and whether it could be", .show = why_command, OPERAND("NODE", node),
+	.more = "Without NODE, it explains all nodes.",
+	.exits = "0: answered.",
+	.example = "systole why node3", .page = "runbooks/no-primary.md"},
+    {"may-stop", "NODE", "say whether a node can be switched off now", .show = may_stop_command, NEEDS_NODE,
+	.more = "Yes means that the other nodes keep quorum and writes go on. For the primary, the answer is no.",
+	.exits = "0: yes. 1: no. 2: not known.",
+	.example = "systole may-stop node3 && pcs node standby node3", .page = "how-to/maintenance.md"},
+    {"check", "[--json] [--ssh | FILE] | --options", "find configuration mistakes, and forecast the failover time", .run = check_command, OPERAND("FILE", file),
+	.more = "It checks the cluster's configuration, this node, and the connections to the other nodes, so run it on each node, or add --ssh. "
+		"FILE is a CIB that you have not pushed yet.",
+	.options = {OPTION_JSON, {"--ssh", AT(ssh), "Check on all nodes, and show each finding once."}, OPTION_SSH_USER,
+		    {"--options", AT(options_only), "Only check that this node's server accepts its option files.", .excludes = "FILE --json --ssh"},
+		    {"--set LIST", AT(set), "With --options: as it would with these parameters.", .needs = "--options"}},
+	.exits = "0: no problems. 1: something must be fixed. 2: something could not be checked.",
+	.example = "systole check", .page = "how-to/configure-cluster.md"},
+    {"history", "[--json]", "list every failover and switchover, with its write downtime", .show = history_command,
+	.options = {OPTION_JSON},
+	.exits = "0: listed. 2: no server answers.",
+	.example = "systole history", .page = "reference/states.md"},
+    {"explain", "[LINE]", "show what this node's next monitor would decide, and why", .run = explain_command, OPERAND("LINE", line),
+	.more = "With LINE, it explains that line of a trace instead. If LINE is -, it is read from standard input.",
+	.exits = "0: explained. 2: the line or the facts could not be read.",
+	.example = "systole explain", .page = "runbooks/index.md"},
+    {"metrics", "[FILE]", "write the state of all nodes for Prometheus", .run = metrics_command, OPERAND("FILE", file),
+	.more = "Without FILE, or with -, it writes to standard output.",
+	.exits = "0: written. 1: FILE could not be written. 2: Pacemaker does not answer, and only systole_up was written.",
+	.example = "systole metrics /var/lib/prometheus/node-exporter/systole.prom", .page = "how-to/monitoring.md"},
+    {"backup", "[FILE] [--rate MB] [--scheduled | --verify | --take-over]", "take a backup while clients write, or verify one", .run = backup_command, OPERAND("FILE", file),
+	.more = "The data comes from a replica that is in sync, if there is one. If FILE is -, it goes to standard output. Without FILE, "
+		"it goes into the archive, from which backups beyond backups_kept are then removed.",
+	.options = {{"--rate MB", AT(rate), "Copy at most this many megabytes a second."},
+		    {"--scheduled", AT(scheduled), "For a timer on all nodes: back up each database that has an archive, if this node is the best source.", .excludes = "FILE --verify"},
+		    {"--verify", AT(verify), "Take no backup. Restore FILE, or the newest backup and the archive, in TMPDIR or /var/tmp, and check all tables.", .excludes = "--rate"},
+		    {"--take-over", AT(take_over), "First make this cluster the owner of the archive, after the cluster that wrote it was destroyed.", .excludes = "FILE --verify --scheduled"},
+		    OPTION_FROM(.needs = "--verify"), OPTION_HISTORY(.needs = "--verify"), OPTION_YES, OPTION_DRY_RUN},
+	.exits = "0: the backup is complete, or verified. 1: it is not.",
+	.example = "systole backup --rate 50 /backup/monday", .page = "how-to/backup-restore.md"},
+    {"backups", "[--json]", "list the backups, and the times that can be restored", .show = backups_command,
+	.options = {OPTION_JSON, OPTION_FROM()},
+	.exits = "0: listed. 1: the archive has no usable backup, or cannot be read.",
+	.example = "systole backups", .page = "how-to/point-in-time-restore.md"},
+    {"find", "[TABLE] [--around TIME]", "find a DROP or TRUNCATE in the archive, with its GTID", .show = find_command, OPERAND("TABLE", table),
+	.more = "It shows the last one of TABLE, or of any table. Write TABLE with or without its schema.",
+	.options = {{"--around TIME", AT(around), "Show the transactions just before and after this time."}, OPTION_HISTORY(), OPTION_FROM()},
+	.exits = "0: found. 1: nothing was found, or the archive cannot be read.",
+	.example = "systole find shop.orders", .page = "runbooks/dropped-table.md"},
+
+    {"setup", "[--apply [--ssh]] [OPTION]...", "create the cluster, or print the commands that would", .job = setup_command,
+	.more = "It asks for each required answer that is not given as an option.",
+	.options = {{"--apply", AT(apply), "Run the commands. Without this, they are only printed."},
+		    {"--ssh", AT(ssh), "With --apply: prepare the other nodes, copy the credentials file, and make TLS certificates.", .needs = "--apply --dry-run"},
+		    {"--nodes NAMES", AT(answers[SETUP_NODES]), "The nodes, separated by blanks. Needed only if there is no cluster yet."},
+		    {"--fencing ANSWER", AT(answers[SETUP_FENCING]), "none, watchdog, or a fencing agent with its options: 'fence_ipmilan ip=10.0.1.{1..3} ...'.", .secret = true},
+		    {"--without-fencing", AT(without_fencing), "Use no fencing, even though the cluster has other resources."},
+		    {"--address ADDRESS", AT(answers[SETUP_ADDRESS]), "The virtual IP, such as 10.0.0.50/24, optionally followed by the interface. Or none."},
+		    {"--timing NAME", AT(answers[SETUP_TIMING]), "How soon a silent node is declared dead: default, fast or patient."},
+		    {"--parameters LIST", AT(answers[SETUP_PARAMETERS]), "Further parameters of the resource, as NAME=VALUE, separated by blanks."},
+		    {"--adopt HOST", AT(host), "Prepare to adopt the database that runs on HOST. No server is stopped or started."},
+		    {"--crmsh", AT(crmsh), "Use crmsh. The default is pcs, if it is installed."},
+		    {"--mask-units", AT(mask_units), "Only stop and mask this node's own database service.", .excludes = CREATING},
+		    {"--save-data RESOURCE", AT(save_data), "With --apply: only move this machine's data and state aside. systole add runs this on a used machine.",
+		     .needs = "--apply", .excludes = CREATING " --mask-units"},
+		    OPTION_SETTINGS, OPTION_SSH_USER, OPTIONS_STEPS,
+		    {"--yes", AT(yes), "Stop running servers that have data without asking."}},
+	.exits = "0: done, or printed. 1: refused or failed. 2: an answer is invalid.",
+	.example = "systole setup --apply --ssh --nodes \"node1 node2 node3\" --fencing none --address 10.0.0.50/24",
+	.page = "how-to/install.md"},
+    {"adopt", "[HOST] --user NAME [--finish [--lost] | --back]", "migrate a running database into the cluster", .job = adopt_command, OPERAND("HOST", host),
+	.more = "Run it after systole setup --adopt. First the nodes replicate from the old primary. Then --finish switches over. "
+		"Before setup, systole adopt HOST --user NAME --dry-run lists the obstacles on the old primary.",
+	.options = {{"--user NAME", AT(user), "An account with all privileges on the old primary. Its password is asked for, or read from standard input."},
+		    {"--finish", AT(finish), "Switch over from the old primary to a node.", .excludes = "--back"},
+		    {"--lost", AT(lost), "With --finish: the old primary is down. What it had not sent is lost.", .needs = "--finish"},
+		    {"--back", AT(back), "Give the writes and the address back to the old primary, HOST."},
+		    {"--node", AT(describe_node), "Only describe this node's server. The command runs this on each node.", .excludes = "HOST --user --finish --back"},
+		    OPTION_SETTINGS, OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = EXITS_ACTION,
+	.example = "systole adopt --user adopt --ssh --finish", .page = "how-to/migrate.md"},
+    {"switchover", "[NODE]", "make another node the primary", .job = switchover_command, OPERAND("NODE", node),
+	.more = "Without NODE, it chooses the replica with the best promotion score, and of equal ones that with the least lag. "
+		"It waits until the switchover is done, prints the write downtime, and leaves no constraint behind.",
+	.options = {{"--to NODE", AT(node), "The same as NODE.", .letter = 't'}, OPTIONS_STEPS},
+	.exits = "0: the node is the primary. 1: refused or failed.",
+	.example = "systole switchover node2", .page = "how-to/switchover.md"},
+    {"drill", "[--node] [--yes]", "crash the primary on purpose, and measure the failover", .job = drill_command,
+	.more = "This is a real failover: clients lose their connections.",
+	.options = {{"--node", AT(whole_node), "Also take the primary's node out of the cluster. Run this on another node."}, OPTIONS_PLAN},
+	.exits = "0: nothing was lost, and all nodes are in sync again. 1: refused, declined or failed.",
+	.example = "systole drill --node", .page = "how-to/failover-time.md"},
+    {"restart", "[NODE] [--set LIST] [--run COMMAND] [--reboot]", "restart the servers or their machines, one at a time", .job = restart_command, OPERAND("NODE", node),
+	.more = "With NODE, only that node is restarted. Before the primary's turn, writes pause for a switchover.",
+	.options = {{"--set LIST", AT(set), "Set these parameters, as NAME=VALUE, separated by blanks. If none needs a restart, there is none.", .excludes = "NODE"},
+		    {"--run COMMAND", AT(run), "Run COMMAND on each node while its server is down. Needs --ssh."},
+		    {"--reboot", AT(reboot), "Reboot each machine while its server is down, and this one last. Needs --ssh."}, OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = EXITS_ACTION,
+	.example = "systole restart --set sandbox=true", .page = "how-to/restarts.md"},
+    {"add", "NODE --ssh", "add a node, or replace a destroyed one of that name", .job = add_command, NEEDS_NODE,
+	.more = "The node is always provisioned. Data and state that the machine has from earlier use are saved first.",
+	.options = {OPTION_SETTINGS, OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = EXITS_ACTION,
+	.example = "systole add node4 --ssh", .page = "how-to/add-remove-nodes.md"},
+    {"remove", "NODE", "remove a node from the cluster", .job = remove_command, NEEDS_NODE,
+	.more = "The node keeps its data.",
+	.options = {OPTIONS_PLAN},
+	.exits = EXITS_ACTION,
+	.example = "systole remove node4", .page = "how-to/add-remove-nodes.md"},
+    {"rebuild", "NODE [--force]", "replace a diverged replica's data with a fresh copy", .job = rebuild_command, NEEDS_NODE,
+	.more = "The node's errant transactions are saved first.",
+	.options = {{"--force", AT(force), "Also rebuild a replica that looks well. All its data is saved. Needs --ssh, unless it is this node."}, OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = "0: the node is in sync. 1: refused, declined or failed.",
+	.example = "systole rebuild node3", .page = "how-to/rebuild-replica.md"},
+    {"give-up", "NODE [--yes]", "accept the loss of a dead primary's unreplicated writes", .job = give_up_command, NEEDS_NODE,
+	.more = "A replica can then be promoted. The command first shows what would be lost.",
+	.options = {OPTIONS_PLAN},
+	.exits = "0: another node is the primary. 1: refused, declined or failed.",
+	.example = "systole give-up node1", .page = "runbooks/primary-destroyed.md"},
+    {"restore", "FILE | --until TIME | --before GTID | --latest [--to DIRECTORY | --cluster]", "restore a backup, or go back to a point in time",
+	.job = restore_command, OPERAND("FILE", file), .needs = "FILE --until --before --latest --empty",
+	.more = "If FILE is -, it is read from standard input. Without --to or --cluster, the data goes into this node's empty data "
+		"directory, and the database must be stopped on this node.",
+	.options = {{"--until TIME", AT(until), "From the archive, up to but not including this second: '2026-12-28 14:32:07', 14:32, or '10 minutes ago'.", .excludes = "FILE --before --latest"},
+		    {"--before GTID", AT(before), "From the archive, up to but not including this transaction.", .excludes = "FILE --latest"},
+		    {"--latest", AT(latest), "From the archive, to its end.", .excludes = "FILE"},
+		    {"--to DIRECTORY", AT(directory), "Start a second, read-only server on the data, in this new directory. The cluster is not touched.", .letter = 't'},
+		    {"--cluster", AT(cluster), "Replace the data of all nodes. Their old data is kept. Needs --ssh.", .excludes = "--to"},
+		    {"--empty", AT(empty), "Restore nothing. Move this node's data aside, where it is kept.", .excludes = "FILE --until --before --latest --to --cluster"},
+		    OPTION_HISTORY(), OPTION_FROM(), OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = "0: restored. 1: refused, declined or failed.",
+	.example = "systole restore --until '10 minutes ago' --to /var/tmp/restored", .page = "how-to/point-in-time-restore.md"},
+    {"accounts", "[--yes]", "repair Systole's database accounts", .job = accounts_command,
+	.more = "Run it on the primary. It creates missing accounts, restores their grants, and sets the passwords of the credentials file.",
+	.options = {OPTIONS_PLAN},
+	.exits = EXITS_ACTION,
+	.example = "systole accounts", .page = "how-to/passwords.md"},
+    {"passwords", "--ssh", "give Systole's accounts new passwords on all nodes", .job = passwords_command,
+	.options = {OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = EXITS_ACTION,
+	.example = "systole passwords --ssh", .page = "how-to/passwords.md"},
+    {"certificates", "--ssh", "make or renew TLS certificates, and switch verification on", .job = certificates_command,
+	.options = {OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = EXITS_ACTION,
+	.example = "systole certificates --ssh", .page = "how-to/tls.md"},
+    {0},
+};
+/* clang-format on */
+
+int command_run(const struct command *command, const struct request *request)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	program_verbose = request->verbose;
+	remote_configure(request->ssh, request->ssh_user);
+	if (command->show)
+		return request_gather(request, &overview) ? 2 : command->show(request, &overview);
+	return command->job ? job_main(request, command->job) : command->run(request);
+}

@@ -1,0 +1,50 @@
+#include "cli/upkeep/reboot.h"
+
+#include <string.h>
+
+#include "cli/job/local_node.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/wait.h"
+#include "cli/upkeep/server_steps.h"
+#include "io/clock.h"
+
+#define BOOT_MS 1800000
+#define LOGIN_EVERY_MS 3000
+
+static char *why_not_online(const struct job *job, const struct node_view *node)
+{
+	(void)job;
+	return node->online ? NULL : str_dup("its Pacemaker has not joined the cluster");
+}
+
+static int node_reboot(const struct job_step *step)
+{
+	struct job *job = step->job;
+	_cleanup_free_ char *boot = NULL;
+	if (node_vacate(step) || remote_run_long(step->node, WORDS("user_command_wait"), &job->err) ||
+	    remote_run(step->node, WORDS("reboot_schedule"), &boot, &job->err))
+		return -1;
+	if (node_is_here(step->node))
+		return 0;
+	boot[strcspn(boot, "\n")] = '\0';
+	for (struct wait wait = {BOOT_MS, LOGIN_EVERY_MS, clock_now_ms()}; wait_more(&wait);)
+		if (remote_run(step->node, WORDS("reboot_finish", boot), NULL, &job->err) == 0)
+			return job_wait(job, step->node, why_not_online, BOOT_MS);
+	return error_wrap(&job->err, "the machine is not back after %d minutes", BOOT_MS / 60000);
+}
+
+void reboot_add(struct job *job, const char *node)
+{
+	job_leaves(job, "%s may be rebooting, and its server stays down. When the node is back in the cluster, run the same command again.",
+		   node);
+	job_add(job, node_reboot, NULL, node, "Reboot %s, and wait until it is back in the cluster", node);
+}
+
+void own_reboot_add(struct job *job, const char *node)
+{
+	if (program_call(WORDS("systemctl", "is-enabled", "--quiet", "pacemaker"), &job->err))
+		job_say("%s does not start the cluster at boot. After its reboot, run there: systemctl start pacemaker", node);
+	job_leaves(job, "Only this node's reboot is left: systole restart %s --reboot", node);
+	job_add(job, node_reboot, NULL, node, "Reboot %s, this node, which ends the command", node);
+}

@@ -1,0 +1,105 @@
+#include "cli/upkeep/rebuild.h"
+
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/wait.h"
+#include "cli/upkeep/server_steps.h"
+#include "cli/view/judge.h"
+#include "cli/view/notes.h"
+#include "cli/view/refusals.h"
+#include "core/config/options.h"
+#include "io/cluster.h"
+
+#define SAVED "Its data is moved to " OWN_DAMAGED "/TIME in its data directory, where it stays until you remove it."
+
+/* Prints the node's errant transactions, and where they will be saved. */
+static void errant_print(const struct database *database, const struct node_view *node)
+{
+	const struct node_view *primary = database_primary(database);
+	_cleanup_(notes_clear) struct notes notes = notes_collect(database, node);
+	_cleanup_free_ char *errant = node->published.position && primary->published.position
+					  ? gtid_set_missing(node->published.position, primary->published.position)
+					  : NULL;
+	if (!errant)
+		job_say("Whether %s has errant transactions, which the primary %s lacks, is not known now.", node->name, primary->name);
+	else if (!*errant)
+		job_say("%s has no errant transactions: it has nothing which the primary %s lacks.", node->name, primary->name);
+	else
+		job_say("%s has errant transactions %s, which the primary %s lacks.", node->name, errant, primary->name);
+	if (notes.count && str_empty(errant))
+		job_say("The node reports: %s", notes.items[0].text);
+	job_say("Errant transactions are first saved there, as binary logs in /var/lib/systole/%s/set-aside-TIME.", database->name);
+}
+
+static char *why_not_rebuilt(const struct job *job, const struct node_view *node)
+{
+	(void)job;
+	if (node->published.worker != TRI_YES && !node_needs_data(node) && str_in_list("replica leaf", node->state ? node->state : "-"))
+		return NULL;
+	return node->published.worker == TRI_YES || str_empty(node->trouble) ? node_state(node)
+									     : agent_text_shorten(node->trouble, node->name);
+}
+
+/* Asks the node's agent for a rebuild, and waits for its end. After a failure it withdraws the request, or a later monitor would act on it. */
+static int rebuild_request(const struct job_step *step)
+{
+	struct job *job = step->job;
+	_cleanup_free_ char *asked = overview_find(
+	    &job->overview, "string(//node_state[@uname='%s']//nvpair[@name='systole-%s-fill']/@value)", step->node, job->database->name);
+	if (node_attribute_set(job, step->node, "fill", "yes", ATTR_TRANSIENT) == 0 &&
+	    job_wait(job, step->node, why_not_rebuilt, WAIT_SOON_MS) == 0)
+		return 0;
+	job->failure = "Not rebuilt";
+	if (!asked)
+		(void)node_attribute_set(job, step->node, "fill", NULL, ATTR_TRANSIENT);
+	return -1;
+}
+
+static char *why_not_emptied(const struct job *job, const struct node_view *node)
+{
+	char *why = why_not_rebuild(&job->overview, job->database, node, true);
+	return why ? why : why_not_stoppable(job, node);
+}
+
+/* Moves the stopped node's data aside, if the other nodes can still do without it. */
+static int data_save(const struct job_step *step)
+{
+	struct job *job = step->job;
+	return job_wait(job, step->node, why_not_emptied, WAIT_SOON_MS)
+		   ? -1
+		   : remote_run(step->node, WORDS("systole_call", "restore", "--empty", "--yes", "--database", job->database->name), NULL,
+				&job->err);
+}
+
+static int forced_rebuild_add(struct job *job, const struct node_view *node)
+{
+	if (job_refuse(job, why_not_emptied(job, node)) || job_context(job, false) ||
+	    remote_run(node->name, WORDS("systole_has", "backups"), NULL, &job->err) ||
+	    remote_run(node->name, WORDS("copy_fits", job->ctx.config.datadir), NULL, &job->err))
+		return -1;
+	job_say("%s gets a copy of %s. " SAVED, node->name, job->database->name);
+	server_stop_add(job, node->name);
+	job_add(job, data_save, NULL, node->name, "Save the data of %s, and empty its data directory", node->name);
+	server_start_add(job, node->name, NULL);
+	return 0;
+}
+
+int rebuild_command(struct job *job)
+{
+	const char *name = job->request->node;
+	if (job_begin(job, JOB_LOCKS | JOB_ASKS | (job->request->force ? JOB_NEEDS_MANAGED : 0)))
+		return -1;
+	const struct node_view *node = database_node(job->database, name);
+	if (!node)
+		return job_fail(job, "there is no such node in this cluster");
+	if (job_refuse(job, why_not_rebuild(&job->overview, job->database, node, false)))
+		return !job->request->force || forced_rebuild_add(job, node) || job_run(job) ? -1 : job_say("%s is in sync.", name);
+	if (node->trouble_id == REASON_FOREIGN_DATA)
+		job_say("%s has data that is not this cluster's. " SAVED, name);
+	else
+		errant_print(job->database, node);
+	job_leaves(job, "The rebuild continues by itself, and `systole` shows it.");
+	job_add(job, rebuild_request, NULL, name, "Replace the data of %s by a copy, and wait until it is in sync", name);
+	return job_run(job) ? -1 : job_say("%s is in sync.", name);
+}

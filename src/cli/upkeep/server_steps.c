@@ -1,0 +1,49 @@
+#include "cli/upkeep/server_steps.h"
+
+#include "cli/commands/switchover.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/wait.h"
+#include "io/clock.h"
+
+#define MONITOR_MS 1000
+
+int node_vacate(const struct job_step *step)
+{
+	return primary_hand_over(&(struct job_step){.job = step->job, .node = step->node})
+		   ? -1
+		   : job_wait(step->job, step->node, why_not_stoppable, WAIT_SOON_MS);
+}
+
+static int server_stop(const struct job_step *step)
+{
+	return node_vacate(step) || server_ban(step->job, step->node) ? -1
+								      : job_wait(step->job, step->node, why_not_stopped, WAIT_ACTION_MS);
+}
+
+void server_stop_add(struct job *job, const char *node)
+{
+	job_leaves(job, "The server of %s may stay down. " JOB_AGAIN, node);
+	job_add(job, server_stop, NULL, node, "Stop the server of %s", node);
+	job_leaves(job, "The server of %s stays down. " JOB_AGAIN, node);
+}
+
+/* Starts the node's server, and waits until it is in sync. Its parameters change while it is down, or Pacemaker would restart it for them. */
+static int server_start(const struct job_step *step)
+{
+	struct job *job = step->job;
+	if (remote_is_allowed(step->node))
+		(void)remote_run_long(step->node, WORDS("user_command_wait"), &job->err);
+	if ((step->data && node_parameters_set(job, step->node, step->data)) || server_unban(job) ||
+	    job_wait(job, step->node, why_not_started, WAIT_ACTION_MS) || job_wait(job, step->node, why_not_in_sync, WAIT_SOON_MS))
+		return -1;
+	clock_pause_ms(MONITOR_MS); /* the first monitor says that the server replicates, and a moment later what is wrong with it */
+	return job_wait(job, step->node, why_not_in_sync, WAIT_SOON_MS);
+}
+
+void server_start_add(struct job *job, const char *node, struct words *parameters)
+{
+	job_leaves(job, "The server of %s is down or starting, as `systole` shows.  " JOB_AGAIN, node);
+	job_add(job, server_start, parameters, node, "Start the server of %s, and wait until it is in sync", node);
+}

@@ -1,0 +1,14 @@
+/* server_steps.h - the steps that take one node's server down and bring it back while writes go on. */
+#ifndef SYSTOLE_CLI_UPKEEP_SERVER_STEPS_H
+#define SYSTOLE_CLI_UPKEEP_SERVER_STEPS_H
+
+#include "cli/job/job.h"
+
+/* Hands the primary's role over if the step's node has it, and waits until writes would go on without that node. */
+int node_vacate(const struct job_step *step);
+/* Adds the step that stops the node's server and keeps it down. */
+void server_stop_add(struct job *job, const char *node);
+/* Adds the step that starts the server again and waits until it is in sync. Parameters, unless NULL, replace those of that node. */
+void server_start_add(struct job *job, const char *node, struct words *parameters);
+
+#endif

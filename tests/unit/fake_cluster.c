@@ -1,0 +1,314 @@
+#include "fake_cluster.h"
+
+#include <netdb.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+
+#include "cli/job/remote.h"
+#include "cli/options.h"
+#include "cli/query/gather.h"
+#include "cli/term/prompt.h"
+#include "core/dialect/dialect_text.h"
+#include "core/facts/votes.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/cluster_group.h"
+#include "io/files.h"
+#include "io/proc.h"
+
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+#pragma GCC diagnostic ignored "-Wmissing-prototypes"
+#pragma GCC diagnostic ignored "-Wmissing-declarations"
+
+#define TEXT_MAX (1 << 16)
+#define READ_ONLY_CALLS                                                                                                         \
+	"true systole_has file_print files_require path_print options_check reboot_check copy_fits check_run cluster_joinable " \
+	"schemas_served "                                                                                                       \
+	"credentials_compare certificate_option installation_configured installations_running user_command_wait"
+
+extern const char remote_scripts[];
+
+static char *situation, *own_lock;
+static int primary = 2, down, node_count = 3;
+static unsigned int changes, interruption;
+static uint64_t now_ms = 1;
+
+static bool is(const char *word)
+{
+	return str_in_list(situation, word);
+}
+
+static bool is_online(int node)
+{
+	return !(node == 3 && is("offline")) && !(node == 2 && is("no-primary"));
+}
+
+static const char *record_text(void)
+{
+	static char text[64];
+	snprintf(text, sizeof(text), "5.1:%s:%d:node%d", is("alone") ? "alone" : "majority", node_count, primary);
+	return text;
+}
+
+static const char *node_state_word(int node)
+{
+	return node == down ? "" : node == primary ? "primary" : node == 3 && is("diverged") ? "diverged" : "replica";
+}
+
+int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
+{
+	struct strbuf xml = {0};
+	strbuf_addf(
+	    &xml,
+	    "<cib have-quorum='1'><configuration><crm_config><cluster_property_set><nvpair name='stonith-enabled' value='false'/>"
+	    "<nvpair name='maintenance-mode' value='%d'/><nvpair name='systole-db' value='%s'/></cluster_property_set></crm_config><nodes>",
+	    is("maintenance"), record_text());
+	for (int node = 1; node <= node_count; node++)
+		strbuf_addf(&xml, "<node id='%d' uname='node%d'/>", node, node);
+	strbuf_addf(
+	    &xml,
+	    "</nodes><resources><clone id='db-clone'><primitive id=\"db\" class='ocf' provider='systole' type='mysql'>"
+	    "<instance_attributes id='set'><nvpair name='credentials' value='/etc/systole/credentials'/><nvpair name='archive' value='%s'/>"
+	    "</instance_attributes></primitive><meta_attributes><nvpair name='notify' value='true'/><nvpair name='promotable' "
+	    "value='true'/>"
+	    "</meta_attributes></clone></resources><constraints>",
+	    is("archive") ? "/srv/archive" : "");
+	if (down)
+		strbuf_addf(&xml,
+			    "<rsc_location id='systole-restart-db'><rule id='systole-restart-db.by-certificates'><expression "
+			    "value='node%d'/></rule></rsc_location>",
+			    down);
+	strbuf_add(&xml, "</constraints></configuration><status>");
+	for (int node = 1; node <= node_count; node++)
+		if (is_online(node))
+			strbuf_addf(&xml,
+				    "<node_state uname='node%d' in_ccm='true' crmd='online' "
+				    "join='member'><transient_attributes><instance_attributes>"
+				    "<nvpair name='db-state' value='%s'/><nvpair name='master-db' "
+				    "value='%d'/></instance_attributes></transient_attributes>"
+				    "<lrm><lrm_resources><lrm_resource id='db'><lrm_rsc_op call-id='1' operation='%s' "
+				    "rc-code='0'/></lrm_resource></lrm_resources></lrm></node_state>",
+				    node, node_state_word(node), node == 1 && is("scores") ? 10 : 100, node == down ? "stop" : "start");
+	strbuf_add(&xml, "</status></cib>");
+	*ret_text = xml.text;
+	return 0;
+}
+
+int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_t deadline_ms, struct error *err)
+{
+	*ret = (struct attr_values){.items = mem_alloc((size_t)node_count * sizeof(*ret->items))};
+	for (int node = 1; str_equal(name, "systole-db") && node <= node_count; node++)
+		if (is_online(node) && node != down)
+			ret->items[ret->count++] = (struct attr_value){
+			    str_printf("node%d", node),
+			    str_printf("v=1 role=%s epoch=%d promised=5 address=node%d port=3306 server_id=%d series=1011 data=yes "
+				       "flavour=mariadb record=%s",
+				       node == primary ? "primary" : "replica", node == primary ? 5 : 0, node, node, record_text())};
+	return 0;
+}
+
+int __wrap_cluster_nodes_query(const char *resource, struct cluster_nodes *ret, uint64_t deadline_ms, struct error *err)
+{
+	*ret = (struct cluster_nodes){.items = mem_alloc((size_t)node_count * sizeof(*ret->items))};
+	for (int node = 1; node <= node_count; node++)
+		ret->items[ret->count++] =
+		    (struct cluster_node){.name = str_printf("node%d", node), .member = is_online(node), .clean = !is_online(node)};
+	return 0;
+}
+
+int __wrap_cluster_node_local(char **ret_name, uint64_t *ret_id, uint64_t deadline_ms, struct error *err)
+{
+	*ret_id = is("here-primary") ? 2 : is("here-third") ? 3 : 1;
+	*ret_name = str_printf("node%d", (int)*ret_id);
+	return 0;
+}
+
+int __wrap_cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err)
+{
+	*ret = (struct cluster_clone){.led = str_dup("10.0.0.50")};
+	return 0;
+}
+
+int __wrap_cluster_group_claim(const char *group, const char *label, uint64_t deadline_ms, struct error *err)
+{
+	own_lock = str_printf("%s|%d|1|\n", label, (int)getpid());
+	return 0;
+}
+
+static void change_note(void)
+{
+	if (++changes == interruption)
+		raise(SIGINT);
+}
+
+/* Returns what ssh prints when it fails with these arguments, or NULL if it logs in. */
+static const char *login_error(const char *arguments)
+{
+	if (is("denied") && !strstr(arguments, " admin@"))
+		return "root@node2: Permission denied (publickey).\r\n";
+	if (is("host-key"))
+		return "Host key for node2 has changed and you have requested strict checking.\r\nHost key verification failed.\r\n";
+	return is("no-sudo") ? "sudo: a password is required\n"
+	       : is("port")  ? "ssh: connect to host node2 port 22: Connection refused\r\n"
+			     : NULL;
+}
+
+/* Answers the call at the end of a script. Returns its error, or NULL. */
+static const char *script_answer(const char *arguments, const char *script, char **ret_output)
+{
+	const char *call = strstr(script, "---'; ") + strlen("---'; "), *output = "";
+	_cleanup_free_ char *name = str_ndup(call, strcspn(call, " ;")), *definition = str_printf("\n%s() {", name);
+	bool third = strstr(arguments, "node3");
+	if (strchr(name, '_') && !strstr(remote_scripts, definition))
+		return "no such function";
+	if (!str_in_list(READ_ONLY_CALLS, name))
+		change_note();
+	if (str_starts(name, "installation"))
+		output = strstr(name, "running") ? "complete=1\n" : "\ninstallation=1\ndatadir=/var/lib/mysql\ncomplete=1\n";
+	else if (str_equal(name, "check_run"))
+		output = strstr(call, "--json") ? "0\n{}\n"
+			 : third		? "1\nA note\n    its command\nA problem\n"
+						: "0\nA note\n    its command\nAll passed\n";
+	*ret_output = str_printf("Welcome!\n--- systole ---\n%s", output);
+	return str_equal(name, "options_check") && is("bad-options") && third ? "unknown variable 'max_conections=9'" : NULL;
+}
+
+static void pacemaker_change(const char *arguments, const char *input)
+{
+	change_note();
+	if (strstr(arguments, "--move"))
+		primary = arguments[strlen(arguments) - 1] - '0';
+	else if (strstr(input, "<rsc_location id=\"systole-restart-db\""))
+		down = strstr(arguments, "--create") ? strstr(input, "value=\"node")[strlen("value=\"node")] - '0' : 0;
+}
+
+int __wrap_proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int *ret_status, char **ret_output, char **ret_errors,
+		     struct error *err)
+{
+	struct words words = {(char **)helper->argv, 0};
+	while (words.items[words.count])
+		words.count++;
+	_cleanup_free_ char *arguments = words_joined(&words), *input = mem_alloc(TEXT_MAX), *output = NULL;
+	const char *error = strstr(arguments, " ssh ") ? login_error(arguments) : NULL;
+	if (read(helper->input, input, TEXT_MAX - 1) < 0)
+		return error_set(err, OCF_ERR_GENERIC, "%s is not faked", arguments);
+	if (strstr(arguments, "corosync-cpgtool"))
+		output = str_printf("GRP_NAME|PID|NODEID\n%s%s", OR_EMPTY(own_lock),
+				    is("locked") || (is("lock-lost") && changes) ? "systole-lock passwords node3|77|3|\n" : "");
+	else if (str_starts(input, remote_scripts))
+		error = error ? error : script_answer(arguments, input, &output);
+	else if (!strstr(arguments, "pcs status") && !strstr(arguments, "is-enabled") && !strstr(arguments, "--wait"))
+		pacemaker_change(arguments, input);
+	*ret_status = error ? 1 << 8 : 0;
+	*ret_output = str_dup(OR_EMPTY(output));
+	*ret_errors = str_dup(OR_EMPTY(error));
+	return 0;
+}
+
+int __wrap_file_read(const char *path, size_t max, char **ret_text, struct error *err)
+{
+	bool exists = strstr(path, "corosync.conf") && !is("no-cluster");
+	*ret_text = str_dup(exists ? "ring0_addr: node1\nring0_addr: node2\nring0_addr: node3\n# ring0_addr: node9\n" : NULL);
+	return 0;
+}
+
+int __wrap_file_read_secret(const char *path, size_t max, char **ret_text, struct error *err)
+{
+	*ret_text = str_dup(
+	    strstr(path, ".next") ? NULL : "[administration]\nuser=systole\npassword=one\n[replication]\nuser=repl\npassword=two\n");
+	return 0;
+}
+
+enum presence __wrap_path_exists(const char *path)
+{
+	return str_equal(path, "/usr/sbin/pcs") ? PRESENCE_YES : PRESENCE_NO;
+}
+
+int __real_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **ret);
+int __wrap_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **ret)
+{
+	const char *address = str_equal(name, "node1") ? "127.0.0.1" : str_starts(name, "node") ? "203.0.113.250" : name;
+	return __real_getaddrinfo(address, NULL, &(struct addrinfo){.ai_flags = AI_NUMERICHOST}, ret);
+}
+
+/* Says yes. In the situation "changes", a failover happens while the question is open. */
+bool __wrap_prompt_confirm(void)
+{
+	puts("Type yes to go on: yes");
+	primary = is("changes") ? 3 : primary;
+	return true;
+}
+
+struct sql *__wrap_server_open(struct context *ctx, const struct node_view *node)
+{
+	struct server_version version;
+	ctx->dialect = server_version_parse("10.11.6-MariaDB", &version) ? dialect_for(&version) : NULL;
+	return NULL;
+}
+
+int __wrap_sql_load(struct error *err)
+{
+	return 0;
+}
+
+void __wrap_positions_gather(struct database *database)
+{
+}
+
+void __wrap_cluster_begin(bool quorum)
+{
+}
+
+uint64_t __wrap_clock_now_ms(void)
+{
+	return now_ms;
+}
+
+uint64_t __wrap_clock_left_ms(uint64_t deadline_ms)
+{
+	return deadline_ms > now_ms ? deadline_ms - now_ms : 0;
+}
+
+void __wrap_clock_pause_ms(uint64_t ms)
+{
+	now_ms += ms;
+}
+
+static int command_line_run(const char *line)
+{
+	_cleanup_(words_clear) struct words words = {0};
+	struct request request = {0};
+	const struct command *command;
+	situation = *line == '[' ? str_ndup(line + 1, strcspn(line + 1, "]")) : NULL;
+	down = is("interrupted") ? 3 : 0;
+	node_count += is("four");
+	if (words_split(strstr(line, "systole"), " ", &words, NULL) ||
+	    options_parse((int)words.count, words.items, &command, &request, NULL))
+		abort();
+	int status = command_run(command, &request);
+	fputs(changes ? FAKE_CHANGED : "", stdout);
+	return status;
+}
+
+char *fake_run(const char *line, unsigned int interrupt_at)
+{
+	_cleanup_free_ char *screen = mem_alloc(TEXT_MAX);
+	int output = memfd_create("screen", 0), status = 0;
+	fflush(NULL);
+	if (fork() == 0) {
+		dup2(output, STDOUT_FILENO);
+		dup2(output, STDERR_FILENO);
+		setvbuf(stdout, NULL, _IONBF, 0);
+		signal(SIGSEGV, SIG_DFL);
+		clearenv();
+		interruption = interrupt_at;
+		_exit(command_line_run(line));
+	}
+	if (wait(&status) < 0 || pread(output, screen, TEXT_MAX - 1, 0) < 0)
+		abort();
+	close(output);
+	return str_printf("%s(%s %d)\n", screen, WIFEXITED(status) ? "status" : "signal",
+			  WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
+}

@@ -1,0 +1,12 @@
+/* fake_cluster.h - a cluster in memory, in place of Pacemaker, ssh, the servers and the clock. The command runs on node1, and node2 is the
+ * primary. */
+#ifndef SYSTOLE_TESTS_FAKE_CLUSTER_H
+#define SYSTOLE_TESTS_FAKE_CLUSTER_H
+
+#define FAKE_CHANGED "(the cluster was changed)\n"
+
+/* Runs "[SITUATION...] systole WORD..." in a child process. Returns its output, FAKE_CHANGED if it has changed anything, and how it has ended.
+ * With interrupt_at, Ctrl-C is pressed at that change, counted from 1. The caller frees. */
+char *fake_run(const char *line, unsigned int interrupt_at);
+
+#endif

@@ -1,0 +1,88 @@
+/* The plans and refusals of the commands, against a cluster in memory. With SYSTOLE_WRITE=1 it writes the golden screens anew. */
+#include "fake_cluster.h"
+#include "io/files.h"
+#include "unit.h"
+
+static const char *const whole_runs[] = {"systole restart", "systole restart --ssh --run true --reboot --set sandbox=true",
+					 "systole certificates --ssh", "systole rebuild node3 --force --ssh",
+					 "systole restart --set max_lag=9s"};
+
+TEST(each_command_shows_its_golden_screen_and_no_dry_run_or_refusal_changes_anything)
+{
+	_cleanup_free_ char *path = str_printf("%s/tests/golden/commands/screens.txt", getenv("srcdir") ? getenv("srcdir") : "."),
+			    *line = NULL;
+	_cleanup_strbuf_ struct strbuf golden = {0}, shown = {0};
+	FILE *file = fopen(path, "r");
+	assert_non_null(file);
+	for (size_t room = 0; getline(&line, &room, file) > 0;) {
+		strbuf_add(&golden, line);
+		if (!str_starts(line, "$ "))
+			continue;
+		line[strcspn(line, "\n")] = '\0';
+		_cleanup_free_ char *screen = fake_run(line + 2, 0);
+		strbuf_addf(&shown, "%s%s\n%s", shown.text ? "\n" : "", line, screen);
+		if ((strstr(line, "--dry-run") || strstr(screen, "Refused")) && strstr(screen, FAKE_CHANGED))
+			fail_msg("%s: %s", line, screen);
+	}
+	fclose(file);
+	if (getenv("SYSTOLE_WRITE"))
+		assert_int_equal(file_write(path, shown.text, 0644, NULL), 0);
+	size_t same = 0;
+	while (golden.text[same] && golden.text[same] == shown.text[same])
+		same++;
+	if (golden.text[same] != shown.text[same])
+		fail_msg("golden: %.300s\nshown: %.300s", golden.text + same, shown.text + same);
+}
+
+TEST(the_plan_that_is_shown_is_the_list_that_is_run)
+{
+	for (size_t i = 0; i < ARRAY_LENGTH(whole_runs); i++) {
+		_cleanup_free_ char *screen = fake_run(whole_runs[i], 0);
+		_cleanup_strbuf_ struct strbuf planned = {0}, run = {0};
+		if (!strstr(screen, FAKE_CHANGED "(status 0)"))
+			fail_msg("%s: %s", whole_runs[i], screen);
+		for (char *rest = NULL, *line = strtok_r(screen, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+			if (strchr("[123456789", *line))
+				strbuf_addf(*line == '[' ? &run : &planned, "%s\n", strchr(line, ' '));
+		assert_non_null(run.text);
+		assert_string_equal(planned.text, run.text);
+	}
+}
+
+TEST(an_interruption_at_any_change_ends_the_command_and_says_what_is_left)
+{
+	for (size_t i = 0; i < ARRAY_LENGTH(whole_runs); i++)
+		for (unsigned int change = 1;; change++) {
+			_cleanup_free_ char *screen = fake_run(whole_runs[i], change);
+			const char *end = strstr(screen, strstr(screen, "(signal 2)") ? "Interrupted at step" : "Stopped: ");
+			if (change > 2 && strstr(screen, "(status 0)"))
+				break;
+			if (!end || strstr(end, "\n[") || !(strstr(end, "again.") || strstr(end, "--reboot")))
+				fail_msg("%s, at change %u: %s", whole_runs[i], change, screen);
+		}
+}
+
+TEST(no_command_that_changes_the_cluster_begins_while_another_has_the_lock)
+{
+	static const char *const lines[] = {
+	    "switchover",	 "drill",     "restart",      "add node4",	"remove node3",
+	    "rebuild node3",	 "passwords", "certificates", "adopt --user a", "restore --latest --cluster",
+	    "backup --take-over"};
+	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
+		_cleanup_free_ char *line = str_printf("[locked] systole %s --ssh --yes", lines[i]), *screen = fake_run(line, 0);
+		if (!strstr(screen, "systole passwords is running on node3") || strstr(screen, FAKE_CHANGED) ||
+		    !strstr(screen, "(status 1)"))
+			fail_msg("%s: %s", line, screen);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(each_command_shows_its_golden_screen_and_no_dry_run_or_refusal_changes_anything),
+	    cmocka_unit_test(the_plan_that_is_shown_is_the_list_that_is_run),
+	    cmocka_unit_test(an_interruption_at_any_change_ends_the_command_and_says_what_is_left),
+	    cmocka_unit_test(no_command_that_changes_the_cluster_begins_while_another_has_the_lock),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
