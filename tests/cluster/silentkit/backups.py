@@ -33,7 +33,7 @@ def twice(lab):
         lab.node(primary).run(stop, timeout=300, check=True)
         check(not any(node.mysqld() for node in lab.nodes), "the files of a running server would be moved")
         for node in lab.nodes:
-            node.run("\n".join(everywhere), check=True)
+            node.run("\n".join(everywhere).replace("--empty", "--empty --yes"), check=True)       # a person answers its question
         lab.node(primary).run(f"set -e\n{restore}\n{start}", timeout=300, check=True)
         check_law(set(lab.rows(wait_whole(lab))) == rows, "the rows are not the backup's")
     check_law(lab.node(primary).run(f"grep -l {precious} {DATADIR}/.systole-damaged/*/*.0*").ok, "the data of before is gone")
