@@ -1,7 +1,7 @@
 """Machines on which root may not log in: an account with sudo, and sshd on another port."""
 import shlex
 
-from suite import check
+from suite import check, check_law
 from durabilitykit.voters import wait_for_voters
 from labkit.resources import CREDENTIALS
 from labkit.shell import read_text
@@ -58,9 +58,9 @@ def renews(lab, path, line):
 def passwords(lab):
     note = renews(lab, CREDENTIALS, as_account("sudo systole passwords --ssh --yes"))
     files = set(everywhere(lab, f"stat -c '%U %a' {CREDENTIALS}; sha256sum {CREDENTIALS}"))
-    check(len(files) == 1 and min(files).startswith("root 600"), f"the credentials differ, or are not root's alone: {files}")
+    check_law(len(files) == 1 and min(files).startswith("root 600"), f"the credentials differ, or are not root's alone: {files}")
     logged = everywhere(lab, f"sed -n 's/^password=//p' {CREDENTIALS} > secrets; journalctl --merge | grep -cFf secrets || :")
-    check(set(logged) == {"0\n"}, f"lines with a password in the journals, where sudo logs its commands: {logged}")
+    check_law(set(logged) == {"0\n"}, f"lines with a password in the journals, where sudo logs its commands: {logged}")
     return note
 
 
