@@ -413,10 +413,10 @@ int adopt_finish(struct survey *survey)
 		return job_say("Done. When %s is back, run this again without --lost.", old->name);
 	job_say("Done: Systole manages the database, and %s is %s. Run `systole check` on each node.", old->name,
 		old->is_node ? "a replica in the cluster" : "an external replica");
-	job_say("When you no longer need the way back, drop the account %s on the primary, if you created it for the adoption.",
+	job_say("Drop the account %s on the primary when you no longer need the way back, if you created it for the adoption.",
 		survey->login.user);
 	return !old->is_node ? 0
-			     : job_say("Then also take read_only=ON out of the option file of %s. If you copy that file to other nodes, "
+			     : job_say("Take read_only=ON out of the option file of %s then, too. If you copy that file to other nodes, "
 				       "leave out server_id.",
 				       old->name);
 }
