@@ -137,21 +137,28 @@ static struct table table_parse(const char **at, const char *schema)
 	return keyword_skip(at, ".") ? (struct table){first, name_parse(at)} : (struct table){str_dup(schema), first};
 }
 
-/* Splits a table name that the user has typed into schema and table. People leave out the quotes around a name with a dash. */
-static struct table table_argument_parse(const char *text)
+/* Tells whether the name that the user has typed means this table or, if `name` is NULL, this schema or one of its tables. People leave
+ * out the quotes, so any dot of an unquoted name may be the one behind the schema. */
+static bool argument_matches(const char *text, const char *schema, const char *name)
 {
 	const char *dot = strchr(text, '.');
-	if (strspn(text, "`\"") || (dot && strspn(dot + 1, "`\"")))
-		return table_parse(&text, NULL);
-	return dot ? (struct table){str_ndup(text, (size_t)(dot - text)), str_dup(dot + 1)} : (struct table){NULL, str_dup(text)};
+	if (strspn(text, "`\"") || (dot && strspn(dot + 1, "`\""))) {
+		_cleanup_(table_clear) struct table wanted = table_parse(&text, NULL);
+		if (!wanted.schema)
+			return !strcasecmp(wanted.name, name ? name : schema);
+		return !strcasecmp(wanted.schema, schema) && (!name || !strcasecmp(wanted.name, name));
+	}
+	size_t length = strlen(schema);
+	bool in_schema = !strncasecmp(text, schema, length) && text[length] == '.';
+	return !strcasecmp(text, name ? name : schema) || (in_schema && (!name || !strcasecmp(text + length + 1, name)));
 }
 
 /* Tells whether the comma-separated list of tables at `at` has the wanted table. `schema` is the default schema. */
-static bool table_list_has(const char *at, const char *schema, const struct table *wanted)
+static bool table_list_has(const char *at, const char *schema, const char *wanted)
 {
 	do {
 		_cleanup_(table_clear) struct table table = table_parse(&at, schema);
-		if (!strcasecmp(table.name, wanted->name) && (!wanted->schema || !strcasecmp(table.schema, wanted->schema)))
+		if (argument_matches(wanted, table.schema, table.name))
 			return true;
 	} while (keyword_skip(&at, ","));
 	return false;
@@ -175,7 +182,6 @@ bool event_destroys_table(const struct binlog_event *event, const char *table)
 		return true;
 	if (keyword_skip(&at, "IF"))
 		(void)keyword_skip(&at, "EXISTS");
-	_cleanup_(table_clear) struct table wanted = table_argument_parse(table);
 	_cleanup_free_ char *dropped = of_schema ? name_parse(&at) : NULL;
-	return dropped ? !strcasecmp(dropped, wanted.schema ? wanted.schema : wanted.name) : table_list_has(at, schema, &wanted);
+	return dropped ? argument_matches(table, dropped, NULL) : table_list_has(at, schema, table);
 }
