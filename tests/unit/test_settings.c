@@ -27,6 +27,7 @@ TEST(options_differ_by_their_meaning_and_not_by_their_spelling)
 	    {"--tmpdir=/Tmp", "--tmpdir=/tmp", "tmpdir: /Tmp on a, /tmp on b"},
 	    {"--plugin-load-add=x --plugin-load-add=y", "--plugin-load-add=y", "plugin_load_add: x on a, not set on b"},
 	    {"--server-id=1 --read_only --log-bin --bind-address=10.0.0.1 --gtid-mode=ON", "--server-id=2 --skip-log-bin", ""},
+	    {"--auto_increment_increment=2 --auto_increment_offset=1", "--auto_increment_increment=2 --auto_increment_offset=2", ""},
 	    {"--expire_logs_days=3", "--expire_logs_days=10", "expire_logs_days: 3 on a, 10 on b"},
 	    {"--hashicorp-key-management-token=s3", "", "hashicorp_key_management_token: (hidden) on a, not set on b"},
 	};
@@ -66,6 +67,27 @@ TEST(variables_of_a_role_a_machine_or_one_version_are_not_compared)
 	assert_differences(&source, &target, "time_zone: +02:00 on a, '' on b");
 }
 
+TEST(a_scheduler_that_cannot_be_started_is_a_difference)
+{
+	_cleanup_(settings_clear) struct settings source = {0}, target = {0};
+	settings_add_variable(&source, "event_scheduler", "OFF");
+	settings_add_variable(&target, "event_scheduler", "DISABLED");
+	assert_differences(&source, &target, "event_scheduler: available on a, DISABLED on b");
+}
+
+TEST(what_applications_notice_is_told_from_tuning)
+{
+	static const char *const noticed[] = {"foreign_key_checks", "sql_safe_updates", "auto_increment_increment",
+					      "sql_select_limit",   "max_join_size",	"innodb_lock_wait_timeout",
+					      "tx_read_only",	    "event_scheduler"};
+	static const char *const tuning[] = {"innodb_buffer_pool_size", "sort_buffer_size", "sql_log_off", "long_query_time"};
+	for (size_t i = 0; i < ARRAY_LENGTH(noticed); i++)
+		if (!setting_affects_clients(noticed[i]))
+			fail_msg("%s", noticed[i]);
+	for (size_t i = 0; i < ARRAY_LENGTH(tuning); i++)
+		assert_false(setting_affects_clients(tuning[i]));
+}
+
 TEST(random_options_equal_themselves_and_differ_from_none)
 {
 	static const char *const parts[] = {" --", "--", "=",  " ",  "loose-", "skip-", "port", "plugin-load-add",
@@ -94,6 +116,8 @@ int main(void)
 	    cmocka_unit_test(options_differ_by_their_meaning_and_not_by_their_spelling),
 	    cmocka_unit_test(a_copied_line_keeps_a_bare_option_and_quotes_a_value),
 	    cmocka_unit_test(variables_of_a_role_a_machine_or_one_version_are_not_compared),
+	    cmocka_unit_test(a_scheduler_that_cannot_be_started_is_a_difference),
+	    cmocka_unit_test(what_applications_notice_is_told_from_tuning),
 	    cmocka_unit_test(random_options_equal_themselves_and_differ_from_none),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

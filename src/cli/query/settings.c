@@ -6,6 +6,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/config/events.h"
 #include "core/config/options.h"
 
 /* The lists hold shell patterns. These settings name a machine or its installation, or the resource agent gives them. */
@@ -20,7 +21,7 @@ static const char not_configured[] =
     "version* *_version build_id have_* system_time_zone datadir *socket port *_file *_filename *dir *_directory *_path slave_* replica_* "
     "sql_*_skip_counter sync_*_info sync_relay_log binlog_*commit_* binlog_transaction_dependency_tracking "
     "transaction_write_set_extraction "
-    "*expire_logs* performance_schema* event_scheduler ignore_db_dirs max_connect_errors open_files_limit innodb_open_files "
+    "*expire_logs* performance_schema* ignore_db_dirs max_connect_errors open_files_limit innodb_open_files "
     "innodb_*_threads innodb_page_cleaners innodb_buffer_pool_instances innodb_buffer_pool_chunk_size innodb_buffer_pool_size_* "
     "innodb_log_file_buffering thread_pool_size temptable_max_ram back_log host_cache_size";
 /* The resource agent decides when these apply, but their values are the site's. */
@@ -31,7 +32,15 @@ static const char affecting_clients[] =
     "max_connections max_user_connections max_allowed_packet max_prepared_stmt_count max_statement_time max_execution_time "
     "max_heap_table_size max_sp_recursion_depth group_concat_max_len wait_timeout skip_name_resolve require_secure_transport local_infile "
     "default_storage_engine explicit_defaults_for_timestamp innodb_strict_mode sql_require_primary_key log_bin_trust_function_creators "
-    "ft_m*_word_len innodb_ft_m*_token_size div_precision_increment default_week_format lc_time_names block_encryption_mode";
+    "ft_m*_word_len innodb_ft_m*_token_size div_precision_increment default_week_format lc_time_names block_encryption_mode "
+    "foreign_key_checks unique_checks check_constraint_checks sql_safe_updates sql_select_limit sql_big_selects max_join_size "
+    "sql_auto_is_null sql_if_exists sql_generate_invisible_primary_key innodb_force_primary_key auto_increment_increment "
+    "innodb_autoinc_lock_mode completion_type tx_read_only transaction_read_only innodb_snapshot_isolation innodb_rollback_on_timeout "
+    "*lock_wait_timeout idle_*transaction_timeout net_read_timeout net_write_timeout max_sort_length max_recursive_iterations "
+    "cte_max_recursion_depth regexp_*_limit max_session_mem_used connection_memory_limit character_set_collations "
+    "default_collation_for_utf8mb4 default_regex_flags default_tmp_storage_engine enforce_storage_engine disabled_storage_engines "
+    "innodb_default_row_format ft_boolean_syntax innodb_ft_*stopword* ngram_token_size secure_file_priv activate_all_roles_on_login "
+    "mandatory_roles partial_revokes default_password_lifetime " SCHEDULER_VARIABLE;
 static const char secret[] = "*password *_pwd *_token *secret* *_filekey *_auth";
 
 static bool is_listed(const char *list, const char *name)
@@ -144,6 +153,8 @@ void settings_add_variable(struct settings *settings, const char *name, const ch
 {
 	if (str_equal(name, "optimizer_switch") && value)
 		flags_add(settings, name, value);
+	else if (str_equal(name, SCHEDULER_VARIABLE)) /* ON and OFF change with the role */
+		setting_put(settings, name, str_equal(value, "DISABLED") ? value : "available", NULL);
 	else if (name && is_site_setting(name) && !is_listed(not_configured, name))
 		setting_put(settings, name, value ? value : "", NULL);
 }
