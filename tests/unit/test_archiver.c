@@ -75,6 +75,26 @@ TEST(a_primary_archives_nothing_before_its_epoch_marker_is_acknowledged)
 	assert_false(primary_may_archive(ROLE_REPLICA, true, &marked));
 }
 
+TEST(a_demoted_primary_archives_only_what_is_acknowledged_and_not_in_a_switchover)
+{
+	char path[] = "/srv/a", next[] = "db2";
+	struct config config = {.archive = path};
+	const struct facts clean = {.server = {.state = SERVER_UP, .writable = TRI_NO, .waiting_known = TRI_YES},
+				    .record.mode = RECORD_MAJORITY};
+	struct facts unsafe[] = {clean, clean, clean, clean};
+	unsafe[0].server.state = SERVER_KILLED;
+	unsafe[1].server.waiting = 1;
+	unsafe[2].server.waiting_known = TRI_UNKNOWN;
+	unsafe[3].record.mode = RECORD_UNMARKED;
+	assert_true(demoted_may_archive(&config, &clean));
+	for (size_t i = 0; i < ARRAY_LENGTH(unsafe); i++)
+		assert_false(demoted_may_archive(&config, &unsafe[i]));
+	config.instance.notify_promote = next;
+	assert_false(demoted_may_archive(&config, &clean));
+	config.instance.notify_stops = true;
+	assert_true(demoted_may_archive(&config, &clean));
+}
+
 static const char *new_history(const struct history_facts *facts)
 {
 	enum origin origin;
@@ -162,6 +182,7 @@ int main(void)
 	    cmocka_unit_test(an_archiver_is_off_without_an_archive_and_paused_on_a_node_that_does_not_replicate),
 	    cmocka_unit_test(a_missing_mount_never_becomes_an_archive),
 	    cmocka_unit_test(only_the_owner_writes_and_an_archive_with_histories_is_claimed_only_with_proof),
+	    cmocka_unit_test(a_demoted_primary_archives_only_what_is_acknowledged_and_not_in_a_switchover),
 	    cmocka_unit_test(a_primary_archives_nothing_before_its_epoch_marker_is_acknowledged),
 	    cmocka_unit_test(a_new_history_names_its_first_cause),
 	    cmocka_unit_test(a_history_that_is_still_extended_is_left_only_for_a_restore),

@@ -70,6 +70,10 @@ struct access_verdict decide_archive_access(const struct access_facts *facts);
  * transactions that no other node may have. */
 bool primary_may_archive(enum role role, bool writable, const struct record *record);
 
+/* Tells whether a primary that was just demoted archives its last transactions. All of them must be acknowledged. In a switchover the
+ * next primary archives them. */
+bool demoted_may_archive(const struct config *config, const struct facts *facts);
+
 struct history_facts {
 	bool exists, ended;		 /* the newest history; ended: by a restore */
 	bool same_generation;		 /* no RESET MASTER or dump has changed the GTIDs since the history began */

@@ -24,6 +24,7 @@ struct instance {
 	char *notify_promote;			    /* the node that is to be promoted; NULL: none or more than one */
 	char *notify_demote;			    /* the same of the demotion */
 	bool notify_switchover;			    /* before a demotion: the one goes on as a replica, the other takes over */
+	bool notify_stops;			    /* the node that is demoted is also stopped */
 	char *notify_active;			    /* names of the nodes with a running instance, separated by blanks */
 	char *notify_unpromoted;		    /* those that Pacemaker took for replicas when its transition began */
 };

@@ -1,6 +1,6 @@
 /* archiver.h - the archiver, a detached process on each node that archives the binary logs. The primary's archiver does the work; a
- * replica's supplies what the primary has purged or never had. Nothing waits for an archiver, so it may hang as long as the storage
- * does. */
+ * replica's supplies what the primary has purged or never had. Only a stop waits for an archiver, and briefly, so it may hang as long
+ * as the storage does. */
 #ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVER_H
 #define SYSTOLE_RUN_ARCHIVE_ARCHIVER_H
 
@@ -12,6 +12,10 @@
 /* Starts, replaces or ends this node's archiver, as the parameters and the node's role require. `primary` says that the running server
  * is the writable primary. */
 void archiver_tend(struct context *ctx, const struct facts *facts, bool primary);
+/* Replaces the archiver of a primary that was just demoted by one that runs a last round. It does not wait. */
+void archiver_finish(struct context *ctx, const struct facts *facts);
+/* Waits a few seconds at most for that last round, which needs the server. It does not wait if a promotion is to follow. */
+void archiver_await(struct context *ctx);
 /* Tells the archiver to exit, by removing its marker file. It does not wait. */
 void archiver_end(const struct context *ctx);
 

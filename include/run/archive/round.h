@@ -16,6 +16,7 @@ struct archiver {
 	bool owns; /* the archive named this cluster in the last round */
 	struct read_cursor cursor;
 	struct supply_wait supply;
+	const struct gtid_set *demoted_at; /* in the last round of a demoted primary: its position at status.since_s */
 };
 
 /* Runs one round of archiving for the node's role, and records the outcome in archiver->status. */

@@ -59,6 +59,15 @@ bool primary_may_archive(enum role role, bool writable, const struct record *rec
 	return role == ROLE_PRIMARY && writable && record->mode != RECORD_UNMARKED;
 }
 
+bool demoted_may_archive(const struct config *config, const struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	if (!config->archive || (config->instance.notify_promote && !config->instance.notify_stops))
+		return false;
+	return server->state == SERVER_UP && server->writable == TRI_NO && server->waiting_known == TRI_YES && !server->waiting &&
+	       facts->record.mode != RECORD_UNMARKED;
+}
+
 bool decide_new_history(const struct history_facts *facts, enum origin *ret_origin)
 {
 	if (!facts->exists)

@@ -69,9 +69,9 @@ int instance_load(char *const *env, struct instance *ret, struct error *err)
 	in.notify_operation = env_get(env, "OCF_RESKEY_CRM_meta_notify_operation");
 	in.notify_promote = single_name(env_get(env, "OCF_RESKEY_CRM_meta_notify_promote_uname"));
 	in.notify_demote = single_name(env_get(env, "OCF_RESKEY_CRM_meta_notify_demote_uname"));
+	in.notify_stops = in.notify_demote && str_in_list(env_get(env, "OCF_RESKEY_CRM_meta_notify_stop_uname"), in.notify_demote);
 	in.notify_switchover = str_equal(in.notify_type, "pre") && str_equal(in.notify_operation, "demote") && in.notify_demote &&
-			       in.notify_promote && !str_equal(in.notify_demote, in.notify_promote) &&
-			       !str_in_list(env_get(env, "OCF_RESKEY_CRM_meta_notify_stop_uname"), in.notify_demote);
+			       in.notify_promote && !str_equal(in.notify_demote, in.notify_promote) && !in.notify_stops;
 	in.notify_active = str_dup(env_get(env, "OCF_RESKEY_CRM_meta_notify_active_uname"));
 	in.notify_unpromoted = str_dup(env_get(env, "OCF_RESKEY_CRM_meta_notify_unpromoted_uname"));
 	*ret = in;

@@ -145,6 +145,7 @@ static struct verdict stop(struct context *ctx)
 {
 	struct error ignored;
 	uint64_t timeout = ctx->config.shutdown_timeout_ms;
+	archiver_await(ctx);
 	if (timeout && clock_now_ms() + timeout < ctx->near_ms)
 		ctx->near_ms = clock_now_ms() + timeout;
 	ctx->answer_ms = ctx->answer_ms < 2000 ? ctx->answer_ms : 2000;

@@ -10,6 +10,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/action/loop.h"
+#include "run/archive/archiver.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/traffic/hold.h"
@@ -17,6 +18,7 @@
 
 struct verdict action_demote(struct context *ctx)
 {
+	_cleanup_(facts_clear) struct facts facts = {0};
 	struct error err = {0};
 	context_hurry(ctx, false);
 	ctx->answer_ms = ctx->answer_ms < 3000 ? ctx->answer_ms : 3000;
@@ -28,7 +30,7 @@ struct verdict action_demote(struct context *ctx)
 		clients_hold(ctx);
 	}
 	ctx->patience_ms = clock_now_ms() + 3000;
-	struct verdict verdict = run_loop(ctx, decide_demote, LOOK_SERVER | LOOK_SESSIONS, NULL);
+	struct verdict verdict = run_loop(ctx, decide_demote, LOOK_SERVER | LOOK_SESSIONS, &facts);
 	sessions_tell(ctx);
 	_cleanup_free_ char *last = str_printf("%llu", (unsigned long long)ctx->last_session);
 	if (ctx->last_session && store_write(ctx, ctx->sessions_file, last, &err))
@@ -41,5 +43,7 @@ struct verdict action_demote(struct context *ctx)
 	if (verdict.code == OCF_SUCCESS && ran && ctx->server.pid == 0)
 		return verdict_because(REASON_KILLED_AT_DEMOTION, OCF_ERR_GENERIC, "%s%s" KILLED_TO_CLOSE,
 				       ctx->killed_for ? ctx->killed_for : "", ctx->killed_for ? "; " : "");
+	if (verdict.code == OCF_SUCCESS)
+		archiver_finish(ctx, &facts);
 	return verdict;
 }

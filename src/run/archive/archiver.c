@@ -23,6 +23,9 @@
 enum {
 	POLL_MS = 500,
 	RETRY_MS = 2000,
+	LAST_TRIES = 3, /* the last round may collide with one of the archiver that it replaces */
+	LAST_RETRY_MS = 200,
+	LAST_WAIT_MS = 5000,
 };
 
 /* Tells whether this process should go on as the archiver: the marker file names it, and no upgrade has replaced its program. After an
@@ -33,13 +36,18 @@ static bool is_current_archiver(const struct context *ctx)
 	return proc_marker_read(ctx->archiver_marker, &named, NULL) == 0 && named.pid == getpid() && !proc_is_replaced(&named);
 }
 
+static void process_name(const struct context *ctx)
+{
+	prctl(PR_SET_NAME, "systole-archive");
+	log_open(ctx->config.instance.resource, "archiver", NULL, NULL);
+}
+
 static int archiver_main(void *data)
 {
 	struct archiver *archiver = data;
 	const struct context *ctx = archiver->ctx;
 	_cleanup_free_ char *hurry = str_printf("%s/" ARCHIVE_HURRY, ctx->config.archive);
-	prctl(PR_SET_NAME, "systole-archive");
-	log_open(ctx->config.instance.resource, "archiver", NULL, NULL);
+	process_name(ctx);
 	for (uint64_t next_ms = 0; is_current_archiver(ctx); clock_pause_ms(POLL_MS)) {
 		bool hurried = archiver->status.primary && archiver->owns && unlink(hurry) == 0;
 		uint64_t began_ms = clock_now_ms();
@@ -79,10 +87,17 @@ static int archiver_start(struct context *ctx, bool primary, bool changed, const
 		   : 0;
 }
 
+/* Returns how the stored purpose of an archiver for this role and this server process begins. The caller frees. */
+static char *purpose_prefix(const struct context *ctx, bool primary)
+{
+	return str_printf("%d %d ", primary, primary ? (int)ctx->server.pid : 0);
+}
+
 void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
 {
 	enum archiver_mode mode = decide_archiver_mode(&ctx->config, facts, primary);
-	_cleanup_free_ char *before = store_read(ctx->archiver_for_file, 32), *purpose = str_printf("%d %u", primary, ctx->config.checksum);
+	_cleanup_free_ char *before = store_read(ctx->archiver_for_file, 32), *prefix = purpose_prefix(ctx, primary),
+			    *purpose = str_printf("%s%u", prefix, ctx->config.checksum);
 	struct error err;
 	if (mode != ARCHIVER_ON) {
 		if (before)
@@ -94,6 +109,51 @@ void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
 	bool changed = !str_equal(before, purpose);
 	if ((changed || !archiver_runs(ctx)) && archiver_start(ctx, primary, changed, purpose, &err))
 		log_warning("no binary logs are archived: %s", err.sentence);
+}
+
+static int last_round_main(void *data)
+{
+	struct archiver *archiver = data;
+	process_name(archiver->ctx);
+	archiver_round(archiver);
+	for (int tries = 1; archiver->status.failed && tries < LAST_TRIES; tries++) {
+		clock_pause_ms(LAST_RETRY_MS);
+		archiver_round(archiver);
+	}
+	free(archiver->cursor.key);
+	return 0;
+}
+
+void archiver_finish(struct context *ctx, const struct facts *facts)
+{
+	struct archiver archiver = {
+	    .ctx = ctx, .status = {.primary = true, .since_s = clock_wall_s()}, .demoted_at = facts->server.executed};
+	struct error err;
+	if (!archiver.demoted_at || !demoted_may_archive(&ctx->config, facts))
+		return;
+	/* A monitor must have seen this very process as the primary: crash recovery commits what no replica has acknowledged. */
+	_cleanup_free_ char *purpose = store_read(ctx->archiver_for_file, 32), *prefix = purpose_prefix(ctx, true);
+	if (!purpose || !str_starts(purpose, prefix))
+		return;
+	archiver_end(ctx);
+	context_disconnect(ctx);
+	cluster_close();
+	if (proc_detach(ctx->archiver_marker, ctx->worker_log, last_round_main, &archiver, &err))
+		log_warning("the last transactions are not archived: %s", err.sentence);
+}
+
+void archiver_await(struct context *ctx)
+{
+	uint64_t now_ms = clock_now_ms(), spare_ms = ctx->near_ms > now_ms ? (ctx->near_ms - now_ms) / 4 : 0;
+	uint64_t until_ms = now_ms + (spare_ms < LAST_WAIT_MS ? spare_ms : LAST_WAIT_MS);
+	/* Only the archiver of a last round has no stored purpose. */
+	if (ctx->config.instance.notify_promote || path_exists(ctx->archiver_for_file) != PRESENCE_NO)
+		return;
+	while (archiver_runs(ctx) && clock_now_ms() < until_ms)
+		clock_pause_ms(10);
+	ctx->patience_ms += clock_now_ms() - now_ms; /* that time is for the server */
+	if (archiver_runs(ctx))
+		log_warning("the archive is slow, or hangs: it may lack the last transactions until there is a primary again");
 }
 
 void archiver_end(const struct context *ctx)

@@ -176,6 +176,25 @@ static int primary_round(struct round *round, struct error *err)
 	return 0;
 }
 
+/* Appends a demoted primary's last transactions to the newest history. It does nothing if the server or the archive has moved on, because
+ * then there is a new primary. */
+static int demoted_round(struct round *round, struct error *err)
+{
+	struct archiver *archiver = round->archiver;
+	struct append_result result;
+	enum origin origin;
+	if (round_observe(round, err))
+		return -1;
+	const struct history_facts facts = history_observe(round);
+	if (gtid_set_compare(round->logs.limit, archiver->demoted_at) != GTID_EQUAL || decide_new_history(&facts, &origin))
+		return 0;
+	if (archive_append(&round->logs, round->history, &round->tip, &archiver->cursor, &result, err))
+		return -1;
+	_cleanup_gtid_ struct gtid_set *missing = result.missing;
+	return result.diverged || missing ? 0
+					  : archive_history_mark_complete(round->history, archiver->status.since_s, round->tip.number, err);
+}
+
 /* Archives from a replica's binary logs the transactions that the primary has asked for, if any. They are safe to archive, because the
  * primary has executed them. */
 static int replica_round(struct round *round, struct error *err)
@@ -260,7 +279,7 @@ static int access_apply(struct round *round, struct access_facts *facts, struct 
 	case ARCHIVE_CHANGE_OWNER:
 		return round_observe(round, err) || role_check(round, err) || owner_change(&round->archive, &round->own, err) ? -1 : AGAIN;
 	case ARCHIVE_APPEND:
-		return primary_round(round, err);
+		return round->archiver->demoted_at ? demoted_round(round, err) : primary_round(round, err);
 	case ARCHIVE_SUPPLY:
 		return replica_round(round, err);
 	}

@@ -1,17 +1,18 @@
 """The archiver dies, and its store is full, hung or not mounted: commits and monitors go on, and afterwards nothing is missing."""
 import contextlib
 import random
+import re
 import signal
 import time
 
 from suite import check, check_law
 from commandkit.ask import systole
-from durabilitykit.look import others, set_parameter, wait_whole
+from durabilitykit.look import crm_mon, others, set_parameter, wait_whole
 from labkit import process
 from labkit.shell import run
 from rejoinkit.purge import binary_logs, rotate, wait_for_expiry, wait_for_purge
 
-from .look import back_up, expect_complete, histories, metric, wait_for_words, wait_untroubled
+from .look import WITHIN_S, back_up, expect_complete, expect_rows, histories, metric, rows_at, wait_for_words, wait_untroubled
 
 STORE = "/srv/archive"
 MOUNT = f"mount /dev/store {STORE}"
@@ -120,6 +121,48 @@ def hung_switchover(lab):
     return expect_complete(lab)
 
 
+@contextlib.contextmanager
+def all_stopped(lab):
+    role = ["crm_resource", "--resource", "db-clone", "--meta", "--set-parameter", "target-role", "--parameter-value"]
+    lab.on_live_node([*role, "Stopped"])
+    try:
+        lab.wait_until(lambda: not lab.state().where("db"), 90, "the database to stop")
+        yield
+    finally:
+        lab.on_live_node([*role, "Started"])
+
+
+def clean_stop(lab):
+    """Clients write until the primary is demoted, and no regular round is due."""
+    primary = wait_whole(lab)
+    set_parameter(lab, "archive_within", "1h")
+    with lab.start_writers(writers=5, period_ms=20) as application:
+        application.wait_for_ack(after=time.monotonic() + 5)
+        with all_stopped(lab):
+            application.stop()
+            archived = rows_at(lab, primary, "--latest")
+            set_parameter(lab, "archive_within", f"{WITHIN_S}s")
+    expect_rows(archived, set(lab.rows(wait_whole(lab))), "the archive of the stopped database")
+    return f"{len(archived)} rows"
+
+
+def hung_stop(lab):
+    wait_untroubled(lab)
+    with lab.start_writers(writers=5, period_ms=20) as application:
+        application.wait_for_ack()
+        lab.node(1).run(f"fsfreeze --freeze {STORE}", check=True)
+        try:
+            with all_stopped(lab):
+                said = crm_mon(lab)
+                check(not re.search(r"db[ _](stop|demote)", said), said)
+            application.wait_for_ack(after=time.monotonic(), timeout=120)
+        finally:
+            lab.node(1).run(f"fsfreeze --unfreeze {STORE}")
+    wait_untroubled(lab)
+    check(len(histories(lab)) == 1, systole(lab, 1, "backups")[1])
+    return expect_complete(lab)
+
+
 def gap(lab):
     with lab.start_writers(writers=5, period_ms=20) as application:
         unmount(lab)
@@ -147,3 +190,6 @@ TESTS = [("the parameter names another directory", mounted),
          ("the store is not mounted", troubled(unmount, remount, f"{STORE} is not mounted")),
          ("a switchover while the store hangs", hung_switchover),
          ("binary logs that were purged by hand everywhere are a gap with a name", gap)]
+STOP_TESTS = [("the archive gets a file system of its own", mounted),
+              ("a clean stop archives the last commits", clean_stop),
+              ("a stop succeeds while the archive hangs", hung_stop)]
