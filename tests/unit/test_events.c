@@ -41,6 +41,27 @@ TEST(a_note_counts_unless_the_user_has_changed_the_event_since)
 			fail_msg("case %zu", i);
 }
 
+TEST(no_note_covers_a_change_that_was_made_after_it)
+{
+	for (uint64_t seen_s = 5; seen_s < 8; seen_s++) {
+		uint64_t noted_s = event_note_time(&(struct scheduled_event){.created_s = 5, .altered_s = 5}, seen_s);
+		struct scheduled_event replicated = {EVENT_UNKNOWN, 5, 5, false, noted_s ? EVENT_ENABLED : EVENT_UNKNOWN, noted_s};
+		assert_int_equal(event_resumed_status(&replicated), seen_s > 5 ? EVENT_ENABLED : EVENT_UNKNOWN);
+		replicated.altered_s = seen_s;
+		assert_int_equal(event_resumed_status(&replicated), EVENT_UNKNOWN);
+	}
+}
+
+TEST(the_scheduler_is_noted_once_it_has_run_events_or_was_set_by_hand)
+{
+	assert_int_equal(scheduler_to_note(SCHEDULER_ON, true, false, EVENT_UNKNOWN), EVENT_UNKNOWN);
+	assert_int_equal(scheduler_to_note(SCHEDULER_OFF, false, true, EVENT_UNKNOWN), EVENT_UNKNOWN);
+	assert_int_equal(scheduler_to_note(SCHEDULER_ON, true, true, EVENT_UNKNOWN), EVENT_ENABLED);
+	assert_int_equal(scheduler_to_note(SCHEDULER_OFF, true, false, EVENT_UNKNOWN), EVENT_ENABLED);
+	assert_int_equal(scheduler_to_note(SCHEDULER_OFF, false, true, EVENT_ENABLED), EVENT_DISABLED);
+	assert_int_equal(scheduler_to_note(SCHEDULER_DISABLED, false, true, EVENT_ENABLED), EVENT_ENABLED);
+}
+
 TEST(a_definer_stays_text)
 {
 	_cleanup_free_ char *user = event_definer_quote("a@b`c@%"), *role = event_definer_quote("clerk@");
@@ -53,6 +74,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_scheduler_is_configured_as_the_server_reads_its_options),
 	    cmocka_unit_test(a_note_counts_unless_the_user_has_changed_the_event_since),
+	    cmocka_unit_test(no_note_covers_a_change_that_was_made_after_it),
+	    cmocka_unit_test(the_scheduler_is_noted_once_it_has_run_events_or_was_set_by_hand),
 	    cmocka_unit_test(a_definer_stays_text),
 	};
 

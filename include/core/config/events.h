@@ -34,13 +34,18 @@ struct scheduled_event {
 	uint64_t created_s, altered_s;
 	bool here;		 /* it was last changed on this server */
 	enum event_status noted; /* by the last primary; UNKNOWN: there is no note */
-	uint64_t noted_s;
+	uint64_t noted_s;	 /* the note covers all changes up to the end of this second */
 };
 
 /* Returns the status that a new primary is to give the event; UNKNOWN: only a person can tell. */
 enum event_status event_resumed_status(const struct scheduled_event *event);
 /* Returns the status that a primary is to note; UNKNOWN: the note stays as it is. */
 enum event_status event_status_to_note(const struct scheduled_event *event);
+/* Returns the noted_s for a note of an event that was read at seen_s. Returns 0 if it cannot be noted yet: during the second of its last
+ * change, another change would leave no trace on a replica. */
+uint64_t event_note_time(const struct scheduled_event *event, uint64_t seen_s);
+/* Returns the state that a primary is to note for its scheduler. UNKNOWN: no note is to exist, and the next primary goes by its options. */
+enum event_status scheduler_to_note(enum scheduler configured, bool runs, bool has_events, enum event_status noted);
 /* Returns "user@host", or the "role@" of MariaDB, as quoted identifiers. The caller frees. */
 char *event_definer_quote(const char *definer);
 

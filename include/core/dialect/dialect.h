@@ -144,7 +144,7 @@ enum statement {
 	STATEMENT_NOTE,	   /* {epoch} {node} {reason}: a mark, unless the server is closed by now */
 	STATEMENT_IDENTITY, /* one row: written, the reason of the newest mark of epoch 0; derived, a hash of the oldest mark */
 	/* Of scheduled events, see dialect_events.h. */
-	STATEMENT_EVENTS,	    /* rows: name, quoted; status, created, altered, here, definer, mode, charset, collation_name */
+	STATEMENT_EVENTS,	    /* rows: name, quoted; status, created, seen, altered, here, definer, mode, charset, collation_name */
 	STATEMENT_EVENTS_RUNNING,   /* one row: found, their names; NULL where no event can write on a replica */
 	STATEMENT_EVENTS_SCHEDULER, /* {on} */
 	STATEMENT_EVENTS_ENCODE,    /* one row: found, {value} in the character set {name} */

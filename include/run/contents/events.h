@@ -10,6 +10,8 @@
 
 /* Stops the scheduler. Events that are running go on. */
 int events_stop(struct context *ctx, struct error *err);
+/* Waits for a second if an event has changed in the current one, so that all events can be noted afterwards. */
+void events_await_second(struct context *ctx);
 /* Notes each event's status, and whether the scheduler runs, in systole.event of a primary that is about to be adopted. */
 int events_note_outside(struct context *ctx, bool scheduler, struct error *err);
 /* Stops the scheduler of an old primary, and disables its events as replication would, so that a restart runs none. Nothing is logged. */

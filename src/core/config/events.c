@@ -39,6 +39,23 @@ enum event_status event_status_to_note(const struct scheduled_event *event)
 	return status != event->noted || event->altered_s > event->noted_s ? status : EVENT_UNKNOWN;
 }
 
+uint64_t event_note_time(const struct scheduled_event *event, uint64_t seen_s)
+{
+	if (event->altered_s == seen_s)
+		return 0;
+	return event->altered_s < seen_s ? seen_s - 1 : event->altered_s;
+}
+
+enum event_status scheduler_to_note(enum scheduler configured, bool runs, bool has_events, enum event_status noted)
+{
+	if (configured == SCHEDULER_DISABLED)
+		return noted;
+	bool as_configured = configured == (runs ? SCHEDULER_ON : SCHEDULER_OFF), in_use = has_events && (runs || noted);
+	if (as_configured && !in_use)
+		return EVENT_UNKNOWN;
+	return runs ? EVENT_ENABLED : EVENT_DISABLED;
+}
+
 char *event_definer_quote(const char *definer)
 {
 	struct strbuf out = {0};

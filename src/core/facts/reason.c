@@ -89,7 +89,7 @@ static const struct {
 	"MariaDB has not found systole_kill.so in its plugin_dir, or has refused it. The server's error log says which. Link the file "
 	"there, or install a newer Systole if the log says \"API version\". Then run `systole restart`."},
     [REASON_EVENTS_NOT_RUNNING] = {"events-not-running", SEVERITY_WARNING, CONDITION_NONE, TOPIC_PARAMETERS,
-	"\"event NAME does not run: ...\", \"events cannot follow the primary: ...\"",
+	"\"... events do not run ...\", \"events cannot follow the primary: ...\"",
 	"Run the command in the message on the primary. See [Scheduled events](../how-to/applications.md#scheduled-events)."},
     [REASON_DATADIR_OWNER] = {"datadir-owner", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PARAMETERS,
 	"\"parameter datadir: ... belongs to user id N and not to mysql\"",

@@ -232,8 +232,10 @@ static void events_hand_over(struct context *ctx)
 		return;
 	ctx->answer_ms = EVENTS_MS;
 	observe(ctx, LOOK_SERVER, &facts);
-	if (facts.local_role == ROLE_PRIMARY && ctx->sql && facts_commits_flow(&facts))
+	if (facts.local_role == ROLE_PRIMARY && ctx->sql && facts_commits_flow(&facts)) {
+		events_await_second(ctx);
 		(void)events_tend(ctx, &facts, &ignored);
+	}
 	ctx->answer_ms = answer_ms;
 	context_disconnect(ctx);
 }

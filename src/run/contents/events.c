@@ -20,11 +20,12 @@
 
 /* A monitor changes events and notes for so long, and leaves the rest to the next one. */
 #define WORK_MS 1000
+#define NAMES_MAX 150 /* bytes of event names in a message */
 
 /* A row of systole.event. */
 struct note {
 	const char *name;
-	enum event_status status;
+	enum event_status status; /* UNKNOWN: NULL, for the user to fill in */
 	uint64_t noted_s;
 	bool used; /* its event exists */
 };
@@ -73,19 +74,26 @@ static enum sql_outcome catalog_read(struct context *ctx, struct catalog *catalo
 	catalog->notes = mem_grow(NULL, catalog->rows.rows + 1, sizeof(*catalog->notes));
 	for (size_t i = 0; i < catalog->rows.rows; i++)
 		catalog->notes[i] = (struct note){.name = text_at(&catalog->rows, i, "name"),
-						  .status = number_at(&catalog->rows, i, "enabled") ? EVENT_ENABLED : EVENT_DISABLED,
+						  .status = !sql_value(&catalog->rows, i, "enabled")  ? EVENT_UNKNOWN
+							    : number_at(&catalog->rows, i, "enabled") ? EVENT_ENABLED
+												      : EVENT_DISABLED,
 						  .noted_s = number_at(&catalog->rows, i, "noted")};
 	qsort(catalog->notes, catalog->rows.rows, sizeof(*catalog->notes), note_compare);
 	return sql_table_is_missing(ctx->sql, outcome) ? SQL_OK : outcome;
 }
 
+static struct note *note_find(const struct catalog *catalog, const char *name)
+{
+	return bsearch(&(struct note){.name = name}, catalog->notes, catalog->rows.rows, sizeof(struct note), note_compare);
+}
+
 /* Returns the note of this name, or an empty one, and keeps it from being deleted. */
 static struct note note_use(struct catalog *catalog, const char *name)
 {
-	struct note key = {.name = name}, *note = bsearch(&key, catalog->notes, catalog->rows.rows, sizeof(key), note_compare);
+	struct note *note = note_find(catalog, name);
 	if (note)
 		note->used = true;
-	return note ? *note : key;
+	return note ? *note : (struct note){0};
 }
 
 static struct scheduled_event event_at(struct catalog *catalog, size_t row)
@@ -103,7 +111,19 @@ static struct scheduled_event event_at(struct catalog *catalog, size_t row)
 					.noted_s = note.noted_s};
 }
 
+/* Tells whether replication has disabled the event, and nobody has given it a status on this server since. */
+static bool is_suspended(const struct scheduled_event *event)
+{
+	return !event->status && !event->here;
+}
+
 /* --- The scheduler --- */
+
+static enum event_status scheduler_noted(const struct catalog *catalog)
+{
+	const struct note *note = note_find(catalog, SCHEDULER_VARIABLE);
+	return note ? note->status : EVENT_UNKNOWN;
+}
 
 /* Returns what was configured when the server started. Where a released agent has started it, the option file is read now. */
 static enum scheduler scheduler_remembered(struct context *ctx)
@@ -129,31 +149,36 @@ static bool may_change(struct context *ctx, const struct catalog *catalog)
 	return catalog->outside || (clock_now_ms() < catalog->until_ms && managed_now(ctx) != TRI_NO);
 }
 
-static int note_write(struct context *ctx, struct catalog *catalog, const char *name, enum event_status status, uint64_t altered_s,
+static int note_write(struct context *ctx, struct catalog *catalog, const char *name, enum event_status status, uint64_t noted_s,
 		      struct error *err)
 {
-	_cleanup_free_ char *seconds = str_printf("%llu", (unsigned long long)altered_s);
+	_cleanup_free_ char *seconds = str_printf("%llu", (unsigned long long)noted_s);
 	if (!may_change(ctx, catalog))
 		return 0;
 	if (!catalog->has_table &&
 	    (context_do(ctx, STATEMENT_MARK_SCHEMA, err, NULL) || context_do(ctx, STATEMENT_EVENTS_TABLE, err, NULL)))
 		return -1;
 	catalog->has_table = true;
-	return context_do(ctx, STATEMENT_EVENTS_NOTE, err, "name", name, "on", status == EVENT_ENABLED ? "1" : "0", "seconds", seconds,
-			  NULL);
+	return context_do(ctx, STATEMENT_EVENTS_NOTE, err, "name", name, "on",
+			  status == EVENT_ENABLED ? "1"
+			  : status		  ? "0"
+						  : "NULL",
+			  "seconds", seconds, NULL);
 }
 
-/* Brings systole.event up to date. The scheduler has a note only while it differs from what is configured. */
+/* Brings systole.event up to date. An event whose status is not known gets a row without one. */
 static int notes_write(struct context *ctx, struct catalog *catalog, bool runs, enum scheduler configured, struct error *err)
 {
-	enum event_status scheduler = runs ? EVENT_ENABLED : EVENT_DISABLED;
-	if ((!configured || runs != (configured == SCHEDULER_ON)) && note_use(catalog, SCHEDULER_VARIABLE).status != scheduler &&
+	enum event_status scheduler = scheduler_to_note(configured, runs, catalog->events.rows > 0, scheduler_noted(catalog));
+	if (scheduler && note_use(catalog, SCHEDULER_VARIABLE).status != scheduler &&
 	    note_write(ctx, catalog, SCHEDULER_VARIABLE, scheduler, 0, err))
 		return -1;
 	for (size_t i = 0; i < catalog->events.rows; i++) {
 		const struct scheduled_event event = event_at(catalog, i);
 		enum event_status status = event_status_to_note(&event);
-		if (status && note_write(ctx, catalog, text_at(&catalog->events, i, "name"), status, event.altered_s, err))
+		bool unknown = is_suspended(&event) && !event_resumed_status(&event) && event.altered_s > event.noted_s;
+		uint64_t noted_s = event_note_time(&event, number_at(&catalog->events, i, "seen"));
+		if ((status || unknown) && noted_s && note_write(ctx, catalog, text_at(&catalog->events, i, "name"), status, noted_s, err))
 			return -1;
 	}
 	for (size_t i = 0; i < catalog->rows.rows; i++)
@@ -163,9 +188,23 @@ static int notes_write(struct context *ctx, struct catalog *catalog, bool runs, 
 	return 0;
 }
 
+void events_await_second(struct context *ctx)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct error ignored;
+	bool fresh = false;
+	if (context_query(ctx, ctx->sql, STATEMENT_EVENTS, &rows, &ignored, NULL) != SQL_OK)
+		return;
+	for (size_t i = 0; i < rows.rows; i++)
+		fresh |= number_at(&rows, i, "altered") == number_at(&rows, i, "seen");
+	if (fresh)
+		clock_pause_ms(1000);
+}
+
 int events_note_outside(struct context *ctx, bool scheduler, struct error *err)
 {
 	_cleanup_(catalog_clear) struct catalog catalog = {.outside = true};
+	events_await_second(ctx);
 	return catalog_read(ctx, &catalog, err) == SQL_OK ? notes_write(ctx, &catalog, scheduler, SCHEDULER_UNKNOWN, err) : -1;
 }
 
@@ -211,7 +250,7 @@ static int events_resume(struct context *ctx, struct catalog *catalog, struct er
 		if (rc && event.status == EVENT_ENABLED)
 			return -1;
 	}
-	enum event_status noted = note_use(catalog, SCHEDULER_VARIABLE).status;
+	enum event_status noted = scheduler_noted(catalog);
 	enum scheduler configured = scheduler_remembered(ctx);
 	bool runs = configured != SCHEDULER_DISABLED && (noted ? noted == EVENT_ENABLED : configured == SCHEDULER_ON);
 	if ((runs && context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "ON", NULL)) || rc)
@@ -251,21 +290,61 @@ int events_suspend_outside(struct context *ctx, struct error *err)
 	return session_restore(ctx, rc, err);
 }
 
-/* Fails with the name of an event that replication has disabled, and of which no current note exists. */
-static int events_check(struct catalog *catalog, struct error *err)
+/* Gives suspended events the status that the user has filled in. This is logged, because the last primary may still have another one. */
+static int answers_apply(struct context *ctx, struct catalog *catalog, struct error *err)
 {
+	int rc = 0;
+	bool altered = false;
 	for (size_t i = 0; i < catalog->events.rows; i++) {
 		const struct scheduled_event event = event_at(catalog, i);
-		if (event.status || event.here)
+		enum event_status status = event_resumed_status(&event);
+		if (!is_suspended(&event) || !status || !may_change(ctx, catalog))
+			continue;
+		altered = true;
+		if (event_alter(ctx, &catalog->events, i, status, err))
+			rc = -1;
+	}
+	if (altered)
+		context_disconnect(ctx); /* it has other settings now */
+	return rc;
+}
+
+/* Fails if the status of any event is not known. A message is short and ASCII, so it has only the names that fit. */
+static int unknown_check(struct catalog *catalog, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf names = {0};
+	size_t count = 0, named = 0;
+	for (size_t i = 0; i < catalog->events.rows; i++) {
+		const struct scheduled_event event = event_at(catalog, i);
+		if (!is_suspended(&event) || event_resumed_status(&event))
 			continue;
 		const char *name = text_at(&catalog->events, i, "name");
-		_cleanup_free_ char *definer = event_definer_quote(text_at(&catalog->events, i, "definer"));
-		_cleanup_free_ char *remedy =
-		    str_printf("Run this with ENABLE or DISABLE: ALTER DEFINER = %s EVENT %s ENABLE", definer, name);
-		error_set(err, OCF_ERR_GENERIC, "event %s does not run: whether it was enabled on the last primary is not known", name);
-		return error_remedy(err, remedy);
+		_cleanup_free_ char *plain = str_dup(name);
+		str_plain(plain, '?');
+		count++;
+		if (str_equal(plain, name) && names.length + strlen(name) < NAMES_MAX)
+			strbuf_addf(&names, "%s%s", named++ ? ", " : " (", name);
 	}
-	return 0;
+	if (!count)
+		return 0;
+	if (named)
+		strbuf_add(&names, named < count ? ", ...)" : ")");
+	error_set(err, OCF_ERR_GENERIC, "%zu %s not run%s: the status on the last primary is not known", count,
+		  count == 1 ? "event does" : "events do", named ? names.text : "");
+	return error_remedy(err, "The table systole.event has a NULL for each: set it to 1 or 0. To enable all: "
+				 "UPDATE systole.event SET enabled = 1 WHERE enabled IS NULL");
+}
+
+/* Fails if events that ran on the last primary, or may have, do not run here. */
+static int events_check(struct context *ctx, struct catalog *catalog, struct error *err)
+{
+	bool enabled = false;
+	for (size_t i = 0; i < catalog->events.rows; i++)
+		enabled |= event_at(catalog, i).status == EVENT_ENABLED;
+	if (!enabled || scheduler_noted(catalog) != EVENT_ENABLED || scheduler_remembered(ctx) != SCHEDULER_DISABLED)
+		return unknown_check(catalog, err);
+	error_set(err, OCF_ERR_GENERIC, "events do not run: this server was started with " SCHEDULER_VARIABLE "=DISABLED");
+	return error_remedy(err, "Remove that from its option file, then: systole restart");
 }
 
 int events_tend(struct context *ctx, const struct facts *facts, struct error *err)
@@ -285,7 +364,9 @@ int events_tend(struct context *ctx, const struct facts *facts, struct error *er
 	} else if (!lacks) {
 		bool failed = facts_commits_flow(facts) &&
 			      notes_write(ctx, &catalog, facts->server.scheduler == TRI_YES, scheduler_remembered(ctx), err);
-		rc = failed && sql_errno(ctx->sql) ? error_wrap(err, "events cannot follow the primary") : events_check(&catalog, err);
+		rc = failed && sql_errno(ctx->sql) ? error_wrap(err, "events cannot follow the primary") : events_check(ctx, &catalog, err);
+		if (!failed && facts_commits_flow(facts) && answers_apply(ctx, &catalog, err))
+			rc = -1;
 	}
 	if (!lacks)
 		return rc;

@@ -12,7 +12,9 @@ from upkeepkit.command import ends, ready
 from .identity import stopped
 
 TICK = "ON SCHEDULE EVERY 1 SECOND DO INSERT INTO lab.ticks (server, name, at) VALUES (@@server_id, '{}', UTC_TIMESTAMP(6))"
-DEFINITIONS = "SELECT event_name, definer, sql_mode, time_zone, character_set_client, collation_connection, starts FROM information_schema.events ORDER BY 1"
+NEXT_SECOND = "DO SLEEP(1 - MICROSECOND(NOW(6)) / 1e6)"
+ENABLE_ALL = "UPDATE systole.event SET enabled = 1 WHERE enabled IS NULL"
+DEFINITIONS = "SELECT HEX(event_name), definer, sql_mode, time_zone, character_set_client, collation_connection, starts FROM information_schema.events ORDER BY 1"
 
 
 def begin(lab):
@@ -74,17 +76,71 @@ def rebuilt(lab):
 
 
 def last_moment(lab):
-    """No monitor sees the change."""
+    """No monitor sees the changes. The advised statement is typed into a client with another character set than the events have."""
     primary = expect_running(lab)
     lab.on_live_node("crm_attribute --name maintenance-mode --update true")
     time.sleep(3)
-    lab.sql(primary, "ALTER EVENT lab.tick DISABLE")
+    lab.sql(primary, f"ALTER EVENT lab.tick DISABLE; SET NAMES latin1; CREATE EVENT lab.`zählen` {TICK.format('new')}")
+    definitions = lab.sql(primary, DEFINITIONS)
     lab.node(primary).power_off()
     lab.wait_until(lambda: primary not in lab.state().online and bool(lab.state().dc), 60, f"{primary} to be missed")
     lab.on_live_node("crm_attribute --name maintenance-mode --delete")
-    says(lab, others(lab, primary)[0], "EVENT `lab`.`tick` ENABLE")
+    said = plain(says(lab, others(lab, primary)[0], "2 events do not run"))
+    check("`lab`.`tick`" in said and "??" not in said and ENABLE_ALL in said, said)
     lab.node(primary).power_on()
-    lab.sql(expect_running(lab, {"user"}), "ALTER EVENT lab.tick ENABLE")
+    lab.sql(expect_running(lab, {"user"}), f"SET NAMES utf8mb4; {ENABLE_ALL}")
+    expect_running(lab, {"root", "user", "new"})
+    switch_to(lab, primary)
+    expect_running(lab, {"root", "user", "new"})
+    for node in lab.nodes:
+        check(lab.sql(node, DEFINITIONS) == definitions, f"{definitions} have become {lab.sql(node, DEFINITIONS)} on {node.name}")
+    lab.sql(primary, "SET NAMES latin1; DROP EVENT lab.`zählen`")
+
+
+def same_second(lab):
+    """An event's time of change has whole seconds. It is created as one begins, and disabled as soon as it has a note."""
+    primary = expect_running(lab)
+    lab.sql(primary, f"{NEXT_SECOND}; CREATE EVENT lab.brief {TICK.format('brief')}")
+    lab.wait_until(lambda: lab.sql(primary, "SELECT 1 FROM systole.event WHERE name LIKE '%brief%'"), 30, "a note", interval=0.01)
+    lab.sql(primary, "ALTER EVENT lab.brief DISABLE")
+    lab.fault("kill-mysqld", primary)
+    lab.wait_until(lambda: lab.primary() not in (None, primary), 60, "another node to be promoted")
+    lab.sql(expect_running(lab), "DROP EVENT lab.brief")
+
+
+def switch_to(lab, name):
+    ends(lab, ready(lab), 0, "is the primary", "switchover", "--to", name)
+    lab.wait_until(lambda: lab.node(name).run("test -e /run/systole/db/events-resumed").ok, 20, "the events to be resumed")
+
+
+def just_created(lab):
+    primary = expect_running(lab)
+    lab.sql(primary, f"{NEXT_SECOND}; CREATE EVENT lab.fresh {TICK.format('fresh')}")
+    ends(lab, primary, 0, "is the primary", "switchover")
+    lab.sql(expect_running(lab, {"root", "user", "fresh"}), "DROP EVENT lab.fresh")
+
+
+def configure(lab, name, value):
+    with stopped(lab, name):
+        lab.node(name).run(f"sed -i 's/^event_scheduler.*/event_scheduler = {value}/' /etc/mysql/lab.cnf", check=True)
+
+
+def files_differ(lab):
+    first = expect_running(lab)
+    second = others(lab, first)[0]
+    configure(lab, second, "OFF")
+    switch_to(lab, second)
+    expect_running(lab)
+    lab.sql(second, "SET GLOBAL event_scheduler = OFF")
+    switch_to(lab, first)
+    check(lab.sql(first, "SELECT @@event_scheduler") == [["OFF"]], "the scheduler was switched on again")
+    lab.sql(first, "SET GLOBAL event_scheduler = ON")
+    configure(lab, second, "DISABLED")
+    says(lab, ready(lab), f"DISABLED on {second}", "check")
+    ends(lab, first, 0, "is the primary", "switchover", "--to", second)
+    says(lab, first, "event_scheduler=DISABLED")
+    switch_to(lab, first)
+    configure(lab, second, "ON")
     expect_running(lab)
 
 
@@ -124,5 +180,8 @@ def limited(lab):
 TESTS = [("events run through a failover, a switchover and a rolling restart, on one node, without a rebuild", follow),
          ("events run on a node that was rebuilt", rebuilt),
          ("an event that was disabled just before a crash stays so, and is named", last_moment),
+         ("an event that was created and disabled in one second does not run after a crash", same_second),
+         ("an event that was created just before a switchover runs after it", just_created),
+         ("the scheduler keeps its state among nodes whose option files differ, or that is reported", files_differ),
          ("a scheduler that was switched off stays off after a switchover", switched_off),
          ("rebuilds for an unmanaged event end, and the event is named", limited, "mariadb")]
