@@ -61,7 +61,7 @@ def own_transaction(lab):
     name = wait_whole(lab)
     lab.fault("kill-mysqld", name)
     lab.wait_until(lambda: lab.primary() not in (None, name), ELECTION_S, "another primary")
-    wait_whole(lab)
+    check(wait_whole(lab) != name, f"{name} is the primary again")
     with Trial(lab, expect_move=False, settle=COPY_S) as trial:
         before = copies(lab, name)
         started = time.monotonic()

@@ -3,7 +3,7 @@ import time
 
 from suite import check
 from durabilitykit.hands import copies
-from durabilitykit.look import others, set_parameters, wait_acknowledging, wait_whole
+from durabilitykit.look import others, says, set_parameters, wait_acknowledging, wait_whole
 
 EXPIRY_S = 2            # of the option file in these tests: soon
 LOOK_S = 45             # the nodes look at each other every 30 s
@@ -65,10 +65,24 @@ def wait_for_purge(lab, name, log):
     lab.wait_until(purged, 30, f"{log} to be purged on {name}")
 
 
+def set_expiry(lab, short):
+    """Restarts the servers with or without the short expiry. Pacemaker leaves out a node whose last action was a demotion. That node
+    must say so, and is then restarted, as the manual advises."""
+    option = f"--binlog-expire-logs-seconds={EXPIRY_S}"
+    set_parameters(lab, additional_parameters=option if short else None)
+    for node in lab.nodes:
+        def is_current(node=node):
+            return (option in node.run("cat /run/systole/db/launched").stdout) == short
+        lab.wait_until(lambda node=node: is_current() or "old value of parameter" in says(lab, node.name), 30, f"{node.name} to ask for a restart")
+        if not is_current():
+            lab.on_live_node(["crm_resource", "--restart", "--resource", "db-clone", "--node", node.name], timeout=180)
+            lab.wait_settled(120, failures_ok=True)
+
+
 def begin(lab, **parameters):
     """A short expiry, which is in force on all nodes once they have seen each other. Returns the primary, and a replica."""
     set_parameters(lab, **parameters)       # by itself: it would overtake the restarts of the next
-    set_parameters(lab, additional_parameters=f"--binlog-expire-logs-seconds={EXPIRY_S}")
+    set_expiry(lab, True)
     primary = wait_whole(lab)
     everybody = [node.name for node in lab.nodes]
     wait_for_expiry(lab, everybody, True)
@@ -107,7 +121,7 @@ def kept_for_a_missing_node(lab):
             wait_for_purge(lab, node, oldest[node])
     finally:
         standby(lab, name, False)
-        set_parameters(lab, additional_parameters=None)
+        set_expiry(lab, False)
     return f"kept after {held:.0f} s, {name} came back without a copy, expire again after {back:.0f} s"
 
 
@@ -127,7 +141,7 @@ def limit_reached(lab):
     finally:
         standby(lab, name, False)
         set_parameters(lab, binlog_keep_size=None)
-        set_parameters(lab, additional_parameters=None)
+        set_expiry(lab, False)
     wait_whole(lab)
     return f"{primary} let them go {took:.0f} s after there were more than {LIMIT >> 10} KiB, with {len(stay)} of {len(lab.nodes)} nodes up"
 
@@ -144,7 +158,7 @@ def give_way(lab):
     finally:
         lab.fault("clear-disk-scarce", primary)
         standby(lab, name, False)
-        set_parameters(lab, additional_parameters=None)
+        set_expiry(lab, False)
     wait_whole(lab)
 
 
