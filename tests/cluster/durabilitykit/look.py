@@ -133,6 +133,21 @@ def break_server(lab, name):
         lab.fault("kill-mysqld", name)
 
 
+def replace_primary(lab, name):
+    """Switches the primary's node off until another node is writable. With two voters, a server that only crashes is started again before
+    the election, and may win it."""
+    def replaced():
+        primary = lab.primary()
+        return primary not in (None, name) and lab.sql(primary, "SELECT @@GLOBAL.read_only", check=False).stdout.strip() == "0"
+    lab.set("reboot-after", "never")
+    try:
+        lab.fault("kill-node", name)
+        lab.wait_until(replaced, 60, "another node to be promoted")
+    finally:
+        lab.set("reboot-after", "1")
+        lab.node(name).power_on()
+
+
 def boot_broken(lab, name):
     """Switches a node on whose server cannot be started: it is so before its Pacemaker is there."""
     node = lab.node(name)

@@ -9,7 +9,7 @@ from topologykit.maintenance import START, STOP, wait_online
 
 from .alone import alone_and_back, alone_and_killed
 from .hands import copies
-from .look import crm_mon, expect_nobody_open, others, set_parameters, wait_acknowledging, wait_for_mode, wait_for_sentence, wait_whole
+from .look import crm_mon, expect_nobody_open, others, replace_primary, set_parameters, wait_acknowledging, wait_for_mode, wait_for_sentence, wait_whole
 from .voters import set_clone_max
 
 MEMBERSHIP_S = 1.0 + 1.2        # Corosync's token, and the consensus on who is left
@@ -102,16 +102,16 @@ def peer_boots_alone(lab):
 
 def dies_with(lab, statement):
     """durability=majority: the primary dies with a statement that nobody has received. Returns the trial, once a write is acknowledged again."""
-    with Trial(lab, expect_move=True) as trial:
+    with Trial(lab, expect_move=True, writers=1) as trial:      # behind more waiting commits it would not be logged
         unseen = threading.Thread(target=lab.sql, args=(trial.before, statement, 30, False))
+        peer, = others(lab, trial.before)
         try:
-            lab.fault("block-replication", trial.before)
+            lab.fault("block-replication", peer)
             unseen.start()
-            time.sleep(1)
-            lab.fault("kill-mysqld", trial.before)
-            lab.wait_until(lambda: lab.primary() not in (None, trial.before), 60, "the other node to be promoted")
+            lab.wait_until(lambda: lab.node(trial.before).run(f"grep -qF '{statement}' {lab.datadir}/binlog.[0-9]*").ok, 20, "it to be logged")
+            replace_primary(lab, trial.before)
         finally:
-            lab.fault("clear-block-replication", trial.before)
+            lab.fault("clear-block-replication", peer)
         trial.application.wait_for_ack(after=time.monotonic(), timeout=60)
         unseen.join()
     return trial
@@ -163,6 +163,7 @@ def definition_undone(lab):
         set_parameters(lab, durability=None)
     tables = {node.name: lab.sql(node.name, "SHOW TABLES FROM lab") for node in lab.nodes}
     check_law(tables[trial.before] == tables[trial.after], f"the nodes have different tables: {tables}")
+    check(["unseen"] not in tables[trial.before], "the table is still there")
     check(copies(lab, trial.before) == copies_before, f"{trial.before} was filled again")
     return trial.note
 

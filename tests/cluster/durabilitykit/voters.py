@@ -4,7 +4,7 @@ import time
 
 from suite import Trial, check_time
 
-from .look import LOCAL, SETTLED_S, others, published_record, record, wait_whole
+from .look import LOCAL, SETTLED_S, others, published_record, record, replace_primary, wait_whole
 
 PAUSE_S = 3.0           # in which writes go on while an instance comes or goes
 RECORDED_S = 65         # from the change to the record: half a minute until it is seen, as much until the last node has stored it
@@ -54,7 +54,7 @@ def change(lab, before, number):
 def move(lab, names):
     """A failover among these."""
     with Trial(lab, expect_move=True, nodes=names) as trial:
-        lab.fault("kill-mysqld", trial.before)
+        replace_primary(lab, trial.before)
     return trial.note
 
 
