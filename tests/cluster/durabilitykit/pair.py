@@ -163,7 +163,7 @@ def definition_undone(lab):
         set_parameters(lab, durability=None)
     tables = {node.name: lab.sql(node.name, "SHOW TABLES FROM lab") for node in lab.nodes}
     check_law(tables[trial.before] == tables[trial.after], f"the nodes have different tables: {tables}")
-    check(["unseen"] not in tables[trial.before], "the table is still there")
+    check_law(["unseen"] not in tables[trial.before], "the table is still there")
     check(copies(lab, trial.before) == copies_before, f"{trial.before} was filled again")
     return trial.note
 
