@@ -66,10 +66,7 @@ static int note_compare(const void *a, const void *b)
 
 static enum sql_outcome catalog_read(struct context *ctx, struct catalog *catalog, struct error *err)
 {
-	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_EVENTS, &catalog->events, err, NULL);
-	if (outcome != SQL_OK)
-		return outcome;
-	outcome = context_query(ctx, ctx->sql, STATEMENT_EVENTS_NOTED, &catalog->rows, err, NULL);
+	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_EVENTS_NOTED, &catalog->rows, err, NULL);
 	catalog->has_table = outcome == SQL_OK;
 	catalog->notes = mem_grow(NULL, catalog->rows.rows + 1, sizeof(*catalog->notes));
 	for (size_t i = 0; i < catalog->rows.rows; i++)
@@ -79,7 +76,9 @@ static enum sql_outcome catalog_read(struct context *ctx, struct catalog *catalo
 												      : EVENT_DISABLED,
 						  .noted_s = number_at(&catalog->rows, i, "noted")};
 	qsort(catalog->notes, catalog->rows.rows, sizeof(*catalog->notes), note_compare);
-	return sql_table_is_missing(ctx->sql, outcome) ? SQL_OK : outcome;
+	if (outcome != SQL_OK && !sql_table_is_missing(ctx->sql, outcome))
+		return outcome;
+	return context_query(ctx, ctx->sql, STATEMENT_EVENTS, &catalog->events, err, NULL);
 }
 
 static struct note *note_find(const struct catalog *catalog, const char *name)
@@ -339,8 +338,8 @@ static int unknown_check(struct catalog *catalog, struct error *err)
 static int events_check(struct context *ctx, struct catalog *catalog, struct error *err)
 {
 	bool enabled = false;
-	for (size_t i = 0; i < catalog->events.rows; i++)
-		enabled |= event_at(catalog, i).status == EVENT_ENABLED;
+	for (size_t i = 0; i < catalog->rows.rows; i++)
+		enabled |= catalog->notes[i].status == EVENT_ENABLED && !str_equal(catalog->notes[i].name, SCHEDULER_VARIABLE);
 	if (!enabled || scheduler_noted(catalog) != EVENT_ENABLED || scheduler_remembered(ctx) != SCHEDULER_DISABLED)
 		return unknown_check(catalog, err);
 	error_set(err, OCF_ERR_GENERIC, "events do not run: this server was started with " SCHEDULER_VARIABLE "=DISABLED");
@@ -354,6 +353,8 @@ int events_tend(struct context *ctx, const struct facts *facts, struct error *er
 	const char *const grants[] = {dialect_statement(ctx->dialect, STATEMENT_EVENTS_GRANT), NULL};
 	_cleanup_free_ char *lacks = context_lacks(ctx, ctx->sql, grants);
 	enum sql_outcome outcome = catalog_read(ctx, &catalog, err);
+	if (outcome == SQL_REFUSED && scheduler_remembered(ctx) == SCHEDULER_DISABLED) /* MariaDB then lists no events */
+		return events_check(ctx, &catalog, err);
 	if (outcome != SQL_OK)
 		return outcome == SQL_REFUSED ? error_wrap(err, "events cannot follow the primary") : 0;
 	catalog.until_ms = clock_now_ms() + WORK_MS;
