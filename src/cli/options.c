@@ -103,7 +103,7 @@ static int value_store(struct parser *parser, const struct command_option *row, 
 	return 0;
 }
 
-/* Stores a word that is no option: first the command's name, then its operand. */
+/* Stores a word that is no option: first the command's name, then its operand. Refuses an unknown command and a surplus word. */
 static int operand_store(struct parser *parser, char *word, struct error *err)
 {
 	const struct command *command = parser->command;

@@ -25,9 +25,10 @@ struct archiver_status {
 /* Returns the status as the line that is stored in its file. The caller frees. */
 char *archiver_status_format(const struct archiver_status *status);
 bool archiver_status_parse(const char *text, struct archiver_status *ret);
-/* Tells whether the archive may lack transactions that are older than archive_within. */
+/* Tells whether the archive may lack transactions that are older than archive_within, or on a replica than twice that. */
 bool archiver_is_late(const struct config *config, const struct archiver_status *status, uint64_t now_s);
-/* Checks that the archive is up to date and has a recent backup. Returns 0, or -1 with a reason and a message for the administrator. */
+/* Returns -1, with a reason and a message, if the archiver is silent, a primary's archive is late or lacks a recent backup, or a replica's
+ * round has failed; else 0. In its first archive_within in a role, only the backup counts. */
 int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err);
 /* Returns the parameter archive_within in seconds, raised to its minimum. The archiver runs two rounds in that time. */
 uint64_t archive_within_s(const struct config *config);

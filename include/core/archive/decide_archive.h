@@ -82,17 +82,18 @@ struct history_facts {
 };
 /* Decides whether the primary needs a new history instead of appending to the newest one. If so, *ret_origin says why. */
 bool decide_new_history(const struct history_facts *facts, enum origin *ret_origin);
-/* Tells whether a new history may begin now, when the newest one was last complete at until_s. A history that is still being extended is not
- * left, because this primary may not know yet that it was replaced. */
+/* Tells whether a new history may begin now: always the first one or after a restore, else only if the newest one's until_s is more than
+ * within_s from now_s. A history that is still being extended is not left, because this primary may not know yet that it was replaced. */
 bool history_may_begin(enum origin origin, uint64_t until_s, uint64_t now_s, uint64_t within_s);
-/* Tells whether a replica has all transactions up to `wanted`, the position that the primary asks for. */
+/* Tells whether a replica is of the history's generation, and has all transactions up to `wanted`, which the primary asks for. */
 bool replica_can_supply(const struct history_facts *facts, const struct gtid_set *wanted);
 
 /* The primary's wait for replicas to archive transactions that it has purged. Zeroes: it does not wait. */
 struct supply_wait {
 	uint64_t since_ms, piece;
 };
-/* Records that the primary still waits at this last piece, and tells whether it should accept the gap. Each new piece restarts the wait. */
+/* Records that the primary still waits at this last piece, and tells whether it should accept the gap: after 30 s plus twice within_s. Each
+ * new piece restarts the wait. */
 bool supply_wait_expires(struct supply_wait *wait, uint64_t piece, uint64_t now_ms, uint64_t within_s);
 
 /* Tells whether a transaction has the sequence number of the history's last one, but is another transaction. MariaDB reuses numbers after a

@@ -7,11 +7,11 @@
 
 #include "core/binlog/binlog.h"
 
-/* Describes an event in one line: its statement without passwords, or the table whose rows it changes. Returns NULL for other events.
- * The caller frees. */
+/* Describes an event in one shortened line: "SCHEMA> STATEMENT", cut where a password may follow; "changes rows of SCHEMA.TABLE" for a
+ * table map; or "(compressed)". Returns NULL for BEGIN, a damaged table map, and all other events, rows included. The caller frees. */
 char *event_summary(const struct binlog_event *event);
-/* Tells whether an event drops, replaces or truncates a table, or drops its schema. `table` is "schema.table", "table", or NULL for any
- * table. */
+/* Tells whether an event ends its transaction and drops, replaces or truncates a table, or drops its schema. `table` is "schema.table",
+ * NULL for any, or one name: a table of any schema, or a dropped schema. Case is ignored. */
 bool event_destroys_table(const struct binlog_event *event, const char *table);
 
 #endif

@@ -32,7 +32,8 @@ void piece_begin(const struct piece *piece, const uint8_t *head, size_t length, 
 /* Parses the header of a piece. *ret_at is where its transactions begin, for binlog_next(). Returns false if the bytes are no piece of
  * this format. */
 bool piece_read(const uint8_t *bytes, size_t size, struct piece *ret, struct binlog *ret_binlog, size_t *ret_at);
-/* Appends the events to `out` that must precede a piece's transactions in a relay log. `fresh` says that they begin a new file. */
+/* Appends the events to `out` that must precede the transactions of the piece `bytes` in a relay log. `number` names the source's file in
+ * the rotate event, and `fresh` says that they begin a new relay log. */
 void piece_as_relay(const uint8_t *bytes, size_t size, enum gtid_flavour flavour, uint64_t number, bool fresh, struct strbuf *out);
 
 /* Extends a CRC-32 checksum by more bytes. Begin with sum 0. */

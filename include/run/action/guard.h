@@ -8,8 +8,9 @@
 
 #include "run/node/context.h"
 
-/* Starts the guard if the cluster has no fencing and no guard is running. `primary` says that the running server is the writable
- * primary. */
+/* Starts a detached guard if the cluster has no fencing, after closing the connections to the server and the cluster. It starts none if one
+ * runs, outside of a cluster, in an action run by hand, for a single instance, or if the local state cannot be read. A failed start is only
+ * logged. `primary` says that the running server is the writable primary. */
 void guard_tend(struct context *ctx, bool primary);
 /* Tells the guard to exit, by removing its marker file. Call it when the server has stopped. */
 void guard_end(struct context *ctx);

@@ -22,7 +22,8 @@ struct committed_logs {
 	bool writable;
 };
 
-/* Asks the local server for its binary logs, and for the position up to which they are committed. */
+/* Asks the connected local server for its binary logs, and for the position up to which they are committed. On MariaDB, if the newest log
+ * has no transaction yet, it waits 100 ms and fails if commits wait for a replica. The caller clears. */
 int committed_logs_observe(struct context *ctx, struct committed_logs *ret, struct error *err);
 void committed_logs_clear(struct committed_logs *logs);
 /* Returns the GTID position at the start of the newest binary log, or NULL with an error. The caller frees. */
@@ -42,8 +43,8 @@ struct append_result {
 	struct gtid_set *missing; /* the history has a gap up to this position, which the files cannot fill; the caller frees */
 };
 
-/* Writes the committed transactions after the tip into new pieces of the history. A gap or a divergence is no error, and is reported in
- * *ret. */
+/* Writes the committed transactions after the tip into new pieces of the history, and advances tip and cursor. A gap or a divergence is no
+ * error, and is reported in *ret. Fails on a damaged or encrypted binary log, or if another archiver was faster. */
 int archive_append(const struct committed_logs *logs, const struct archive_history *history, struct tip *tip, struct read_cursor *cursor,
 		   struct append_result *ret, struct error *err);
 

@@ -41,8 +41,8 @@ struct archive {
 	size_t count;
 };
 
-/* Reads an archive's marker file, and lists its histories and backups. Fails if the archive is not that of the resource `database`;
- * NULL accepts any. */
+/* Reads an archive's marker file, and lists its histories and backups. Fails if the marker is missing, damaged or of another format, or
+ * names another resource than `database`; NULL accepts any. It does not check the owner. The caller clears. */
 int archive_open(const char *dir, const char *database, struct archive *ret, struct error *err);
 void archive_clear(struct archive *archive);
 /* Makes a directory an archive of the resource `database`, by writing a marker file without an owner. */
@@ -83,7 +83,7 @@ int pieces_forward(const struct archive_history *history, uint64_t from_s, piece
 int pieces_backward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
 /* Adds the paths of a history's directories of pieces to `days`. There is one for each day, and the oldest comes first. */
 int archive_history_days(const struct archive_history *history, struct names *days, struct error *err);
-/* Calls `visit` for the pieces in one day's directory, and returns the result of the last call. */
+/* Calls `visit` for one day's pieces, ascending if `forward`, until it returns other than 0. Returns that, or -1 if listing fails. */
 int day_visit(const char *day, bool forward, piece_visit *visit, void *data, struct error *err);
 
 struct opened_piece {
@@ -103,10 +103,10 @@ struct tip {
 	char *day;
 	bool overtaken; /* tip_add() has failed because another archiver is at work */
 };
-/* Finds the last piece of a history, and with it the position at which the history ends. */
+/* Finds the last piece of a history, and the position at which it ends: without pieces, its start. Fails if that piece is damaged. */
 int tip_read(const struct archive_history *history, enum gtid_flavour flavour, struct tip *ret, struct error *err);
-/* Writes the transactions as the history's next piece, and advances the tip, which takes ownership of *piece. For `head`, see
- * piece_begin(). */
+/* Writes the transactions as the history's next piece, and advances the tip, which then owns *piece. It removes other archivers' drafts,
+ * and fails with tip->overtaken if one was faster. For `head`, see piece_begin(). */
 int tip_add(const struct archive_history *history, struct tip *tip, struct piece *piece, const struct file_map *head,
 	    const struct file_map *transactions, size_t count, struct error *err);
 void tip_clear(struct tip *tip);

@@ -10,9 +10,10 @@
 #include "run/node/context.h"
 
 /* Starts, replaces or ends this node's archiver, as the parameters and the node's role require. `primary` says that the running server
- * is the writable primary. */
+ * is the writable primary. A start closes the connections to the server and the cluster, and its failure is only logged. */
 void archiver_tend(struct context *ctx, const struct facts *facts, bool primary);
-/* Replaces the archiver of a primary that was just demoted by one that runs a last round. It does not wait. */
+/* Replaces the archiver of a primary that was just demoted by one that runs a last round, and closes the context's connections. It does
+ * not wait. It does nothing unless demoted_may_archive(), and a monitor has seen this server process as the primary. */
 void archiver_finish(struct context *ctx, const struct facts *facts);
 /* Waits a few seconds at most for that last round, which needs the server. It does not wait if a promotion is to follow. */
 void archiver_await(struct context *ctx);

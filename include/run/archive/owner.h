@@ -14,7 +14,8 @@ int owner_check(const struct archive *archive, const struct identity *own, struc
 /* Tells whether this node has used the directory as its archive before. Without that no proof counts, because a restored copy and an external
  * replica have the same transactions as the original. */
 bool owner_was_here(const struct context *ctx);
-/* Gives an archive without an owner to the cluster that has written its newest history, or that is about to write its first one. */
+/* Writes `own` as the archive's owner, from its newest history on. It checks nothing: the caller knows that the archive has no owner, and
+ * that this cluster has written that history, or is about to write the first. */
 int owner_claim(const struct archive *archive, const struct identity *own, struct error *err);
 /* Ends the newest history, and gives the archive to `own`. The histories so far can expire only if they are known to be of the same database. */
 int owner_change(const struct archive *archive, const struct identity *own, struct error *err);

@@ -40,7 +40,7 @@ void plan_clear(struct plan *plan);
 
 /* A callback for each transaction of a plan. `begins` is true for the first one that it gets from a piece. */
 typedef int plan_sink(const struct opened_piece *piece, bool begins, const struct file_map *transaction, void *data, struct error *err);
-/* Reads the plan's transactions from the archive again, and passes them to `sink` in order. */
+/* Reads the plan's transactions from the archive again, and passes them to `sink` in order. Fails if they are no longer all there. */
 int plan_read(const struct plan *plan, plan_sink *sink, void *data, struct error *err);
 
 #endif

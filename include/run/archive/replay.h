@@ -20,8 +20,8 @@ struct replay {
 	uint64_t tables; /* result: how many were checked */
 };
 
-/* Applies the plan's transactions to the backup in replay->data. On success the scratch server has shut down cleanly, and the directory
- * is a copy at the position plan->to. */
+/* Applies the plan's transactions to the backup in replay->data, checks tables and sets accounts if asked to, and waits for all that. On
+ * success the scratch server has shut down cleanly, and the directory is a copy at the position plan->to. */
 int replay_run(struct context *ctx, struct replay *replay, struct error *err);
 
 #endif

@@ -54,7 +54,7 @@ static int login_take(struct survey *survey)
 	return 0;
 }
 
-/* Returns whether the request is a dry run for a named old primary, on a machine where setup has not run. */
+/* Returns whether the request is a dry run of the first half for a named old primary, and no cluster with a database answers here. */
 static bool is_preview(const struct request *request)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
@@ -64,7 +64,7 @@ static bool is_preview(const struct request *request)
 	return overview_gather(NULL, &overview, &ignored) || !overview.count;
 }
 
-/* Lists the obstacles on the old primary, without a cluster. */
+/* Reads the password of --user, and prints the old primary's obstacles, without a cluster. Fails if one blocks the adoption. */
 static int preview_print(struct job *job)
 {
 	static char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", NULL};

@@ -6,7 +6,7 @@
 #include "cli/adopt/survey.h"
 #include "cli/setup/site_options.h"
 
-/* Prints how the option files of the nodes that Systole does not run yet differ, where their machines and the old primary's can be seen. */
+/* Prints how the unadopted nodes' option files differ from the old primary's, where both can be read. Fills *site and survey->seen. */
 int compare_options(struct survey *survey, struct site_options *site);
 /* Notes in the survey which variables differ on the nodes that Systole runs, and whether the password policy takes Systole's passwords. */
 int compare_variables(struct survey *survey);

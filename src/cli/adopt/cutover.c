@@ -33,7 +33,7 @@ static int server_observe(struct survey *survey, size_t number)
 	return outside_observe(survey->links[number], &server->facts, err) ? error_wrap(err, "%s", server->name) : 0;
 }
 
-/* Reads a server's state, on a new session if the old one was killed or the server restarted. */
+/* Reads the state of the server with that index into the survey. After a failure it tries once more, on a new session. */
 static int server_observe_anew(struct survey *survey, size_t number)
 {
 	if (server_observe(survey, number) == 0)
@@ -42,7 +42,7 @@ static int server_observe_anew(struct survey *survey, size_t number)
 					      : server_observe(survey, number);
 }
 
-/* Waits until `replica` has applied all that `source` has executed. */
+/* Waits until the server with the index `replica` has applied all that `source` has executed by now. Fails after limit_ms. */
 static int catch_up_wait(struct survey *survey, size_t replica, size_t source, uint64_t limit_ms)
 {
 	const struct adopt_server *servers = survey->seen.servers;
@@ -74,7 +74,7 @@ static uint64_t epoch_highest(const struct database *database)
 	return highest;
 }
 
-/* Bans all nodes from promotion, waits until Pacemaker has demoted any primary, and checks that each node's server is read-only. */
+/* Bans promotion and the virtual IP, waits for Pacemaker, and refreshes the overview. Fails if an adopted node is still writable. */
 static int nodes_close(struct survey *survey)
 {
 	struct job *job = survey->job;
@@ -111,8 +111,8 @@ static int old_open(struct survey *survey)
 	return 0;
 }
 
-/* Has the old primary apply all that any node has, and then ends its replication. A node may have taken writes for a moment, although
- * the switchover has failed. */
+/* Waits until the old primary has applied all that the adopted nodes have, and then removes its source. If it has none, it replicates from
+ * a node that has more: one may have taken writes for a moment, although the switchover has failed. */
 static int old_catch_up(struct survey *survey)
 {
 	const struct adopt_server *old = survey->seen.servers;
@@ -134,8 +134,7 @@ static int old_catch_up(struct survey *survey)
 		   : 0;
 }
 
-/* Sets the old primary's semi-sync variable to the value. It does nothing if that is NULL, as when its commits wait for no
- * replica. */
+/* Sets the old primary's semi-sync variable. Does nothing if `variable` is NULL, as when its commits wait for no replica. */
 static int old_semisync_set(struct survey *survey, const char *variable, const char *value)
 {
 	struct error failed;
@@ -144,8 +143,8 @@ static int old_semisync_set(struct survey *survey, const char *variable, const c
 		   : 0;
 }
 
-/* Gives the writes and the virtual IP back to the old primary, wherever they are now. A new epoch marker makes the nodes follow it.
- * Until then none acknowledges, so its semi-sync is off meanwhile. */
+/* Demotes the nodes, waits until the old primary has their transactions, makes it writable, and gives it the virtual IP if its machine was
+ * reached. A new epoch marker makes the nodes follow it. Until then none acknowledges, so its semi-sync is off meanwhile. */
 static int writes_return(struct survey *survey)
 {
 	struct job *job = survey->job;
@@ -216,8 +215,7 @@ static size_t primary_wait(struct survey *survey)
 	return 0;
 }
 
-/* Gives the writes back to the old primary after a failed switchover, keeps the first error, and returns -1. With `lifted`, Pacemaker
- * may have begun to promote. */
+/* Tries to give the writes back to the old primary, keeps the first error, and returns -1. `lifted`: a promotion may have begun. */
 static int cutover_undo(struct survey *survey, bool lifted)
 {
 	struct job *job = survey->job;
@@ -233,7 +231,8 @@ static int cutover_undo(struct survey *survey, bool lifted)
 	return -1;
 }
 
-/* Moves the writes from the old primary to a node, or back if that fails. No signal ends it, because nobody can write meanwhile. */
+/* Moves the writes and the virtual IP from the old primary to a node and waits for it, or moves them back if that fails. With --lost it
+ * neither asks that server nor goes back. Signals are ignored, because nobody can write meanwhile. */
 static int writes_move(const struct job_step *step)
 {
 	struct survey *survey = step->data;
@@ -245,7 +244,7 @@ static int writes_move(const struct job_step *step)
 	return promotion_allow(survey->job) || !primary_wait(survey) ? cutover_undo(survey, true) : 0;
 }
 
-/* Makes the old primary read-only if it is not, and checks that it has no transaction which the new primary lacks. */
+/* Makes the old primary read-only, suspends its events, and fails if it has a transaction that the server at index `primary` lacks. */
 static int old_compare(struct survey *survey, size_t primary)
 {
 	const struct adopt_server *old = survey->seen.servers;
@@ -262,8 +261,8 @@ static int old_compare(struct survey *survey, size_t primary)
 	    old->name, survey->seen.servers[primary].name, missing ? missing : "not known");
 }
 
-/* Waits until a node receives from the primary, and no longer from the old one. On MySQL, a CREATE USER that waits for its acknowledgement keeps
- * replicas from logging in, so it would wait for ever. */
+/* Waits up to a minute until a replica no longer receives from the old primary but from `primary`; not if none is online. On MySQL, a
+ * CREATE USER that waits for its acknowledgement keeps replicas from logging in, so it would wait for ever. */
 static int receiver_wait(struct survey *survey, size_t primary)
 {
 	const struct adopt_server *servers = survey->seen.servers;
@@ -321,7 +320,8 @@ static int nodes_settle(const struct job_step *step)
 	return primary ? job_say("%s is the primary.", servers[primary].name) : -1;
 }
 
-/* Makes the old primary a replica, in the cluster or outside of it. If its node's server is down, the agent compares the data. */
+/* Makes the old primary a replica, in the cluster or external, waits until it is in sync, and deletes the parameter old_primary. Refuses if
+ * it has errant transactions. If its node's server is down, the agent compares the data instead. */
 static int old_join(const struct job_step *step)
 {
 	struct survey *survey = step->data;
@@ -347,8 +347,8 @@ static char *why_not_fit(const struct job *job, const struct node_view *node)
 	return str_empty(node->unfit) ? NULL : str_dup(node->unfit);
 }
 
-/* Tells the adopted node of a two-node cluster that it has the other one's data, and waits until it may be promoted. That data is the
- * old primary's, which it follows. */
+/* Tells the adopted node that it has the other one's data, which it follows, and waits until it may be promoted. Does nothing unless
+ * survey_is_pair(). */
 static int pair_mark_synced(struct survey *survey)
 {
 	struct job *job = survey->job;
@@ -358,7 +358,7 @@ static int pair_mark_synced(struct survey *survey)
 	return node_attribute_set(job, node, "synced", "1", ATTR_PRIVATE) ? -1 : job_wait(job, node, why_not_fit, WAIT_SOON_MS);
 }
 
-/* Names the old primary in the resource, records its scheduled events, and waits until the nodes have caught up with it. */
+/* Sets old_primary and calls pair_mark_synced(). Without --lost it then records the events, and waits for the nodes to catch up. */
 static int cutover_prepare(const struct job_step *step)
 {
 	struct survey *survey = step->data;
@@ -423,7 +423,7 @@ int adopt_finish(struct survey *survey)
 
 /* --- The way back --- */
 
-/* Has Pacemaker stop the server on the old primary's node, and keep away from it. */
+/* Bans the database from the old primary's node, and waits for the stop. First it switches over if needed, and suspends the events. */
 static int node_release(const struct job_step *step)
 {
 	struct survey *survey = step->data;
@@ -438,7 +438,8 @@ static int node_release(const struct job_step *step)
 	return constraints_add(job, &ban) ? -1 : job_wait(job, step->node, why_not_stopped, WAIT_ACTION_MS);
 }
 
-/* Has the old primary replicate from the step's node by name, because the virtual IP leaves it before the last transactions have arrived. */
+/* Makes the old primary a read-only replica of the step's node, and waits until it has caught up. Refuses errant transactions. It uses the
+ * node's name, because the virtual IP leaves before the last transactions have arrived. */
 static int old_resync(const struct job_step *step)
 {
 	struct survey *survey = step->data;

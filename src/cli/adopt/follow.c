@@ -28,8 +28,8 @@ static int catch_up_wait(struct survey *survey, size_t number)
 	return outside_wait(survey->links[number], old->facts.executed, WAIT_SOON_MS, 0, err) ? error_wrap(err, "%s", old[number].name) : 0;
 }
 
-/* Sets the server's gtid_mode to `mode` if it is `from` now. A mode may only be left for its neighbour, and an earlier run may have come
- * further. */
+/* Sets enforce_gtid_consistency, and gtid_mode to `mode`, if that is `from` now; ON is persisted where the server can. A mode may only be
+ * left for its neighbour, and an earlier run may have come further. */
 static int mode_raise(struct context *link, const char *mode, const char *from, struct error *err)
 {
 	_cleanup_free_ char *now = outside_value(link, STATEMENT_ADOPT_OBSERVE, "gtid_mode");
@@ -64,8 +64,8 @@ static int anonymous_wait(struct survey *survey)
 	return job_fail(survey->job, "a transaction without a GTID has not ended on the old primary");
 }
 
-/* Switches GTIDs on, step by step, on the old primary and its replicas while they run. A replica that has the marker written here also
- * has all transactions without a GTID. */
+/* Switches GTIDs on, mode by mode, on all connected servers while they run. Before the last mode it writes an epoch marker and waits for
+ * the replicas: one that has it also has all transactions without a GTID. */
 static int gtids_switch_on(const struct job_step *step)
 {
 	struct survey *survey = step->data;
@@ -85,7 +85,7 @@ static int gtids_switch_on(const struct job_step *step)
 	return 0;
 }
 
-/* Ends a dual-primary pair: makes the peer read-only, and stops the old primary replicating from it. */
+/* Makes the step's server read-only, kills its sessions, waits until the old primary has caught up, and removes it as its source. */
 static int dual_primary_end(const struct job_step *step)
 {
 	struct survey *survey = step->data;

@@ -8,10 +8,10 @@
 
 /* Records which events run, for the node that is promoted. A read-only server keeps the earlier record, because its events may be suspended. */
 int old_events_record(struct context *link, struct error *err);
-/* Suspends the enabled events of a read-only server, also for its next start. With `kill`, it then kills those that still run, and all other
- * sessions. The server is read-only again afterwards. */
+/* Suspends the enabled events of a read-only server, also for its next start, and leaves it read-only. With `kill`, it then kills those
+ * that still run, and all clients' sessions. Does nothing if no event is enabled. */
 int old_events_suspend(struct context *link, bool kill, struct error *err);
-/* Gives the events of a writable server their recorded status, unless they were never stopped. */
+/* Gives a writable server's events their recorded status. Does nothing if some are enabled and it was not read-only before. */
 int old_events_resume(struct context *link, bool was_read_only, struct error *err);
 
 #endif

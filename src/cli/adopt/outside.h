@@ -9,26 +9,27 @@
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* Runs a statement, and replaces *value by a column of its first row: NULL if there is none, or if this server has no such statement. */
+/* Runs a statement, and replaces *value by a column of its first row: NULL if missing or empty, or the dialect lacks the statement. */
 int outside_ask(struct context *link, enum statement statement, const char *column, char **value, struct error *err);
 /* Runs a statement, and returns a column of its first row, or NULL if there is none or the query fails. The caller frees. */
 char *outside_value(struct context *link, enum statement statement, const char *column);
 /* Reads the server's state into facts. Fails if its position, or whether it is writable, is not known. */
 int outside_observe(struct context *link, struct server_facts *facts, struct error *err);
-/* Waits until the server has applied the wanted GTIDs. Fails when it has applied nothing for patience_ms, or after limit_ms unless that
- * is 0. */
+/* Waits until the server has applied the wanted GTIDs. Fails at once if it does not answer or its applier has an error, else when it has
+ * applied nothing for patience_ms, or after limit_ms unless that is 0. */
 int outside_wait(struct context *link, const struct gtid_set *wanted, uint64_t patience_ms, uint64_t limit_ms, struct error *err);
 
 /* Makes the server read-only, and kills the connections of its clients. */
 int outside_close(struct context *link, struct error *err);
 /* Makes the server writable. Nothing else lets clients write on the old primary again. */
 int outside_open(struct context *link, struct error *err);
-/* Writes an epoch marker on the server, higher than `above` and than its own, because nodes follow only a server that has one. Without
- * `always`, a marker that is high enough stays. */
+/* Writes an epoch marker for the host `name`, higher than `above` and than the server's own, because nodes follow only a server that has
+ * one. It creates a missing table, and lifts super_read_only. Without `always`, it does nothing if the marker exceeds `above`. */
 int outside_mark(struct context *link, const char *name, uint64_t above, bool always, struct error *err);
-/* Makes a read-only server replicate from host, without semi-sync. */
+/* Makes a read-only server replicate from host in place of any earlier source, and switches its semi-sync off. It does not wait. */
 int outside_follow(struct context *link, const char *host, uint64_t port, const struct account *account, struct error *err);
-/* Creates the account on the primary, with a new password, and has the replica, which is read-only, follow host with it. */
+/* Gives the primary the account systole_follower with a new password, makes the read-only replica replicate from host with it, and waits
+ * until it has caught up. Fails after 30 s without progress. */
 int outside_attach(struct context *replica, struct context *primary, const char *host, uint64_t port, struct error *err);
 
 #endif

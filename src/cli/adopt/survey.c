@@ -260,8 +260,7 @@ static void cluster_look(struct survey *survey)
 	}
 }
 
-/* Notes whether anything answers at the virtual IP. It runs after the machines were read, because a killed command may still be
- * releasing that address. */
+/* Notes whether anything answers at the virtual IP. Call it after reading the machines: a killed command may still be releasing it. */
 static void address_look(struct survey *survey)
 {
 	struct adoption *seen = &survey->seen;

@@ -16,7 +16,8 @@ struct survey {
 	struct context **links; /* to each of those servers; without a session where its login is not done */
 };
 
-/* Finds the old primary, the nodes and their replicas, and reads each server and machine. The caller has filled in job and login. */
+/* Finds and reads the old primary, the nodes, their replicas and their machines; a failed login is only noted. It takes a lock on the old
+ * primary, and refuses a second adoption, a missing host name, and other_site. The caller has filled in job and login. */
 int survey_take(struct survey *survey);
 /* Opens a new session to the server with that index, and notes how the login went. */
 int survey_connect(struct survey *survey, size_t number);
@@ -26,9 +27,10 @@ size_t survey_number(const struct survey *survey, const char *node);
 bool survey_is_pair(const struct survey *survey);
 /* Prints what is in the way, and what is worth knowing; -1: something is in the way. */
 int survey_judge(struct survey *survey, enum adopt_stage stage);
-/* Sets the resource's parameter old_primary, or deletes it if value is NULL, and waits for the reload. */
+/* Sets the parameter old_primary, or deletes it for NULL, and waits for the reload. Does nothing if it has that value already. */
 int old_primary_store(struct survey *survey, const char *value);
-/* Stops the node's own server, has Pacemaker start one in its place, and waits until why_not returns NULL for it. */
+/* Waits until Pacemaker has started the server with that index, and why_not returns NULL for it. On a node that is not adopted yet, it
+ * first stops and masks the system's own server, if that machine was reached, and lifts the ban. */
 int node_adopt(struct survey *survey, size_t number, job_why_not *why_not);
 void survey_clear(struct survey *survey);
 

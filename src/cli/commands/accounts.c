@@ -9,7 +9,7 @@
 #include "run/observe/observe_server.h"
 #include "run/server/accounts.h"
 
-/* Creates the accounts on this node's server, sets their grants and passwords, and tries the replication account. */
+/* Creates the accounts here, sets grants and passwords (pending new ones first), and tries replication's. Fails unless writable. */
 static int accounts_repair(const struct job_step *step)
 {
 	_cleanup_(server_facts_clear) struct server_facts server = {0};

@@ -4,8 +4,8 @@
 
 #include "cli/job/job.h"
 
-/* Takes a backup from the best node into the file, or to standard output for "-", and replaces *position by its GTIDs.
- * MySQL makes its copy in the directory scratch, or beside the file if that is NULL. */
+/* Takes a backup from the best donor into a new file, or to standard output for "-", reports it, and replaces *position by its GTIDs.
+ * Refuses an existing file, one that others could read, and a terminal. MySQL makes its copy in `scratch`; NULL: beside the file. */
 int backup_take(struct job *job, const char *file, const char *scratch, char **position);
 
 #endif

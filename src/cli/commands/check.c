@@ -257,7 +257,8 @@ static bool is_up(const struct node_view *node)
 	       (node->published.data == TRI_YES && (node->published.role == ROLE_REPLICA || node->published.role == ROLE_LEAF));
 }
 
-/* Checks that the replication account can connect from here to the node's server, and raises *bytes to the size of its data. */
+/* Reports whether the replication account can connect to the node's server, and raises *bytes to the size of its data. A refusal passes
+ * while that server is not up. The first connection also checks the account's grants. */
 static void connection_check(struct report *report, const struct database *database, struct context *ctx, const struct node_view *node,
 			     uint64_t *bytes)
 {
@@ -426,8 +427,7 @@ static char *file_take(const char *path, struct overview *overview, struct error
 	return cib;
 }
 
-/* Returns the CIB and fills the overview, from Pacemaker or else from the file that it has stored here. NULL: there is none. The caller
- * frees. */
+/* Returns the CIB, to be freed, or NULL, and fills the overview. If Pacemaker is silent, it reports that and reads the stored file. */
 static char *cib_take(struct report *report, struct overview *overview, struct error *err)
 {
 	if (overview_gather(NULL, overview, err) == 0)
@@ -450,7 +450,7 @@ static struct overview databases_select(const struct request *request, const str
 	return chosen;
 }
 
-/* Prints the database's identity for people, who compare it with the one in a refusal. */
+/* Prints the primary's database identity, if known and not for JSON. People compare it with the one in a refusal. */
 static void identity_print(const struct report *report, const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);

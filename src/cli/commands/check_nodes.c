@@ -16,7 +16,7 @@ struct findings {
 	struct words texts, nodes;
 };
 
-/* Adds each paragraph of a node's output, which is a line with the indented ones below it. */
+/* Records the node under each paragraph of its output, a line with the indented ones below it. Equal paragraphs are kept once. */
 static void findings_add(struct findings *findings, const char *node, const char *output)
 {
 	for (const char *end; *output; output = end) {
@@ -53,7 +53,7 @@ static void findings_print(struct findings *findings)
 	}
 }
 
-/* Runs the check on a node, sets *ret_output to what it prints, and returns its exit status. */
+/* Runs `systole check` on a node, and returns its exit status and *ret_output, to be freed. If it cannot: prints why, and returns 2. */
 static int node_check(const struct request *request, const char *node, char **ret_output)
 {
 	_cleanup_free_ char *output = NULL;

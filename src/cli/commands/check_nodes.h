@@ -6,7 +6,7 @@
 
 #define CHECKED_FROM_HERE "Connections were tested from this node only."
 
-/* Runs `systole check` on every node, and prints each finding once, under the nodes that have it. */
+/* Runs `systole check` on every node, and prints each finding once, under the nodes that have it; with --json, each node's output. */
 int nodes_check(const struct request *request);
 /* Checks that this node's server would accept its option files, with the parameters of --set. */
 int option_files_check(const struct request *request);

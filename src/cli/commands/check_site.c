@@ -30,7 +30,7 @@ static struct sql *peer_open(struct context *ctx, const struct node_view *node)
 	return sql;
 }
 
-/* Compares this node's variables with another's. A non-voting replica is never promoted, so it may differ. */
+/* Reports the variables that differ on another node, if it answers. Only those that affect clients, between voters, are a problem. */
 static void variables_compare(const struct site_check *check, const struct settings *own, const struct node_view *node)
 {
 	_cleanup_(settings_clear) struct settings its = {0};
@@ -71,7 +71,7 @@ static void variables_check(const struct site_check *check)
 			variables_compare(check, &own, node);
 }
 
-/* Finds the node that runs with the server_id which this one would get at its next start, as after an option file was copied. */
+/* Reports as a problem each other node with the server_id that this one would start with, as after an option file was copied. */
 static void server_id_check(const struct site_check *check)
 {
 	const struct database *database = check->database;
@@ -84,7 +84,7 @@ static void server_id_check(const struct site_check *check)
 	}
 }
 
-/* Runs a statement that lists objects, and reports them. A server with very many tables may not answer in time, which is only noted. */
+/* Reports the objects that a statement lists as `result`; none passes. A NULL sql or a failed query, as on a timeout, gives a note. */
 static void objects_check(const struct site_check *check, struct sql *sql, enum statement statement, enum site_result result,
 			  struct finding finding)
 {
@@ -102,7 +102,7 @@ static void objects_check(const struct site_check *check, struct sql *sql, enum 
 	tell(check, result, finding);
 }
 
-/* Lists the MEMORY tables by the replication account, because the administration account sees no table of an application. */
+/* Reports MEMORY tables as a note. It uses the replication account, because the administration account sees no application's table. */
 static void memory_check(const struct site_check *check)
 {
 	struct sql *sql = peer_open(check->ctx, check->here);
@@ -116,7 +116,7 @@ static void memory_check(const struct site_check *check)
 	sql_close(sql);
 }
 
-/* Reports events that do not follow the primary. MySQL shows them only to an account with the privilege EVENT, so root looks where it can. */
+/* Reports scheduled events unless manage_events is on. MySQL hides them without the privilege EVENT, so ctx may reconnect as root. */
 static void events_check(const struct site_check *check)
 {
 	static const char *const needed[] = {"GRANT EVENT ON *.* TO it", NULL};

@@ -15,7 +15,8 @@ enum site_result {
 };
 typedef void site_report(void *data, enum site_result result, const struct finding *finding);
 
-/* Calls back once for each check. ctx has a session on this node's server. Servers that cannot be reached are left to the check of connections. */
+/* Reports on variables, server_id, MEMORY tables and events, and skips servers that cannot be reached. Does nothing with a single node, or
+ * without a replication account. ctx has a session on this node's server, which may be replaced by one of root. */
 void site_check(struct context *ctx, const struct database *database, site_report *report, void *data);
 
 #endif

@@ -25,7 +25,7 @@ enum {
 	ANSWER_MS = 2000,
 };
 
-/* Finds the virtual IP to which the probe writes, and the dialect of the primary's server. */
+/* Opens job->ctx with the primary's dialect, and gives the probe the virtual IP, if any. Fails if the primary does not answer. */
 static int probe_prepare(struct job *job, struct probe *probe, const struct node_view *primary)
 {
 	struct cluster_clone clone;
@@ -40,7 +40,7 @@ static int probe_prepare(struct job *job, struct probe *probe, const struct node
 	return job->ctx.dialect ? 0 : job_fail(job, "the server of %s does not answer", primary->name);
 }
 
-/* Writes probes until a new primary has acknowledged one. */
+/* Writes probes until a new primary acknowledges one. Fails on a signal, if nothing is killed in 50 s, or after a 5-minute outage. */
 static int failover_wait(struct job *job, struct probe *probe, const struct node_view *primary)
 {
 	uint64_t kill_ms = clock_now_ms() + KILL_MS;
@@ -60,7 +60,7 @@ static int failover_wait(struct job *job, struct probe *probe, const struct node
 				   : job_fail(job, "no node has taken over in %d minutes: systole why", FAILOVER_MS / 60000);
 }
 
-/* Prints the phases of the failover, once the new primary's history has them. */
+/* Waits up to 15 s until the new primary's history has the phases of the failover, and prints them, or that they are not known. */
 static void phases_print(struct job *job)
 {
 	for (struct wait wait = {.limit_ms = HISTORY_MS}; wait_more(&wait);) {
@@ -74,7 +74,8 @@ static void phases_print(struct job *job)
 	job_say("The phases are not known yet: systole history");
 }
 
-/* Has the primary's monitor kill its server, measures the failover, and looks for each acknowledged probe on the new primary. */
+/* Has the primary's monitor kill its server, or with --node its node, waits for the failover, and prints the write downtime. Refuses if a
+ * drill is unsafe now, and fails if the new primary lacks an acknowledged probe. */
 static int failover_measure(const struct job_step *step)
 {
 	struct job *job = step->job;

@@ -15,7 +15,7 @@
 
 #define ELECTION_MS 120000 /* two monitors of each node, and a promotion */
 
-/* Refuses to give the node up if it may come back, or while any node joins, whose CIB could win over the change. */
+/* Refuses what why_not_give_up() refuses for the request's node, and also while any node joins, whose CIB could win over the change. */
 static int give_up_check(struct job *job)
 {
 	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};

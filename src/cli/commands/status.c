@@ -62,8 +62,7 @@ static struct libscols_table *table_new(bool json)
 	return table;
 }
 
-/* Returns, as text, how many of the primary's transactions a node has not applied: "-" for the primary, "?" if unknown. The caller
- * frees. */
+/* Returns how many transactions of the primary (or old primary) a node lacks, "-" for the primary itself, or "?". The caller frees. */
 static char *behind_text(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
@@ -121,7 +120,7 @@ static void urgent_finding_print(void *data, const struct finding *finding)
 	finding_show(finding);
 }
 
-/* Prints the faults of the cluster's configuration that impair failover now. `before` is printed ahead of the first. */
+/* Prints who holds the cluster lock, and the configuration's faults that impair failover now. `before` precedes each of both parts. */
 static void configuration_show(const struct overview *overview, const char *before)
 {
 	_cleanup_free_ char *holder = lock_holder();

@@ -76,7 +76,7 @@ static int outcome_read(const struct switchover *move)
 	return job_fail(job, "%s", target->unfit);
 }
 
-/* Waits until the target is the primary, and notes meanwhile when each server's writes end and begin. */
+/* Waits until the target is the primary, and notes when writes end and begin. Fails on a refusal, a signal, or after three minutes. */
 static int move_wait(struct switchover *move)
 {
 	struct context *ctx = &move->job->ctx;
@@ -96,7 +96,7 @@ static int move_wait(struct switchover *move)
 	return job_fail(move->job, "the switchover to %s %s", move->to->name, signals_cancelled() ? "was cancelled" : "has timed out");
 }
 
-/* Prints for how long writes have paused: as the history has it, or, where no client writes, as the servers showed it. */
+/* Prints the write downtime from the history, for which it waits up to 12 s; else as the servers showed it, if they did. */
 static void pause_print(const struct switchover *move)
 {
 	_cleanup_free_ char *text = NULL;

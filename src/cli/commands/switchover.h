@@ -7,7 +7,8 @@
 int switchover_command(struct job *job);
 /* Returns the replica that should become the primary: the best by promotion score, then by lag. NULL: none may be promoted. */
 const struct node_view *switchover_target(const struct job *job);
-/* Switches over if the step's node is the primary: to the node that step->data names while that may be promoted, else to the best one. */
+/* Switches over and waits, if the step's node is the primary: to the node that step->data names if that may be promoted, else to the best
+ * one. It first refreshes the overview, and waits up to a minute until a switchover is possible. */
 int primary_hand_over(const struct job_step *step);
 
 #endif

@@ -132,7 +132,7 @@ static char *state_digest(const struct database *database)
 	return strbuf_take(&digest);
 }
 
-/* Asks for confirmation, and refuses if the cluster has changed while the question was open. */
+/* Asks for confirmation and refreshes the overview. Fails if the user declines, or the nodes' state has changed meanwhile. */
 static int plan_confirm(struct job *job)
 {
 	_cleanup_free_ char *before = state_digest(job->database);

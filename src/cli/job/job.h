@@ -53,16 +53,18 @@ struct job {
 
 /* Runs a command in the frame, prints why it has failed, and returns the exit status. */
 int job_main(const struct request *request, int (*command)(struct job *job));
-/* Takes the lock, finds the database, and refuses a cluster that does not meet the rules, which are of enum job_rule. */
+/* Finds the request's database, and fills the job's overview, positions and environment, unless JOB_NO_DATABASE. `rules`, of enum job_rule,
+ * select the rest: JOB_LOCKS first takes the cluster lock, except in a dry run, and each JOB_NEEDS_ adds a refusal. */
 int job_begin(struct job *job, unsigned int rules);
 /* Appends a step to the plan. The data must outlive job_run(), and node may be NULL. */
 void job_add(struct job *job, int (*run)(const struct job_step *step), void *data, const char *node, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 /* Sets the sentences that say what is left if the command ends in one of the steps that are added from now on. */
 void job_leaves(struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* Shows the plan, asks for confirmation, and runs the steps. A dry run and a declined question also return -1. */
+/* Runs the steps in order, until one fails. With JOB_ASKS and without --yes it first shows the plan and calls plan_confirm(), which
+ * refreshes the overview. A dry run only shows the plan; it returns -1, as a declined question does. */
 int job_run(struct job *job);
-/* Replaces the job's overview by a new one. Returns false, and keeps the old one, if Pacemaker does not answer. */
+/* Replaces the job's overview, which voids all pointers into it. Returns false, and keeps the old one, if Pacemaker does not answer. */
 bool job_refresh(struct job *job);
 /* Opens job->ctx anew as the agent would on this node, and reads the credentials file if asked to. */
 int job_context(struct job *job, bool credentials);
@@ -75,7 +77,7 @@ int job_refuse(struct job *job, char *why);
 int job_misused(struct job *job);
 /* Prints "HEADING: SENTENCE", folded, with a command at its end on a line of its own. Returns exit status 1. */
 int failure_print(FILE *out, const char *heading, const struct error *err);
-/* Returns whether a name has only letters, digits and .-_, so that it is safe in XML, XPath and a command line. */
+/* Returns whether a name is safe in XML, XPath and a command line: not empty, only letters, digits and .-_, and no leading dash. */
 bool name_is_plain(const char *name);
 
 #endif

@@ -44,7 +44,7 @@ const char *local_node_name(void)
 	return local ? local : host;
 }
 
-/* Compares an address with an interface's. The loopback interface has all of 127/8, where Debian puts the host name. */
+/* Returns whether an address is the interface's `own`. All of 127/8, where Debian puts the host name, matches any IPv4 interface. */
 static bool interface_has(const struct sockaddr *own, const struct sockaddr *address)
 {
 	if (!own || own->sa_family != address->sa_family)

@@ -18,7 +18,7 @@
 
 static char *own_entry; /* "COMMAND NODE|PID|" */
 
-/* Reads from Corosync whether this process has the lock, and replaces *other by a sentence about any other holder. */
+/* Asks Corosync who has the lock. Sets *ret_own if this process does, and a NULL *other to a sentence about any other holder. */
 static int holders_read(bool *ret_own, char **other, struct error *err)
 {
 	_cleanup_free_ char *groups = NULL;

@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 
-/* Takes the lock for this process, or confirms that it still has it. Fails with a sentence that names another holder. */
+/* Takes the cluster lock for `command`, or confirms it. Waits up to 15 s for Corosync, but fails at once, naming any other holder. */
 int lock_take(const char *command, struct error *err);
 /* Returns "systole restart is running on node1, as process 7" if another process has the lock, else NULL. The caller frees. */
 char *lock_holder(void);

@@ -9,7 +9,7 @@
 int constraints_add(struct job *job, const struct words *constraints);
 /* Deletes the location constraints with these ids in one change; other_id may be NULL. A missing one is no error. */
 int constraints_delete(struct job *job, const char *id, const char *other_id);
-/* Makes Pacemaker stop the node's server and keep it down, by a constraint that names the command. The node still counts as a voter. */
+/* Adds a constraint that keeps the node's server down, and does not wait; it stays a voter. Refuses while another node is banned so. */
 int server_ban(struct job *job, const char *node);
 /* Deletes the constraint of server_ban(), so that the server starts. */
 int server_unban(struct job *job);
@@ -21,11 +21,11 @@ int parameters_set(struct job *job, const struct words *parameters);
 int resource_call(struct job *job, const char *resource, const char *const *options);
 /* Sets a meta attribute of the database's clone. */
 int meta_set(struct job *job, const char *name, const char *value);
-/* Sets the attribute systole-DATABASE-SUFFIX of a node until its reboot. A NULL value deletes it. */
+/* Sets a node's attribute systole-DATABASE-SUFFIX until its reboot; ATTR_PRIVATE keeps it out of the CIB. A NULL value deletes it. */
 int node_attribute_set(struct job *job, const char *node, const char *suffix, const char *value, enum attr_kind kind);
 /* Replaces the element of the CIB that the XPath finds, and fails if it finds none. Pacemaker tests and writes in one step. */
 int cib_replace(struct job *job, const char *xpath, const char *xml);
-/* Waits until Pacemaker has no action left to run, for a time such as "5s" at most. */
+/* Waits until Pacemaker has no action left to run. Fails after the timeout, such as "5s". */
 int pacemaker_settle(struct job *job, const char *timeout);
 /* Waits up to five seconds until Pacemaker has finished reloading a parameter. Until then it takes the primary for a replica, and would promote
  * another node without a demotion, which is a failover. */

@@ -24,7 +24,7 @@ struct program {
 
 extern bool program_verbose;
 
-/* Runs the program, and fails with the end of its output unless it exits with status 0. */
+/* Runs the program and waits for it. Fails at its time limit, or with the end of its output unless it exits with status 0. */
 int program_run(const struct program *program, struct error *err);
 /* Runs a program that needs no input, as program_run() does. */
 int program_call(const char *const *argv, struct error *err);

@@ -116,7 +116,7 @@ static int login_run(const char *host, const struct program *program, struct err
 	return login_advise(host, err);
 }
 
-/* Runs the call on the host, and replaces *output by what it has printed, also when it fails. */
+/* Runs the call on the host, and replaces *output by what it printed, also on failure. Another host needs --ssh. limit_ms 0: 5 min. */
 static int script_run(const char *host, const char *const *call, uint64_t limit_ms, char **output, struct error *err)
 {
 	struct strbuf text = {0};

@@ -12,13 +12,13 @@
 void remote_configure(bool ssh, const char *user);
 /* Returns whether the host is this machine, or ssh is allowed. */
 bool remote_is_allowed(const char *host);
-/* Runs the call on the host, for five minutes at most. ret_output gets what it prints and may be NULL; the caller frees. */
+/* Runs the call on the host for up to five minutes; another host needs --ssh. ret_output, unless NULL, gets its output, to be freed. */
 int remote_run(const char *host, const char *const *call, char **ret_output, struct error *err);
 /* Runs the call on each host in turn, and stops at the first failure. */
 int remote_run_each(const struct words *hosts, const char *const *call, struct error *err);
 /* Runs the call on the host for up to a day, and then prints its output. */
 int remote_run_long(const char *host, const char *const *call, struct error *err);
-/* Runs a command line on a host that was reached before, with the descriptor as its standard input. */
+/* Runs a command line as root over ssh, for up to a day, with input_fd as its input. remote_run() must have reached the host before. */
 int remote_feed(const char *host, const char *command, int input_fd, struct error *err);
 
 #endif

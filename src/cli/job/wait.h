@@ -17,17 +17,17 @@ struct wait {
 	uint64_t since_ms; /* from which the limit counts; 0: it has not begun */
 };
 
-/* Pauses between two tries, and returns false once the limit has passed or the command is cancelled. The first call returns true at once. */
+/* Pauses and returns true, or returns false at once after the limit or a cancellation. With since_ms 0 it begins, without a pause. */
 bool wait_more(struct wait *wait);
 
 /* Returns NULL if the node is in the awaited state, else the reason why not, which the caller frees. */
 typedef char *job_why_not(const struct job *job, const struct node_view *node);
-/* Refreshes the overview until why_not returns NULL for the node, and fails with its reason after limit_ms. Time in which the node recovers,
- * is provisioned or catches up does not count. Without a node, why_not gets NULL. */
+/* Calls job_refresh() until why_not returns NULL for the node, which may be NULL. Prints its reason in a long wait, and fails with it after
+ * limit_ms or a cancellation. The limit begins anew while the node recovers, is provisioned or catches up. */
 int job_wait(struct job *job, const char *node, job_why_not *why_not, uint64_t limit_ms);
 /* Returns whether the node reports a trouble that bears on replication, and so holds a command up. */
 bool node_is_troubled(const struct node_view *node);
-/* Returns NULL if the node is the primary or replicates without trouble, else what is wrong with it. */
+/* Returns NULL if the node has no trouble, and is the primary or a replica that counts as receiving; else what is wrong with it. */
 job_why_not why_not_in_sync;
 /* Returns NULL if writes would go on without the node, else why they would not. */
 job_why_not why_not_stoppable;

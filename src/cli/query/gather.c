@@ -54,8 +54,7 @@ static void unfit_store(struct node_view *node, const char *value)
 	str_set(&node->unfit, value);
 }
 
-/* Stores the ids of a node's messages `trouble` and `unfit`. The messages must be read first, because an id without its message is
- * ignored. */
+/* Stores the ids of a node's messages `trouble` and `unfit`. Read those first, because an id without its message is ignored. */
 static void reason_ids_store(struct node_view *node, const char *value)
 {
 	if (!value)
@@ -71,8 +70,7 @@ static void note_store(struct node_view *node, const char *value)
 	str_set(&node->note, value);
 }
 
-/* Stores whether a node receives from the primary. The value counts only if the monitor wrote it under the node's current promise and
- * epoch record. */
+/* Stores whether a node receives from the primary: yes if the value matches its promise and epoch record, unknown if it is empty. */
 static void receives_store(struct node_view *node, const char *value)
 {
 	node->receives = str_empty(value)
@@ -80,8 +78,7 @@ static void receives_store(struct node_view *node, const char *value)
 			     : tri_of(number_or(value, UINT64_MAX) == counts_stamp(node->published.promised, &node->published.record));
 }
 
-/* Stores why a node's last start failed, unless a monitor has run since. An older agent, or a start by hand, leaves that attribute
- * behind. */
+/* Stores why a node's last start failed, unless a monitor has run since: an older agent or a start by hand leaves that behind. */
 static void failure_store(struct node_view *node, const char *value)
 {
 	str_set(&node->failure,

@@ -37,8 +37,8 @@ static const char *scratch_place(void)
 
 /* --- Into the archive --- */
 
-/* Opens the database's archive, and fails unless its primary keeps the newest history up to date. Only then does a new backup belong to
- * that history. */
+/* Opens the database's archive, waits up to 15 s for the archiver, and fails unless the primary keeps the newest history up to date. Only
+ * then does a new backup belong to that history. */
 static int history_find(const struct database *database, struct archive *archive, struct error *err)
 {
 	const struct node_view *primary = database_primary(database);
@@ -60,8 +60,8 @@ static struct gtid_set *position_parse(const char *position)
 	return gtid_set_parse(strchr(position, ':') ? GTID_FLAVOUR_MYSQL : GTID_FLAVOUR_MARIADB, position);
 }
 
-/* Renames a finished backup into the archive's newest history, if that is still the one with this number. Its name is the present time,
- * so all that it holds is older. */
+/* Renames a backup, taken at the GTIDs `position`, into the newest history, and wakes the archiver, for which it may first wait 15 s.
+ * Refuses unless that history has history_number and begins by `position`. Its name is the present time, so all that it holds is older. */
 static int backup_store(const struct database *database, uint64_t history_number, const char *file, const char *position, struct error *err)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
@@ -106,7 +106,7 @@ static int old_remove(const struct job_step *step)
 	return 0;
 }
 
-/* Asks the servers anew, and tells whether a backup's position has a transaction that only its own replica has written. */
+/* Asks the servers anew, and tells whether the primary lacks `position` and under two nodes have it. *ret_holders: how many have it. */
 static bool is_errant(struct database *database, const char *position, size_t *ret_holders)
 {
 	const struct node_view *primary = database_primary(database);
@@ -120,8 +120,8 @@ static bool is_errant(struct database *database, const char *position, size_t *r
 	return *ret_holders < 2 && primary && primary->published.position && !gtid_set_contains(primary->published.position, taken);
 }
 
-/* Takes a backup at a position of the primary's history. A MariaDB replica writes a GTID of its own when a MEMORY table is first opened.
- * A restore from there would skip the primary's transaction with that number. */
+/* Calls backup_take() up to three times: a backup with an errant transaction is deleted, and its replica gets 90 s to drop that. MariaDB
+ * writes one when a MEMORY table is first opened, and a restore would skip the primary's transaction with that number. */
 static int backup_of_history(struct job *job, const char *file, char **position)
 {
 	size_t holders = 0;
@@ -161,7 +161,7 @@ static int backup_into_file(const struct job_step *step)
 	return backup_take(step->job, step->job->request->file, NULL, &position);
 }
 
-/* Restores the backup in a temporary directory, checks its tables, and removes that directory. */
+/* Restores the backup in a temporary directory, checks its tables, and removes it. Refuses without room, or during a backup here. */
 static int trial_restore(const struct job_step *step)
 {
 	struct restoring *restoring = step->data;
@@ -217,7 +217,7 @@ static int backup_job(struct job *job)
 	return job_run(job);
 }
 
-/* Backs up each database for which this node is the best source. The timer fires on every node, and all choose the same one. */
+/* Backs up each selected database that has an archive, unless another node is the best donor: the timer fires on all nodes. */
 static int backups_scheduled(const struct request *request)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};

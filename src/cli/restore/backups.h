@@ -5,7 +5,7 @@
 #include "cli/job/job.h"
 
 int backup_command(const struct request *request);
-/* Takes a backup into the archive, and removes nothing there. */
+/* Takes a backup into the archive's newest history, and expires nothing. Waits for the archiver, and refuses if it stays behind. */
 int backup_into_archive(const struct job_step *step);
 
 #endif

@@ -142,8 +142,8 @@ static void search_print(const struct search *search)
 	matches_print(&search->destroying);
 }
 
-/* Searches the archive's histories, newest first, and sets *ret to the one in which it has found something, or NULL. For --around it
- * searches the history that was written at that time. */
+/* Fills `search` from the newest history with a match, or for --around from the one written at that time, and sets *ret to it, or to NULL
+ * without a match. A history_number other than 0 limits the search to that history. */
 static int archive_search(const struct archive *archive, uint64_t history_number, struct search *search, const struct archive_history **ret,
 			  struct error *err)
 {

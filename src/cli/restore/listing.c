@@ -33,8 +33,7 @@ static bool backup_is_whole(const struct archive_history *history, size_t i)
 	return position != NULL;
 }
 
-/* Prints the spans of time that can be restored from a history, and the gaps between them. since_s is the time of its first whole
- * backup. */
+/* Prints the spans of time that a history can restore, and the gaps between them. since_s is the time of its first whole backup. */
 static void spans_print(const struct listed *listed, uint64_t since_s)
 {
 	for (size_t i = 0; i < listed->span_count; i++) {

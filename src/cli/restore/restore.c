@@ -86,8 +86,8 @@ static bool is_unused(const char *dir)
 	return path_exists(found) == PRESENCE_NO || dir_is_empty(found) == PRESENCE_YES;
 }
 
-/* Restores into the directory of --to, and starts a read-only server there. It must be new or empty, because it is given to the server's
- * user, and people are told to remove it. */
+/* Restores into the directory of --to, starts a read-only server there, and prints how to use it. The directory must pass directory_judge()
+ * and be new or empty, because it is given to the server's user, and people are told to remove it. */
 static int restore_to_scratch(const struct job_step *step)
 {
 	struct restoring *restoring = step->data;

@@ -25,8 +25,8 @@
 
 /* --- On each node --- */
 
-/* Moves this node's data aside, so that its data directory is empty. A finished copy goes too, or it would become the data at the next
- * start. */
+/* Saves this node's data, so that its data directory is empty. Fails if that is in use. An unfinished copy is deleted. A finished one
+ * is saved too, or it would become the data at the next start. */
 static int data_empty(const struct job_step *step)
 {
 	struct context *ctx = &step->job->ctx;
@@ -104,7 +104,7 @@ static int nodes_wait(struct job *job, job_why_not *why_not, uint64_t limit_ms)
 	return 0;
 }
 
-/* Has the primary archive its last transactions, which somebody may want back, and then stops the database on all nodes. */
+/* Gives the primary 15 s to archive its last transactions, stops the database on all nodes, waits, and ends the archive's history. */
 static int database_stop(const struct job_step *step)
 {
 	struct job *job = step->job;

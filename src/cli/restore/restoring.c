@@ -105,8 +105,8 @@ static int context_take(struct restoring *restoring, struct error *err)
 	return restoring->locked ? 0 : error_wrap(err, "another restore is running on this node");
 }
 
-/* Says when the backup is not known to be of this cluster's database. One of another database is restored only where its source was named, and
- * never into a node that would follow a primary. */
+/* Refuses a backup of another database, unless FILE or --from names it and it goes into no node that would follow a primary. Then, and for
+ * a backup without an identity, it only prints a warning. */
 static int identity_judge(const struct restoring *restoring, const struct request *request, const struct database *database,
 			  struct error *err)
 {

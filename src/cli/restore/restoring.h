@@ -25,13 +25,13 @@ struct restoring {
 	struct replay replay;
 };
 
-/* Chooses the backup and the transactions that the request asks for, refuses what cannot be restored, and prints the choice. It changes
- * nothing. */
+/* Chooses and opens the backup that the request names; from an archive, for which it may wait, it also plans and prints the transactions.
+ * Opens job->ctx and takes this node's restore lock. Refuses an unfit server version, and what identity_judge() refuses. */
 int restoring_open(struct restoring *restoring, struct job *job);
 /* Checks that the directory's file system has room for the backup, and twice for the transactions: as relay log, and as data. */
 int restoring_fits(const struct restoring *restoring, const char *dir, struct error *err);
-/* Unpacks the backup into `data`, an empty directory of the server's user, and applies the archive's transactions. The context is a
- * struct restoring. */
+/* Unpacks the backup into `data`, an empty directory of the server's user. If needed, a scratch server then applies the archive's
+ * transactions, checks tables and sets accounts. The context is a struct restoring, after restoring_open(). */
 int restoring_make(void *context, const char *data, struct error *err);
 /* Prints the transaction and the time with which the restored data ends. */
 void restoring_end_print(const struct restoring *restoring);

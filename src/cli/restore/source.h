@@ -14,8 +14,8 @@ const char *source_directory(const struct database *database);
 struct identity source_identity(const struct database *database);
 /* Returns 0 if this cluster may write to the archive. Until the cluster has an identity, that is one without an owner which it has used before. */
 int source_check(const struct database *database, const struct archive *archive, struct error *err);
-/* Opens the archive of --from, or the database's own, which must pass source_check(). If that is not complete up to the time needed_s,
- * it asks the primary to archive now and waits a while. *ret_behind says whether it is still incomplete. */
+/* Opens the archive of --from, or the database's own, which must pass source_check(). If the own one is incomplete up to needed_s (now at
+ * most), it asks a primary to archive and waits up to 15 s. *ret_behind says whether it is still incomplete, which is no error. */
 int source_open(const struct request *request, const struct database *database, uint64_t needed_s, struct archive *ret, bool *ret_behind,
 		struct error *err);
 /* Parses the number of --history, which is 0 if the option is not given. */

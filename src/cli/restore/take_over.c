@@ -10,7 +10,8 @@
 
 #define QUIET_LEAST_S 60 /* two rounds of an owner with the default of archive_within */
 
-/* Opens the archive, which the caller clears in any case, and refuses one that is in use or of another database. */
+/* Opens the archive, which the caller clears in any case. Refuses without a primary or an identity, and an archive that another cluster
+ * still writes to, or has written for another database. */
 static int archive_examine(const struct database *database, const struct identity *own, struct archive *archive, struct error *err)
 {
 	_cleanup_(config_clear) struct config config = {0};

@@ -4,7 +4,7 @@
 
 #include "cli/job/job.h"
 
-/* Checks the archive, and adds the step that changes its owner, unless this cluster owns it already. */
+/* Adds the step that makes this cluster the archive's owner, unless it is, and makes the job ask. Refuses as archive_examine() does. */
 int take_over_add(struct job *job);
 
 #endif

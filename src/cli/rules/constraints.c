@@ -25,7 +25,7 @@ char *why_not_address_colocated(struct rule_check *check)
 	return rule_query_exists(check, FOLLOWING_ADDRESS "[@id=$address]") ? NULL : str_dup("none");
 }
 
-/* Returns `present` if the XPath `order` finds a constraint, else "none". The fix then begins by deleting that constraint. */
+/* Returns a copy of `present` if the XPath `order` finds a constraint's id, else of "none". check->detail gets any delete command. */
 static char *wrong_order_describe(struct rule_check *check, const char *order, const char *present)
 {
 	_cleanup_free_ char *id = rule_query_text(check, order);

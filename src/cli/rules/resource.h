@@ -4,8 +4,7 @@
 
 #include "query.h"
 
-/* Returns the value of the rule's meta attribute if it is wrong, else NULL. A value on the primitive does not count: Pacemaker reads
- * the clone, and then the defaults. */
+/* Returns the rule's meta attribute if it is wrong, else NULL. Like Pacemaker, it reads the clone and defaults, not the primitive. */
 char *why_not_right_meta(struct rule_check *check);
 char *why_not_promotable_clone(struct rule_check *check);
 /* Returns "false" if is-managed is off on the clone or on its primitive, else NULL. Tools set it on either. */
@@ -15,8 +14,7 @@ char *why_not_primary_monitored(struct rule_check *check);
 char *why_not_replicas_monitored(struct rule_check *check);
 /* Returns the operations whose timeout is less than half of what the metadata advise, or NULL. Half is enough for many sites. */
 char *why_not_long_timeouts(struct rule_check *check);
-/* Returns the settings if migration-threshold is finite and there is no failure-timeout, else NULL. They keep a node out until somebody
- * cleans up. */
+/* Returns the settings if a finite migration-threshold without failure-timeout keeps a node out until a cleanup, else NULL. */
 char *why_not_failures_expiring(struct rule_check *check);
 char *why_not_sole_supervisor(struct rule_check *check);
 

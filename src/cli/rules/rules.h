@@ -15,8 +15,7 @@ struct rules_texts {
 	bool pcs;	      /* commands are to be those of pcs; else Pacemaker's own, and crmsh's */
 };
 
-/* Checks the cluster's configuration against all rules, calls `tell` for each violation, and returns how many rules passed. Matters of
- * taste pass. */
+/* Checks the cluster's configuration against all rules, calls `tell` for each violation, and returns how many rules passed. */
 size_t rules_check(const struct rules_texts *texts, const struct overview *overview,
 		   void (*tell)(void *data, const struct finding *finding), void *data);
 

@@ -90,7 +90,7 @@ static bool tls_choose(struct job *job, struct setup *setup, struct authority *a
 	return words_find(&setup->parameters, "tls=");
 }
 
-/* Makes the job ask for confirmation if it would stop a server that runs with data. */
+/* Prints the running servers with data that setup would stop, and makes the job ask if there are any. Does nothing in an adoption. */
 static int outage_announce(struct job *job, const struct setup *setup)
 {
 	bool serving = false;

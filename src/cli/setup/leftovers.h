@@ -5,7 +5,7 @@
 
 #include "cli/job/job.h"
 
-/* Looks for data and state on the machine. If it has any, it prints that and adds the step that saves them, for which its server must be down. */
+/* Prints any data and state that the host has, and adds the step that saves them once its server is down. Too old a Systole fails. */
 int leftovers_add(struct job *job, const char *host, struct config *config);
 /* Moves this machine's data and state aside, for `systole setup --save-data`. Refuses on a node of a cluster. */
 int leftovers_save_here(const char *resource, const char *datadir, struct error *err);

@@ -32,7 +32,7 @@ static int answer_take(struct job *job, struct setup *setup, enum setup_question
 	return 0;
 }
 
-/* Asks a question, and reads the answer from standard input. On a terminal it asks until the answer is valid. */
+/* Asks a question, and stores the answer from standard input in setup. Fails without one; only a terminal may retry an invalid one. */
 static int question_ask(struct job *job, struct setup *setup, enum setup_question question)
 {
 	const struct setup_row *row = &setup_rows[question];

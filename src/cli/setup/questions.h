@@ -4,7 +4,8 @@
 
 #include "cli/job/job.h"
 
-/* Takes the answers to the questions from first to last. In a cluster that exists, setup has its nodes already. Failure gives exit status 2. */
+/* Takes the answers first to last from the options, and asks for needed ones that the cluster does not supply. An invalid answer, and a
+ * node's name that resolves to nothing or to the virtual IP, fail with exit status 2. */
 int answers_take(struct job *job, struct setup *setup, enum setup_question first, enum setup_question last);
 
 #endif

@@ -87,7 +87,7 @@ static const char *why_not_set_up(const struct request *request, const char *cor
 	return NULL;
 }
 
-/* Begins the job, and reads the cluster if this machine is in one. Only then is there a cluster lock to take. */
+/* Begins the job, unless why_not_set_up() refuses. On a node of a cluster it reads that, and with --apply takes the cluster lock. */
 static int setup_begin(struct job *job, struct setup *setup, struct setup_way *way)
 {
 	_cleanup_free_ char *corosync = NULL;
@@ -117,7 +117,7 @@ static void timing_advise(const struct job *job, const struct setup *setup, bool
 		fputs("    " TIMING_DELAY_COMMAND "\n", stderr);
 }
 
-/* Adds the host of --adopt to the parameters, as old_primary. */
+/* Adds the host of --adopt to the parameters, as old_primary. Refuses an empty or invalid host, and a second old_primary. */
 static int adoption_take(struct job *job, struct setup *setup)
 {
 	_cleanup_(config_clear) struct config config = {0};
@@ -152,7 +152,7 @@ static int own_data_save(const struct job_step *step)
 	return leftovers_save_here(step->job->request->save_data, step->data, &step->job->err);
 }
 
-/* Runs --mask-units or --save-data, which act on this machine only. Scripts read the first one's output: its command, or nothing. */
+/* Runs --mask-units or --save-data on this machine, but only with --apply. The first always prints its command, if any, for scripts. */
 static int machine_prepare(struct job *job, struct setup *setup)
 {
 	_cleanup_(config_clear) struct config config = {0};

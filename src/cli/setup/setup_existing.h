@@ -14,10 +14,11 @@ struct existing {
 	struct installation installation;
 };
 
-/* Chooses the node with data, else the first one, and adds its config, datadir, socket and port to the parameters. Refuses when the resource
- * might serve another directory than the one that holds the data. */
+/* Chooses a reachable node: the old primary, else one whose server runs with data, one with data, this node, the first. Adds its config,
+ * datadir, socket and port to the parameters, unless given or default. Refuses if the data may be in another directory. */
 int existing_find(struct setup *setup, struct existing *existing, struct error *err);
-/* Compares the nodes' option files with the settings of that database, and refuses differences unless site->choice allows them. */
+/* Prints how the nodes' option files differ from that database's settings, and fills *site. Refuses differences unless site->choice allows
+ * them, and with ssh a server_id on two nodes. Does nothing in an adoption, or without existing->node. */
 int existing_compare(const struct setup *setup, bool ssh, const struct existing *existing, struct site_options *site, struct error *err);
 void existing_clear(struct existing *existing);
 

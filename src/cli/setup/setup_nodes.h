@@ -13,9 +13,10 @@ int devices_check(const struct setup *setup, struct error *err);
 int running_servers_print(const struct setup *setup, bool *ret_found, struct error *err);
 /* Checks that no machine has a credentials file with other passwords than this node's. */
 int credentials_compare(const struct setup *setup, struct error *err);
-/* Gives this node's credentials file the passwords that it lacks, and copies it to the machines. Without --ssh it asks the user to copy it. */
+/* Checks this node's credentials file, makes missing passwords unless the database exists, and copies it to the machines; one with other
+ * passwords is refused. Without --ssh, it waits until the user has copied new passwords. */
 int credentials_distribute(const struct job_step *step);
-/* Destroys the package's one-node cluster on the machines, starts pcsd, and authenticates pcs to them. */
+/* Destroys the machines' packaged one-node cluster, gives hacluster a new password, starts pcsd, and retries pcs's login for 60 s. */
 int pcs_prepare(const struct job_step *step);
 /* Stops the machines' own servers and masks their systemd units. Without --ssh it prints what to type on the other nodes. */
 int units_mask(const struct job_step *step);

@@ -51,7 +51,7 @@ static int node_read(const struct site_options *site, const char *node, struct s
 	return 0;
 }
 
-/* Checks that a node can use an option. The server creates its logs and its keyring, and needs only their directories. */
+/* Refuses to copy an option that is a secret, or an absolute path that the node lacks. Logs and keyring need only their directory. */
 static int copy_check(const char *node, const struct setting *setting, struct error *err)
 {
 	if (setting_is_secret(setting->name))
@@ -89,7 +89,7 @@ int site_options_compare(struct site_options *site, const char *node, struct err
 	return 0;
 }
 
-/* Returns the lines that a node's option files lack, or NULL on an error. The caller frees. */
+/* Returns the site's option lines, but no secrets, that a node lacks or has with other values. NULL: an error. The caller frees. */
 static char *lines_missing(const struct site_options *site, const char *node, struct error *err)
 {
 	_cleanup_(settings_clear) struct settings own = {0};
@@ -103,7 +103,7 @@ static char *lines_missing(const struct site_options *site, const char *node, st
 	return strbuf_take(&lines);
 }
 
-/* Appends the missing options on the step's node, and reads them again. */
+/* Appends the missing options to an option file on the step's node, and prints its name. Fails if a later option overrides them. */
 static int options_copy(const struct job_step *step)
 {
 	const struct site_options *site = step->data;

@@ -21,7 +21,7 @@ struct site_options {
 enum settings_choice settings_choice_of(const char *text);
 /* Takes a server's options as the site's. The caller has filled in config, choice and outside. */
 void site_options_take(struct site_options *site, const char *host, const struct installation *installation);
-/* Prints how a node differs, and changes nothing. Fails if the node cannot be read, or could not use an option that is to be copied. */
+/* Prints how a node's options differ, and notes that in site->lacking and ->stops. Fails if unreadable, or copy_check() refuses one. */
 int site_options_compare(struct site_options *site, const char *node, struct error *err);
 /* Adds a step for each compared node that is to get the options that it lacks. */
 void site_options_add(struct job *job, struct site_options *site);

@@ -22,7 +22,7 @@ struct progress {
 void progress_begin(struct progress *progress, const struct context *ctx, uint64_t all);
 void progress_end(struct progress *progress);
 
-/* Replaces the progress line with "DONE of ALL UNIT". A NULL unit erases the line. */
+/* Replaces a terminal's progress line with "DONE of ALL UNIT", or "DONE UNIT" if `all` is 0. A NULL unit erases the line. */
 void progress_count(const char *unit, uint64_t done, uint64_t all);
 
 #endif

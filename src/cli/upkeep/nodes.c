@@ -90,7 +90,7 @@ static int instances_set(struct job *job, size_t count)
 	return !now || str_equal(now, wanted) ? 0 : meta_set(job, "clone-max", wanted);
 }
 
-/* Returns NULL once the node is in sync and its record has the new set of voters, else what is awaited. */
+/* Returns NULL once the node is in sync and, unless non-voting or async, its epoch record has the new voters; else what is awaited. */
 static char *why_not_recorded(const struct job *job, const struct node_view *node)
 {
 	const struct membership_change *change = job->step->data;
@@ -123,7 +123,8 @@ static bool lacks_fencing(const struct job *job, const char *name)
 	return node.fencing == FENCING_MISSING;
 }
 
-/* Compares the new machine's option files with this node's, or with the primary's where this node does not run the database. */
+/* Compares the new machine's option files with this node's, or the primary's if this is no voter, into change->site. Prints the
+ * differences, and refuses them without --settings. It also refuses a server_id that another node has. */
 static int options_compare(struct job *job, struct membership_change *change)
 {
 	const struct config *config = &change->config;
@@ -161,7 +162,7 @@ static int machine_join(const struct job_step *step)
 		   : remote_run(step->node, WORDS("membership_unpack", packed), NULL, err);
 }
 
-/* Checks a machine that is no member yet, and adds the steps that make it one. */
+/* Adds the steps that make a machine a member. Refuses one that cannot join, serves data, or has other settings or passwords. */
 static int machine_steps_add(struct job *job, struct membership_change *change)
 {
 	const char *name = change->name;
@@ -189,7 +190,7 @@ static int machine_steps_add(struct job *job, struct membership_change *change)
 	return 0;
 }
 
-/* Starts the cluster on the new node, lets the database run there, and waits until it is in sync. */
+/* Enables and starts the cluster on the new node, lets the database run there, waits until it is in sync, and sets change->votes. */
 static int instance_start(const struct job_step *step)
 {
 	struct job *job = step->job;
@@ -261,8 +262,8 @@ static char *why_not_left(const struct job *job, const struct node_view *node)
 	return node->online ? why_not_stopped(job, node) : node->unclean ? str_dup("it is lost, and has yet to be fenced") : NULL;
 }
 
-/* Bans the database from the node, and then lowers clone-max. If only the number shrank, Pacemaker might stop the primary.
- * The ban stays, because Pacemaker may put a removed node back into the CIB from a cache, where it would count as a voter again. */
+/* Calls node_vacate(), bans the database from the node, waits for its stop, and only then lowers clone-max, or the primary might stop. The
+ * ban stays, because Pacemaker may put a removed node back into the CIB from a cache, where it would count as a voter again. */
 static int instance_stop(const struct job_step *step)
 {
 	struct job *job = step->job;

@@ -31,7 +31,7 @@ static void renewal_clear(struct renewal *renewal)
 	words_clear(&renewal->absent);
 }
 
-/* Takes over the new passwords that an interrupted run has left on the node, because a server may have them already. */
+/* Reads into renewal->text any new passwords that an interrupted run left on the node, as they may be in use. Fails if nodes differ. */
 static int leftover_read(struct job *job, struct renewal *renewal, const char *node)
 {
 	_cleanup_(secret_free) char *begun = NULL;
@@ -45,7 +45,7 @@ static int leftover_read(struct job *job, struct renewal *renewal, const char *n
 	return 0;
 }
 
-/* Checks the passwords against the primary's policy. A primary that the replication account cannot query judges them itself, later. */
+/* Refuses passwords that break the primary's policy, if it can log in there. leftover: their file from an earlier run, or NULL. */
 static int policy_check(struct job *job, const struct credentials *credentials, const char *leftover)
 {
 	_cleanup_(settings_clear) struct settings variables = {0};
@@ -103,7 +103,8 @@ static char *why_not_changed(const struct job *job, const struct node_view *node
 	return why;
 }
 
-/* Replaces the credentials file on each node whose server has the new passwords. When all have, it deletes the second file. */
+/* Replaces each node's credentials file, after waiting up to a minute until its server has the new passwords. A stopped or delayed node
+ * without them is added to renewal->absent instead. If none is absent, it deletes the files renewal->next. */
 static int files_replace(const struct job_step *step)
 {
 	struct job *job = step->job;

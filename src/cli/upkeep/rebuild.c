@@ -41,7 +41,7 @@ static char *why_not_rebuilt(const struct job *job, const struct node_view *node
 									     : agent_text_shorten(node->trouble, node->name);
 }
 
-/* Asks the node's agent for a rebuild, and waits for its end. After a failure it withdraws the request, or a later monitor would act on it. */
+/* Asks the node's agent for a rebuild, and waits for its end. On failure it withdraws a request of its own, or a monitor would act. */
 static int rebuild_request(const struct job_step *step)
 {
 	struct job *job = step->job;
@@ -62,7 +62,7 @@ static char *why_not_emptied(const struct job *job, const struct node_view *node
 	return why ? why : why_not_stoppable(job, node);
 }
 
-/* Moves the stopped node's data aside, if the other nodes can still do without it. */
+/* Waits up to a minute until the other nodes can do without the stopped node's data, and then saves it and empties its directory. */
 static int data_save(const struct job_step *step)
 {
 	struct job *job = step->job;

@@ -31,7 +31,7 @@ void restart_clear(struct restart *restart)
 	free(restart->successor);
 }
 
-/* Returns the node's place in the order. One that an earlier run has left down, or that is not in sync, comes first. */
+/* Returns the node's turn: first one left down, or else those not in sync; `primary` last; TURN_NEVER if banned or not requested. */
 static enum turn node_turn(const struct job *job, const struct node_view *node, const char *primary)
 {
 	_cleanup_free_ char *trouble = why_not_in_sync(job, node);

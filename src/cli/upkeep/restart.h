@@ -14,7 +14,7 @@ struct restart {
 };
 
 int restart_command(struct job *job);
-/* Refuses a restart that could not be finished, and else adds its steps to the job's plan. */
+/* Adds a rolling restart's steps, and sets its order and successor. Unless restart->primary is set, refuses one that could not end. */
 int restart_add(struct job *job, struct restart *restart);
 void restart_clear(struct restart *restart);
 

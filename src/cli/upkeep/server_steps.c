@@ -29,7 +29,8 @@ void server_stop_add(struct job *job, const char *node)
 	job_leaves(job, "The server of %s stays down. " JOB_AGAIN, node);
 }
 
-/* Starts the node's server, and waits until it is in sync. Its parameters change while it is down, or Pacemaker would restart it for them. */
+/* Waits for the command of --run, lifts the node's ban, and waits until it is in sync. Its parameters, step->data unless NULL, are set
+ * while it is down, or Pacemaker would restart it for them. */
 static int server_start(const struct job_step *step)
 {
 	struct job *job = step->job;

@@ -6,7 +6,7 @@
 
 /* Hands the primary's role over if the step's node has it, and waits until writes would go on without that node. */
 int node_vacate(const struct job_step *step);
-/* Adds the step that stops the node's server and keeps it down. */
+/* Adds the step that calls node_vacate(), bans the node's server and waits for its stop. It also sets job_leaves() for later steps. */
 void server_stop_add(struct job *job, const char *node);
 /* Adds the step that starts the server again and waits until it is in sync. Parameters, unless NULL, replace those of that node. */
 void server_start_add(struct job *job, const char *node, struct words *parameters);

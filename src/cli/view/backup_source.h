@@ -4,8 +4,8 @@
 
 #include "cli/view/overview.h"
 
-/* Chooses the donor of a backup: a replica that is in sync, or else the primary. Among equal replicas it prefers the node named `here`.
- * Returns NULL if no node has all the data. */
+/* Chooses the donor of a backup: a healthy voter, else a healthy non-voting replica without a replication delay, else the primary, else
+ * NULL. Among equal replicas it prefers the node named `here`, which may be NULL. */
 const struct node_view *backup_source_choose(const struct database *database, const char *here);
 
 #endif

@@ -19,8 +19,7 @@ bool fencing_covers(const char *list, const char *map, const char *node)
 	return (!list && !map) || str_in_list(names, node);
 }
 
-/* Tells whether a fencing device has a failed action, and runs on no node. A device that is merely not started has not failed, because
- * Pacemaker still uses it. */
+/* Tells whether a fencing device has a failed action and runs on no node. Pacemaker still uses one that is merely not started. */
 static bool device_has_failed(xmlXPathContext *xpath, xmlNode *device, const char *id)
 {
 	_cleanup_free_ char *results = str_printf("/cib/status/node_state[@join='member']/lrm/lrm_resources/lrm_resource[@id='%s']", id),

@@ -31,8 +31,7 @@ char *node_state(const struct node_view *node);
 char *why_not_promotable(const struct database *database, const struct node_view *node);
 /* Tells whether a node is a healthy voter that receives from the current primary, and so counts in a failover. */
 bool node_receives(const struct database *database, const struct node_view *node);
-/* Tells whether the CIB shows the resource running on a node that has published no state. Its attribute manager was restarted, or did
- * not answer. */
+/* Tells whether a node runs the resource by the CIB, but has published no state, as after a restart of its attribute manager. */
 bool node_is_silent(const struct node_view *node);
 /* Formats the time from `since` to `now`, such as "3 d" or "12 min". Returns "-" if `since` is 0. The caller frees. */
 char *age_text(int64_t since, int64_t now);

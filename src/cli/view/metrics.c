@@ -82,8 +82,7 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 	return 1;
 }
 
-/* Returns a node's state without details and numbers, as a label's value. Each number would make a time series of its own. The caller
- * frees. */
+/* Returns a node's state as a label's value, to be freed, without details and numbers: each number would make a new time series. */
 static char *state_label(const struct node_view *node)
 {
 	char *state = node->online && !node->failure && !str_empty(node->state) ? str_dup(node->state) : node_state(node);

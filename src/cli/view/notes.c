@@ -84,8 +84,7 @@ enum reason node_reason(const struct node_view *node)
 													 : node->trouble_id;
 }
 
-/* Tells whether a node's data may be gone: the node is removed, offline or empty. Only then is a command advised that gives up its
- * writes. */
+/* Tells whether a node's data may be gone: it is removed (NULL), offline or empty. Only then is `systole give-up` advised. */
 static bool data_may_be_lost(const struct node_view *node)
 {
 	return !node || !node->online || node->published.data == TRI_NO;

@@ -19,8 +19,7 @@ struct notes {
 	size_t count;
 };
 
-/* Collects the message and advice for the node `only`, or for all nodes if that is NULL. Nodes with the same message share a note. The
- * caller clears. */
+/* Collects the message and advice of the node `only`, or of all for NULL. Nodes with equal ones share a note. The caller clears. */
 struct notes notes_collect(const struct database *database, const struct node_view *only);
 void notes_clear(struct notes *notes);
 
@@ -30,8 +29,7 @@ enum reason node_reason(const struct node_view *node);
 /* Returns the exit reason of a node's last failed action. If Pacemaker has truncated it, it is completed or ends at a whole clause.
  * node->result must be set. The caller frees. */
 char *node_result(const struct node_view *node);
-/* Returns a copy of an agent's message, with `systole rebuild NODE` in place of the long command that it has for crm_mon. The caller
- * frees. */
+/* Returns a copy, to be freed, of an agent's message or NULL, with `systole rebuild NODE` in place of its long command for crm_mon. */
 char *agent_text_shorten(const char *text, const char *node);
 
 #endif

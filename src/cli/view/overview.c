@@ -43,8 +43,7 @@ static char *transient_attribute(xmlXPathContext *xpath, xmlNode *state, const s
 	return xpath_text(xpath, state, expression);
 }
 
-/* Reads one action of a node's history in the CIB, and keeps the time of the newest change of role and the newest failure's exit
- * reason. */
+/* Reads one action of the CIB into the node_view `data`, which keeps the last change of role's time and the last failure's reason. */
 static void action_result_read(xmlXPathContext *xpath, xmlNode *action, void *data)
 {
 	struct node_view *node = data;

@@ -18,8 +18,7 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 struct record record_given_up(const struct record *record);
 /* Returns the first online replica whose epoch record is older than `record`, or NULL. */
 const struct node_view *node_lacking_record(const struct database *database, const struct record *record);
-/* Tells whether a node reports that it has diverged or is not provisioned. Any of its attributes counts, because they arrive one after
- * another. */
+/* Tells whether a node reports that it has diverged or is not provisioned, in any attribute, since they arrive one after another. */
 bool node_needs_data(const struct node_view *node);
 /* Returns why the node's data must not be replaced by a copy now, or NULL. Unless forced, its agent must have found a fault in that data. */
 char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node, bool forced);

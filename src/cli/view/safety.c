@@ -19,8 +19,7 @@ const struct node_view *database_unfenced_node(const struct database *database)
 	return NULL;
 }
 
-/* Tells whether the cluster keeps quorum after losing `gone` more nodes. A cluster of two is assumed to have Corosync's two_node, and
- * needs one. */
+/* Tells whether the cluster keeps quorum after losing `gone` more nodes. Of two nodes one is enough, as with Corosync's two_node. */
 static bool quorum_stays(const struct overview *overview, uint64_t gone)
 {
 	return overview->quorum && overview->members >= gone + (overview->size == 2 ? 1 : overview->size / 2 + 1);
@@ -31,7 +30,7 @@ static bool commits_continue(const struct tally *tally, uint64_t replicas)
 	return replicas >= tally->acknowledgers || (tally->voters == 2 && tally->may_go_alone);
 }
 
-/* Counts the replicas that could be promoted if the primary failed. */
+/* Counts the replicas that could be promoted if the primary failed. Returns 0 if Pacemaker might choose one that does not receive. */
 static uint64_t successors_count(const struct database *database, const struct tally *tally)
 {
 	uint64_t count = 0;
@@ -49,8 +48,7 @@ static uint64_t successors_count(const struct database *database, const struct t
 	return count > tally->gone ? count - tally->gone : 0;
 }
 
-/* Tells whether quorum, an election and commits are still possible after `gone` nodes fail. It assumes the worst: they are the primary
- * and working replicas. */
+/* Tells whether quorum, an election and commits survive the loss of `gone` nodes, at worst the primary and working replicas. */
 static bool survives_loss(const struct overview *overview, const struct tally *tally, uint64_t gone)
 {
 	return quorum_stays(overview, gone) && tally->replicas + 1 - gone >= tally->reports &&

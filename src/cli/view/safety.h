@@ -9,22 +9,21 @@
 #include "cli/view/overview.h"
 #include "core/facts/facts.h"
 
-/* Returns how many more nodes may fail before no primary takes writes. It is also 0 if there is no primary now. */
+/* Returns how many more nodes may fail while writes go on. It is 0 without a primary, or while a failover is not certain to work. */
 uint64_t database_failures_tolerated(const struct overview *overview, const struct database *database);
 /* Decides whether a node can be switched off now, into *ret_may, and returns the answer as a sentence. TRI_UNKNOWN is no permission.
  * The caller frees. */
 char *node_stop_verdict(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may);
 /* Returns the first lines of `systole status`: which node is the primary, since when, and how many nodes may fail. The caller frees. */
 char *database_summary(const struct overview *overview, const struct database *database, int64_t now);
-/* Returns a sentence on how many nodes have a commit when it is acknowledged. Returns NULL if there is no primary, or it runs without
- * replicas. The caller frees. */
+/* Returns a sentence on how many nodes have an acknowledged commit, or on why a failover can lose one. Returns NULL if tally_count() fails,
+ * or the primary runs without replicas. The caller frees. */
 char *database_copies_text(const struct database *database);
 /* Tells whether there is a primary, and each commit that it acknowledges is on a replica. */
 bool database_is_guaranteed(const struct database *database);
 /* Returns an online or unclean node whose fencing device is missing or has failed, or NULL. */
 const struct node_view *database_unfenced_node(const struct database *database);
-/* Calls `tell` for each problem of a running database that `systole check` reports: a failed start, an unfinished adoption, or no
- * primary. */
+/* Calls `tell` for each failed start on an online node, and for a missing primary, which may be an unfinished adoption. */
 void safety_check(const struct overview *overview, const struct database *database, void (*tell)(void *data, const struct finding *finding),
 		  void *data);
 

@@ -137,8 +137,8 @@ static bool quorum_times_out(uint64_t limit_ms, enum quorum *ret)
 	return *ret == QUORUM_UNKNOWN && clock_left_ms(deadline_ms) == 0;
 }
 
-/* Records whether the node has quorum, and whether Corosync hangs. A hang takes two timeouts, because the guard itself may have been
- * stalled during the first. */
+/* Records whether the node has quorum, for how long that is unknown, and whether Corosync hangs. It may wait for Corosync's token and
+ * consensus times. A hang takes two timeouts, because the guard itself may have been stalled during the first. */
 static void quorum_observe(struct guard *guard)
 {
 	enum quorum quorum;
@@ -148,8 +148,8 @@ static void quorum_observe(struct guard *guard)
 	guard->facts.unsure_ms = quorum == QUORUM_UNKNOWN ? guard->facts.unsure_ms + POLL_MS : 0;
 }
 
-/* Tells whether Pacemaker's controller shows a sign of life: it uses the processor, waits for it, or answers. A busy controller must
- * not count as frozen. */
+/* Tells whether Pacemaker's controller shows a sign of life: it has used the processor since the last call, waits for it, or answers. One
+ * that is unknown or cannot be inspected passes. A busy controller must not count as frozen. */
 static bool controller_works(struct guard *guard)
 {
 	_cleanup_free_ char *name = NULL;
@@ -201,8 +201,9 @@ static void role_observe(struct guard *guard)
 	facts_clear(&others);
 }
 
-/* Kills the server if it is the primary, and removes the virtual IPs. Destructive. A kill releases no waiting commit, and is as safe as
- * any crash. Logging comes last, because the log's disk may hang. */
+/* Kills the server if it is the primary, waits briefly for its end, and removes the virtual IPs. Destructive. For the agent it writes
+ * outside_file, and before a kill `why` into killed_file. A kill releases no waiting commit, and is as safe as any crash. Logging comes
+ * last, because the log's disk may hang. */
 static void step_down(struct guard *guard, const char *why)
 {
 	struct error ignored;

@@ -26,7 +26,7 @@ enum {
 
 /* --- What is committed --- */
 
-/* Lists the paths of the server's binary logs, up to the file named `last`, or all if that is NULL. */
+/* Adds the paths of the server's binary logs to *ret, up to the file `last`, or all for NULL. Fails without any, or without `last`. */
 static int files_list(struct context *ctx, const char *last, struct names *ret, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -65,8 +65,8 @@ static bool has_transaction(const char *path, uint64_t end)
 	return event.ends;
 }
 
-/* Fails if the newest binary log has no transaction yet while commits wait for a replica. MariaDB counts a new file as committed up to
- * its header, even while the last commits of the previous file are unacknowledged. */
+/* Fails if the newest binary log has no transaction yet and, after a pause of 100 ms, commits wait for a replica. MariaDB counts a new file
+ * as committed up to its header, even while the last commits of the previous file are unacknowledged. */
 static int rotation_check(struct context *ctx, const struct committed_logs *logs, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -208,8 +208,9 @@ static int piece_flush(struct piece_writer *writer, struct error *err)
 				   : 0;
 }
 
-/* Adds the transaction just read to the current piece, unless the history has it or it is beyond the limit. Both kinds can occur among
- * the wanted ones, because MariaDB's replicas apply domains in their own order. */
+/* Adds the transaction just read, which ends at the offset `end`, to the current piece, and writes that out when it is full. It skips one
+ * that the history has or that is beyond the limit: both occur among the wanted ones, because MariaDB's replicas apply domains in their own
+ * order. One that replaces the tip only sets writer->diverged, and one without a GTID is an error. */
 static int transaction_collect(struct piece_writer *writer, const struct binlog *binlog, uint64_t time_s, size_t end, struct error *err)
 {
 	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&binlog->gtid);
@@ -254,8 +255,9 @@ static char *cursor_key(const struct piece_writer *writer, const char *path)
 	return str_printf("%s %s %s %s %s", path, identity, before, writer->history->dir, tip);
 }
 
-/* Appends the new transactions of one binary log, up to the offset `end`, to the history. Reading stops at an event that a crash has
- * torn; the next file then shows whether anything is missing. */
+/* Appends the new transactions of one binary log to the history, from the cursor if that is valid, and updates the cursor. A torn event
+ * before the offset `end` is an error. With `end` UINT64_MAX reading just stops there, as after a crash; the next file then shows whether
+ * anything is missing. */
 static int file_append(struct piece_writer *writer, const char *path, uint64_t end, struct read_cursor *cursor, struct error *err)
 {
 	_cleanup_free_ char *name = cursor_key(writer, path);

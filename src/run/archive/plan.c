@@ -31,8 +31,8 @@ static bool target_is_reached(const struct target *target, const struct gtid_set
 	return target->before ? gtid_set_compare(target->before, one) == GTID_EQUAL : target->until_s && time_s >= target->until_s;
 }
 
-/* Adds a piece's new transactions to the plan, and passes them to the sink. Returns 1 at the target, 0 at the end of the piece, or
- * -1. */
+/* Adds a piece's new transactions to the plan, and passes them to the sink, if any. Returns 1 at the target or after walk->most
+ * transactions, 0 at the end of the piece, or -1. */
 static int transactions_walk(struct walk *walk, struct opened_piece *opened, struct error *err)
 {
 	struct plan *plan = walk->plan;
@@ -72,8 +72,9 @@ static int errant_check(const struct plan *plan, const struct piece *piece, stru
 	return error_remedy(err, "Move it away to restore from the one before");
 }
 
-/* Verifies one piece and adds its transactions to the plan, or fails if a gap precedes it. Pieces may overlap, after two archivers were
- * at work or two directories were merged. */
+/* Adds one piece's transactions to the plan, as transactions_walk() does. Fails if a gap precedes it, or the backup has an errant
+ * transaction. It skips pieces before the plan's first, and only notes a damaged one in walk->damage: pieces may overlap, after two
+ * archivers were at work or two directories were merged. */
 static int piece_walk(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct walk *walk = data;
@@ -133,7 +134,8 @@ static int history_contains(const struct archive_history *history, const struct 
 	return 0;
 }
 
-/* Begins the plan with the history's newest backup from before the target. plan->from stays NULL if there is none. */
+/* Begins the plan with the history's newest backup from before the target. plan->from stays NULL if there is none, or the history lacks the
+ * target's transaction. A damaged backup is an error, and is not skipped. */
 static int backup_choose(const struct archive_history *history, const struct target *target, struct plan *plan, struct error *err)
 {
 	bool has = true;
@@ -170,7 +172,8 @@ static int beginning_choose(const struct archive *archive, const struct target *
 	return error_remedy(err, SEE_SPANS);
 }
 
-/* Fails if the pieces ended before the target was reached. */
+/* Fails if the pieces ended before the target, or with a damaged one. If the last pieces are missing it sets plan->cut_short, which is no
+ * error for a restore to the end of the archive. */
 static int end_check(const struct walk *walk, struct error *err)
 {
 	const struct target *target = walk->target;

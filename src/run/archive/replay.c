@@ -51,8 +51,8 @@ struct work {
 	bool done;
 };
 
-/* Creates a file that only the server's user can read, and opens it for writing. It follows no link, because that user can write to the
- * directory. */
+/* Creates a file that only the server's user can read, in place of any old one, and opens it for writing; NULL on error. It follows no
+ * link, because that user can write to the directory. */
 static FILE *server_file_create(const struct work *work, const char *dir, const char *name, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", dir, name);
@@ -116,7 +116,8 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 		   : file_close_checked(&work->relay, work->scratch.data, err);
 }
 
-/* Writes the plan's transactions into relay logs in the scratch server's data directory. */
+/* Reads the backup's real position into work->from, and writes the plan's transactions after it into relay logs in the scratch server's
+ * data directory. Refuses a backup that has transactions from after the target. */
 static int relay_stage(struct work *work, struct error *err)
 {
 	const struct plan *plan = work->replay->plan;

@@ -27,7 +27,7 @@ static void expiry_clear(struct expiry *expiry)
 	free(expiry->expired);
 }
 
-/* Removes a directory if it has nothing but the drafts of killed archivers. With any other file it stays. */
+/* Deletes the drafts of killed archivers in a directory, and then the directory if it is empty. One that stays is no error. */
 static int directory_retire(const char *dir, struct error *err)
 {
 	if (drafts_remove(dir, NULL, err))
@@ -105,7 +105,7 @@ static struct dated_backup *backups_list(const struct archive *archive, size_t *
 	return all;
 }
 
-/* Refuses a file that is no backup of the owner's database. One without an identity is of a node that has not been upgraded. */
+/* Refuses a file that is no backup, or is of another database than the owner's. One without an identity, of an older node, passes. */
 static int backup_identity_check(const struct archive *archive, const struct dated_backup *backup, struct error *err)
 {
 	_cleanup_free_ char *path = archive_backup_path(&archive->histories[backup->history], backup->time_s);

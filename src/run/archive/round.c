@@ -57,7 +57,8 @@ static enum archive_marker marker_observe(const char *path)
 	return path_exists(path) == PRESENCE_NO ? MARKER_MISSING : MARKER_UNKNOWN;
 }
 
-/* Opens the archive for a round, after creating it if it is new. Fails if its directory is missing or not mounted. */
+/* Opens the archive for a round. As decide_archive_directory() says, it first creates the archive, and notes on this node that one is
+ * there. Fails if the directory or its marker file is missing, as without its mount. */
 static int round_archive_open(struct round *round, struct error *err)
 {
 	const struct context *ctx = round->archiver->ctx;
@@ -152,7 +153,8 @@ static struct history_facts history_observe(const struct round *round)
 				      .executed = round->logs.limit};
 }
 
-/* Appends the primary's new transactions to the newest history, or begins a new history if they do not continue it. */
+/* Appends the primary's new transactions to the newest history, and marks it complete. If they do not continue it, it begins a new history
+ * and returns AGAIN. Fails unless role_check() passes, and while it asks the replicas for purged transactions. */
 static int primary_round(struct round *round, struct error *err)
 {
 	const struct archive_history *history = round->history;
@@ -195,8 +197,8 @@ static int demoted_round(struct round *round, struct error *err)
 					  : archive_history_mark_complete(round->history, archiver->status.since_s, round->tip.number, err);
 }
 
-/* Archives from a replica's binary logs the transactions that the primary has asked for, if any. They are safe to archive, because the
- * primary has executed them. */
+/* Archives from a replica's binary logs the transactions that the primary has asked for, if it has them all. They are safe to archive,
+ * because the primary has executed them. It is no error if another archiver was faster. */
 static int replica_round(struct round *round, struct error *err)
 {
 	_cleanup_free_ char *path = round->history ? str_printf("%s/" HISTORY_WANTED, round->history->dir) : NULL,
