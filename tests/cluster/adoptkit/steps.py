@@ -12,7 +12,7 @@ from . import before
 
 HERE = "node2"          # where the commands are typed
 ADOPT = ["systole", "adopt", "--user", before.USER, "--ssh", "--yes"]
-LAGS = re.compile(r"Refused, and nothing has changed: \w+ lags behind")
+LAGS = re.compile(r"Refused, and nothing has changed: \S+ lags behind")
 
 
 def members(lab):

@@ -13,7 +13,7 @@ from .command import ends, killed_at, moves, ready
 RENEW = ("certificates", "--ssh", "--yes")
 DIRECTORY = "/etc/systole-tls"
 THEIRS = "/run/systole-lab"         # where all nodes find the CAs of the tests
-EXPIRY = r'systole_certificate_expiry_timestamp_seconds\{.*node="(\w+)"\} (\d+)'
+EXPIRY = r'systole_certificate_expiry_timestamp_seconds\{.*node="([\w.]+)"\} (\d+)'
 
 
 def issue(node, ca, days=90, name=None, to=DIRECTORY):
