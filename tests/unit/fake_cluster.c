@@ -66,15 +66,18 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 	    "<nvpair name='maintenance-mode' value='%d'/><nvpair name='systole-db' value='%s'/></cluster_property_set></crm_config><nodes>",
 	    is("maintenance"), record_text());
 	for (int node = 1; node <= node_count; node++)
-		strbuf_addf(&xml, "<node id='%d' uname='node%d'/>", node, node);
+		strbuf_addf(
+		    &xml,
+		    "<node id='%d' uname='node%d'><instance_attributes><nvpair name='standby' value='%d'/></instance_attributes></node>",
+		    node, node, node == 3 && is("standby"));
 	strbuf_addf(
 	    &xml,
 	    "</nodes><resources><clone id='db-clone'><primitive id=\"db\" class='ocf' provider='systole' type='mysql'>"
 	    "<instance_attributes id='set'><nvpair name='credentials' value='/etc/systole/credentials'/><nvpair name='archive' value='%s'/>"
 	    "</instance_attributes></primitive><meta_attributes><nvpair name='notify' value='true'/><nvpair name='promotable' "
 	    "value='true'/>"
-	    "</meta_attributes></clone></resources><constraints>",
-	    is("archive") ? "/srv/archive" : "");
+	    "<nvpair name='is-managed' value='%s'/></meta_attributes></clone></resources><constraints>",
+	    is("archive") ? "/srv/archive" : "", is("unmanaged") ? "No" : "true");
 	if (down)
 		strbuf_addf(&xml,
 			    "<rsc_location id='systole-restart-db'><rule id='systole-restart-db.by-certificates'><expression "

@@ -215,6 +215,13 @@ static size_t primary_wait(struct survey *survey)
 	return 0;
 }
 
+/* Gives the old primary its address back, and makes it writable even if that fails, because it may never have lost the address. */
+static int old_reopen(struct survey *survey)
+{
+	int rc = survey->seen.servers[OLD].machine.has_address ? address_return(survey) : 0;
+	return server_observe_anew(survey, OLD) || old_open(survey) ? -1 : rc;
+}
+
 /* Tries to give the writes back to the old primary, keeps the first error, and returns -1. `lifted`: a promotion may have begun. */
 static int cutover_undo(struct survey *survey, bool lifted)
 {
@@ -222,8 +229,7 @@ static int cutover_undo(struct survey *survey, bool lifted)
 	struct error cause = job->err;
 	const struct adopt_server *old = survey->seen.servers;
 	job_say("That has failed: going back to %s ...", old->name);
-	if (lifted ? writes_return(survey)
-		   : (old->machine.has_address && address_return(survey)) || server_observe_anew(survey, OLD) || old_open(survey))
+	if (lifted ? writes_return(survey) : old_reopen(survey))
 		job_say("That has failed, too, and perhaps nobody can write: %s. Run this again, or with --back.", job->err.sentence);
 	else if (old->machine.has_keepalived)
 		job_say("Its Keepalived may have been stopped; it has the address without it.");

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "cli/job/job.h"
+#include "cli/job/remote.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
@@ -93,7 +94,8 @@ static void transaction_note(struct search *search, const struct binlog *binlog,
 static void summary_add(struct strbuf *words, const struct binlog_event *event)
 {
 	_cleanup_free_ char *more = words->length < WORDS_MAX ? event_summary(event) : NULL;
-	if (more && !(words->length && (strstr(words->text, more) || event->ends)))
+	_cleanup_free_ char *listed = str_printf("; %s;", OR_EMPTY(words->text)), *entry = str_printf("; %s;", OR_EMPTY(more));
+	if (more && !(words->length && (strstr(listed, entry) || event->ends)))
 		strbuf_addf(words, "%s%s", words->length ? "; " : "", more);
 }
 

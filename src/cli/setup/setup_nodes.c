@@ -8,6 +8,7 @@
 #include "cli/job/remote.h"
 #include "cli/job/secret.h"
 #include "cli/job/wait.h"
+#include "cli/term/prompt.h"
 #include "core/setup/setup_words.h"
 #include "io/files.h"
 
@@ -80,15 +81,13 @@ int credentials_compare(const struct setup *setup, struct error *err)
 /* Prints the commands that copy the credentials file to the other nodes, and waits for Enter. Neither Pacemaker nor pcs carries such files. */
 static int copies_ask(struct job *job, const struct setup *setup, const char *path)
 {
-	char line[8];
 	printf("%s has new passwords. All nodes need the same file:\n", path);
 	for (char **node = setup->nodes.items; *node; node++)
 		if (!node_is_here(*node))
 			printf("    scp -p %s %s:%s\n", path, *node, path);
 	fputs("If root may not log in there, run this again with --ssh-user USER.\nPress Enter when they have it: ", stdout);
-	fflush(stdout);
-	return fgets(line, sizeof(line), stdin) ? 0
-						: job_fail(job, "the cluster was not changed: run this again when all nodes have the file");
+	_cleanup_free_ char *line = line_read();
+	return line ? 0 : job_fail(job, "the cluster was not changed: run this again when all nodes have the file");
 }
 
 int credentials_distribute(const struct job_step *step)

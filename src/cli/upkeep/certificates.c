@@ -105,6 +105,7 @@ int certificates_command(struct job *job)
 	certificates_add(job, &nodes, &authority, reloads);
 	words_add(&present.parameters, config.certificates ? "" : "certificates=" CERTIFICATES_DIRECTORY);
 	words_add(&verify.parameters, "tls=verify");
+	present.has_sequel = !verifies;
 	if (!reloads && restart_add(job, &present))
 		return -1;
 	verify.primary = present.successor;

@@ -138,11 +138,13 @@ int restart_add(struct job *job, struct restart *restart)
 		for (size_t i = 0; i < job->database->count; i++)
 			if (node_turn(job, &job->database->nodes[i], primary) == turn) {
 				words_add_one(&restart->order, job->database->nodes[i].name);
-				best = turn == TURN_UNFINISHED ? NULL : best; /* that node may be the best when it is back */
+				best = turn == TURN_UNFINISHED && !restart->has_sequel
+					   ? NULL
+					   : best; /* that node may be the best when it is back */
 			}
 	if (!restart->primary && restart_check(job, restart))
 		return -1;
-	restart->successor = best ? str_dup(best->name) : NULL;
+	restart->successor = str_dup(best ? best->name : restart->has_sequel ? restart->order.items[0] : NULL);
 	for (size_t i = 0; i < restart->order.count; i++) {
 		if (str_equal(restart->order.items[i], primary))
 			switchover_add(job, primary, restart->successor);

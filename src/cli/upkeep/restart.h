@@ -10,6 +10,7 @@ struct restart {
 	struct words parameters; /* NAME=VALUE */
 	const char *primary;	 /* when it begins; NULL: the present one */
 	char *successor;	 /* NULL: chosen at the switchover */
+	bool has_sequel;	 /* another restart follows, whose plan needs the successor */
 	struct words order;
 };
 

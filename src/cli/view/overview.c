@@ -116,8 +116,8 @@ static void node_read(xmlXPathContext *xpath, xmlNode *one, void *data)
 	xmlXPathObject *found = xmlXPathEvalExpression(BAD_CAST path, xpath);
 	xmlNode *state = found && found->nodesetval && found->nodesetval->nodeNr > 0 ? found->nodesetval->nodeTab[0] : NULL;
 	node.maintenance = xpath_is(xpath, one, "string(instance_attributes/nvpair[@name='maintenance']/@value)");
-	_cleanup_free_ char *standby = xpath_text(xpath, one, "string(instance_attributes/nvpair[@name='standby']/@value)");
-	node.standby = str_in_list("on true", standby ? standby : "-");
+	node.standby = xpath_is(xpath, one, "string(instance_attributes/nvpair[@name='standby']/@value)") ||
+		       (state && xpath_is(xpath, state, "string(transient_attributes/*/nvpair[@name='standby']/@value)"));
 	_cleanup_free_ char *delay_query =
 	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-delay'][@value!='' and @value!='0'])", database->name);
 	_cleanup_free_ char *source_query =
@@ -185,7 +185,8 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
 	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
 	    !xpath_is(xpath, primitive,
-		      "string(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed' and @value='false']/@value='false')");
+		      "boolean(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed']"
+		      "[contains(' false no n off 0 ', concat(' ', translate(@value, 'FALSENO', 'falseno'), ' '))])");
 	database.notifies =
 	    !database.clone || xpath_is(xpath, primitive,
 					"string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"

@@ -16,7 +16,7 @@ hold() {
 }
 """
 PROGRAMS = {
-    "ssh": """script=$(cat)
+    "ssh": """script=$(cat); [ ! -e /run/no-ssh ] || exit 255
 case $script in *"'; address_release"*) step=release ;; *"'; machine_describe"*) step=look ;; *"'; server_stop"*) step=stop ;; esac
 hold "before $step"; printf '%s\\n' "$script" | /usr/bin/ssh "$@" || exit; hold "after $step"
 """,
@@ -148,6 +148,17 @@ def fails(step):
     return test
 
 
+def ssh_breaks(lab):
+    """The address can neither be released nor given back, and the old primary has it all the time."""
+    node = lab.node(steps.HERE)
+    with steps.writes(lab):
+        anew(lab)
+        code, text = interrupted(lab, "before release", lambda _: node.run("touch /run/no-ssh", check=True), "off")
+        node.run("rm /run/no-ssh", check=True)
+        check(code == 1 and f"{OLD} takes writes again" in text, f"it has ended with {code}: {text}")
+        steps.is_back(lab, OLD)
+
+
 def fails_when_promoted(lab):
     """The nodes have left an old primary whose commits wait for them for ever."""
     def promoted(_):
@@ -197,5 +208,6 @@ TESTS = [*((f"the command is killed: {step}", command_killed(step)) for step in 
          ("the address is released while the command looks", released_meanwhile),
          ("a lost terminal does not end the switchover", not_interrupted),
          ("a step fails: the address was released", fails("after release")),
+         ("a step fails: ssh breaks for good", ssh_breaks),
          ("a step fails: Pacemaker refuses", fails("before promotion")),
          ("a step fails: a node was promoted already", fails_when_promoted)]
