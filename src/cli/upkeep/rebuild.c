@@ -9,6 +9,7 @@
 #include "cli/view/notes.h"
 #include "cli/view/refusals.h"
 #include "core/config/options.h"
+#include "core/facts/verdict.h"
 #include "io/cluster.h"
 
 #define SAVED "Its data is moved to " OWN_DAMAGED "/TIME in its data directory, where it stays until you remove it."
@@ -17,16 +18,16 @@
 static void errant_print(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
+	const struct gtid_set *position = primary ? primary->published.position : database->old_position;
+	const char *source = primary ? primary->name : env_get(database->parameters, "OCF_RESKEY_old_primary");
 	_cleanup_(notes_clear) struct notes notes = notes_collect(database, node);
-	_cleanup_free_ char *errant = node->published.position && primary->published.position
-					  ? gtid_set_missing(node->published.position, primary->published.position)
-					  : NULL;
+	_cleanup_free_ char *errant = node->published.position && position ? gtid_set_missing(node->published.position, position) : NULL;
 	if (!errant)
-		job_say("Whether %s has errant transactions, which the primary %s lacks, is not known now.", node->name, primary->name);
+		job_say("Whether %s has errant transactions, which the primary %s lacks, is not known now.", node->name, source);
 	else if (!*errant)
-		job_say("%s has no errant transactions: it has nothing which the primary %s lacks.", node->name, primary->name);
+		job_say("%s has no errant transactions: it has nothing which the primary %s lacks.", node->name, source);
 	else
-		job_say("%s has errant transactions %s, which the primary %s lacks.", node->name, errant, primary->name);
+		job_say("%s has errant transactions %s, which the primary %s lacks.", node->name, errant, source);
 	if (notes.count && str_empty(errant))
 		job_say("The node reports: %s", notes.items[0].text);
 	job_say("Errant transactions are first saved there, as binary logs in /var/lib/systole/%s/set-aside-TIME.", database->name);
@@ -35,7 +36,8 @@ static void errant_print(const struct database *database, const struct node_view
 static char *why_not_rebuilt(const struct job *job, const struct node_view *node)
 {
 	(void)job;
-	if (node->published.worker != TRI_YES && !node_needs_data(node) && str_in_list("replica leaf", node->state ? node->state : "-"))
+	if (node->published.worker != TRI_YES && !node_needs_data(node) &&
+	    (str_equal(node->state, STATE_ADOPTS) || str_in_list("replica leaf", node->state ? node->state : "-")))
 		return NULL;
 	return node->published.worker == TRI_YES || str_empty(node->trouble) ? node_state(node)
 									     : agent_text_shorten(node->trouble, node->name);

@@ -153,7 +153,7 @@ char *why_not_rebuild(const struct overview *overview, const struct database *da
 	const struct node_view *primary = database_primary(database);
 	if (!overview->quorum)
 		return str_dup(NO_QUORUM);
-	if (!primary)
+	if (!primary && (forced || !database->old_position))
 		return str_dup("there is no primary to copy the data from: systole why");
 	if (node == primary)
 		return str_printf("%s is the primary. First: systole switchover", node->name);
@@ -164,7 +164,7 @@ char *why_not_rebuild(const struct overview *overview, const struct database *da
 	if (!forced && !node_needs_data(node))
 		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway: systole rebuild %s --force --ssh",
 				  node->name, node->name);
-	return why_not_replaceable(database, node);
+	return primary ? why_not_replaceable(database, node) : NULL;
 }
 
 char *why_not_drill(const struct overview *overview, const struct database *database)

@@ -333,8 +333,11 @@ struct verdict decide_broken(const struct config *config, const struct facts *fa
 		return broken;
 	if (facts->peers_known != TRI_YES)
 		return facts->patience_over == TRI_YES ? broken : verdict_look(LOOK_PEERS);
-	const struct peer_facts *primary = facts_primary(facts);
-	if (!primary || !(facts_others_have_all(config, facts, primary) || (is_divergence(number) && is_next(config, facts, primary))))
+	/* A replica of an old primary or of another site is rebuilt from there, when a person says so. */
+	bool outside = !facts_primary(facts) && facts_on_site(facts) && is_divergence(number);
+	const struct peer_facts *primary = outside ? &facts->site : facts_primary(facts);
+	if (!primary ||
+	    !(outside || facts_others_have_all(config, facts, primary) || (is_divergence(number) && is_next(config, facts, primary))))
 		return broken;
 	if (is_divergence(number)) {
 		_cleanup_free_ char *what =

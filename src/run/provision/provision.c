@@ -91,6 +91,19 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 	return primary;
 }
 
+/* Returns whether a dump could leave an errant transaction on the donor. MariaDB logs the first opening of a MEMORY table after a restart. */
+static bool dump_disturbs(struct context *ctx, const struct peer_facts *donor)
+{
+	struct sql *sql = NULL;
+	struct error ignored;
+	if (ctx->dialect->from.flavour != GTID_FLAVOUR_MARIADB ||
+	    context_connect_peer(ctx, donor, clock_now_ms() + 3000, &sql, &ignored) != SQL_OK)
+		return false;
+	_cleanup_free_ char *tables = context_found(ctx, sql, STATEMENT_SITE_MEMORY);
+	sql_close(sql);
+	return tables != NULL;
+}
+
 static int clone_limit(struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *rate = str_printf("%llu", (unsigned long long)ctx->config.provision_rate);
@@ -239,6 +252,9 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 		return -1;
 	if (way_choose(ctx, primary, donor, &way, err))
 		return NOT_YET;
+	/* Only under a primary of this cluster would the donor drop that transaction by itself. */
+	if (way == COPY_STATEMENTS && primary == &facts->site && donor != primary && dump_disturbs(ctx, donor))
+		donor = primary;
 	if (way == COPY_FILES)
 		return files_from(ctx, donor, bytes, errant, err) ? -1 : generation_take(ctx, facts, primary, err);
 	/* What comes up next is empty, and is filled in the next round. */

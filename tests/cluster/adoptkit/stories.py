@@ -7,6 +7,7 @@ from labkit import resources
 from labkit.paths import PROJECT
 from labkit.resources import LAB_CNF, SOCKET
 from labkit.shell import read_text
+from upkeepkit.command import ends
 
 from . import before, kills, steps
 
@@ -71,7 +72,15 @@ def semi_synchronous(lab):
     return steps.whole(lab, lab.node(1).name, REPLICAS, lambda: check(before.acknowledging(lab, "node1") == 2, "the nodes do not acknowledge the old primary's commits"))
 
 
+def written_to(lab):
+    lab.sql("node3", "SET GLOBAL super_read_only = OFF; CREATE DATABASE mistake" if before.is_mysql(lab) else "CREATE DATABASE mistake")
+    says(lab, steps.HERE, "systole rebuild node3")
+    ends(lab, steps.HERE, 0, "node3 is in sync", "rebuild", "node3", "--yes")
+    check(not lab.sql("node3", "SHOW DATABASES LIKE 'mistake'"), "node3 was not rebuilt")
+
+
 def behind_keepalived(lab):
+    """A third node is copied, then written to, and rebuilt while the old primary still serves."""
     before.primary(lab, "node1", address=False, options="log_slave_updates = ON\n")
     before.server(lab, "node2", options="log_slave_updates = ON\n")
     before.follow(lab, "node2", "node1")
@@ -83,7 +92,7 @@ def behind_keepalived(lab):
     steps.setup(lab, "node1")
     steps.adopt(lab, 1, "Keepalived runs on node2", "nothing has changed")
     lab.node("node2").run("pid=$(cat /run/keepalived.pid); kill $pid; while [ -e /proc/$pid ]; do sleep 0.1; done", check=True)
-    note = steps.whole(lab, "node1", ["node2"])
+    note = steps.whole(lab, "node1", ["node2"], (lambda: written_to(lab)) if len(lab.members) > 2 else None)
     check(not lab.node("node1").processes("keepalived"), "Keepalived still runs on the old primary")
     check_law(2 in lab.rows("node1"), "what the other server had written is gone")
     return note
