@@ -70,6 +70,7 @@ def moment(lab, target, after):
     """One kill at one moment. Returns what was seen, or None when there was nothing to kill any more."""
     recipient, donor = recipient_and_donor(lab)
     roles = {"recipient": recipient, "donor": donor, "primary": lab.primary()}
+    lab.node(recipient).run("rm -f /var/lib/systole/db/rebuilds", check=True)       # the moments together exceed a node's limit of rebuilds
     with Trial(lab, settle=COPY_S, writers=3) as trial:
         schema = diverge(lab, recipient)
         wait_for_worker(lab, roles[target.begin[0]], target.begin[1])
