@@ -100,15 +100,18 @@ def peer_boots_alone(lab):
     return f"{peer} served nothing for {ALONE_FOR:.0f} s; {len(log.acked)} acknowledged, lost 0"
 
 
-def dies_with(lab, statement):
+def dies_with(lab, statement, logged):
     """durability=majority: the primary dies with a statement that nobody has received. Returns the trial, once a write is acknowledged again."""
-    with Trial(lab, expect_move=True, writers=1) as trial:      # behind more waiting commits it would not be logged
+    with Trial(lab, expect_move=True, writers=1 if logged else 5) as trial:      # many waiting commits keep it from the binary log
         unseen = threading.Thread(target=lab.sql, args=(trial.before, statement, 30, False))
         peer, = others(lab, trial.before)
         try:
             lab.fault("block-replication", peer)
+            time.sleep(0.5)
             unseen.start()
-            lab.wait_until(lambda: lab.node(trial.before).run(f"grep -qF '{statement}' {lab.datadir}/binlog.[0-9]*").ok, 20, "it to be logged")
+            time.sleep(1)
+            if logged:
+                lab.wait_until(lambda: lab.node(trial.before).run(f"grep -qF '{statement}' {lab.datadir}/binlog.[0-9]*").ok, 20, "it to be logged")
             replace_primary(lab, trial.before)
         finally:
             lab.fault("clear-block-replication", peer)
@@ -152,13 +155,13 @@ def one_and_two_again(lab):
     return f"{len(log.acked)} acknowledged, lost 0; {said!r}"
 
 
-def definition_undone(lab):
+def definition_undone(lab, logged=False):
     """What a crashed primary had defined and nobody has received is undone like rows are: its node needs no copy of all data."""
     primary = wait_over(lab)
     copies_before = copies(lab, primary)
     set_parameters(lab, durability="majority")
     try:
-        trial = dies_with(lab, "CREATE TABLE lab.unseen (id INT PRIMARY KEY)")
+        trial = dies_with(lab, "CREATE TABLE lab.unseen (id INT PRIMARY KEY)", logged)
     finally:
         set_parameters(lab, durability=None)
     tables = {node.name: lab.sql(node.name, "SHOW TABLES FROM lab") for node in lab.nodes}
@@ -234,6 +237,8 @@ TESTS = [
     ("two nodes: the replica's server broken: alone, and back", alone_and_back),
     ("two nodes: one instance for a while, and two again", one_and_two_again),
     ("two nodes: an unacknowledged CREATE TABLE is undone", definition_undone),
+    # MariaDB refuses to truncate a binary log that ends with a definition, and is rebuilt.
+    ("two nodes: a logged CREATE TABLE is undone too", lambda lab: definition_undone(lab, logged=True), "mysql"),
     ("two nodes: the primary dies beside one that was written to", written_by_hand),
     ("two nodes: alone, and away: the other is not promoted", alone_and_killed),
     ("two nodes: the one that was alone dies, the other boots alone", peer_boots_alone),
