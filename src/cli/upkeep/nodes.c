@@ -162,6 +162,21 @@ static int machine_join(const struct job_step *step)
 		   : remote_run(step->node, WORDS("membership_unpack", packed), NULL, err);
 }
 
+/* Refuses a removed node's name if pcs would give it another id than it had. Pacemaker's controllers keep both, and would never let it join. */
+static int node_id_check(struct job *job, const struct membership_change *change)
+{
+	unsigned long long id = corosync_free_id(change->corosync);
+	_cleanup_free_ char *known = NULL, *entry = str_printf("%llu %s ", id, change->name);
+	if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
+		return -1;
+	if (change->listed || !strstr(known, strchr(entry, ' ')) || strstr(known, entry))
+		return 0;
+	return job_fail(job,
+			"%s would get node id %llu, and Pacemaker remembers it with another. Give the machine a new name, or first add the "
+			"node that had that id (crm_node --list)",
+			change->name, id);
+}
+
 /* Adds the steps that make a machine a member. Refuses one that cannot join, serves data, or has other settings or passwords. */
 static int machine_steps_add(struct job *job, struct membership_change *change)
 {
@@ -171,7 +186,8 @@ static int machine_steps_add(struct job *job, struct membership_change *change)
 	for (char **one = job->database->parameters; *one; one++)
 		if (str_starts(*one, "OCF_RESKEY_"))
 			words_add_one(&change->setup.parameters, *one + strlen("OCF_RESKEY_"));
-	if (machines_check(&change->setup, true, &job->err) || running_servers_print(&change->setup, &serves, &job->err))
+	if (node_id_check(job, change) || machines_check(&change->setup, true, &job->err) ||
+	    running_servers_print(&change->setup, &serves, &job->err))
 		return -1;
 	if (serves)
 		return job_fail(job, "its data would be replaced. If that data is not needed, stop that server first");
