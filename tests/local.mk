@@ -132,7 +132,7 @@ tests_unit_test_enumerate_SOURCES = tests/unit/test_enumerate.c $(ENUMERATE_SOUR
 tests_unit_test_enumerate_LDADD = $(CORE_LDADD)
 tests_unit_test_enumerate_writes_SOURCES = tests/unit/test_enumerate_writes.c $(ENUMERATE_SOURCES)
 tests_unit_test_enumerate_writes_LDADD = $(CORE_LDADD)
-tests_unit_test_explain_SOURCES = src/cli/term/fold.c src/cli/term/fold.h src/cli/commands/explain.h src/cli/view/explain_words.c tests/unit/test_explain.c
+tests_unit_test_explain_SOURCES = src/cli/term/fold.c src/cli/term/fold.h src/cli/view/explain_words.c tests/unit/test_explain.c
 tests_unit_test_explain_LDADD = $(CORE_LDADD)
 tests_unit_test_facts_LDADD = $(CORE_LDADD)
 tests_unit_test_fetch_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'

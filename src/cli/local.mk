@@ -3,7 +3,6 @@ noinst_LIBRARIES += libsystole.a
 libsystole_a_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(SMARTCOLS_CFLAGS)
 libsystole_a_SOURCES = \
 	src/cli/adopt/adopt.c \
-	src/cli/adopt/adopt.h \
 	src/cli/adopt/compare.c \
 	src/cli/adopt/compare.h \
 	src/cli/adopt/cutover.c \
@@ -18,8 +17,8 @@ libsystole_a_SOURCES = \
 	src/cli/adopt/outside.h \
 	src/cli/adopt/survey.c \
 	src/cli/adopt/survey.h \
+	src/cli/commands.h \
 	src/cli/commands/accounts.c \
-	src/cli/commands/accounts.h \
 	src/cli/commands/backup.c \
 	src/cli/commands/backup.h \
 	src/cli/commands/check_nodes.c \
@@ -27,11 +26,8 @@ libsystole_a_SOURCES = \
 	src/cli/commands/check_site.c \
 	src/cli/commands/check_site.h \
 	src/cli/commands/drill.c \
-	src/cli/commands/drill.h \
 	src/cli/commands/explain.c \
-	src/cli/commands/explain.h \
 	src/cli/commands/give_up.c \
-	src/cli/commands/give_up.h \
 	src/cli/commands/switchover.c \
 	src/cli/commands/switchover.h \
 	src/cli/help.c \
@@ -71,11 +67,8 @@ libsystole_a_SOURCES = \
 	src/cli/restore/backups.c \
 	src/cli/restore/backups.h \
 	src/cli/restore/find.c \
-	src/cli/restore/find.h \
 	src/cli/restore/listing.c \
-	src/cli/restore/listing.h \
 	src/cli/restore/restore.c \
-	src/cli/restore/restore.h \
 	src/cli/restore/restore_cluster.c \
 	src/cli/restore/restore_cluster.h \
 	src/cli/restore/restoring.c \
@@ -107,7 +100,6 @@ libsystole_a_SOURCES = \
 	src/cli/setup/questions.c \
 	src/cli/setup/questions.h \
 	src/cli/setup/setup.c \
-	src/cli/setup/setup.h \
 	src/cli/setup/setup_certificates.c \
 	src/cli/setup/setup_certificates.h \
 	src/cli/setup/setup_existing.c \
@@ -131,13 +123,10 @@ libsystole_a_SOURCES = \
 	src/cli/upkeep/certificates.c \
 	src/cli/upkeep/certificates.h \
 	src/cli/upkeep/nodes.c \
-	src/cli/upkeep/nodes.h \
 	src/cli/upkeep/passwords.c \
-	src/cli/upkeep/passwords.h \
 	src/cli/upkeep/reboot.c \
 	src/cli/upkeep/reboot.h \
 	src/cli/upkeep/rebuild.c \
-	src/cli/upkeep/rebuild.h \
 	src/cli/upkeep/restart.c \
 	src/cli/upkeep/restart.h \
 	src/cli/upkeep/server_steps.c \
@@ -183,8 +172,7 @@ libsystole_a_SOURCES += \
 	src/cli/commands/check.h \
 	src/cli/commands/history.c \
 	src/cli/commands/history.h \
-	src/cli/commands/status.c \
-	src/cli/commands/status.h
+	src/cli/commands/status.c
 sbin_PROGRAMS = src/cli/systole
 src_cli_systole_SOURCES = src/cli/main.c
 src_cli_systole_CPPFLAGS = $(libsystole_a_CPPFLAGS)

@@ -1,4 +1,5 @@
-#include "cli/adopt/adopt.h"
+/* adopt.c - `systole adopt`: a database that runs comes under Systole, with one short pause of its writes. */
+#include "cli/commands.h"
 
 #include <stdio.h>
 #include <termios.h>

@@ -1,4 +1,5 @@
-#include "cli/commands/accounts.h"
+/* accounts.c - `systole accounts`: makes the accounts of the credentials file as the first promotion has made them. */
+#include "cli/commands.h"
 
 #include <stdio.h>
 

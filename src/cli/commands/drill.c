@@ -1,4 +1,5 @@
-#include "cli/commands/drill.h"
+/* drill.c - `systole drill`: a failover on purpose, measured as a client feels it. */
+#include "cli/commands.h"
 
 #include <stdlib.h>
 #include <string.h>

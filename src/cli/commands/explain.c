@@ -1,5 +1,5 @@
 /* What this node's next monitor would decide, or what an earlier action did. Looking writes notes for the next look: here into a copy of them. */
-#include "cli/commands/explain.h"
+#include "cli/commands.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +13,6 @@
 #include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "run/node/context.h"
 #include "run/node/parameters.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"

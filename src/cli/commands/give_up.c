@@ -1,4 +1,6 @@
-#include "cli/commands/give_up.h"
+/* give_up.c - `systole give-up`: accepts the loss of a dead primary's unreplicated writes. That is one change of the cluster property, so it is
+ * whole whatever becomes of the command. Every node that waits for that primary reads it, and they then elect by the usual rules. */
+#include "cli/commands.h"
 
 #include <stdio.h>
 #include <string.h>

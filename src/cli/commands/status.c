@@ -1,4 +1,5 @@
-#include "cli/commands/status.h"
+/* status.c - the commands that only show: status, why, may-stop, metrics. Each returns an exit status. */
+#include "cli/commands.h"
 
 #include <libsmartcols.h>
 #include <stdio.h>

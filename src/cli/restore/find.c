@@ -1,10 +1,10 @@
-#include "cli/restore/find.h"
+/* find.c - `systole find`: the moment to restore to, among the transactions of the archive. */
+#include "cli/commands.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/job/job.h"
 #include "cli/job/remote.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"

@@ -1,9 +1,9 @@
-#include "cli/restore/listing.h"
+/* listing.c - `systole backups`: what is in the archive, and which times can be restored from it. */
+#include "cli/commands.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/job/job.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
 #include "core/archive/origin.h"

@@ -1,4 +1,5 @@
-#include "cli/restore/restore.h"
+/* restore.c - `systole restore`: a backup, and the archive up to a moment, become the data of a server beside the cluster, of one node, or of all. */
+#include "cli/commands.h"
 
 #include <errno.h>
 #include <stdio.h>

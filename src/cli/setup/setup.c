@@ -1,4 +1,6 @@
-#include "cli/setup/setup.h"
+/* setup.c - `systole setup`: asks for what only the administrator knows, and prints the commands that configure the cluster, or runs them.
+ * What is there already stays as it is. */
+#include "cli/commands.h"
 
 #include <stdio.h>
 #include <stdlib.h>

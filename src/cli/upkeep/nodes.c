@@ -1,4 +1,6 @@
-#include "cli/upkeep/nodes.h"
+/* nodes.c - `systole add` and `systole remove`: one node at a time, while all others are in sync, and not done before the primary has
+ * recorded who votes now. pcs changes the cluster; no data is deleted here. */
+#include "cli/commands.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,6 @@
-#include "cli/upkeep/passwords.h"
+/* passwords.c - `systole passwords`: new ones for Systole's accounts. Every node knows both the old and the new ones before any server is told,
+ * and until all have applied that, so the command may end, or the primary die, at any moment. */
+#include "cli/commands.h"
 
 #include <stdlib.h>
 
@@ -122,7 +124,7 @@ static int files_replace(const struct job_step *step)
 	return renewal->absent.count ? 0 : remote_run_each(&renewal->nodes, WORDS("rm", "-f", renewal->next), &job->err);
 }
 
-/* Refuses a database that has no credentials file, or shares it or its accounts with another. */
+/* Refuses if the parameter credentials is empty, another database uses the same file, or a second site has the same accounts. */
 static int sharing_check(struct job *job, const char *path)
 {
 	if (str_empty(path))

@@ -1,4 +1,6 @@
-#include "cli/upkeep/rebuild.h"
+/* rebuild.c - `systole rebuild`: has a replica's data replaced by a copy. The node's agent is asked by the attribute systole-NAME-fill.
+ * With --force, data in which the agent finds no fault is moved aside, so that it provisions an empty node. */
+#include "cli/commands.h"
 
 #include "cli/job/pacemaker.h"
 #include "cli/job/program.h"

@@ -1,0 +1,25 @@
+/* commands.h - the entries of the commands whose files export nothing else. table.c says what each does, and table.h what it returns. */
+#ifndef SYSTOLE_CLI_COMMANDS_H
+#define SYSTOLE_CLI_COMMANDS_H
+
+#include "cli/job/job.h"
+
+int accounts_command(struct job *job);
+int add_command(struct job *job);
+int adopt_command(struct job *job);
+int backups_command(const struct request *request, struct overview *overview);
+int drill_command(struct job *job);
+int explain_command(const struct request *request);
+int find_command(const struct request *request, struct overview *overview);
+int give_up_command(struct job *job);
+int may_stop_command(const struct request *request, struct overview *overview);
+int metrics_command(const struct request *request);
+int passwords_command(struct job *job);
+int rebuild_command(struct job *job);
+int remove_command(struct job *job);
+int restore_command(struct job *job);
+int setup_command(struct job *job);
+int status_command(const struct request *request, struct overview *overview);
+int why_command(const struct request *request, struct overview *overview);
+
+#endif
