@@ -30,7 +30,7 @@ static void command_watch(const struct command *command, const struct request *r
 	}
 }
 
-/* Prints the version of Systole, and of the client library that the agent would load here. Returns an exit status. */
+/* Prints the version of Systole, and of the client library that the agent would load here. Returns exit status 1 if none loads. */
 static int version_print(void)
 {
 	struct error err = {0};

@@ -93,7 +93,7 @@ static int output_end(struct output *output, int rc, struct error *err)
 	return rc;
 }
 
-/* Prints how many transactions the backup lacks of those that the primary had when it began. */
+/* Prints to stderr how many fewer transactions the backup has than the primary had when it began. primary may be NULL. */
 static void age_print(const struct node_view *primary, const char *position)
 {
 	const struct gtid_set *then = primary ? primary->published.position : NULL;

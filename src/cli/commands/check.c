@@ -257,8 +257,8 @@ static bool is_up(const struct node_view *node)
 	       (node->published.data == TRI_YES && (node->published.role == ROLE_REPLICA || node->published.role == ROLE_LEAF));
 }
 
-/* Reports whether the replication account can connect to the node's server, and raises *bytes to the size of its data. A refusal passes
- * while that server is not up. The first connection also checks the account's grants. */
+/* Reports whether the replication account can connect to the node's server, and raises *bytes to its data size. A busy server passes; a
+ * denied login or a closed port passes while the server is not up. The first connection also checks the account's grants. */
 static void connection_check(struct report *report, const struct database *database, struct context *ctx, const struct node_view *node,
 			     uint64_t *bytes)
 {

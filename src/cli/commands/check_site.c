@@ -21,7 +21,7 @@ static void tell(const struct site_check *check, enum site_result result, struct
 	check->report(check->data, finding.present ? result : SITE_PASSED, &finding);
 }
 
-/* Connects to a node's server, and keeps the dialect of the local one. */
+/* Connects to a node's server with the replication account, or returns NULL. ctx->dialect stays that of the local server. */
 static struct sql *peer_open(struct context *ctx, const struct node_view *node)
 {
 	const struct dialect *local = ctx->dialect;
@@ -116,7 +116,8 @@ static void memory_check(const struct site_check *check)
 	sql_close(sql);
 }
 
-/* Reports scheduled events unless manage_events is on. MySQL hides them without the privilege EVENT, so ctx may reconnect as root. */
+/* Reports scheduled events: as a problem if manage_events is unset, as a note if it is set to off, and not at all if it is on. MySQL hides
+ * them without the privilege EVENT, so ctx may reconnect as root. */
 static void events_check(const struct site_check *check)
 {
 	static const char *const needed[] = {"GRANT EVENT ON *.* TO it", NULL};

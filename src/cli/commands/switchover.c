@@ -18,7 +18,7 @@ enum {
 	HISTORY_MS = 12000, /* the new primary writes its history some four seconds after a client's first write */
 };
 
-/* Returns a node's rank as the next primary, by its promotion score. Of equal ones, the node that is yet to be rebooted ranks lower. */
+/* Returns a node's rank as the next primary, by its promotion score. With --reboot the local node loses a tie, as it reboots last. */
 static uint64_t node_rank(const struct job *job, const struct node_view *node)
 {
 	_cleanup_free_ char *score = overview_find(&job->overview, "string(//node_state[@uname='%s']//nvpair[@name='master-%s']/@value)",
@@ -137,7 +137,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 	return rc;
 }
 
-/* Returns why the primary cannot hand over to the target, which may be NULL, or NULL if it can. */
+/* Returns why the primary, which must exist, cannot switch over to the target, to be freed, or NULL. A NULL target is refused. */
 static char *why_not_switch(const struct database *database, const struct node_view *target)
 {
 	const struct node_view *primary = database_primary(database);

@@ -51,7 +51,7 @@ struct job {
 	char **env;
 };
 
-/* Runs a command in the frame, prints why it has failed, and returns the exit status. */
+/* Runs a command with a new job, and returns the exit status. On failure it prints job->err, and in a step the text of job_leaves(). */
 int job_main(const struct request *request, int (*command)(struct job *job));
 /* Finds the request's database, and fills the job's overview, positions and environment, unless JOB_NO_DATABASE. `rules`, of enum job_rule,
  * select the rest: JOB_LOCKS first takes the cluster lock, except in a dry run, and each JOB_NEEDS_ adds a refusal. */

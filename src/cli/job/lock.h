@@ -7,7 +7,7 @@
 
 /* Takes the cluster lock for `command`, or confirms it. Waits up to 15 s for Corosync, but fails at once, naming any other holder. */
 int lock_take(const char *command, struct error *err);
-/* Returns "systole restart is running on node1, as process 7" if another process has the lock, else NULL. The caller frees. */
+/* Returns "systole restart is running on node1, as process 7", to be freed. NULL: no other process has the lock, or Corosync is silent. */
 char *lock_holder(void);
 
 #endif

@@ -13,11 +13,11 @@ int constraints_delete(struct job *job, const char *id, const char *other_id);
 int server_ban(struct job *job, const char *node);
 /* Deletes the constraint of server_ban(), so that the server starts. */
 int server_unban(struct job *job);
-/* Replaces the parameters, NAME=VALUE, that apply to one node only. */
+/* Replaces the parameters, NAME=VALUE, that override the resource's on one node during a rolling restart. An empty list deletes them. */
 int node_parameters_set(struct job *job, const char *node, const struct words *parameters);
-/* Sets parameters, NAME=VALUE, for all nodes in one change, and then deletes those of single nodes. */
+/* Sets parameters, NAME=VALUE, for all nodes in one change, and then deletes all that node_parameters_set() has set. */
 int parameters_set(struct job *job, const struct words *parameters);
-/* Runs crm_resource with these options on a resource. */
+/* Runs crm_resource with these options on a resource, for up to a minute. */
 int resource_call(struct job *job, const char *resource, const char *const *options);
 /* Sets a meta attribute of the database's clone. */
 int meta_set(struct job *job, const char *name, const char *value);

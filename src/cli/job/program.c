@@ -18,7 +18,7 @@
 
 bool program_verbose;
 
-/* Returns a descriptor of a file in memory that holds the text. */
+/* Returns a descriptor of a file in memory that holds the text. Aborts if it cannot make one. */
 static int input_open(const char *text)
 {
 	int fd = memfd_create("input", MFD_CLOEXEC);

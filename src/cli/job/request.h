@@ -21,7 +21,7 @@ struct request {
 
 #define NO_RESOURCE "This cluster has no resource of type ocf:systole:mysql. To make one:\n    systole setup\n"
 
-/* Returns whether --database names this database, or was not given. */
+/* Returns whether --database names this database or its clone, or was not given. */
 bool request_selects(const struct request *request, const struct database *database);
 /* Returns the one database that the request selects. If there is none or several, it prints that and returns NULL. */
 struct database *request_database(const struct request *request, struct overview *overview);

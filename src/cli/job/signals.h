@@ -10,11 +10,11 @@ enum signal_mode {
 	SIGNALS_IGNORE,
 };
 
-/* Sets what a signal does from now on, and the message that it prints. NULL keeps the message. */
+/* Sets what SIGINT, SIGTERM and SIGHUP (unless under nohup) do, and their message; NULL keeps it. SIGPIPE is ignored from now on. */
 void signals_set(enum signal_mode mode, const char *message);
 /* Returns whether a signal has arrived under SIGNALS_CANCEL. */
 bool signals_cancelled(void);
-/* Makes the process print the message and exit with status 2 if it still runs after that many seconds. */
+/* Makes the process print the message and exit with status 2 after that many seconds. It shares one message with signals_set(). */
 void signals_time_limit(unsigned int seconds, const char *message);
 
 #endif

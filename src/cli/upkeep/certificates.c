@@ -31,7 +31,8 @@ static char *certificate_names(const struct job *job, const char *node)
 	}
 }
 
-/* Reads the nodes' CA. Refuses invalid certificates of an administrator's CA, and a first CA of ours where another one is relied on. */
+/* Reads the nodes' CA into *authority. Refuses a node whose Systole lacks this command, an invalid certificate of an administrator's CA,
+ * and making the cluster's first own CA while another CA is relied on. */
 static int authority_check(struct job *job, const struct words *nodes, struct authority *authority)
 {
 	if (remote_run_each(nodes, WORDS("systole_has", "certificates"), &job->err) || authority_find(nodes, authority, &job->err))

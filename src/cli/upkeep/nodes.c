@@ -52,7 +52,8 @@ static void membership_change_clear(struct membership_change *change)
 	free(change->corosync);
 }
 
-/* Lists the other nodes, and refuses unless all are in sync and known to pcs, because the size of a majority is about to change. */
+/* Lists the other nodes in change->others, without banned ones that are stopped or offline. Refuses unless all listed are in sync and pcs
+ * reaches them, because the size of a majority is about to change. */
 static int others_check(struct job *job, struct membership_change *change)
 {
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {

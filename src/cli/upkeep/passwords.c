@@ -62,7 +62,8 @@ static int policy_check(struct job *job, const struct credentials *credentials, 
 			: job_fail(job, "%s. Lower that rule on all nodes while the passwords are changed", refusal);
 }
 
-/* Makes the text of the new credentials file, unless an interrupted run has left one, and checks it. */
+/* Sets renewal->text to this node's credentials file with new random passwords, unless an interrupted run has left a text. Refuses a
+ * missing or invalid file, and what policy_check() refuses. */
 static int text_make(struct job *job, struct renewal *renewal)
 {
 	_cleanup_(secret_free) char *old = NULL, *administration = secret_make(), *replication = secret_make();
@@ -106,7 +107,8 @@ static char *why_not_changed(const struct job *job, const struct node_view *node
 }
 
 /* Replaces each node's credentials file, after waiting up to a minute until its server has the new passwords. A stopped or delayed node
- * without them is added to renewal->absent instead. If none is absent, it deletes the files renewal->next. */
+ * without them is added to renewal->absent instead, but one that is banned and stopped gets the file at once. If none is absent, it deletes
+ * the files renewal->next. */
 static int files_replace(const struct job_step *step)
 {
 	struct job *job = step->job;

@@ -31,7 +31,8 @@ void restart_clear(struct restart *restart)
 	free(restart->successor);
 }
 
-/* Returns the node's turn: first one left down, or else those not in sync; `primary` last; TURN_NEVER if banned or not requested. */
+/* Returns the node's turn in a rolling restart. A replica left down comes first, or else those not in sync; `primary` comes last.
+ * TURN_NEVER: the node is banned and stopped, or the request names another. */
 static enum turn node_turn(const struct job *job, const struct node_view *node, const char *primary)
 {
 	_cleanup_free_ char *trouble = why_not_in_sync(job, node);
@@ -45,7 +46,8 @@ static enum turn node_turn(const struct job *job, const struct node_view *node, 
 	return node->published.role == ROLE_LEAF ? TURN_NON_VOTING : TURN_REPLICA;
 }
 
-/* Refuses a node that is not up, that cannot be reached for --run or --reboot, or whose server would refuse its options. */
+/* Refuses a node that is offline or in standby, that cannot be reached for --run or --reboot, or whose server would refuse its options. The
+ * options are not checked with --run, nor on another node without --ssh. */
 static int node_check(struct job *job, const struct node_view *node)
 {
 	const struct request *request = job->request;
@@ -155,8 +157,8 @@ int restart_add(struct job *job, struct restart *restart)
 	return 0;
 }
 
-/* Parses --set, and refuses values that are invalid beside the resource's other parameters, and a datadir with data that Systole has never
- * served. The command of --run may be about to move the data there. */
+/* Parses --set, and refuses values that are invalid beside the resource's other parameters. It also refuses a datadir that has, on this
+ * node, data that Systole has never served, except with --run, whose command may be about to move the data there. */
 static int parameters_parse(struct job *job, struct words *ret)
 {
 	_cleanup_(setup_clear) struct setup typed = {0};

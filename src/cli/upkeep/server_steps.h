@@ -4,7 +4,7 @@
 
 #include "cli/job/job.h"
 
-/* Hands the primary's role over if the step's node has it, and waits until writes would go on without that node. */
+/* Switches over if the step's node is the primary, and waits up to a minute until writes would go on without that node. */
 int node_vacate(const struct job_step *step);
 /* Adds the step that calls node_vacate(), bans the node's server and waits for its stop. It also sets job_leaves() for later steps. */
 void server_stop_add(struct job *job, const char *node);
