@@ -19,7 +19,8 @@ enum archiver_mode {
 	ARCHIVER_PAUSED,  /* the node is neither the primary nor a working replica; its last status stays */
 	ARCHIVER_ON,
 };
-/* Decides whether this node runs an archiver. `primary` says that its server is the writable primary. */
+/* Decides whether this node runs an archiver: the writable `primary` does, and a receiving replica that has not diverged and has no worker.
+ * Other nodes pause. It is off without the parameter archive, and on a node that replicates from the other site. */
 enum archiver_mode decide_archiver_mode(const struct config *config, const struct facts *facts, bool primary);
 
 enum archive_marker {
@@ -37,8 +38,8 @@ struct directory_facts {
 struct directory_verdict {
 	bool create, remember;
 };
-/* Decides whether to create an archive in the directory, and whether the node notes that one is there. A missing mount looks like an empty
- * directory. So only a primary that remembers no archive creates one, and a replica assumes after a while that its primary has done so. */
+/* Decides whether to create an archive, and whether the node notes that one is there. Only a primary creates one: if the marker file is
+ * empty, or is missing and it remembers no archive, since a lost mount looks the same. A replica assumes one after a while. */
 struct directory_verdict decide_archive_directory(const struct directory_facts *facts);
 
 struct access_facts {

@@ -45,9 +45,9 @@ struct archive {
  * names another resource than `database`; NULL accepts any. It does not check the owner. The caller clears. */
 int archive_open(const char *dir, const char *database, struct archive *ret, struct error *err);
 void archive_clear(struct archive *archive);
-/* Makes a directory an archive of the resource `database`, by writing a marker file without an owner. */
+/* Makes an existing directory an archive of the resource `database`: writes a marker file without an owner, in place of any old one. */
 int archive_create(const char *dir, const char *database, struct error *err);
-/* Writes the owner's identity into the archive's marker file. Only the functions of owner.h call this. */
+/* Writes the owner, and the number of its first history, into the marker file but not into *archive. Only owner.h's functions call it. */
 int archive_mark(const struct archive *archive, const struct identity *owner, uint64_t owned_from, struct error *err);
 /* Returns the archive's newest history, or NULL if it has none. */
 const struct archive_history *archive_newest(const struct archive *archive);
@@ -60,7 +60,7 @@ char *draft_write(const char *dir, const struct file_map *parts, size_t count, s
 /* Deletes all drafts in a directory, except the one whose path is `kept`. Destructive. */
 int drafts_remove(const char *dir, const char *kept, struct error *err);
 
-/* Creates the archive's next history, which begins at the position `start`. */
+/* Creates the next history on disk, beginning at the position `start`. Open the archive again to see it. */
 int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start,
 			  struct error *err);
 /* Records that the history's pieces up to the number `piece` have all transactions up to the time until_s. */
@@ -77,9 +77,9 @@ struct piece_file {
 };
 /* A callback for each piece of a listing. It returns 0 to go on, 1 to stop, or -1 on error. */
 typedef int piece_visit(const struct piece_file *piece, void *data, struct error *err);
-/* Calls `visit` for a history's pieces in ascending order, beginning with the day of from_s. With from_s 0 it visits all. */
+/* Calls `visit` for a history's pieces in ascending order, from those archived on the day of from_s; 0 means all. A stop returns 0. */
 int pieces_forward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
-/* Calls `visit` for a history's pieces in descending order, beginning with the day of from_s. With from_s 0 it visits all. */
+/* Calls `visit` for a history's pieces in descending order, from those archived on the day of from_s; 0 means all. A stop returns 0. */
 int pieces_backward(const struct archive_history *history, uint64_t from_s, piece_visit *visit, void *data, struct error *err);
 /* Adds the paths of a history's directories of pieces to `days`. There is one for each day, and the oldest comes first. */
 int archive_history_days(const struct archive_history *history, struct names *days, struct error *err);
@@ -103,7 +103,7 @@ struct tip {
 	char *day;
 	bool overtaken; /* tip_add() has failed because another archiver is at work */
 };
-/* Finds the last piece of a history, and the position at which it ends: without pieces, its start. Fails if that piece is damaged. */
+/* Finds a history's last piece, and the position at which it ends: without pieces, its start. Only damage to the header is an error. */
 int tip_read(const struct archive_history *history, enum gtid_flavour flavour, struct tip *ret, struct error *err);
 /* Writes the transactions as the history's next piece, and advances the tip, which then owns *piece. It removes other archivers' drafts,
  * and fails with tip->overtaken if one was faster. For `head`, see piece_begin(). */

@@ -15,7 +15,8 @@ void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
 /* Replaces the archiver of a primary that was just demoted by one that runs a last round, and closes the context's connections. It does
  * not wait. It does nothing unless demoted_may_archive(), and a monitor has seen this server process as the primary. */
 void archiver_finish(struct context *ctx, const struct facts *facts);
-/* Waits a few seconds at most for that last round, which needs the server. It does not wait if a promotion is to follow. */
+/* Waits up to 5 s for the last round of archiver_finish(), which needs the server, and adds the time waited to ctx->patience_ms. It does
+ * not wait if a promotion is to follow. */
 void archiver_await(struct context *ctx);
 /* Tells the archiver to exit, by removing its marker file. It does not wait. */
 void archiver_end(const struct context *ctx);

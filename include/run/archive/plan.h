@@ -33,8 +33,9 @@ struct plan {
 	uint64_t first, first_s;	/* the first piece that may be needed, and its day */
 };
 
-/* Chooses the backup and the transactions that restore the target, and verifies the pieces that they are in. A gap, damage, or a target
- * outside of the archive is an error. */
+/* Chooses the backup and the transactions that restore the target, and verifies their pieces. A gap, damage, or a target outside of the
+ * archive is an error. A restore to the end passes over histories without a backup, and only sets ret->cut_short if the last pieces are
+ * missing. The caller clears. */
 int plan_make(const struct archive *archive, const struct target *target, struct plan *ret, struct error *err);
 void plan_clear(struct plan *plan);
 

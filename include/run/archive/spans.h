@@ -13,7 +13,8 @@ struct span {
 	uint64_t from_s, to_s;
 };
 
-/* Lists the spans of time that a history can be restored to, the oldest first. The caller frees. */
+/* Lists the spans of time that a history can be restored to, the oldest first. It finds gaps by the pieces' numbers, so a span may contain
+ * a damaged piece. Unreadable backups are skipped. The caller frees. */
 int spans_find(const struct archive_history *history, struct span **ret, size_t *ret_count, struct error *err);
 
 #endif

@@ -46,7 +46,7 @@ static char *table_event_summary(const struct binlog_event *event)
 	return printable_line(text, strlen(text));
 }
 
-/* Returns how many bytes of a statement can be shown before a password may follow. MariaDB logs a password as it was typed. */
+/* Returns how many bytes of a statement precede IDENTIFIED or PASSWORD, at most 4 * SUMMARY_MAX. MariaDB logs a password as typed. */
 static size_t length_before_secret(const char *text, size_t length)
 {
 	size_t i = 0;
@@ -97,7 +97,7 @@ static bool is_name_character(char c)
 	return isalnum((unsigned char)c) || c == '_' || c == '$' || (c & 0x80);
 }
 
-/* Advances *at past the keyword or punctuation `word` if it comes next, and tells whether it did. */
+/* Advances *at past blanks, and tells whether the keyword or punctuation `word` comes next, ignoring case. If so, it skips that too. */
 static bool keyword_skip(const char **at, const char *word)
 {
 	size_t length = strlen(word);

@@ -26,7 +26,8 @@ enum {
 
 /* --- What is committed --- */
 
-/* Adds the paths of the server's binary logs to *ret, up to the file `last`, or all for NULL. Fails without any, or without `last`. */
+/* Adds the paths of the server's binary logs to *ret, up to and including `last`; NULL means all. Fails if the server lists none, or does
+ * not list `last`. */
 static int files_list(struct context *ctx, const char *last, struct names *ret, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -137,7 +138,7 @@ struct gtid_set *committed_logs_start(const struct committed_logs *logs, struct 
 	return position_before(logs, logs->files.count - 1, err);
 }
 
-/* Tells whether a file has the tip's transaction. Two MariaDB clusters give the same GTIDs, so there its second must agree, too. */
+/* Tells whether a binary log has the tip's last transaction. Two MariaDB clusters give the same GTIDs, so there its time must agree. */
 static bool file_has_tip(const char *path, const struct piece *tip)
 {
 	_cleanup_(file_unmap) struct file_map map = {0};

@@ -68,8 +68,8 @@ static bool archiver_runs(const struct context *ctx)
 	return proc_marker_read(ctx->archiver_marker, &running, NULL) == 0 && running.pid && proc_state(&running) != PROC_DEAD;
 }
 
-/* Starts a detached archiver. Its status is reset only if the role or the parameters have `changed`, so that an archiver that keeps
- * crashing is still reported as late. `purpose` is stored to detect the next such change. */
+/* Starts a detached archiver, after closing the context's connections. A stored status is reset only if `purpose` has `changed`: the role,
+ * the parameters or the primary's server process. So an archiver that keeps crashing is still reported as late. */
 static int archiver_start(struct context *ctx, bool primary, bool changed, const char *purpose, struct error *err)
 {
 	struct archiver archiver = {.ctx = ctx};
@@ -87,7 +87,7 @@ static int archiver_start(struct context *ctx, bool primary, bool changed, const
 		   : 0;
 }
 
-/* Returns how the stored purpose of an archiver for this role and this server process begins. The caller frees. */
+/* Returns how an archiver's stored purpose begins: with the role and, only for a primary, the server's process id. The caller frees. */
 static char *purpose_prefix(const struct context *ctx, bool primary)
 {
 	return str_printf("%d %d ", primary, primary ? (int)ctx->server.pid : 0);

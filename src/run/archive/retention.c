@@ -27,7 +27,7 @@ static void expiry_clear(struct expiry *expiry)
 	free(expiry->expired);
 }
 
-/* Deletes the drafts of killed archivers in a directory, and then the directory if it is empty. One that stays is no error. */
+/* Deletes all drafts in a directory, which killed archivers leave, and then the directory if it is empty. It is no error if that stays. */
 static int directory_retire(const char *dir, struct error *err)
 {
 	if (drafts_remove(dir, NULL, err))
@@ -46,8 +46,8 @@ static int expired_remove(struct expiry *expiry, const char *next_day, struct er
 	return str_equal(day, next_day) ? 0 : directory_retire(day, err);
 }
 
-/* Marks a piece as expired if all remaining backups have its transactions, and deletes the one marked before. Returns 1 at the first
- * piece that is needed. A damaged piece stays, for people to look at. */
+/* Deletes the piece marked before, and marks this one as expired if the history's remaining backups all have its transactions; else returns
+ * 1. So the last piece always stays. One with a damaged header stays too, for people to look at. */
 static int piece_expire(const struct piece_file *piece_file, void *data, struct error *err)
 {
 	struct expiry *expiry = data;

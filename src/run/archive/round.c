@@ -178,8 +178,8 @@ static int primary_round(struct round *round, struct error *err)
 	return 0;
 }
 
-/* Appends a demoted primary's last transactions to the newest history. It does nothing if the server or the archive has moved on, because
- * then there is a new primary. */
+/* Appends a demoted primary's last transactions to the newest history, and marks it complete unless there is a gap or a divergence; those
+ * are no error. It does nothing if the server or the archive has moved on, because then there is a new primary. */
 static int demoted_round(struct round *round, struct error *err)
 {
 	struct archiver *archiver = round->archiver;
@@ -288,7 +288,7 @@ static int access_apply(struct round *round, struct access_facts *facts, struct 
 	return 0;
 }
 
-/* Reads the archive anew, and takes one step in it. Returns 0, AGAIN or -1. */
+/* Opens the archive, and runs access_apply(). Returns 0, -1, or AGAIN after a new owner or history, when the round needs another step. */
 static int round_step(struct archiver *archiver, struct error *err)
 {
 	_cleanup_(round_clear) struct round round = {.archiver = archiver};

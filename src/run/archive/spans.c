@@ -22,7 +22,7 @@ struct outline {
 	char *file; /* the first piece's name; NULL: the day has a gap, has no piece, or cannot be read */
 };
 
-/* Tells whether `numbers` has every piece number from first to last. Counting is not enough, because two pieces may have one number. */
+/* Tells whether `numbers`, which must all lie from first to last, has each of those. Counting would not do: pieces may share a number. */
 static bool has_no_gap(const uint64_t *numbers, size_t count, uint64_t first, uint64_t last)
 {
 	if (last - first >= count)
@@ -81,8 +81,8 @@ static void *reader_run(void *data)
 	return NULL;
 }
 
-/* Finds the first and last piece of each day, in several threads. The calling thread reads too, so it is no error if the others cannot
- * start. The caller frees. */
+/* Finds the first and last piece of each day, in several threads; `file` is NULL for a day that is empty, unreadable or has a gap. The
+ * calling thread reads too, so it is no error if the others cannot start. The caller frees the array and each `file`. */
 static struct outline *days_outline(const struct names *days)
 {
 	struct reading reading = {.days = days, .outlines = mem_alloc((days->count + 1) * sizeof(*reading.outlines))};
@@ -118,7 +118,7 @@ static void backup_find(struct survey *survey, const struct gtid_set *before)
 	}
 }
 
-/* Ends the current run of pieces, and records the span from its backup to end_s, if it has a backup. */
+/* Records the span of the current run of pieces, from the second after its backup to end_s, if it has a backup from before end_s. */
 static void run_end(struct survey *survey, uint64_t end_s)
 {
 	const struct archive_history *history = survey->history;
