@@ -78,7 +78,7 @@ static void receives_store(struct node_view *node, const char *value)
 			     : tri_of(number_or(value, UINT64_MAX) == counts_stamp(node->published.promised, &node->published.record));
 }
 
-/* Stores why a node's last start failed, unless a monitor has run since: an older agent or a start by hand leaves that behind. */
+/* Stores why a node's last start failed, unless db-state or `receives` (read it first) shows a later monitor: it is stale then. */
 static void failure_store(struct node_view *node, const char *value)
 {
 	str_set(&node->failure,

@@ -8,8 +8,8 @@
 #include "cli/view/overview.h"
 #include "run/node/context.h"
 
-/* Builds the overview of all databases from the live CIB and the nodes' private attributes. Attributes that do not arrive in time are
- * left out. Fails if Pacemaker does not answer, or if `only` is given and names no database. */
+/* Builds the overview of all databases from the live CIB and the nodes' private attributes, without those that take over a second. Fails if
+ * Pacemaker does not answer, or if `only` is given and names no database or clone; in that case *ret is still filled. */
 int overview_gather(const char *only, struct overview *ret, struct error *err);
 /* Gathers a new overview into *ret, which the caller always clears, and returns the same database in it, or NULL on failure. */
 struct database *database_gather_again(const struct database *database, struct overview *ret);

@@ -26,7 +26,7 @@ struct probe {
 
 /* Writes one test row, and tells whether it was acknowledged. After a failure the next call reconnects. */
 bool probe_write(struct probe *probe);
-/* Counts the acknowledged test rows that the server lacks, into *ret_lost. If none is lost, it deletes all test rows. */
+/* Counts the acknowledged test rows that are lost, and deletes all if none is. It needs the connection of a successful probe_write(). */
 int probe_verify(struct probe *probe, size_t *ret_lost, struct error *err);
 void probe_clear(struct probe *probe);
 

@@ -90,7 +90,7 @@ bool setting_values_equal(const char *one, const char *other)
 	return strcasecmp(one, other) == 0;
 }
 
-/* Finds the setting that one of this name and value would replace. */
+/* Returns the setting of this name, or NULL. For an option that accumulates, such as plugin_load_add, the value must match too. */
 static struct setting *setting_find(const struct settings *settings, const char *name, const char *value)
 {
 	for (size_t i = 0; i < settings->count; i++)
@@ -137,7 +137,7 @@ void settings_add_options(struct settings *settings, const char *printed)
 	}
 }
 
-/* Splits a list of flags such as optimizer_switch, so that a difference names the flag. */
+/* Adds each flag of a list such as optimizer_switch as a setting named "NAME FLAG", so that a difference names the flag. */
 static void flags_add(struct settings *settings, const char *name, const char *value)
 {
 	_cleanup_free_ char *flags = str_dup(value);

@@ -23,7 +23,7 @@ struct settings {
 };
 
 /* Parses server options in the form "--name=value --name", and adds those that should be equal on all nodes. A later option replaces an
- * earlier one of its name. */
+ * earlier one of its name, unless it accumulates, as plugin_load_add does. */
 void settings_add_options(struct settings *settings, const char *printed);
 /* Adds a global variable to the settings, if it should be equal on all nodes. */
 void settings_add_variable(struct settings *settings, const char *name, const char *value);
@@ -39,7 +39,8 @@ struct differences {
 	size_t count;
 };
 
-/* Returns the settings that differ between two servers. A variable that only one server has is no difference, because versions and plugins add variables. */
+/* Returns the settings that differ between two servers, as pointers into both. An option that only one has is a difference. Such a variable
+ * is not, because versions and plugins add variables. The caller clears. */
 struct differences settings_compare(const struct settings *source, const struct settings *target);
 /* Describes a difference, as in "max_connections: 400 on db1, 151 on db2", without the values of a secret. The caller frees. */
 char *difference_text(const struct difference *difference, const char *source, const char *target);

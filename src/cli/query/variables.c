@@ -45,7 +45,7 @@ char *variables_differing(const char *source, const struct settings *its, const 
 	return line.text;
 }
 
-/* Finds the variable of validate_password for a rule. The component writes a dot before the rule's name, and the older plugin an underscore. */
+/* Finds the variable of validate_password for a rule. The component has a dot before the rule's name, the plugin an underscore. */
 static const struct setting *rule_find(const struct settings *variables, const char *rule)
 {
 	for (size_t i = 0; i < variables->count; i++) {

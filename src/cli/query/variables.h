@@ -17,7 +17,7 @@ int variables_read(struct context *ctx, struct sql *sql, struct settings *ret, s
  * there are none. The caller frees. */
 char *variables_differing(const char *source, const struct settings *its, const char *target, const struct settings *own,
 			  bool affecting_clients);
-/* Returns a sentence if validate_password would refuse a password of Systole's accounts, else NULL. The caller frees. */
+/* Returns which length or count rule of validate_password an account's password breaks, or NULL. It skips root. The caller frees. */
 char *why_not_accept_passwords(const struct settings *variables, const struct credentials *credentials);
 
 #endif

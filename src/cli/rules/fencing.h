@@ -4,8 +4,8 @@
 
 #include "query.h"
 
-/* Returns the value of the property that switches fencing off, if a database has fewer than three voters; else NULL. A single instance
- * passes, because it has no failover. */
+/* Returns the value of the property that switches fencing off, if a database has fewer than three voters, or two nodes have no database
+ * yet; else NULL. A single instance passes, because it has no failover. */
 char *why_not_pair_fenced(struct rule_check *check);
 /* Returns the other resources that could run twice because fencing is off, or NULL. Plain clones run on all nodes anyway, and a doubled
  * address harms no data. */

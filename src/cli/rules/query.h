@@ -52,7 +52,7 @@ bool rule_query_exists(struct rule_check *check, const char *expression);
 char *rule_query_words(struct rule_check *check, const char *expression);
 /* Returns the next blank-separated word, and advances *at. Returns NULL at the end. The caller frees. */
 char *words_next(const char **at);
-/* Returns the value of a cluster property, or NULL if it is not set. The caller frees. */
+/* Returns the value of a cluster property, or NULL if it is not set. It ignores property sets with a rule. The caller frees. */
 char *rule_property(struct rule_check *check, const char *name);
 /* Returns NULL if the value, or for NULL its default, is what the rule wants (yes = true = 1); else a copy of it, or of "not set". */
 char *why_not_right_value(const struct rule *rule, const char *value);

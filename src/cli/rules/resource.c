@@ -46,8 +46,8 @@ static size_t intervals_count(const char *intervals, uint64_t wanted_ms)
 	return count;
 }
 
-/* Returns NULL if at least two of the monitors that the XPath `own` selects have a unique interval; else how many do, in words.
- * Pacemaker runs no monitors that share an interval, whatever their roles. The fix gets the first free interval of `unused`. */
+/* Returns NULL if at least two of the monitor intervals that the XPath `own` selects are unique; else how many are, in words. Pacemaker
+ * runs no monitors that share an interval, whatever their roles. check->detail gets the first free interval of `unused`. */
 static char *why_not_two_monitors(struct rule_check *check, const char *own, const char *unused)
 {
 	_cleanup_free_ char *all = rule_query_words(check, MONITORS "/@interval"), *mine = rule_query_words(check, own);

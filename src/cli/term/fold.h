@@ -4,10 +4,11 @@
 
 #define SCREEN_WIDTH 80
 
-/* Wraps a text at SCREEN_WIDTH, and indents the continuation lines. A word longer than a line is not broken, and nothing after a
- * newline is wrapped. The caller frees. */
+/* Wraps a text at SCREEN_WIDTH, and indents the continuation lines. It drops leading and repeated blanks, and breaks no word. All that
+ * follows the first newline is copied unchanged. The caller frees. */
 char *text_fold(const char *text);
-/* Returns a copy of a message in which a systole command at its end has an indented line of its own. The caller frees. */
+/* Returns a copy of a message in which a final ": systole ..." has its command on an indented line of its own. A command with a comma,
+ * colon, semicolon or ". " counts as prose, and stays in place. The caller frees. */
 char *text_split_command(const char *text);
 
 #endif

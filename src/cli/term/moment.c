@@ -128,8 +128,8 @@ static bool local_time_matches(time_t time, const struct tm *wanted, const char 
 	       tm.tm_min == wanted->tm_min && (!*abbreviation || strcasecmp(tm.tm_zone, abbreviation) == 0);
 }
 
-/* Counts how often a local time occurs in the current zone (0, 1 or 2), and stores the last occurrence in *ret. It tries the zone's
- * offsets of the day before and the day after. */
+/* Counts how often a local time occurs in the current zone (0, 1 or 2), and stores the last occurrence in *ret. Unless `abbreviation` is
+ * "", the zone must have it then, such as CET. It tries the zone's offsets of the day before and the day after. */
 static int occurrences_count(const struct tm *wanted, const char *abbreviation, time_t *ret)
 {
 	struct tm copy = *wanted, near;
@@ -156,7 +156,8 @@ static void day_set(struct tm *tm, time_t now, int days_back)
 	tm->tm_mday = today.tm_mday;
 }
 
-/* Fills in the date of a time that was typed without one, and converts it into *ret. Returns how often that local time occurs. */
+/* Converts a typed local time into *ret, and returns how often it occurs. A time without a day is today's, or yesterday's if today skips it
+ * or its last occurrence is still to come. */
 static int local_time_resolve(struct local_time *local, const char *abbreviation, time_t now, time_t *ret)
 {
 	if (local->day != DAY_GIVEN)

@@ -18,7 +18,7 @@ struct progress {
 	bool runs;
 };
 
-/* Starts showing the transferred bytes of a backup every second, until progress_end(). `all` is the expected size, or 0. */
+/* Starts a thread that shows a backup's bytes until progress_end(), if stderr is a terminal. `all` is the expected size, or 0. */
 void progress_begin(struct progress *progress, const struct context *ctx, uint64_t all);
 void progress_end(struct progress *progress);
 

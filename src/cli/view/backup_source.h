@@ -4,8 +4,8 @@
 
 #include "cli/view/overview.h"
 
-/* Chooses the donor of a backup: a healthy voter, else a healthy non-voting replica without a replication delay, else the primary, else
- * NULL. Among equal replicas it prefers the node named `here`, which may be NULL. */
+/* Chooses the donor of a backup: a healthy voting replica, else a healthy non-voting one without a replication delay, else the primary,
+ * else NULL. With a primary, it skips replicas known not to receive. Among equals it prefers the node `here` (may be NULL). */
 const struct node_view *backup_source_choose(const struct database *database, const char *here);
 
 #endif

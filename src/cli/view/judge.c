@@ -140,8 +140,8 @@ static struct facts primary_facts_make(const struct database *database, const st
 	return facts;
 }
 
-/* Tells whether a replica's epoch record is current: it names all working replicas, and does not wrongly say that the primary runs
- * without replicas. An election without the primary goes by that record. */
+/* Tells whether a replica's epoch record is current: it names no nodes or all working replicas, and does not wrongly say that the primary
+ * runs without replicas. An election without the primary goes by that record. There must be a primary. */
 static bool has_current_record(const struct database *database, const struct node_view *node)
 {
 	if (node->published.record.mode == RECORD_ALONE &&
@@ -184,7 +184,7 @@ bool tally_count(const struct database *database, struct tally *ret)
 	return true;
 }
 
-/* Returns why an election could not promote a replica that is itself healthy, or NULL if it could. The caller frees. */
+/* Returns why an election could not promote a healthy replica. Returns NULL if it could, or if tally_count() fails. The caller frees. */
 static char *why_not_electable(const struct database *database, const struct node_view *node)
 {
 	struct tally tally;

@@ -27,11 +27,12 @@ const char *node_role(const struct node_view *node);
 #define STATE_THROTTLED "ok, commits are slowed" /* a released value of the JSON */
 /* Returns a node's state in a few words, such as "ok" or "start failed". The caller frees. */
 char *node_state(const struct node_view *node);
-/* Returns why a node cannot be promoted now, or NULL if it can be or is the primary. The caller frees. */
+/* Returns why a node cannot be promoted now, or NULL. The primary gets a reason too if it is in standby or unfit. Without a primary, NULL
+ * does not say that an election would succeed. The caller frees. */
 char *why_not_promotable(const struct database *database, const struct node_view *node);
 /* Tells whether a node is a healthy voter that receives from the current primary, and so counts in a failover. */
 bool node_receives(const struct database *database, const struct node_view *node);
-/* Tells whether a node runs the resource by the CIB, but has published no state, as after a restart of its attribute manager. */
+/* Tells whether an online node has started by its db-state, but has published no role, as after a restart of its attribute manager. */
 bool node_is_silent(const struct node_view *node);
 /* Formats the time from `since` to `now`, such as "3 d" or "12 min". Returns "-" if `since` is 0. The caller frees. */
 char *age_text(int64_t since, int64_t now);

@@ -90,7 +90,7 @@ static bool data_may_be_lost(const struct node_view *node)
 	return !node || !node->online || node->published.data == TRI_NO;
 }
 
-/* Returns the command that fixes a node's trouble, or NULL. A command at the end of `text` is cut from it. The caller frees. */
+/* Returns the command that fixes a node's trouble, or NULL. If that is `systole rebuild`, it is cut from `text`. The caller frees. */
 static char *node_advice(const struct database *database, const struct node_view *node, char *text)
 {
 	const struct record *record = database_record(database);

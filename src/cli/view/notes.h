@@ -23,13 +23,13 @@ struct notes {
 struct notes notes_collect(const struct database *database, const struct node_view *only);
 void notes_clear(struct notes *notes);
 
-/* Returns the id of a node's trouble, or else of the reason why it cannot be promoted. */
+/* Returns the id of a node's trouble. If there is none, or it only says "not promotable", the id of node->unfit comes first. */
 enum reason node_reason(const struct node_view *node);
 
 /* Returns the exit reason of a node's last failed action. If Pacemaker has truncated it, it is completed or ends at a whole clause.
  * node->result must be set. The caller frees. */
 char *node_result(const struct node_view *node);
-/* Returns a copy, to be freed, of an agent's message or NULL, with `systole rebuild NODE` in place of its long command for crm_mon. */
+/* Copies an agent's message, with `systole rebuild NODE` in place of its long command for crm_mon. NULL gives NULL. The caller frees. */
 char *agent_text_shorten(const char *text, const char *node);
 
 #endif

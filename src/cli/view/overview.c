@@ -203,8 +203,8 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	overview->databases[overview->count++] = database;
 }
 
-/* Returns a name that tells this cluster from others. A default name, which `systole setup` or a distribution gives every cluster, gets
- * the first node's name appended. The caller frees. */
+/* Returns a name that tells this cluster from others. A default name, which `systole setup` or a distribution gives every cluster, gets "@"
+ * and the name of the node with the lowest id appended. The caller frees. */
 static char *cluster_name(xmlXPathContext *xpath, xmlNode *root)
 {
 	_cleanup_free_ char *name = xpath_text(xpath, root, "string(/cib/configuration/crm_config//nvpair[@name='cluster-name']/@value)"),

@@ -8,7 +8,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 
-/* Returns the newest epoch record that the cluster property or any node has. */
+/* Returns the newest epoch record that the cluster property or any node has. It is never NULL: if there is none, its epoch is 0. */
 const struct record *database_record(const struct database *database);
 /* Returns why the unreplicated writes of the node `name` may not be given up, or NULL if they may. The node may have been removed from
  * the cluster. `clean` says whether the CIB shows that it runs nothing. The caller frees. */
@@ -16,13 +16,15 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 /* Returns the epoch record that replaces `record` when its unreplicated writes are given up. It lets other nodes be promoted, and every
  * node takes it for newer. */
 struct record record_given_up(const struct record *record);
-/* Returns the first online replica whose epoch record is older than `record`, or NULL. */
+/* Returns the first online voting replica whose epoch record is older than `record`, or NULL. It skips a node that is recovering. */
 const struct node_view *node_lacking_record(const struct database *database, const struct record *record);
 /* Tells whether a node reports that it has diverged or is not provisioned, in any attribute, since they arrive one after another. */
 bool node_needs_data(const struct node_view *node);
-/* Returns why the node's data must not be replaced by a copy now, or NULL. Unless forced, its agent must have found a fault in that data. */
+/* Returns why a node must not be rebuilt now, or NULL. Unless forced, node_needs_data() must hold. There must be a primary; unless forced,
+ * the old primary of an adoption is enough if it has answered positions_gather(). The caller frees. */
 char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node, bool forced);
-/* Returns why a failover drill is unsafe now, or NULL if all nodes are healthy and the cluster can lose one. The caller frees. */
+/* Returns why a failover drill is unsafe now, or NULL. All nodes must be online and without trouble, and the cluster able to lose one. It
+ * also refuses durability=async, and a primary that a constraint pins. The caller frees. */
 char *why_not_drill(const struct overview *overview, const struct database *database);
 
 #endif

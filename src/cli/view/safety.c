@@ -30,7 +30,8 @@ static bool commits_continue(const struct tally *tally, uint64_t replicas)
 	return replicas >= tally->acknowledgers || (tally->voters == 2 && tally->may_go_alone);
 }
 
-/* Counts the replicas that could be promoted if the primary failed. Returns 0 if Pacemaker might choose one that does not receive. */
+/* Counts the replicas that could be promoted if the primary failed. Returns 0 if commits must wait for a replica, and Pacemaker might
+ * choose one that does not receive. */
 static uint64_t successors_count(const struct database *database, const struct tally *tally)
 {
 	uint64_t count = 0;
@@ -60,8 +61,8 @@ static bool failover_is_enabled(const struct database *database)
 	return database->managed && database->notifies && !database_primary(database)->maintenance;
 }
 
-/* Tells whether the primary's server was unreachable, or denied the login, when this command asked it. No replica could reconnect then,
- * and monitors notice that only later. */
+/* Tells whether the primary's server was unreachable, or denied the login, when positions_gather() asked it. No replica could reconnect
+ * then, and monitors notice that only later. There must be a primary. */
 static bool primary_refuses(const struct database *database)
 {
 	const struct peer_facts *published = &database_primary(database)->published;

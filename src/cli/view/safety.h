@@ -11,10 +11,11 @@
 
 /* Returns how many more nodes may fail while writes go on. It is 0 without a primary, or while a failover is not certain to work. */
 uint64_t database_failures_tolerated(const struct overview *overview, const struct database *database);
-/* Decides whether a node can be switched off now, into *ret_may, and returns the answer as a sentence. TRI_UNKNOWN is no permission.
- * The caller frees. */
+/* Decides whether a node can be switched off now, into *ret_may, and returns the answer as a sentence. The primary never can. TRI_UNKNOWN
+ * (no quorum, or the node has not reported) is no permission. The caller frees. */
 char *node_stop_verdict(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may);
-/* Returns the first lines of `systole status`: which node is the primary, since when, and how many nodes may fail. The caller frees. */
+/* Returns the first lines of `systole status`: which node is the primary, since when, and how many nodes may fail. Without a primary, it
+ * says so, or how far an adoption is. The caller frees. */
 char *database_summary(const struct overview *overview, const struct database *database, int64_t now);
 /* Returns a sentence on how many nodes have an acknowledged commit, or on why a failover can lose one. Returns NULL if tally_count() fails,
  * or the primary runs without replicas. The caller frees. */
