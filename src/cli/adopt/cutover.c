@@ -203,7 +203,7 @@ static int promotion_allow(struct job *job)
 	return constraints_delete(job, role, address);
 }
 
-/* Waits until a node's server takes writes, and returns its index, or 0 if none does in time. */
+/* Waits until an adopted node is writable, and returns its index. After PROMOTION_MS it sets the job's error and returns 0. */
 static size_t primary_wait(struct survey *survey)
 {
 	for (struct wait wait = {.limit_ms = PROMOTION_MS, .every_ms = LOOK_MS}; wait_more(&wait);)
@@ -215,7 +215,7 @@ static size_t primary_wait(struct survey *survey)
 	return 0;
 }
 
-/* Gives the old primary its address back, and makes it writable even if that fails, because it may never have lost the address. */
+/* Gives the virtual IP back if the old primary had it, and makes that server writable even if this fails: it may still have the IP. */
 static int old_reopen(struct survey *survey)
 {
 	int rc = survey->seen.servers[OLD].machine.has_address ? address_return(survey) : 0;
@@ -267,8 +267,8 @@ static int old_compare(struct survey *survey, size_t primary)
 	    old->name, survey->seen.servers[primary].name, missing ? missing : "not known");
 }
 
-/* Waits up to a minute until a replica no longer receives from the old primary but from `primary`; not if none is online. On MySQL, a
- * CREATE USER that waits for its acknowledgement keeps replicas from logging in, so it would wait for ever. */
+/* Waits up to a minute until a replica receives from another source than the old primary, unless no replica is online. On MySQL, a CREATE
+ * USER that waits for its acknowledgement keeps replicas from logging in, so it would wait for ever. */
 static int receiver_wait(struct survey *survey, size_t primary)
 {
 	const struct adopt_server *servers = survey->seen.servers;
@@ -314,7 +314,7 @@ static char *why_not_alone(const struct job *job, const struct node_view *node)
 	return node->trouble_id == REASON_NO_REPLICA_ACKNOWLEDGES ? NULL : str_dup("it is switching to running without a replica");
 }
 
-/* Waits until a node is the primary, and the other nodes replicate from it. */
+/* Waits until a node is the primary, and the adopted nodes that are online are in sync. Replication lag extends the time limit. */
 static int nodes_settle(const struct job_step *step)
 {
 	struct survey *survey = step->data;

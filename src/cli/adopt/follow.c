@@ -18,7 +18,7 @@ static const char *node_plan(const struct adopt_server *server)
 	return server->login == LOGIN_DONE ? "keeps its data, and is restarted under Systole" : "is started with the data that it has";
 }
 
-/* Waits until the server with that index has applied all that the old primary has executed by now. */
+/* Waits until the server with that index has applied all that the old primary has by now. Fails after a minute without progress. */
 static int catch_up_wait(struct survey *survey, size_t number)
 {
 	struct adopt_server *old = survey->seen.servers;

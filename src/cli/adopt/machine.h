@@ -7,7 +7,7 @@
 
 /* Fills server->machine, if that is this machine or --ssh was given. address is the virtual IP, or NULL. */
 void machine_look(const struct job *job, const struct config *config, const char *address, struct adopt_server *server);
-/* Prints, for `systole adopt --node`, the version and server_id of the server that the agent would start here, or why it could not. */
+/* Prints, for `systole adopt --node`, the server_id, free space and version of the server here, or why it cannot start. Returns 0. */
 int machine_describe(struct job *job);
 
 #endif

@@ -39,7 +39,7 @@ static bool host_is_plain(const char *host)
 	return *host && *host != '-' && !host[strspn(host, HOST_LETTERS)];
 }
 
-/* Returns the index of the server at that host in the survey, and adds it first if it is new. */
+/* Returns the index of the survey's server at that host, whatever its port. A new one is added, which may move servers and links. */
 static size_t server_add(struct survey *survey, const char *host, uint64_t port)
 {
 	struct adoption *seen = &survey->seen;
@@ -163,8 +163,8 @@ static int old_look(struct context *link, struct adopt_server *old, bool for_cop
 		   : 0;
 }
 
-/* Adds a server's replicas to the survey, and for the old primary also its source. Replicas are taken to listen on the same port. Those
- * with Systole's account are nodes, perhaps on another network. */
+/* Adds a server's replicas to the survey, with its port, and in an adoption the old primary's source unless its receiver is stopped. It
+ * skips the virtual IP, and replicas with Systole's account: those are nodes, perhaps on another network. Fails above SERVERS_MAX. */
 static int neighbours_add(struct survey *survey, size_t number)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -260,7 +260,7 @@ static void cluster_look(struct survey *survey)
 	}
 }
 
-/* Notes whether anything answers at the virtual IP. Call it after reading the machines: a killed command may still be releasing it. */
+/* Notes whether the database's port answers at the virtual IP. Read the machines first: a killed command may still be releasing it. */
 static void address_look(struct survey *survey)
 {
 	struct adoption *seen = &survey->seen;

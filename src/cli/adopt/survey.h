@@ -25,7 +25,7 @@ int survey_connect(struct survey *survey, size_t number);
 size_t survey_number(const struct survey *survey, const char *node);
 /* Returns whether the cluster has two nodes, of which one still runs the old primary. */
 bool survey_is_pair(const struct survey *survey);
-/* Prints what is in the way, and what is worth knowing; -1: something is in the way. */
+/* Prints the obstacles to that stage of the adoption, and the warnings. Fails if an obstacle blocks it. */
 int survey_judge(struct survey *survey, enum adopt_stage stage);
 /* Sets the parameter old_primary, or deletes it for NULL, and waits for the reload. Does nothing if it has that value already. */
 int old_primary_store(struct survey *survey, const char *value);

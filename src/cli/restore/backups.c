@@ -106,7 +106,7 @@ static int old_remove(const struct job_step *step)
 	return 0;
 }
 
-/* Asks the servers anew, and tells whether the primary lacks `position` and under two nodes have it. *ret_holders: how many have it. */
+/* Asks the servers anew, and tells whether the primary is known to lack `position` and under two nodes, *ret_holders, have it. */
 static bool is_errant(struct database *database, const char *position, size_t *ret_holders)
 {
 	const struct node_view *primary = database_primary(database);
@@ -120,7 +120,7 @@ static bool is_errant(struct database *database, const char *position, size_t *r
 	return *ret_holders < 2 && primary && primary->published.position && !gtid_set_contains(primary->published.position, taken);
 }
 
-/* Calls backup_take() up to three times: a backup with an errant transaction is deleted, and its replica gets 90 s to drop that. MariaDB
+/* Takes a backup, up to three times: one with an errant transaction is deleted, and it fails unless the replica drops that in 90 s. MariaDB
  * writes one when a MEMORY table is first opened, and a restore would skip the primary's transaction with that number. */
 static int backup_of_history(struct job *job, const char *file, char **position)
 {

@@ -74,7 +74,7 @@ static int scratch_make(struct restoring *restoring, const struct scratch_server
 	return -1;
 }
 
-/* Tells whether a directory has no entry at all, hidden ones included. An empty lost+found is what a new file system has. */
+/* Tells whether a directory has no entry, not even a hidden one, apart from the empty lost+found of a new file system. */
 static bool is_unused(const char *dir)
 {
 	_cleanup_(names_clear) struct names hidden = {0};

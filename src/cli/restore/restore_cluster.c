@@ -58,8 +58,8 @@ int restore_empty(struct job *job)
 
 /* --- All of them --- */
 
-/* Refuses unless this node can become the primary, and all others are up and can be reached. A node that came back with its data would
- * undo the restore. */
+/* Refuses during an adoption, and unless this node can become the primary and all others are online and have a recent Systole that ssh
+ * reaches. A node that came back with its data would undo the restore. */
 static int nodes_check(struct job *job, const char *here)
 {
 	const struct database *database = job->database;
@@ -78,7 +78,7 @@ static int nodes_check(struct job *job, const char *here)
 	return 0;
 }
 
-/* Tells whether the parameter archive names a directory that this cluster may not write to. */
+/* Tells whether the database's archive has a history and fails source_check(). An archive that cannot be opened is not foreign. */
 static bool archive_is_foreign(const struct database *database, struct error *why)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
@@ -176,7 +176,8 @@ static char *why_not_reported_empty(const struct job *job, const struct node_vie
 	return !node->stopped && node->published.data == TRI_NO ? NULL : why_not_promoted(job, node);
 }
 
-/* Starts the database, and waits for a primary. It gives up the last primary's unreplicated writes, which the restore leaves out on purpose. */
+/* Starts the database, and waits for a primary. If another node last ran without replicas, it gives up that node's unreplicated writes,
+ * which the restore leaves out on purpose. */
 static int database_start(const struct job_step *step)
 {
 	struct job *job = step->job;

@@ -10,7 +10,7 @@
 
 /* Returns the database's parameter archive, or NULL if it is not set. */
 const char *source_directory(const struct database *database);
-/* Returns the cluster's identity: the primary's, else another node's, else the stored one of this node. Zeroes: it has none. */
+/* Returns the cluster's identity: the primary's, else a running node's, else the stored one of this node. Zeroes: it has none. */
 struct identity source_identity(const struct database *database);
 /* Returns 0 if this cluster may write to the archive. Until the cluster has an identity, that is one without an owner which it has used before. */
 int source_check(const struct database *database, const struct archive *archive, struct error *err);

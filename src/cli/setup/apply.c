@@ -44,7 +44,7 @@ static int configuration_prepare(const struct job_step *step)
 	return file_write(PREPARED, "", 0600, &step->job->err) ? -1 : lines_run(step);
 }
 
-/* Loads the configuration into the cluster. The fencing passwords, which were in no command line of pcs, go into its file first. */
+/* Loads the prepared file into the cluster, and deletes it. First it fills in the fencing passwords, kept out of pcs's command lines. */
 static int configuration_load(const struct job_step *step)
 {
 	const struct line_range *range = step->data;

@@ -28,7 +28,7 @@ int installation_read(const char *host, const char *binary, const char *config, 
 		      struct error *err);
 /* Reads the servers that run there, apart from those of containers and of Systole. user: only that user's and root's; NULL: anybody's. */
 int installations_running(const char *host, const char *binary, const char *user, struct installations *ret, struct error *err);
-/* Returns an option's value from the command line, else from the files, else NULL. The caller frees. */
+/* Returns an option's value from the command line, else from the option files, else NULL. It ignores persisted ones. The caller frees. */
 char *installation_option(const struct installation *installation, const char *name);
 /* Returns whether two paths are spelled alike, or were seen to lead to one file on that machine. */
 bool host_paths_equal(const char *host, const char *one, const char *other);

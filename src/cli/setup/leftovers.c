@@ -50,8 +50,8 @@ int leftovers_add(struct job *job, const char *host, struct config *config)
 	return remote_run(host, WORDS("systole_has", "--save-data", "setup"), NULL, &job->err);
 }
 
-/* Moves Systole's own hidden entries of the data directory aside. Left there, an unfinished copy would be put in place, and replaced
- * data deleted. */
+/* Saves the data directory's .systole-* entries, except OWN_DAMAGED, into `aside`. Left there, an unfinished copy would be put in place,
+ * and replaced data deleted. */
 static int hidden_move(const char *path, int datadir, int aside, struct error *err)
 {
 	_cleanup_(names_clear) struct names names = {0};

@@ -16,7 +16,7 @@ struct authority {
 const char *certificates_directory(const struct config *config);
 void authority_clear(struct authority *authority);
 bool authority_is_foreign(const struct authority *authority);
-/* Reads the CA that these nodes have, and fails if they have different ones. */
+/* Reads the nodes' CA certificate and key into authority; each stays NULL if no node has it. Fails if two nodes have different ones. */
 int authority_find(const struct words *nodes, struct authority *authority, struct error *err);
 /* Fails if Systole must not use a CA of its own: somebody relies on another CA's certificates, or would need one of ours. */
 int own_authority_check(const struct words *nodes, struct authority *authority, struct error *err);

@@ -52,7 +52,7 @@ static int node_look(const struct setup *setup, const struct config *config, str
 					       &found->installation, err);
 }
 
-/* Refuses a given datadir if a running server or an option file has data elsewhere. Otherwise *found comes to describe that datadir. */
+/* Makes *found describe the given datadir. Refuses if the node has data elsewhere that its server runs with or its option files name. */
 static int datadir_confirm(const struct config *config, struct existing *found, struct error *err)
 {
 	_cleanup_free_ char *named = installation_option(&found->installation, "datadir");

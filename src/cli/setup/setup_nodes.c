@@ -16,7 +16,7 @@
 #define CREDENTIALS_MAX (1 << 16)
 #define NO_CREDENTIALS "[administration]\nuser=systole\npassword=\n\n[replication]\nuser=systole_repl\npassword=\n"
 
-/* Runs the call on each machine that may be reached, but for the one with the index `except`. */
+/* Runs the call on this node, and with --ssh on the others, until one fails. It skips the index `except`; SIZE_MAX skips none. */
 static int machines_run(const struct setup *setup, size_t except, const char *const *call, struct error *err)
 {
 	for (size_t i = 0; i < setup->nodes.count; i++)

@@ -5,13 +5,14 @@
 
 #include "cli/job/job.h"
 
-/* Checks that the machines can be reached and have Systole. With `bare`, also that a new cluster can be made of them. */
+/* Checks that the other nodes have a recent Systole, and with `bare` that all can form a new cluster. Without --ssh it skips the others. */
 int machines_check(const struct setup *setup, bool bare, struct error *err);
-/* Checks that each fencing device on the network answers each node that would use it, and that each node has the watchdog that is wanted. */
+/* Checks that each fencing device on the network answers each node that would use it, and that each node has the watchdog that is wanted.
+ * Without --ssh it checks only from this node. */
 int devices_check(const struct setup *setup, struct error *err);
 /* Prints the system's own servers that run with applications' data, and would be stopped. Sets *ret_found if there are any. */
 int running_servers_print(const struct setup *setup, bool *ret_found, struct error *err);
-/* Checks that no machine has a credentials file with other passwords than this node's. */
+/* Checks that no node has a credentials file with other passwords than this node's. Without --ssh the others are not checked. */
 int credentials_compare(const struct setup *setup, struct error *err);
 /* Checks this node's credentials file, makes missing passwords unless the database exists, and copies it to the machines; one with other
  * passwords is refused. Without --ssh, it waits until the user has copied new passwords. */

@@ -6,8 +6,8 @@
 
 #define START_MS 300000
 
-/* Waits until the resource runs in one of the roles, and returns that node's name, to be freed. After five minutes, or one minute after a
- * failed action, it returns NULL with the error "ID MISSING". */
+/* Waits until the resource runs in one of the roles, and returns that node's name, to be freed. After five minutes, or one minute after it
+ * first sees a failed action, it returns NULL. The job's error is then `id` followed by the text `missing`. */
 static char *resource_wait(struct job *job, const char *id, const char *roles, const char *missing)
 {
 	_cleanup_free_ char *last = str_printf("//failure[starts-with(@op_key, '%s_')][@exitcode < %d][last()]", id, OCF_DEGRADED);

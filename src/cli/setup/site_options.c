@@ -16,8 +16,8 @@ enum settings_choice settings_choice_of(const char *text)
 	return str_equal(text, "copy") ? SETTINGS_COPY : text ? SETTINGS_KEEP : SETTINGS_STOP;
 }
 
-/* Collects the settings in the order in which the server applies them. A location on a command line is left out: the resource's parameter
- * takes its place. */
+/* Returns a server's settings, with additional_parameters, and with `persists` its persisted ones. The `locations` come only from option
+ * files or defaults, because the resource's parameters replace a command line's. With site->outside they are left out. */
 static struct settings settings_of(const struct site_options *site, const struct installation *installation, bool persists)
 {
 	struct settings settings = {0};

@@ -17,7 +17,7 @@ struct site_options {
 	bool stops;	      /* a node differs, and nobody has said what to do */
 };
 
-/* Returns the choice for the value of --settings, which may be NULL. */
+/* Returns the choice for the value of --settings: SETTINGS_STOP for NULL, SETTINGS_COPY for "copy", else SETTINGS_KEEP. */
 enum settings_choice settings_choice_of(const char *text);
 /* Takes a server's options as the site's. The caller has filled in config, choice and outside. */
 void site_options_take(struct site_options *site, const char *host, const struct installation *installation);
