@@ -19,6 +19,15 @@ static void assert_has(const char *text, const char *part)
 		fail_msg("%s lacks %s", text, part);
 }
 
+TEST(a_time_that_today_skips_or_repeats_is_not_taken_for_yesterdays)
+{
+	uint64_t time_s;
+	assert_int_equal(moment_parse("02:30", 1792889100, &time_s, NULL), -1); /* 2026-10-25 02:45 CEST */
+	assert_int_equal(moment_parse("02:30", 1774749600, &time_s, NULL), -1); /* 2026-03-29 04:00 CEST */
+	assert_int_equal(moment_parse("02:30", 1774742400, &time_s, NULL), 0);	/* 01:00 CET of that day */
+	assert_int_equal(time_s, 1774661400);
+}
+
 TEST(times_are_understood_as_people_type_them)
 {
 	static const struct {
@@ -243,6 +252,7 @@ TEST(random_text_is_read_or_refused)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_time_that_today_skips_or_repeats_is_not_taken_for_yesterdays),
 	    cmocka_unit_test(times_are_understood_as_people_type_them),
 	    cmocka_unit_test(a_time_that_could_be_two_or_none_is_refused),
 	    cmocka_unit_test(stamps_are_those_of_the_c_library),

@@ -128,7 +128,7 @@ static bool local_time_matches(time_t time, const struct tm *wanted, const char 
 	       tm.tm_min == wanted->tm_min && (!*abbreviation || strcasecmp(tm.tm_zone, abbreviation) == 0);
 }
 
-/* Counts how often a local time occurs in the current zone (0, 1 or 2), and stores the last occurrence in *ret. Unless `abbreviation` is
+/* Counts how often a local time occurs in the current zone (0, 1 or 2), and stores the first occurrence in *ret. Unless `abbreviation` is
  * "", the zone must have it then, such as CET. It tries the zone's offsets of the day before and the day after. */
 static int occurrences_count(const struct tm *wanted, const char *abbreviation, time_t *ret)
 {
@@ -138,8 +138,7 @@ static int occurrences_count(const struct tm *wanted, const char *abbreviation, 
 	for (time_t at = as_utc - DAY_S; at <= as_utc + DAY_S; at += 2 * DAY_S) {
 		time_t time = localtime_r(&at, &near) ? as_utc - near.tm_gmtoff : 0;
 		if (local_time_matches(time, wanted, abbreviation) && (!count || time != *ret)) {
-			*ret = time;
-			count++;
+			*ret = count++ ? *ret : time;
 		}
 	}
 	return count;
@@ -156,14 +155,15 @@ static void day_set(struct tm *tm, time_t now, int days_back)
 	tm->tm_mday = today.tm_mday;
 }
 
-/* Converts a typed local time into *ret, and returns how often it occurs. A time without a day is today's, or yesterday's if today skips it
- * or its last occurrence is still to come. */
+/* Converts a typed local time into *ret, and returns how often it occurs. A time without a day is today's, or yesterday's if the clock
+ * has not reached it yet. */
 static int local_time_resolve(struct local_time *local, const char *abbreviation, time_t now, time_t *ret)
 {
 	if (local->day != DAY_GIVEN)
 		day_set(&local->tm, now, local->day == DAY_YESTERDAY);
 	int count = occurrences_count(&local->tm, abbreviation, ret);
-	if (local->day != DAY_LAST || (count && *ret <= now))
+	struct tm typed = local->tm, clock;
+	if (local->day != DAY_LAST || (count ? *ret <= now : timegm(&typed) <= timegm(localtime_r(&now, &clock))))
 		return count;
 	day_set(&local->tm, now, 1);
 	return occurrences_count(&local->tm, abbreviation, ret);
