@@ -18,7 +18,7 @@
 #define GENERATE "--generate=" /* for the build */
 
 /* Repeats the command until it is interrupted. A terminal shows only the latest output. */
-static void command_watch(const struct command *command, const struct request *request)
+static void command_watch(const struct command *command, struct request *request)
 {
 	static char whole[1 << 16];
 	setvbuf(stdout, whole, _IOFBF, sizeof(whole));

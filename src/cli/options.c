@@ -95,6 +95,8 @@ static int value_store(struct parser *parser, const struct command_option *row, 
 	const char **field = field_of(parser, row);
 	if (*field && !str_equal(*field, value))
 		return error_set(err, OCF_ERR_ARGS, "%s is given twice. Put a value with blanks in quotes", row->typed);
+	if (row_find(parser, value) < parser->count)
+		return error_set(err, OCF_ERR_ARGS, "%s needs a value before %s", row->typed, value);
 	if (row->choices && !str_in_list(row->choices, value))
 		return error_set(err, OCF_ERR_ARGS, "%s is one of: %s", row->typed, row->choices);
 	*field = row->secret ? str_dup(value) : value;

@@ -4,6 +4,7 @@
 #include "cli/commands/check.h"
 #include "cli/commands/history.h"
 #include "cli/commands/switchover.h"
+#include "cli/job/local_node.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/restore/backups.h"
@@ -189,9 +190,10 @@ const struct command commands[] = {
 };
 /* clang-format on */
 
-int command_run(const struct command *command, const struct request *request)
+int command_run(const struct command *command, struct request *request)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
+	request->node = command->job == add_command ? request->node : node_name_complete(request->node);
 	program_verbose = request->verbose;
 	remote_configure(request->ssh, request->ssh_user);
 	if (command->show)

@@ -35,6 +35,6 @@ extern const struct command commands[];
 extern const struct command_option common_options[];
 
 /* Runs the command with a parsed request, and returns its exit status. */
-int command_run(const struct command *command, const struct request *request);
+int command_run(const struct command *command, struct request *request);
 
 #endif

@@ -93,6 +93,7 @@ TEST(what_would_be_dropped_is_refused_by_name)
 	    {"restart --set a=1 --set b=2", "--set LIST is given twice"},
 	    {"restart node3 --set a=1", "--set and NODE do not go together"},
 	    {"restart --run", "--run needs a value"},
+	    {"restart --run --dry-run", "--run COMMAND needs a value before --dry-run"},
 	    {"restart --yes=no", "--yes takes no value"},
 	    {"may-stop node3 --json", "it has no option --json"},
 	    {"restore --until 2026-12-28 14:32", "--until and FILE do not go together"},

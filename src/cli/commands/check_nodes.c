@@ -7,6 +7,7 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "core/config/options.h"
+#include "core/config/options_check.h"
 #include "core/setup/setup_words.h"
 #include "run/server/preflight.h"
 #include "run/server/server_options.h"
@@ -101,12 +102,12 @@ static int options_try(struct job *job)
 	_cleanup_(words_clear) struct words set = {0}, env = {0};
 	_cleanup_(user_options_clear) struct user_options options = {0};
 	_cleanup_(context_close) struct context ctx = {0};
-	job->failure = "The server would not start";
+	job->failure = "The server would not work";
 	if (job_begin(job, 0) || words_split(OR_EMPTY(job->request->set), " \t\n", &set, &job->err))
 		return job_misused(job);
 	env = parameters_over(job->env, &set);
 	if (context_open(&ctx, env.items, &job->err) || server_validate(&ctx, &job->err) || server_options(&ctx, &options, &job->err) ||
-	    options_refused(&ctx, &job->err))
+	    options_refused(&ctx, &job->err) || options_foresee_network(&ctx.config, &options, &job->err))
 		return -1;
 	return job_say("The server accepts its options.");
 }

@@ -3,6 +3,7 @@
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
+#include "cli/view/judge.h"
 
 #define VARIABLES "variables that differ between nodes"
 
@@ -150,6 +151,7 @@ void site_check(struct context *ctx, const struct database *database, site_repor
 		return;
 	variables_check(&check);
 	server_id_check(&check);
-	memory_check(&check);
+	if (database_primary(database)) /* the first one creates that account */
+		memory_check(&check);
 	events_check(&check);
 }

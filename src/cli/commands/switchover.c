@@ -123,7 +123,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 	uint64_t began_ms = clock_now_ms();
 	/* A former primary with a failure on record counts as promoted until it is restarted, and Pacemaker 3 moves nothing until then. */
 	for (struct wait wait = {.limit_ms = WAIT_ANSWER_MS, .every_ms = LOOK_MS}; rc && wait_more(&wait);)
-		rc = resource_call(job, clone, WORDS("--move", "--promoted", "--node", target->name));
+		rc = resource_call(job, clone, WORDS("--move", "--promoted", "--node", target->name)) && !outcome_read(&move) ? -1 : 0;
 	if (rc == 0 && (rc = move_wait(&move)) == 0) {
 		job_say("%s is the primary now, %.1f s after the request.", target->name, (double)(clock_now_ms() - began_ms) / 1000);
 		pause_print(&move);

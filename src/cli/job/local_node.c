@@ -80,14 +80,32 @@ static bool is_short_for(const char *name, const char *qualified)
 	return strncasecmp(name, qualified, strlen(name)) == 0 && qualified[strlen(name)] == '.';
 }
 
+bool node_is_known(const char *name)
+{
+	nodes_read(false);
+	for (size_t i = 0; i < nodes.count; i++)
+		if (strcasecmp(name, nodes.items[i].name) == 0)
+			return true;
+	return false;
+}
+
+const char *node_name_complete(const char *name)
+{
+	const char *whole = name;
+	size_t found = 0;
+	for (size_t i = 0; name && !node_is_known(name) && i < nodes.count; i++)
+		if (is_short_for(name, nodes.items[i].name) && !found++)
+			whole = nodes.items[i].name;
+	return found == 1 ? whole : name;
+}
+
 bool node_is_here(const char *node)
 {
 	const char *own = local_node_name();
 	if (strcasecmp(node, own) == 0)
 		return true;
-	for (size_t i = 0; i < nodes.count; i++)
-		if (strcasecmp(node, nodes.items[i].name) == 0)
-			return false;
+	if (node_is_known(node))
+		return false;
 	/* The address counts before the short name, because db1.other-site is not the host db1. */
 	enum tri here = resolves_here(node);
 	return here == TRI_UNKNOWN ? is_short_for(node, own) || is_short_for(own, node) : here == TRI_YES;

@@ -7,6 +7,10 @@
 /* Returns whether the name is this machine's. Pacemaker decides for the nodes of its cluster. Any other name is compared with the host name and
  * with the addresses of the local interfaces. */
 bool node_is_here(const char *node);
+/* Returns whether the cluster has a node of this name. */
+bool node_is_known(const char *name);
+/* Returns the name of the only node for which this is short, as db1 is for db1.example.com. Any other name, or NULL, is returned as it is. */
+const char *node_name_complete(const char *name);
 /* Returns this node's name in the cluster, or the host name outside of one. */
 const char *local_node_name(void);
 /* Returns whether two names or addresses are equal, or resolve to a common address. */

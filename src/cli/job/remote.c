@@ -125,7 +125,9 @@ static int script_run(const char *host, const char *const *call, uint64_t limit_
 	if (program_verbose)
 		printf("  + on %s: %s\n", host, call[0]);
 	/* With the braces, a script that was cut short does nothing. */
-	strbuf_addf(&text, "%s\n{ cd; echo '" BEGUN "';", remote_scripts);
+	_cleanup_free_ char *expected =
+	    word_quoted(!node_is_here(host) && node_is_known(host) && login_known(host) == LOGIN_WAYS ? host : "");
+	strbuf_addf(&text, "%s\n{ cd; node_require %s; echo '" BEGUN "';", remote_scripts, expected);
 	for (; *call; call++) {
 		_cleanup_(secret_free) char *word = word_quoted(*call);
 		strbuf_addf(&text, " %s", word);

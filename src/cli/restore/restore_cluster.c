@@ -64,7 +64,9 @@ static int nodes_check(struct job *job, const char *here)
 {
 	const struct database *database = job->database;
 	const struct node_view *own = database_node(database, here);
-	if (!own || own->standby || own->non_voting || database->adopting || (database->pinned_to && !str_equal(database->pinned_to, here)))
+	if (database->adopting)
+		return job_fail(job, "finish the adoption first");
+	if (!own || own->standby || own->non_voting || (database->pinned_to && !str_equal(database->pinned_to, here)))
 		return job_fail(job, "this node could not become the primary: run this on another one");
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];

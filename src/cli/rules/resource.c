@@ -4,6 +4,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/view/xpath.h"
 #include "core/config/metadata.h"
 
 char *why_not_right_meta(struct rule_check *check)
@@ -23,7 +24,7 @@ char *why_not_managed(struct rule_check *check)
 {
 	check->detail =
 	    rule_query_text(check, "string(" CONFIGURATION "/resources//*[(@id=$db or @id=$clone) and meta_attributes/nvpair[@name="
-				   "'is-managed' and (@value='false' or @value='0')]]/@id)");
+				   "'is-managed' and " VALUE_IS_NO "]]/@id)");
 	return check->detail ? str_dup("false") : NULL;
 }
 

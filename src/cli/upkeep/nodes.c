@@ -169,10 +169,10 @@ static int machine_join(const struct job_step *step)
 static int node_id_check(struct job *job, const struct membership_change *change)
 {
 	unsigned long long id = corosync_free_id(change->corosync);
-	_cleanup_free_ char *known = NULL, *entry = str_printf("%llu %s ", id, change->name);
+	_cleanup_free_ char *known = NULL, *entry = str_printf("\n%llu %s ", id, change->name);
 	if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
 		return -1;
-	if (change->listed || !strstr(known, strchr(entry, ' ')) || strstr(known, entry))
+	if (change->listed || !strstr(known, strchr(entry, ' ')) || strstr(known, entry) || str_starts(known, entry + 1))
 		return 0;
 	return job_fail(job,
 			"%s would get node id %llu, and Pacemaker remembers it with another. Give the machine a new name, or first add the "

@@ -13,7 +13,10 @@
 #include "cli/view/judge.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
+#include "io/clock.h"
 #include "io/files.h"
+
+#define MONITORS_MS 3000
 
 /* The order of the nodes. A replica may have a newer server than its source, and never an older one. */
 enum turn {
@@ -70,7 +73,7 @@ static int restart_check(struct job *job, const struct restart *restart)
 	if (!first)
 		return job_fail(job, "the database runs on no node called %s", OR_EMPTY(job->request->node));
 	if (database->restarting_node && !str_equal(database->restarting_node, first->name))
-		return job_fail(job, "an interrupted command keeps another server down. First: systole restart %s",
+		return job_fail(job, "an interrupted command keeps the server of %s down. To see how it goes on: systole status",
 				database->restarting_node);
 	bool switches = !job->request->node || first == primary;
 	first = first == primary ? switchover_target(job) : first;
@@ -188,12 +191,18 @@ static bool reload_suffices(const struct job *job, const struct words *parameter
 	return parameters->count && !job->request->run && !job->request->reboot && !job->database->restarting_node && !unfinished;
 }
 
+/* Stores the parameters, waits for Pacemaker's reload and the next monitors, and fails if a primary that was well then reports a trouble. */
 static int parameters_reload(const struct job_step *step)
 {
+	struct job *job = step->job;
+	bool was_well = str_empty(database_primary(job->database)->trouble);
 	if (parameters_store(step))
 		return -1;
-	reload_wait(step->job);
-	return 0;
+	reload_wait(job);
+	clock_pause_ms(MONITORS_MS);
+	const struct node_view *primary = job_refresh(job) ? database_primary(job->database) : NULL;
+	job->failure = "The parameters are set, but not all is well";
+	return was_well && primary && node_is_troubled(primary) ? job_fail(job, "%s: %s", primary->name, primary->trouble) : 0;
 }
 
 int restart_command(struct job *job)

@@ -45,6 +45,7 @@ static int server_start(const struct job_step *step)
 
 void server_start_add(struct job *job, const char *node, struct words *parameters)
 {
-	job_leaves(job, "The server of %s is down or starting, as `systole` shows.  " JOB_AGAIN, node);
+	job_leaves(job, "%s is not in sync, and `systole` shows why. " JOB_AGAIN "%s", node,
+		   job->request->set ? " To go back, run it without --set." : "");
 	job_add(job, server_start, parameters, node, "Start the server of %s, and wait until it is in sync", node);
 }

@@ -185,8 +185,7 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
 	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
 	    !xpath_is(xpath, primitive,
-		      "boolean(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed']"
-		      "[contains(' false no n off 0 ', concat(' ', translate(@value, 'FALSENO', 'falseno'), ' '))])");
+		      "boolean(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed'][" VALUE_IS_NO "])");
 	database.notifies =
 	    !database.clone || xpath_is(xpath, primitive,
 					"string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"

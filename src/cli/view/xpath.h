@@ -15,5 +15,7 @@ void xpath_each(xmlXPathContext *xpath, xmlNode *from, const char *expression, v
 
 /* Selects the newest finished action of an lrm_resource element. */
 #define LAST_ACTION "lrm_rsc_op[@call-id > 0][not(@call-id < ../lrm_rsc_op/@call-id)]"
+/* Tests that an nvpair has one of Pacemaker's words for no. */
+#define VALUE_IS_NO "contains(' false no n off 0 ', concat(' ', translate(@value, 'FALSENO', 'falseno'), ' '))"
 
 #endif

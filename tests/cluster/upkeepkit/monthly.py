@@ -18,7 +18,7 @@ def one_node(lab):
     with Trial(lab, expect_move=True):
         ends(lab, 1, 0, "no server was restarted", "restart", "--yes", "--set", "max_lag=77s provision_rate=900")
         check(servers(lab) == before and lab.primary() == primary, "a parameter that needs no restart has cost one")
-        text = ends(lab, 1, 0, f"{primary} was restarted", "restart", primary, "--yes")
+        text = ends(lab, 1, 0, f"{primary} was restarted", "restart", primary.partition(".")[0], "--yes")
     check([name for name, server in servers(lab).items() if server != before[name]] == [primary], "not exactly that server was restarted")
     for name, value in (("max_lag", "77s"), ("provision_rate", "900")):
         check(lab.on_live_node(f"crm_resource --resource db --get-parameter {name}").stdout.strip() == value, f"{name} is not set")
@@ -30,6 +30,10 @@ def misspelt(lab):
     before, last = servers(lab), lab.nodes[-1]
     ends(lab, 1, 0, "Nodes with problems: none", "check", "--ssh")
     ends(lab, 1, 1, "no_such_option", "restart", "--yes", "--set", "additional_parameters=--no_such_option")
+    ends(lab, 1, 1, "no other node can replicate", "restart", "--yes", "--set", "additional_parameters=--bind-address=127.0.0.1")
+    ends(lab, 1, 1, "max_conections", "restart", "--yes", "--set", "promoted_sysvars=max_conections=5")
+    ends(lab, 1, 0, "Done", "restart", "--yes", "--set", "promoted_sysvars=")
+    ready(lab)
     last.run(f"echo 'max_conections = 300' >> {LAB_CNF}", check=True)
     try:
         text = ends(lab, 1, 1, f"Nodes with problems: {last.name}", "check", "--ssh")
@@ -39,6 +43,16 @@ def misspelt(lab):
         last.run(f"sed -i /max_conections/d {LAB_CNF}", check=True)
     check(set(found) == set(before) and servers(lab) == before, f"a node was left out, or a server stopped: {list(found)}")
     return "\n" + text
+
+
+def wrong_machine(lab):
+    first, second, third = lab.nodes
+    ready(lab)
+    first.run(f"printf 'Host {third.name}\\nHostName {second.name}\\n' > /root/.ssh/config", check=True)
+    try:
+        return ends(lab, 1, 1, f"that login leads to {second.name}", "passwords", "--ssh", "--yes")
+    finally:
+        first.run("rm /root/.ssh/config", check=True)
 
 
 def forced(lab):
@@ -68,5 +82,6 @@ def preferred(lab):
 
 TESTS = [("one node is restarted, and none for a reloadable parameter", one_node),
          ("a misspelt option on another node is found before any server stops", misspelt),
+         ("a login that leads to another node is refused", wrong_machine),
          ("a replica that looks well is rebuilt by force, and its data saved", forced),
          ("a switchover goes to the named node, and else not to an avoided one", preferred)]
