@@ -109,12 +109,12 @@ def used_before(lab):
     ends(lab, 1, 1, "max_connections: 400 on node1, not set on node5", "add", "node5", "--ssh", "--yes")
     with Trial(lab, expect_move=False):
         text = ends(lab, 1, 0, "node5 has data of earlier use, with the schemas: lab", "add", "node5", "--ssh", "--yes", "--settings", "copy")
-    check_law(site.typed(node, f"cd /var/lib/mysql/.systole-damaged/*; {sums}") == data, "its earlier data was not saved whole")
-    site.typed(node, "grep promised=99 /var/lib/systole/.db-*/local; grep max_connections /etc/mysql/mariadb.conf.d/zz-site.cnf")
-    check_law(lab.sql(node, "SELECT @@max_connections, COUNT(*) FROM lab.writes WHERE id = 1") == [["400", "0"]], "it has kept its settings, or its own row")
-    site.everywhere(lab, f"rm {tuning}")
-    site.typed(node, "rm /etc/mysql/mariadb.conf.d/zz-site.cnf")
-    ends(lab, 1, 0, "Done", "remove", "node5", "--yes")
+        check_law(site.typed(node, f"cd /var/lib/mysql/.systole-damaged/*; {sums}") == data, "its earlier data was not saved whole")
+        site.typed(node, "grep promised=99 /var/lib/systole/.db-*/local; grep max_connections /etc/mysql/mariadb.conf.d/zz-site.cnf")
+        check_law(lab.sql(node, "SELECT @@max_connections, COUNT(*) FROM lab.writes WHERE id = 1") == [["400", "0"]], "it has kept its settings, or its own row")
+        site.everywhere(lab, f"rm {tuning}")
+        site.typed(node, "rm /etc/mysql/mariadb.conf.d/zz-site.cnf")
+        ends(lab, 1, 0, "Done", "remove", "node5", "--yes")
     return text
 
 
