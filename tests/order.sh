@@ -16,7 +16,8 @@ rings="$rings io/proc/proc,proc_child,proc_diag,proc_help,proc_isolation,proc_ne
 symbols() { # a line for each: FILE U NAME, or another letter where the file defines it
 	(cd "$src/src" && find core io run cli -name '*.c' ! -name metadata_text.c ! -name scripts_text.c) | sort | while read -r file; do
 		file=${file%.c}
-		object=src/$file.o
+		object=src/${file%/*}/libsystole_a-${file##*/}.o
+		[ -e "$object" ] || object=src/$file.o
 		# Of io, only what is in libio.a has such an object. A module is linked by itself, and can call no other folder.
 		if [ "${file%%/*}" = io ] && [ ! -e "$object" ]; then
 			echo "$file T module:$file"

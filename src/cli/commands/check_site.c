@@ -3,7 +3,6 @@
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
-#include "cli/view/judge.h"
 
 #define VARIABLES "variables that differ between nodes"
 
@@ -43,7 +42,8 @@ static void variables_compare(const struct site_check *check, const struct setti
 	sql_close(sql);
 	if (rc) {
 		error_wrap(&err, "%s", node->name);
-		tell(check, SITE_UNSEEN, (struct finding){.what = VARIABLES, .present = err.sentence});
+		if (str_empty(node->trouble)) /* else that is reported, and is the likely cause */
+			tell(check, SITE_UNSEEN, (struct finding){.what = VARIABLES, .present = err.sentence});
 		return;
 	}
 	_cleanup_free_ char *affecting = variables_differing(check->here->name, own, node->name, &its, true),
@@ -90,8 +90,8 @@ static void objects_check(const struct site_check *check, struct sql *sql, enum 
 			  struct finding finding)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	struct error err = {.sentence = "the replication account cannot log in on this node"};
-	if (!sql || context_query(check->ctx, sql, statement, &rows, &err, NULL) != SQL_OK) {
+	struct error err;
+	if (context_query(check->ctx, sql, statement, &rows, &err, NULL) != SQL_OK) {
 		error_wrap(&err, "not checked");
 		tell(check, SITE_NOTE, (struct finding){.what = finding.what, .present = err.sentence});
 		return;
@@ -107,6 +107,8 @@ static void objects_check(const struct site_check *check, struct sql *sql, enum 
 static void memory_check(const struct site_check *check)
 {
 	struct sql *sql = peer_open(check->ctx, check->here);
+	if (!sql)
+		return;
 	objects_check(
 	    check, sql, STATEMENT_SITE_MEMORY, SITE_NOTE,
 	    (struct finding){
@@ -151,7 +153,6 @@ void site_check(struct context *ctx, const struct database *database, site_repor
 		return;
 	variables_check(&check);
 	server_id_check(&check);
-	if (database_primary(database)) /* the first one creates that account */
-		memory_check(&check);
+	memory_check(&check);
 	events_check(&check);
 }
