@@ -146,7 +146,8 @@ tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 # The commands run against fake_cluster.c, which takes the place of these functions.
 FAKED = proc_help cluster_begin cluster_cib cluster_attr_query cluster_node_local cluster_nodes_query cluster_clone cluster_group_claim \
-	sql_load positions_gather server_open file_read file_read_secret path_exists clock_now_ms clock_left_ms clock_pause_ms getaddrinfo prompt_confirm
+	sql_load positions_gather server_open file_read file_read_secret path_exists clock_now_ms clock_left_ms clock_pause_ms getaddrinfo prompt_confirm \
+	provision_check
 if HAVE_SMARTCOLS
 UNIT_TESTS += tests/unit/test_command_line tests/unit/test_commands
 endif

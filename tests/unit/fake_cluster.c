@@ -255,6 +255,11 @@ struct sql *__wrap_server_open(struct context *ctx, const struct node_view *node
 	return NULL;
 }
 
+int __wrap_provision_check(struct context *ctx, const struct peer_facts *donor, struct error *err)
+{
+	return 0;
+}
+
 int __wrap_sql_load(struct error *err)
 {
 	return 0;

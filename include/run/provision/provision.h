@@ -15,5 +15,7 @@ void wish_forget(struct context *ctx, const struct facts *facts);
 /* Fills this node from a peer; runs in the detached worker only. Returns when the server has to be started, or followed up, again. */
 int provision(struct context *ctx, const struct facts *facts, const char *peer, struct error *err);
 int provision_foresee(const struct context *ctx, struct error *err); /* -1: the programs for that are missing */
+/* Checks that some way of copying which this node has would bring all of the donor's data. It changes nothing. */
+int provision_check(struct context *ctx, const struct peer_facts *donor, struct error *err);
 
 #endif

@@ -133,7 +133,7 @@ static int script_run(const char *host, const char *const *call, uint64_t limit_
 		strbuf_addf(&text, " %s", word);
 	}
 	strbuf_add(&text, "; } < /dev/null\n");
-	_cleanup_(secret_free) char *script = text.text, *printed = NULL;
+	_cleanup_(secret_free) char *script = text.text, *printed = str_dup("");
 	const struct program program = {
 	    .argv = WORDS("sh"), .input = script, .limit_ms = limit_ms, .ret_output = &printed, .unlogged = true};
 	int rc = node_is_here(host) ? program_run(&program, err) : login_run(host, &program, err);

@@ -57,7 +57,7 @@ char *why_not_restart_finished(struct rule_check *check)
 	    check->overview, "substring-after(//rule[starts-with(@id, '" RESTART_ID "%s')]/@id, '" RESTART_BY "')", check->database->name);
 	check->detail = str_equal(command, "rebuild")
 			    ? str_printf("rebuild %s --force --ssh", check->database->restarting_node)
-			    : str_dup(str_equal(command, "certificates") ? "certificates --ssh" : "restart     # with the same options");
+			    : str_dup(str_equal(command, "certificates") ? "certificates --ssh" : "restart     # with the same node and options");
 	if (check->database->restarting_node)
 		return str_printf("it keeps the server of %s down", check->database->restarting_node);
 	return rule_query_exists(check, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")

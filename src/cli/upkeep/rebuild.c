@@ -12,7 +12,9 @@
 #include "cli/view/refusals.h"
 #include "core/config/options.h"
 #include "core/facts/verdict.h"
+#include "io/clock.h"
 #include "io/cluster.h"
+#include "run/provision/provision.h"
 
 #define SAVED "Its data is moved to " OWN_DAMAGED "/TIME in its data directory, where it stays until you remove it."
 
@@ -78,9 +80,12 @@ static int data_save(const struct job_step *step)
 
 static int forced_rebuild_add(struct job *job, const struct node_view *node)
 {
-	if (job_refuse(job, why_not_emptied(job, node)) || job_context(job, false) ||
+	if (job_refuse(job, why_not_emptied(job, node)) || job_context(job, true) ||
 	    remote_run(node->name, WORDS("systole_has", "backups"), NULL, &job->err) ||
 	    remote_run(node->name, WORDS("copy_fits", job->ctx.config.datadir), NULL, &job->err))
+		return -1;
+	job->ctx.deadline_ms = clock_now_ms() + WAIT_ACTION_MS;
+	if (provision_check(&job->ctx, &database_primary(job->database)->published, &job->err))
 		return -1;
 	job_say("%s gets a copy of %s. " SAVED, node->name, job->database->name);
 	server_stop_add(job, node->name);

@@ -169,6 +169,8 @@ static int parameters_parse(struct job *job, struct words *ret)
 	if (setup_take(&typed, SETUP_PARAMETERS, job->request->set, &job->err))
 		return -1;
 	words_copy(ret, &typed.parameters, 0);
+	if (ret->count && !str_empty(env_get(ret->items, "replication_address")))
+		return job_fail(job, "--set is for all nodes, and each needs its own replication_address");
 	_cleanup_(words_clear) struct words env = parameters_over(job->database->parameters, ret);
 	if (config_load(env.items, &config, &job->err))
 		return -1;

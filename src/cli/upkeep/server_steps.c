@@ -29,6 +29,13 @@ void server_stop_add(struct job *job, const char *node)
 	job_leaves(job, "The server of %s stays down. " JOB_AGAIN, node);
 }
 
+static char *why_not_idle(const struct job *job, const struct node_view *node)
+{
+	_cleanup_free_ char *runs =
+	    overview_find(&job->overview, "string(//node_state[@uname='%s']//nvpair[@name='systole-user-command']/@value)", node->name);
+	return runs ? str_dup("the command of an earlier --run is still running. If it is not, add --ssh") : NULL;
+}
+
 /* Waits for the command of --run, lifts the node's ban, and waits until it is in sync. Its parameters, step->data unless NULL, are set
  * while it is down, or Pacemaker would restart it for them. */
 static int server_start(const struct job_step *step)
@@ -36,6 +43,10 @@ static int server_start(const struct job_step *step)
 	struct job *job = step->job;
 	if (remote_is_allowed(step->node))
 		(void)remote_run_long(step->node, WORDS("user_command_wait"), &job->err);
+	if (job_wait(job, step->node, why_not_idle, WAIT_ACTION_MS))
+		return -1;
+	if (database_node(job->database, step->node)->failure) /* or Pacemaker would not try again for a while */
+		(void)resource_call(job, job->database->name, WORDS("--cleanup", "--node", step->node));
 	if ((step->data && node_parameters_set(job, step->node, step->data)) || server_unban(job) ||
 	    job_wait(job, step->node, why_not_started, WAIT_ACTION_MS) || job_wait(job, step->node, why_not_in_sync, WAIT_SOON_MS))
 		return -1;

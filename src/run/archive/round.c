@@ -288,7 +288,8 @@ static int access_apply(struct round *round, struct access_facts *facts, struct 
 	return 0;
 }
 
-/* Opens the archive, and runs access_apply(). Returns 0, -1, or AGAIN after a new owner or history, when the round needs another step. */
+/* Opens the archive, and does what this node's role and the archive's owner allow: waits, refuses, takes it over, or adds transactions.
+ * Returns 0, -1, or AGAIN after a new owner or history. */
 static int round_step(struct archiver *archiver, struct error *err)
 {
 	_cleanup_(round_clear) struct round round = {.archiver = archiver};

@@ -193,6 +193,16 @@ int provision_foresee(const struct context *ctx, struct error *err)
 	return has_a_way || ctx->config.instance.clone_max < 2 ? 0 : dump_possible(ctx, err);
 }
 
+int provision_check(struct context *ctx, const struct peer_facts *donor, struct error *err)
+{
+	struct error ignored;
+	if (context_find_dialect(ctx, err))
+		return -1;
+	if (comes_as_files(ctx, donor) && copy_check(ctx, donor, COPY_FILES, &ignored) == 0)
+		return 0;
+	return copy_check(ctx, donor, ctx->dialect->has_clone ? COPY_CLONE : COPY_STATEMENTS, err);
+}
+
 #define NOT_YET 1 /* nothing was tried */
 
 /* On MySQL every way waits for them. CLONE fails after minutes, when this node's data are given up; xtrabackup begins a new binary log, which

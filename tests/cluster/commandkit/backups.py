@@ -76,7 +76,7 @@ def restored(lab):
 
     target_role(lab, "Stopped")
     code, text = systole(lab, replica, "restore", BACKUP)
-    check(code == 1 and "is not empty" in text, text)
+    check(code == 1 and "is not empty" in plain(text), text)
     lab.node(replica).run(f"rm -rf {DATADIR}/* {DATADIR}/.systole*", check=True)
     notes = [spoilt(lab, replica, "torn", "truncate -s -1000 FILE"),
              spoilt(lab, replica, "altered", "printf X | dd of=FILE bs=1 seek=200000 conv=notrunc 2>/dev/null")]
@@ -111,7 +111,7 @@ def stuck(lab):
         began = time.monotonic()
         result = lab.node(replica).run(f"systole backup {BACKUP}.stuck", timeout=240)
         took = time.monotonic() - began
-        check(result.returncode == 1 and "copied nothing for 30 s" in result.stderr, f"{result.returncode}: {result.stderr}")
+        check(result.returncode == 1 and "copied nothing for 30 s" in plain(result.stderr), f"{result.returncode}: {result.stderr}")
     wait_in_sync(lab)
     left = lab.node(replica).run(f"ls {BACKUP}.stuck*; pgrep mariadb-backup").stdout
     check(not left, f"it has left {left}")

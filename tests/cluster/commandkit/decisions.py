@@ -22,6 +22,7 @@ def by_hand_only(lab):
         yield
     finally:
         set_parameter(lab, "provision", None)
+        lab.on_live_node("crm_resource --wait", timeout=120)        # during the reload no node counts as promoted
 
 
 def rebuilt(lab):

@@ -80,7 +80,7 @@ def interrupted(lab):
     text = running.result().stdout
     check(f"The server of {name} stays down" in plain(text) and "Interrupted at step 2" in text, text)
     says(lab, primary, f"it keeps the server of {name} down")
-    ends(lab, primary, 0, "Done", "restart", name, "--ssh", "--yes")
+    ends(lab, primary, 0, "Done", "restart", name, "--yes")
     check_law(node.run("cat /run/servers").stdout.strip() == "0", "the server was started under the user's command, or that was cut short")
     return "\n" + text
 

@@ -62,6 +62,10 @@ def forced(lab):
     write = "SET sql_log_bin = 0; CREATE DATABASE unlogged"
     lab.sql(name, write if lab.flavour.name == "mariadb" else f"SET GLOBAL super_read_only = OFF; {write}; SET GLOBAL super_read_only = ON")
     ends(lab, primary, 1, "--force", "rebuild", name, "--yes")
+    if lab.flavour.name != "mariadb":       # CLONE would leave that table empty
+        lab.sql(primary, "CREATE TABLE lab.old (id INT) ENGINE=MyISAM")
+        ends(lab, primary, 1, "nothing has changed: lab.old", "rebuild", name, "--force", "--ssh", "--yes")
+        lab.sql(primary, "DROP TABLE lab.old")
     with Trial(lab, expect_move=False):
         text = ends(lab, primary, 0, f"{name} is in sync", "rebuild", name, "--force", "--ssh", "--yes")
     check(not lab.sql(name, "SHOW DATABASES LIKE 'unlogged'"), "it still has its own data")

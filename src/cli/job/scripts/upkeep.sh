@@ -4,17 +4,19 @@
 # Fails if the server of the database $1 would refuse its options with the parameters $2. An older systole cannot tell, and gives status 2.
 options_check() { systole_call check --options --database "$1" --set "$2" || [ $? != 1 ]; }
 
-# Runs the administrator's command $1. It writes to a file and holds a lock, because it goes on when systole is interrupted.
+# Runs the administrator's command $1. It goes on when systole is interrupted, so it writes to a file, and
+# shows that it runs by a lock and a node attribute.
 user_command_run() {
 	(umask 077; : >> /run/systole-restart.log)
-	flock -o /run/systole-restart.log sh -c 'exec sh -c "$1" > /run/systole-restart.log 2>&1' sh "$1"
+	flock -o /run/systole-restart.log sh -c 'exec > /run/systole-restart.log 2>&1; attrd_updater --name systole-user-command --update running
+		sh -c "$1"; status=$?; attrd_updater --name systole-user-command --delete; exit $status' sh "$1"
 	status=$?
 	cat /run/systole-restart.log
 	return $status
 }
 
 # Waits for the end of a command that an interrupted systole has left running.
-user_command_wait() { [ ! -e /run/systole-restart.log ] || flock /run/systole-restart.log true; }
+user_command_wait() { [ ! -e /run/systole-restart.log ] || flock /run/systole-restart.log attrd_updater --name systole-user-command --delete || :; }
 
 reboot_check() { [ -d /run/systemd/system ] || refuse 'systemd does not run there, so the machine cannot be rebooted'; }
 
