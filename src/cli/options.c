@@ -155,8 +155,8 @@ static int combination_check(const struct parser *parser, struct error *err)
 	for (size_t i = 0; i < parser->count; i++) {
 		const struct command_option *row = parser->rows[i];
 		if (is_given(parser, row) && first_given(parser, row->excludes))
-			return error_set(err, OCF_ERR_ARGS, "%s and %s do not go together", parser->names[i],
-					 first_given(parser, row->excludes));
+			return error_set(err, OCF_ERR_ARGS, "%s and %s do not go together. Put a value with blanks in quotes",
+					 parser->names[i], first_given(parser, row->excludes));
 		if (is_given(parser, row) && row->needs && !first_given(parser, row->needs))
 			return error_set(err, OCF_ERR_ARGS, "%s needs%s %s", parser->names[i], strchr(row->needs, ' ') ? " one of:" : "",
 					 row->needs);

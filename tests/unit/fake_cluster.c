@@ -42,13 +42,13 @@ static bool is(const char *word)
 
 static bool is_online(int node)
 {
-	return !(node == 3 && is("offline")) && !(node == 2 && is("no-primary"));
+	return !(node == 3 && is("offline")) && !(node == 2 && (is("no-primary") || (is("dies") && down)));
 }
 
 static const char *record_text(void)
 {
 	static char text[64];
-	snprintf(text, sizeof(text), "5.1:%s:%d:node%d", is("alone") ? "alone" : "majority", node_count, primary);
+	snprintf(text, sizeof(text), "5.1:%s:%d:node%d", is("alone") || (is("pair") && down) ? "alone" : "majority", node_count, primary);
 	return text;
 }
 
@@ -295,7 +295,7 @@ static int command_line_run(const char *line)
 	const struct command *command;
 	situation = *line == '[' ? str_ndup(line + 1, strcspn(line + 1, "]")) : NULL;
 	down = is("interrupted") ? 3 : 0;
-	node_count += is("four");
+	node_count += is("four") - is("pair");
 	if (words_split(strstr(line, "systole"), " ", &words, NULL) ||
 	    options_parse((int)words.count, words.items, &command, &request, NULL))
 		abort();

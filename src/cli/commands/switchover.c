@@ -182,6 +182,8 @@ int switchover_command(struct job *job)
 		return -1;
 	const struct node_view *primary = database_primary(job->database),
 			       *target = name ? database_node(job->database, name) : switchover_target(job);
+	if (!job->database->managed && target != primary)
+		return job_fail(job, "end the maintenance first: systole check");
 	if (name && !target)
 		return job_fail(job, "%s: there is no such node", name);
 	if (target == primary)

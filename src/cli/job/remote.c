@@ -63,8 +63,8 @@ static int ssh_run(const char *host, enum login login, const char *command, stru
 	_cleanup_free_ char *home = str_printf("HOME=%s", caller ? caller->pw_dir : "/root"),
 			    *agent = str_printf("SSH_AUTH_SOCK=%s", OR_EMPTY(socket)),
 			    *to = str_printf("%s%s%s", OR_EMPTY(user), user ? "@" : "", host), *whole = str_printf(AS_ROOT "%s", command);
-	program.argv = WORDS(home, agent, "ssh", "-T", "-oBatchMode=yes", "-oConnectTimeout=10", "-oServerAliveInterval=15",
-			     "-oRemoteCommand=none", "--", to, whole);
+	program.argv = WORDS(home, agent, "ssh", "-T", "-oLogLevel=ERROR", "-oBatchMode=yes", "-oConnectTimeout=10",
+			     "-oServerAliveInterval=15", "-oRemoteCommand=none", "--", to, whole);
 	program.uid = caller ? caller->pw_uid : 0;
 	program.gid = caller ? caller->pw_gid : 0;
 	return program_run(&program, err);
@@ -82,7 +82,7 @@ static int login_advise(const char *host, struct error *err)
 	    {"sudo", "That account needs sudo without a password", false},
 	    {"Permission denied", "If root may not log in, add --ssh-user USER, an account with sudo. To install a key: ssh-copy-id ",
 	     true},
-	    {"connect to host", "If sshd listens on another port, set Port in ~/.ssh/config", false},
+	    {"connect to host", "If the machine is up, and sshd listens on another port, set Port in ~/.ssh/config", false},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
 		_cleanup_free_ char *advice = str_printf("%s%s", rows[i].advice, rows[i].names_host ? host : "");

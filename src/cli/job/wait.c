@@ -69,7 +69,9 @@ char *why_not_stoppable(const struct job *job, const struct node_view *node)
 {
 	enum tri may;
 	_cleanup_free_ char *answer = node_stop_verdict(&job->overview, job->database, node, &may);
-	return may == TRI_YES ? NULL : str_printf("may it stop? %s", answer);
+	return may == TRI_YES || (node->stopped && str_equal(node->name, job->database->restarting_node))
+		   ? NULL
+		   : str_printf("may it stop? %s", answer);
 }
 
 char *why_not_started(const struct job *job, const struct node_view *node)

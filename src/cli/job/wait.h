@@ -29,7 +29,7 @@ int job_wait(struct job *job, const char *node, job_why_not *why_not, uint64_t l
 bool node_is_troubled(const struct node_view *node);
 /* Returns NULL if the node has no trouble, and is the primary or a replica that counts as receiving; else what is wrong with it. */
 job_why_not why_not_in_sync;
-/* Returns NULL if writes would go on without the node, else why they would not. */
+/* Returns NULL if writes would go on without the node's server, or if a command keeps that down already, else why it must run. */
 job_why_not why_not_stoppable;
 /* Returns NULL once the start of the node's server has ended, well or not, else what is still awaited. */
 job_why_not why_not_started;

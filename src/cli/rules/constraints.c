@@ -1,6 +1,7 @@
 #include "constraints.h"
 
 #include "base/str.h"
+#include "cli/view/judge.h"
 
 #define OF_DATABASE(rsc) "(" rsc "=$clone or " rsc "=$db)"
 #define WITH_PRIMARY \
@@ -55,11 +56,14 @@ char *why_not_restart_finished(struct rule_check *check)
 		return NULL;
 	_cleanup_free_ char *command = overview_find(
 	    check->overview, "substring-after(//rule[starts-with(@id, '" RESTART_ID "%s')]/@id, '" RESTART_BY "')", check->database->name);
-	check->detail = str_equal(command, "rebuild")
-			    ? str_printf("rebuild %s --force --ssh", check->database->restarting_node)
-			    : str_dup(str_equal(command, "certificates") ? "certificates --ssh" : "restart     # with the same node and options");
-	if (check->database->restarting_node)
-		return str_printf("it keeps the server of %s down", check->database->restarting_node);
+	const char *node = check->database->restarting_node;
+	check->detail =
+	    node && !database_primary(check->database) ? str_printf("restart %s     # first, for the election", node)
+	    : str_equal(command, "rebuild")
+		? str_printf("rebuild %s --force --ssh", node)
+		: str_dup(str_equal(command, "certificates") ? "certificates --ssh" : "restart     # with the same node and options");
+	if (node)
+		return str_printf("it keeps the server of %s down", node);
 	return rule_query_exists(check, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")
 		   ? str_dup("it has changed parameters on some nodes")
 		   : NULL;

@@ -7,10 +7,21 @@
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
 #include "cli/upkeep/server_steps.h"
+#include "cli/view/judge.h"
+#include "cli/view/safety.h"
 #include "io/clock.h"
 
 #define BOOT_MS 1800000
 #define LOGIN_EVERY_MS 3000
+
+/* Returns why the machine of a stopped server must stay up, or NULL. Of two nodes, the primary runs without it by now. */
+static char *why_not_rebootable(const struct job *job, const struct node_view *node)
+{
+	enum tri may;
+	_cleanup_free_ char *answer = node_stop_verdict(&job->overview, job->database, node, &may);
+	return may == TRI_YES || (job->overview.size == 2 && database_primary(job->database)) ? NULL
+											      : str_printf("may it reboot? %s", answer);
+}
 
 static char *why_not_online(const struct job *job, const struct node_view *node)
 {
@@ -22,7 +33,8 @@ static int node_reboot(const struct job_step *step)
 {
 	struct job *job = step->job;
 	_cleanup_free_ char *boot = NULL;
-	if (node_vacate(step) || remote_run_long(step->node, WORDS("user_command_wait"), &job->err) ||
+	if (remote_run_long(step->node, WORDS("user_command_wait"), &job->err) ||
+	    (node_is_here(step->node) ? node_vacate(step) : stopped_node_confirm(step, why_not_rebootable)) ||
 	    remote_run(step->node, WORDS("reboot_schedule"), &boot, &job->err))
 		return -1;
 	if (node_is_here(step->node))

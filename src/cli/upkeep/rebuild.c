@@ -72,7 +72,7 @@ static char *why_not_emptied(const struct job *job, const struct node_view *node
 static int data_save(const struct job_step *step)
 {
 	struct job *job = step->job;
-	return job_wait(job, step->node, why_not_emptied, WAIT_SOON_MS)
+	return stopped_node_confirm(step, why_not_emptied)
 		   ? -1
 		   : remote_run(step->node, WORDS("systole_call", "restore", "--empty", "--yes", "--database", job->database->name), NULL,
 				&job->err);

@@ -207,11 +207,25 @@ static int parameters_reload(const struct job_step *step)
 	return was_well && primary && node_is_troubled(primary) ? job_fail(job, "%s: %s", primary->name, primary->trouble) : 0;
 }
 
+/* Starts the server that an interrupted command keeps down, which an election may need. Without a primary, all else is refused. */
+static int election_unblock(struct job *job)
+{
+	const char *node = job->database->restarting_node;
+	if (!node || !str_equal(node, job->request->node) || job->request->run || job->request->reboot)
+		return job_fail(job, "there is no primary: systole why");
+	server_start_add(job, node, NULL);
+	return job_run(job) ? -1 : job_say("Done. When all nodes are back, run the interrupted command again.");
+}
+
 int restart_command(struct job *job)
 {
 	_cleanup_(restart_clear) struct restart restart = {0};
 	const struct request *request = job->request;
-	if (job_begin(job, JOB_UPKEEP) || (request->set && parameters_parse(job, &restart.parameters)))
+	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED))
+		return -1;
+	if (!database_primary(job->database))
+		return election_unblock(job);
+	if (request->set && parameters_parse(job, &restart.parameters))
 		return -1;
 	if (reload_suffices(job, &restart.parameters)) {
 		job_leaves(job, "The parameters are set on all nodes or on none. " JOB_AGAIN);

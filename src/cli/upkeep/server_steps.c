@@ -4,7 +4,6 @@
 #include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
-#include "cli/job/wait.h"
 #include "io/clock.h"
 
 #define MONITOR_MS 1000
@@ -14,6 +13,15 @@ int node_vacate(const struct job_step *step)
 	return primary_hand_over(&(struct job_step){.job = step->job, .node = step->node})
 		   ? -1
 		   : job_wait(step->job, step->node, why_not_stoppable, WAIT_SOON_MS);
+}
+
+int stopped_node_confirm(const struct job_step *step, job_why_not *why_not)
+{
+	struct job *job = step->job;
+	if (job_wait(job, step->node, why_not, WAIT_ANSWER_MS) == 0)
+		return 0;
+	job->failure = server_unban(job) ? NULL : "Stopped, and the server starts again";
+	return -1;
 }
 
 static int server_stop(const struct job_step *step)

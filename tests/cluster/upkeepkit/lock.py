@@ -85,7 +85,19 @@ def interrupted(lab):
     return "\n" + text
 
 
-TESTS = [("of two commands begun at once, one runs and the other names it", at_once),
+def needed_for_election(lab):
+    primary = ready(lab)
+    name, other = others(lab, primary)
+    with Trial(lab, expect_move=True) as trial:
+        ends(lab, other, 1, "stays down", "restart", name, "--ssh", "--yes", "--run", "false")
+        lab.fault("kill-node", primary)
+        says(lab, other, f"systole restart {name}")
+        ends(lab, other, 0, "Done", "restart", name, "--yes")
+    return trial.note
+
+
+TESTS = [("the primary dies while a server is kept down, and the screen's advice ends the outage", needed_for_election),
+         ("of two commands begun at once, one runs and the other names it", at_once),
          ("the lock refuses every other command, and ends with its holder", dead_holder),
          ("a failover goes on under the lock, and the plan from before it is refused", failover_meanwhile),
          ("Ctrl-C says what is left, and the next run waits for the user's command", interrupted)]
