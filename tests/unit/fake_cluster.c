@@ -200,8 +200,6 @@ int __wrap_proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int
 	if (strstr(arguments, "corosync-cpgtool"))
 		output = str_printf("GRP_NAME|PID|NODEID\n%s%s", OR_EMPTY(own_lock),
 				    is("locked") || (is("lock-lost") && changes) ? "systole-lock passwords node3|77|3|\n" : "");
-	else if (strstr(arguments, "crm_node --list"))
-		output = str_dup("1 node1 member\n4 node4 lost\n5 node5 lost\n");
 	else if (str_starts(input, remote_scripts))
 		error = error ? error : script_answer(arguments, input, &output);
 	else if (!strstr(arguments, "pcs status") && !strstr(arguments, "is-enabled") && !strstr(arguments, "--wait"))
@@ -215,9 +213,7 @@ int __wrap_proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int
 int __wrap_file_read(const char *path, size_t max, char **ret_text, struct error *err)
 {
 	bool exists = strstr(path, "corosync.conf") && !is("no-cluster");
-	*ret_text = str_dup(
-	    exists ? "nodeid: 1\nnodeid: 2\nnodeid: 3\nring0_addr: node1\nring0_addr: node2\nring0_addr: node3\n# ring0_addr: node9\n"
-		   : NULL);
+	*ret_text = str_dup(exists ? "ring0_addr: node1\nring0_addr: node2\nring0_addr: node3\n# ring0_addr: node9\n" : NULL);
 	return 0;
 }
 

@@ -14,8 +14,6 @@ struct totem {
 /* The value in corosync.conf of the last line with this key; for a section "{"; NULL: there is none. The caller frees. */
 char *corosync_value(const char *text, const char *key);
 size_t corosync_nodes(const char *text);
-/* Returns the lowest node id that corosync.conf lacks, which pcs gives to the next node. */
-uint64_t corosync_free_id(const char *text);
 /* Returns whether a node of corosync.conf has this name, or this address on its first link. */
 bool corosync_lists(const char *text, const char *node);
 /* Returns whether corosync.conf is the one-node cluster of Debian's package, which no other machine can join. */

@@ -2,6 +2,7 @@
  * recorded who votes now. pcs changes the cluster; no data is deleted here. */
 #include "cli/commands.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -114,6 +115,29 @@ static int voters_wait(const struct job_step *step)
 	return 0;
 }
 
+/* Has Pacemaker forget each lost node that corosync.conf lacks, and asks again until it has, because its controller often drops that request.
+ * A new node that got the id or the name of such a one would never join. */
+static int removed_nodes_purge(struct job *job)
+{
+	_cleanup_free_ char *corosync = NULL, *known = NULL;
+	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err))
+		return -1;
+	for (struct wait wait = {.limit_ms = RECORDED_MS, .every_ms = 100}; wait_more(&wait);) {
+		char name[256], state[16], *rest = NULL;
+		bool stale = false;
+		if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
+			return -1;
+		for (char *line = strtok_r(known, "\n", &rest); line && !stale; line = strtok_r(NULL, "\n", &rest))
+			stale =
+			    sscanf(line, "%*s %255s %15s", name, state) == 2 && str_equal(state, "lost") && !corosync_lists(corosync, name);
+		if (!stale || !corosync_lists(corosync, local_node_name())) /* a file without names proves nothing */
+			return 0;
+		if (program_call(WORDS("crm_node", "--force", "--remove", name), &job->err) == 0)
+			job_fail(job, "Pacemaker does not forget the removed node %s", name);
+	}
+	return -1;
+}
+
 /* --- Adding --- */
 
 static bool lacks_fencing(const struct job *job, const char *name)
@@ -159,25 +183,10 @@ static int machine_join(const struct job_step *step)
 	_cleanup_(secret_free) char *packed = NULL;
 	struct error *err = &step->job->err;
 	if (!change->listed)
-		return program_call(WORDS("pcs", "cluster", "node", "add", step->node), err);
+		return removed_nodes_purge(step->job) ? -1 : program_call(WORDS("pcs", "cluster", "node", "add", step->node), err);
 	return remote_run(change->others.items[0], WORDS("membership_pack"), &packed, err)
 		   ? -1
 		   : remote_run(step->node, WORDS("membership_unpack", packed), NULL, err);
-}
-
-/* Refuses a removed node's name if pcs would give it another id than it had. Pacemaker's controllers keep both, and would never let it join. */
-static int node_id_check(struct job *job, const struct membership_change *change)
-{
-	unsigned long long id = corosync_free_id(change->corosync);
-	_cleanup_free_ char *known = NULL, *entry = str_printf("\n%llu %s ", id, change->name);
-	if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
-		return -1;
-	if (change->listed || !strstr(known, strchr(entry, ' ')) || strstr(known, entry) || str_starts(known, entry + 1))
-		return 0;
-	return job_fail(job,
-			"%s would get node id %llu, and Pacemaker remembers it with another. Give the machine a new name, or first add the "
-			"node that had that id (crm_node --list)",
-			change->name, id);
 }
 
 /* Adds the steps that make a machine a member. Refuses one that cannot join, serves data, or has other settings or passwords. */
@@ -189,8 +198,7 @@ static int machine_steps_add(struct job *job, struct membership_change *change)
 	for (char **one = job->database->parameters; *one; one++)
 		if (str_starts(*one, "OCF_RESKEY_"))
 			words_add_one(&change->setup.parameters, *one + strlen("OCF_RESKEY_"));
-	if (node_id_check(job, change) || machines_check(&change->setup, true, &job->err) ||
-	    running_servers_print(&change->setup, &serves, &job->err))
+	if (machines_check(&change->setup, true, &job->err) || running_servers_print(&change->setup, &serves, &job->err))
 		return -1;
 	if (serves)
 		return job_fail(job, "its data would be replaced. If that data is not needed, stop that server first");

@@ -44,15 +44,6 @@ size_t corosync_nodes(const char *text)
 	return lines_count(text, "ring0_addr", NULL);
 }
 
-uint64_t corosync_free_id(const char *text)
-{
-	for (uint64_t id = 1;; id++) {
-		_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)id);
-		if (!lines_count(text, "nodeid", number))
-			return id;
-	}
-}
-
 bool corosync_lists(const char *text, const char *node)
 {
 	return lines_count(text, "name", node) || lines_count(text, "ring0_addr", node);

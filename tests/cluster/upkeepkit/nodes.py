@@ -91,7 +91,6 @@ def shrunk(lab):
         text += ends(lab, 1, 0, "3 nodes run the database", "remove", "node4", "--yes")
         lab.look_at(3)
     expect_voters(lab)
-    ends(lab, 1, 1, "node5 would get node id 4", "add", "node5", "--ssh", "--yes")
     return f"{trial.note}; {second.note}\n{text}"
 
 
@@ -113,7 +112,6 @@ def used_before(lab):
         site.typed(node, "grep promised=99 /var/lib/systole/.db-*/local; grep max_connections /etc/mysql/mariadb.conf.d/zz-site.cnf")
         check_law(lab.sql(node, "SELECT @@max_connections, COUNT(*) FROM lab.writes WHERE id = 1") == [["400", "0"]], "it has kept its settings, or its own row")
         site.everywhere(lab, f"rm {tuning}")
-        site.typed(node, "rm /etc/mysql/mariadb.conf.d/zz-site.cnf")
         ends(lab, 1, 0, "Done", "remove", "node5", "--yes")
     return text
 
@@ -139,7 +137,7 @@ def replaced(lab):
 
 
 TESTS = [("adding and removing a node are refused before anything changes", refused),
-         ("a used machine gets the settings and a copy, and what it had is saved", used_before),
          ("three nodes become five", grown),
          ("five nodes become three", shrunk),
+         ("a used machine gets the settings and a copy, and what it had is saved", used_before),
          ("a destroyed machine is replaced under its old name", replaced)]
