@@ -11,6 +11,7 @@
 #include "cli/commands/history.h"
 #include "cli/job/local_node.h"
 #include "cli/job/lock.h"
+#include "cli/job/remote.h"
 #include "cli/job/signals.h"
 #include "cli/query/gather.h"
 #include "cli/rules/rules.h"
@@ -101,11 +102,10 @@ void finding_show(const struct finding *finding)
 
 static void finding_print(struct report *report, const char *result, const struct finding *finding)
 {
-	if (report->table) {
+	if (report->table)
 		row_add(report->table, result, finding);
-		return;
-	}
-	finding_show(finding);
+	else
+		finding_show(finding);
 }
 
 static void problem_report(void *data, const struct finding *finding)
@@ -188,14 +188,10 @@ static void confinement_check(struct report *report, const struct database *data
 /* Returns the bytes of data that a server says it has, or 0 if it does not answer. */
 static uint64_t data_size(struct context *ctx, struct sql *sql)
 {
-	struct sql_rows rows = {0};
-	struct error ignored;
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	uint64_t bytes = 0;
-	if (sql && ctx->dialect && context_query(ctx, sql, STATEMENT_DATA_SIZE, &rows, &ignored, NULL) == SQL_OK) {
-		const char *text = rows.rows ? sql_value(&rows, 0, "bytes") : NULL;
-		(void)(text && parse_u64(text, 0, UINT64_MAX / 4, &bytes));
-		sql_rows_clear(&rows);
-	}
+	if (sql && ctx->dialect && context_query(ctx, sql, STATEMENT_DATA_SIZE, &rows, &(struct error){0}, NULL) == SQL_OK)
+		(void)parse_u64(OR_EMPTY(sql_value(&rows, 0, "bytes")), 0, UINT64_MAX / 4, &bytes);
 	return bytes;
 }
 
@@ -297,12 +293,6 @@ static void connection_check(struct report *report, const struct database *datab
 		unseen(report, what, err.sentence);
 }
 
-/* Returns a release series as text, such as "10.11" for 1011. The caller frees. */
-static char *series_text(uint64_t series)
-{
-	return str_printf("%llu.%llu", (unsigned long long)series / 100, (unsigned long long)series % 100);
-}
-
 static void versions_check(struct report *report, const struct database *database)
 {
 	struct strbuf all = {0};
@@ -310,10 +300,10 @@ static void versions_check(struct report *report, const struct database *databas
 	bool same = true;
 	for (size_t i = 0; i < database->count; i++) {
 		const struct node_view *node = &database->nodes[i];
-		_cleanup_free_ char *series = series_text(node->published.series);
+		unsigned long long series = node->published.series;
 		if (!node->published.series)
 			continue;
-		strbuf_addf(&all, "%s%s %s", first ? ", " : "", node->name, series);
+		strbuf_addf(&all, "%s%s %llu.%llu", first ? ", " : "", node->name, series / 100, series % 100);
 		first = first ? first : node->published.series;
 		same = same && node->published.series == first;
 	}

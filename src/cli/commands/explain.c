@@ -61,19 +61,17 @@ static void decide_now(struct context *ctx)
 static int database_explain(const struct database *database)
 {
 	char directory[] = "/run/systole-explain-XXXXXX", **env = environment_make(database);
-	struct context ctx;
+	_cleanup_(context_close) struct context ctx = {0};
 	struct error err = {0};
 	int rc = parameters_open(&ctx, env, &err);
 	if (rc == 0 && !mkdtemp(directory)) {
 		rc = error_set(&err, OCF_ERR_GENERIC, "cannot create a directory in /run");
-		context_close(&ctx);
 	} else if (rc == 0) {
 		(void)program_call(WORDS("cp", "-aT", ctx.run_dir, directory), &err); /* there are none before the first start */
 		str_set(&ctx.run_dir, directory);
 		context_name_files(&ctx);
 		decide_now(&ctx);
 		(void)program_call(WORDS("rm", "-rf", directory), &err);
-		context_close(&ctx);
 	}
 	if (rc)
 		fprintf(stderr, "%s\n", err.sentence);

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "cli/query/gather.h"
+#include "cli/term/moment.h"
 #include "cli/view/judge.h"
 #include "core/report/history.h"
 #include "io/clock.h"
@@ -42,12 +43,9 @@ static int changes_read(const struct database *database, struct history *ret)
 
 char *history_pause(const struct database *database, const char *to)
 {
-	struct history changes = {0};
-	char *text = NULL;
-	if (changes_read(database, &changes) == 0 && changes.count && str_equal(changes.items[changes.count - 1].to, to))
-		text = change_pause_text(&changes.items[changes.count - 1]);
-	history_clear(&changes);
-	return text;
+	_cleanup_(history_clear) struct history changes = {0};
+	const struct change *last = changes_read(database, &changes) == 0 && changes.count ? &changes.items[changes.count - 1] : NULL;
+	return last && str_equal(last->to, to) ? change_pause_text(last) : NULL;
 }
 
 uint64_t history_fencing(struct context *ctx, struct sql *sql)
@@ -74,24 +72,13 @@ static char *number_text(uint64_t value)
 	return value == PHASE_UNKNOWN ? NULL : str_printf("%llu", (unsigned long long)value);
 }
 
-enum time_for {
-	FOR_PEOPLE,
-	FOR_PROGRAMS,
-	FOR_NAMES, /* of what is set aside */
-};
-
-static char *time_text(int64_t at, enum time_for whom)
+/* Returns a time in UTC, as the JSON has it, or in the compact form of the names of saved directories. The caller frees. */
+static char *utc_text(int64_t at, bool compact)
 {
 	char text[32] = "";
-	time_t seconds = (time_t)at;
 	struct tm parts = {0};
-	(void)(whom == FOR_PEOPLE ? localtime_r(&seconds, &parts) : gmtime_r(&seconds, &parts));
-	if (whom == FOR_PEOPLE)
-		strftime(text, sizeof(text), "%Y-%m-%d %H:%M", &parts);
-	else if (whom == FOR_PROGRAMS)
-		strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%SZ", &parts);
-	else
-		strftime(text, sizeof(text), "%Y%m%dT%H%M%SZ", &parts);
+	(void)gmtime_r(&(time_t){(time_t)at}, &parts);
+	strftime(text, sizeof(text), compact ? "%Y%m%dT%H%M%SZ" : "%Y-%m-%dT%H:%M:%SZ", &parts);
 	return str_dup(text);
 }
 
@@ -104,8 +91,8 @@ static char *saved_names(const struct database *database, const struct history *
 	size_t next = which + 1;
 	while (next < changes->count && !str_equal(changes->items[next].from, change->from))
 		next++;
-	_cleanup_free_ char *from = time_text(change->at, FOR_NAMES),
-			    *until = next < changes->count ? time_text(changes->items[next].at, FOR_NAMES) : NULL,
+	_cleanup_free_ char *from = utc_text(change->at, true),
+			    *until = next < changes->count ? utc_text(changes->items[next].at, true) : NULL,
 			    *stamps = node ? stamps_between(node->saved_at, from, until) : NULL;
 	struct strbuf out = {0};
 	for (const char *at = stamps; at && *at; at += strspn(at, " ")) {
@@ -142,7 +129,7 @@ static void json_add(struct libscols_table *table, const struct database *databa
 	if (!line)
 		abort();
 	cell(line, &column, str_dup(database->name));
-	cell(line, &column, time_text(change->at, FOR_PROGRAMS));
+	cell(line, &column, utc_text(change->at, false));
 	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++)
 		cell(line, &column, str_dup(texts[i]));
 	_cleanup_free_ char *saved = saved_names(database, changes, which, " ");
@@ -180,7 +167,7 @@ static void changes_print(const struct database *database, const struct history 
 		size_t column = 0;
 		if (!line)
 			abort();
-		cell(line, &column, time_text(change->at, FOR_PEOPLE));
+		cell(line, &column, str_ndup(moment_format((uint64_t)change->at).text, strlen("2026-12-22 08:07")));
 		cell(line, &column, str_dup(change->to));
 		cell(line, &column, pause == PHASE_UNKNOWN ? str_dup("?") : str_printf("%.2f s", (double)pause / 1000));
 		_cleanup_free_ char *story = change_story(change, width), *saved = saved_names(database, changes, i, "\n");

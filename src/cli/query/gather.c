@@ -2,8 +2,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/error.h"
 #include "base/parse.h"
@@ -20,7 +18,6 @@
 #include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "io/proc.h"
 #include "io/sql.h"
 #include "run/cluster/peers.h"
 #include "run/node/context.h"

@@ -119,7 +119,7 @@ static int restore_to_scratch(const struct job_step *step)
  * With a primary it also refuses a point in time, because the node would catch up. */
 static int node_check(const struct request *request, const struct database *database, struct error *err)
 {
-	struct cluster_nodes nodes = {0};
+	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
 	const struct node_view *primary = database_primary(database);
 	int rc = cluster_nodes_query(database->name, &nodes, clock_now_ms() + WAIT_ANSWER_MS, err);
 	if (rc == 0 && primary && (request->until || request->before))
@@ -138,7 +138,6 @@ static int node_check(const struct request *request, const struct database *data
 			rc = error_set(err, OCF_ERR_GENERIC, "%s runs on %s, or may. First: pcs resource disable %s --wait", database->name,
 				       name, database->clone ? database->clone : database->name);
 	}
-	cluster_nodes_clear(&nodes);
 	cluster_close();
 	return rc;
 }

@@ -12,6 +12,7 @@
 #include "cli/restore/backups.h"
 #include "cli/restore/restoring.h"
 #include "cli/restore/source.h"
+#include "cli/upkeep/server_steps.h"
 #include "cli/view/judge.h"
 #include "core/config/options.h"
 #include "io/clock.h"
@@ -120,12 +121,6 @@ static int database_stop(const struct job_step *step)
 	if (archive_newest(&archive))
 		(void)archive_put_text(archive_newest(&archive)->dir, HISTORY_ENDED, "", NULL);
 	return 0;
-}
-
-static int node_empty(const struct job_step *step)
-{
-	return remote_run(step->node, WORDS("systole_call", "restore", "--empty", "--yes", "--database", step->job->database->name), NULL,
-			  &step->job->err);
 }
 
 struct seed {

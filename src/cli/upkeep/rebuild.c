@@ -71,11 +71,7 @@ static char *why_not_emptied(const struct job *job, const struct node_view *node
 /* Waits up to a minute until the other nodes can do without the stopped node's data, and then saves it and empties its directory. */
 static int data_save(const struct job_step *step)
 {
-	struct job *job = step->job;
-	return stopped_node_confirm(step, why_not_emptied)
-		   ? -1
-		   : remote_run(step->node, WORDS("systole_call", "restore", "--empty", "--yes", "--database", job->database->name), NULL,
-				&job->err);
+	return stopped_node_confirm(step, why_not_emptied) ? -1 : node_empty(step);
 }
 
 static int forced_rebuild_add(struct job *job, const struct node_view *node)

@@ -93,12 +93,11 @@ static int user_command_run(const struct job_step *step)
 /* Runs mariadb-upgrade on the node. Its changes are not replicated, and it ends at once where there is nothing to do. */
 static int tables_upgrade(const struct job_step *step)
 {
-	struct job *job = step->job;
-	return job_context(job, false)
-		   ? -1
-		   : remote_run_long(step->node,
-				     WORDS("mariadb-upgrade", "--silent", "--skip-write-binlog", "--socket", job->ctx.config.socket),
-				     &job->err);
+	if (job_context(step->job, false))
+		return -1;
+	const char *socket = step->job->ctx.config.socket;
+	return remote_run_long(step->node, WORDS("mariadb-upgrade", "--silent", "--skip-write-binlog", "--socket", socket),
+			       &step->job->err);
 }
 
 static int parameters_store(const struct job_step *step)

@@ -68,3 +68,9 @@ void server_start_add(struct job *job, const char *node, struct words *parameter
 		   job->request->set ? " To go back, run it without --set." : "");
 	job_add(job, server_start, parameters, node, "Start the server of %s, and wait until it is in sync", node);
 }
+
+int node_empty(const struct job_step *step)
+{
+	return remote_run(step->node, WORDS("systole_call", "restore", "--empty", "--yes", "--database", step->job->database->name), NULL,
+			  &step->job->err);
+}
