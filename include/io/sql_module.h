@@ -21,8 +21,8 @@ struct sql_module {
 	unsigned int (*number)(const struct sql *sql); /* sql_errno(): errno is a macro */
 	char *(*quote)(struct sql *sql, const char *text);
 	const char *(*server_info)(const struct sql *sql);
-	const char *library;
-	const char *(*library_version)(void);
+	const char *client_name;
+	const char *(*client_version)(void);
 };
 
 extern const struct sql_module systole_sql_module;

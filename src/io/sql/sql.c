@@ -17,7 +17,7 @@ int sql_load(struct error *err)
 
 char *sql_library(void)
 {
-	return str_printf("%s %s", module->library, module->library_version());
+	return str_printf("%s %s", module->client_name, module->client_version());
 }
 
 enum sql_outcome sql_open(const struct sql_target *target, uint64_t deadline_ms, struct sql **ret, struct error *err)

@@ -421,6 +421,6 @@ __attribute__((visibility("default"))) const struct sql_module systole_sql_modul
     .number = client_number,
     .quote = client_quote,
     .server_info = client_server_info,
-    .library = LIBRARY,
-    .library_version = mysql_get_client_info,
+    .client_name = LIBRARY,
+    .client_version = mysql_get_client_info,
 };
