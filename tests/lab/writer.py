@@ -367,19 +367,20 @@ def main(kind=Writer):
     options = top.parse_args()
     options.host = socket.gethostbyname(options.host)
     stop = threading.Event()
-    for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, lambda *_: stop.set())
+    ending = {signal.SIGTERM, signal.SIGINT}
+    signal.pthread_sigmask(signal.SIG_BLOCK, ending)    # a handler that sets the event would deadlock with a wait for it
     import pymysql                  # noqa: F401  (not in the first INSERT's time)
     notes = Notes(options.log)
     writers = [kind(options, notes, number, stop) for number in range(options.writers)]
     for writer in writers:
         writer.start()
     end = None if options.seconds is None else time.monotonic() + options.seconds
-    while not stop.wait(0.1):
-        if end is not None and time.monotonic() > end:
+    while not stop.is_set():
+        if signal.sigtimedwait(ending, 0.1) or (end is not None and time.monotonic() > end):
             stop.set()
+    end = time.monotonic() + 2
     for writer in writers:
-        writer.join(2)
+        writer.join(max(0.0, end - time.monotonic()))
     print(read_log(options.log).summary(), flush=True)
     os._exit(0)                     # the interpreter's own end crashes while a thread is in the middle of TLS
 
