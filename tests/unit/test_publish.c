@@ -192,6 +192,20 @@ TEST(a_state_of_another_resource_does_not_say_that_two_nodes_are_in_step)
 	context_end(&ctx, &facts);
 }
 
+TEST(a_copy_counts_as_data_only_when_it_has_its_position)
+{
+	struct context ctx = context_of("db", 3);
+	struct facts facts = {.worker = TRI_YES, .copy_placed = TRI_YES, .server.state = SERVER_UP};
+	facts.server.executed = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-7");
+	_cleanup_free_ char *placed = state_text(&ctx.config, &facts, true);
+
+	facts.copy_placed = TRI_NO;
+	_cleanup_free_ char *finished = state_text(&ctx.config, &facts, true);
+	assert_non_null(strstr(placed, " data=unknown"));
+	assert_non_null(strstr(finished, " data=yes"));
+	context_end(&ctx, &facts);
+}
+
 TEST(a_replica_says_that_its_disk_takes_no_writes)
 {
 	struct context ctx = context_of("db", 3);
@@ -281,6 +295,7 @@ int main(void)
 	    cmocka_unit_test(a_report_that_was_written_over_is_published_again),
 	    cmocka_unit_test(a_state_of_another_resource_does_not_say_that_two_nodes_are_in_step),
 	    cmocka_unit_test(a_replica_says_that_its_disk_takes_no_writes),
+	    cmocka_unit_test(a_copy_counts_as_data_only_when_it_has_its_position),
 	    cmocka_unit_test(what_people_have_given_up_is_read_in_the_cluster_property),
 	    cmocka_unit_test(a_node_publishes_its_version_and_only_a_well_formed_one_is_read),
 	};

@@ -84,7 +84,7 @@ struct context {
 	bool zone_missing; /* the server does not know the time zone that its option file names */
 	unsigned int starts_failed; /* the server, or its initialisation, has ended by itself this often */
 	uint64_t diverged_since_ms;
-	bool put_off; /* another node gives its data up now: the copy is to begin later, and what an operator has asked for stands */
+	bool put_off; /* another node is rebuilt first: the copy is to begin later, and what an operator has asked for stands */
 	bool attributes_missed; /* said once, however often it is tried again */
 	char *relay_state;	/* of the relay log's files when relay_received was read from them */
 	struct gtid_set *relay_received;

@@ -13,6 +13,8 @@
 
 /* What the monitor shows. bytes: of the copy when it is complete, and counted while it comes in; 0: it is not counted. */
 void copy_progress(const struct context *ctx, uint64_t bytes, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* Pauses because the donor is sending another copy. An administrator's request for this rebuild stays in force. */
+void copy_wait_for_donor(struct context *ctx, const char *donor);
 /* An option file for a client program: the text `first`, then an account. The caller wipes and frees. */
 char *option_file(const char *first, const char *user, const char *password);
 /* For 'first'. From 11.4 on MariaDB's programs look at the certificate, and then take no server without TLS, not even by its socket. */

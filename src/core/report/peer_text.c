@@ -40,7 +40,8 @@ static bool is_ill(const struct config *config, const struct facts *facts)
 
 static enum tri data_now(const struct facts *facts)
 {
-	if (!facts->server.executed)
+	/* A copy may still be rejected, and the next node must not give its own data up before that is known. */
+	if (!facts->server.executed || facts->copy_placed == TRI_YES)
 		return TRI_UNKNOWN;
 	if (!gtid_set_empty(facts->server.executed))
 		return TRI_YES;

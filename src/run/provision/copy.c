@@ -10,6 +10,7 @@
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
+#include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/sql.h"
@@ -74,4 +75,11 @@ const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct
 	error_set(err, OCF_ERR_INSTALLED, "%s are not installed",
 		  flavour == GTID_FLAVOUR_MARIADB ? "mariadb-backup and mbstream" : "xtrabackup and xbstream");
 	return NULL;
+}
+
+void copy_wait_for_donor(struct context *ctx, const char *donor)
+{
+	ctx->put_off = true;
+	copy_progress(ctx, 0, "waits until %s has finished sending another copy", donor);
+	clock_pause_ms(2000);
 }

@@ -378,8 +378,7 @@ int files_from(struct context *ctx, const struct peer_facts *donor, uint64_t byt
 		return 0;
 	if (taken && !donor_is_busy(ctx, donor->name, order.attempt))
 		return -1;
-	copy_progress(ctx, 0, "waits until %s has finished sending another copy", donor->name);
-	clock_pause_ms(2000);
+	copy_wait_for_donor(ctx, donor->name);
 	return 0;
 }
 

@@ -135,8 +135,7 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 		store_remove(ctx->filling_marker);
 	/* 3862 with 3634 inside: a server takes part in one copy at a time. */
 	if (refused && number == 3862 && strstr(err->sentence, "3634")) {
-		copy_progress(ctx, 0, "waits until %s has finished sending another copy", donor->name);
-		clock_pause_ms(2000);
+		copy_wait_for_donor(ctx, donor->name);
 		return 0;
 	}
 	if (refused)
