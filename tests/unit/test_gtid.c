@@ -121,6 +121,14 @@ TEST(sets_of_different_servers_cannot_be_compared_even_when_empty)
 	assert_int_equal(gtid_set_flavour(NULL), GTID_FLAVOUR_UNKNOWN);
 }
 
+TEST(the_state_of_a_binary_log_lists_the_newest_transaction_of_a_domain_last)
+{
+	_cleanup_gtid_ struct gtid_set *set = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-9113,0-2-7675,0-3-1781,7-3-1");
+	_cleanup_free_ char *text = gtid_set_state(set);
+
+	assert_string_equal(text, "7-3-1,0-3-1781,0-2-7675,0-1-9113");
+}
+
 TEST(text_of_an_unknown_flavour_is_refused)
 {
 	assert_refused(GTID_FLAVOUR_UNKNOWN, "");
@@ -676,6 +684,7 @@ int main(void)
 	    cmocka_unit_test(an_unknown_set_is_not_empty_and_contains_nothing_and_is_in_nothing),
 	    cmocka_unit_test(sets_of_different_servers_cannot_be_compared_even_when_empty),
 	    cmocka_unit_test(text_of_an_unknown_flavour_is_refused),
+	    cmocka_unit_test(the_state_of_a_binary_log_lists_the_newest_transaction_of_a_domain_last),
 	    cmocka_unit_test(a_text_longer_than_the_limit_is_refused),
 	    cmocka_unit_test(mysql_text_is_taken_as_the_server_prints_it),
 	    cmocka_unit_test(mysql_sets_have_one_canonical_text),

@@ -70,5 +70,8 @@ char *gtid_set_format(const struct gtid_set *set);
 /* MariaDB: the position to replicate from, one GTID a domain ("0-2-16,1-1-4"), for gtid_slave_pos; NULL when a domain has two last
  * transactions with the same number: it is not a chain and has no position. MySQL: as gtid_set_format. */
 char *gtid_set_position(const struct gtid_set *set);
+/* Formats a set as the state of an empty binary log. MariaDB takes the last GTID that is listed for a domain as its newest, and refuses
+ * replicas that are at another. The caller frees. */
+char *gtid_set_state(const struct gtid_set *set);
 
 #endif

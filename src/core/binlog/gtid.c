@@ -186,3 +186,19 @@ bool gtid_separator_read(const char **text, bool *ret_more)
 	gtid_blanks_skip(text);
 	return true;
 }
+
+static int sequences_compare(const void *left, const void *right)
+{
+	const struct gtid_end *a = left, *b = right;
+
+	return (a->sequence > b->sequence) - (a->sequence < b->sequence);
+}
+
+char *gtid_set_state(const struct gtid_set *set)
+{
+	_cleanup_gtid_ struct gtid_set *ordered = gtid_set_copy(set);
+
+	if (gtid_set_flavour(ordered) == GTID_FLAVOUR_MARIADB && ordered->count)
+		qsort(ordered->ends, ordered->count, sizeof(*ordered->ends), sequences_compare);
+	return gtid_set_format(ordered);
+}

@@ -318,7 +318,7 @@ int copy_position(struct context *ctx, struct error *err)
 				       *set = noted ? copy_position_found(ctx, noted, err) : NULL;
 	if (!set)
 		return -1;
-	_cleanup_free_ char *state = gtid_set_format(set), *position = gtid_set_position(set);
+	_cleanup_free_ char *state = gtid_set_state(set), *position = gtid_set_position(set);
 	if (!position)
 		return error_set(err, OCF_ERR_GENERIC, "%.300s, where the copy was taken, is not a valid position to replicate from",
 				 state);
