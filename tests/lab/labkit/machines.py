@@ -13,7 +13,7 @@ from .node import INSIDE, Node
 from .paths import CACHE, NODE_FILES, lock_of
 from .shell import LabError, locked, read_text, run, write_text
 
-INSTALLED = ("systemd-sysv", "dbus", "libpam-systemd", "openssh-server", "iproute2", "procps", "logrotate", "curl")
+INSTALLED = ("systemd-sysv", "dbus", "libpam-systemd", "openssh-server", "openssh-client", "iproute2", "procps", "logrotate", "curl")
 BOARD = """name "{name}"
 set_working_mc 0x20
 startlan 1
