@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass
 
 from . import process
+from .delay import clear_delay, delay
 from .paths import HERE, PYTHON
 from .shell import LabError, read_text, run, write_text
 
@@ -297,6 +298,9 @@ FAULTS = {
     "kill-daemon": Fault(kill_daemon, None, "NAME", "SIGKILL to corosync, pacemaker-controld, pacemaker-attrd ..."),
     "freeze-daemon": Fault(freeze_daemon, thaw_daemons, "NAME", "SIGSTOP to corosync, to one of Pacemaker's daemons, or to all: pacemaker"),
     "loss": Fault(loss, clear_loss, "[PERCENT]", "incoming packets are lost (20 %)"),
+    "delay": Fault(delay, clear_delay, "[MS [JITTER]]", "packets are delayed in both directions (5 +- 1.5 ms)"),
+    "silence": Fault(lambda lab, _node: lab.network.silence(True), lambda lab, _node: lab.network.silence(False), "",
+                     "the node's switch passes nothing, for any node or client"),
     "slow-replication": Fault(slow_replication, clear_slow_replication, "[MB/S]", "replication from other nodes is slowed (8 MB per second)"),
     "disk-full": Fault(disk_full, clear_disk_full, "", "the data disk is filled up"),
     "disk-scarce": Fault(disk_scarce, clear_disk_full, "", "the data disk is filled to 95 %"),

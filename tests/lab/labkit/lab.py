@@ -123,7 +123,7 @@ class Lab:
 
     @property
     def vip(self):
-        return self.network.vip
+        return self.facts.get("vip", self.network.vip)
 
     @property
     def members(self):

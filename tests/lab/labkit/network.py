@@ -82,6 +82,12 @@ class Network:
     def disconnect(self, port):
         self.ip(f"link set {port} nomaster")
 
+    def silence(self, silent):
+        """Makes the switch drop every frame, or ends that. The cables keep their carrier."""
+        script = "add table bridge silence; delete table bridge silence; "
+        script += "table bridge silence { chain frames { type filter hook forward priority 0; policy drop; }; };" if silent else ""
+        run(["nsenter", f"--net={self.switch}", "nft", script])
+
     def client_command(self, command):
         """A command line that runs `command` in the client's network, with the lab's names in /etc/hosts.
 
