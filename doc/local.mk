@@ -7,6 +7,8 @@ EXTRA_DIST += \
 	doc/explanation/architecture.md \
 	doc/explanation/durability.md \
 	doc/explanation/failure-detection.md \
+	doc/explanation/network-outages.md \
+	doc/explanation/rehearsal.md \
 	doc/explanation/provisioning.md \
 	doc/explanation/replication-lag.md \
 	doc/explanation/security.md \

@@ -61,6 +61,7 @@ UNIT_TESTS = \
 	tests/unit/test_restore \
 	tests/unit/test_rules \
 	tests/unit/test_scene \
+	tests/unit/test_readiness \
 	tests/unit/test_settings \
 	tests/unit/test_setup \
 	tests/unit/test_simulation \
@@ -145,7 +146,7 @@ tests_unit_test_options_LDADD = $(CORE_LDADD)
 tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 # The commands run against fake_cluster.c, which takes the place of these functions.
-FAKED = proc_help cluster_begin cluster_cib cluster_attr_query cluster_node_local cluster_nodes_query cluster_clone cluster_group_claim \
+FAKED = cluster_quorum proc_help cluster_begin cluster_cib cluster_attr_query cluster_node_local cluster_nodes_query cluster_clone cluster_group_claim \
 	sql_load positions_gather server_open file_read file_read_secret path_exists clock_now_ms clock_left_ms clock_pause_ms getaddrinfo prompt_confirm \
 	provision_check
 if HAVE_SMARTCOLS
@@ -169,6 +170,8 @@ tests_unit_test_overview_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_pace_LDADD = $(CORE_LDADD)
 tests_unit_test_record_LDADD = $(CORE_LDADD)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
+tests_unit_test_readiness_CPPFLAGS = $(libsystole_a_CPPFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_readiness_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_settings_SOURCES = src/cli/query/settings.c tests/unit/test_settings.c
 tests_unit_test_settings_LDADD = $(CORE_LDADD)
 tests_unit_test_setup_LDADD = $(CORE_LDADD)

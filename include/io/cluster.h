@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 #include "base/error.h"
 
@@ -72,8 +73,17 @@ struct cluster_clone {
 	char *led;	    /* the addresses that go with the primary, with spaces between them; "": none. The caller frees */
 	char *first;	    /* of all databases in the CIB. The caller frees */
 	bool unfenced;	    /* nobody switches off a node that has lost its quorum, and it is not meant to go on */
+	bool freezes;	    /* no-quorum-policy is freeze */
+	char *places;	    /* a line "RESOURCE IP [NIC]" for each address of `led` in the node's own network. The caller frees */
 };
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
+static inline void cluster_clone_clear(struct cluster_clone *clone)
+{
+	free(clone->loose);
+	free(clone->led);
+	free(clone->first);
+	free(clone->places);
+}
 /* The local node's attribute; value NULL deletes it. Success: a query on this node has seen the new value. Failure does not mean that
  * nothing happened: what a hanging cluster was told before the deadline it may do when it wakes up. */
 int cluster_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err);

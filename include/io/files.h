@@ -17,6 +17,8 @@ enum presence {
 
 /* Writes a temporary file beside it, fsync, rename, fsync of the directory. Mode as given, owner root. */
 int file_write_durably(const char *path, const char *text, mode_t mode, struct error *err);
+/* Replaces an existing file as durably, without a new block or inode: overwrites the file `spare`, and exchanges the two. */
+int file_write_by_spare(const char *path, const char *spare, const char *text, struct error *err);
 /* As above without the fsyncs: for /run. */
 int file_write(const char *path, const char *text, mode_t mode, struct error *err);
 /* As above, for all to read, below directories that may be another user's: what is missing is made, and only links of root's are followed. */

@@ -25,11 +25,11 @@ enum proc_state {
 };
 
 struct proc_usage {
-	uint64_t cpu_ticks; /* user + system of all its threads */
-	uint64_t io_bytes;  /* read + written, /proc/PID/io; 0 when not readable */
+	uint64_t cpu_ticks;   /* user + system of all its threads */
+	uint64_t io_bytes;    /* read + written, /proc/PID/io; 0 when not readable */
 	uint64_t moved_bytes; /* the same, and what the kernel had in its cache */
 	uint64_t given_bytes; /* written to files and pipes alike */
-	bool wants;	    /* its first thread is ready to run: as long as it gets no processor it can show nothing */
+	bool wants;	      /* its first thread is ready to run: as long as it gets no processor it can show nothing */
 };
 
 enum proc_state proc_state(const struct proc *proc);
@@ -52,6 +52,16 @@ int proc_find_server(const char *dir, struct proc *ret, struct error *err);
 struct proc proc_find_daemon(const char *name, const char *user);
 /* Destructive: takes these addresses, which have spaces between them, off the interfaces that have them. Returns how many there were. */
 unsigned int proc_drop_addresses(const char *addresses);
+struct interface {
+	char name[16]; /* "": there is none */
+	bool up, carrier;
+	bool holds;  /* it has the address now */
+	bool routed; /* there is none, but a route without a gateway may lead to the address */
+};
+/* Finds the interface for an address: the one that has it, else the one named `nic` unless that is "", else one in its subnet. */
+int proc_find_interface(const char *address, const char *nic, struct interface *ret);
+/* Returns how many more files a process may open; UINT64_MAX: not known. */
+uint64_t proc_descriptors_left(const struct proc *proc);
 /* The value of an option that it was started with, "--read_only"; "" where it has none; NULL: it was not. The caller frees. */
 char *proc_option(const struct proc *proc, const char *option);
 /* The file of its program was replaced or removed since it began, as by an upgrade. */
@@ -147,6 +157,13 @@ unsigned int proc_watch_connections(const struct proc *proc, unsigned int port);
 unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, uint64_t until_ms);
 /* Bytes that the machine at the other end has received on the connection from this port of it. */
 uint64_t proc_sent(const struct proc *proc, unsigned int port);
+/* Returns for how many milliseconds all open connections to this port of these addresses have been silent; UINT64_MAX: there is none. */
+uint64_t proc_connection_silence(const char *addresses, unsigned int port);
+/* Ends this process's unanswered attempts to connect to a port, and its connections to that port of these addresses that have been silent
+ * for limit_ms. Linux 5.6. */
+void proc_end_silent_connections(const struct proc *proc, const char *addresses, unsigned int port, uint64_t limit_ms);
+/* Closes the TCP connections that this process has accepted on a port, and returns how many. Destructive. Linux 5.6. */
+unsigned int proc_end_clients(const struct proc *proc, unsigned int port);
 /* How many sockets it has open. */
 unsigned int proc_sockets(const struct proc *proc);
 /* Somebody waits to be accepted; or is connected to one of these addresses, has said little so far, and was heard within this time. */

@@ -21,6 +21,8 @@ libsystole_a_SOURCES = \
 	src/cli/commands/accounts.c \
 	src/cli/commands/backup.c \
 	src/cli/commands/backup.h \
+	src/cli/commands/check_network.c \
+	src/cli/commands/check_network.h \
 	src/cli/commands/check_nodes.c \
 	src/cli/commands/check_nodes.h \
 	src/cli/commands/check_site.c \
@@ -150,6 +152,8 @@ libsystole_a_SOURCES = \
 	src/cli/view/refusals.h \
 	src/cli/view/safety.c \
 	src/cli/view/safety.h \
+	src/cli/view/virtual_ip.c \
+	src/cli/view/virtual_ip.h \
 	src/cli/view/xpath.c \
 	src/cli/view/xpath.h
 CLI_SHELL = \

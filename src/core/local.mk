@@ -1,6 +1,7 @@
 libcore_a_SOURCES = \
 	include/core/action/decide.h \
 	include/core/action/decide_demote.h \
+	include/core/action/decide_primary.h \
 	include/core/action/decide_start.h \
 	include/core/action/decide_warning.h \
 	include/core/action/decision.h \
@@ -51,6 +52,7 @@ libcore_a_SOURCES = \
 	include/core/health/decide_drain.h \
 	include/core/health/decide_grey.h \
 	include/core/health/decide_guard.h \
+	include/core/health/links.h \
 	include/core/health/throttle.h \
 	include/core/replica/decide_binlogs.h \
 	include/core/replica/decide_follow.h \
@@ -71,6 +73,7 @@ libcore_a_SOURCES = \
 	include/core/setup/timing.h \
 	src/core/action/decide_demote.c \
 	src/core/action/decide_monitor.c \
+	src/core/action/decide_primary.c \
 	src/core/action/decide_promote.c \
 	src/core/action/decide_start.c \
 	src/core/action/decide_warning.c \
@@ -125,6 +128,7 @@ libcore_a_SOURCES = \
 	src/core/health/decide_drain.c \
 	src/core/health/decide_grey.c \
 	src/core/health/decide_guard.c \
+	src/core/health/links.c \
 	src/core/health/throttle.c \
 	src/core/replica/decide_binlogs.c \
 	src/core/replica/decide_follow.c \

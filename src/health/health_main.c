@@ -23,6 +23,7 @@
 enum {
 	REQUEST_MAX = 4096,
 	REQUEST_MS = 1000, /* load balancers wait a second or two */
+	FOLLOWED_MS = 1500,
 	QUORUM_MS = 500,
 };
 
@@ -88,8 +89,12 @@ static int database_judge(const char *name, enum health_question question, char 
 		facts.role = local.role;
 		facts.latest = tri_of(local.record.epoch <= local.primary_epoch);
 	}
+	/* Replicas that follow this primary prove as much as quorum does: no other was elected. */
+	uint64_t age_ms;
+	if (file_age_ms(ctx.followed_file, &age_ms) && age_ms < FOLLOWED_MS)
+		facts.quorum = TRI_YES;
 	context_close(&ctx);
-	if (question == HEALTH_PRIMARY && facts.role == ROLE_PRIMARY) {
+	if (question == HEALTH_PRIMARY && facts.role == ROLE_PRIMARY && facts.quorum != TRI_YES) {
 		enum quorum quorum = cluster_quorum(clock_now_ms() + QUORUM_MS);
 		facts.quorum = quorum == QUORUM_UNKNOWN ? TRI_UNKNOWN : tri_of(quorum == QUORUM_YES);
 		cluster_close();

@@ -3,11 +3,11 @@ librun_a_SOURCES = \
 	include/run/action/demote.h \
 	include/run/action/drill.h \
 	include/run/action/first_start.h \
-	include/run/action/guard.h \
 	include/run/action/history.h \
 	include/run/action/loop.h \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
+	include/run/action/rehearsal.h \
 	include/run/action/run.h \
 	include/run/action/warnings.h \
 	include/run/action/worker.h \
@@ -38,6 +38,10 @@ librun_a_SOURCES = \
 	include/run/cluster/trouble.h \
 	include/run/contents/events.h \
 	include/run/contents/identity.h \
+	include/run/guard/guard.h \
+	include/run/guard/guard_address.h \
+	include/run/guard/guard_links.h \
+	include/run/guard/guard_peers.h \
 	include/run/node/archiver_status.h \
 	include/run/node/context.h \
 	include/run/node/contract.h \
@@ -88,6 +92,7 @@ librun_a_SOURCES = \
 	include/run/system/sandbox.h \
 	include/run/system/units.h \
 	include/run/traffic/connections.h \
+	include/run/traffic/filter.h \
 	include/run/traffic/gate.h \
 	include/run/traffic/group_commit.h \
 	include/run/traffic/hold.h \
@@ -97,11 +102,11 @@ librun_a_SOURCES = \
 	src/run/action/demote.c \
 	src/run/action/drill.c \
 	src/run/action/first_start.c \
-	src/run/action/guard.c \
 	src/run/action/history.c \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
+	src/run/action/rehearsal.c \
 	src/run/action/warnings.c \
 	src/run/action/worker.c \
 	src/run/archive/append.c \
@@ -132,6 +137,10 @@ librun_a_SOURCES = \
 	src/run/cluster/trouble.c \
 	src/run/contents/events.c \
 	src/run/contents/identity.c \
+	src/run/guard/guard.c \
+	src/run/guard/guard_address.c \
+	src/run/guard/guard_links.c \
+	src/run/guard/guard_peers.c \
 	src/run/node/archiver_status.c \
 	src/run/node/context.c \
 	src/run/node/contract.c \
@@ -182,6 +191,7 @@ librun_a_SOURCES = \
 	src/run/system/sandbox.c \
 	src/run/system/units.c \
 	src/run/traffic/connections.c \
+	src/run/traffic/filter.c \
 	src/run/traffic/gate.c \
 	src/run/traffic/group_commit.c \
 	src/run/traffic/hold.c \

@@ -69,7 +69,8 @@ enum violation {
 	LOST,
 	DOUBLE,
 	DIVERGED,
-	STUCK
+	STUCK,
+	STALE
 };
 
 /* Who does what with whom; `id` is a transaction's, `value` what the sentence needs beside them. */
@@ -160,6 +161,7 @@ enum guard {
 	REJOIN_KEEPS_WAITING,
 	FILLING_IS_SILENT,
 	WIPE_LEAVES_ENOUGH,
+	SERVES_IF_FOLLOWED,
 	DEPOSED_STOPS,
 	DEPOSED_KILLS,
 	TWO_MET,

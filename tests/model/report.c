@@ -8,7 +8,7 @@
 #include <time.h>
 
 static const char *const violation_names[] = {
-    [SAFE] = "none", [LOST] = "lost", [DOUBLE] = "double", [DIVERGED] = "diverged", [STUCK] = "stuck",
+    [SAFE] = "none", [LOST] = "lost", [DOUBLE] = "double", [DIVERGED] = "diverged", [STUCK] = "stuck", [STALE] = "stale",
 };
 
 /* {n} and {p}: the step's nodes; {t}: its transaction; {v}: its value; {N} and {P}: what these hold afterwards; {R}: n's record. */
@@ -154,6 +154,9 @@ static void print_trace(const struct outcome *o)
 		break;
 	case STUCK:
 		printf("they elect nobody and never will");
+		break;
+	case STALE:
+		printf("a primary of an earlier epoch still answers its clients");
 		break;
 	case SAFE:
 		break;

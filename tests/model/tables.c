@@ -91,6 +91,7 @@ const struct mutation model_mutations[] = {
 	{ REJOIN_KEEPS_WAITING, "rejoin-keeps-waiting", "10", "", "the primary's waiting commits count as not held by it", { "s3" }, LOST },
 	{ FILLING_IS_SILENT, "filling-is-silent", "10", "", "a node whose copy was not completed starts and reports", { "s3-fills" }, LOST },
 	{ WIPE_LEAVES_ENOUGH, "wipe-leaves-enough", "10", "", "nodes are filled again though too few whole ones are left to elect", { "s3-fills-more" }, STUCK },
+	{ SERVES_IF_FOLLOWED, "serves-if-followed", "10", "", "a primary without quorum serves clients with one replica too few", { "s3" }, STALE },
 	{ DEPOSED_STOPS, "deposed-stops", "11", "", "a primary that sees a higher promise goes on", { "s3" }, STUCK },
 	{ DEPOSED_KILLS, "deposed-kills", "11", "", "stepping down releases the commits that wait", { "s3" }, LOST },
 	{ TWO_MET, "two-met", "12", "11", "a rebooted node decides before it has stored its peer's record", { "s2" }, LOST },

@@ -78,6 +78,18 @@ static enum violation primary_works(const struct state *s, unsigned p)
 	return followers < model.waits && (higher == 0 || dropped(DEPOSED_STOPS)) ? STUCK : SAFE;
 }
 
+/* Checks rule 10 for a primary that has lost quorum: it serves clients while half of the voters replicate from it, so no later primary
+ * may be open then. A run without another rule looks for that rule's own loss. */
+static enum violation serves_current_data(const struct state *s, unsigned p)
+{
+	unsigned followers = dropped(SERVES_IF_FOLLOWED);
+	if (model.dropped && !dropped(SERVES_IF_FOLLOWED))
+		return SAFE;
+	for (unsigned n = 0; n < model.voters; n++)
+		followers += s->nodes[n].source == p;
+	return followers >= model.voters / 2 && s->opened > s->nodes[p].epoch ? STALE : SAFE;
+}
+
 static bool enough(const struct state *s, unsigned set)
 {
 	if (model.voters > 2)
@@ -107,5 +119,8 @@ enum violation verify_next_election(const struct state *s, unsigned *ret_nodes)
 			found = primary_works(s, p);
 			*ret_nodes = all;
 		}
+	for (unsigned p = 0; p < model.voters && found == SAFE; p++)
+		if (s->nodes[p].role == PRIMARY)
+			found = serves_current_data(s, p);
 	return found;
 }

@@ -144,6 +144,9 @@ SUITES = [
       for server in ("mariadb", "mysql80")),
     *(Suite("fencing-" + server, "without fencing, an old primary that lives keeps neither clients nor address; drills",
             suite("cluster/fencing", "--server", server), 5, FENCING, rare=server == "mysql") for server in BOTH),
+    *(Suite("hiccups-" + server, "short outages and bad links restart nothing, and what a failover needs is there",
+            suite("cluster/hiccups", "--server", server), 6, ("one silence", "cable to the clients"), rare=server != "mariadb")
+      for server in ("mariadb", "mysql80")),
     *(Suite("unfenced-" + server, "random faults without fencing",
             program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
     *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",

@@ -134,6 +134,11 @@ int __wrap_cluster_clone(const char *resource, struct cluster_clone *ret, uint64
 	return 0;
 }
 
+enum quorum __wrap_cluster_quorum(uint64_t deadline_ms)
+{
+	return is("corosync-inquorate") ? QUORUM_NO : QUORUM_YES;
+}
+
 int __wrap_cluster_group_claim(const char *group, const char *label, uint64_t deadline_ms, struct error *err)
 {
 	own_lock = str_printf("%s|%d|1|\n", label, (int)getpid());

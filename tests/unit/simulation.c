@@ -43,6 +43,8 @@ static void machines_run(void)
 			trace("%s is up", node->name);
 			node->up = true;
 		}
+		if (node->resource != STOPPED && !has_quorum(node))
+			node->inquorate_at = world.now;
 		if (node->fenced_at && world.now >= node->fenced_at) {
 			trace("%s is fenced", node->name);
 			power_fails(node);
@@ -130,6 +132,43 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 			answers_try();
 	}
 	judge_end();
+	gtids_free();
+	return !*world.violation;
+}
+
+static void ticks_pass(int count)
+{
+	while (count-- > 0)
+		tick();
+}
+
+static int launches_count(void)
+{
+	int count = 0;
+	for (const struct node *node = world.nodes; node < world.end; node++)
+		count += node->run;
+	return count;
+}
+
+bool simulate_hiccup(uint64_t seed, int count)
+{
+	world_begin(seed, count, DURABILITY_ADAPTIVE);
+	world.flavour = GTID_FLAVOUR_MYSQL;
+	world.fencing = false;
+	world.settled = 1; /* no other fault comes */
+	ticks_pass(15 * SECOND);
+	const struct record before = world.opened->facts.record;
+	int launches = launches_count();
+	for (struct node *node = world.nodes; node < world.end; node++)
+		node->isolated = true;
+	ticks_pass(SECOND + below(15 * SECOND));
+	for (int first = below(count), i = 0; i < count; i++) {
+		world.nodes[(first + i) % count].isolated = false;
+		ticks_pass(below(SECOND / (count - 1)));
+	}
+	ticks_pass(15 * SECOND);
+	if (record_newer(&world.opened->facts.record, &before) || launches_count() != launches)
+		violated("the hiccup has cost an election, a restart, or writes without a replica");
 	gtids_free();
 	return !*world.violation;
 }

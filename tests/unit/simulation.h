@@ -117,6 +117,7 @@ struct node {
 	/* the machine */
 	bool up, isolated, replication_cut;
 	int boots_at, fenced_at;
+	int inquorate_at; /* when its guard last saw it without quorum; 0: never */
 };
 
 /* Of Pacemaker's transition. */
@@ -172,6 +173,9 @@ extern struct world {
 
 /* False: a law was broken, see world.violation. The same arguments give the same run. */
 bool simulate(uint64_t seed, int count, enum durability durability, const char *also);
+/* Silences all links of a healthy cluster, and lets the nodes return within a second. False: the epoch record changed, or a server was
+ * restarted; see world.violation. */
+bool simulate_hiccup(uint64_t seed, int count);
 void tick(void);
 int below(int limit); /* at random */
 bool chance(int of);  /* one of so many */

@@ -228,6 +228,7 @@ static struct facts observe(struct node *node, const struct action *action)
 {
 	struct facts facts = node->facts;
 	int since = world.now - action->begun;
+	facts.rejoining = tri_of(node->inquorate_at && world.now - node->inquorate_at < REJOIN_MS * SECOND / 1000);
 	facts.moment_over = tri_of(since >= actions[action->kind].moment);
 	facts.patience_over = tri_of(since >= actions[action->kind].patience);
 	facts.deadline_near = tri_of(since >= actions[action->kind].near);
@@ -624,7 +625,7 @@ static void action_end(struct node *node, struct action *action, const struct co
 		node->round = 0;
 	bool gives_way = kind == ROUND && round_gives_way(config, facts);
 	if (kind == ROUND)
-		node->gives_way = gives_way;
+		node->gives_way = gives_way || round_is_premature(config, facts, facts->rejoining == TRI_YES);
 	if (gives_way)
 		node->shown.report_epoch = 0;
 	if ((kind == PROMOTE && !well) || gives_way)

@@ -1,24 +1,41 @@
-/* When a node without fencing takes itself out, and Corosync's times that this goes by. */
+/* What the guard does, and Corosync's times that this goes by. */
 #include "core/config/totem.h"
 #include "core/health/decide_guard.h"
 #include "unit.h"
 
-TEST(it_steps_down_outside_of_the_cluster_and_never_in_maintenance)
+#define CUT_OFF .primary = true, .quorum = TRI_NO, .freezes = true
+
+TEST(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenance)
 {
 	static const struct {
 		struct guard_facts facts;
-		bool steps_down, ends_pacemaker;
+		enum guard_action action;
+		bool ends_pacemaker;
 	} rows[] = {
-	    {{.quorum = TRI_YES}, false, false},
-	    {{.quorum = TRI_YES, .frozen_ms = 15000}, false, false},
-	    {{.unsure_ms = 30000}, false, false},
-	    {{.frozen_ms = 60000}, false, false},
-	    {{.quorum = TRI_NO}, true, false},
-	    {{.corosync_hangs = true}, true, false},
-	    {{.unsure_ms = 40000}, true, false},
-	    {{.quorum = TRI_YES, .superseded = true}, true, false},
-	    {{.quorum = TRI_YES, .pacemaker_gone = true}, true, false},
-	    {{.quorum = TRI_YES, .frozen_ms = 20000}, true, true},
+	    {{.primary = true, .quorum = TRI_YES}, GUARD_SERVE, false},
+	    {{.primary = true, .quorum = TRI_YES, .frozen_ms = 15000}, GUARD_SERVE, false},
+	    {{.primary = true, .unsure_ms = 30000}, GUARD_SERVE, false},
+	    {{.primary = true, .frozen_ms = 60000}, GUARD_SERVE, false},
+	    {{CUT_OFF}, GUARD_SUSPEND, false},
+	    {{CUT_OFF, .followed = true, .suspended_ms = 90000}, GUARD_SERVE, false},
+	    {{CUT_OFF, .suspended_ms = 70000}, GUARD_SUSPEND, false},
+	    {{CUT_OFF, .suspended_ms = 75000}, GUARD_REFUSE, false},
+	    {{CUT_OFF, .filter_failed = true}, GUARD_STEP_DOWN, false},
+	    {{CUT_OFF, .followed = true, .superseded = true}, GUARD_STEP_DOWN, false},
+	    {{CUT_OFF, .fenced = true}, GUARD_SUSPEND, false},
+	    {{CUT_OFF, .fenced = true, .filter_failed = true}, GUARD_SERVE, false},
+	    {{CUT_OFF, .fenced = true, .suspended_ms = 1, .superseded = true}, GUARD_STEP_DOWN, false},
+	    {{.primary = true, .quorum = TRI_NO, .fenced = true}, GUARD_SERVE, false},
+	    {{.primary = true, .fenced = true, .freezes = true, .corosync_hangs = true, .pacemaker_gone = true}, GUARD_SERVE, false},
+	    {{.primary = true, .quorum = TRI_YES, .doubted = true}, GUARD_SUSPEND, false},
+	    {{.primary = true, .corosync_hangs = true}, GUARD_SUSPEND, false},
+	    {{.primary = true, .unsure_ms = 40000}, GUARD_SUSPEND, false},
+	    {{.primary = true, .unsure_ms = 40000, .followed = true}, GUARD_SERVE, false},
+	    {{.quorum = TRI_NO}, GUARD_STEP_DOWN, false},
+	    {{.quorum = TRI_YES, .doubted = true}, GUARD_SERVE, false},
+	    {{.primary = true, .quorum = TRI_YES, .superseded = true}, GUARD_STEP_DOWN, false},
+	    {{.primary = true, .quorum = TRI_YES, .pacemaker_gone = true}, GUARD_STEP_DOWN, false},
+	    {{.primary = true, .quorum = TRI_YES, .frozen_ms = 20000}, GUARD_STEP_DOWN, true},
 	};
 	static const enum tri managed[] = {TRI_UNKNOWN, TRI_YES, TRI_NO};
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
@@ -26,7 +43,9 @@ TEST(it_steps_down_outside_of_the_cluster_and_never_in_maintenance)
 			struct guard_facts facts = rows[i].facts;
 			facts.managed = managed[n];
 			struct guard_verdict verdict = decide_guard(&facts);
-			assert_int_equal(verdict.why != NULL, rows[i].steps_down && managed[n] != TRI_NO);
+			/* Maintenance mode that is set on a cut-off node has not stopped the others' election. */
+			assert_int_equal(verdict.action, managed[n] == TRI_NO && !facts.suspended_ms ? GUARD_SERVE : rows[i].action);
+			assert_int_equal(verdict.why != NULL, verdict.action != GUARD_SERVE);
 			assert_int_equal(verdict.ends_pacemaker, rows[i].ends_pacemaker && managed[n] != TRI_NO);
 		}
 }
@@ -62,7 +81,7 @@ TEST(a_random_file_gives_no_time_beyond_a_day)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(it_steps_down_outside_of_the_cluster_and_never_in_maintenance),
+	    cmocka_unit_test(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenance),
 	    cmocka_unit_test(the_times_are_those_of_corosync),
 	    cmocka_unit_test(a_random_file_gives_no_time_beyond_a_day),
 	};

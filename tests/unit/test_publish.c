@@ -43,6 +43,7 @@ static int fake_attr_query(const char *name, struct attr_values *ret_values, uin
 
 /* The last one that was set. */
 static char set_name[64], set_value[256];
+static bool set_times_out;
 
 static int fake_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err)
 {
@@ -51,7 +52,7 @@ static int fake_attr_set(const char *name, const char *value, enum attr_kind kin
 	(void)err;
 	snprintf(set_name, sizeof(set_name), "%s", name);
 	snprintf(set_value, sizeof(set_value), "%s", value ? value : "");
-	return 0;
+	return set_times_out ? -1 : 0;
 }
 
 static const char *property;
@@ -206,6 +207,25 @@ TEST(a_copy_counts_as_data_only_when_it_has_its_position)
 	context_end(&ctx, &facts);
 }
 
+TEST(an_update_that_has_timed_out_may_have_happened_and_is_corrected)
+{
+	struct context ctx = context_of("db", 3);
+	struct facts facts = {0};
+	char path[] = "/tmp/systole-word-XXXXXX";
+	close(mkstemp(path));
+	ctx.word_file = path;
+
+	publish_word_now(&ctx, "replica");
+	set_times_out = true;
+	publish_word_now(&ctx, "not connected");
+	set_times_out = false;
+	publish_word_now(&ctx, "replica");
+	unlink(path);
+	assert_string_equal(set_value, "replica");
+	ctx.word_file = NULL;
+	context_end(&ctx, &facts);
+}
+
 TEST(a_replica_says_that_its_disk_takes_no_writes)
 {
 	struct context ctx = context_of("db", 3);
@@ -295,6 +315,7 @@ int main(void)
 	    cmocka_unit_test(a_report_that_was_written_over_is_published_again),
 	    cmocka_unit_test(a_state_of_another_resource_does_not_say_that_two_nodes_are_in_step),
 	    cmocka_unit_test(a_replica_says_that_its_disk_takes_no_writes),
+	    cmocka_unit_test(an_update_that_has_timed_out_may_have_happened_and_is_corrected),
 	    cmocka_unit_test(a_copy_counts_as_data_only_when_it_has_its_position),
 	    cmocka_unit_test(what_people_have_given_up_is_read_in_the_cluster_property),
 	    cmocka_unit_test(a_node_publishes_its_version_and_only_a_well_formed_one_is_read),

@@ -2,9 +2,9 @@
  * below makes one thing wrong in it. */
 #include <stdio.h>
 
+#include "cli/rules/rules.h"
 #include "cli/setup/forecast.h"
 #include "cli/view/overview.h"
-#include "cli/rules/rules.h"
 #include "core/report/history.h"
 #include "unit.h"
 
@@ -43,7 +43,7 @@ static void collect(void *data, const struct finding *finding)
 /* One line for each thing that is not right. The caller frees. */
 static char *findings(const char *cib, const char *corosync, bool pcs)
 {
-	const struct rules_texts texts = { .corosync = corosync, .pcs = pcs};
+	const struct rules_texts texts = {.corosync = corosync, .pcs = pcs};
 	struct overview overview;
 	struct strbuf found = {0};
 	struct error err = {0};
@@ -95,6 +95,7 @@ static const struct {
     {PROPERTY("cluster-delay", "10s"), "", "cluster-delay: not set -> pcs property set cluster-delay=10s\n"},
     {"name=\"start-failure-is-fatal\" value=\"false\"", "name=\"start-failure-is-fatal\" value=\"true\"",
      "start-failure-is-fatal: true -> pcs property set start-failure-is-fatal=false\n"},
+    {"value=\"freeze\"", "value=\"stop\"", "no-quorum-policy: stop -> pcs property set no-quorum-policy=freeze\n"},
     {"name=\"start-failure-is-fatal\"", "name=\"another\"",
      "start-failure-is-fatal: not set -> pcs property set start-failure-is-fatal=false\n"},
     {"name=\"pcmk_host_list\" value=\"node3\"", "name=\"pcmk_host_list\" value=\"node33\"",
@@ -116,7 +117,7 @@ static const struct {
     {OPERATION("notify", "0s", "60s", ""), OPERATION("notify", "0s", "10", ""),
      "db timeouts: notify 10 -> pcs resource update db op notify timeout=60s\n"},
     {"<clone id=\"db-clone\">", "<primitive id=\"old\" class=\"systemd\" type=\"mariadb\"/><clone id=\"db-clone\">",
-     "db other supervisor: old has the same data directory -> pcs resource delete old\n"},
+     "db other supervisor: old has the same data directory -> pcs resource delete old     # may restart the server\n"},
     {COLOCATION, "", "db colocation of the address: none -> pcs constraint colocation add vip with Promoted db-clone\n"},
     {"with-rsc-role=\"Promoted\"", "with-rsc-role=\"Started\"",
      "db colocation of the address: none -> pcs constraint colocation add vip with Promoted db-clone\n"},
@@ -204,7 +205,8 @@ TEST(two_nodes_need_what_three_must_not_have)
 	} quorums[] = {
 	    {TWO_NODES QUORUM("  two_node: 1\n"), DELAY},
 	    {TWO_NODES QUORUM(""), DELAY "two_node: not set -> " SECTION "two_node: 1; then corosync-cfgtool -R\n"},
-	    {TWO_NODES QUORUM("  two_node: 1\n  wait_for_all: 0\n"), DELAY "wait_for_all: 0 -> pcs quorum update wait_for_all=1\n"},
+	    {TWO_NODES QUORUM("  two_node: 1\n  wait_for_all: 0\n"),
+	     DELAY "wait_for_all: 0 -> " SECTION "wait_for_all: 1; then corosync-cfgtool -R\n"},
 	    {TWO_NODES QUORUM("  device {\n    model: net\n  }\n"), ""},
 	    {THREE_NODES QUORUM("  two_node: 1\n"), "two_node: 1 -> " SECTION "no two_node; then corosync-cfgtool -R\n"},
 	    {THREE_NODES QUORUM("  # two_node: 1\n"), ""},
@@ -256,11 +258,10 @@ TEST(the_forecast_has_each_setting_and_what_shortens_it)
 	_cleanup_free_ char *usual = cib_read("readme-pcs"),
 			    *ours =
 				changed(usual, OPTIONS, OPTIONS PROPERTY("stonith-enabled", "false") PROPERTY("transition-delay", "100ms"));
-	const char *watchdog = "<cib><configuration><crm_config>" PROPERTY("stonith-watchdog-timeout", "12") "</crm_config></configuration></cib>";
-	_cleanup_(forecast_clear) struct forecast slow = forecast_of(usual,
-								       totem_of_file(THREE_NODES), 15000),
-						  quick =
-						      forecast_of(ours, (struct totem){1000, 1200}, 15000),
+	const char *watchdog =
+	    "<cib><configuration><crm_config>" PROPERTY("stonith-watchdog-timeout", "12") "</crm_config></configuration></cib>";
+	_cleanup_(forecast_clear) struct forecast slow = forecast_of(usual, totem_of_file(THREE_NODES), 15000),
+						  quick = forecast_of(ours, (struct totem){1000, 1200}, 15000),
 						  reset = forecast_of(watchdog, (struct totem){1000, 1200}, PHASE_UNKNOWN);
 	_cleanup_free_ char *advice = forecast_text(&slow), *none = forecast_text(&quick);
 	assert_int_equal(slow.ms, 3650 + 4380 + 15000 + slow.parts[FORECAST_SCHEDULER].ms + slow.parts[FORECAST_PROMOTION].ms);

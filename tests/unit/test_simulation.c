@@ -314,6 +314,26 @@ TEST(what_systole_allows_can_be_done)
 	answers.boast = false;
 }
 
+static void no_node_rejoins(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	facts->rejoining = TRI_NO;
+}
+
+TEST(a_hiccup_changes_nothing_because_nodes_wait_for_each_other)
+{
+	unsigned int costly = 0;
+	for (uint64_t seed = 1; seed <= 300; seed++) {
+		int voters = seed % 2 ? 3 : 5;
+		if (!simulate_hiccup(seed, voters))
+			fail_msg("seed %d: %s", (int)seed, world.violation);
+		world.lie = no_node_rejoins;
+		costly += !simulate_hiccup(seed, voters);
+		world.lie = NULL;
+	}
+	assert_true(costly > 0);
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
@@ -326,6 +346,7 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(a_server_that_hands_over_nothing_holds_nobody_up),
 	    cmocka_unit_test(without_any_one_of_these_rules_a_law_is_broken),
 	    cmocka_unit_test(what_systole_allows_can_be_done),
+	    cmocka_unit_test(a_hiccup_changes_nothing_because_nodes_wait_for_each_other),
 	};
 	return argc >= 4 ? by_hand(argv[1], argv[2], argv[3], argv[4]) : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -17,6 +17,7 @@ enum warning {
 	WARNING_SHUT_OUT,    /* no other node can connect */
 	WARNING_FULL,	     /* the data directory's disk */
 	/* Of these the first is said, when nothing else is wrong. */
+	WARNING_ADDRESS,
 	WARNING_FOLLOWER,
 	WARNING_LOGIN, /* what the primary has said to this node's password */
 	WARNING_PARAMETER,
@@ -27,6 +28,7 @@ enum warning {
 	WARNING_LOST, /* transactions that clients were told of */
 	WARNING_CHANNELS,
 	WARNING_CERTIFICATE,
+	WARNING_REHEARSAL,
 	WARNING_PLUGIN,
 	WARNING_EVENTS,
 	WARNING_ARCHIVE,

@@ -22,5 +22,7 @@ bool corosync_is_alone(const char *text);
 struct totem totem_of_file(const char *text);
 /* Of what `corosync-cmapctl runtime.config.totem` prints. False: it does not say. */
 bool totem_of_cmap(const char *text, struct totem *ret);
+/* Tells whether the output of `corosync-quorumtool -s` shows that the members have too few votes without this node. */
+bool quorum_needs_node(const char *status, const char *node);
 
 #endif

@@ -31,6 +31,7 @@ enum statement {
 	STATEMENT_LOADERS,	   /* a row for each client that is at work with sql_log_bin=0; NULL where that is not shown */
 	STATEMENT_TANGLED,   /* rows: id, of appliers that wait for an earlier one, and have locked the table that each commit writes to */
 	STATEMENT_KEYLESS,   /* one row: found, large tables without a key, or NULL */
+	STATEMENT_APPLIED_NOW, /* one row or none: found, the statement that an applier is executing */
 	STATEMENT_UNGUARDED, /* one row: found, plugin_dir where our plugin is not loaded, or NULL; no statement where none is needed */
 	STATEMENT_PASS_READ_ONLY, /* one row: found, accounts for other hosts that can write on a replica, or NULL; no statement where none can */
 	STATEMENT_CLONE_MISSING,    /* one row: found, unless the plugin is loaded */

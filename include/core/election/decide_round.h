@@ -17,6 +17,11 @@ struct verdict decide_round(const struct config *config, const struct facts *fac
 bool round_needs_demotion(const struct config *config, const struct facts *facts);
 /* After a round, on the candidate: another node is to have its turn, see facts_ready_sooner(). */
 bool round_gives_way(const struct config *config, const struct facts *facts);
+/* Tells whether this candidate's election has to be repeated, because nodes still expect the primary back. `unstable`: the network was so
+ * when the election began. */
+bool round_is_premature(const struct config *config, const struct facts *facts, bool unstable);
+/* Tells whether the promotion of this candidate would wait for an applier: its own, or that of a node from which it has to fetch. */
+bool round_awaits_applier(const struct config *config, const struct facts *facts);
 /* After a round, on a voter: nothing is left for it to do when the candidate has been promoted. */
 bool round_settled(const struct config *config, const struct facts *facts);
 /* Above all that anybody is seen to have promised, recorded or written. */

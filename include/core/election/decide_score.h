@@ -14,6 +14,7 @@ enum score {
 	SCORE_BARRED = -1000000, /* -INFINITY: not even when a constraint says so */
 	SCORE_NONE = 0,		 /* must not be promoted now */
 	SCORE_EMPTY = 1,	 /* the very first start, all nodes empty */
+	SCORE_NO_ADDRESS = 5,	 /* the virtual IP cannot run there: the last choice */
 	SCORE_AVOID = 10,	 /* also a primary that is never to be one: it stays until another can be promoted */
 	SCORE_BEHIND = 50,
 	SCORE_OTHER = 90, /* another node is to be preferred */

@@ -162,6 +162,7 @@ struct peer_facts {
 	enum tri worker;      /* its server is being brought back, or its data copied */
 	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
 	uint64_t generation;  /* see generation.h */
+	enum tri no_address;  /* the virtual IP cannot run there */
 	enum tri loading;     /* see struct facts */
 	char *channels;
 	char *source;	      /* see struct facts */
@@ -232,7 +233,11 @@ struct grey_facts {
 	uint64_t lock_ms;   /* they wait for a lock that all writes need: so long; 0: they do not */
 	enum tri tangled;   /* an applier waits for an earlier one, and holds a lock that this one needs */
 	char *holder;	    /* the session that has it: its number, account and host; NULL: the server does not say */
+	char *statement;    /* on a replica: the beginning of the statement that is being applied; NULL: not known */
 };
+
+/* After a network outage the nodes come back one by one. A node that has regained quorum waits so long for the others. */
+#define REJOIN_MS 3000
 
 struct facts {
 	struct server_facts server;
@@ -316,6 +321,9 @@ struct facts {
 	enum tri marked;	/* this action has written a mark: YES, it was acknowledged; NO, not in time */
 	enum tri managed;	/* NO: an administrator has told Pacemaker to leave this resource to him */
 	enum tri quorum;
+	enum tri rejoining;	  /* the guard has seen this node without quorum within REJOIN_MS */
+	enum tri primary_heard;	  /* Corosync is unstable, and the guard has reason to think that the primary works */
+	char *address_fault;	  /* why the virtual IP cannot run on this node; NULL: nothing is known against it */
 	enum tri synced;	  /* two nodes: this one has stored its peer's record since it joined the cluster */
 	char *switchover_refused; /* not long ago, why; NULL: it was not */
 	enum tri refused_before;  /* not long ago this node has refused this switchover, and it is wanted all the same */

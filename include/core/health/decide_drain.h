@@ -11,6 +11,12 @@
 
 /* A candidate has yet to apply something that it has received, which goes on by itself: what holds that up is cut. */
 struct verdict decide_drain(const struct facts *facts);
+/* Returns the step that waits for the applier, with a message that says what is left. */
+struct verdict drain_wait(const struct facts *facts);
+/* Returns the first words of a statement, such as "ALTER TABLE shop.orders", and never a value. NULL: it has none. The caller frees. */
+char *statement_beginning(const char *text);
+/* Returns a message that names the long transaction which this replica is applying, or NULL. The caller frees. */
+char *failover_delay_text(const struct facts *facts);
 /* The cut alone. STEP_NONE: the applier waits for no client. */
 struct verdict decide_held_up(const struct server_facts *server);
 /* What it has received will not be applied within a round. */

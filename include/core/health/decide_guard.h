@@ -1,4 +1,4 @@
-/* decide_guard.h - when the guard takes its own node out of service, in a cluster without fencing. Pure. */
+/* decide_guard.h - what the guard does when its node drops out of the cluster: the mildest act that bounds stale reads. Pure. */
 #ifndef SYSTOLE_CORE_HEALTH_DECIDE_GUARD_H
 #define SYSTOLE_CORE_HEALTH_DECIDE_GUARD_H
 
@@ -9,20 +9,37 @@
 
 struct guard_facts {
 	enum tri managed; /* Pacemaker manages the resource, by the CIB that was last read */
+	bool fenced;	  /* the others switch this node off before they promote, or quorum is to be ignored */
+	bool freezes;	  /* Pacemaker leaves the primary running without quorum */
 	enum tri quorum;
-	bool corosync_hangs; /* Corosync has not answered for as long as other nodes take to give a node up */
-	uint64_t unsure_ms;  /* for how long Corosync has not said whether there is quorum */
-	bool pacemaker_gone; /* Pacemaker's controller was running, and has ended */
-	uint64_t frozen_ms;  /* for how long the controller has neither answered nor used the processor */
-	bool superseded;     /* other nodes have promised a later epoch than this primary's (rule 10) */
+	bool corosync_hangs;   /* Corosync has not answered for as long as other nodes take to give a node up */
+	uint64_t unsure_ms;    /* for how long Corosync has not said whether there is quorum */
+	bool doubted;	       /* the node was outside of the cluster, and has not been back long enough to hear of an election */
+	bool pacemaker_gone;   /* Pacemaker's controller was running, and has ended */
+	uint64_t frozen_ms;    /* for how long the controller has neither answered nor used the processor */
+	bool primary;	       /* the local server runs, and was made writable */
+	bool superseded;       /* other nodes have promised a later epoch than this primary's (rule 10) */
+	bool followed;	       /* half of the voters replicate from it now, so the others are too few for an election */
+	uint64_t suspended_ms; /* for how long its clients have been suspended; 0: they are not */
+	bool filter_failed;    /* they cannot be suspended */
+};
+
+enum guard_action {
+	GUARD_SERVE = 0,
+	GUARD_SUSPEND,	 /* clients get no answer, and keep their sessions */
+	GUARD_REFUSE,	 /* their connections are closed, and the server runs on */
+	GUARD_STEP_DOWN, /* a primary's server is killed, and the virtual IP removed */
 };
 
 struct guard_verdict {
-	const char *why;     /* why the node must give up the primary's role and virtual IP; NULL: it need not */
+	enum guard_action action;
+	const char *why;     /* NULL with GUARD_SERVE */
 	bool ends_pacemaker; /* kill Pacemaker, or the other nodes would wait for it for ever */
 };
 
-/* Decides whether the node must stop being the primary, and whether its Pacemaker must be killed. */
+/* Returns why the other nodes may be deciding without this one now, or NULL. */
+const char *why_not_in_cluster(const struct guard_facts *facts);
+/* Decides whether clients may reach the local server, and whether that server or Pacemaker must be killed. */
 struct guard_verdict decide_guard(const struct guard_facts *facts);
 
 #endif

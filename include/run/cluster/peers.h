@@ -8,7 +8,9 @@
 
 void peers_observe(struct context *ctx, struct facts *facts);
 /* Their states alone, and nothing is published or stored. */
-void peers_glance(struct context *ctx, struct facts *facts);
+int peers_glance(struct context *ctx, struct facts *facts);
+/* Returns the numeric addresses of the other nodes, with blanks between them. The caller frees. */
+char *peers_addresses(const struct facts *facts, bool voters_only);
 /* What this server answers: position, purged, uuid, and how many commits wait. */
 int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct peer_facts *peer, struct error *err);
 void clean_observe(struct context *ctx, struct facts *facts);

@@ -41,7 +41,7 @@ struct context {
 	    *silent_file, *slowed_file, *trouble_file, *unfit_file, *sources_file, *refused_file, *sysvars_file, *teller_file,
 	    *waiting_file, *word_file, *worker_marker;
 	char *replaced_file, *uncommitted_file, *overruled_file, *overruling_file, *note_file, *reason_file, *position_file, *loading_file,
-	    *rewritten_file, *receives_file, *failure_file, *uncounted_prefix, *first_file, *ending_file, *reserve_file, *unfenced_file,
+	    *rewritten_file, *receives_file, *failure_file, *uncounted_prefix, *first_file, *ending_file, *reserve_file,
 	    *guard_marker, *drill_marker, *drilled_file, *outside_file, *lines_file, *edited_file, *remedy_file;
 	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file, *backup_count_file, *backup_notes_dir;
 	char *archiver_marker, *archiver_for_file, *archiver_status_file, *archive_said_file, *archive_known_file;
@@ -49,6 +49,7 @@ struct context {
 	char *tls_loaded_file, *tls_until_file, *tls_said_file, *tls_trouble_file;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *rollback_prefix;
+	char *suspended_file, *address_fault_file, *rehearsal_file, *rehearsal_marker, *unready_file, *heard_file, *followed_file, *spare_file;
 	char *admitted_file, *accept_file, *foreign_prefix, *foreign_file, *rebuilds_file, *scheduler_file, *resumed_file, *guarded_file;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
 	char *generation_file, *escaped_file, *hung_prefix, *aside_prefix;
@@ -61,7 +62,6 @@ struct context {
 	uint64_t answer_ms;   /* how long one look at the server may take */
 	uint64_t opened_ms;   /* when this action has let clients write; 0: it has not */
 	uint64_t tell_ms;     /* when the log is to say what is waited for; 0: never */
-	bool promoting_told;  /* and crm_mon does */
 	struct sql *sql;
 	struct proc server;
 	char *stranger;	    /* what ends a server that works in our data directory and is not ours; NULL: there is none */

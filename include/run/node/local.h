@@ -27,5 +27,7 @@ int local_keep_identity(const struct context *ctx, const struct identity *identi
 /* record: of this promotion, or one of epoch 0: none. Refused when a newer one is stored. */
 int local_take_role(const struct context *ctx, uint64_t epoch, const struct record *record, struct error *err);
 int local_drop_role(const struct context *ctx, struct error *err);
+/* Tries whether a promise could be stored now, and reserves the room for it. What the file says does not change. */
+int local_rehearse(const struct context *ctx, struct error *err);
 
 #endif

@@ -14,6 +14,8 @@
 void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sql_rows *rows, struct facts *facts);
 void appliers_observe(struct context *ctx, struct facts *facts);    /* the same for a replica that has something to apply */
 bool appliers_hang(const struct context *ctx, struct facts *facts); /* of one that answers all but how far its replication is */
+/* Tells whether a candidate's server has applied nothing and done no work for 20 s, by the calls so far. Fills in grey.statement. */
+bool appliers_are_wedged(struct context *ctx, struct facts *facts);
 /* Ends the sessions that have, or may have, the lock for which all writes wait. */
 int lockers_cut(struct context *ctx, const struct facts *facts, const char *reason, struct error *err);
 /* STEP_UNTANGLE. What they have not committed is applied again. */

@@ -8,5 +8,7 @@
 
 /* A replica finds a connection also while clients whose commits wait for it have taken all. */
 void connections_tend(struct context *ctx, const struct facts *facts);
+/* Makes room for the other nodes and the agent at the start of an election, if clients have taken nearly all connections. */
+void connections_reserve(struct context *ctx, const struct facts *facts);
 
 #endif

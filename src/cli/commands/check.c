@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/parse.h"
+#include "cli/commands/check_network.h"
 #include "cli/commands/check_nodes.h"
 #include "cli/commands/check_site.h"
 #include "cli/commands/history.h"
@@ -35,6 +36,7 @@
 #include "run/system/confinement.h"
 #include "run/system/corosync.h"
 #include "run/system/units.h"
+#include "run/traffic/filter.h"
 
 enum {
 	CONNECTIONS_MS = 2000, /* to all the others together */
@@ -457,8 +459,10 @@ static void databases_check(struct report *report, const struct overview *chosen
 		versions_check(report, &chosen->databases[i]);
 		troubles_report(report, &chosen->databases[i]);
 		identity_print(report, &chosen->databases[i]);
-		if (chosen->cib)
-			safety_check(chosen, &chosen->databases[i], problem_report, report);
+		if (!chosen->cib)
+			continue;
+		safety_check(chosen, &chosen->databases[i], problem_report, report);
+		network_check(&chosen->databases[i], problem_report, report);
 	}
 	if (chosen->count)
 		return;
@@ -471,7 +475,10 @@ static void forecast_print(const struct report *report, const struct overview *o
 {
 	_cleanup_(forecast_clear) struct forecast forecast = forecast_make(overview, texts, corosync_totem(), report->fenced_ms);
 	_cleanup_free_ char *text = forecast_text(&forecast);
+	const struct database *database = overview->databases;
 	fputs(text, stdout);
+	if (overview->cib && database->count && database->nodes[0].fencing == FENCING_OFF && filter_check(true, &(struct error){0}))
+		puts("A primary that loses quorum is killed here. With nftables and Linux 5.16 it\nwould only suspend its clients.");
 }
 
 static int report_end(const struct report *report)

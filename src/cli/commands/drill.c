@@ -34,9 +34,7 @@ static int probe_prepare(struct job *job, struct probe *probe, const struct node
 		return -1;
 	job->ctx.answer_ms = ANSWER_MS;
 	probe->address = str_empty(clone.led) ? NULL : str_ndup(clone.led, strcspn(clone.led, " "));
-	free(clone.led);
-	free(clone.loose);
-	free(clone.first);
+	cluster_clone_clear(&clone);
 	sql_close(server_open(&job->ctx, primary));
 	return job->ctx.dialect ? 0 : job_fail(job, "the server of %s does not answer", primary->name);
 }

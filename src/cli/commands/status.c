@@ -10,6 +10,7 @@
 #include "cli/commands/check.h"
 #include "cli/job/lock.h"
 #include "cli/query/gather.h"
+#include "cli/query/offline.h"
 #include "cli/rules/rules.h"
 #include "cli/term/prompt.h"
 #include "cli/view/finding.h"
@@ -17,6 +18,7 @@
 #include "cli/view/metrics.h"
 #include "cli/view/notes.h"
 #include "cli/view/safety.h"
+#include "cli/view/virtual_ip.h"
 #include "io/files.h"
 
 enum column {
@@ -131,30 +133,47 @@ static void configuration_show(const struct overview *overview, const char *befo
 	(void)rules_check(&texts, overview, urgent_finding_print, &before);
 }
 
+/* Prints the lines above the table. */
+static void summary_print(const struct overview *overview, const struct database *database, int64_t now)
+{
+	_cleanup_free_ char *summary = database_summary(overview, database, now), *copies = database_copies_text(database),
+			    *addresses = virtual_ip_text(overview, database), *crashes = database_crashes_text(overview, database, now);
+	bool current = overview->quorum && !overview->outdated && database_primary(database);
+	line_print(summary);
+	suspension_print(database->name);
+	if (current && copies)
+		line_print(copies);
+	if (current)
+		fputs(addresses, stdout);
+	if (crashes)
+		line_print(crashes);
+	for (size_t i = 0; i < database->count; i++)
+		if (database->nodes[i].links)
+			line_print(database->nodes[i].links);
+	puts("");
+}
+
 int status_command(const struct request *request, struct overview *overview)
 {
 	int64_t now = time(NULL);
 	bool served = overview->count > 0;
 	if (!served)
 		fputs(NO_RESOURCE, stderr);
+	overview_confirm(overview);
 	struct libscols_table *table = request->json ? table_new(true) : NULL;
 	for (size_t i = 0; i < overview->count; i++) {
 		struct database *database = &overview->databases[i];
 		if (!request_selects(request, database))
 			continue;
 		positions_gather(database);
-		served = served && database_primary(database);
-		_cleanup_free_ char *sentence = database_summary(overview, database, now), *copies = database_copies_text(database);
+		served = served && database_is_served(overview, database);
 		struct libscols_table *own = table ? table : table_new(false);
 		for (size_t n = 0; n < database->count; n++)
 			row_add(own, request->json, database, &database->nodes[n], now);
 		if (table)
 			continue;
 		fputs(i ? "\n" : "", stdout);
-		line_print(sentence);
-		if (copies)
-			line_print(copies);
-		puts("");
+		summary_print(overview, database, now);
 		scols_print_table(own);
 		scols_unref_table(own);
 		notes_print(database, NULL, false);
@@ -199,7 +218,7 @@ int why_command(const struct request *request, struct overview *overview)
 	if (!database || (request->node && !one))
 		return 2;
 	positions_gather(database);
-	if (!one && !database_primary(database)) {
+	if (!one && (!database_primary(database) || !overview->quorum)) {
 		_cleanup_free_ char *sentence = database_summary(overview, database, now);
 		line_print(sentence);
 	}
@@ -223,6 +242,7 @@ int may_stop_command(const struct request *request, struct overview *overview)
 	if (!node)
 		return 2;
 	enum tri may;
+	overview_confirm(overview);
 	positions_gather(database);
 	_cleanup_free_ char *sentence = node_stop_verdict(overview, database, node, &may);
 	puts(sentence);
@@ -234,6 +254,7 @@ int metrics_command(const struct request *request)
 	_cleanup_(overview_clear) struct overview overview = {0};
 	struct error err;
 	int status = overview_gather(request->database, &overview, &err) ? 2 : 0;
+	overview_confirm(&overview);
 	_cleanup_free_ char *text = metrics_text(status ? NULL : &overview, request->database);
 	if (status)
 		fprintf(stderr, "%s\n", err.sentence);

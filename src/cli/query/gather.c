@@ -27,6 +27,7 @@
 enum {
 	CIB_MS = 1500,
 	ATTRIBUTES_MS = 1000,
+	QUORUM_MS = 1000,
 	SERVERS_MS = 1500, /* for all servers together */
 };
 
@@ -60,6 +61,21 @@ static void reason_ids_store(struct node_view *node, const char *value)
 	_cleanup_free_ char *first = str_ndup(value, strcspn(value, ","));
 	node->trouble_id = str_empty(node->trouble) ? REASON_NONE : reason_of_id(first);
 	node->unfit_id = str_empty(node->unfit) || !comma ? REASON_NONE : reason_of_id(comma + 1);
+}
+
+static void unready_store(struct node_view *node, const char *value)
+{
+	str_set(&node->unready, value);
+}
+
+static void links_store(struct node_view *node, const char *value)
+{
+	str_set(&node->links, value);
+}
+
+static void hears_store(struct node_view *node, const char *value)
+{
+	node->hears = !str_empty(value);
 }
 
 static void note_store(struct node_view *node, const char *value)
@@ -152,6 +168,9 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:unfit", unfit_store, deadline_ms);
 		attributes_read(database, "systole-%:reason", reason_ids_store, deadline_ms);
 		attributes_read(database, "systole-%:note", note_store, deadline_ms);
+		attributes_read(database, "systole-%:hears", hears_store, deadline_ms);
+		attributes_read(database, "systole-%:links", links_store, deadline_ms);
+		attributes_read(database, "systole-%:unready", unready_store, deadline_ms);
 		attributes_read(database, "systole-%:receives", receives_store, deadline_ms);
 		attributes_read(database, "systole-%:failure", failure_store, deadline_ms);
 		attributes_read(database, "systole-%:aside", saved_at_store, deadline_ms);
@@ -161,6 +180,16 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 	}
 	cluster_close();
 	return known ? 0 : error_set(err, OCF_ERR_ARGS, "there is no resource %s of type ocf:systole:mysql", only);
+}
+
+void overview_confirm(struct overview *overview)
+{
+	uint64_t deadline_ms = clock_now_ms() + QUORUM_MS;
+	enum quorum quorum = QUORUM_UNKNOWN;
+	while (overview->quorum && (quorum = cluster_quorum(deadline_ms)) == QUORUM_UNKNOWN && clock_left_ms(deadline_ms))
+		clock_pause_ms(50);
+	overview->outdated = overview->quorum && quorum != QUORUM_YES;
+	cluster_close();
 }
 
 struct database *database_gather_again(const struct database *database, struct overview *ret)

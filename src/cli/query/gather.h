@@ -11,6 +11,8 @@
 /* Builds the overview of all databases from the live CIB and the nodes' private attributes, without those that take over a second. Fails if
  * Pacemaker does not answer, or if `only` is given and names no database or clone; in that case *ret is still filled. */
 int overview_gather(const char *only, struct overview *ret, struct error *err);
+/* Asks Corosync whether Pacemaker's view is current, and sets overview->outdated if it is not. */
+void overview_confirm(struct overview *overview);
 /* Gathers a new overview into *ret, which the caller always clears, and returns the same database in it, or NULL on failure. */
 struct database *database_gather_again(const struct database *database, struct overview *ret);
 /* Asks each online node's server, and in an adoption the old primary, for its GTID position, and stores the answers in the database. */

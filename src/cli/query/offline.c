@@ -39,5 +39,16 @@ void offline_print(void)
 		if (path_exists(ctx.local_file) == PRESENCE_YES)
 			local_state_print(&ctx, name);
 		store_close(&ctx);
+		suspension_print(name);
 	}
+}
+
+void suspension_print(const char *resource)
+{
+	struct context ctx = {0};
+	store_open(&ctx, resource);
+	_cleanup_free_ char *message = store_read(ctx.suspended_file, 256);
+	if (!str_empty(message))
+		puts(message);
+	store_close(&ctx);
 }

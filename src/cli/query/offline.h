@@ -4,5 +4,7 @@
 
 /* Prints, for each database, this node's last role and the last primary that it knows of, from its local files. */
 void offline_print(void);
+/* Prints a line if the guard keeps clients away from this node's server. */
+void suspension_print(const char *resource);
 
 #endif

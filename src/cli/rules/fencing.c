@@ -44,6 +44,15 @@ char *why_not_others_fenced(struct rule_check *check)
 	return *others ? str_dup(others) : NULL;
 }
 
+char *why_not_frozen_without_quorum(struct rule_check *check)
+{
+	_cleanup_free_ char *others = why_not_others_fenced(check), *policy = rule_property(check, check->rule->what);
+	/* Other resources need the policy "stop" in place of fencing, and a pair never loses quorum. */
+	if (others || !check->overview->count || cluster_is_lone_pair(check) || (policy && !str_in_list("stop demote", policy)))
+		return NULL;
+	return why_not_right_value(check->rule, policy);
+}
+
 char *why_not_failed_stop_ignored(struct rule_check *check)
 {
 	check->detail = rule_query_text(check, "string(" PRIMITIVE "/operations/op[@name='stop']/@timeout)");

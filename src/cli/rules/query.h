@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "cli/rules/rules.h"
+#include "cli/view/xpath.h"
 
 /* What a rule applies to. */
 enum scope {
@@ -41,8 +42,6 @@ struct rule {
 #define PRIMITIVE CONFIGURATION "/resources//primitive[@id=$db]"
 #define CLONE CONFIGURATION "/resources//*[@id=$clone]"
 #define CONSTRAINTS CONFIGURATION "/constraints"
-#define PROMOTED(role) "(" role "='Promoted' or " role "='Master')"
-#define IS_ADDRESS "@type='IPaddr2' or (@provider='systole' and @type='address')"
 
 void rule_variable_set(struct rule_check *check, const char *name, const char *text);
 /* Evaluates an XPath expression on the CIB, and returns the result as text, or NULL if it is empty. The caller frees. */

@@ -43,22 +43,32 @@ static struct forecast_part fencing_part(const struct overview *overview, uint64
 	return (struct forecast_part){.ms = fenced_ms, .what = "fencing, as long as it took last time; see \"Fencing\" in the guide"};
 }
 
+/* Returns the commands that set the default timing. Corosync may drop its links when it reloads, and only in maintenance mode is no node
+ * fenced or demoted for that. The caller frees. */
+static char *token_advice(const struct rules_texts *texts)
+{
+	_cleanup_free_ char *command = timing_totem_command(&timings[TIMING_DEFAULT], texts->pcs);
+	return str_printf(
+	    "crm_attribute --name maintenance-mode --update true\n    %s\n    sleep 20; crm_attribute --name maintenance-mode --delete",
+	    command);
+}
+
 struct forecast forecast_make(const struct overview *overview, const struct rules_texts *texts, struct totem totem, uint64_t fenced_ms)
 {
 	const struct timing *usual = &timings[TIMING_DEFAULT];
 	_cleanup_free_ char *arbiter = corosync_value(texts->corosync, "device");
-	bool slow = totem.token_ms + totem.consensus_ms > usual->token_ms * 11 / 5;
-	struct forecast forecast = {.parts = {
-					[FORECAST_TOKEN] = {totem.token_ms, "Corosync detects the failure (token)",
-							    slow ? timing_totem_command(usual, texts->pcs) : NULL},
-					[FORECAST_CONSENSUS] = {totem.consensus_ms + (arbiter ? ARBITER_MS : 0),
-								arbiter ? "the other nodes agree (consensus), and the quorum device votes"
-									: "the other nodes agree (consensus)",
-								NULL},
-					[FORECAST_SCHEDULER] = scheduler_part(overview),
-					[FORECAST_FENCING] = fencing_part(overview, fenced_ms),
-					[FORECAST_PROMOTION] = {PROMOTION_MS, "election, promotion and virtual IP", NULL},
-				    }};
+	bool slow = totem.token_ms + totem.consensus_ms > usual->token_ms * 11 / 5 && totem.token_ms != timings[TIMING_PATIENT].token_ms;
+	struct forecast forecast = {
+	    .parts = {
+		[FORECAST_TOKEN] = {totem.token_ms, "Corosync detects the failure (token)", slow ? token_advice(texts) : NULL},
+		[FORECAST_CONSENSUS] = {totem.consensus_ms + (arbiter ? ARBITER_MS : 0),
+					arbiter ? "the other nodes agree (consensus), and the quorum device votes"
+						: "the other nodes agree (consensus)",
+					NULL},
+		[FORECAST_SCHEDULER] = scheduler_part(overview),
+		[FORECAST_FENCING] = fencing_part(overview, fenced_ms),
+		[FORECAST_PROMOTION] = {PROMOTION_MS, "election, promotion and virtual IP", NULL},
+	    }};
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
 		forecast.ms += forecast.parts[i].ms;
 	return forecast;

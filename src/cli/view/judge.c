@@ -218,6 +218,8 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup("it has not reported its state");
 	if (node->published.role != ROLE_REPLICA)
 		return node->published.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
+	if (node->published.no_address == TRI_YES)
+		return str_dup("the virtual IP cannot run there");
 	return node->why_not_allowed ? str_dup(node->why_not_allowed) : why_not_electable(database, node);
 }
 

@@ -58,7 +58,7 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 	case METRIC_GUARANTEE:
 		return database_is_guaranteed(database);
 	case METRIC_PRIMARY:
-		return database_primary(database) == node;
+		return database_primary(database) == node && database_is_served(overview, database);
 	case METRIC_PROMOTABLE: {
 		_cleanup_free_ char *unfit = why_not_promotable(database, node);
 		return !unfit;

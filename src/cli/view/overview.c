@@ -184,8 +184,7 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	database.managed =
 	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
 	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
-	    !xpath_is(xpath, primitive,
-		      "boolean(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed'][" VALUE_IS_NO "])");
+	    !xpath_is(xpath, primitive, "boolean(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed'][" VALUE_IS_NO "])");
 	database.notifies =
 	    !database.clone || xpath_is(xpath, primitive,
 					"string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"
@@ -257,8 +256,8 @@ char *overview_find(const struct overview *overview, const char *xpath_format, .
 
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name,	 node->state,  node->throttled, node->trouble, node->unfit,	  node->note,
-			 node->saved_at, node->result, node->device,	node->failure, node->unclean_for, node->version};
+	char *owned[] = {node->name,   node->state,  node->throttled, node->trouble,	 node->unfit,	node->note,    node->saved_at,
+			 node->result, node->device, node->failure,   node->unclean_for, node->version, node->unready, node->links};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	/* Only facts_clear() knows how to free a peer's facts. */
@@ -296,4 +295,19 @@ struct node_view *database_node(const struct database *database, const char *nam
 		if (str_equal(database->nodes[i].name, name))
 			return &database->nodes[i];
 	return NULL;
+}
+
+#define CRASH_LOOP 4	 /* failures */
+#define CRASH_LOOP_S 120 /* since the last one on a node, after which its failures do not count */
+
+char *database_crashes_text(const struct overview *overview, const struct database *database, int64_t now)
+{
+	_cleanup_free_ char *count =
+	    overview_find(overview,
+			  "sum(//transient_attributes/*[nvpair[starts-with(@name, 'last-failure-%s#')]/@value > %lld]"
+			  "/nvpair[starts-with(@name, 'fail-count-%s#monitor')][@value < 1000000]/@value)",
+			  database->name, (long long)now - CRASH_LOOP_S, database->name);
+	if (number_or(count, 0) < CRASH_LOOP)
+		return NULL;
+	return str_printf("Servers fail again and again: %s times lately. See their error logs, and systole history.", count);
 }

@@ -42,6 +42,9 @@ struct node_view {
 	char *unfit;			  /* why it is not to be promoted; NULL: it may be */
 	enum reason trouble_id, unfit_id; /* the ids of `trouble` and `unfit` */
 	char *note;			  /* a message that is no trouble; NULL: none */
+	char *links;			  /* a message about its bad links to other nodes; NULL: none */
+	bool hears;			  /* it replicates from the primary while Corosync is unstable */
+	char *unready;			  /* what its rehearsal of a failover found missing; NULL: nothing */
 	char *saved_at;			  /* the time stamps of the saved data on the node; NULL: none, or unknown */
 	char *result;			  /* the exit reason of its last failed action, which may be past */
 	int64_t result_at, since;	  /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */
@@ -73,6 +76,7 @@ struct overview {
 	char *cib;	  /* the text of the CIB; NULL unless a running Pacemaker gave it */
 	char *cluster;	  /* a name that tells this cluster from others */
 	bool quorum;
+	bool outdated;		/* Corosync does not confirm the quorum that Pacemaker shows */
 	uint64_t members, size; /* nodes that are in the cluster now, and all */
 	struct database *databases;
 	size_t count;
@@ -88,6 +92,8 @@ int overview_read(const char *cib, struct overview *ret, struct error *err);
 /* Evaluates an XPath expression on the CIB, and returns the result as text. Returns NULL if the result is empty, or the overview has no CIB.
  * Arguments are not quoted, so a name from outside must be checked first. The caller frees. */
 char *overview_find(const struct overview *overview, const char *xpath_format, ...) __attribute__((format(printf, 2, 3)));
+/* Returns a message if Pacemaker counts a series of failures of the servers, or NULL. The caller frees. */
+char *database_crashes_text(const struct overview *overview, const struct database *database, int64_t now);
 void overview_clear(struct overview *overview);
 struct node_view *database_node(const struct database *database, const char *name);
 

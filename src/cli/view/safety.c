@@ -22,7 +22,7 @@ const struct node_view *database_unfenced_node(const struct database *database)
 /* Tells whether the cluster keeps quorum after losing `gone` more nodes. Of two nodes one is enough, as with Corosync's two_node. */
 static bool quorum_stays(const struct overview *overview, uint64_t gone)
 {
-	return overview->quorum && overview->members >= gone + (overview->size == 2 ? 1 : overview->size / 2 + 1);
+	return overview->quorum && !overview->outdated && overview->members >= gone + (overview->size == 2 ? 1 : overview->size / 2 + 1);
 }
 
 static bool commits_continue(const struct tally *tally, uint64_t replicas)
@@ -69,6 +69,11 @@ static bool primary_refuses(const struct database *database)
 	return published->asked == TRI_NO || published->denied == TRI_YES;
 }
 
+static bool is_unready(const struct node_view *node)
+{
+	return !str_empty(node->unready) || node->trouble_id == REASON_REHEARSAL_FAILED;
+}
+
 uint64_t database_failures_tolerated(const struct overview *overview, const struct database *database)
 {
 	struct tally tally;
@@ -77,7 +82,9 @@ uint64_t database_failures_tolerated(const struct overview *overview, const stru
 	    database_unfenced_node(database) || primary_refuses(database) ||
 	    (tally.voters == 2 && database_primary(database)->fencing == FENCING_OFF))
 		return 0;
-	while (spare < successors_count(database, &tally) && survives_loss(overview, &tally, spare + 1))
+	for (size_t i = 0; i < database->count; i++)
+		tally.replicas -= tally.replicas && node_receives(database, &database->nodes[i]) && is_unready(&database->nodes[i]);
+	while (spare < successors_count(database, &tally) && spare < tally.replicas && survives_loss(overview, &tally, spare + 1))
 		spare++;
 	return spare;
 }
@@ -117,7 +124,7 @@ char *node_stop_verdict(const struct overview *overview, const struct database *
 	uint64_t spare = database_failures_tolerated(overview, database);
 	*ret_may = TRI_UNKNOWN;
 	/* A node that looks offline may be the primary in the other partition. */
-	if (!overview->quorum)
+	if (!overview->quorum || overview->outdated)
 		return str_dup("Not known: this part of the cluster has no quorum. Run this on a node in the other part.");
 	if (node_is_silent(node) || (!primary && node->published.role == ROLE_UNKNOWN))
 		return str_printf("Not known: %s has not reported its state. Try again in half a minute.", node->name);
@@ -166,6 +173,12 @@ char *database_copies_text(const struct database *database)
 		      : str_printf("A commit is acknowledged when %s has it.", primary->name);
 }
 
+bool database_is_served(const struct overview *overview, const struct database *database)
+{
+	const struct node_view *primary = database_primary(database);
+	return primary && overview->quorum && !overview->outdated && primary->published.no_address != TRI_YES;
+}
+
 static char *adoption_sentence(const struct database *database)
 {
 	const char *old = env_get(database->parameters, "OCF_RESKEY_old_primary");
@@ -181,13 +194,29 @@ static char *adoption_sentence(const struct database *database)
 char *database_summary(const struct overview *overview, const struct database *database, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
-	if (!overview->quorum && !primary)
+	if (overview->outdated)
+		return str_printf(
+		    "%s: the primary is not known, because Corosync has no quorum here, or is still forming a membership. The table may "
+		    "be out of date. Run systole on another node.",
+		    database->name);
+	if (!overview->quorum && primary)
+		return str_printf(
+		    "%s: this part of the cluster has no quorum: %llu of %llu nodes are here. %s was the primary. It serves clients only "
+		    "while enough replicas replicate from it. The other nodes may have elected another.",
+		    database->name, (unsigned long long)overview->members, (unsigned long long)overview->size, primary->name);
+	if (!overview->quorum)
 		return str_printf("%s: no primary, because this part of the cluster has no quorum: %llu of %llu nodes are here.",
 				  database->name, (unsigned long long)overview->members, (unsigned long long)overview->size);
 	for (size_t i = 0; !primary && i < database->count; i++)
 		if (node_is_silent(&database->nodes[i]))
 			return str_printf("%s: the primary is not known, because %s has not reported its state.", database->name,
 					  database->nodes[i].name);
+	for (size_t i = 0; !primary && i < database->count; i++)
+		if (database->nodes[i].hears)
+			return str_printf(
+			    "%s: the primary is outside of the cluster, because the network is unstable. %s still replicates from "
+			    "it, so no other is elected.",
+			    database->name, database->nodes[i].name);
 	if (!primary && database->adopting)
 		return adoption_sentence(database);
 	if (!primary)
@@ -206,6 +235,8 @@ void safety_check(const struct overview *overview, const struct database *databa
 		_cleanup_free_ char *what = str_printf("start on %s", node->name);
 		if (node->online && node->failure)
 			tell(data, &(struct finding){.what = what, .where = database->name, .present = node->failure});
+		if (node->links)
+			tell(data, &(struct finding){.what = "network", .where = database->name, .present = node->links});
 	}
 	if (!database_primary(database) && database->adopting)
 		tell(data, &(struct finding){.what = "adoption",
@@ -213,7 +244,7 @@ void safety_check(const struct overview *overview, const struct database *databa
 					     .present = "not finished, so there is no failover",
 					     .command = "systole adopt --finish --user NAME",
 					     .reason = REASON_NO_PRIMARY});
-	else if (!database_primary(database))
+	else if (!database_primary(database) || !overview->quorum)
 		tell(data, &(struct finding){.what = "primary",
 					     .where = database->name,
 					     .present = overview->quorum ? "there is none, so nobody can write"

@@ -22,6 +22,8 @@ char *database_summary(const struct overview *overview, const struct database *d
 char *database_copies_text(const struct database *database);
 /* Tells whether there is a primary, and each commit that it acknowledges is on a replica. */
 bool database_is_guaranteed(const struct database *database);
+/* Tells whether clients can reach a primary: there is one, with quorum, and its virtual IP can run. */
+bool database_is_served(const struct overview *overview, const struct database *database);
 /* Returns an online or unclean node whose fencing device is missing or has failed, or NULL. */
 const struct node_view *database_unfenced_node(const struct database *database);
 /* Calls `tell` for each failed start on an online node, and for a missing primary, which may be an unfinished adoption. */

@@ -18,4 +18,7 @@ void xpath_each(xmlXPathContext *xpath, xmlNode *from, const char *expression, v
 /* Tests that an nvpair has one of Pacemaker's words for no. */
 #define VALUE_IS_NO "contains(' false no n off 0 ', concat(' ', translate(@value, 'FALSENO', 'falseno'), ' '))"
 
+#define PROMOTED(role) "(" role "='Promoted' or " role "='Master')"
+#define IS_ADDRESS "@type='IPaddr2' or (@provider='systole' and @type='address')"
+
 #endif

@@ -173,6 +173,10 @@ struct verdict decide_start(const struct config *config, const struct facts *fac
 	if (config->instance.clustered && (held || (facts->server.state == SERVER_KILLED && facts->patience_over == TRI_YES)))
 		return verdict_step(facts->detached == TRI_YES ? STEP_WAIT : STEP_DEFER, "%s",
 				    held ? "its disk does not answer" : KILLED_NOT_ENDED);
+	/* A start that times out would have the crash recovery killed, and begun again. */
+	if (config->instance.clustered && facts->server.state == SERVER_STARTING && facts->deadline_near == TRI_YES &&
+	    facts->detached != TRI_YES)
+		return verdict_step(STEP_DEFER, "the server is recovering in the background");
 	switch (facts->server.state) {
 	case SERVER_DEAD:
 		return decide_start_dead(config, facts);

@@ -18,6 +18,7 @@ static const struct {
     [WARNING_PROGRESS] = {"progress", REASON_PROVISIONING, ROLE_UNKNOWN},
     [WARNING_SHUT_OUT] = {"shut-out", REASON_NOT_REACHABLE, ROLE_UNKNOWN},
     [WARNING_FULL] = {"full", REASON_DISK_FAULT, ROLE_UNKNOWN},
+    [WARNING_ADDRESS] = {"address", REASON_ADDRESS_CANNOT_RUN, ROLE_UNKNOWN},
     [WARNING_FOLLOWER] = {"follower", REASON_EXTERNAL_REPLICA, ROLE_PRIMARY},
     [WARNING_LOGIN] = {"login", REASON_REPLICATION_PASSWORD_CHANGED, ROLE_REPLICA},
     [WARNING_PARAMETER] = {"parameter", REASON_PARAMETER_INVALID, ROLE_UNKNOWN},
@@ -28,6 +29,7 @@ static const struct {
     [WARNING_LOST] = {"lost", REASON_ACKNOWLEDGED_AND_LOST, ROLE_UNKNOWN},
     [WARNING_CHANNELS] = {"channels", REASON_OTHER_REPLICATION, ROLE_UNKNOWN},
     [WARNING_CERTIFICATE] = {"certificate", REASON_CERTIFICATE, ROLE_UNKNOWN},
+    [WARNING_REHEARSAL] = {"rehearsal", REASON_REHEARSAL_FAILED, ROLE_REPLICA},
     [WARNING_PLUGIN] = {"plugin", REASON_KILL_PLUGIN_MISSING, ROLE_UNKNOWN},
     [WARNING_EVENTS] = {"events", REASON_EVENTS_NOT_RUNNING, ROLE_PRIMARY},
     [WARNING_ARCHIVE] = {"archive", REASON_ARCHIVE_LATE, ROLE_PRIMARY},
@@ -115,7 +117,7 @@ struct verdict decide_warning(const struct config *config, const struct facts *f
 	/* It is the cause of whatever else is wrong with a server that runs. */
 	if (warnings->of[WARNING_SHUT_OUT] && runs(&verdict))
 		verdict = warn(config, warnings, WARNING_SHUT_OUT, degraded(verdict.code));
-	verdict = first_of(config, warnings, WARNING_FOLLOWER, WARNING_RESTART, verdict);
+	verdict = first_of(config, warnings, WARNING_ADDRESS, WARNING_RESTART, verdict);
 	/* A server whose disk is full waits, or ends, and says why in its log only. */
 	if (warnings->of[WARNING_FULL])
 		return caused_by_disk(warnings->of[WARNING_FULL], &verdict);

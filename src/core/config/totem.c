@@ -75,3 +75,22 @@ bool totem_of_cmap(const char *text, struct totem *ret)
 			      time_of(text, "runtime.config.totem.consensus (u32) =", 0)};
 	return ret->token_ms && ret->consensus_ms;
 }
+
+bool quorum_needs_node(const char *status, const char *node)
+{
+	_cleanup_free_ char *total = corosync_value(status, "Total votes"), *quorum = corosync_value(status, "Quorum");
+	if (!total || strstr(status, "AutoTieBreaker"))
+		return false;
+	/* A member's line has its id, its votes, perhaps the flags of a quorum device, and its name. */
+	for (const char *line = status; *line; line += strcspn(line, "\n"), line += *line == '\n') {
+		_cleanup_free_ char *words = str_ndup(line, strcspn(line, "\n"));
+		const char *at = words + strspn(words, " ");
+		uint64_t id, votes;
+		if (!parse_digits(&at, &id))
+			continue;
+		at += strspn(at, " ");
+		if (parse_digits(&at, &votes) && str_in_list(at, node))
+			return number_or(total, 0) < number_or(quorum, 0) + votes;
+	}
+	return false;
+}

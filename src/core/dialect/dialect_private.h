@@ -67,7 +67,10 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 /* How many there are. And what has gone on for seconds and would be undone, or keeps others waiting: large transactions, schema changes, locks. */
 #define SESSION_STATEMENTS                                                                                                                 \
 	[STATEMENT_ROW_WAITERS] = ROW_WAITERS,                                                                                             \
-	[STATEMENT_CONNECTIONS] = "SELECT @@GLOBAL.max_connections AS most, COUNT(*) AS taken FROM information_schema.processlist",        \
+	[STATEMENT_APPLIED_NOW] = "SELECT LEFT(info, 1000) AS found FROM information_schema.processlist WHERE user = 'system user' AND "   \
+				  "info IS NOT NULL ORDER BY state LIKE 'Waiting%', time DESC LIMIT 1",                                    \
+	[STATEMENT_CONNECTIONS] = "SELECT @@GLOBAL.max_connections AS most, COUNT(*) AS taken FROM information_schema.processlist "        \
+				  "WHERE user NOT IN ('system user', 'event_scheduler')",                                                  \
 	[STATEMENT_OBSTACLE] =                                                                                                             \
 	    "SELECT CONCAT('session ', id, what, ', for ', seconds, ' s') AS obstacle FROM (SELECT trx_mysql_thread_id AS id, "            \
 	    "TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS seconds, 5 AS enough, "                                                          \

@@ -179,6 +179,57 @@ bool round_gives_way(const struct config *config, const struct facts *facts)
 	return str_equal(config->instance.notify_promote, config->instance.node) && facts_ready_sooner(config, facts);
 }
 
+#define AWAITS_PRIMARY "no election is held yet: the network is unstable, and the primary may be working"
+
+/* Tells whether only the network keeps the primary out of the cluster, and no node has begun to replace it. */
+static bool primary_is_expected(const struct config *config, const struct facts *facts)
+{
+	const struct record *record = facts_record(facts);
+	const struct peer_facts *last = facts_find(facts, record->primary);
+	if ((facts->rejoining != TRI_YES && facts->primary_heard != TRI_YES) || !record->epoch || facts->promised > record->epoch ||
+	    str_equal(record->primary, config->instance.node) || (last && last->role != ROLE_UNKNOWN && last->role != ROLE_PRIMARY))
+		return false;
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (facts->peers[i].report_epoch > record->epoch || facts->peers[i].promised > record->epoch)
+			return false;
+	return true;
+}
+
+bool round_is_premature(const struct config *config, const struct facts *facts, bool unstable)
+{
+	const char *self = config->instance.node;
+	uint64_t reports = facts->round_begun == TRI_YES;
+	for (size_t i = 0; i < facts->peer_count; i++)
+		reports += reports_here(facts, &facts->peers[i], self);
+	return str_equal(config->instance.notify_promote, self) && facts->local_role == ROLE_REPLICA &&
+	       (primary_is_expected(config, facts) || (unstable && reports < facts_reports_needed(config, facts)));
+}
+
+bool round_awaits_applier(const struct config *config, const struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	_cleanup_gtid_ struct gtid_set *held = server_held(server);
+	const char *self = config->instance.node;
+	uint64_t reports;
+	if (!str_equal(config->instance.notify_promote, self) || facts->local_role != ROLE_REPLICA || facts_lone(config))
+		return false;
+	/* A long statement on a slow disk holds up the questions about replication, too. */
+	if (server->state == SERVER_BUSY || (server->state == SERVER_UP && server->has_source == TRI_UNKNOWN) ||
+	    (server->state == SERVER_UNKNOWN && server->refuses != TRI_YES))
+		return true;
+	if (facts->round_begun != TRI_YES || !held || server->filter || server->applier_error || facts_ready_sooner(config, facts))
+		return false;
+	if (server_drained(server) == TRI_NO)
+		return server->applier == THREAD_RUNNING;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (reports_here(facts, peer, self) && !gtid_set_contains(held, peer->held) &&
+		    !gtid_set_contains(peer->applied, peer->held))
+			return decide_reach(config, facts, held, &reports).step == STEP_WAIT;
+	}
+	return false;
+}
+
 /* Others than this node and the candidate that have reported. */
 static uint64_t voters_beside(const struct facts *facts, const char *candidate)
 {
@@ -383,8 +434,11 @@ struct verdict decide_round(const struct config *config, const struct facts *fac
 	const struct peer_facts *chosen = facts_find(facts, candidate);
 	if (chosen && chosen->role == ROLE_PRIMARY && chosen->epoch >= facts->promised)
 		return verdict_done(OCF_SUCCESS, "%s is the primary already", candidate);
-	/* Its last commits need their acknowledgements, or its server is killed. */
 	const struct peer_facts *primary = facts_primary(facts);
+	if (primary_is_expected(config, facts))
+		return primary || facts->patience_over == TRI_YES ? verdict_done(OCF_SUCCESS, "%s", AWAITS_PRIMARY)
+								  : verdict_step(STEP_WAIT, "%s", AWAITS_PRIMARY);
+	/* Its last commits need their acknowledgements, or its server is killed. */
 	if (primary && is_forgotten(config, primary->name) && facts->patience_over != TRI_YES)
 		return verdict_step(STEP_WAIT, "waits until %s is read-only", primary->name);
 	/* What it publishes says whether there is anything in it. */

@@ -187,6 +187,8 @@ enum score decide_score(const struct config *config, const struct facts *facts, 
 		return SCORE_AVOID;
 	if (facts_replica_ill(facts) && score > avoided(facts))
 		score = avoided(facts);
+	if (facts->address_fault && facts->local_role != ROLE_PRIMARY && score > SCORE_NO_ADDRESS)
+		score = SCORE_NO_ADDRESS;
 	if (facts_replica_locked(facts) && score > SCORE_BEHIND)
 		score = SCORE_BEHIND;
 	if (facts->source)

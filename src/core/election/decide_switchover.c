@@ -88,6 +88,8 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 	/* What lasts is named before what passes. */
 	if (decide_score(config, facts, &unfit) == SCORE_NONE)
 		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "%s", unfit.text);
+	if (facts->address_fault)
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "%s", facts->address_fault);
 	if (older)
 		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC,
 				       "its server is version %llu.%llu, but %.128s still runs %llu.%llu: upgrade that node first",

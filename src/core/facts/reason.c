@@ -49,6 +49,14 @@ static const struct {
     [REASON_ADDRESS_NOT_COLOCATED] = {"address-not-colocated", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"ADDRESS may be on a replica: pcs constraint colocation add ...\"",
 	"The virtual IP is not colocated with the primary. Run the command in the message."},
+    [REASON_ADDRESS_CANNOT_RUN] = {"address-cannot-run", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
+	"\"the virtual IP ADDRESS cannot run on this node: ...\"",
+	"Its interface is down or has no carrier, or its resource does not start. A primary hands over to a replica where the address can "
+	"run. If there is none, nothing moves. Repair the interface, or run the command in the message."},
+    [REASON_REHEARSAL_FAILED] = {"rehearsal-failed", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
+	"\"a failover would fail: ...\"",
+	"Replication works, but this replica lacks something that [a failover needs](../explanation/rehearsal.md). Fix what the message "
+	"names. It disappears within ten seconds."},
     [REASON_PROMOTED_BY_HAND] = {"promoted-by-hand", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"a promotion by hand has no election: ...\"",
 	"`pcs resource debug-promote` would make a second server writable (split brain). The command in the message does a "

@@ -1,12 +1,8 @@
 #include "core/health/decide_drain.h"
 
-#include "base/str.h"
-#include "core/binlog/gtid.h"
-#include "core/config/config.h"
-#include "core/facts/facts.h"
+#include <string.h>
+
 #include "core/facts/generation.h"
-#include "core/facts/record.h"
-#include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 
 /* A large transaction takes longer than that, too: it waits for no lock. */
@@ -17,6 +13,8 @@
 #define STANDS_LONG_MS 5000
 /* What a second election costs, and what the estimates are worth. */
 #define ELECTION_MS 3000
+
+#define BLANKS " \t\r\n"
 
 /* A look at the server takes processor time from its appliers. */
 static uint64_t pause_ms(const struct server_facts *server)
@@ -33,22 +31,51 @@ struct verdict decide_held_up(const struct server_facts *server)
 	return server->lock ? verdict_step(STEP_CUT_HOLDERS, "the applier is blocked: %.200s", server->lock) : (struct verdict){0};
 }
 
-struct verdict decide_drain(const struct facts *facts)
+struct verdict drain_wait(const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
 	unsigned long long left = server_left(server), left_s = (server->left_ms + 999) / 1000;
-	if (server->applier == THREAD_STOPPED)
-		return verdict_step(STEP_START_APPLIER, "%s", "");
-	struct verdict cut = decide_held_up(server);
-	if (cut.step != STEP_NONE)
-		return cut;
 	struct verdict wait =
 	    left_s ? verdict_step(STEP_WAIT, "applies what it has received: %llu transactions left, about %llu s", left, left_s)
 		   : verdict_step(STEP_WAIT, "applies what it has received: %llu transactions left", left);
+	if (facts->grey.statement)
+		wait = verdict_step(STEP_WAIT, "%.200s; now %.100s", wait.reason, facts->grey.statement);
 	if (server->keyless && server->still_ms >= STANDS_MS)
 		wait = verdict_step(STEP_WAIT, "%.200s; tables without a key are slow: %.200s", wait.reason, server->keyless);
 	wait.number = pause_ms(server);
 	return wait;
+}
+
+struct verdict decide_drain(const struct facts *facts)
+{
+	if (facts->server.applier == THREAD_STOPPED)
+		return verdict_step(STEP_START_APPLIER, "%s", "");
+	struct verdict cut = decide_held_up(&facts->server);
+	return cut.step != STEP_NONE ? cut : drain_wait(facts);
+}
+
+char *statement_beginning(const char *text)
+{
+	struct strbuf out = {0};
+	const char *at = text ? text + strspn(text, BLANKS) : "", *end;
+	while (str_starts(at, "/*") && (end = strstr(at + 2, "*/")))
+		at = end + 2 + strspn(end + 2, BLANKS);
+	for (int words = 0; words < 3 && !strchr("0123456789.", *at); words++, at += strspn(at, BLANKS)) {
+		size_t length = strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_$.`");
+		if (length)
+			strbuf_addf(&out, "%s%.*s", out.length ? " " : "", length < 64 ? (int)length : 64, at);
+		at += length;
+	}
+	return out.length ? strbuf_take(&out) : NULL;
+}
+
+char *failover_delay_text(const struct facts *facts)
+{
+	const struct grey_facts *grey = &facts->grey;
+	if (facts->local_role != ROLE_REPLICA || grey->still_ms < STANDS_LONG_MS || grey->lock_ms || facts->source)
+		return NULL;
+	return str_printf("a failover now would wait for %s, which this node is still applying",
+			  grey->statement ? grey->statement : "a large transaction");
 }
 
 bool server_needs_long(const struct server_facts *server)

@@ -189,9 +189,20 @@ static bool others_too_few(const struct config *config, const struct facts *fact
 	return facts->peers_known == TRI_YES && reporters < needed;
 }
 
+/* Tells whether the primary's virtual IP cannot run here, and can run on a healthy replica. */
+static bool address_is_better_elsewhere(const struct facts *facts)
+{
+	for (size_t i = 0; facts->local_role == ROLE_PRIMARY && facts->address_fault && i < facts->peer_count; i++)
+		if (facts->peers[i].role == ROLE_REPLICA && facts->peers[i].no_address == TRI_NO && facts->peers[i].ill != TRI_YES)
+			return true;
+	return false;
+}
+
 bool grey_hands_over(const struct config *config, const struct facts *facts)
 {
 	enum cause cause = cause_now(facts);
+	if (address_is_better_elsewhere(facts))
+		return true;
 	/* A demotion may kill the server, which takes minutes to start from such a disk: slow writes are better than none. */
 	if (cause == CAUSE_SLOW && others_too_few(config, facts))
 		return false;

@@ -59,7 +59,8 @@ static enum tri replica_reads(const struct config *config, const struct facts *f
 
 enum tri decide_reads(const struct config *config, const struct facts *facts)
 {
-	if (facts_replica_ill(facts))
+	/* Without quorum it may be stale, and the majority starts the address for reads elsewhere. */
+	if (facts_replica_ill(facts) || facts->rejoining == TRI_YES)
 		return TRI_NO;
 	switch (facts->server.state) {
 	case SERVER_UP:

@@ -64,6 +64,8 @@ static char *rare_fields(const struct facts *facts)
 		strbuf_addf(&out, " uuid=%.36s", facts->server.uuid);
 	if (facts->server.unguarded == TRI_YES)
 		strbuf_add(&out, " unguarded=yes");
+	if (facts->address_fault)
+		strbuf_add(&out, " no_address=yes");
 	if (facts->generation)
 		strbuf_addf(&out, " generation=%llu", (unsigned long long)facts->generation);
 	if (facts->loading == TRI_YES)
@@ -150,6 +152,7 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->diverged = tri_of(str_equal(fields_get(fields, "diverged"), "yes"));
 	peer->worker = tri_of(str_equal(fields_get(fields, "worker"), "yes"));
 	peer->ill = tri_of(str_equal(fields_get(fields, "ill"), "yes"));
+	peer->no_address = tri_of(str_equal(fields_get(fields, "no_address"), "yes"));
 	peer->generation = field_number(fields, "generation");
 	peer->loading = tri_of(str_equal(fields_get(fields, "loading"), "yes"));
 	str_set(&peer->channels, fields_get(fields, "channels"));

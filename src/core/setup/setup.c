@@ -51,6 +51,7 @@ static const struct {
 /* Without fencing a stop that fails would block every promotion; and clients may have learnt the address from a primary that was cut off. */
 #define UNFENCED_STOP "on-fail=ignore"
 #define UNFENCED_ADDRESS "arp_count_refresh=1"
+#define FREEZE_PROPERTY "no-quorum-policy=freeze"
 #define DELAY_PROPERTY "transition-delay=" TRANSITION_DELAY
 
 /* Those that Pacemaker does once; pcs takes their times from the metadata by itself, crmsh does not. */
@@ -75,6 +76,7 @@ char *setup_recommended(void)
 	actions_each(operation_line, &out);
 	for (size_t i = 0; i < ARRAY_LENGTH(recommended); i++)
 		strbuf_addf(&out, "%s %s\n", kind_names[recommended[i].kind], recommended[i].text);
+	strbuf_add(&out, "property " FREEZE_PROPERTY "\n");
 	strbuf_add(&out, "timing-property " DELAY_PROPERTY "\nunfenced-stop " UNFENCED_STOP "\nunfenced-address " UNFENCED_ADDRESS "\n");
 	for (size_t i = 0; i < TIMINGS; i++) {
 		_cleanup_free_ char *totem = timing_totem(&timings[i]);
@@ -227,6 +229,9 @@ static void properties_add(struct words *words, const struct setup *setup, const
 {
 	words_add(words, setup->fencing == FENCING_NONE ? "stonith-enabled=false" : "stonith-enabled=true");
 	recommended_add(words, KIND_PROPERTY, "", cib);
+	/* Without fencing, only the policy "stop" keeps the cluster's other resources from running twice. */
+	if (!is_set(cib, FREEZE_PROPERTY) && !(setup->fencing == FENCING_NONE && cib && strstr(cib, "<primitive ")))
+		words_add(words, FREEZE_PROPERTY);
 	if (setup->watchdog && !is_set(cib, WATCHDOG_PROPERTY))
 		words_add(words, WATCHDOG_PROPERTY);
 }

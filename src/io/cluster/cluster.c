@@ -172,7 +172,7 @@ int cluster_attr_permanent(const char *name, struct attr_values *ret_values, uin
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_message_ struct message reply = {0};
-	const char *notified = NULL, *loose = NULL, *led = NULL, *first = NULL, *unfenced = NULL;
+	const char *notified = NULL, *loose = NULL, *led = NULL, *first = NULL, *unfenced = NULL, *freezes = NULL, *places = NULL;
 
 	if (call(OPERATION_CLONE, 0, resource, NULL, &reply, deadline_ms, err) < 0)
 		return -1;
@@ -181,8 +181,16 @@ int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t dead
 	message_get(&reply, &led);
 	message_get(&reply, &first);
 	message_get(&reply, &unfenced);
-	*ret = (struct cluster_clone){
-	    (uint64_t)reply.header.detail, notified != NULL, str_dup(loose), str_dup(led), str_dup(first), unfenced != NULL};
+	message_get(&reply, &freezes);
+	message_get(&reply, &places);
+	*ret = (struct cluster_clone){(uint64_t)reply.header.detail,
+				      notified != NULL,
+				      str_dup(loose),
+				      str_dup(led),
+				      str_dup(first),
+				      unfenced != NULL,
+				      freezes != NULL,
+				      str_dup(places)};
 	return 0;
 }
 

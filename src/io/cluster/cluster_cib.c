@@ -235,3 +235,10 @@ bool cib_unfenced(xmlNode *configuration, const char *resource)
 	return enabled != NULL && parse_bool(enabled, &on) && !on && !str_equal(policy, "ignore") &&
 	       primitive_find(xml_child(configuration, "resources"), resource) != NULL;
 }
+
+bool cib_freezes(xmlNode *configuration)
+{
+	_cleanup_free_ char *policy = pair_value(xml_child(configuration, "crm_config"), "cluster_property_set", "no-quorum-policy");
+
+	return str_equal(policy, "freeze");
+}

@@ -15,5 +15,7 @@ void cib_nodes(xmlNode *cib, const char *resource, struct cluster_nodes *nodes);
 bool cib_managed(xmlNode *configuration, const char *resource, const char *node);
 /* See struct cluster_clone; false also when the resource is gone. */
 bool cib_unfenced(xmlNode *configuration, const char *resource);
+/* Tells whether no-quorum-policy is freeze. */
+bool cib_freezes(xmlNode *configuration);
 
 #endif

@@ -192,6 +192,25 @@ char *addresses_led(xmlNode *configuration, const char *resource)
 	return strbuf_take(&list);
 }
 
+char *address_places(xmlNode *configuration, const char *resource)
+{
+	struct strbuf list = {0};
+	xmlXPathContext *xpath = addresses_look(configuration, resource);
+	xmlXPathObject *found = look(xpath, configuration,
+				     "$addresses[ancestor-or-self::*/@id=$led][count(*/nvpair[@name='ip'])=1]"
+				     "[not(*/nvpair[@name='network_namespace'])]");
+	for (int i = 0; found && found->nodesetval && i < found->nodesetval->nodeNr; i++) {
+		xmlXPathObject *line = look(xpath, found->nodesetval->nodeTab[i],
+					    "normalize-space(concat(@id, ' ', */nvpair[@name='ip']/@value, ' ', "
+					    "self::*[not(*/rule)]/*/nvpair[@name='nic']/@value))");
+		strbuf_addf(&list, "%s\n", line ? (const char *)line->stringval : "");
+		xmlXPathFreeObject(line);
+	}
+	xmlXPathFreeObject(found);
+	xmlXPathFreeContext(xpath);
+	return strbuf_take(&list);
+}
+
 char *database_first(xmlNode *configuration)
 {
 	xmlXPathContext *xpath = xmlXPathNewContext(configuration->doc);

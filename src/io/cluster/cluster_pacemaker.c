@@ -321,6 +321,8 @@ static int pacemaker_clone(const char *resource, struct cluster_clone *ret, stru
 		ret->first = database_first(configuration);
 		ret->unfenced = cib_unfenced(configuration, resource);
 		ret->led = addresses_led(configuration, resource);
+		ret->freezes = cib_freezes(configuration);
+		ret->places = address_places(configuration, resource);
 	}
 	xmlFreeNode(configuration);
 	return 0;

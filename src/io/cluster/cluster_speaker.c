@@ -101,9 +101,9 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		message_put(reply, clone.led);
 		message_put(reply, clone.first);
 		message_put(reply, clone.unfenced ? "unfenced" : NULL);
-		free(clone.first);
-		free(clone.loose);
-		free(clone.led);
+		message_put(reply, clone.freezes ? "freezes" : NULL);
+		message_put(reply, clone.places);
+		cluster_clone_clear(&clone);
 		return 0;
 	case OPERATION_ATTR_LOCAL:
 		if (module->attr_local(name, &text, err) < 0)

@@ -90,6 +90,18 @@ int file_write_durably(const char *path, const char *text, mode_t mode, struct e
 	return replace_file(path, text, mode, true, err);
 }
 
+int file_write_by_spare(const char *path, const char *spare, const char *text, struct error *err)
+{
+	_cleanup_free_ char *dir = parent_of(path);
+	_cleanup_close_ int fd = open(spare, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+
+	if (fd < 0 || !write_all(fd, text, strlen(text)) || ftruncate(fd, (off_t)strlen(text)) < 0 || fsync(fd) < 0)
+		return fail_errno(err, "write", spare);
+	if (renameat2(AT_FDCWD, spare, AT_FDCWD, path, RENAME_EXCHANGE) < 0)
+		return fail_errno(err, "replace", path);
+	return sync_directory(dir, err);
+}
+
 int file_write(const char *path, const char *text, mode_t mode, struct error *err)
 {
 	return replace_file(path, text, mode, false, err);

@@ -7,10 +7,12 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/parse.h"
 #include "base/str.h"
 #include "io/clock.h"
+#include "io/files.h"
 #include "io/proc.h"
 
 enum {
@@ -88,4 +90,68 @@ unsigned int proc_drop_addresses(const char *addresses)
 	}
 	freeifaddrs(all);
 	return count;
+}
+
+static const unsigned char *bytes_of(const void *address, int family)
+{
+	return family == AF_INET ? (const unsigned char *)&((const struct sockaddr_in *)address)->sin_addr
+				 : ((const struct sockaddr_in6 *)address)->sin6_addr.s6_addr;
+}
+
+static bool is_in_subnet(const struct ifaddrs *one, const char *address)
+{
+	unsigned char bytes[sizeof(struct in6_addr)], differing = 0;
+	int family = one->ifa_addr && one->ifa_netmask ? one->ifa_addr->sa_family : AF_UNSPEC;
+	if (one->ifa_flags & IFF_LOOPBACK || inet_pton(family, address, bytes) != 1)
+		return false;
+	for (size_t i = 0; i < (family == AF_INET ? sizeof(struct in_addr) : sizeof(bytes)); i++)
+		differing |= (bytes[i] ^ bytes_of(one->ifa_addr, family)[i]) & bytes_of(one->ifa_netmask, family)[i];
+	return !differing;
+}
+
+/* Tells whether a route without a gateway may lead to an address. Connecting a UDP socket sends nothing. Only IPv4 can say no. */
+static bool may_be_routed(const char *address)
+{
+	struct sockaddr_in to = {.sin_family = AF_INET};
+	int fd = inet_pton(AF_INET, address, &to.sin_addr) == 1 ? socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+	if (fd < 0)
+		return true;
+	bool routed =
+	    setsockopt(fd, SOL_SOCKET, SO_DONTROUTE, &(int){1}, sizeof(int)) || connect(fd, (struct sockaddr *)&to, sizeof(to)) == 0;
+	close(fd);
+	return routed;
+}
+
+int proc_find_interface(const char *address, const char *nic, struct interface *ret)
+{
+	struct ifaddrs *all = NULL;
+	struct interface found = {0};
+	if (getifaddrs(&all))
+		return -1;
+	for (const struct ifaddrs *one = all; one && !found.holds; one = one->ifa_next) {
+		found.holds = has_address(one, address);
+		if (!found.holds && (found.carrier || !(*nic ? str_equal(one->ifa_name, nic) : is_in_subnet(one, address))))
+			continue;
+		snprintf(found.name, sizeof(found.name), "%.*s", (int)strcspn(one->ifa_name, ":"), one->ifa_name);
+		found.up = one->ifa_flags & IFF_UP;
+		found.carrier = one->ifa_flags & IFF_RUNNING;
+	}
+	freeifaddrs(all);
+	found.routed = !*found.name && !*nic && may_be_routed(address);
+	*ret = found;
+	return 0;
+}
+
+uint64_t proc_descriptors_left(const struct proc *proc)
+{
+	static const char row[] = "Max open files";
+	_cleanup_free_ char *directory = str_printf("/proc/%d/fd", (int)proc->pid), *file = str_printf("/proc/%d/limits", (int)proc->pid),
+			    *limits = NULL;
+	_cleanup_(names_clear) struct names open = {0};
+	const char *at = file_read(file, 8192, &limits, NULL) == 0 && limits ? strstr(limits, row) : NULL;
+	uint64_t limit;
+	if (!at || dir_list_unsorted(directory, &open, NULL))
+		return UINT64_MAX;
+	at += strlen(row) + strspn(at + strlen(row), " ");
+	return !parse_digits(&at, &limit) ? UINT64_MAX : limit > open.count ? limit - open.count : 0;
 }

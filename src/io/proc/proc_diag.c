@@ -1,5 +1,6 @@
 #include "proc_diag.h"
 
+#include <arpa/inet.h>
 #include <linux/inet_diag.h>
 #include <linux/rtnetlink.h>
 #include <linux/sock_diag.h>
@@ -9,25 +10,51 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "base/str.h"
+#include "io/proc.h"
 #include "proc_child.h"
 
 #define CONNECTED (1 << 1) /* a set of the kernel's states */
 
-static uint64_t connection_sent(struct nlmsghdr *message, unsigned int port)
+/* What is known of the connections from one remote port. */
+struct totals {
+	unsigned int port;
+	const char *addresses; /* NULL: of any machine */
+	uint64_t bytes, silent_ms;
+};
+
+bool address_is_listed(int family, const void *bytes, const char *addresses)
+{
+	bool mapped = family == AF_INET6 && IN6_IS_ADDR_V4MAPPED((const struct in6_addr *)bytes), v4 = mapped || family == AF_INET;
+	for (const char *at = addresses; *(at += strspn(at, " ")); at += strcspn(at, " ")) {
+		_cleanup_free_ char *word = str_ndup(at, strcspn(at, " "));
+		struct in6_addr named;
+		if (inet_pton(v4 ? AF_INET : AF_INET6, word, &named) == 1 &&
+		    memcmp((const char *)bytes + (mapped ? 12 : 0), &named, v4 ? 4 : sizeof(named)) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void connection_add(struct nlmsghdr *message, struct totals *totals)
 {
 	struct inet_diag_msg *connection = NLMSG_DATA(message);
-	struct tcp_info info = {0};
+	struct tcp_info info = {.tcpi_last_ack_recv = UINT32_MAX, .tcpi_last_data_recv = UINT32_MAX};
 	long left = (long)message->nlmsg_len - (long)NLMSG_LENGTH(sizeof(*connection));
 
-	if (left < 0 || ntohs(connection->id.idiag_dport) != port)
-		return 0;
+	if (left < 0 || ntohs(connection->id.idiag_dport) != totals->port ||
+	    (totals->addresses && !address_is_listed(connection->idiag_family, connection->id.idiag_dst, totals->addresses)))
+		return;
 	for (struct rtattr *part = (void *)(connection + 1); RTA_OK(part, left); part = RTA_NEXT(part, left))
 		if (part->rta_type == INET_DIAG_INFO)
 			memcpy(&info, RTA_DATA(part), RTA_PAYLOAD(part) < sizeof(info) ? RTA_PAYLOAD(part) : sizeof(info));
-	return info.tcpi_bytes_acked;
+	totals->bytes += info.tcpi_bytes_acked;
+	uint32_t silent_ms = info.tcpi_last_ack_recv < info.tcpi_last_data_recv ? info.tcpi_last_ack_recv : info.tcpi_last_data_recv;
+	if (silent_ms < totals->silent_ms)
+		totals->silent_ms = silent_ms;
 }
 
-static uint64_t family_sent(uint8_t family, unsigned int port)
+static void family_add(uint8_t family, struct totals *totals)
 {
 	const struct {
 		struct nlmsghdr head;
@@ -38,19 +65,30 @@ static uint64_t family_sent(uint8_t family, unsigned int port)
 	};
 	_cleanup_close_ int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_SOCK_DIAG);
 	alignas(struct nlmsghdr) char answer[16384];
-	uint64_t bytes = 0;
 
 	if (fd < 0 || send(fd, &question, sizeof(question), 0) < 0)
-		return 0;
+		return;
 	/* Each part of the answer is ready when the call before it returns. */
 	for (int64_t left; (left = recv(fd, answer, sizeof(answer), 0)) > 0;)
 		for (struct nlmsghdr *message = (void *)answer; NLMSG_OK(message, left); message = NLMSG_NEXT(message, left))
 			if (message->nlmsg_type == SOCK_DIAG_BY_FAMILY)
-				bytes += connection_sent(message, port);
-	return bytes;
+				connection_add(message, totals);
+}
+
+static struct totals totals_read(unsigned int port, const char *addresses)
+{
+	struct totals totals = {.port = port, .addresses = addresses, .silent_ms = UINT64_MAX};
+	family_add(AF_INET, &totals);
+	family_add(AF_INET6, &totals);
+	return totals;
 }
 
 uint64_t diag_sent(unsigned int port)
 {
-	return family_sent(AF_INET, port) + family_sent(AF_INET6, port);
+	return totals_read(port, NULL).bytes;
+}
+
+uint64_t proc_connection_silence(const char *addresses, unsigned int port)
+{
+	return totals_read(port, addresses).silent_ms;
 }

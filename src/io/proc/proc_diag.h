@@ -2,9 +2,12 @@
 #ifndef SYSTOLE_IO_PROC_DIAG_H
 #define SYSTOLE_IO_PROC_DIAG_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* Bytes that the other ends have received, of all connections to this port. 0 also when the kernel does not say. */
 uint64_t diag_sent(unsigned int port);
+/* Tells whether an IPv4 or IPv6 address is in a list of numeric addresses with blanks between them. */
+bool address_is_listed(int family, const void *bytes, const char *addresses);
 
 #endif

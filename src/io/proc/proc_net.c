@@ -184,25 +184,22 @@ struct newcomers {
 	uint64_t heard_ms;
 };
 
+union endpoint {
+	struct sockaddr any;
+	struct sockaddr_in v4;
+	struct sockaddr_in6 v6;
+};
+
+static bool endpoint_is_listed(const union endpoint *end, const char *addresses)
+{
+	return address_is_listed(end->any.sa_family, end->any.sa_family == AF_INET ? (const void *)&end->v4.sin_addr : &end->v6.sin6_addr,
+				 addresses);
+}
+
 static bool socket_is_at(int fd, const char *addresses)
 {
-	union {
-		struct sockaddr any;
-		struct sockaddr_in v4;
-		struct sockaddr_in6 v6;
-	} own = {.v6 = {0}};
-	socklen_t size = sizeof(own);
-	if (getsockname(fd, &own.any, &size))
-		return false;
-	bool mapped = own.any.sa_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&own.v6.sin6_addr), v4 = mapped || own.any.sa_family == AF_INET;
-	const void *bytes = v4 && !mapped ? (const void *)&own.v4.sin_addr : own.v6.sin6_addr.s6_addr + (mapped ? 12 : 0);
-	for (const char *at = addresses; *(at += strspn(at, " ")); at += strcspn(at, " ")) {
-		_cleanup_free_ char *word = str_ndup(at, strcspn(at, " "));
-		struct in6_addr named;
-		if (inet_pton(v4 ? AF_INET : AF_INET6, word, &named) == 1 && memcmp(bytes, &named, v4 ? 4 : sizeof(named)) == 0)
-			return true;
-	}
-	return false;
+	union endpoint own = {.v6 = {0}};
+	return getsockname(fd, &own.any, &(socklen_t){sizeof(own)}) == 0 && endpoint_is_listed(&own, addresses);
 }
 
 static bool socket_has_newcomer(int fd, void *with)
@@ -228,4 +225,48 @@ bool proc_has_newcomers(const struct proc *proc, const char *addresses, uint64_t
 	bool has = proc_state(proc) == PROC_ALIVE && each_socket(proc, pidfd, NULL, 0, socket_has_newcomer, &wanted) > 0;
 	close(pidfd);
 	return has;
+}
+
+struct silence {
+	const char *addresses;
+	uint64_t limit_ms;
+};
+
+static bool socket_end_if_silent(int fd, void *with)
+{
+	const struct silence *silence = with;
+	union endpoint other = {.v6 = {0}};
+	struct tcp_info info = {0};
+	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}))
+		return false;
+	if (info.tcpi_state == STATE_CONNECTING)
+		return info.tcpi_retransmits > 0 && socket_end(fd, NULL);
+	return info.tcpi_last_data_recv >= silence->limit_ms && getpeername(fd, &other.any, &(socklen_t){sizeof(other)}) == 0 &&
+	       endpoint_is_listed(&other, silence->addresses) && socket_end(fd, NULL);
+}
+
+void proc_end_silent_connections(const struct proc *proc, const char *addresses, unsigned int port, uint64_t limit_ms)
+{
+	struct silence silence = {addresses, limit_ms};
+	(void)each_connection(proc, port, STATE_CONNECTING, socket_end_if_silent, &silence);
+	(void)each_connection(proc, port, STATE_CONNECTED, socket_end_if_silent, &silence);
+}
+
+static bool socket_end_if_accepted(int fd, void *port)
+{
+	union endpoint own = {.v6 = {0}};
+	struct tcp_info info = {0};
+	return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}) == 0 && info.tcpi_state == STATE_CONNECTED &&
+	       getsockname(fd, &own.any, &(socklen_t){sizeof(own)}) == 0 && ntohs(own.v4.sin_port) == *(unsigned int *)port &&
+	       socket_end(fd, NULL);
+}
+
+unsigned int proc_end_clients(const struct proc *proc, unsigned int port)
+{
+	int pidfd = kernel_pidfd_open(proc->pid);
+	if (pidfd < 0)
+		return 0;
+	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_end_if_accepted, &port) : 0;
+	close(pidfd);
+	return count;
 }

@@ -22,7 +22,7 @@
 #include "run/action/apply.h"
 #include "run/action/demote.h"
 #include "run/action/first_start.h"
-#include "run/action/guard.h"
+#include "run/guard/guard.h"
 #include "run/action/history.h"
 #include "run/action/loop.h"
 #include "run/action/monitor.h"
@@ -189,7 +189,8 @@ static struct verdict promote(struct context *ctx)
 	/* There is a reserve for it: without that a promotion that took too long kept its score, and was tried here again. */
 	if (ctx->deadline_ms < clock_now_ms() + SCORE_MS)
 		ctx->deadline_ms = clock_now_ms() + SCORE_MS;
-	if (ctx->promoting_told)
+	_cleanup_free_ char *word = store_read(ctx->word_file, 1024);
+	if (str_starts(word, STATE_PROMOTING))
 		publish_word_now(ctx, verdict.code == OCF_SUCCESS ? STATE_PRIMARY : "");
 	/* So that another node is chosen now, and not this one again. */
 	if (verdict.code != OCF_SUCCESS) {

@@ -48,6 +48,7 @@
 #include "run/server/hang_report.h"
 #include "run/server/initialise.h"
 #include "run/server/server.h"
+#include "run/traffic/connections.h"
 #include "run/traffic/hold.h"
 
 /* Replicas that are connected acknowledge within milliseconds. Where too few are, the mark is written all the same: later it says of
@@ -130,6 +131,7 @@ static int promise(struct context *ctx, const struct facts *facts, uint64_t epoc
 	if (local_promise(ctx, epoch, err))
 		return -1;
 	history_begun(ctx, facts);
+	connections_reserve(ctx, facts);
 	ctx->round_begun = true;
 	str_set(&ctx->reported, NULL);
 	/* Whose receiver does not run reports at once: that says it, too. */
@@ -405,7 +407,8 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_FORGET_SOURCE:
 		return replication_forget(ctx, facts, err);
 	case STEP_CUT_HOLDERS:
-		return facts->local_role == ROLE_PRIMARY ? lockers_cut(ctx, facts, verdict->reason, err) : holders_cut(ctx, verdict->reason, err);
+		return facts->local_role == ROLE_PRIMARY ? lockers_cut(ctx, facts, verdict->reason, err)
+							 : holders_cut(ctx, verdict->reason, err);
 	case STEP_NEW_GENERATION:
 		return generation_begin(ctx, facts, err);
 	case STEP_KEEP_IDENTITY:

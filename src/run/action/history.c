@@ -194,7 +194,7 @@ void history_elected(const struct context *ctx)
 	uint64_t applied_ms = drain_took(&ctx->drain);
 	if (!begun_read(ctx, &begun) || !applied_ms)
 		return;
-	begun.moments.applied_ms = applied_ms;
+	begun.moments.applied_ms += applied_ms;
 	begun_write(ctx, &begun);
 }
 

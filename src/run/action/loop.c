@@ -92,7 +92,6 @@ void wait_tell(struct context *ctx, const char *reason)
 				    *word =
 					str_printf(STATE_PROMOTING ": %.200s%s%.300s", reason, others ? "; " : "", others ? others : "");
 		publish_word_now(ctx, word);
-		ctx->promoting_told = true;
 	}
 	ctx->tell_ms = clock_now_ms() + TELL_MS;
 }

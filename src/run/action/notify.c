@@ -14,9 +14,12 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/health/decide_drain.h"
 #include "core/health/decide_grey.h"
 #include "core/replica/decide_follow.h"
+#include "core/report/state_word.h"
 #include "io/clock.h"
+#include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/action/demote.h"
@@ -28,8 +31,10 @@
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
+#include "run/observe/grey.h"
 #include "run/observe/observe.h"
 #include "run/server/disk.h"
+#include "run/system/corosync.h"
 #include "run/traffic/throttle.h"
 
 /* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */
@@ -55,8 +60,59 @@ static void demotion_make_up(struct context *ctx)
 		log_warning("demote: %s", verdict.reason);
 }
 
+#define APPLYING_MS 10000 /* Pacemaker starts nothing on any node meanwhile */
+#define ABORT_ARRIVES_MS 1000
+#define MERGED_MS 10000
+
+/* Waits until the CIB has a text, for as long as Corosync forms memberships. It delivers nothing for seconds then. */
+static void cib_await(struct context *ctx, const char *text)
+{
+	while (corosync_membership_age_ms() < MERGED_MS && clock_left_ms(ctx->deadline_ms) > 2 * ABORT_ARRIVES_MS) {
+		_cleanup_free_ char *cib = NULL;
+		clock_pause_ms(SCORE_ARRIVES_MS);
+		if (cluster_cib(&cib, clock_now_ms() + ABORT_ARRIVES_MS, &ctx->last) == 0 && strstr(cib, text))
+			return;
+	}
+}
+
+/* Makes Pacemaker begin the election anew instead of promoting, because a failed promotion would restart the server. Every change of a
+ * node attribute aborts the transition, and the time makes the value a new one. */
+static void promotion_postpone(struct context *ctx, const char *why)
+{
+	char now[17];
+	clock_stamp(now);
+	_cleanup_free_ char *word = str_printf(STATE_PROMOTING ": %.300s (at %.2s:%.2s:%.2s UTC)", why, now + 9, now + 11, now + 13);
+	publish_word_now(ctx, word);
+	cib_await(ctx, strrchr(word, '('));
+}
+
+/* Goes on with an election that waits for an applier, and postpones the promotion, which has a time limit. */
+static struct verdict applier_await(struct context *ctx, struct facts *facts, struct verdict verdict)
+{
+	uint64_t arrives_ms = clock_now_ms() + ABORT_ARRIVES_MS, half_ms = clock_left_ms(ctx->deadline_ms) / 2;
+	bool own = server_left(&facts->server) > 0, answers = facts->server.has_source != TRI_UNKNOWN;
+	if ((own || !answers) && appliers_are_wedged(ctx, facts))
+		return verdict;
+	promotion_postpone(ctx, own ? drain_wait(facts).reason : verdict.reason);
+	ctx->patience_ms = clock_now_ms() + (half_ms < APPLYING_MS ? half_ms : APPLYING_MS);
+	ctx->near_ms = ctx->deadline_ms;
+	if (answers) {
+		facts_clear(facts);
+		verdict = run_loop(ctx, decide_round, LOOK_SERVER | LOOK_MARK | LOOK_PEERS, facts);
+	}
+	/* Another node is the better candidate: this one does not answer, or would have to apply the same after that one. */
+	if (!own && round_awaits_applier(&ctx->config, facts)) {
+		unpromoted_note(ctx, facts);
+		publish_score(ctx, facts);
+	}
+	clock_pause_ms(clock_left_ms(arrives_ms));
+	return verdict;
+}
+
 static struct verdict notify_round(struct context *ctx)
 {
+	uint64_t age_ms;
+	bool unstable = path_exists(ctx->heard_file) == PRESENCE_YES || (file_age_ms(ctx->outside_file, &age_ms) && age_ms < 2 * REJOIN_MS);
 	/* For the part of those that take part now: MariaDB's receivers need a second to stop when their source is dead. */
 	ctx->patience_ms = clock_now_ms() + 3000;
 	ctx->moment_ms = clock_now_ms() + 250;
@@ -65,6 +121,12 @@ static struct verdict notify_round(struct context *ctx)
 		ctx->near_ms = ctx->patience_ms + 3000;
 	struct facts facts = {0};
 	struct verdict verdict = run_loop(ctx, decide_round, LOOK_SERVER | LOOK_MARK | LOOK_PEERS, &facts);
+	if (round_is_premature(&ctx->config, &facts, unstable)) {
+		promotion_postpone(ctx, *verdict.reason ? verdict.reason : "waits for the other nodes");
+		clock_pause_ms(ABORT_ARRIVES_MS);
+	} else if (round_awaits_applier(&ctx->config, &facts)) {
+		verdict = applier_await(ctx, &facts, verdict);
+	}
 	history_elected(ctx);
 	bool in_vain = round_in_vain(&ctx->config, &facts), gives_way = round_gives_way(&ctx->config, &facts);
 	if (gives_way) {
@@ -220,6 +282,18 @@ static void end_alone(struct context *ctx)
 	facts_clear(&facts);
 }
 
+/* Calls off a demotion that is due only to a merge of partitions. The CIB that wins a merge may lack the primary's score, and writing it
+ * again aborts the transition. */
+static void score_restore(struct context *ctx)
+{
+	_cleanup_free_ char *score = NULL;
+	if (corosync_membership_age_ms() > MERGED_MS ||
+	    cluster_score_get(ctx->config.instance.resource, &score, ctx->patience_ms, &ctx->last) || !score)
+		return;
+	score_mend(ctx);
+	clock_pause_ms(ABORT_ARRIVES_MS);
+}
+
 #define EVENTS_MS 500
 
 /* Notes what the user has changed of the events since the last monitor, while clients can still write. */
@@ -248,6 +322,8 @@ struct verdict action_notify(struct context *ctx)
 	bool demotes = str_equal(in->notify_type, "pre") && str_equal(in->notify_operation, "demote");
 	if (demotes)
 		history_noticed(ctx);
+	if (demotes && in->clustered && str_equal(in->notify_demote, in->node))
+		score_restore(ctx);
 	if (demotes && ctx->config.manage_events && str_equal(in->notify_demote, in->node))
 		events_hand_over(ctx);
 	if (demotes && !in->notify_promote) {

@@ -14,6 +14,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/sql.h"
+#include "run/action/rehearsal.h"
 #include "run/binlog/binlogs.h"
 #include "run/cluster/instances.h"
 #include "run/node/archiver_status.h"
@@ -91,7 +92,7 @@ char *warnings_of_loop(struct context *ctx, const struct facts *facts, struct wa
 static bool room_is_scarce(const struct context *ctx, struct error *why)
 {
 	_cleanup_free_ char *binlogs = binlogs_directory(ctx);
-	return room_foresee(ctx->config.datadir, why) || (binlogs && room_foresee(binlogs, why));
+	return room_foresee(ctx->config.datadir, why) || (binlogs && room_foresee(binlogs, why)) || room_check(ctx->state_dir, why);
 }
 
 static void room_gather(const struct context *ctx, bool well, struct warnings *warnings)
@@ -144,6 +145,8 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 		warnings->of[WARNING_FOLLOWER] = followers_tend(ctx, facts->primary_epoch, verdict_is_well(verdict));
 	settings_gather(ctx, verdict, warnings);
 	archive_gather(ctx, warnings);
+	warnings->of[WARNING_ADDRESS] = str_dup(facts->address_fault);
+	warnings->of[WARNING_REHEARSAL] = rehearsal_tend(ctx, facts);
 	warnings->of[WARNING_LOST] = aside_lost(ctx);
 	if (facts->server.unguarded == TRI_YES)
 		warnings->of[WARNING_PLUGIN] =

@@ -41,10 +41,7 @@ static void clone_ask(struct context *ctx)
 			    *now = str_printf("%llu%s%s%s", (unsigned long long)clone.instances, clone.notified ? "" : SILENT,
 					      loose ? LOOSE : "", loose ? loose : "");
 	ctx->instances_asked = true;
-	if (!clone.unfenced)
-		store_remove(ctx->unfenced_file);
-	else if (store_write(ctx, ctx->unfenced_file, "", &err))
-		log_warning("%s", err.sentence);
+	free(clone.places);
 	if (store_write(ctx, ctx->first_file, first ? first : "", &err) || store_write(ctx, ctx->led_file, led ? led : "", &err) ||
 	    store_write(ctx, ctx->instances_file, now, &err))
 		log_warning("%s", err.sentence);

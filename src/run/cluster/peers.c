@@ -18,6 +18,7 @@
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
+#include "io/knock.h"
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/cluster/publish.h"
@@ -74,14 +75,15 @@ static int peers_read(struct context *ctx, const char *suffix, struct facts *fac
 	return rc;
 }
 
-void peers_glance(struct context *ctx, struct facts *facts)
+int peers_glance(struct context *ctx, struct facts *facts)
 {
 	_cleanup_free_ char *name = state_name(ctx);
 	struct attr_values values = {0};
-	(void)cluster_attr_query(name, &values, ctx->deadline_ms, &ctx->last);
+	int rc = cluster_attr_query(name, &values, ctx->deadline_ms, &ctx->last);
 	for (size_t i = 0; i < values.count; i++)
 		(void)peer_read(ctx, "", &values.items[i], facts);
 	attr_values_clear(&values);
+	return rc;
 }
 
 static int synced_read(struct context *ctx, struct facts *facts)
@@ -252,4 +254,15 @@ void primary_observe(struct context *ctx, unsigned int look, struct facts *facts
 	peer_observe(ctx, look, facts_peer(facts, primary->name), 3000);
 	if (source != primary)
 		peer_observe(ctx, look & ~(unsigned int)LOOK_OBSTACLE, facts_peer(facts, source->name), 3000);
+}
+
+#define RESOLVE_MS 200
+
+char *peers_addresses(const struct facts *facts, bool voters_only)
+{
+	struct strbuf out = {0};
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (facts->peers[i].address && !(voters_only && facts->peers[i].role == ROLE_LEAF))
+			host_addresses_add(&out, facts->peers[i].address, clock_now_ms() + RESOLVE_MS);
+	return strbuf_take(&out);
 }

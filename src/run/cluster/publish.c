@@ -127,8 +127,10 @@ int publish_state(struct context *ctx, const struct facts *facts, struct error *
 {
 	struct published p;
 	_cleanup_free_ char *name = state_name(ctx), *now = state_text(&ctx->config, facts, ctx->sources_known);
-	if (cluster_attr_set(name, now, ATTR_PRIVATE, ctx->deadline_ms, err))
+	if (cluster_attr_set(name, now, ATTR_PRIVATE, ctx->deadline_ms, err)) {
+		store_remove(ctx->published_file);
 		return -1;
+	}
 	published_read(ctx, &p);
 	published_write(ctx, clock_now_ms(), p.score, now);
 	published_clear(&p);
@@ -154,7 +156,7 @@ void publish_score(struct context *ctx, const struct facts *facts)
 	published_read(ctx, &p);
 	if (!str_equal(p.score, text) && (score == SCORE_NONE || !waits_for_primary(facts, &p))) {
 		if (cluster_score_set(ctx->config.instance.resource, score == SCORE_NONE ? NULL : text, ctx->deadline_ms, &err)) {
-			log_warning("promotion score: %s", err.sentence);
+			attribute_update_failed(ctx, "for the promotion score", ctx->published_file, &err);
 		} else {
 			if (p.score && score == SCORE_NONE)
 				log_info("no promotion score: %s", unfit.text);
@@ -305,11 +307,11 @@ static void publish_attr(struct context *ctx, const char *suffix, const char *fi
 {
 	struct error err = {0};
 	_cleanup_free_ char *name = str_printf("%s-%s", ctx->config.instance.resource, suffix), *before = NULL;
-	if (!ctx->config.instance.clustered || file_read(file, 512, &before, &err) || str_equal(before ? before : "", value) ||
+	if (!ctx->config.instance.clustered || file_read(file, 1024, &before, &err) || str_equal(before ? before : "", value) ||
 	    (!urgent && !settled(ctx)))
 		return;
 	if (cluster_attr_set(name, *value ? value : NULL, ATTR_TRANSIENT, ctx->deadline_ms, &err) || store_write(ctx, file, value, &err))
-		log_warning("node attribute %s: %s", name, err.sentence);
+		attribute_update_failed(ctx, name, file, &err);
 }
 
 void publish_word(struct context *ctx, const char *word)

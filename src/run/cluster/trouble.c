@@ -12,6 +12,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/verdict.h"
+#include "core/health/decide_drain.h"
 #include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -42,6 +43,12 @@ static bool is_said(const char *file, const char *before, const char *sentence)
 	       (*sentence && words_equal(before, sentence) && file_age_ms(file, &age_ms) && age_ms < NUMBERS_MS);
 }
 
+void attribute_update_failed(const struct context *ctx, const char *name, const char *file, const struct error *why)
+{
+	log_warning("node attribute %s: %s", name, why->sentence);
+	(void)store_write(ctx, file, "?", NULL);
+}
+
 /* renew: the cluster may have forgotten it. */
 static void say(struct context *ctx, const char *what, const char *file, const char *sentence, bool renew)
 {
@@ -52,7 +59,7 @@ static void say(struct context *ctx, const char *what, const char *file, const c
 	if (file_read(file, 1024, &before, &err) || (is_said(file, before ? before : "", plain) && !(renew && *plain)))
 		return;
 	if (cluster_attr_set(name, *plain ? plain : NULL, ATTR_PRIVATE, ctx->deadline_ms, &err) || store_write(ctx, file, plain, &err))
-		log_warning("node attribute %s: %s", name, err.sentence);
+		attribute_update_failed(ctx, name, file, &err);
 }
 
 #define ASIDE_MAX 20 /* an attribute has no room for more */
@@ -78,13 +85,14 @@ static const char *restart_pending(const struct context *ctx)
 }
 
 /* A primary has said that as its trouble; a replica is none the worse for it. */
-static void notes_say(struct context *ctx, bool renew)
+static void notes_say(struct context *ctx, const struct facts *facts, bool renew)
 {
 	struct archiver_status status;
 	struct error why = {0};
 	bool archives = archiver_status_read(ctx, &status);
 	bool fails = archives && archiver_status_check(&ctx->config, &status, clock_wall_s(), &why) && why.reason == REASON_ARCHIVE_LATE;
-	const char *pending = restart_pending(ctx);
+	_cleanup_free_ char *delay = failover_delay_text(facts);
+	const char *pending = delay ? delay : restart_pending(ctx);
 	_cleanup_free_ char *state = archives ? str_printf("%s %llu", fails ? "failing" : "ok", (unsigned long long)status.backup_s)
 					      : str_dup(""),
 			    *before = store_read(ctx->archive_said_file, 64);
@@ -114,7 +122,9 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 			    *before = store_read(ctx->receives_file, 32);
 	if (renew || !str_equal(stamp, before))
 		say(ctx, "receives", ctx->receives_file, stamp, true);
-	notes_say(ctx, renew);
+	notes_say(ctx, facts, renew);
+	_cleanup_free_ char *unready = facts->local_role == ROLE_REPLICA ? store_read(ctx->rehearsal_file, 1024) : NULL;
+	say(ctx, "unready", ctx->unready_file, unready ? unready : "", renew);
 	_cleanup_free_ char *until = renew && ctx->config.certificates ? store_read(ctx->tls_until_file, 32) : NULL;
 	if (renew)
 		say(ctx, "certificate", ctx->tls_said_file, until ? until : "", true);
@@ -147,6 +157,7 @@ void explain_no_more(struct context *ctx)
 	say(ctx, "trouble", ctx->trouble_file, "", false);
 	say(ctx, "unfit", ctx->unfit_file, "", false);
 	say(ctx, "note", ctx->note_file, "", false);
+	say(ctx, "unready", ctx->unready_file, "", false);
 	say(ctx, "archive", ctx->archive_said_file, "", false);
 	say(ctx, "receives", ctx->receives_file, "", false);
 	say(ctx, "reason", ctx->reason_file, "", false);

@@ -56,7 +56,11 @@ static int local_write(const struct context *ctx, const struct local_state *stat
 	_cleanup_free_ char *record = record_fields(&state->record), *identity = identity_field(&state->identity);
 	_cleanup_free_ char *text = str_printf("promised=%llu primary_epoch=%llu role=%s%s%s\n", (unsigned long long)state->promised,
 					       (unsigned long long)state->primary_epoch, role_name(state->role), record, identity);
-	return store_write_durably(ctx, ctx->local_file, text, err);
+	if (store_write_durably(ctx, ctx->local_file, text, err))
+		return file_write_by_spare(ctx->local_file, ctx->spare_file, text, NULL);
+	if (path_exists(ctx->spare_file) == PRESENCE_NO)
+		(void)store_write(ctx, ctx->spare_file, text, NULL);
+	return 0;
 }
 
 /* Longer than a busy disk takes for the few bytes of another process. */
@@ -164,4 +168,18 @@ static int drop_role(struct local_state *state, const void *what, struct error *
 int local_drop_role(const struct context *ctx, struct error *err)
 {
 	return local_change(ctx, drop_role, NULL, err);
+}
+
+static int unchanged(struct local_state *state, const void *what, struct error *err)
+{
+	(void)state, (void)what, (void)err;
+	return 1;
+}
+
+int local_rehearse(const struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *trial = str_printf("%s.trial", ctx->spare_file);
+	if (path_exists(ctx->spare_file) == PRESENCE_YES && store_write_durably(ctx, trial, "trial\n", NULL) == 0)
+		return file_remove(trial, err);
+	return local_change(ctx, unchanged, NULL, err);
 }

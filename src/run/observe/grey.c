@@ -9,6 +9,7 @@
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/health/decide_drain.h"
 #include "core/health/decide_grey.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -29,7 +30,7 @@ enum {
 	STARVED_PERCENT = 70 /* of the time: a thread that has much to do waits for a processor, and not all of them for a moment each */
 };
 #define IDLE_BYTES_PER_MS 1024 /* a disk that does no more is slow, and not this */
-#define TICK_MS 10 /* of /proc, on every machine */
+#define TICK_MS 10	       /* of /proc, on every machine */
 
 /* What stands in ctx->grey_file, and in ctx->appliers_file: when they were first seen to wait, and the disk to be ill besides; when a transaction was last seen to have ended,
  * and when the server was last seen to work; what it had done at the last look. */
@@ -268,6 +269,29 @@ bool appliers_hang(const struct context *ctx, struct facts *facts)
 	return false;
 }
 
+static void statement_observe(struct context *ctx, struct grey_facts *grey)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct error ignored;
+	if (ctx->sql && context_query(ctx, ctx->sql, STATEMENT_APPLIED_NOW, &rows, &ignored, NULL) == SQL_OK)
+		grey->statement = statement_beginning(sql_value(&rows, 0, "found"));
+}
+
+#define WEDGED_MS 20000
+
+bool appliers_are_wedged(struct context *ctx, struct facts *facts)
+{
+	uint64_t now = clock_now_ms(), applied = gtid_set_count(facts->server.executed);
+	struct seen seen = seen_read(ctx->appliers_file);
+	uint64_t bytes = seen.bytes;
+	statement_observe(ctx, &facts->grey);
+	if (seen.pid != (uint64_t)ctx->server.pid || applied != seen.written)
+		seen = (struct seen){.pid = (uint64_t)ctx->server.pid, .still_ms = now, .written = applied};
+	if (look_counts(ctx, &seen, now))
+		seen_write(ctx, ctx->appliers_file, &seen);
+	return now - seen.still_ms >= WEDGED_MS && now - seen.busy_ms >= WEDGED_MS && seen.bytes - bytes < 1 << 20;
+}
+
 static size_t tangled(struct context *ctx, bool cut, struct error *err)
 {
 	struct sql_rows rows = {0};
@@ -300,6 +324,8 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 	if (!grey->still_ms)
 		return;
 	disk_suspect(ctx, facts, true);
+	if (decide_disk(facts, OCF_DEGRADED).step == STEP_NONE)
+		statement_observe(ctx, grey);
 	if (facts_disk_ill(facts) || context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ignored, NULL) != SQL_OK)
 		return;
 	grey->tangled = tri_of(tangled(ctx, false, &ignored));

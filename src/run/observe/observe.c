@@ -157,6 +157,9 @@ static void observe_action(const struct context *ctx, struct facts *facts)
 	if (file_age_ms(ctx->disconnected_file, &age_ms))
 		facts->disconnected_ms = age_ms;
 	facts->disconnected_before = tri_of(facts->disconnected_ms >= 1000); /* two monitors may coincide */
+	facts->rejoining = tri_of(file_age_ms(ctx->outside_file, &age_ms) && age_ms < REJOIN_MS);
+	facts->primary_heard = tri_of(file_age_ms(ctx->heard_file, &age_ms) && age_ms < REJOIN_MS);
+	facts->address_fault = store_read(ctx->address_fault_file, 512);
 	facts->moment_over = tri_of(now >= ctx->moment_ms);
 	facts->patience_over = tri_of(now >= ctx->patience_ms);
 	facts->close_failures = ctx->close_failures;

@@ -10,22 +10,40 @@
 #include "io/proc.h"
 
 #define ANSWER_MS 1000
+#define CMAPCTL "/usr/sbin/corosync-cmapctl"
+
+/* Returns what one of Corosync's tools prints, whatever its exit status, or NULL. The caller frees. */
+static char *tool_output(const char *path, const char *first, const char *second)
+{
+	char *const argv[] = {(char *)path, (char *)first, (char *)second, NULL};
+	char *output = NULL;
+	struct error ignored;
+	(void)proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, NULL, &output, NULL, &ignored);
+	return output;
+}
+
+char *corosync_keys(const char *prefix)
+{
+	return tool_output(CMAPCTL, str_starts(prefix, "stats.") ? "-mstats" : "-micmap", prefix);
+}
+
+char *corosync_quorum_status(void)
+{
+	return tool_output("/usr/sbin/corosync-quorumtool", "-s", NULL);
+}
 
 struct totem corosync_totem(void)
 {
-	char *const argv[] = {(char *)"/usr/sbin/corosync-cmapctl", (char *)"runtime.config.totem", NULL};
-	const struct proc_helper helper = {.argv = argv, .input = -1};
-	_cleanup_free_ char *said = NULL, *file = NULL;
+	_cleanup_free_ char *running = corosync_keys("runtime.config.totem"), *file = NULL;
 	struct totem totem;
-	struct error ignored;
-	if (proc_help(&helper, clock_now_ms() + ANSWER_MS, NULL, &said, NULL, &ignored) == 0 && totem_of_cmap(said, &totem))
+	if (totem_of_cmap(running, &totem))
 		return totem;
-	(void)file_read(COROSYNC_CONF, 1 << 20, &file, &ignored);
+	(void)file_read(COROSYNC_CONF, 1 << 20, &file, NULL);
 	return totem_of_file(file);
 }
 
 /* It stores the number of each membership. Neither the CIB nor the fencer has a time for a fencing that is under way. */
-int64_t corosync_changed_at(void)
+uint64_t corosync_membership_age_ms(void)
 {
 	glob_t found = {0};
 	uint64_t newest_ms = UINT64_MAX, age_ms;
@@ -34,6 +52,12 @@ int64_t corosync_changed_at(void)
 		if (file_age_ms(found.gl_pathv[i], &age_ms) && age_ms < newest_ms)
 			newest_ms = age_ms;
 	globfree(&found);
+	return newest_ms;
+}
+
+int64_t corosync_changed_at(void)
+{
+	uint64_t newest_ms = corosync_membership_age_ms();
 	return newest_ms / 1000 < clock_wall_s() ? (int64_t)(clock_wall_s() - newest_ms / 1000) : 0;
 }
 
@@ -42,7 +66,8 @@ static bool systemctl(const char *verb)
 	char *const argv[] = {(char *)"/usr/bin/env", (char *)"systemctl", (char *)"--no-block", (char *)verb, (char *)"corosync", NULL};
 	struct error ignored;
 	int status = 0;
-	return proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, &status, NULL, NULL, &ignored) == 0 &&
+	return proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, &status, NULL, NULL, &ignored) ==
+		   0 &&
 	       status == 0;
 }
 

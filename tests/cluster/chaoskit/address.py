@@ -3,14 +3,20 @@ import contextlib
 import threading
 import time
 
-from labkit.shell import read_text
+from labkit.shell import read_text, run
 
 BOUND_S = 5         # doc/how-to/without-fencing.md, for the default timing
 
 
 def holders(lab):
-    """One that is paused answers nobody."""
-    return [node.name for node in lab.answering_nodes() if (init := node.init()) and f"-- {lab.vip}\n" in read_text(f"/proc/{init[0]}/net/fib_trie", "")]
+    """One that is paused answers nobody, and neither does one whose guard has silenced the address."""
+    nodes = [node for node in lab.answering_nodes() if (init := node.init()) and f"-- {lab.vip}\n" in read_text(f"/proc/{init[0]}/net/fib_trie", "")]
+    return [node.name for node in nodes if len(nodes) == 1 or not is_silenced(lab, node)]
+
+
+def is_silenced(lab, node):
+    init = node.init()
+    return not init or f"arp saddr ip {lab.vip} drop" in run(["nsenter", "-t", str(init[0]), "-n", "nft", "list ruleset netdev"], check=False).stdout
 
 
 class AddressWatch(threading.Thread):

@@ -4,6 +4,7 @@
       <cluster_property_set id="cib-bootstrap-options">
         <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true" />
         <nvpair id="cib-bootstrap-options-start-failure-is-fatal" name="start-failure-is-fatal" value="false" />
+        <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="freeze"/>
         <nvpair id="cib-bootstrap-options-load-threshold" name="load-threshold" value="10000%" />
         <nvpair id="cib-bootstrap-options-cluster-delay" name="cluster-delay" value="10s" />
       </cluster_property_set>

@@ -5,6 +5,7 @@
         <nvpair id="cib-bootstrap-options-load-threshold" name="load-threshold" value="10000%"/>
         <nvpair id="cib-bootstrap-options-cluster-delay" name="cluster-delay" value="10s"/>
         <nvpair id="cib-bootstrap-options-start-failure-is-fat" name="start-failure-is-fatal" value="false"/>
+        <nvpair id="cib-bootstrap-options-no-quorum-policy" name="no-quorum-policy" value="freeze"/>
       </cluster_property_set>
     </crm_config>
     <nodes>

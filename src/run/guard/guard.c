@@ -1,4 +1,4 @@
-#include "run/action/guard.h"
+#include "run/guard/guard.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -6,12 +6,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "base/error.h"
-#include "base/str.h"
-#include "core/config/credentials.h"
-#include "core/config/instance.h"
 #include "core/config/totem.h"
-#include "core/facts/facts.h"
 #include "core/facts/ownership.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
@@ -20,17 +15,22 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
-#include "io/proc.h"
 #include "run/cluster/peers.h"
-#include "run/node/context.h"
+#include "run/guard/guard_address.h"
+#include "run/guard/guard_links.h"
+#include "run/guard/guard_peers.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/system/corosync.h"
+#include "run/traffic/filter.h"
 
 enum {
 	POLL_MS = 250,
 	ANSWER_MS = 500,
 	PEERS_MS = 1000,
+	PEERS_RARELY_MS = 3000, /* where only their addresses are needed */
+	ADDRESS_MS = 1000,
+	FILTER_MS = 2000, /* it is renewed, because the reload of a firewall removes it */
 	SETTLE_MS = 1500, /* a switchover takes less than this */
 	CONTROLLER_MS = 5000,
 	TOTEM_MS = 60000,
@@ -46,14 +46,20 @@ struct guard {
 	struct context *ctx;
 	struct guard_facts facts;
 	bool needed;
-	char *addresses, *cib_state, *totem_state;
+	char *addresses, *places, *cib_state, *totem_state;
+	struct guard_peers peers;
+	struct address_watch address;
+	struct link_watch links;
+	struct local_state local;
+	enum guard_action filter; /* that the packet filter carries out */
 	struct totem totem;
 	uint64_t epoch;		    /* of the last promotion that the guard has seen */
 	struct proc primary_server; /* made writable by the promotion of .epoch; a server started later is read-only */
 	struct proc controller;
-	uint64_t ticks;	     /* the controller's processor time at the last check */
-	uint64_t settled_ms; /* when to read a changed CIB; 0: it has not changed */
-	uint64_t peers_ms, controller_ms, totem_ms, revived_ms;
+	uint64_t ticks;			   /* the controller's processor time at the last check */
+	uint64_t settled_ms;		   /* when to read a changed CIB; 0: it has not changed */
+	uint64_t quorate_ms, suspended_ms; /* since when that is so; 0: it is not */
+	uint64_t peers_ms, controller_ms, totem_ms, revived_ms, address_ms, filter_ms;
 };
 
 /* Tells whether the time *next_ms has come, and if so schedules the next one. */
@@ -85,12 +91,13 @@ static void configuration_observe(struct guard *guard)
 	guard->facts.managed = tri_of(managed);
 	if (cluster_clone(in->resource, &clone, deadline_ms, &ignored))
 		return;
-	guard->needed = clone.unfenced && clone.instances != 1;
+	guard->needed = clone.instances != 1;
+	guard->facts.fenced = !clone.unfenced;
+	guard->facts.freezes = clone.freezes;
+	str_set(&guard->places, clone.places);
 	str_set(&guard->addresses, clone.led);
 	str_set(&guard->cib_state, state);
-	free(clone.led);
-	free(clone.loose);
-	free(clone.first);
+	cluster_clone_clear(&clone);
 }
 
 /* Tells whether the guard should read the CIB now. On a healthy node it waits after a change, because a switchover changes the CIB
@@ -143,9 +150,16 @@ static void quorum_observe(struct guard *guard)
 {
 	enum quorum quorum;
 	guard->facts.corosync_hangs =
-	    quorum_times_out(guard->totem.token_ms + guard->totem.consensus_ms, &quorum) && quorum_times_out(ANSWER_MS, &quorum);
+	    (guard->facts.doubted || quorum_times_out(guard->totem.token_ms + guard->totem.consensus_ms, &quorum)) &&
+	    quorum_times_out(ANSWER_MS, &quorum);
 	guard->facts.quorum = quorum == QUORUM_UNKNOWN ? TRI_UNKNOWN : tri_of(quorum == QUORUM_YES);
 	guard->facts.unsure_ms = quorum == QUORUM_UNKNOWN ? guard->facts.unsure_ms + POLL_MS : 0;
+	if (quorum != QUORUM_YES || !guard->quorate_ms)
+		guard->quorate_ms = quorum == QUORUM_YES ? clock_now_ms() : 0;
+	if (why_not_in_cluster(&guard->facts)) {
+		guard->facts.doubted = true;
+		(void)store_write(guard->ctx, guard->ctx->outside_file, "", NULL);
+	}
 }
 
 /* Tells whether Pacemaker's controller shows a sign of life: it has used the processor since the last call, waits for it, or answers. One
@@ -170,10 +184,25 @@ static void pacemaker_observe(struct guard *guard)
 		struct proc next = proc_find_daemon(CONTROLLER, PACEMAKER_USER);
 		guard->controller = next.pid ? next : guard->controller;
 	}
-	if (guard->facts.quorum != TRI_YES || guard->facts.pacemaker_gone)
+	if (guard->facts.quorum != TRI_YES || guard->facts.pacemaker_gone || guard->facts.fenced)
 		guard->facts.frozen_ms = 0;
 	else if (is_due(&guard->controller_ms, CONTROLLER_MS))
 		guard->facts.frozen_ms = controller_works(guard) ? 0 : guard->facts.frozen_ms + CONTROLLER_MS;
+}
+
+/* Reads the other nodes' attributes when that is due. The doubt ends when they were read after quorum had lasted: a Corosync that was
+ * frozen claims quorum until it has noticed its loss. */
+static void peers_observe_due(struct guard *guard, struct facts *others)
+{
+	struct guard_facts *facts = &guard->facts;
+	bool watches = facts->doubted || (facts->primary && !facts->fenced);
+	guard->ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
+	if (facts->quorum != TRI_YES || !is_due(&guard->peers_ms, watches ? PEERS_MS : PEERS_RARELY_MS) || peers_glance(guard->ctx, others))
+		return;
+	if (facts->doubted && clock_now_ms() - guard->quorate_ms >= guard->totem.token_ms + guard->totem.consensus_ms) {
+		facts->doubted = false;
+		store_remove(guard->ctx->published_file); /* so that the next monitor publishes what the cluster has forgotten */
+	}
 }
 
 /* Records whether the local server is the primary, and whether a later election has superseded it. The peers are read before the local
@@ -181,24 +210,77 @@ static void pacemaker_observe(struct guard *guard)
 static void role_observe(struct guard *guard)
 {
 	struct context *ctx = guard->ctx;
-	struct facts others = {0};
-	struct local_state local;
+	_cleanup_(facts_clear) struct facts others = {0};
 	struct error ignored;
-	ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
-	if (guard->primary_server.pid && guard->facts.quorum == TRI_YES && is_due(&guard->peers_ms, PEERS_MS))
-		peers_glance(ctx, &others);
-	bool known = local_read(ctx, &local, &ignored) == 0;
-	if (known && local.role != ROLE_PRIMARY)
+	peers_observe_due(guard, &others);
+	bool elected = guard->facts.primary && guard->suspended_ms && guard_peers_have_elected(&guard->peers, ctx, &guard->local);
+	bool known = local_read(ctx, &guard->local, &ignored) == 0;
+	if (known && guard->local.role != ROLE_PRIMARY)
 		guard->primary_server.pid = 0;
-	else if (known && local.primary_epoch != guard->epoch &&
+	else if (known && guard->local.primary_epoch != guard->epoch &&
 		 proc_marker_read(ctx->server_marker, &guard->primary_server, &ignored) == 0)
-		guard->epoch = local.primary_epoch;
+		guard->epoch = guard->local.primary_epoch;
 	others.primary_epoch = guard->epoch;
-	if (known)
-		others.identity = local.identity;
+	others.identity = guard->local.identity;
 	ownership_filter_peers(&others);
-	guard->facts.superseded = guard->epoch && is_alive(&guard->primary_server) && facts_superseding(&others);
-	facts_clear(&others);
+	if (!guard->facts.doubted)
+		guard_peers_remember(&guard->peers, &others);
+	guard->facts.primary = is_alive(&guard->primary_server);
+	guard->facts.superseded = guard->epoch && guard->facts.primary && (elected || facts_superseding(&others));
+}
+
+/* Records whether enough replicas follow a primary that is in doubt. On a replica it hastens the reconnection instead. */
+static void replication_tend(struct guard *guard)
+{
+	struct guard_facts *facts = &guard->facts;
+	uint64_t voters = guard->local.record.voters;
+	bool doubted = facts->doubted && (facts->managed != TRI_NO || guard->suspended_ms);
+	facts->followed = doubted && facts->primary && voters > 1 &&
+			  guard_peers_following(&guard->peers, guard->ctx, &guard->primary_server) >= voters / 2;
+	if (facts->followed)
+		(void)store_write(guard->ctx, guard->ctx->followed_file, "", NULL);
+	facts->suspended_ms = guard->suspended_ms ? clock_now_ms() - guard->suspended_ms + 1 : 0;
+	facts->filter_failed = facts->filter_failed && facts->doubted;
+	if (doubted && !facts->primary)
+		guard_peers_reconnect(&guard->peers, guard->ctx);
+}
+
+/* Suspends or refuses the clients of the local server. */
+static void clients_suspend(struct guard *guard, enum guard_action action, const char *why)
+{
+	struct error err;
+	bool changed = action != guard->filter;
+	if (!is_due(&guard->filter_ms, FILTER_MS) && !changed)
+		return;
+	if (filter_suspend(guard->ctx, guard->peers.addresses, guard->facts.fenced ? "" : guard->addresses, action != GUARD_SUSPEND,
+			   &err)) {
+		guard->facts.filter_failed = !guard->suspended_ms;
+		log_warning("%s, and clients cannot be suspended: %s", why, err.sentence);
+		return;
+	}
+	guard->filter = action;
+	if (changed && action == GUARD_REFUSE)
+		log_warning("%s: %u client connections are closed", why,
+			    proc_end_clients(&guard->primary_server, (unsigned int)guard->ctx->config.port));
+	if (!guard->suspended_ms) {
+		guard->suspended_ms = clock_now_ms();
+		log_warning("%s: clients are suspended, and the server runs on", why);
+	}
+}
+
+/* Lets clients reach the local server again, also after an earlier guard has suspended them. */
+static void clients_resume(struct guard *guard)
+{
+	struct error err;
+	if (filter_resume(guard->ctx, &err)) {
+		if (is_due(&guard->filter_ms, REVIVE_MS))
+			log_warning("the packet filter cannot be removed: %s", err.sentence);
+		return;
+	}
+	if (guard->suspended_ms && guard->facts.primary)
+		log_info("clients are served again, after %.1f s", (double)guard->facts.suspended_ms / 1000);
+	guard->suspended_ms = 0;
+	guard->filter = GUARD_SERVE;
 }
 
 /* Kills the server if it is the primary, waits briefly for its end, and removes the virtual IPs. Destructive. For the agent it writes
@@ -216,9 +298,9 @@ static void step_down(struct guard *guard, const char *why)
 	}
 	guard->primary_server.pid = 0;
 	if (proc_drop_addresses(guard->addresses))
-		log_warning("%s, and there is no fencing: removes the virtual IP %s", why, guard->addresses);
+		log_warning("%s: removes the virtual IP %s", why, guard->addresses);
 	if (primary)
-		log_warning("%s, and there is no fencing: has killed the primary's server", why);
+		log_warning("%s: has killed the primary's server", why);
 }
 
 /* Kills all of Pacemaker's daemons on this node. Destructive. The other nodes see the node leave, and systemd starts Pacemaker
@@ -245,6 +327,38 @@ static bool is_current_guard(const struct context *ctx)
 	return proc_marker_read(ctx->guard_marker, &named, &ignored) == 0 && named.pid == getpid() && !proc_is_replaced(&named);
 }
 
+/* Carries out a verdict. After a step down the filter stays, because Pacemaker may start the address again until it has demoted. */
+static void verdict_apply(struct guard *guard, struct guard_verdict verdict)
+{
+	if (verdict.action == GUARD_STEP_DOWN)
+		step_down(guard, verdict.why);
+	if (verdict.action == GUARD_SERVE)
+		clients_resume(guard);
+	else if (verdict.action != GUARD_STEP_DOWN || guard->suspended_ms)
+		clients_suspend(guard, verdict.action, verdict.why);
+	if (verdict.ends_pacemaker)
+		pacemaker_kill();
+	/* Corosync's systemd unit does not restart it after a crash, and Pacemaker waits for Corosync. */
+	if (verdict.action == GUARD_STEP_DOWN && guard->facts.unsure_ms >= CRASHED_MS && is_due(&guard->revived_ms, REVIVE_MS) &&
+	    corosync_revive())
+		log_warning("Corosync has crashed, and there is no fencing: has started it again");
+}
+
+/* Returns the addresses of the primary, or NULL if that is this node or is not known. */
+static const char *source_addresses(const struct guard *guard)
+{
+	return guard->facts.primary ? NULL : guard->peers.primary.text;
+}
+
+/* Sleeps until the next look, and notes if the machine was paused meanwhile. Its Corosync then takes the other nodes for lost. */
+static void guard_sleep(struct guard *guard, uint64_t until_ms)
+{
+	uint64_t began_ms = clock_now_ms();
+	link_watch_sleep(&guard->links, guard->ctx, source_addresses(guard), until_ms);
+	if (clock_now_ms() - began_ms > POLL_MS + guard->totem.token_ms)
+		guard->links.resumed_ms = clock_now_ms();
+}
+
 static int guard_main(void *data)
 {
 	struct guard *guard = data;
@@ -252,7 +366,8 @@ static int guard_main(void *data)
 	(void)setpriority(PRIO_PROCESS, 0, PRIO_MIN);
 	credentials_clear(&guard->ctx->credentials);
 	log_open(guard->ctx->config.instance.resource, "guard", NULL, NULL);
-	for (; is_current_guard(guard->ctx); clock_pause_ms(POLL_MS)) {
+	for (uint64_t next_ms; is_current_guard(guard->ctx); guard_sleep(guard, next_ms)) {
+		next_ms = clock_now_ms() + POLL_MS;
 		totem_observe(guard);
 		quorum_observe(guard);
 		pacemaker_observe(guard);
@@ -263,15 +378,16 @@ static int guard_main(void *data)
 			break;
 		if (guard->facts.pacemaker_gone && guard->facts.managed != TRI_NO)
 			maintenance_observe(guard);
-		struct guard_verdict verdict = decide_guard(&guard->facts);
-		if (verdict.why)
-			step_down(guard, verdict.why);
-		if (verdict.ends_pacemaker)
-			pacemaker_kill();
-		/* Corosync's systemd unit does not restart it after a crash, and Pacemaker waits for Corosync. */
-		if (verdict.why && guard->facts.unsure_ms >= CRASHED_MS && is_due(&guard->revived_ms, REVIVE_MS) && corosync_revive())
-			log_warning("Corosync has crashed, and there is no fencing: has started it again");
+		replication_tend(guard);
+		verdict_apply(guard, decide_guard(&guard->facts));
+		guard->links.totem = guard->facts.fenced ? (struct totem){0} : guard->totem;
+		link_watch(&guard->links, guard->ctx, source_addresses(guard));
+		if (is_due(&guard->address_ms, ADDRESS_MS))
+			address_watch(&guard->address, guard->ctx, guard->places, guard->facts.primary);
 	}
+	clients_resume(guard);
+	store_remove(guard->ctx->address_fault_file);
+	link_watch_end(&guard->links, guard->ctx);
 	cluster_close();
 	return 0;
 }
@@ -282,20 +398,22 @@ void guard_tend(struct context *ctx, bool primary)
 	struct proc running;
 	struct error err;
 	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts_lone(&ctx->config) ||
-	    path_exists(ctx->unfenced_file) != PRESENCE_YES ||
+	    path_exists(ctx->led_file) != PRESENCE_YES ||
 	    (proc_marker_read(ctx->guard_marker, &running, &err) == 0 && is_alive(&running)) || local_read(ctx, &local, &err))
 		return;
 	struct guard guard = {.ctx = ctx, .needed = true, .addresses = store_read(ctx->led_file, 4096), .epoch = local.primary_epoch};
+	guard.facts.doubted = path_exists(ctx->suspended_file) == PRESENCE_YES;
 	if (primary)
 		guard.primary_server = ctx->server;
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
 	if (store_make(ctx, STORE_LASTING, &err) || proc_detach(ctx->guard_marker, ctx->worker_log, guard_main, &guard, &err))
-		log_warning("the guard that replaces fencing is not running here: %s", err.sentence);
+		log_warning("the guard is not running here: %s", err.sentence);
 	free(guard.addresses);
 }
 
 void guard_end(struct context *ctx)
 {
 	store_remove(ctx->guard_marker);
+	(void)filter_resume(ctx, &ctx->last);
 }

@@ -1,0 +1,12 @@
+/* decide_primary.h - the monitor's decision for a primary whose server answers. Pure. */
+#ifndef SYSTOLE_CORE_ACTION_DECIDE_PRIMARY_H
+#define SYSTOLE_CORE_ACTION_DECIDE_PRIMARY_H
+
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+
+/* Decides whether the primary is superseded, and whether its commits wait for replicas or go on without them. */
+struct verdict decide_monitor_primary(const struct config *config, const struct facts *facts);
+
+#endif

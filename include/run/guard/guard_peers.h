@@ -1,0 +1,31 @@
+/* guard_peers.h - what the guard finds out about the other nodes while Corosync cannot tell. */
+#ifndef SYSTOLE_RUN_GUARD_GUARD_PEERS_H
+#define SYSTOLE_RUN_GUARD_GUARD_PEERS_H
+
+#include "base/str.h"
+#include "core/facts/facts.h"
+#include "io/proc.h"
+#include "run/node/context.h"
+#include "run/node/local.h"
+
+#define REPLICATION_SILENT_MS 2400 /* an idle source sends a heartbeat every two seconds */
+
+struct guard_peers {
+	struct facts known;	  /* name, address, port and role of each node that has ever published them */
+	char *addresses, *voters; /* numeric: of all those nodes, and of the voters */
+	struct strbuf primary;	  /* and of the one that was last seen as the primary */
+	size_t asked;		  /* how often one was asked for its epoch */
+	uint64_t resolve_ms;	  /* when to resolve the names again */
+};
+
+/* Remembers the nodes in `others`, whose attributes vanish when they are cut off. */
+void guard_peers_remember(struct guard_peers *peers, const struct facts *others);
+/* Counts the voters whose replication connection to the local server is alive. A voter closes it before it reports in an election.
+ * Silent connections are closed, because MariaDB 10.11 stalls all logins when a replica reconnects while they are open. */
+uint64_t guard_peers_following(const struct guard_peers *peers, struct context *ctx, const struct proc *server);
+/* Asks the server of one node, each call of the next, and tells whether it has this database with a later epoch than `local`'s. */
+bool guard_peers_have_elected(struct guard_peers *peers, struct context *ctx, const struct local_state *local);
+/* Makes a replica's receiver reconnect about once a second while its source is silent. TCP's back-off would double the outage. */
+void guard_peers_reconnect(const struct guard_peers *peers, struct context *ctx);
+
+#endif

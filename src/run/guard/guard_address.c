@@ -1,0 +1,73 @@
+#include "run/guard/guard_address.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "run/node/store.h"
+
+enum {
+	/* A primary reports a fault later than a replica, and a repair sooner. So a fault of all nodes at once moves nothing. */
+	LASTING_LOOKS = 5,
+	ABSENT_LOOKS = 3,
+	ANSWER_MS = 500,
+};
+
+#define CANNOT_RUN "the virtual IP %s cannot run on this node: "
+
+static char *why_not_connected(const char *ip, const char *nic, const struct interface *interface)
+{
+	if (interface->carrier || interface->routed)
+		return NULL;
+	if (*interface->name)
+		return str_printf(CANNOT_RUN "%s %s", ip, interface->name, interface->up ? "has no carrier" : "is down");
+	return *nic ? str_printf(CANNOT_RUN "there is no interface %s", ip, nic)
+		    : str_printf(CANNOT_RUN "no interface is in its network", ip);
+}
+
+static char *why_not_started(struct context *ctx, const char *resource, const char *ip)
+{
+	_cleanup_(attr_values_clear) struct attr_values counts = {0};
+	_cleanup_free_ char *name = str_printf("fail-count-%s#start_0", resource);
+	(void)cluster_attr_query(name, &counts, clock_now_ms() + ANSWER_MS, &ctx->last);
+	const char *count = attr_values_get(&counts, ctx->config.instance.node);
+	if (str_empty(count) || str_equal(count, "0"))
+		return NULL;
+	return str_printf(CANNOT_RUN "its start fails, see crm_mon. After you have fixed that: crm_resource --cleanup --resource %s", ip,
+			  resource);
+}
+
+/* Returns why the first address that has a fault cannot run here, or NULL. The caller frees. */
+static char *why_not_runnable(struct address_watch *watch, struct context *ctx, const char *places, bool primary)
+{
+	char *why = NULL;
+	bool absent = false, start_failed = false;
+	for (const char *at = places; !why && !str_empty(at); at += strcspn(at, "\n"), at += *at == '\n') {
+		_cleanup_free_ char *line = str_ndup(at, strcspn(at, "\n"));
+		char resource[128], ip[64], nic[16] = "";
+		struct interface interface;
+		if (sscanf(line, "%127s %63s %15[^:]", resource, ip, nic) < 2 || proc_find_interface(ip, nic, &interface))
+			continue;
+		why = why_not_connected(ip, nic, &interface);
+		if (why || interface.holds)
+			continue;
+		absent = primary;
+		why = watch->absent >= ABSENT_LOOKS || watch->start_failed ? why_not_started(ctx, resource, ip) : NULL;
+		start_failed = why != NULL;
+	}
+	watch->absent = absent ? watch->absent + 1 : 0;
+	watch->start_failed = start_failed;
+	return why;
+}
+
+void address_watch(struct address_watch *watch, struct context *ctx, const char *places, bool primary)
+{
+	_cleanup_free_ char *why = why_not_runnable(watch, ctx, places, primary);
+	watch->faulty = why ? watch->faulty + 1 : 0;
+	watch->well = why ? 0 : watch->well + 1;
+	if (watch->faulty >= (primary ? LASTING_LOOKS : 1))
+		(void)store_write(ctx, ctx->address_fault_file, why, NULL);
+	if (watch->well >= (primary ? 1 : LASTING_LOOKS))
+		store_remove(ctx->address_fault_file);
+}

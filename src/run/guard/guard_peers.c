@@ -1,0 +1,94 @@
+#include "run/guard/guard_peers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "core/facts/topology.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/knock.h"
+#include "run/cluster/peers.h"
+#include "run/node/marks.h"
+
+enum {
+	ANSWER_MS = 400,
+	RESOLVE_MS = 600000,
+};
+
+void guard_peers_remember(struct guard_peers *peers, const struct facts *others)
+{
+	for (size_t i = 0; i < others->peer_count; i++) {
+		const struct peer_facts *now = &others->peers[i];
+		struct peer_facts *known = facts_peer(&peers->known, now->name);
+		if (!str_equal(known->address, now->address) || known->role != now->role)
+			peers->resolve_ms = 0;
+		str_set(&known->address, now->address);
+		known->port = now->port;
+		known->role = now->role;
+	}
+	if (clock_now_ms() < peers->resolve_ms)
+		return;
+	free(peers->addresses);
+	free(peers->voters);
+	peers->addresses = peers_addresses(&peers->known, false);
+	peers->voters = peers_addresses(&peers->known, true);
+	const struct peer_facts *primary = facts_primary(others);
+	if (primary) {
+		strbuf_clear(&peers->primary);
+		host_addresses_add(&peers->primary, primary->address, clock_now_ms() + ANSWER_MS);
+	}
+	peers->resolve_ms = clock_now_ms() + RESOLVE_MS;
+}
+
+/* Reads the passwords for one question. The guard does not keep them, because it lives for months. */
+static int question_begin(struct context *ctx)
+{
+	ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
+	return context_read_credentials(ctx, &ctx->last);
+}
+
+uint64_t guard_peers_following(const struct guard_peers *peers, struct context *ctx, const struct proc *server)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	uint64_t count = 0, port;
+	if (peers->voters && question_begin(ctx) == 0 && context_connect(ctx, ctx->deadline_ms, &ctx->last) == SQL_OK)
+		(void)context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, NULL);
+	for (size_t i = 0; i < rows.rows; i++) {
+		const char *host = sql_value(&rows, i, "Host"), *colon = host ? strrchr(host, ':') : NULL;
+		if (!str_starts(sql_value(&rows, i, "Command"), "Binlog Dump") ||
+		    !str_equal(sql_value(&rows, i, "User"), ctx->credentials.replication.user) || !colon ||
+		    !parse_u64(colon + 1, 1, UINT16_MAX, &port))
+			continue;
+		if (proc_connection_silence(peers->addresses, (unsigned int)port) >= REPLICATION_SILENT_MS)
+			proc_end_silent_connections(server, peers->addresses, (unsigned int)port, REPLICATION_SILENT_MS);
+		count += proc_connection_silence(peers->voters, (unsigned int)port) < REPLICATION_SILENT_MS;
+	}
+	context_disconnect(ctx);
+	credentials_clear(&ctx->credentials);
+	return count;
+}
+
+bool guard_peers_have_elected(struct guard_peers *peers, struct context *ctx, const struct local_state *local)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	const struct peer_facts *peer = peers->known.peer_count ? &peers->known.peers[peers->asked++ % peers->known.peer_count] : NULL;
+	struct identity identity = {0};
+	struct sql *sql = NULL;
+	if (peer && peer->address && ctx->dialect && question_begin(ctx) == 0 &&
+	    context_connect_peer(ctx, peer, ctx->deadline_ms, &sql, &ctx->last) == SQL_OK &&
+	    marks_identity_read(ctx, sql, &identity, &ctx->last) == 0 && identity_equal(&identity, &local->identity))
+		(void)context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, &ctx->last, NULL);
+	sql_close(sql);
+	credentials_clear(&ctx->credentials);
+	return number_or(sql_value(&rows, 0, "epoch"), 0) > local->primary_epoch;
+}
+
+void guard_peers_reconnect(const struct guard_peers *peers, struct context *ctx)
+{
+	struct proc server;
+	/* A copy has connections of its own, which may be silent. */
+	if (peers->addresses && path_exists(ctx->progress_file) == PRESENCE_NO &&
+	    proc_marker_read(ctx->server_marker, &server, NULL) == 0 && server.pid)
+		proc_end_silent_connections(&server, peers->addresses, (unsigned int)ctx->config.port, REPLICATION_SILENT_MS);
+}

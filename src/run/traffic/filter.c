@@ -1,0 +1,125 @@
+#include "run/traffic/filter.h"
+
+#include <string.h>
+
+#include "core/address/address.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "run/node/store.h"
+
+#define NFT_MS 2000
+
+/* Has nft apply a script as one transaction, or only check it. */
+static int nft_run(const char *script, bool check, struct error *err)
+{
+	char *const argv[] = {(char *)"/usr/sbin/nft", (char *)(check ? "-cf" : "-f"), (char *)"@SECRET@", NULL};
+	_cleanup_free_ char *errors = NULL;
+	int status = 0;
+	if (proc_help(&(struct proc_helper){.argv = argv, .input = -1, .secret = script}, clock_now_ms() + NFT_MS, &status, NULL, &errors,
+		      err))
+		return -1;
+	const char *cause = errors && strstr(errors, "Error") ? strstr(errors, "Error") : "it has failed";
+	return status == 0 ? 0 : error_set(err, OCF_ERR_GENERIC, "nft: %.*s", (int)strcspn(cause, "\n"), cause);
+}
+
+/* Reads the next valid address of a list into `text`. Returns nft's word for its family, or NULL at the end. */
+static const char *address_next(const char **list, char text[static IP_TEXT])
+{
+	while (*list && *(*list += strspn(*list, " "))) {
+		_cleanup_free_ char *word = str_ndup(*list, strcspn(*list, " "));
+		struct ip ip;
+		*list += strlen(word);
+		if (ip_parse(word, &ip) && *ip_text(&ip, text))
+			return ip.length == 4 ? "ip" : "ip6";
+	}
+	return NULL;
+}
+
+/* Appends the commands that remove a table, whether it exists or not. */
+static void table_remove(struct strbuf *out, const char *table, const struct context *ctx)
+{
+	strbuf_addf(out, "add table %s-%s\ndelete table %s-%s\n", table, ctx->config.instance.resource, table,
+		    ctx->config.instance.resource);
+}
+
+#define CLIENTS "inet systole"
+#define NEIGHBOURS "netdev systole"
+#define ADMISSION "inet systole.admission"
+#define INPUT_CHAIN "chain input {\ntype filter hook input priority -10;\n"
+#define EGRESS_CHAIN "chain egress%u {\ntype filter hook egress device \"%s\" priority 0;\n"
+
+static void peers_accept(struct strbuf *out, const char *peers)
+{
+	char ip[IP_TEXT];
+	strbuf_add(out, "ip saddr 127.0.0.1 accept\nip6 saddr ::1 accept\n");
+	for (const char *family; (family = address_next(&peers, ip));)
+		strbuf_addf(out, "%s saddr %s accept\n", family, ip);
+}
+
+/* Appends chains that drop ARP and neighbour discovery from the virtual IPs. Only the egress hook sees what their monitors announce. */
+static void neighbours_drop(struct strbuf *out, const char *addresses)
+{
+	struct interface interface;
+	char ip[IP_TEXT];
+	for (unsigned int count = 0; address_next(&addresses, ip); count++) {
+		if (proc_find_interface(ip, "", &interface) || !*interface.name || strchr(interface.name, '"'))
+			continue;
+		strbuf_addf(out, EGRESS_CHAIN "%s %s drop\n}\n", count, interface.name,
+			    strchr(ip, ':') ? "meta l4proto ipv6-icmp ip6 saddr" : "arp saddr ip", ip);
+	}
+}
+
+int filter_suspend(const struct context *ctx, const char *peers, const char *silenced, bool refuse, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf out = {0};
+	_cleanup_free_ char *rule =
+	    str_printf("tcp dport %u %s\n", (unsigned int)ctx->config.port, refuse ? "reject with tcp reset" : "drop");
+	char ip[IP_TEXT];
+	table_remove(&out, CLIENTS, ctx);
+	table_remove(&out, NEIGHBOURS, ctx);
+	strbuf_addf(&out, "table " CLIENTS "-%s {\n" INPUT_CHAIN, ctx->config.instance.resource);
+	for (const char *at = silenced, *family; (family = address_next(&at, ip));)
+		strbuf_addf(&out, "%s daddr %s %s", family, ip, rule);
+	peers_accept(&out, peers);
+	strbuf_addf(&out, "%s}\n}\ntable " NEIGHBOURS "-%s {\n", rule, ctx->config.instance.resource);
+	neighbours_drop(&out, silenced);
+	strbuf_add(&out, "}\n");
+	if ((path_exists(ctx->suspended_file) != PRESENCE_YES && store_write(ctx, ctx->suspended_file, "", err)) ||
+	    nft_run(out.text, false, err))
+		return -1;
+	(void)store_write(ctx, ctx->suspended_file,
+			  refuse ? "Clients of this node are refused until it is back in the cluster."
+				 : "Clients of this node are suspended: they wait, and keep their sessions.",
+			  NULL);
+	return 0;
+}
+
+int filter_resume(const struct context *ctx, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf out = {0};
+	if (path_exists(ctx->suspended_file) == PRESENCE_NO)
+		return 0;
+	table_remove(&out, CLIENTS, ctx);
+	table_remove(&out, NEIGHBOURS, ctx);
+	return nft_run(out.text, false, err) && err->code != OCF_ERR_INSTALLED ? -1 : file_remove(ctx->suspended_file, err);
+}
+
+int filter_prefer_peers(const struct context *ctx, const char *peers, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf out = {0};
+	table_remove(&out, ADMISSION, ctx);
+	strbuf_addf(&out, "table " ADMISSION "-%s {\nset held { type inet_service; timeout 2s; elements = { %u }; }\n" INPUT_CHAIN,
+		    ctx->config.instance.resource, (unsigned int)ctx->config.port);
+	peers_accept(&out, peers);
+	strbuf_add(&out, "tcp dport @held tcp flags & (syn | ack) == syn drop\n}\n}\n");
+	return nft_run(out.text, false, err);
+}
+
+int filter_check(bool silences, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf out = {0};
+	strbuf_add(&out, "table " CLIENTS " {\n" INPUT_CHAIN "tcp dport 0 reject with tcp reset\n}\n}\n");
+	if (silences)
+		strbuf_addf(&out, "table " NEIGHBOURS " {\n" EGRESS_CHAIN "}\n}\n", 0u, "lo");
+	return nft_run(out.text, true, err);
+}
