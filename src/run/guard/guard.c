@@ -16,6 +16,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/cluster/peers.h"
+#include "run/cluster/publish.h"
 #include "run/guard/guard_address.h"
 #include "run/guard/guard_links.h"
 #include "run/guard/guard_peers.h"
@@ -332,6 +333,11 @@ static void verdict_apply(struct guard *guard, struct guard_verdict verdict)
 {
 	if (verdict.action == GUARD_STEP_DOWN)
 		step_down(guard, verdict.why);
+	/* Pacemaker may see two primaries before the monitor has reported this one's end, and must keep the other. */
+	if (verdict.action == GUARD_STEP_DOWN && guard->facts.superseded) {
+		guard->ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
+		publish_no_score(guard->ctx);
+	}
 	if (verdict.action == GUARD_SERVE)
 		clients_resume(guard);
 	else if (verdict.action != GUARD_STEP_DOWN || guard->suspended_ms)
