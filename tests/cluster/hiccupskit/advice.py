@@ -45,8 +45,11 @@ MISTAKES = [
     ("two_node", f"sed -i '/provider:/a two_node: 1' {COROSYNC}"),
     ("node name", "grep -vw $(crm_node -n) /etc/hosts > /run/hosts; mount --bind /run/hosts /etc/hosts"),
     ("MEMORY tables", "CREATE TABLE lab.memory (id INT PRIMARY KEY) ENGINE=MEMORY"),
-    ("grants", "REVOKE LOCK TABLES ON *.* FROM {replication}"),
+    ("grants", "REVOKE PROCESS ON *.* FROM {replication}"),
     ("scheduled events", "crm_resource --resource db --delete-parameter manage_events"),
+    ("other supervisor", "pcs resource create old ocf:heartbeat:mysql datadir=/var/lib/mysql pid=/run/old.pid meta is-managed=false --force"),
+    # The rule keeps a second promotion from failing, which is the mistake's own cost.
+    ("promoted-max", "pcs constraint location db-clone rule role=Promoted score=-INFINITY '#uname' ne $(crm_node -n) && " + meta("promoted-max", "2")[1]),
     ("resources without fencing", f"{DEVICE}; pcs resource create other ocf:pacemaker:Dummy"),
     ("fencing device", "pcs stonith update fence 'pcmk_host_list=node1 node2' --force"),
 ]
@@ -54,7 +57,7 @@ PAIR_MISTAKES = [("fencing delay", "true"), prop("stonith-enabled", "false"), ("
 # Rules that are not in those lists, and why.
 OTHERS = {"fencing-enabled": "stonith-enabled by its name in Pacemaker 3", "fencing": "see device_mended()",
           "clone": "no writes without it", "promotable": "no writes without it",
-          "promoted-max": "the mistake itself restarts servers all the time", "other supervisor": "it says that it restarts", "restart": "it says so"}
+          "restart": "tests/cluster/upkeep runs it under writes"}
 
 
 def findings(lab, node, name):
