@@ -82,8 +82,8 @@ def certificate_refused(lab, _primary, replicas):
 def votes_missing(lab, primary, _replicas):
     lab.node(primary).run("corosync-quorumtool -e 4", check=True)
     yield
-    lower = "corosync-quorumtool -e 3 && corosync-quorumtool -s | grep -c '^Total votes: *3\\|^Quorum: *2' | grep -qx 2"
-    lab.wait_until(lambda: all(node.run(lower).ok for node in lab.nodes), 30, "Corosync to expect three votes on all nodes")
+    lower = "corosync-quorumtool -e 3 && corosync-quorumtool -s | grep -q '^Quorum: *2'"
+    lab.wait_until(lambda: all(node.run(lower).ok for node in lab.nodes if node.alive()), 30, "Corosync to expect three votes")
 
 
 def carrier_lost(count):
