@@ -386,7 +386,8 @@ static int guard_main(void *data)
 			maintenance_observe(guard);
 		replication_tend(guard);
 		verdict_apply(guard, decide_guard(&guard->facts));
-		guard->links.totem = guard->facts.fenced ? (struct totem){0} : guard->totem;
+		const struct totem none = {0};
+		guard->links.totem = guard->facts.fenced ? none : guard->totem;
 		link_watch(&guard->links, guard->ctx, source_addresses(guard));
 		if (is_due(&guard->address_ms, ADDRESS_MS))
 			address_watch(&guard->address, guard->ctx, guard->places, guard->facts.primary);
