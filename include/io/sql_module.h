@@ -9,7 +9,7 @@
 
 /* The one symbol that the module exports: a const struct sql_module. */
 #define SQL_MODULE_SYMBOL "systole_sql_module"
-#define SQL_MODULE_VERSION MODULE_VERSION(3, sizeof(struct sql_target) + sizeof(struct sql_rows))
+#define SQL_MODULE_VERSION MODULE_VERSION(4, sizeof(struct sql_target) + sizeof(struct sql_rows))
 
 /* The calls of sql.h. */
 struct sql_module {
@@ -21,6 +21,7 @@ struct sql_module {
 	unsigned int (*number)(const struct sql *sql); /* sql_errno(): errno is a macro */
 	char *(*quote)(struct sql *sql, const char *text);
 	const char *(*server_info)(const struct sql *sql);
+	int (*socket)(struct sql *sql);
 	const char *client_name;
 	const char *(*client_version)(void);
 };

@@ -71,6 +71,7 @@ librun_a_SOURCES = \
 	include/run/provision/provision.h \
 	include/run/provision/reader.h \
 	include/run/provision/scratch_server.h \
+	include/run/replication/acknowledgement.h \
 	include/run/replication/cause.h \
 	include/run/replication/followers.h \
 	include/run/replication/replication.h \
@@ -170,6 +171,7 @@ librun_a_SOURCES = \
 	src/run/provision/provision.c \
 	src/run/provision/reader.c \
 	src/run/provision/scratch_server.c \
+	src/run/replication/acknowledgement.c \
 	src/run/replication/cause.c \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \

@@ -56,6 +56,7 @@ enum statement {
 	STATEMENT_CONNECTIONS,	   /* one row: most, taken */
 	STATEMENT_OBSTACLE,	   /* one row: obstacle, when there is something that a switchover would hold up, or lose */
 	STATEMENT_DUMPS, /* id, user, host of every replica's session; acknowledges: more than 0 when it does, missing where that is not seen */
+	STATEMENT_AS_SEMISYNC_REPLICA, /* only where the server takes no acknowledgement from a replica that reconnects by GTID */
 	/* The same, and clients that have waited in a commit for a while, or for a lock that all writes need: awaited, seconds. */
 	STATEMENT_WATCH,
 	/* {seconds} that the others have waited: id, user, host, busy, seconds of who has such a lock; where that is not seen, of who may have it */

@@ -8,7 +8,7 @@
 #include "run/node/context.h"
 #include "run/node/local.h"
 
-#define REPLICATION_SILENT_MS 2400 /* an idle source sends a heartbeat every two seconds */
+#define REPLICATION_SILENT_MS 2400 /* a replica that a released agent has set up gets a heartbeat every two seconds */
 
 struct guard_peers {
 	struct facts known;	  /* name, address, port and role of each node that has ever published them */

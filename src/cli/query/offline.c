@@ -22,7 +22,7 @@ static void local_state_print(const struct context *ctx, const char *name)
 		printf("%s: this node was the primary, and has not been demoted (epoch %llu).\n", name,
 		       (unsigned long long)local.primary_epoch);
 	else if (local.record.epoch)
-		printf("%s: this node was a replica. The last primary that it knows of is %s (epoch %llu%s).\n", name, local.record.primary,
+		printf("%s: this node is not the primary. The last primary that it knows of is %s (epoch %llu%s).\n", name, local.record.primary,
 		       (unsigned long long)local.record.epoch,
 		       local.record.mode == RECORD_ALONE ? ", which has unreplicated writes: no other node may be promoted" : "");
 	else

@@ -92,7 +92,7 @@ static const struct option_row rows[] = {
     {"performance_schema", NULL, "ON", GTID_FLAVOUR_MYSQL, OPTION_OURS, NULL},
     {"server_id", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
     {"relay_log", NULL, "relay-bin", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
-    /* Three heartbeats: where a firewall has come up between two nodes, neither is told. */
+    /* Several heartbeats: where a firewall has come up between two nodes, neither is told. */
     {"replica_net_timeout", "slave_net_timeout", "6", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
     {"ignore_db_dirs", NULL, "lost+found", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
     /* A receiver that is stopped connects to its source once more, to end its session there. With a dead source that wait, in seconds,

@@ -67,6 +67,8 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_SESSIONS] = SESSIONS,
 	    [STATEMENT_HOLDERS] = HOLDERS,
 	    [STATEMENT_DUMPS] = "SELECT id AS id, user AS user, host AS host FROM information_schema.processlist WHERE " DUMPS,
+	    [STATEMENT_AS_SEMISYNC_REPLICA] =
+		"SET @rpl_semi_sync_slave = 1, @mariadb_slave_capability = 4, @master_binlog_checksum = @@GLOBAL.binlog_checksum",
 	    [STATEMENT_WATCH] = WATCH("time_ms >= 150"),
 	    [STATEMENT_LOCKERS] = LOCKERS,
 	    /* HARD is MariaDB's default word for KILL, by which a session that waits for an acknowledgement would commit. */
@@ -85,7 +87,7 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_SEMISYNC_SOURCE_OFF] = "SET GLOBAL rpl_semi_sync_master_enabled = OFF",
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
-		"MASTER_USE_GTID = slave_pos, " MASTER_TLS ", MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 2, "
+		"MASTER_USE_GTID = slave_pos, " MASTER_TLS ", MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = 0.5, "
 		"MASTER_DELAY = {delay:raw}",
 	    [STATEMENT_RELOAD_TLS] = "FLUSH LOCAL SSL",
 	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USE_GTID = slave_pos",

@@ -97,7 +97,7 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
 		"MASTER_AUTO_POSITION = 1, " MASTER_TLS ", MASTER_CONNECT_RETRY = 1, MASTER_RETRY_COUNT = 0, "
-		"MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
+		"MASTER_HEARTBEAT_PERIOD = 0.5, MASTER_DELAY = {delay:raw}" OURS,
 	    [STATEMENT_MOVE_SOURCE] = "CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}",
 	    [STATEMENT_RESUME_REPLICATION] = "START SLAVE",
 	    [STATEMENT_START_REPLICATION] = "START SLAVE" OURS,
@@ -173,7 +173,7 @@ const struct dialect dialect_mysql_8011 = {
 	    [STATEMENT_SET_SOURCE] =
 		"CHANGE MASTER TO MASTER_HOST = {host}, MASTER_PORT = {port:raw}, MASTER_USER = {user}, MASTER_PASSWORD = {password}, "
 		"MASTER_AUTO_POSITION = 1, " MASTER_TLS ", GET_MASTER_PUBLIC_KEY = 1, MASTER_CONNECT_RETRY = 1, "
-		"MASTER_RETRY_COUNT = 0, MASTER_HEARTBEAT_PERIOD = 2, MASTER_DELAY = {delay:raw}" OURS,
+		"MASTER_RETRY_COUNT = 0, MASTER_HEARTBEAT_PERIOD = 0.5, MASTER_DELAY = {delay:raw}" OURS,
 	    [STATEMENT_RELOAD_TLS] = "ALTER INSTANCE RELOAD TLS", /* refused before 8.0.16 */
 	    EXPIRY_STATEMENTS("binlog_expire_logs_seconds", KEPT_SECONDS),
 	},
@@ -187,7 +187,7 @@ const struct dialect dialect_mysql_8011 = {
 #define MYSQL_80_RECEIVER                                                                                       \
 	"CHANGE REPLICATION SOURCE TO SOURCE_HOST = {host}, SOURCE_PORT = {port:raw}, SOURCE_SSL = {tls:raw}, " \
 	"SOURCE_SSL_CA = {ca}, SOURCE_SSL_VERIFY_SERVER_CERT = {verify:raw}, "                                  \
-	"GET_SOURCE_PUBLIC_KEY = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 0, SOURCE_HEARTBEAT_PERIOD = 2"
+	"GET_SOURCE_PUBLIC_KEY = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 0, SOURCE_HEARTBEAT_PERIOD = 0.5"
 
 /* Milliseconds are in the statement's own row, where the administrator has not switched those off. */
 #define MYSQL_LASTS                                                                                                                \

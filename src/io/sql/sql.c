@@ -1,9 +1,13 @@
 /* The calls go to the module; whoever has a connection has loaded it. */
 #include "io/sql.h"
 
+#include <endian.h>
+#include <poll.h>
 #include <stddef.h>
+#include <sys/socket.h>
 
 #include "base/str.h"
+#include "io/clock.h"
 #include "io/sql_module.h"
 
 static const struct sql_module *module;
@@ -54,4 +58,27 @@ char *sql_quote(struct sql *sql, const char *text)
 const char *sql_server_info(const struct sql *sql)
 {
 	return module->server_info(sql);
+}
+
+bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, uint64_t deadline_ms)
+{
+	enum { HEADER = 4, COM_BINLOG_DUMP = 0x12, NON_BLOCKING = 1 };
+	struct __attribute__((packed)) request {
+		uint32_t header; /* the length, and the sequence number 0 */
+		uint8_t command;
+		uint32_t position;
+		uint16_t flags;
+		uint32_t server_id; /* 0 displaces no replica */
+		char file[256];
+	} request = {.command = COM_BINLOG_DUMP, .position = htole32(position), .flags = htole16(NON_BLOCKING)};
+	struct pollfd connection = {.fd = module->socket(sql), .events = POLLIN};
+	size_t size = offsetof(struct request, file) + strlen(file);
+	uint8_t answer[HEADER + 1];
+	if (size > sizeof(request))
+		return false;
+	request.header = htole32((uint32_t)(size - HEADER));
+	memcpy(request.file, file, strlen(file));
+	return send(connection.fd, &request, size, MSG_NOSIGNAL) == (ssize_t)size &&
+	       poll(&connection, 1, (int)clock_left_ms(deadline_ms)) > 0 &&
+	       recv(connection.fd, answer, sizeof(answer), MSG_DONTWAIT) == (ssize_t)sizeof(answer) && answer[HEADER] == 0;
 }

@@ -412,6 +412,12 @@ static const char *client_server_info(const struct sql *sql)
 	return mysql_get_server_info(sql->mysql);
 }
 
+static int client_socket(struct sql *sql)
+{
+	sql->broken = true; /* the library does not know what the caller sends */
+	return socket_of(sql->mysql);
+}
+
 __attribute__((visibility("default"))) const struct sql_module systole_sql_module = {
     .head = {SQL_MODULE_VERSION, sizeof(struct sql_module)},
     .open = client_open,
@@ -421,6 +427,7 @@ __attribute__((visibility("default"))) const struct sql_module systole_sql_modul
     .number = client_number,
     .quote = client_quote,
     .server_info = client_server_info,
+    .socket = client_socket,
     .client_name = LIBRARY,
     .client_version = mysql_get_client_info,
 };

@@ -36,6 +36,7 @@
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
 #include "run/provision/provision.h"
+#include "run/replication/acknowledgement.h"
 #include "run/server/certificates.h"
 #include "run/server/server.h"
 #include "run/traffic/connections.h"
@@ -220,8 +221,10 @@ struct verdict action_monitor(struct context *ctx)
 	monitor_tend(ctx, &facts, &so_far);
 	warnings_gather(ctx, &facts, &so_far, &warnings);
 	bool open = found.code == OCF_RUNNING_PROMOTED || found.code == OCF_DEGRADED_PROMOTED;
-	if (open && ctx->config.instance.interval_ms)
+	if (open && ctx->config.instance.interval_ms) {
+		acknowledgement_repeat(ctx, &facts);
 		contents_tend(ctx, &facts, &warnings);
+	}
 	const struct verdict last = decide_warning(&ctx->config, &facts, &warnings, found);
 	if (ctx->config.instance.interval_ms)
 		explain(ctx, &facts, &last);

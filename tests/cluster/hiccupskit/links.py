@@ -65,8 +65,25 @@ def one_link_cut(lab, number, which):
     return f"{trial.note}; {without_writes(trial):.1f} s without writes, restarted {servers.restarted()}"
 
 
+def cut_while_idle(lab):
+    """Only heartbeats show the replicas that the primary lives."""
+    lab.node(1).run(["systole", "switchover", "--to", "node1"], timeout=90)
+    check(wait_whole(lab) == "node1", "node1 is not the primary")
+    servers = Servers(lab)
+    for replica in ("node2", "node3", "node2", "node3"):
+        time.sleep(13)      # the guards forget the last memberships
+        lab.fault("block-peer", "node1", replica)
+        time.sleep(12)
+        with lab.start_writers(writers=1) as application:
+            application.wait_for_ack(timeout=10)
+        lab.fault("clear-block-peer", "node1", replica)
+        wait_whole(lab)
+        servers.check_kept()
+
+
 def tests(options):
     return [*((f"the link from the primary node{number} to its {name} replica is cut", functools.partial(one_link_cut, number=number, which=which))
               for number, name, which in ((1, "first", 0), (1, "second", 1), (2, "second", 1), (3, "first", 0))),
+            *([] if options.with_fencing else [("a link is cut while nobody writes", cut_while_idle)]),
             ("one replica loses 30 % of its packets", lambda lab: bad_cable(lab, options.minutes / 2)),
             ("2 % loss and 10 ms of delay between all nodes", lambda lab: poor_network(lab, options.minutes))]

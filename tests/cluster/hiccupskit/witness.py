@@ -11,9 +11,9 @@ SESSION = os.path.join(os.path.dirname(os.path.realpath(__file__)), "session.py"
 SURVIVES = "can survive the loss of 1 node"
 
 
-def cluster_up(lab, prepare=lambda lab: None, **kind):
+def cluster_up(lab, prepare=lambda lab: None, parameters=None, **kind):
     prepare(lab.up(in_memory=True, **kind))
-    lab.resource()
+    lab.resource(**(parameters or {}))
     lab.wait_settled(180, failures_ok=True)
     lab.set_up_application()
 
