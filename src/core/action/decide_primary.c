@@ -305,7 +305,7 @@ struct verdict decide_monitor_primary(const struct config *config, const struct 
 
 bool peer_may_acknowledge(const struct facts *facts, const struct peer_facts *peer)
 {
-	return facts->stalled == TRI_YES && facts->server.ours > 0 && facts->server.wait_count == 1 && facts->rewrite <= REWRITE_NONE &&
+	return facts->stalled == TRI_YES && facts->server.ours > 0 && facts->rewrite <= REWRITE_NONE &&
 	       !facts_superseding(facts) && peer->role == ROLE_REPLICA && peer->diverged != TRI_YES && peer->worker != TRI_YES &&
 	       !peer_is_outdated(facts, peer);
 }

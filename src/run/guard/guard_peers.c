@@ -10,6 +10,8 @@
 #include "io/knock.h"
 #include "run/cluster/peers.h"
 #include "run/node/marks.h"
+#include "run/observe/position.h"
+#include "run/replication/acknowledgement.h"
 
 enum {
 	ANSWER_MS = 400,
@@ -26,6 +28,10 @@ void guard_peers_remember(struct guard_peers *peers, const struct facts *others)
 		str_set(&known->address, now->address);
 		known->port = now->port;
 		known->role = now->role;
+		known->generation = now->generation;
+		known->diverged = now->diverged;
+		known->data = now->data;
+		known->worker = now->worker;
 	}
 	if (clock_now_ms() < peers->resolve_ms)
 		return;
@@ -48,6 +54,18 @@ static int question_begin(struct context *ctx)
 	return context_read_credentials(ctx, &ctx->last);
 }
 
+/* Has a lost acknowledgement repeated if one of the sessions has waited for a second. The monitor cannot, until it sees the peers again. */
+static void waiting_commits_tend(const struct guard_peers *peers, struct context *ctx, const struct sql_rows *sessions, uint64_t following)
+{
+	struct facts facts = {.peers = peers->known.peers, .peer_count = peers->known.peer_count, .server.ours = following};
+	for (size_t i = 0; i < sessions->rows; i++)
+		if (str_starts(sql_value(sessions, i, "State"), "Waiting for semi-sync ACK") &&
+		    number_or(sql_value(sessions, i, "Time"), 0) > 0)
+			facts.stalled = TRI_YES;
+	generation_observe(ctx, &facts);
+	acknowledgement_repeat(ctx, &facts);
+}
+
 uint64_t guard_peers_following(const struct guard_peers *peers, struct context *ctx, const struct proc *server)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -64,6 +82,7 @@ uint64_t guard_peers_following(const struct guard_peers *peers, struct context *
 			proc_end_silent_connections(server, peers->addresses, (unsigned int)port, REPLICATION_SILENT_MS);
 		count += proc_connection_silence(peers->voters, (unsigned int)port) < REPLICATION_SILENT_MS;
 	}
+	waiting_commits_tend(peers, ctx, &rows, count);
 	context_disconnect(ctx);
 	credentials_clear(&ctx->credentials);
 	return count;

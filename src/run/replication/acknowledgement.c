@@ -16,7 +16,8 @@ static bool peer_holds(struct context *ctx, const struct peer_facts *peer, const
 	_cleanup_(sql_rows_clear) struct sql_rows state = {0}, status = {0};
 	struct error ignored;
 	struct sql *sql = NULL;
-	if (peer->address && context_connect_peer(ctx, peer, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK &&
+	if (peer->address && clock_left_ms(ctx->deadline_ms) &&
+	    context_connect_peer(ctx, peer, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK &&
 	    context_query(ctx, sql, STATEMENT_POSITION, &state, &ignored, NULL) == SQL_OK)
 		(void)context_query(ctx, sql, STATEMENT_SEMISYNC_STATUS, &status, &ignored, NULL);
 	sql_close(sql);
