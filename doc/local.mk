@@ -12,9 +12,11 @@ EXTRA_DIST += \
 	doc/explanation/provisioning.md \
 	doc/explanation/replication-lag.md \
 	doc/explanation/security.md \
+	doc/explanation/warm-replicas.md \
 	doc/how-to/add-remove-nodes.md \
 	doc/how-to/applications.md \
 	doc/how-to/backup-restore.md \
+	doc/how-to/change-data-capture.md \
 	doc/how-to/changes.md \
 	doc/how-to/configure-cluster.md \
 	doc/how-to/dumps.md \

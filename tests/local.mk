@@ -47,6 +47,7 @@ UNIT_TESTS = \
 	tests/unit/test_origins \
 	tests/unit/test_overview \
 	tests/unit/test_guard \
+	tests/unit/test_clients \
 	tests/unit/test_identity \
 	tests/unit/test_events \
 	tests/unit/test_silent \
@@ -159,6 +160,7 @@ tests_unit_test_commands_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_command_line_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_command_line_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_guard_LDADD = $(CORE_LDADD)
+tests_unit_test_clients_LDADD = $(CORE_LDADD)
 tests_unit_test_identity_LDADD = $(CORE_LDADD)
 tests_unit_test_events_LDADD = $(CORE_LDADD)
 tests_unit_test_plugin_SOURCES = src/plugin/kill.c src/plugin/kill_text.c tests/unit/test_plugin.c

@@ -36,6 +36,8 @@ int net_address_take(struct place place, const struct ip *ip, struct error *err)
 /* Tells the link's neighbours that the address is here. *fd: the socket, or -1 to have one opened. It is the caller's to close, because
  * whoever closes the last copy of one for ARP waits some ten milliseconds for the kernel. */
 int net_announce(const struct net_link *link, const struct ip *ip, int *fd, struct error *err);
+/* Does the same by the interface's name, if that has neighbours. The address need not be there yet. */
+void net_announce_on(const char *interface, const struct ip *ip, int *fd);
 /* Asks the link's neighbours `times` for the address, and each time waits for an answer. True: another machine has it. One that is this machine's
  * own, on another interface, is no answer. */
 bool net_seek_other(const struct net_link *link, const struct ip *ip, unsigned int times, uint64_t wait_ms, struct hardware *ret);

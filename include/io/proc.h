@@ -162,8 +162,6 @@ uint64_t proc_connection_silence(const char *addresses, unsigned int port);
 /* Ends this process's unanswered attempts to connect to a port, and its connections to that port of these addresses that have been silent
  * for limit_ms. Linux 5.6. */
 void proc_end_silent_connections(const struct proc *proc, const char *addresses, unsigned int port, uint64_t limit_ms);
-/* Closes the TCP connections that this process has accepted on a port, and returns how many. Destructive. Linux 5.6. */
-unsigned int proc_end_clients(const struct proc *proc, unsigned int port);
 /* How many sockets it has open. */
 unsigned int proc_sockets(const struct proc *proc);
 /* Somebody waits to be accepted; or is connected to one of these addresses, has said little so far, and was heard within this time. */

@@ -66,6 +66,8 @@ libsystole_a_SOURCES = \
 	src/cli/query/settings.h \
 	src/cli/query/variables.c \
 	src/cli/query/variables.h \
+	src/cli/query/waiter.c \
+	src/cli/query/waiter.h \
 	src/cli/restore/backups.c \
 	src/cli/restore/backups.h \
 	src/cli/restore/find.c \

@@ -19,6 +19,10 @@ libcore_a_SOURCES = \
 	include/core/binlog/binlog_bytes.h \
 	include/core/binlog/gtid.h \
 	include/core/binlog/tail.h \
+	include/core/cache/hot_index.h \
+	include/core/cache/warmth.h \
+	include/core/clients/connection.h \
+	include/core/clients/packet.h \
 	include/core/config/certificates.h \
 	include/core/config/config.h \
 	include/core/config/credentials.h \
@@ -32,6 +36,7 @@ libcore_a_SOURCES = \
 	include/core/dialect/dialect.h \
 	include/core/dialect/dialect_adopt.h \
 	include/core/dialect/dialect_archive.h \
+	include/core/dialect/dialect_cache.h \
 	include/core/dialect/dialect_events.h \
 	include/core/dialect/dialect_grants.h \
 	include/core/dialect/dialect_text.h \
@@ -95,9 +100,14 @@ libcore_a_SOURCES = \
 	src/core/binlog/gtid_mysql.c \
 	src/core/binlog/gtid_private.h \
 	src/core/binlog/tail.c \
+	src/core/cache/hot_index.c \
+	src/core/cache/warmth.c \
+	src/core/clients/connection.c \
+	src/core/clients/packet.c \
 	src/core/config/about_mysql.c \
 	src/core/config/certificates.c \
 	src/core/config/config.c \
+	src/core/config/config_table.c \
 	src/core/config/credentials.c \
 	src/core/config/events.c \
 	src/core/config/instance.c \

@@ -10,7 +10,10 @@ libio_a_SOURCES = \
 	include/io/log.h \
 	include/io/log_module.h \
 	include/io/module.h \
+	include/io/net.h \
+	include/io/net_packets.h \
 	include/io/proc.h \
+	include/io/proc_clients.h \
 	include/io/proc_isolation.h \
 	include/io/sql.h \
 	include/io/sql_module.h \
@@ -27,6 +30,8 @@ libio_a_SOURCES = \
 	src/io/log/log.c \
 	src/io/log/log_level.c \
 	src/io/log/log_load.c \
+	src/io/net/net_neighbours.c \
+	src/io/net/net_packets.c \
 	src/io/proc/proc.c \
 	src/io/proc/proc_child.c \
 	src/io/proc/proc_child.h \
@@ -53,10 +58,7 @@ libio_a_SOURCES = \
 	src/io/system/kernel.c \
 	src/io/system/module.c
 if HAVE_MNL
-libio_a_SOURCES += \
-	include/io/net.h \
-	src/io/net/net.c \
-	src/io/net/net_neighbours.c
+libio_a_SOURCES += src/io/net/net.c
 endif
 
 # --- What only some actions load: Pacemaker's side of the cluster door, libqb's side of the log, the client library's side of the door to the server ---

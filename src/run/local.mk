@@ -27,6 +27,12 @@ librun_a_SOURCES = \
 	include/run/binlog/relay.h \
 	include/run/binlog/tail.h \
 	include/run/binlog/uncommitted.h \
+	include/run/cache/scan.h \
+	include/run/cache/warmer.h \
+	include/run/clients/draining.h \
+	include/run/clients/exchange.h \
+	include/run/clients/takeover.h \
+	include/run/clients/tracker.h \
 	include/run/cluster/instances.h \
 	include/run/cluster/peers.h \
 	include/run/cluster/permanent.h \
@@ -52,6 +58,7 @@ librun_a_SOURCES = \
 	include/run/node/room.h \
 	include/run/node/scheduler.h \
 	include/run/node/store.h \
+	include/run/node/warmth.h \
 	include/run/observe/drain.h \
 	include/run/observe/grey.h \
 	include/run/observe/identity.h \
@@ -127,6 +134,12 @@ librun_a_SOURCES = \
 	src/run/binlog/relay.c \
 	src/run/binlog/tail.c \
 	src/run/binlog/uncommitted.c \
+	src/run/cache/scan.c \
+	src/run/cache/warmer.c \
+	src/run/clients/draining.c \
+	src/run/clients/exchange.c \
+	src/run/clients/takeover.c \
+	src/run/clients/tracker.c \
 	src/run/cluster/instances.c \
 	src/run/cluster/peers.c \
 	src/run/cluster/permanent.c \
@@ -152,6 +165,7 @@ librun_a_SOURCES = \
 	src/run/node/room.c \
 	src/run/node/scheduler.c \
 	src/run/node/store.c \
+	src/run/node/warmth.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \
 	src/run/observe/identity.c \

@@ -147,6 +147,8 @@ SUITES = [
     *(Suite("hiccups-" + server, "short outages and bad links restart nothing, and what a failover needs is there",
             suite("cluster/hiccups", "--server", server), 6, ("one silence", "cable to the clients"), rare=server != "mariadb")
       for server in ("mariadb", "mysql80")),
+    *(Suite("clients-" + server, "no worker of a real pool hangs after a failover or a switchover, and replicas are warm",
+            suite("cluster/applications", "--server", server), 5, ("one pool",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("unfenced-" + server, "random faults without fencing",
             program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
     *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",

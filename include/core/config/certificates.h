@@ -17,4 +17,7 @@ char *certificates_ca(const struct config *config);
 /* Seconds since 1970. NULL: there is time enough. The caller frees. */
 char *certificate_warning(uint64_t until_s, uint64_t now_s);
 
+/* Tells whether a text is a list of at most 4096 bytes of DNS names, wildcards and IP addresses, separated by blanks or commas. */
+bool certificate_names_valid(const char *list);
+
 #endif

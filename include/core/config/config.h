@@ -65,7 +65,9 @@ struct config {
 	uint64_t lock_limit_ms;	 /* so long a client may keep all others from writing; 0: for ever */
 	uint64_t shutdown_timeout_ms;
 	enum provision provision;
-	bool keep_old_data, hold_connections, sandbox, manage_events;
+	bool keep_old_data, hold_connections, reset_connections, sandbox, manage_events;
+	uint64_t drain_timeout_ms;
+	uint64_t warm_rate;	   /* MiB per second; 0: replicas are not warmed */
 	uint64_t provision_rate;   /* MiB per second; 0: no limit */
 	uint64_t binlog_keep_ms;   /* for members that are missing; 0: not at all */
 	uint64_t binlog_keep_size; /* bytes; 0: no limit */
@@ -75,6 +77,7 @@ struct config {
 	uint64_t backups_kept; /* 0: all */
 	enum tls tls;
 	char *certificates;	    /* their directory; NULL: the server has its own, or none */
+	char *certificate_names;    /* NULL: none */
 	struct followers followers; /* that the primary points to itself */
 	struct follower other_site; /* where this cluster replicates from while it has no primary; host NULL: there is none */
 	struct follower old_primary; /* the same, of a database that `systole adopt` takes over; it comes first */

@@ -45,6 +45,8 @@ enum statement {
 	STATEMENT_DRILL_FORGET,	    /* the probes of earlier drills */
 	STATEMENT_DRILL_PROBE,	    /* {drill} {number} */
 	STATEMENT_DRILL_PROBES,	    /* {drill}: number, in their order */
+	STATEMENT_DRILL_WAIT,	/* is not answered for minutes */
+	STATEMENT_DRILL_WAITER, /* found: the port of the client that runs that */
 	STATEMENT_ACCOUNT_EXISTS,  /* {user}: one row when it does */
 	STATEMENT_ANONYMOUS,	   /* host: whoever comes from there has no name, whatever he says */
 	STATEMENT_SESSIONS,	   /* id of every session of a client; busy: it has a statement or a transaction under way */
@@ -56,6 +58,7 @@ enum statement {
 	STATEMENT_CONNECTIONS,	   /* one row: most, taken */
 	STATEMENT_OBSTACLE,	   /* one row: obstacle, when there is something that a switchover would hold up, or lose */
 	STATEMENT_DUMPS, /* id, user, host of every replica's session; acknowledges: more than 0 when it does, missing where that is not seen */
+	STATEMENT_CLIENT_STATES, /* of every session: port, the client's; busy, in a statement or a transaction; reader, of the binary log */
 	STATEMENT_AS_SEMISYNC_REPLICA, /* only where the server takes no acknowledgement from a replica that reconnects by GTID */
 	/* The same, and clients that have waited in a commit for a while, or for a lock that all writes need: awaited, seconds. */
 	STATEMENT_WATCH,
@@ -186,6 +189,15 @@ enum statement {
 	STATEMENT_REPLAY_IDLE,	     /* one row: found, when all of the relay log is read and no applier has work */
 	STATEMENT_REPLAY_TABLES,     /* rows: name, quoted, of all whose data is here */
 	STATEMENT_REPLAY_CHECK,	     /* {table}: rows: Msg_type, Msg_text */
+	STATEMENT_CACHED_INDEXES,    /* rows: tbl, as InnoDB names it; idx; pages, in the buffer pool */
+	STATEMENT_CACHE_SIZE,	     /* one row: page_bytes, pages */
+	STATEMENT_CACHE_STATUS,	     /* rows: Variable_name, Value */
+	STATEMENT_CACHE_READERS,     /* {one}, {two}, our accounts: found, the number of clients that are active */
+	STATEMENT_CACHE_COLUMNS,     /* {schema}, {table}, {index}: rows: name, own, direction, prefix */
+	STATEMENT_CACHE_DENSITY,     /* the same arguments: found, the rows in a page */
+	STATEMENT_CACHE_SESSION,     /* limits the time of a statement, and forgets the last chunk */
+	STATEMENT_CACHE_ISOLATION,   /* reads without a snapshot */
+	STATEMENT_CACHE_REACHED,     /* found: the number of the last chunk that had all its rows */
 	STATEMENT_COUNT
 };
 

@@ -16,10 +16,13 @@ struct guard_peers {
 	struct strbuf primary;	  /* and of the one that was last seen as the primary */
 	size_t asked;		  /* how often one was asked for its epoch */
 	uint64_t resolve_ms;	  /* when to resolve the names again */
+	char *stored;		  /* the names and addresses that peers_file was made of; NULL: it is to be made anew */
 };
 
 /* Remembers the nodes in `others`, whose attributes vanish when they are cut off. */
 void guard_peers_remember(struct guard_peers *peers, const struct facts *others);
+/* Writes the nodes that run a server now into peers_file, for the tracker, which must not wait for Pacemaker or a name server. */
+void guard_peers_store(struct guard_peers *peers, const struct context *ctx, const struct facts *others);
 /* Counts the voters whose replication connection to the local server is alive. A voter closes it before it reports in an election.
  * Silent connections are closed, because MariaDB 10.11 stalls all logins when a replica reconnects while they are open. */
 uint64_t guard_peers_following(const struct guard_peers *peers, struct context *ctx, const struct proc *server);

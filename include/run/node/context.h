@@ -49,6 +49,7 @@ struct context {
 	char *tls_loaded_file, *tls_until_file, *tls_said_file, *tls_trouble_file;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *rollback_prefix;
+	char *peers_file, *tracker_marker, *tracker_file, *tracker_said_file, *warmer_marker, *warm_permit_file, *warmth_file, *warmth_said_file;
 	char *suspended_file, *address_fault_file, *rehearsal_file, *rehearsal_marker, *unready_file, *heard_file, *followed_file, *spare_file;
 	char *admitted_file, *accept_file, *foreign_prefix, *foreign_file, *rebuilds_file, *scheduler_file, *resumed_file, *guarded_file;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
@@ -146,6 +147,10 @@ int context_find_server(struct context *ctx, struct error *err);
 /* From `binary --version`: before there is a connection. */
 int context_find_dialect(struct context *ctx, struct error *err);
 
+/* Tells whether a marker names a process that lives. */
+bool detached_runs(const char *marker);
+/* Tells whether a marker names this process, and no upgrade has replaced its program. After an upgrade, the next monitor starts a new one. */
+bool detached_is_current(const char *marker);
 /* Ends a detached process of ours, if the marker names one that lives, and removes the marker. */
 int detached_kill(struct context *ctx, const char *marker, struct error *err);
 

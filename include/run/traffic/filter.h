@@ -16,4 +16,7 @@ int filter_prefer_peers(const struct context *ctx, const char *peers, struct err
 /* Asks nft and the kernel whether filter_suspend() would work, and changes nothing. */
 int filter_check(bool silences, struct error *err);
 
+/* Drops what the server sends to one port of its clients, for at most a minute. Port 0 ends that. */
+int filter_mute_client(const struct context *ctx, unsigned int port, struct error *err);
+
 #endif

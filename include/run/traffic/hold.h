@@ -5,8 +5,8 @@
 
 #include "run/node/context.h"
 
-/* Before a demotion, and when this node is promoted again. */
-void clients_hold(struct context *ctx);
+/* Before a demotion, and when this node is promoted again. False: they are not held. */
+bool clients_hold(struct context *ctx);
 void clients_let_in(struct context *ctx);
 
 #endif

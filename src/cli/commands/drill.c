@@ -10,6 +10,7 @@
 #include "cli/job/wait.h"
 #include "cli/query/gather.h"
 #include "cli/query/probe.h"
+#include "cli/query/waiter.h"
 #include "cli/view/judge.h"
 #include "cli/view/refusals.h"
 #include "io/clock.h"
@@ -21,6 +22,7 @@ enum {
 	FAILOVER_MS = 300000,
 	RECOVERY_MS = 1800000, /* a machine that was fenced boots */
 	HISTORY_MS = 15000,
+	WAITER_MS = 10000,
 	PROBE_MS = 20,
 	FIRST_PROBE_MS = 250,
 	ANSWER_MS = 2000,
@@ -73,6 +75,20 @@ static void phases_print(struct job *job)
 	job_say("The phases are not known yet: systole history");
 }
 
+/* Waits up to 10 s for the waiting connection's error, and prints how long after the last write before the pause it came. */
+static void waiter_print(const struct probe *probe)
+{
+	for (struct wait wait = {.limit_ms = WAITER_MS, .every_ms = PROBE_MS}; wait_more(&wait) && !waiter_ended_ms();)
+		continue;
+	uint64_t began_ms = probe->last_ms - probe->pause_ms, ended_ms = waiter_ended_ms();
+	if (ended_ms)
+		job_say("A connection that waited for an answer got its error after %.2f s.",
+			ended_ms > began_ms ? (double)(ended_ms - began_ms) / 1000 : 0);
+	else
+		job_say("A connection that waited for an answer still HANGS, as applications would. See \"Connections to a dead machine\" "
+			"in the guide.");
+}
+
 /* Has the primary's monitor kill its server, or with --node its node, waits for the failover, and prints the write downtime. Refuses if a
  * drill is unsafe now, and fails if the new primary lacks an acknowledged probe. */
 static int failover_measure(const struct job_step *step)
@@ -86,10 +102,14 @@ static int failover_measure(const struct job_step *step)
 	signals_set(SIGNALS_CANCEL, NULL);
 	probe->database = job->database;
 	probe->drill = str_printf("%llu", (unsigned long long)clock_wall_s());
+	const struct peer_facts virtual_ip = {.address = probe->address, .port = primary->published.port};
+	bool waits = probe->address && waiter_start(&job->ctx, &virtual_ip);
 	bool failed = drill_ask(&job->ctx, probe->drill, primary->published.epoch, job->request->whole_node, &job->err) ||
 		      failover_wait(job, probe, primary) || probe_verify(probe, &lost, &job->err);
 	if (!failed) {
 		job_say("Writes paused for %.2f s.", (double)probe->pause_ms / 1000);
+		if (waits)
+			waiter_print(probe);
 		phases_print(job);
 	}
 	(void)drill_ask(&job->ctx, NULL, 0, false, &(struct error){0}); /* only now, because the history reads the request */

@@ -19,6 +19,7 @@
 #include "cli/view/notes.h"
 #include "cli/view/safety.h"
 #include "cli/view/virtual_ip.h"
+#include "core/cache/warmth.h"
 #include "io/files.h"
 
 enum column {
@@ -133,6 +134,19 @@ static void configuration_show(const struct overview *overview, const char *befo
 	(void)rules_check(&texts, overview, urgent_finding_print, &before);
 }
 
+/* Prints what applications would suffer after a failover to a replica. */
+static void candidate_print(const struct node_view *node)
+{
+	_cleanup_free_ char *cold = warmth_message(node->name, node->warmth),
+			    *hang = str_empty(node->untracked)
+					? NULL
+					: str_printf("Clients may hang after a failover to %s: %s.", node->name, node->untracked);
+	if (cold)
+		line_print(cold);
+	if (hang)
+		line_print(hang);
+}
+
 /* Prints the lines above the table. */
 static void summary_print(const struct overview *overview, const struct database *database, int64_t now)
 {
@@ -150,6 +164,9 @@ static void summary_print(const struct overview *overview, const struct database
 	for (size_t i = 0; i < database->count; i++)
 		if (database->nodes[i].links)
 			line_print(database->nodes[i].links);
+	for (size_t i = 0; current && i < database->count; i++)
+		if (database->nodes[i].published.role == ROLE_REPLICA)
+			candidate_print(&database->nodes[i]);
 	puts("");
 }
 

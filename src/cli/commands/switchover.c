@@ -9,6 +9,7 @@
 #include "cli/job/wait.h"
 #include "cli/query/gather.h"
 #include "cli/view/judge.h"
+#include "core/cache/warmth.h"
 #include "io/clock.h"
 
 enum {
@@ -156,10 +157,45 @@ static char *why_not_hand_over(const struct job *job, const struct node_view *no
 	return node == database_primary(job->database) ? why_not_switch(job->database, switchover_target(job)) : NULL;
 }
 
+/* Returns NULL unless the node is the primary and its successor is still warming up. */
+static char *why_not_warm(const struct job *job, const struct node_view *node, const char *successor)
+{
+	const struct node_view *planned = database_node(job->database, successor), *next = planned ? planned : switchover_target(job);
+	if (node != database_primary(job->database) || !next || !next->warmth)
+		return NULL;
+	if (str_equal(next->warmth, WARMTH_UNKNOWN))
+		return str_printf("%s compares its buffer pool with the primary's.", next->name);
+	return str_starts(next->warmth, WARMTH_COLD) ? warmth_message(next->name, next->warmth) : NULL;
+}
+
+#define WARMING_MS 300000 /* without progress */
+#define WARMING_QUIET_MS 10000
+
+/* Waits for as long as the successor gets warmer. A cold one is no reason to fail. */
+static int warmth_wait(const struct job_step *step)
+{
+	_cleanup_free_ char *shown = NULL;
+	uint64_t quiet_ms = clock_now_ms() + WARMING_QUIET_MS;
+	struct job *job = step->job;
+	for (struct wait wait = {.limit_ms = WARMING_MS}; wait_more(&wait);) {
+		_cleanup_free_ char *why =
+		    job_refresh(job) ? why_not_warm(job, database_node(job->database, step->node), step->data) : NULL;
+		if (!why)
+			return 0;
+		if (str_equal(why, shown) || clock_left_ms(quiet_ms))
+			continue;
+		job_say("Waiting: %s%s", why, shown ? "" : " The parameter warm_rate sets the speed, and 0 ends the wait.");
+		str_set(&shown, why);
+		wait.since_ms = clock_now_ms();
+	}
+	return signals_cancelled() ? job_fail(job, "interrupted before the switchover")
+				   : job_say("It gets no warmer, and takes over as it is.");
+}
+
 int primary_hand_over(const struct job_step *step)
 {
 	struct job *job = step->job;
-	if (job_wait(job, step->node, why_not_hand_over, WAIT_SOON_MS))
+	if (warmth_wait(step) || job_wait(job, step->node, why_not_hand_over, WAIT_SOON_MS))
 		return -1;
 	const struct node_view *primary = database_primary(job->database), *planned = database_node(job->database, step->data);
 	if (database_node(job->database, step->node) != primary)
@@ -172,7 +208,11 @@ int primary_hand_over(const struct job_step *step)
 
 static int switchover_step(const struct job_step *step)
 {
-	return switchover_run(step->job, database_node(step->job->database, step->node));
+	const struct node_view *target = database_node(step->job->database, step->node);
+	_cleanup_free_ char *cold = warmth_message(target->name, target->warmth);
+	if (cold)
+		job_say("%s", cold);
+	return switchover_run(step->job, target);
 }
 
 int switchover_command(struct job *job)

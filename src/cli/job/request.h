@@ -9,7 +9,7 @@ struct request {
 	const char *command;
 	const char *database; /* NULL: all, or the only one */
 	const char *node, *host, *file, *table, *line, *directory;
-	const char *run, *set, *settings, *rate, *user, *ssh_user;
+	const char *run, *set, *names, *settings, *rate, *user, *ssh_user;
 	const char *until, *before, *around, *history, *from;
 	const char *answers[SETUP_QUESTIONS], *save_data;
 	bool help, version, json, watch, yes, dry_run, verbose, ssh;

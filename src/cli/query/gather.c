@@ -68,6 +68,16 @@ static void unready_store(struct node_view *node, const char *value)
 	str_set(&node->unready, value);
 }
 
+static void warmth_store(struct node_view *node, const char *value)
+{
+	str_set(&node->warmth, value);
+}
+
+static void untracked_store(struct node_view *node, const char *value)
+{
+	str_set(&node->untracked, value);
+}
+
 static void links_store(struct node_view *node, const char *value)
 {
 	str_set(&node->links, value);
@@ -170,6 +180,8 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:note", note_store, deadline_ms);
 		attributes_read(database, "systole-%:hears", hears_store, deadline_ms);
 		attributes_read(database, "systole-%:links", links_store, deadline_ms);
+		attributes_read(database, "systole-%:warmth", warmth_store, deadline_ms);
+		attributes_read(database, "systole-%:untracked", untracked_store, deadline_ms);
 		attributes_read(database, "systole-%:unready", unready_store, deadline_ms);
 		attributes_read(database, "systole-%:receives", receives_store, deadline_ms);
 		attributes_read(database, "systole-%:failure", failure_store, deadline_ms);

@@ -71,12 +71,26 @@ int own_authority_check(const struct words *nodes, struct authority *authority, 
 	return 0;
 }
 
+char *certificate_names_join(const char *names, const struct config *config)
+{
+	struct strbuf out = {0};
+	strbuf_add(&out, names);
+	for (const char *at = OR_EMPTY(config->certificate_names); *(at += strspn(at, " ,")); at += strcspn(at, " ,")) {
+		size_t length = strcspn(at, " ,");
+		_cleanup_free_ char *name = str_ndup(at, length - (at[length - 1] == '.'));
+		if (!str_in_list(out.text, name))
+			strbuf_addf(&out, " %s", name);
+	}
+	return strbuf_take(&out);
+}
+
 int certificate_make(const char *node, const char *names, struct authority *authority, struct error *err)
 {
+	_cleanup_free_ char *all = certificate_names_join(names, authority->config);
 	if (!authority->secret && remote_run(node, WORDS(channel, "authority"), &authority->secret, err))
 		return -1;
 	return remote_run(node,
-			  WORDS("certificate_make", channel, certificates_directory(authority->config), names, authority->config->group,
+			  WORDS("certificate_make", channel, certificates_directory(authority->config), all, authority->config->group,
 				authority->secret, authority->trusted),
 			  NULL, err);
 }

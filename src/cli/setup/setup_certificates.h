@@ -25,4 +25,7 @@ int certificate_make(const char *node, const char *names, struct authority *auth
 /* Checks that the other nodes would accept the node's certificate for that address, and stores its expiry in inspected_until_s. */
 int certificate_inspect(const char *node, const char *address, struct authority *authority, struct error *err);
 
+/* Returns a list of names, followed by those of the parameter certificate_names. The caller frees. */
+char *certificate_names_join(const char *names, const struct config *config);
+
 #endif

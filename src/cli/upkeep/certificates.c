@@ -1,5 +1,6 @@
 #include "cli/upkeep/certificates.h"
 
+#include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
@@ -53,7 +54,7 @@ static int certificate_renew(const struct job_step *step)
 
 void certificate_add(struct job *job, const char *node, struct authority *authority)
 {
-	_cleanup_free_ char *names = certificate_names(job, node);
+	_cleanup_free_ char *own = certificate_names(job, node), *names = certificate_names_join(own, authority->config);
 	job_add(job, certificate_renew, authority, node, "Make a certificate on %s, for: %s", node, names);
 }
 
@@ -83,6 +84,30 @@ static void certificates_add(struct job *job, const struct words *nodes, struct 
 			nodes->items[i]);
 }
 
+static int names_store(const struct job_step *step)
+{
+	_cleanup_(words_clear) struct words parameters = {0};
+	_cleanup_free_ char *word = str_printf("certificate_names=%s", step->job->request->names);
+	words_add_one(&parameters, word);
+	if (parameters_set(step->job, &parameters))
+		return -1;
+	reload_wait(step->job);
+	return 0;
+}
+
+/* Checks --names, takes them into `config`, and adds the step that stores them for later renewals and new nodes. */
+static int names_add_step(struct job *job, const struct authority *authority, struct config *config)
+{
+	if (!certificate_names_valid(job->request->names))
+		return job_fail(job, "--names takes DNS names or IP addresses without a port, separated by blanks or commas");
+	if (authority_is_foreign(authority))
+		return job_fail(job, "the certificates are of your own CA, so that has to add the names");
+	job_add(job, names_store, NULL, NULL, "Store the names in the parameter certificate_names%s%s",
+		config->certificate_names ? ", in place of: " : "", OR_EMPTY(config->certificate_names));
+	str_set(&config->certificate_names, job->request->names);
+	return 0;
+}
+
 int certificates_command(struct job *job)
 {
 	static const char *const pauses[] = {
@@ -101,7 +126,7 @@ int certificates_command(struct job *job)
 		words_add_one(&nodes, node->name);
 		reloads = reloads && (!node->published.series || node->published.series >= SERIES_RELOADS);
 	}
-	if (authority_check(job, &nodes, &authority))
+	if (authority_check(job, &nodes, &authority) || (job->request->names && names_add_step(job, &authority, &config)))
 		return -1;
 	certificates_add(job, &nodes, &authority, reloads);
 	words_add(&present.parameters, config.certificates ? "" : "certificates=" CERTIFICATES_DIRECTORY);

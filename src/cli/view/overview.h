@@ -45,6 +45,8 @@ struct node_view {
 	char *links;			  /* a message about its bad links to other nodes; NULL: none */
 	bool hears;			  /* it replicates from the primary while Corosync is unstable */
 	char *unready;			  /* what its rehearsal of a failover found missing; NULL: nothing */
+	char *warmth;			  /* a word of core/cache/warmth.h; NULL: none */
+	char *untracked;		  /* why it could not reset the connections of an old primary; NULL: it could */
 	char *saved_at;			  /* the time stamps of the saved data on the node; NULL: none, or unknown */
 	char *result;			  /* the exit reason of its last failed action, which may be past */
 	int64_t result_at, since;	  /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */

@@ -53,7 +53,7 @@ static const char *const mysql_57_replication[] = {
 };
 static const char *const mysql_80_replication[] = {
     "CREATE USER {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
-    "GRANT REPLICATION SLAVE, BACKUP_ADMIN, PROCESS, REFERENCES ON *.* TO {user}@'%'",
+    "GRANT REPLICATION SLAVE, BACKUP_ADMIN, PROCESS, REFERENCES /*! , SELECT */ ON *.* TO {user}@'%'", /* SELECT: to warm a replica */
     "GRANT SELECT ON systole.* TO {user}@'%'",
     NULL,
 };

@@ -3,6 +3,7 @@
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_adopt.h"
 #include "core/dialect/dialect_archive.h"
+#include "core/dialect/dialect_cache.h"
 #include "core/dialect/dialect_events.h"
 #include "dialect_private.h"
 
@@ -139,6 +140,7 @@ const struct dialect dialect_mariadb_105 = {
 	    ADOPT_MARIADB,
 	    EVENTS_MARIADB,
 	    ARCHIVE_MARIADB,
+	    CACHE_MARIADB,
 	    [STATEMENT_STOP_CHANNELS] = "STOP ALL SLAVES",
 	    [STATEMENT_SKIP_NUMBERS] = "SET SESSION gtid_seq_no = {number:raw}",
 	    /* Earlier transactions wait for its lock on that table, whether it has the lock or is next in line. */

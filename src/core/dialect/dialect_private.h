@@ -67,6 +67,8 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 /* How many there are. And what has gone on for seconds and would be undone, or keeps others waiting: large transactions, schema changes, locks. */
 #define SESSION_STATEMENTS                                                                                                                 \
 	[STATEMENT_ROW_WAITERS] = ROW_WAITERS,                                                                                             \
+	[STATEMENT_CLIENT_STATES] = "SELECT SUBSTRING_INDEX(host, ':', -1) AS port, command <> 'Sleep' OR id IN (SELECT trx_mysql_thread_id " \
+				    "FROM information_schema.innodb_trx) AS busy, " DUMPS " AS reader FROM information_schema.processlist", \
 	[STATEMENT_APPLIED_NOW] = "SELECT LEFT(info, 1000) AS found FROM information_schema.processlist WHERE user = 'system user' AND "   \
 				  "info IS NOT NULL ORDER BY state LIKE 'Waiting%', time DESC LIMIT 1",                                    \
 	[STATEMENT_CONNECTIONS] = "SELECT @@GLOBAL.max_connections AS most, COUNT(*) AS taken FROM information_schema.processlist "        \
@@ -93,6 +95,9 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 	    "PRIMARY KEY (drill, number)) ENGINE=InnoDB",                                                              \
 	[STATEMENT_DRILL_GRANT] = "GRANT INSERT, DELETE ON systole.drill TO {user}@'%'",                               \
 	[STATEMENT_DRILL_FORGET] = "DELETE FROM systole.drill WHERE drill > 0",                                        \
+	[STATEMENT_DRILL_WAIT] = "SELECT SLEEP(600) AS systole_drill",                                                 \
+	[STATEMENT_DRILL_WAITER] = "SELECT SUBSTRING_INDEX(host, ':', -1) AS found FROM information_schema.processlist " \
+				   "WHERE info LIKE 'SELECT SLEEP% systole_drill' ORDER BY id DESC",                   \
 	[STATEMENT_DRILL_PROBE] = "INSERT INTO systole.drill VALUES ({drill:raw}, {number:raw})",                      \
 	[STATEMENT_DRILL_PROBES] = "SELECT number AS number FROM systole.drill WHERE drill = {drill:raw} ORDER BY number"
 

@@ -160,30 +160,6 @@ int net_link(const char *name, unsigned int index, struct net_link *ret, struct 
 	return 0;
 }
 
-struct sought {
-	const struct hardware *hardware;
-	bool found;
-};
-
-static int link_compare(const struct nlmsghdr *message, void *data)
-{
-	struct sought *sought = data;
-	struct net_link link;
-	link_read(message, &link);
-	if (link.own.length == sought->hardware->length && memcmp(link.own.bytes, sought->hardware->bytes, link.own.length) == 0)
-		sought->found = true;
-	return MNL_CB_OK;
-}
-
-bool net_is_ours(const struct hardware *hardware)
-{
-	struct ifinfomsg all = {0};
-	struct sought sought = {.hardware = hardware};
-	size_t count;
-	(void)list(RTM_GETLINK, &all, sizeof(all), link_compare, &sought, &count);
-	return hardware->length && sought.found;
-}
-
 int net_link_raise(const struct net_link *link, struct error *err)
 {
 	_Alignas(struct nlmsghdr) char buffer[256];

@@ -12,9 +12,11 @@
 
 #include "base/str.h"
 #include "io/proc.h"
+#include "io/proc_clients.h"
 #include "proc_child.h"
 
 #define CONNECTED (1 << 1) /* a set of the kernel's states */
+#define UNFINISHED (CONNECTED | 1 << 3 | 1 << 4) /* and SYN-RECV and FIN-WAIT-1: the client may still wait */
 
 /* What is known of the connections from one remote port. */
 struct totals {
@@ -36,8 +38,9 @@ bool address_is_listed(int family, const void *bytes, const char *addresses)
 	return false;
 }
 
-static void connection_add(struct nlmsghdr *message, struct totals *totals)
+static void connection_add(struct nlmsghdr *message, void *data)
 {
+	struct totals *totals = data;
 	struct inet_diag_msg *connection = NLMSG_DATA(message);
 	struct tcp_info info = {.tcpi_last_ack_recv = UINT32_MAX, .tcpi_last_data_recv = UINT32_MAX};
 	long left = (long)message->nlmsg_len - (long)NLMSG_LENGTH(sizeof(*connection));
@@ -54,14 +57,14 @@ static void connection_add(struct nlmsghdr *message, struct totals *totals)
 		totals->silent_ms = silent_ms;
 }
 
-static void family_add(uint8_t family, struct totals *totals)
+static void family_visit(uint8_t family, uint32_t states, void (*visit)(struct nlmsghdr *message, void *data), void *data)
 {
 	const struct {
 		struct nlmsghdr head;
 		struct inet_diag_req_v2 wanted;
 	} question = {
 	    {.nlmsg_len = sizeof(question), .nlmsg_type = SOCK_DIAG_BY_FAMILY, .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP},
-	    {.sdiag_family = family, .sdiag_protocol = IPPROTO_TCP, .idiag_ext = 1 << (INET_DIAG_INFO - 1), .idiag_states = CONNECTED},
+	    {.sdiag_family = family, .sdiag_protocol = IPPROTO_TCP, .idiag_ext = 1 << (INET_DIAG_INFO - 1), .idiag_states = states},
 	};
 	_cleanup_close_ int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_SOCK_DIAG);
 	alignas(struct nlmsghdr) char answer[16384];
@@ -72,14 +75,14 @@ static void family_add(uint8_t family, struct totals *totals)
 	for (int64_t left; (left = recv(fd, answer, sizeof(answer), 0)) > 0;)
 		for (struct nlmsghdr *message = (void *)answer; NLMSG_OK(message, left); message = NLMSG_NEXT(message, left))
 			if (message->nlmsg_type == SOCK_DIAG_BY_FAMILY)
-				connection_add(message, totals);
+				visit(message, data);
 }
 
 static struct totals totals_read(unsigned int port, const char *addresses)
 {
 	struct totals totals = {.port = port, .addresses = addresses, .silent_ms = UINT64_MAX};
-	family_add(AF_INET, &totals);
-	family_add(AF_INET6, &totals);
+	family_visit(AF_INET, CONNECTED, connection_add, &totals);
+	family_visit(AF_INET6, CONNECTED, connection_add, &totals);
 	return totals;
 }
 
@@ -91,4 +94,38 @@ uint64_t diag_sent(unsigned int port)
 uint64_t proc_connection_silence(const char *addresses, unsigned int port)
 {
 	return totals_read(port, addresses).silent_ms;
+}
+
+struct listing {
+	const struct ip *server;
+	unsigned int port;
+	struct connections *list;
+};
+
+static struct ip ip_of(int family, const void *bytes)
+{
+	bool mapped = family == AF_INET6 && IN6_IS_ADDR_V4MAPPED((const struct in6_addr *)bytes);
+	struct ip ip = {.length = mapped || family == AF_INET ? 4 : 16};
+	memcpy(ip.bytes, (const char *)bytes + (mapped ? 12 : 0), ip.length);
+	return ip;
+}
+
+static void connection_list(struct nlmsghdr *message, void *data)
+{
+	const struct listing *listing = data;
+	const struct inet_diag_msg *found = NLMSG_DATA(message);
+	if (message->nlmsg_len < NLMSG_LENGTH(sizeof(*found)) || ntohs(found->id.idiag_sport) != listing->port)
+		return;
+	const struct connection connection = {.server = ip_of(found->idiag_family, found->id.idiag_src),
+					      .client = ip_of(found->idiag_family, found->id.idiag_dst),
+					      .port = ntohs(found->id.idiag_dport)};
+	if (ip_equal(&connection.server, listing->server))
+		connections_add(listing->list, &connection);
+}
+
+void proc_list_connections(const struct ip *server, unsigned int port, struct connections *list)
+{
+	struct listing listing = {server, port, list};
+	family_visit(AF_INET, UNFINISHED, connection_list, &listing);
+	family_visit(AF_INET6, UNFINISHED, connection_list, &listing);
 }

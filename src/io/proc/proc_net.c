@@ -13,6 +13,7 @@
 
 #include "base/str.h"
 #include "io/kernel.h"
+#include "io/proc_clients.h"
 #include "proc_diag.h"
 #include "proc_filter.h"
 
@@ -252,21 +253,36 @@ void proc_end_silent_connections(const struct proc *proc, const char *addresses,
 	(void)each_connection(proc, port, STATE_CONNECTED, socket_end_if_silent, &silence);
 }
 
-static bool socket_end_if_accepted(int fd, void *port)
+struct closer {
+	const char *addresses; /* NULL: all */
+	unsigned int port;
+	client_decide *decide; /* NULL: CLOSE_NOW */
+	void *data;
+};
+
+static bool socket_close_client(int fd, void *with)
 {
-	union endpoint own = {.v6 = {0}};
+	const struct closer *closer = with;
+	union endpoint own = {.v6 = {0}}, other = {.v6 = {0}};
 	struct tcp_info info = {0};
-	return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}) == 0 && info.tcpi_state == STATE_CONNECTED &&
-	       getsockname(fd, &own.any, &(socklen_t){sizeof(own)}) == 0 && ntohs(own.v4.sin_port) == *(unsigned int *)port &&
-	       socket_end(fd, NULL);
+	if (getsockname(fd, &own.any, &(socklen_t){sizeof(own)}) || ntohs(own.v4.sin_port) != closer->port ||
+	    (closer->addresses && !endpoint_is_listed(&own, closer->addresses)) ||
+	    getpeername(fd, &other.any, &(socklen_t){sizeof(other)}) ||
+	    getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)}) || info.tcpi_state != STATE_CONNECTED)
+		return false;
+	struct client_socket client = {.port = ntohs(other.v4.sin_port), .answered = info.tcpi_last_data_sent < info.tcpi_last_data_recv};
+	client.silent_ms = client.answered ? info.tcpi_last_data_sent : info.tcpi_last_data_recv;
+	enum closing closing = closer->decide ? closer->decide(&client, closer->data) : CLOSE_NOW;
+	return closing != CLOSE_NOT && shutdown(fd, closing == CLOSE_NOW ? SHUT_RDWR : SHUT_RD) == 0;
 }
 
-unsigned int proc_end_clients(const struct proc *proc, unsigned int port)
+unsigned int proc_close_clients(const struct proc *proc, const char *addresses, unsigned int port, client_decide *decide, void *data)
 {
+	struct closer closer = {addresses, port, decide, data};
 	int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd < 0)
 		return 0;
-	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_end_if_accepted, &port) : 0;
+	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_close_client, &closer) : 0;
 	close(pidfd);
 	return count;
 }

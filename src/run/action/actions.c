@@ -28,6 +28,8 @@
 #include "run/action/notify.h"
 #include "run/action/run.h"
 #include "run/archive/archiver.h"
+#include "run/cache/warmer.h"
+#include "run/clients/tracker.h"
 #include "run/cluster/property.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/trouble.h"
@@ -153,6 +155,8 @@ static struct verdict stop(struct context *ctx)
 	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, NULL);
 	if (verdict.code == OCF_SUCCESS) {
 		guard_end(ctx);
+		tracker_end(ctx);
+		warmer_end(ctx);
 		archiver_end(ctx);
 		store_remove(ctx->server_marker);
 		store_remove(ctx->binlog_list_file);

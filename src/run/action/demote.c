@@ -11,6 +11,7 @@
 #include "io/proc.h"
 #include "run/action/loop.h"
 #include "run/archive/archiver.h"
+#include "run/clients/draining.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/traffic/hold.h"
@@ -25,12 +26,15 @@ struct verdict action_demote(struct context *ctx)
 	/* Without them it is tried as root, and a server that lets nobody in is killed: writes are closed in any case. */
 	(void)context_read_credentials(ctx, &err);
 	bool ran = context_find_server(ctx, &err) == 0 && ctx->server.pid != 0;
-	if (ran) {
+	if (ran)
 		pace_end(ctx);
-		clients_hold(ctx);
-	}
+	bool held = ran && clients_hold(ctx);
+	if (held)
+		clients_drain(ctx);
 	ctx->patience_ms = clock_now_ms() + 3000;
 	struct verdict verdict = run_loop(ctx, decide_demote, LOOK_SERVER | LOOK_SESSIONS, &facts);
+	if (held)
+		clients_close(ctx);
 	sessions_tell(ctx);
 	_cleanup_free_ char *last = str_printf("%llu", (unsigned long long)ctx->last_session);
 	if (ctx->last_session && store_write(ctx, ctx->sessions_file, last, &err))

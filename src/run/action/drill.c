@@ -19,6 +19,7 @@
 #include "run/node/store.h"
 #include "run/server/server.h"
 #include "run/system/corosync.h"
+#include "run/traffic/filter.h"
 
 enum {
 	ANSWER_MS = 2000,
@@ -87,6 +88,15 @@ static int probes_await(const struct drill *drill, struct error *err)
 	return error_set(err, OCF_ERR_GENERIC, "no probes arrive");
 }
 
+/* Keeps the end of its connection from the command's waiting client, as a machine without power would. */
+static void waiter_mute(struct context *ctx)
+{
+	_cleanup_free_ char *port = context_found(ctx, ctx->sql, STATEMENT_DRILL_WAITER);
+	struct error err;
+	if (port && filter_mute_client(ctx, (uint16_t)number_or(port, 0), &err))
+		log_warning("the waiting connection is closed at once: %s", err.sentence);
+}
+
 /* Destructive: kills the server. To the others a Corosync that stands still is a machine without power. */
 static int strike(const struct drill *drill, struct error *err)
 {
@@ -97,12 +107,15 @@ static int strike(const struct drill *drill, struct error *err)
 		return -1;
 	if (local.role != ROLE_PRIMARY || local.primary_epoch != drill->epoch || local.record.mode != RECORD_MAJORITY)
 		return error_set(err, OCF_ERR_GENERIC, "the cluster has changed since the drill was requested");
+	if (drill->node)
+		waiter_mute(drill->ctx);
 	if (drill->node && (!corosync.pid || proc_signal(&corosync, SIGSTOP, err)))
 		return error_set(err, OCF_ERR_GENERIC, "Corosync's process is not found");
 	int rc = server_kill(drill->ctx, "systole drill", err);
 	if (!drill->node)
 		return rc;
 	clock_pause_ms(totem.token_ms + totem.consensus_ms + AWAY_MS);
+	(void)filter_mute_client(drill->ctx, 0, &(struct error){0});
 	return proc_signal(&corosync, SIGCONT, err) ? -1 : rc;
 }
 

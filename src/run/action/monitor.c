@@ -24,6 +24,8 @@
 #include "run/action/warnings.h"
 #include "run/action/worker.h"
 #include "run/archive/archiver.h"
+#include "run/cache/warmer.h"
+#include "run/clients/tracker.h"
 #include "run/cluster/property.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/tell.h"
@@ -231,6 +233,8 @@ struct verdict action_monitor(struct context *ctx)
 	const struct verdict told = tell(ctx, facts.local_role, last);
 	if (ctx->config.instance.interval_ms) {
 		guard_tend(ctx, open);
+		tracker_tend(ctx);
+		warmer_tend(ctx, &facts);
 		if (ownership_of(&facts) == OWNERSHIP_FOREIGN)
 			archiver_end(ctx);
 		else

@@ -28,14 +28,6 @@ enum {
 	LAST_WAIT_MS = 5000,
 };
 
-/* Tells whether this process should go on as the archiver: the marker file names it, and no upgrade has replaced its program. After an
- * upgrade, the next monitor starts a new archiver. */
-static bool is_current_archiver(const struct context *ctx)
-{
-	struct proc named;
-	return proc_marker_read(ctx->archiver_marker, &named, NULL) == 0 && named.pid == getpid() && !proc_is_replaced(&named);
-}
-
 static void process_name(const struct context *ctx)
 {
 	prctl(PR_SET_NAME, "systole-archive");
@@ -48,24 +40,18 @@ static int archiver_main(void *data)
 	const struct context *ctx = archiver->ctx;
 	_cleanup_free_ char *hurry = str_printf("%s/" ARCHIVE_HURRY, ctx->config.archive);
 	process_name(ctx);
-	for (uint64_t next_ms = 0; is_current_archiver(ctx); clock_pause_ms(POLL_MS)) {
+	for (uint64_t next_ms = 0; detached_is_current(ctx->archiver_marker); clock_pause_ms(POLL_MS)) {
 		bool hurried = archiver->status.primary && archiver->owns && unlink(hurry) == 0;
 		uint64_t began_ms = clock_now_ms();
 		if (!hurried && began_ms < next_ms)
 			continue;
 		archiver_round(archiver);
 		next_ms = began_ms + (archiver->status.failed ? RETRY_MS : archive_within_s(&ctx->config) * 500 - POLL_MS);
-		if (is_current_archiver(ctx))
+		if (detached_is_current(ctx->archiver_marker))
 			(void)archiver_status_write(ctx, &archiver->status, NULL);
 	}
 	free(archiver->cursor.key);
 	return 0;
-}
-
-static bool archiver_runs(const struct context *ctx)
-{
-	struct proc running;
-	return proc_marker_read(ctx->archiver_marker, &running, NULL) == 0 && running.pid && proc_state(&running) != PROC_DEAD;
 }
 
 /* Starts a detached archiver, after closing the context's connections. A stored status is reset only if `purpose` has `changed`: the role,
@@ -107,7 +93,7 @@ void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
 		return;
 	}
 	bool changed = !str_equal(before, purpose);
-	if ((changed || !archiver_runs(ctx)) && archiver_start(ctx, primary, changed, purpose, &err))
+	if ((changed || !detached_runs(ctx->archiver_marker)) && archiver_start(ctx, primary, changed, purpose, &err))
 		log_warning("no binary logs are archived: %s", err.sentence);
 }
 
@@ -149,10 +135,10 @@ void archiver_await(struct context *ctx)
 	/* Only the archiver of a last round has no stored purpose. */
 	if (ctx->config.instance.notify_promote || path_exists(ctx->archiver_for_file) != PRESENCE_NO)
 		return;
-	while (archiver_runs(ctx) && clock_now_ms() < until_ms)
+	while (detached_runs(ctx->archiver_marker) && clock_now_ms() < until_ms)
 		clock_pause_ms(10);
 	ctx->patience_ms += clock_now_ms() - now_ms; /* that time is for the server */
-	if (archiver_runs(ctx))
+	if (detached_runs(ctx->archiver_marker))
 		log_warning("the archive is slow, or hangs: it may lack the last transactions until there is a primary again");
 }
 

@@ -22,6 +22,7 @@
 #include "run/node/archiver_status.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
+#include "run/node/warmth.h"
 
 /* Every change is written to the log of every node: of one that is in numbers only there is one in this time. */
 #define NUMBERS_MS 30000
@@ -116,6 +117,9 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	say(ctx, "reason", ctx->reason_file, ids, renew);
 	say(ctx, "trouble", ctx->trouble_file, well ? "" : verdict->reason, renew);
 	say(ctx, "unfit", ctx->unfit_file, unfit.text, renew);
+	_cleanup_free_ char *warmth = warmth_text(ctx, facts), *untracked = store_read(ctx->tracker_file, 1024);
+	say(ctx, "warmth", ctx->warmth_said_file, warmth, renew);
+	say(ctx, "untracked", ctx->tracker_said_file, untracked ? untracked : "", renew);
 	bool counts = replica_counts(&ctx->config, facts, verdict) && path_exists(ctx->denied_file) == PRESENCE_NO;
 	_cleanup_free_ char *stamp = counts ? str_printf("%llu", (unsigned long long)counts_stamp(facts->promised, &facts->record))
 					    : str_dup("no"),
@@ -158,6 +162,8 @@ void explain_no_more(struct context *ctx)
 	say(ctx, "unfit", ctx->unfit_file, "", false);
 	say(ctx, "note", ctx->note_file, "", false);
 	say(ctx, "unready", ctx->unready_file, "", false);
+	say(ctx, "warmth", ctx->warmth_said_file, "", false);
+	say(ctx, "untracked", ctx->tracker_said_file, "", false);
 	say(ctx, "archive", ctx->archive_said_file, "", false);
 	say(ctx, "receives", ctx->receives_file, "", false);
 	say(ctx, "reason", ctx->reason_file, "", false);

@@ -15,6 +15,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc_clients.h"
 #include "run/cluster/peers.h"
 #include "run/cluster/publish.h"
 #include "run/guard/guard_address.h"
@@ -200,6 +201,8 @@ static void peers_observe_due(struct guard *guard, struct facts *others)
 	guard->ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
 	if (facts->quorum != TRI_YES || !is_due(&guard->peers_ms, watches ? PEERS_MS : PEERS_RARELY_MS) || peers_glance(guard->ctx, others))
 		return;
+	if (!facts->doubted)
+		guard_peers_store(&guard->peers, guard->ctx, others);
 	if (facts->doubted && clock_now_ms() - guard->quorate_ms >= guard->totem.token_ms + guard->totem.consensus_ms) {
 		facts->doubted = false;
 		store_remove(guard->ctx->published_file); /* so that the next monitor publishes what the cluster has forgotten */
@@ -262,7 +265,7 @@ static void clients_suspend(struct guard *guard, enum guard_action action, const
 	guard->filter = action;
 	if (changed && action == GUARD_REFUSE)
 		log_warning("%s: %u client connections are closed", why,
-			    proc_end_clients(&guard->primary_server, (unsigned int)guard->ctx->config.port));
+			    proc_close_clients(&guard->primary_server, NULL, (unsigned int)guard->ctx->config.port, NULL, NULL));
 	if (!guard->suspended_ms) {
 		guard->suspended_ms = clock_now_ms();
 		log_warning("%s: clients are suspended, and the server runs on", why);
@@ -319,15 +322,6 @@ static void pacemaker_kill(void)
 	log_warning("Pacemaker is frozen, and there is no fencing: has killed its daemons");
 }
 
-/* Tells whether this process should go on as the guard: the marker file names it, and no upgrade has replaced its program. After an
- * upgrade, the next monitor starts a new guard. */
-static bool is_current_guard(const struct context *ctx)
-{
-	struct proc named;
-	struct error ignored;
-	return proc_marker_read(ctx->guard_marker, &named, &ignored) == 0 && named.pid == getpid() && !proc_is_replaced(&named);
-}
-
 /* Carries out a verdict. After a step down the filter stays, because Pacemaker may start the address again until it has demoted. */
 static void verdict_apply(struct guard *guard, struct guard_verdict verdict)
 {
@@ -372,7 +366,7 @@ static int guard_main(void *data)
 	(void)setpriority(PRIO_PROCESS, 0, PRIO_MIN);
 	credentials_clear(&guard->ctx->credentials);
 	log_open(guard->ctx->config.instance.resource, "guard", NULL, NULL);
-	for (uint64_t next_ms; is_current_guard(guard->ctx); guard_sleep(guard, next_ms)) {
+	for (uint64_t next_ms; detached_is_current(guard->ctx->guard_marker); guard_sleep(guard, next_ms)) {
 		next_ms = clock_now_ms() + POLL_MS;
 		totem_observe(guard);
 		quorum_observe(guard);

@@ -10,6 +10,7 @@
 #include "io/knock.h"
 #include "run/cluster/peers.h"
 #include "run/node/marks.h"
+#include "run/node/store.h"
 #include "run/observe/position.h"
 #include "run/replication/acknowledgement.h"
 
@@ -35,6 +36,7 @@ void guard_peers_remember(struct guard_peers *peers, const struct facts *others)
 	}
 	if (clock_now_ms() < peers->resolve_ms)
 		return;
+	str_set(&peers->stored, NULL);
 	free(peers->addresses);
 	free(peers->voters);
 	peers->addresses = peers_addresses(&peers->known, false);
@@ -45,6 +47,30 @@ void guard_peers_remember(struct guard_peers *peers, const struct facts *others)
 		host_addresses_add(&peers->primary, primary->address, clock_now_ms() + ANSWER_MS);
 	}
 	peers->resolve_ms = clock_now_ms() + RESOLVE_MS;
+}
+
+/* Returns a line "NAME ADDRESS" for each node that runs an instance. The caller frees. */
+static char *peer_lines(const struct facts *others, bool numeric)
+{
+	struct strbuf lines = {0};
+	for (size_t i = 0; i < others->peer_count; i++) {
+		const struct peer_facts *peer = &others->peers[i];
+		if (!peer->address || peer->role == ROLE_UNKNOWN)
+			continue;
+		strbuf_addf(&lines, "%s %s", peer->name, numeric ? "" : peer->address);
+		if (numeric)
+			host_addresses_add(&lines, peer->address, clock_now_ms() + ANSWER_MS);
+		strbuf_add(&lines, "\n");
+	}
+	return strbuf_take(&lines);
+}
+
+void guard_peers_store(struct guard_peers *peers, const struct context *ctx, const struct facts *others)
+{
+	_cleanup_free_ char *named = peer_lines(others, false),
+			    *numeric = str_equal(named, peers->stored) ? NULL : peer_lines(others, true);
+	if (numeric && store_write(ctx, ctx->peers_file, numeric, NULL) == 0)
+		str_set(&peers->stored, named);
 }
 
 /* Reads the passwords for one question. The guard does not keep them, because it lives for months. */

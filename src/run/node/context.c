@@ -485,6 +485,18 @@ int context_find_dialect(struct context *ctx, struct error *err)
 	return 0;
 }
 
+bool detached_runs(const char *marker)
+{
+	struct proc named;
+	return proc_marker_read(marker, &named, NULL) == 0 && named.pid && proc_state(&named) != PROC_DEAD;
+}
+
+bool detached_is_current(const char *marker)
+{
+	struct proc named;
+	return proc_marker_read(marker, &named, NULL) == 0 && named.pid == getpid() && !proc_is_replaced(&named);
+}
+
 int detached_kill(struct context *ctx, const char *marker, struct error *err)
 {
 	struct proc worker;

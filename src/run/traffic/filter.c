@@ -45,6 +45,7 @@ static void table_remove(struct strbuf *out, const char *table, const struct con
 #define CLIENTS "inet systole"
 #define NEIGHBOURS "netdev systole"
 #define ADMISSION "inet systole.admission"
+#define DRILL "inet systole.drill"
 #define INPUT_CHAIN "chain input {\ntype filter hook input priority -10;\n"
 #define EGRESS_CHAIN "chain egress%u {\ntype filter hook egress device \"%s\" priority 0;\n"
 
@@ -112,6 +113,18 @@ int filter_prefer_peers(const struct context *ctx, const char *peers, struct err
 		    ctx->config.instance.resource, (unsigned int)ctx->config.port);
 	peers_accept(&out, peers);
 	strbuf_add(&out, "tcp dport @held tcp flags & (syn | ack) == syn drop\n}\n}\n");
+	return nft_run(out.text, false, err);
+}
+
+int filter_mute_client(const struct context *ctx, unsigned int port, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf out = {0};
+	table_remove(&out, DRILL, ctx);
+	if (port)
+		strbuf_addf(&out,
+			    "table " DRILL "-%s {\nset muted { type inet_service; timeout 60s; elements = { %u }; }\n"
+			    "chain output {\ntype filter hook output priority 0;\ntcp sport %u tcp dport @muted drop\n}\n}\n",
+			    ctx->config.instance.resource, port, (unsigned int)ctx->config.port);
 	return nft_run(out.text, false, err);
 }
 

@@ -20,23 +20,23 @@ enum {
 	LOOK_MS = 3,
 };
 
-void clients_hold(struct context *ctx)
+bool clients_hold(struct context *ctx)
 {
 	_cleanup_free_ char *addresses = NULL;
 	struct error err;
 	uint64_t end_ms = clock_now_ms() + ENDING_MS, quiet_ms = clock_now_ms() + QUIET_MS;
 	uint64_t newcomers_ms = clock_now_ms() + NEWCOMERS_MS;
 	if (!ctx->config.hold_connections || file_read(ctx->led_file, 4096, &addresses, &err) || str_empty(addresses))
-		return;
+		return false;
 	if (store_write(ctx, ctx->held_file, "", &err)) {
 		log_warning("%s", err.sentence);
-		return;
+		return false;
 	}
-	if (!proc_hold_connects(&ctx->server, addresses, clock_now_ms() + HELD_MS)) {
+	if (!proc_hold_connects(&ctx->server, addresses, clock_now_ms() + HELD_MS + ctx->config.drain_timeout_ms)) {
 		log_warning("new connections are not held during this switchover, and clients may see an error: %s. hold_connections=false "
 			    "does not try it",
 			    strerror(errno));
-		return;
+		return false;
 	}
 	for (unsigned int before = 0, now; clock_now_ms() < end_ms && clock_now_ms() < quiet_ms; before = now) {
 		now = proc_sockets(&ctx->server);
@@ -47,6 +47,7 @@ void clients_hold(struct context *ctx)
 	/* One that has only just come may be held up for longer, by its garbage collector or a packet that was lost. */
 	while (clock_now_ms() < newcomers_ms && proc_has_newcomers(&ctx->server, addresses, ENDING_MS))
 		clock_pause_ms(LOOK_MS);
+	return true;
 }
 
 void clients_let_in(struct context *ctx)

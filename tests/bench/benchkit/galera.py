@@ -46,12 +46,17 @@ def pause(lab: Lab) -> float:
     return took
 
 
-def pauses(name: str, tuning: str, rounds: int) -> list[float]:
+def start(lab: Lab, tuning: str) -> None:
     install(["galera-4", "rsync", "lsof"])
-    with Lab(name).up(server="mariadb", agent=False, in_cluster=False, in_memory=True) as lab:
-        members = ",".join(node.address for node in lab.nodes)
-        for node in lab.nodes:
-            node.run(INSTALL, stdin=OPTIONS.format(node=node, socket=resources.SOCKET, members=members, tuning=tuning), timeout=PATIENCE_S, check=True)
-            launch(lab, node, "--wsrep-new-cluster" if node.number == 1 else "")
-        lab.sql(1, application.SETUP)
+    lab.up(server="mariadb", agent=False, in_cluster=False, in_memory=True)
+    members = ",".join(node.address for node in lab.nodes)
+    for node in lab.nodes:
+        node.run(INSTALL, stdin=OPTIONS.format(node=node, socket=resources.SOCKET, members=members, tuning=tuning), timeout=PATIENCE_S, check=True)
+        launch(lab, node, "--wsrep-new-cluster" if node.number == 1 else "")
+    lab.sql(1, application.SETUP)
+
+
+def pauses(name: str, tuning: str, rounds: int) -> list[float]:
+    with Lab(name) as lab:
+        start(lab, tuning)
         return [pause(lab) for _ in range(rounds)]

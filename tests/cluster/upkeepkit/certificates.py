@@ -116,6 +116,19 @@ def renewed(lab):
     return f"{trial.note}\n{text}"
 
 
+def named(lab):
+    def valid_for(name):
+        return [node.run(f"openssl s_client -starttls mysql -connect {node.name}:3306 -CAfile {DIRECTORY}/ca.pem -verify_hostname {name} "
+                         "-verify_return_error < /dev/null").ok for node in lab.nodes]
+    primary = verifying(lab)
+    before = servers(lab)
+    ends(lab, primary, 1, "without a port", *RENEW, "--names", "db.site.test:3306")
+    for words in (["--names", "db.site.test., *.shop.test"], []):
+        ends(lab, primary, 0, "db.site.test *.shop.test", *RENEW, *words)
+        check(all(valid_for("db.site.test") + valid_for("a.shop.test")) and not any(valid_for("other.site.test")), "the certificates have other names")
+    check(servers(lab) == before, "a server was restarted")
+
+
 def expires(lab):
     """Its files are replaced, and no command is run."""
     primary = verifying(lab)
@@ -162,6 +175,7 @@ TESTS = [("certificates are refused before anything changes", refused),
          ("a running cluster moves to verified TLS", moved),
          ("with verified TLS the primary dies, and a replica is rebuilt", lives),
          ("certificates are renewed without a restart", renewed),
+         ("certificates take the names that clients use, and keep them", named),
          ("a certificate that expires, or is not valid, is named", expires),
          ("a server with a certificate of another CA gets no password", impostor("stranger", None)),
          ("nor does one with the certificate of another name", impostor("ours", "another"))]

@@ -71,6 +71,14 @@ class Cgroup:
         else:
             raise LabError("this machine has no blkio or io control group, so a disk cannot be slowed")
 
+    def limit_reads(self, device, per_second):
+        """The same for reads."""
+        directory = self.directory("blkio") or ""
+        if os.path.exists(directory + "/io.max"):
+            write(directory + "/io.max", f"{device} riops={per_second or 'max'}")
+        else:
+            write(directory + "/blkio.throttle.read_iops_device", f"{device} {per_second}")
+
 
 def write(path, text):
     with open(path, "w") as file:

@@ -1,0 +1,28 @@
+/* proc_clients.h - lists and closes the TCP connections of a server's clients. */
+#ifndef SYSTOLE_IO_PROC_CLIENTS_H
+#define SYSTOLE_IO_PROC_CLIENTS_H
+
+#include "core/clients/connection.h"
+#include "io/proc.h"
+
+/* Appends the open connections to a local address and port. */
+void proc_list_connections(const struct ip *server, unsigned int port, struct connections *list);
+
+struct client_socket {
+	uint16_t port;	    /* the client's */
+	uint64_t silent_ms; /* since data last went in either direction */
+	bool answered;	    /* the server was the last to send */
+};
+
+enum closing {
+	CLOSE_NOT,
+	CLOSE_AFTER_ANSWER, /* the server can still send, and then reads the connection's end */
+	CLOSE_NOW,
+};
+
+typedef enum closing client_decide(const struct client_socket *client, void *data);
+/* Closes the server's open connections to a port of these addresses, each microseconds after `decide` has said so. Returns how many.
+ * Without addresses or without `decide`, it closes all. Destructive. Linux 5.6. */
+unsigned int proc_close_clients(const struct proc *proc, const char *addresses, unsigned int port, client_decide *decide, void *data);
+
+#endif

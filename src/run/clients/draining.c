@@ -1,0 +1,109 @@
+#include "run/clients/draining.h"
+
+#include "base/parse.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/proc_clients.h"
+#include "run/node/store.h"
+
+enum {
+	LOOK_MS = 105, /* InnoDB lists its transactions anew only when nobody has asked for 100 ms */
+	GLANCE_MS = 15,
+	IDLE_MS = 40, /* a client that has just tested a connection is about to use it */
+	ANSWER_MS = 500,
+};
+
+/* Sessions are known by their clients' ports, since the server may show names for addresses. Of two with one port, the later state counts. */
+enum session_state {
+	SESSION_UNKNOWN,
+	SESSION_BINLOG_READER,
+	SESSION_IDLE,
+	SESSION_BUSY,
+};
+
+struct draining {
+	uint8_t states[UINT16_MAX + 1];
+	uint64_t seen_ms; /* the states are no older */
+	uint64_t idle_ms; /* for which a connection must have been silent */
+	unsigned int left;
+};
+
+static bool sessions_read(struct context *ctx, struct draining *draining)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	uint64_t asked_ms = clock_now_ms(), port;
+	if (context_connect(ctx, asked_ms + ANSWER_MS, &ctx->last) != SQL_OK ||
+	    context_query(ctx, ctx->sql, STATEMENT_CLIENT_STATES, &rows, &ctx->last, NULL) != SQL_OK) {
+		context_disconnect(ctx);
+		return false;
+	}
+	draining->seen_ms = asked_ms;
+	memset(draining->states, 0, sizeof(draining->states));
+	for (size_t i = 0; i < rows.rows; i++) {
+		enum session_state state = str_equal(sql_value(&rows, i, "busy"), "0") ? SESSION_IDLE : SESSION_BUSY;
+		if (str_equal(sql_value(&rows, i, "reader"), "1"))
+			state = SESSION_BINLOG_READER;
+		if ((port = number_or(sql_value(&rows, i, "port"), 0)) <= UINT16_MAX && state > draining->states[port])
+			draining->states[port] = (uint8_t)state;
+	}
+	return true;
+}
+
+/* Closes a connection that was idle when the server was asked, and has been silent since. */
+static enum closing close_if_idle(const struct client_socket *client, void *data)
+{
+	struct draining *draining = data;
+	enum session_state state = draining->states[client->port];
+	if (state == SESSION_IDLE && client->silent_ms > clock_now_ms() - draining->seen_ms && client->silent_ms >= draining->idle_ms)
+		return CLOSE_NOW;
+	draining->left += state != SESSION_BINLOG_READER;
+	return CLOSE_NOT;
+}
+
+/* Closes a connection that has not become idle. A commit that is under way is still answered. */
+static enum closing close_anyway(const struct client_socket *client, void *data)
+{
+	const struct draining *draining = data;
+	if (draining->states[client->port] == SESSION_BINLOG_READER)
+		return CLOSE_NOT;
+	return client->answered ? CLOSE_NOW : CLOSE_AFTER_ANSWER;
+}
+
+void clients_drain(struct context *ctx)
+{
+	_cleanup_free_ char *addresses = store_read(ctx->led_file, 4096);
+	_cleanup_free_ struct draining *draining = mem_alloc(sizeof(*draining));
+	uint64_t most_ms = ctx->config.instance.timeout_ms / 4, answer_ms = ctx->answer_ms, next_ms = 0;
+	uint64_t limit_ms = ctx->config.drain_timeout_ms < most_ms ? ctx->config.drain_timeout_ms : most_ms,
+		 end_ms = clock_now_ms() + limit_ms;
+	unsigned int port = (unsigned int)ctx->config.port, closed = 0;
+	/* Where commits hang, waiting would only delay a failover. */
+	if (str_empty(addresses) || path_exists(ctx->grey_file) == PRESENCE_YES)
+		return;
+	ctx->answer_ms = ANSWER_MS;
+	for (;; clock_pause_ms(GLANCE_MS)) {
+		if (!clock_left_ms(next_ms)) {
+			if (!sessions_read(ctx, draining))
+				break;
+			next_ms = clock_now_ms() + LOOK_MS;
+		}
+		draining->left = 0;
+		draining->idle_ms = clock_left_ms(end_ms) > 2 * LOOK_MS ? IDLE_MS : 0;
+		closed += proc_close_clients(&ctx->server, addresses, port, close_if_idle, draining);
+		if (!draining->left || !clock_left_ms(end_ms))
+			break;
+	}
+	ctx->answer_ms = answer_ms;
+	unsigned int busy = draining->left ? proc_close_clients(&ctx->server, addresses, port, close_anyway, draining) : 0;
+	if (closed || busy)
+		log_info("%u client connections were closed between transactions, and %u were still busy after drain_timeout", closed,
+			 busy);
+}
+
+void clients_close(struct context *ctx)
+{
+	_cleanup_free_ char *addresses = store_read(ctx->led_file, 4096);
+	if (!str_empty(addresses) && ctx->server.pid)
+		(void)proc_close_clients(&ctx->server, addresses, (unsigned int)ctx->config.port, NULL, NULL);
+}

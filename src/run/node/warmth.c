@@ -1,0 +1,27 @@
+#include "run/node/warmth.h"
+
+#include "base/parse.h"
+#include "core/cache/warmth.h"
+#include "io/clock.h"
+#include "run/node/store.h"
+
+void warmth_write(const struct context *ctx, const char *word, uint64_t pause_ms)
+{
+	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)(clock_now_ms() + pause_ms), word);
+	if (detached_is_current(ctx->warmer_marker))
+		(void)store_write(ctx, ctx->warmth_file, text, NULL);
+}
+
+char *warmth_read(const struct context *ctx, uint64_t *ret_due_ms)
+{
+	_cleanup_free_ char *text = store_read(ctx->warmth_file, 64);
+	const char *at = text;
+	*ret_due_ms = 0;
+	return str_dup(at && parse_digits(&at, ret_due_ms) && *at == ' ' ? at + 1 : WARMTH_UNKNOWN);
+}
+
+char *warmth_text(const struct context *ctx, const struct facts *facts)
+{
+	uint64_t due_ms;
+	return warming_is_wanted(&ctx->config, facts) ? warmth_read(ctx, &due_ms) : str_dup("");
+}

@@ -1,0 +1,52 @@
+"""What a switchover does with transactions that are under way, and with readers of the binary log."""
+import contextlib
+import subprocess
+
+from suite import check, check_law
+from upkeepkit.command import ends, ready
+
+from .workers import switch_over
+
+
+@contextlib.contextmanager
+def parameters(lab, during, afterwards):
+    ends(lab, ready(lab), 0, "no server was restarted", "restart", "--yes", "--set", during)
+    yield ready(lab)
+    ends(lab, ready(lab), 0, "no server was restarted", "restart", "--yes", "--set", afterwards)
+
+
+def client(lab, program, *words):
+    return lab.client_popen([program, "--no-defaults", "-h", lab.vip, "-u", "app", "-pApp-password-1", *words],
+                            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+
+
+def wait_for_session(lab, primary, condition):
+    lab.wait_until(lambda: lab.sql(primary, f"SELECT id FROM information_schema.processlist WHERE user = 'app' AND {condition}"), 10, condition, interval=0.1)
+
+
+def transactions(lab):
+    """The short one is idle in its transaction, and outlasts the default of drain_timeout. Nothing resets the long one afterwards."""
+    with parameters(lab, "drain_timeout=8s reset_connections=false", "drain_timeout=1s reset_connections=true") as old:
+        long = client(lab, lab.flavour.client, "-e", "SELECT SLEEP(600); INSERT INTO lab.writes VALUES (-2, 0, 'long')")
+        wait_for_session(lab, old, "state = 'User sleep'")
+        short = client(lab, lab.flavour.client, "-e", "BEGIN; INSERT INTO lab.writes VALUES (-1, 0, 'short');\nsystem sleep 5\nCOMMIT")
+        wait_for_session(lab, old, "command = 'Sleep'")
+        switch_over(lab, old)
+        check(short.wait(30) == 0, f"the short transaction has failed: {short.stderr.read()}")
+        check(long.wait(30) != 0, "the long statement was not aborted")
+        check_law(lab.rows(lab.primary()) & {-1, -2} == {-1}, "the rows are not those that were acknowledged")
+
+
+def binlog_reader(lab):
+    mariadb = lab.flavour.name == "mariadb"
+    with parameters(lab, "reset_connections=false", "reset_connections=true") as old:
+        lab.sql(old, "GRANT REPLICATION SLAVE ON *.* TO app")
+        reader = client(lab, lab.flavour.client + ("-binlog" if mariadb else "binlog"), "--read-from-remote-server", "--stop-never",
+                        "--stop-never-slave-server-id=9001" if mariadb else "--connection-server-id=9001", lab.sql(old, "SHOW BINARY LOGS")[-1][0])
+        wait_for_session(lab, old, "command LIKE 'Binlog Dump%'")
+        switch_over(lab, old)
+        lab.wait_until(lambda: reader.poll() is not None, 10, "the reader to lose its connection")
+
+
+TESTS = [("transactions get drain_timeout to end, and the rest is closed before the address leaves", transactions),
+         ("a reader of the binary log is closed before the address leaves", binlog_reader)]
