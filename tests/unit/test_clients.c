@@ -89,12 +89,12 @@ TEST(a_list_is_bounded_and_keeps_the_syn_of_a_duplicate)
 	assert_false(connections_contain(&list, &one));
 }
 
-TEST(indexes_are_known_by_the_names_of_both_servers_and_fit_the_buffer_pool)
+TEST(partitions_are_merged_and_indexes_fit_the_buffer_pool)
 {
 	_cleanup_(hot_indexes_clear) struct hot_indexes hot = {0};
 	hot_indexes_add(&hot, "`shop`.`a-``b` /* Partition `p0` */", "PRIMARY", 600);
-	hot_indexes_add(&hot, "shop/a@002d@0060b#p#p1", "PRIMARY", 300);
-	hot_indexes_add(&hot, "shop/c", "k", 100);
+	hot_indexes_add(&hot, "`shop`.`a-``b` /* Partition `p1` */", "PRIMARY", 300);
+	hot_indexes_add(&hot, "`shop`.`c`", "k", 100);
 	hot_indexes_add(&hot, "`mysql`.`gtid_slave_pos`", "PRIMARY", 50);
 	hot_indexes_add(&hot, "`SYS_TABLES`", "CLUST_IND", 50);
 	hot_indexes_fit(&hot, 500);
@@ -112,7 +112,7 @@ TEST(indexes_are_known_by_the_names_of_both_servers_and_fit_the_buffer_pool)
 TEST(no_name_of_a_table_gets_out_of_its_quotes)
 {
 	_cleanup_(hot_indexes_clear) struct hot_indexes hot = {0};
-	static const char *const parts[] = {"`", "`.`", "/", "#", "@00", "60", "0", ";", " "};
+	static const char *const parts[] = {"`", "`.`", "`", "#", ";"};
 	for (int round = 0; round < 5000; round++) {
 		_cleanup_strbuf_ struct strbuf name = {0};
 		for (unsigned int n = below(10); n; n--)
@@ -146,7 +146,7 @@ int main(void)
 	    cmocka_unit_test(a_datagram_reads_as_it_was_written),
 	    cmocka_unit_test(a_damaged_datagram_yields_nothing_but_a_bare_syn_to_the_servers_port),
 	    cmocka_unit_test(a_list_is_bounded_and_keeps_the_syn_of_a_duplicate),
-	    cmocka_unit_test(indexes_are_known_by_the_names_of_both_servers_and_fit_the_buffer_pool),
+	    cmocka_unit_test(partitions_are_merged_and_indexes_fit_the_buffer_pool),
 	    cmocka_unit_test(no_name_of_a_table_gets_out_of_its_quotes),
 	    cmocka_unit_test(certificates_take_names_and_addresses_only),
 	};

@@ -19,7 +19,7 @@ struct hot_indexes {
 	uint64_t pages; /* of all, see hot_indexes_fit() */
 };
 
-/* Adds an index of a table that InnoDB calls "`schema`.`table`" or "schema/table", with or without a partition. The server's own tables and
+/* Adds an index of a table that InnoDB calls "`schema`.`table`", with or without a partition. The server's own tables and
  * names of another form are left out. */
 void hot_indexes_add(struct hot_indexes *list, const char *table, const char *name, uint64_t pages);
 /* Merges the partitions, puts small indexes first, and scales all so that they fit a buffer pool of so many pages. */

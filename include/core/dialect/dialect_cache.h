@@ -19,20 +19,15 @@
 	[STATEMENT_CACHE_ISOLATION] = "SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED",                                          \
 	[STATEMENT_CACHE_REACHED] = "SELECT @reached AS found"
 
-/* INNODB_BUFFER_PAGE_LRU would lock the whole buffer pool while it is read. */
+/* INNODB_BUFFER_PAGE_LRU would lock the whole buffer pool while it is read, and MySQL's INNODB_CACHED_INDEXES lacks partitions. */
 #define CACHE_BY_PAGES                                                                                      \
 	[STATEMENT_CACHED_INDEXES] = "SELECT table_name AS tbl, index_name AS idx, COUNT(*) AS pages FROM " \
 				     "information_schema.innodb_buffer_page WHERE index_name IS NOT NULL GROUP BY 1, 2 HAVING pages >= 4"
 
 #define CACHE_MARIADB \
 	CACHE_COMMON, CACHE_BY_PAGES, [STATEMENT_CACHE_SESSION] = "SET SESSION max_statement_time = 2, long_query_time = 10, @reached = 0"
-#define CACHE_MYSQL_57 \
-	CACHE_COMMON,  \
+#define CACHE_MYSQL   \
+	CACHE_COMMON, \
 	    CACHE_BY_PAGES, [STATEMENT_CACHE_SESSION] = "SET SESSION max_execution_time = 2000, long_query_time = 10, @reached = 0"
-#define CACHE_MYSQL_80                                                                                                              \
-	[STATEMENT_CACHED_INDEXES] =                                                                                                \
-	    "SELECT t.name AS tbl, i.name AS idx, n_cached_pages AS pages FROM information_schema.innodb_cached_indexes AS c JOIN " \
-	    "information_schema.innodb_indexes AS i ON i.index_id = c.index_id AND i.space = c.space_id JOIN "                      \
-	    "information_schema.innodb_tables AS t USING (table_id) WHERE n_cached_pages >= 4"
 
 #endif

@@ -23,31 +23,6 @@ static char *quoted_read(const char **text)
 	return NULL;
 }
 
-/* Returns a name with the server's encoding for files undone, as far as it concerns ASCII: "@002d" is a hyphen. The caller frees. */
-static char *file_name_decode(const char *text, size_t length)
-{
-	struct strbuf name = {0};
-	for (size_t i = 0; i < length; i++) {
-		unsigned char letter = (unsigned char)text[i];
-		if (i + 4 < length && str_starts(text + i, "@00") && sscanf(text + i + 3, "%2hhx", &letter) == 1)
-			i += 4;
-		strbuf_addf(&name, "%c", letter);
-	}
-	return strbuf_take(&name);
-}
-
-static void table_parse(const char *text, struct hot_index *index)
-{
-	const char *slash = strchr(text, '/');
-	index->schema = quoted_read(&text);
-	if (index->schema && *text++ == '.') {
-		index->table = quoted_read(&text);
-	} else if (!index->schema && slash) {
-		index->schema = file_name_decode(text, (size_t)(slash - text));
-		index->table = file_name_decode(slash + 1, strcspn(slash + 1, "#"));
-	}
-}
-
 static void index_clear(struct hot_index *index)
 {
 	free(index->schema);
@@ -58,7 +33,8 @@ static void index_clear(struct hot_index *index)
 void hot_indexes_add(struct hot_indexes *list, const char *table, const char *name, uint64_t pages)
 {
 	struct hot_index index = {.name = str_dup(name), .pages = pages < UINT32_MAX ? pages : UINT32_MAX};
-	table_parse(table ? table : "", &index);
+	index.schema = table ? quoted_read(&table) : NULL;
+	index.table = index.schema && *table++ == '.' ? quoted_read(&table) : NULL;
 	if (str_empty(index.table) || str_empty(name) || str_in_list("mysql sys systole", index.schema)) {
 		index_clear(&index);
 		return;

@@ -136,7 +136,7 @@ const struct dialect dialect_mysql_57 = {
 	    ADOPT_MYSQL_57,
 	    EVENTS_MYSQL_57,
 	    ARCHIVE_MYSQL_57,
-	    CACHE_MYSQL_57,
+	    CACHE_MYSQL,
 	    [STATEMENT_STOP_CHANNELS] = "STOP SLAVE",
 	    [STATEMENT_LOADERS] =
 		"SELECT processlist_id AS id, processlist_user AS user FROM performance_schema.variables_by_thread JOIN "
@@ -166,7 +166,6 @@ const struct dialect dialect_mysql_8011 = {
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_tablespaces",
 	    [STATEMENT_HOLDERS] = MYSQL_HOLDERS,
 	    [STATEMENT_LOCKERS] = MYSQL_LOCKERS,
-	    CACHE_MYSQL_80,
 	    ADOPT_MYSQL_8011,
 	    [STATEMENT_APPLYING] = "SELECT COUNT(*) AS applying FROM performance_schema.replication_applier_status_by_worker WHERE "
 				   "applying_transaction <> ''",
