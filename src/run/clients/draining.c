@@ -11,7 +11,7 @@ enum {
 	LOOK_MS = 105, /* InnoDB lists its transactions anew only when nobody has asked for 100 ms */
 	GLANCE_MS = 15,
 	IDLE_MS = 40, /* a client that has just tested a connection is about to use it */
-	ANSWER_MS = 500,
+	ANSWER_MS = 1000,
 };
 
 /* Sessions are known by their clients' ports, since the server may show names for addresses. Of two with one port, the later state counts. */
@@ -70,32 +70,43 @@ static enum closing close_anyway(const struct client_socket *client, void *data)
 	return client->answered ? CLOSE_NOW : CLOSE_AFTER_ANSWER;
 }
 
-void clients_drain(struct context *ctx)
+/* Closes connections as they become idle, until none is left, the time is up or the server does not answer. Returns how many. */
+static unsigned int idle_clients_close(struct context *ctx, const char *addresses, struct draining *draining, uint64_t end_ms)
 {
-	_cleanup_free_ char *addresses = store_read(ctx->led_file, 4096);
-	_cleanup_free_ struct draining *draining = mem_alloc(sizeof(*draining));
-	uint64_t most_ms = ctx->config.instance.timeout_ms / 4, answer_ms = ctx->answer_ms, next_ms = 0;
-	uint64_t limit_ms = ctx->config.drain_timeout_ms < most_ms ? ctx->config.drain_timeout_ms : most_ms,
-		 end_ms = clock_now_ms() + limit_ms;
-	unsigned int port = (unsigned int)ctx->config.port, closed = 0;
-	/* Where commits hang, waiting would only delay a failover. */
-	if (str_empty(addresses) || path_exists(ctx->grey_file) == PRESENCE_YES)
-		return;
-	ctx->answer_ms = ANSWER_MS;
-	for (;; clock_pause_ms(GLANCE_MS)) {
+	unsigned int closed = 0;
+	for (uint64_t next_ms = 0;; clock_pause_ms(GLANCE_MS)) {
 		if (!clock_left_ms(next_ms)) {
 			if (!sessions_read(ctx, draining))
-				break;
+				return closed;
 			next_ms = clock_now_ms() + LOOK_MS;
 		}
 		draining->left = 0;
 		draining->idle_ms = clock_left_ms(end_ms) > 2 * LOOK_MS ? IDLE_MS : 0;
-		closed += proc_close_clients(&ctx->server, addresses, port, close_if_idle, draining);
+		closed += proc_close_clients(&ctx->server, addresses, (unsigned int)ctx->config.port, close_if_idle, draining);
 		if (!draining->left || !clock_left_ms(end_ms))
-			break;
+			return closed;
 	}
+}
+
+/* Tells whether the server is frozen, or its monitor has reported hanging commits. Waiting would then only delay a failover. */
+static bool server_hangs(const struct context *ctx)
+{
+	_cleanup_free_ char *trouble = store_read(ctx->trouble_file, 1024);
+	return proc_state(&ctx->server) != PROC_ALIVE || (!str_empty(trouble) && path_exists(ctx->grey_file) == PRESENCE_YES);
+}
+
+void clients_drain(struct context *ctx)
+{
+	_cleanup_free_ char *addresses = store_read(ctx->led_file, 4096);
+	_cleanup_free_ struct draining *draining = mem_alloc(sizeof(*draining));
+	uint64_t most_ms = ctx->config.instance.timeout_ms / 4, answer_ms = ctx->answer_ms;
+	uint64_t end_ms = clock_now_ms() + (ctx->config.drain_timeout_ms < most_ms ? ctx->config.drain_timeout_ms : most_ms);
+	if (str_empty(addresses) || server_hangs(ctx))
+		return;
+	ctx->answer_ms = ANSWER_MS;
+	unsigned int closed = idle_clients_close(ctx, addresses, draining, end_ms);
+	unsigned int busy = proc_close_clients(&ctx->server, addresses, (unsigned int)ctx->config.port, close_anyway, draining);
 	ctx->answer_ms = answer_ms;
-	unsigned int busy = draining->left ? proc_close_clients(&ctx->server, addresses, port, close_anyway, draining) : 0;
 	if (closed || busy)
 		log_info("%u client connections were closed between transactions, and %u were still busy after drain_timeout", closed,
 			 busy);
