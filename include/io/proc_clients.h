@@ -16,7 +16,7 @@ struct client_socket {
 
 enum closing {
 	CLOSE_NOT,
-	CLOSE_AFTER_ANSWER, /* the server can still send, and then reads the connection's end */
+	CLOSE_TO_REQUESTS, /* the server can still answer, and the connection must be closed later */
 	CLOSE_NOW,
 };
 

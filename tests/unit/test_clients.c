@@ -102,11 +102,11 @@ TEST(partitions_are_merged_and_indexes_fit_the_buffer_pool)
 	assert_string_equal(hot.items[1].table, "a-`b");
 	assert_int_equal(hot.items[1].pages, 396);
 	assert_int_equal(hot.pages, 440);
-	const struct index_key key = {{"x", "y"}, {false, true}, 2};
+	const struct index_key key = {{"x", "y"}, {false, true}, {true, false}, 2};
 	_cleanup_free_ char *statement = chunk_statement(&hot.items[1], &key, 2, 70);
-	assert_string_equal(strstr(statement, "*/"),
-			    "*/ 2, `x`, `y` FROM `shop`.`a-``b` FORCE INDEX (`PRIMARY`) WHERE `x` < @odd0 OR `x` <=> @odd0 AND "
-			    "`y` > @odd1 ORDER BY `x` DESC, `y` LIMIT 70, 1 INTO @reached, @even0, @even1");
+	assert_string_equal(strstr(statement, "*/"), "*/ 2, `x`, `y` FROM `shop`.`a-``b` FORCE INDEX (`PRIMARY`) WHERE (`x` < @odd0 OR `x` "
+						     "IS NULL AND @odd0 IS NOT NULL) OR `x` <=> @odd0 AND "
+						     "(`y` > @odd1) ORDER BY `x` DESC, `y` LIMIT 70, 1 INTO @reached, @even0, @even1");
 }
 
 TEST(no_name_of_a_table_gets_out_of_its_quotes)

@@ -29,7 +29,7 @@ void hot_indexes_clear(struct hot_indexes *list);
 /* The columns by which an index is ordered. */
 struct index_key {
 	const char *columns[INDEX_COLUMNS];
-	bool descending[INDEX_COLUMNS];
+	bool descending[INDEX_COLUMNS], nullable[INDEX_COLUMNS];
 	size_t count;
 };
 

@@ -58,7 +58,7 @@ enum statement {
 	STATEMENT_CONNECTIONS,	   /* one row: most, taken */
 	STATEMENT_OBSTACLE,	   /* one row: obstacle, when there is something that a switchover would hold up, or lose */
 	STATEMENT_DUMPS, /* id, user, host of every replica's session; acknowledges: more than 0 when it does, missing where that is not seen */
-	STATEMENT_CLIENT_STATES, /* of every session: port, the client's; busy, in a statement or a transaction; reader, of the binary log */
+	STATEMENT_CLIENT_STATES, /* rows: port, the client's; busy, in a statement or transaction, for seconds; reader, of the binary log */
 	STATEMENT_AS_SEMISYNC_REPLICA, /* only where the server takes no acknowledgement from a replica that reconnects by GTID */
 	/* The same, and clients that have waited in a commit for a while, or for a lock that all writes need: awaited, seconds. */
 	STATEMENT_WATCH,
@@ -193,7 +193,7 @@ enum statement {
 	STATEMENT_CACHE_SIZE,	     /* one row: page_bytes, pages */
 	STATEMENT_CACHE_STATUS,	     /* rows: Variable_name, Value */
 	STATEMENT_CACHE_READERS,     /* {one}, {two}, our accounts: found, the number of clients that are active */
-	STATEMENT_CACHE_COLUMNS,     /* {schema}, {table}, {index}: rows: name, own, direction, prefix */
+	STATEMENT_CACHE_COLUMNS,     /* {schema}, {table}, {index}: rows: name, nullable, own, direction, prefix */
 	STATEMENT_CACHE_DENSITY,     /* the same arguments: found, the rows in a page */
 	STATEMENT_CACHE_SESSION,     /* limits the time of a statement, and forgets the last chunk */
 	STATEMENT_CACHE_ISOLATION,   /* reads without a snapshot */

@@ -3,20 +3,21 @@
 #define SYSTOLE_CORE_DIALECT_DIALECT_CACHE_H
 
 /* The columns by which an index is ordered are its own and then those of the primary key. The statistics are of all partitions. */
-#define CACHE_COMMON                                                                                                                       \
-	[STATEMENT_CACHE_SIZE] = "SELECT @@innodb_page_size AS page_bytes, @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages",     \
-	[STATEMENT_CACHE_STATUS] = "SHOW GLOBAL STATUS WHERE variable_name IN ('Innodb_buffer_pool_pages_free', 'Innodb_pages_read')",     \
-	[STATEMENT_CACHE_READERS] =                                                                                                        \
-	    "SELECT COUNT(*) AS found FROM information_schema.processlist WHERE user NOT IN ('system user', 'event_scheduler', 'root', "   \
-	    "'unauthenticated user', {one}, {two}) AND (command IN ('Query', 'Execute') OR (command = 'Sleep' AND time = 0))",             \
-	[STATEMENT_CACHE_COLUMNS] = "SELECT column_name AS name, index_name = {index} AS own, collation AS direction, sub_part AS prefix " \
-				    "FROM information_schema.statistics WHERE table_schema = {schema} AND table_name = {table} AND "       \
-				    "index_name IN ({index}, 'PRIMARY') AND index_type = 'BTREE' ORDER BY 2 DESC, seq_in_index",           \
-	[STATEMENT_CACHE_DENSITY] =                                                                                                        \
-	    "SELECT CEIL(SUM(n_rows) / SUM(stat_value)) AS found FROM mysql.innodb_index_stats JOIN mysql.innodb_table_stats USING "       \
-	    "(database_name, table_name) WHERE database_name = {schema} AND table_name BETWEEN {table} AND CONCAT({table}, '$') AND "      \
-	    "index_name = {index} AND stat_name = 'n_leaf_pages'",                                                                         \
-	[STATEMENT_CACHE_ISOLATION] = "SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED",                                          \
+#define CACHE_COMMON                                                                                                                     \
+	[STATEMENT_CACHE_SIZE] = "SELECT @@innodb_page_size AS page_bytes, @@innodb_buffer_pool_size DIV @@innodb_page_size AS pages",   \
+	[STATEMENT_CACHE_STATUS] = "SHOW GLOBAL STATUS WHERE variable_name IN ('Innodb_buffer_pool_pages_free', 'Innodb_pages_read')",   \
+	[STATEMENT_CACHE_READERS] =                                                                                                      \
+	    "SELECT COUNT(*) AS found FROM information_schema.processlist WHERE user NOT IN ('system user', 'event_scheduler', 'root', " \
+	    "'unauthenticated user', {one}, {two}) AND (command IN ('Query', 'Execute') OR (command = 'Sleep' AND time = 0))",           \
+	[STATEMENT_CACHE_COLUMNS] =                                                                                                      \
+	    "SELECT column_name AS name, nullable AS nullable, index_name = {index} AS own, collation AS direction, sub_part AS prefix " \
+	    "FROM information_schema.statistics WHERE table_schema = {schema} AND table_name = {table} AND "                             \
+	    "index_name IN ({index}, 'PRIMARY') AND index_type = 'BTREE' ORDER BY 2 DESC, seq_in_index",                                 \
+	[STATEMENT_CACHE_DENSITY] =                                                                                                      \
+	    "SELECT CEIL(SUM(n_rows) / SUM(stat_value)) AS found FROM mysql.innodb_index_stats JOIN mysql.innodb_table_stats USING "     \
+	    "(database_name, table_name) WHERE database_name = {schema} AND table_name BETWEEN {table} AND CONCAT({table}, '$') AND "    \
+	    "index_name = {index} AND stat_name = 'n_leaf_pages'",                                                                       \
+	[STATEMENT_CACHE_ISOLATION] = "SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED",                                        \
 	[STATEMENT_CACHE_REACHED] = "SELECT @reached AS found"
 
 /* INNODB_BUFFER_PAGE_LRU would lock the whole buffer pool while it is read, and MySQL's INNODB_CACHED_INDEXES lacks partitions. */

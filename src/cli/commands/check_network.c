@@ -33,6 +33,12 @@ void network_check(const struct database *database, void (*tell)(void *data, con
 				    *command = str_printf("echo 'ADDRESS %s' >> /etc/hosts", name);
 		tell(data, &(struct finding){.what = "node name", .where = database->name, .present = present, .command = command});
 	}
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		if (str_empty(node->untracked))
+			continue;
+		_cleanup_free_ char *present = str_printf("clients may hang after a failover to %s: %s", node->name, node->untracked);
+		tell(data, &(struct finding){.what = "reset_connections", .where = database->name, .present = present});
+	}
 	if (database->count > 2 && filter_check(false, &err)) {
 		_cleanup_free_ char *present =
 		    str_printf("a primary without quorum cannot suspend its clients (%s). Install nftables", err.sentence);

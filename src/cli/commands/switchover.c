@@ -11,6 +11,7 @@
 #include "cli/view/judge.h"
 #include "core/cache/warmth.h"
 #include "io/clock.h"
+#include "io/cluster.h"
 
 enum {
 	MOVE_MS = 180000,   /* a refusal comes long before */
@@ -109,6 +110,18 @@ static void pause_print(const struct switchover *move)
 		job_say("No server took writes for %.2f s.", (double)(move->opened_ms - move->closed_ms) / 1000);
 }
 
+/* Prints what the old primary says of its draining. The write downtime leaves that out, because some clients still wrote. */
+static void draining_print(const struct switchover *move)
+{
+	_cleanup_(attr_values_clear) struct attr_values values = {0};
+	_cleanup_free_ char *name = str_printf("systole-%s:drained", move->job->database->name),
+			    *epoch = str_printf("%llu ", (unsigned long long)move->from->published.epoch);
+	(void)cluster_attr_query(name, &values, clock_now_ms() + WAIT_ANSWER_MS, &(struct error){0});
+	const char *text = attr_values_get(&values, move->from->name);
+	if (text && str_starts(text, epoch))
+		job_say("%s", text + strlen(epoch));
+}
+
 static int switchover_run(struct job *job, const struct node_view *target)
 {
 	const char *clone = job->database->clone ? job->database->clone : job->database->name;
@@ -127,6 +140,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 		rc = resource_call(job, clone, WORDS("--move", "--promoted", "--node", target->name)) && !outcome_read(&move) ? -1 : 0;
 	if (rc == 0 && (rc = move_wait(&move)) == 0) {
 		job_say("%s is the primary now, %.1f s after the request.", target->name, (double)(clock_now_ms() - began_ms) / 1000);
+		draining_print(&move);
 		pause_print(&move);
 	}
 	/* Clearing makes Pacemaker calculate anew, so it waits until clients write. Without --node it would lift an administrator's bans, too. */

@@ -103,6 +103,19 @@ static void name_add(struct strbuf *out, const char *before, const char *name)
 	strbuf_add(out, "`");
 }
 
+/* Appends the condition that a column comes after its variable in the scan. NULL is the lowest value. */
+static void beyond_add(struct strbuf *out, const struct index_key *key, size_t column, const char *variable)
+{
+	bool falls = key->descending[column] == key->descending[0];
+	name_add(out, "(", key->columns[column]);
+	strbuf_addf(out, " %s @%s%zu", falls ? "<" : ">", variable, column);
+	if (key->nullable[column]) {
+		name_add(out, " OR ", key->columns[column]);
+		strbuf_addf(out, " IS %sNULL AND @%s%zu IS %sNULL", falls ? "" : "NOT ", variable, column, falls ? "NOT " : "");
+	}
+	strbuf_add(out, ")");
+}
+
 char *chunk_statement(const struct hot_index *index, const struct index_key *key, uint64_t number, uint64_t rows)
 {
 	struct strbuf out = {0};
@@ -114,12 +127,14 @@ char *chunk_statement(const struct hot_index *index, const struct index_key *key
 	name_add(&out, ".", index->table);
 	name_add(&out, " FORCE INDEX (", index->name);
 	strbuf_add(&out, ")");
-	for (size_t last = 0; number > 1 && last < key->count; last++)
-		for (size_t i = 0; i <= last; i++) {
-			const char *beyond = key->descending[i] == key->descending[0] ? "<" : ">";
-			name_add(&out, i ? " AND " : last ? " OR " : " WHERE ", key->columns[i]);
-			strbuf_addf(&out, " %s @%s%zu", i < last ? "<=>" : beyond, previous, i);
+	for (size_t last = 0; number > 1 && last < key->count; last++) {
+		strbuf_add(&out, last ? " OR " : " WHERE ");
+		for (size_t i = 0; i < last; i++) {
+			name_add(&out, "", key->columns[i]);
+			strbuf_addf(&out, " <=> @%s%zu AND ", previous, i);
 		}
+		beyond_add(&out, key, last, previous);
+	}
 	for (size_t i = 0; i < key->count; i++) {
 		name_add(&out, i ? ", " : " ORDER BY ", key->columns[i]);
 		strbuf_add(&out, key->descending[i] == key->descending[0] ? " DESC" : "");

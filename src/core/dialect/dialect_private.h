@@ -67,8 +67,10 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 /* How many there are. And what has gone on for seconds and would be undone, or keeps others waiting: large transactions, schema changes, locks. */
 #define SESSION_STATEMENTS                                                                                                                 \
 	[STATEMENT_ROW_WAITERS] = ROW_WAITERS,                                                                                             \
-	[STATEMENT_CLIENT_STATES] = "SELECT SUBSTRING_INDEX(host, ':', -1) AS port, command <> 'Sleep' OR id IN (SELECT trx_mysql_thread_id " \
-				    "FROM information_schema.innodb_trx) AS busy, " DUMPS " AS reader FROM information_schema.processlist", \
+	[STATEMENT_CLIENT_STATES] =                                                                                                        \
+	    "SELECT SUBSTRING_INDEX(host, ':', -1) AS port, command <> 'Sleep' OR trx_id IS NOT NULL AS busy, " DUMPS " AS reader, "       \
+	    "GREATEST(time, IFNULL(TIMESTAMPDIFF(SECOND, trx_started, NOW()), 0)) AS seconds FROM information_schema.processlist "         \
+	    "LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = id",                                                         \
 	[STATEMENT_APPLIED_NOW] = "SELECT LEFT(info, 1000) AS found FROM information_schema.processlist WHERE user = 'system user' AND "   \
 				  "info IS NOT NULL ORDER BY state LIKE 'Waiting%', time DESC LIMIT 1",                                    \
 	[STATEMENT_CONNECTIONS] = "SELECT @@GLOBAL.max_connections AS most, COUNT(*) AS taken FROM information_schema.processlist "        \

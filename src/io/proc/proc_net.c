@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/filter.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -260,6 +261,19 @@ struct closer {
 	void *data;
 };
 
+/* Drops the last segment of every request that comes from now on. After a shutdown for reading, MySQL would send an error of its own. */
+static bool socket_refuse_requests(int fd)
+{
+	enum {
+		FLAGS_AT = 13,
+		PUSH = 0x08
+	};
+	struct sock_filter code[] = {BPF_STMT(BPF_LD | BPF_B | BPF_ABS, FLAGS_AT), BPF_JUMP(BPF_JMP | BPF_JSET, PUSH, 0, 1),
+				     BPF_STMT(BPF_RET, 0), BPF_STMT(BPF_RET, UINT32_MAX)};
+	const struct sock_fprog filter = {.len = ARRAY_LENGTH(code), .filter = code};
+	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) == 0;
+}
+
 static bool socket_close_client(int fd, void *with)
 {
 	const struct closer *closer = with;
@@ -273,7 +287,7 @@ static bool socket_close_client(int fd, void *with)
 	struct client_socket client = {.port = ntohs(other.v4.sin_port), .answered = info.tcpi_last_data_sent < info.tcpi_last_data_recv};
 	client.silent_ms = client.answered ? info.tcpi_last_data_sent : info.tcpi_last_data_recv;
 	enum closing closing = closer->decide ? closer->decide(&client, closer->data) : CLOSE_NOW;
-	return closing != CLOSE_NOT && shutdown(fd, closing == CLOSE_NOW ? SHUT_RDWR : SHUT_RD) == 0;
+	return closing != CLOSE_NOT && (closing == CLOSE_NOW ? socket_end(fd, NULL) : socket_refuse_requests(fd));
 }
 
 unsigned int proc_close_clients(const struct proc *proc, const char *addresses, unsigned int port, client_decide *decide, void *data)

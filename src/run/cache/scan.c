@@ -31,6 +31,7 @@ static struct index_key key_of(const struct sql_rows *rows)
 		for (size_t n = 0; n < key.count; n++)
 			repeated = repeated || str_equal(key.columns[n], name);
 		key.descending[key.count] = str_equal(sql_value(rows, i, "direction"), "D");
+		key.nullable[key.count] = str_equal(sql_value(rows, i, "nullable"), "YES");
 		if (!repeated)
 			key.columns[key.count++] = name;
 	}

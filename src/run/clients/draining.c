@@ -2,9 +2,12 @@
 
 #include "base/parse.h"
 #include "io/clock.h"
+#include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc_clients.h"
+#include "run/cluster/publish.h"
+#include "run/node/local.h"
 #include "run/node/store.h"
 
 enum {
@@ -12,6 +15,7 @@ enum {
 	GLANCE_MS = 15,
 	IDLE_MS = 40, /* a client that has just tested a connection is about to use it */
 	ANSWER_MS = 1000,
+	NOTEWORTHY_MS = 1000,
 };
 
 /* Sessions are known by their clients' ports, since the server may show names for addresses. Of two with one port, the later state counts. */
@@ -19,11 +23,13 @@ enum session_state {
 	SESSION_UNKNOWN,
 	SESSION_BINLOG_READER,
 	SESSION_IDLE,
+	SESSION_BUSY_ANEW, /* in a transaction that began after the draining did: a client that never rests is not waited for */
 	SESSION_BUSY,
 };
 
 struct draining {
 	uint8_t states[UINT16_MAX + 1];
+	uint64_t began_ms;
 	uint64_t seen_ms; /* the states are no older */
 	uint64_t idle_ms; /* for which a connection must have been silent */
 	unsigned int left;
@@ -42,6 +48,8 @@ static bool sessions_read(struct context *ctx, struct draining *draining)
 	memset(draining->states, 0, sizeof(draining->states));
 	for (size_t i = 0; i < rows.rows; i++) {
 		enum session_state state = str_equal(sql_value(&rows, i, "busy"), "0") ? SESSION_IDLE : SESSION_BUSY;
+		if (state == SESSION_BUSY && number_or(sql_value(&rows, i, "seconds"), 0) < (asked_ms - draining->began_ms) / 1000)
+			state = SESSION_BUSY_ANEW;
 		if (str_equal(sql_value(&rows, i, "reader"), "1"))
 			state = SESSION_BINLOG_READER;
 		if ((port = number_or(sql_value(&rows, i, "port"), 0)) <= UINT16_MAX && state > draining->states[port])
@@ -57,7 +65,7 @@ static enum closing close_if_idle(const struct client_socket *client, void *data
 	enum session_state state = draining->states[client->port];
 	if (state == SESSION_IDLE && client->silent_ms > clock_now_ms() - draining->seen_ms && client->silent_ms >= draining->idle_ms)
 		return CLOSE_NOW;
-	draining->left += state != SESSION_BINLOG_READER;
+	draining->left += state == SESSION_BUSY || (state != SESSION_BINLOG_READER && draining->seen_ms - draining->began_ms < 1000);
 	return CLOSE_NOT;
 }
 
@@ -67,7 +75,7 @@ static enum closing close_anyway(const struct client_socket *client, void *data)
 	const struct draining *draining = data;
 	if (draining->states[client->port] == SESSION_BINLOG_READER)
 		return CLOSE_NOT;
-	return client->answered ? CLOSE_NOW : CLOSE_AFTER_ANSWER;
+	return client->answered ? CLOSE_NOW : CLOSE_TO_REQUESTS;
 }
 
 /* Closes connections as they become idle, until none is left, the time is up or the server does not answer. Returns how many. */
@@ -95,6 +103,22 @@ static bool server_hangs(const struct context *ctx)
 	return proc_state(&ctx->server) != PROC_ALIVE || (!str_empty(trouble) && path_exists(ctx->grey_file) == PRESENCE_YES);
 }
 
+/* Logs what draining has done. If clients have suffered, it publishes that after the epoch, for `systole switchover`. */
+static void outcome_tell(struct context *ctx, uint64_t took_ms, unsigned int closed, unsigned int busy)
+{
+	struct local_state local;
+	_cleanup_free_ char *text =
+	    str_printf("Draining took %.1f s, while new connections waited. Connections closed when idle: %u. Aborted while busy: %u.",
+		       (double)took_ms / 1000, closed, busy);
+	if (closed || busy)
+		log_info("%s", text);
+	if ((!busy && took_ms < NOTEWORTHY_MS) || local_read(ctx, &local, &ctx->last))
+		return;
+	_cleanup_free_ char *name = attr_name(ctx, ":drained"),
+			    *value = str_printf("%llu %s", (unsigned long long)local.primary_epoch, text);
+	(void)cluster_attr_set(name, value, ATTR_PRIVATE, clock_now_ms() + LOOK_MS, &ctx->last);
+}
+
 void clients_drain(struct context *ctx)
 {
 	_cleanup_free_ char *addresses = store_read(ctx->led_file, 4096);
@@ -104,12 +128,11 @@ void clients_drain(struct context *ctx)
 	if (str_empty(addresses) || server_hangs(ctx))
 		return;
 	ctx->answer_ms = ANSWER_MS;
+	draining->began_ms = clock_now_ms();
 	unsigned int closed = idle_clients_close(ctx, addresses, draining, end_ms);
 	unsigned int busy = proc_close_clients(&ctx->server, addresses, (unsigned int)ctx->config.port, close_anyway, draining);
 	ctx->answer_ms = answer_ms;
-	if (closed || busy)
-		log_info("%u client connections were closed between transactions, and %u were still busy after drain_timeout", closed,
-			 busy);
+	outcome_tell(ctx, clock_now_ms() - draining->began_ms, closed, busy);
 }
 
 void clients_close(struct context *ctx)

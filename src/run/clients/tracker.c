@@ -72,12 +72,14 @@ static char *fault_text(const struct tracker *tracker)
 		return str_printf("it cannot use UDP port %u: %s", exchange->port, strerror(tracker->refused));
 	if (tracker->refused)
 		return str_printf("it cannot open a raw socket: %s", strerror(tracker->refused));
+	struct strbuf out = {0};
 	for (const struct exchange_peer *peer = exchange->peers; peer < exchange->peers + exchange->count; peer++)
 		if (peer->current && clock_now_ms() - peer->heard_ms > UNHEARD_MS)
-			return str_printf(
-			    "%s does not answer on UDP port %u. Open that port between the nodes, and run one version of Systole",
-			    peer->name, exchange->port);
-	return str_dup("");
+			strbuf_addf(&out, "%s%.64s", out.length ? ", " : "it hears nothing from ", peer->name);
+	if (out.length)
+		strbuf_addf(&out, " on UDP port %u. Open that port between the nodes, and run one version of Systole on all",
+			    exchange->port);
+	return strbuf_take(&out);
 }
 
 static void sockets_open(struct tracker *tracker)

@@ -45,7 +45,8 @@ def filled(lab):
     primary = ready(lab)
     for name, keys in TABLES.items() if not lab.sql(primary, "SHOW TABLES FROM lab LIKE 'plain'") else ():
         lab.sql(primary, f"CREATE TABLE lab.{name} (id INT, kind INT, name VARCHAR(200), pad VARCHAR(900), {keys}")
-        fill(lab, primary, name, f"{{n}}, {{n}} % 3, CONCAT('{SECRET}', SHA2({{n}}, 512)), REPEAT('x', 900)", 20000)
+        kind = "IF({n} % 5, NULL, {n})" if name == "plain" else "{n} % 3"
+        fill(lab, primary, name, f"{{n}}, {kind}, CONCAT('{SECRET}', SHA2({{n}}, 512)), REPEAT('x', 900)", 20000)
     pages_missed(lab, primary)
     lab.wait_in_sync(180)
     return primary
@@ -71,7 +72,7 @@ def warmed(lab):
     shows(lab, replica, f"{replica} is cold")
     wait_warm(lab, replica)
     rate, warm = cold / 64 / (time.monotonic() - began), pages_missed(lab, replica)
-    check(cold > 4000 and warm < cold / 20, f"the reads miss {warm} pages, and {cold} without warming")
+    check(cold > 4000 and warm < cold / 50, f"the reads miss {warm} pages, and {cold} without warming")
     check(rate <= 4, f"it has read {rate:.1f} MiB a second")
     check_law(lab.position(replica) == position, "warming has written")
     check(lab.node(replica).run("grep -q 'Systole warms' /var/log/mysql/general.log").ok, "its statements were not logged")

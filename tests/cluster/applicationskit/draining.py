@@ -1,11 +1,25 @@
 """What a switchover does with transactions that are under way, and with readers of the binary log."""
 import contextlib
+import re
 import subprocess
 
 from suite import check, check_law
+from labkit.paths import PYTHON
 from upkeepkit.command import ends, ready
 
 from .workers import switch_over
+
+# Commits without a pause, and prints the last row that was acknowledged, and the error.
+RESTLESS = """
+import itertools, sys, pymysql
+connection = pymysql.connect(host=sys.argv[1], user="app", password="App-password-1", ssl={"check_hostname": False} if sys.argv[2] == "True" else None)
+try:
+    for row in itertools.count(-10, -1):
+        connection.query(f"INSERT INTO lab.writes VALUES ({row}, 0, 'restless')")
+        connection.commit()
+except pymysql.MySQLError as failed:
+    print(row + 1, failed.args[0])
+"""
 
 
 @contextlib.contextmanager
@@ -37,6 +51,17 @@ def transactions(lab):
         check_law(lab.rows(lab.primary()) & {-1, -2} == {-1}, "the rows are not those that were acknowledged")
 
 
+def restless_client(lab):
+    with parameters(lab, "drain_timeout=15s", "drain_timeout=1s") as old:
+        writer = lab.client_popen([PYTHON, "-c", RESTLESS, lab.vip, str(lab.flavour.client_tls)], stdout=subprocess.PIPE, text=True)
+        wait_for_session(lab, old, "TRUE")
+        text = " ".join(switch_over(lab, old).split())
+        last, error = map(int, writer.communicate(timeout=30)[0].split())
+        check(error in (2006, 2013), f"the client has got error {error}")
+        check_law(last in lab.rows(lab.primary()), "an acknowledged row is missing")
+        check(re.search(r"Draining took \d\.\d s.*Aborted while busy: 1", text), f"it has waited for the timeout, or does not tell: {text}")
+
+
 def binlog_reader(lab):
     mariadb = lab.flavour.name == "mariadb"
     with parameters(lab, "reset_connections=false", "reset_connections=true") as old:
@@ -49,4 +74,5 @@ def binlog_reader(lab):
 
 
 TESTS = [("transactions get drain_timeout to end, and the rest is closed before the address leaves", transactions),
+         ("a client that never rests is not waited for, and the command says so", restless_client),
          ("a reader of the binary log is closed before the address leaves", binlog_reader)]

@@ -99,6 +99,7 @@ def port_closed(lab):
     with dropping(replica, "input", "udp dport 3306"):
         text = shows(lab, primary, f"Clients may hang after a failover to {replica.name}", timeout=60)
         check("UDP port 3306" in text, text)
+        shows(lab, primary, "UDP port 3306", "check")
     lab.wait_until(lambda: "may hang" not in screen(lab, primary), 30, "the warning to end")
 
 

@@ -20,7 +20,7 @@ def old_syn_timing(lab):
 
 
 def switch_over(lab, old, new=None):
-    lab.node(old).run(["systole", "switchover", "--to", new or others(lab, old)[0]], timeout=120, check=True)
+    return lab.node(old).run(["systole", "switchover", "--to", new or others(lab, old)[0]], timeout=120, check=True).stdout
 
 
 @dataclass
