@@ -5,14 +5,13 @@ import subprocess
 import time
 from statistics import median
 
-from applicationskit.workers import strike
+from applicationskit.workers import ready, strike
 from hiccupskit.witness import cluster_up
 from labkit.paths import PYTHON
 from labkit.pools import Pools
 from labkit.resources import LAB_CNF
 from labkit.shell import read_text
 from suite import check
-from upkeepkit.command import ready
 
 CONNECTIONS, TABLES, RATE = 3000, 5000, 500
 # $1: the host. Opens $2 connections, and then $3 short ones a second.
@@ -74,7 +73,7 @@ def pauses(lab, server):
         yield share < 3 and rate > 0.95 * RATE, f"at {rate:.0f} new connections a second, the tracker takes {share:.2f} % of a processor"
         plain = {fault: median(pause(lab, pools, fault, 0) for _ in range(5)) for fault in (None, "kill-node")}
         lab.sql(ready(lab), "; ".join(f"CREATE TABLE lab.t{number} (id INT PRIMARY KEY)" for number in range(TABLES)), timeout=900)
-        lab.wait_in_sync(300)
+        lab.wait_until(lambda: all(lab.sql(node, f"SHOW TABLES FROM lab LIKE 't{TABLES - 1}'") for node in lab.nodes), 300, "the tables")
         for fault, without in plain.items():
             crowded = median(pause(lab, pools, fault, CONNECTIONS) for _ in range(5))
             yield crowded <= without + 1, f"{fault or 'switchover'}: {crowded:.2f} s with {CONNECTIONS} connections and {TABLES} tables, {without:.2f} s without"

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 
 from suite import check, check_law
 from durabilitykit.look import others
+from hiccupskit.witness import SURVIVES, shows
 from labkit.pools import DEFAULTS, WORKERS, Pools
 from topologykit import proxy
-from upkeepkit.command import ready
 
 FAULTS = {"dies": "kill-node", "is cut off": "unplug", "is switched over": None}
 CAREFUL = ("PDO", "pool_pre_ping")      # they connect for each request, or test their connections
@@ -17,6 +17,12 @@ CAREFUL = ("PDO", "pool_pre_ping")      # they connect for each request, or test
 def old_syn_timing(lab):
     """Makes the clients repeat a SYN after 1, 3 and 7 s, as every Linux before 6.5 does."""
     lab.client(["sysctl", "--ignore", "net.ipv4.tcp_syn_linear_timeouts=0"], check=True)
+
+
+def ready(lab):
+    """Waits for a cluster that can lose its primary, and returns that. It compares no rows, since the clients go on writing."""
+    shows(lab, lab.wait_settled(180, failures_ok=True), SURVIVES, timeout=120)
+    return lab.wait_settled(60, failures_ok=True)
 
 
 def switch_over(lab, old, new=None):
