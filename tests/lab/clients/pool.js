@@ -4,7 +4,8 @@ const { setTimeout: sleep } = require("timers/promises");
 const mysql = require("mysql2/promise");
 
 const [host, port, first] = process.argv.slice(2);
-const pool = mysql.createPool({ host, port: Number(port), user: "app", password: "App-password-1", database: "lab" });
+// Without TLS, MySQL's default login needs the server's key.
+const pool = mysql.createPool({ host, port: Number(port), user: "app", password: "App-password-1", database: "lab", allowPublicKeyRetrieval: true });
 let next = BigInt(first);
 
 async function request(worker, row) {

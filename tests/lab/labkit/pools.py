@@ -13,7 +13,7 @@ import time
 
 from .install import install
 from .paths import CACHE, HERE, LOGS, PYTHON, lock_of
-from .shell import locked, run_logged
+from .shell import LabError, locked, run_logged
 
 WORKERS = 10
 SOURCES, BUILT = HERE + "/clients", CACHE + "/clients"
@@ -117,7 +117,13 @@ class Pools(list):
         def hanging():
             return ", ".join(f"{WORKERS - len(pool.back(after, old))} of {pool.name} hang {pool.errors[-1:]} {pool.noise}"
                              for pool in self if len(pool.back(after, old)) < WORKERS) or True
-        self.lab.wait_until(hanging, timeout, "every worker to work", interval=0.3)
+        try:
+            self.lab.wait_until(hanging, timeout, "every worker to work", interval=0.3)
+        except LabError as failed:
+            sockets = self.lab.client(["sh", "-c", "ss -tnoipO | grep -E 'lastrcv:[0-9]{5}'"]).stdout
+            sessions = [self.lab.sql(node, "SELECT * FROM information_schema.processlist WHERE user = 'app' AND time > 9", check=False).stdout
+                        for node in self.lab.answering_nodes()]
+            raise LabError(f"{failed}\nsilent connections:\n{sockets}old sessions: {sessions}") from None
         return {pool.name: max(pool.back(after, old)) for pool in self}
 
     def lost(self, node):
