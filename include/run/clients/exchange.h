@@ -10,7 +10,8 @@ struct exchange_peer {
 	char *name;
 	struct ip address;
 	uint64_t cookie, echo; /* ours for it, and its own for us; echo 0: not heard yet */
-	uint64_t heard_ms;     /* when it last proved itself, or came to be known */
+	uint64_t heard_ms;     /* when it last proved itself */
+	uint64_t awaited_ms;   /* the same, or when it became current */
 	uint64_t listed_ms;    /* when it last told of a connection */
 	bool current;	       /* the cluster has it now */
 	uint32_t round;

@@ -33,6 +33,16 @@ static bool may_defer(const struct config *config, const struct facts *facts)
 	       (facts->same_boot == TRI_YES || config->power_safe) && others_can_elect(config, facts);
 }
 
+/* Tells whether Pacemaker has put this start between the demotion and the promotion of a switchover, where clients wait for it. The last
+ * primary takes part in that election, and it has all that was acknowledged. */
+static bool holds_up_switchover(const struct config *config, const struct facts *facts)
+{
+	const char *candidate = config->instance.notify_promote;
+	const struct peer_facts *last = facts_find(facts, facts_record(facts)->primary);
+	return candidate && !str_equal(candidate, config->instance.node) && facts->detached != TRI_YES && last &&
+	       last->role == ROLE_REPLICA && last->data == TRI_YES && others_can_elect(config, facts);
+}
+
 /* It died as the primary, and another was promoted after it, with everything that was ever acknowledged here: what that one lacks was not. */
 static bool was_superseded(const struct facts *facts, const struct peer_facts *primary)
 {
@@ -109,6 +119,8 @@ static struct verdict decide_start_dead(const struct config *config, const struc
 		return damaged;
 	if (may_defer(config, facts))
 		return verdict_step(STEP_DEFER, "it died as the primary: the other nodes hold an election first");
+	if (holds_up_switchover(config, facts))
+		return verdict_step(STEP_DEFER, "the server starts in the background, so that a switchover need not wait");
 	/* The detached worker waits for their verdict, within bounds. */
 	if (facts->detached == TRI_YES && facts->local_role == ROLE_PRIMARY && !facts_primary(facts) && facts->patience_over != TRI_YES &&
 	    others_can_elect(config, facts))

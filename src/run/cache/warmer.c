@@ -62,14 +62,14 @@ static bool permit_await(const struct scan *scan, void *data)
 	return false;
 }
 
-/* Asks the primary which indexes it has cached, and returns how long that took. */
-static uint64_t primary_ask(struct warmer *warmer)
+/* Asks the primary which indexes it has cached. Returns false without an answer. */
+static bool primary_ask(struct warmer *warmer, uint64_t *ret_pause_ms)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct context *ctx = warmer->ctx;
 	struct sql *sql = NULL;
 	if (context_connect_peer(ctx, &warmer->primary, clock_now_ms() + ANSWER_MS, &sql, &ctx->last) != SQL_OK)
-		return 0;
+		return false;
 	uint64_t began_ms = clock_now_ms();
 	ctx->answer_ms = LISTING_MS;
 	enum sql_outcome outcome = context_query(ctx, sql, STATEMENT_CACHED_INDEXES, &rows, &ctx->last, NULL);
@@ -78,7 +78,8 @@ static uint64_t primary_ask(struct warmer *warmer)
 	for (size_t i = 0; i < rows.rows; i++)
 		hot_indexes_add(&warmer->hot, sql_value(&rows, i, "tbl"), sql_value(&rows, i, "idx"),
 				number_or(sql_value(&rows, i, "pages"), 0));
-	return outcome == SQL_UNKNOWN ? 0 : clock_now_ms() - began_ms;
+	*ret_pause_ms = (clock_now_ms() - began_ms) * (outcome == SQL_UNKNOWN ? 1 : PRIMARY_FACTOR); /* it may have died meanwhile */
+	return outcome == SQL_OK;
 }
 
 /* Logs in to the local server with the replication account, because the administration account may not read the users' tables. */
@@ -104,18 +105,18 @@ static int warmer_main(void *data)
 	prctl(PR_SET_NAME, "systole-warmer");
 	log_open(ctx->config.instance.resource, "warmer", NULL, NULL);
 	ctx->deadline_ms = UINT64_MAX;
-	uint64_t pause_ms = primary_ask(warmer) * PRIMARY_FACTOR;
-	bool whole = warmer->hot.count && scan_begin(&scan);
+	uint64_t pause_ms = 0;
+	bool whole = primary_ask(warmer, &pause_ms) && (!warmer->hot.count || scan_begin(&scan));
 	hot_indexes_fit(&warmer->hot, scan.pool_pages);
 	for (size_t i = 0; whole && warmer->hot.pages * scan.page_bytes >= SMALL_BYTES && i < warmer->hot.count; i++)
 		whole = index_scan(&scan, &warmer->hot.items[i]);
 	pause_ms += scan.cached_ms * REPLICA_FACTOR;
-	if (whole || !warmer->cold || warmer->shared)
-		warmth_write(ctx,
-			     scan.denied      ? WARMTH_DENIED
-			     : warmer->shared ? WARMTH_SHARED
-					      : "",
-			     pause_ms > EVERY_MS ? pause_ms : EVERY_MS);
+	_cleanup_free_ char *word = warmth_read(ctx, &(uint64_t){0}); /* stays if the round was cut short */
+	if (whole)
+		str_set(&word, "");
+	else if (scan.denied || warmer->shared)
+		str_set(&word, scan.denied ? WARMTH_DENIED : WARMTH_SHARED);
+	warmth_write(ctx, word, pause_ms > EVERY_MS ? pause_ms : EVERY_MS);
 	if (whole && warmer->cold)
 		log_info("the buffer pool is warm: %llu MiB were read", (unsigned long long)(scan.missed * scan.page_bytes >> 20));
 	context_disconnect(ctx);

@@ -16,6 +16,7 @@ enum {
 	IDLE_MS = 40, /* a client that has just tested a connection is about to use it */
 	ANSWER_MS = 1000,
 	NOTEWORTHY_MS = 1000,
+	RESTLESS_MS = 1000, /* after this, only transactions from before the draining are waited for */
 };
 
 /* Sessions are known by their clients' ports, since the server may show names for addresses. Of two with one port, the later state counts. */
@@ -65,7 +66,7 @@ static enum closing close_if_idle(const struct client_socket *client, void *data
 	enum session_state state = draining->states[client->port];
 	if (state == SESSION_IDLE && client->silent_ms > clock_now_ms() - draining->seen_ms && client->silent_ms >= draining->idle_ms)
 		return CLOSE_NOW;
-	draining->left += state == SESSION_BUSY || (state != SESSION_BINLOG_READER && draining->seen_ms - draining->began_ms < 1000);
+	draining->left += state == SESSION_BUSY || (state != SESSION_BINLOG_READER && draining->seen_ms - draining->began_ms < RESTLESS_MS);
 	return CLOSE_NOT;
 }
 

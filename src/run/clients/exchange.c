@@ -23,7 +23,7 @@ static struct exchange_peer *peer_find(struct exchange *exchange, uint32_t sende
 
 static struct exchange_peer *peer_add(struct exchange *exchange, const char *name)
 {
-	struct exchange_peer peer = {.heard_ms = clock_now_ms()};
+	struct exchange_peer peer = {.awaited_ms = clock_now_ms()};
 	if (exchange->count == EXCHANGE_PEERS || getrandom(&peer.cookie, sizeof(peer.cookie), 0) != (ssize_t)sizeof(peer.cookie))
 		return NULL;
 	peer.name = str_dup(name);
@@ -34,7 +34,7 @@ static struct exchange_peer *peer_add(struct exchange *exchange, const char *nam
 void exchange_peers_set(struct exchange *exchange, const char *lines)
 {
 	for (struct exchange_peer *peer = exchange->peers; peer < exchange->peers + exchange->count; peer++) {
-		peer->heard_ms = peer->current ? peer->heard_ms : clock_now_ms();
+		peer->awaited_ms = peer->current ? peer->awaited_ms : clock_now_ms();
 		peer->current = false;
 	}
 	for (const char *at = lines; !str_empty(at); at += strcspn(at, "\n"), at += *at == '\n') {
@@ -66,7 +66,7 @@ static void peer_send(const struct exchange *exchange, const struct exchange_pee
 void exchange_send(const struct exchange *exchange, const struct connection *items, size_t count)
 {
 	for (const struct exchange_peer *peer = exchange->peers; peer < exchange->peers + exchange->count; peer++)
-		if (peer->current && (peer->echo || !count))
+		if ((peer->current || clock_now_ms() - peer->heard_ms < SILENT_MS) && (peer->echo || !count))
 			peer_send(exchange, peer, peer->echo, items, count);
 }
 
@@ -97,7 +97,7 @@ static void datagram_take(struct exchange *exchange, const struct datagram *data
 		peer_send(exchange, peer, header.cookie, NULL, 0);
 		return;
 	}
-	peer->heard_ms = clock_now_ms();
+	peer->heard_ms = peer->awaited_ms = clock_now_ms();
 	/* A tracker that has started anew gets its own last list back: its node may have rebooted, and become the primary again. */
 	for (size_t i = 0; header.cookie != peer->echo && i < ARRAY_LENGTH(peer->lists); i++)
 		peer_send(exchange, peer, header.cookie, peer->lists[i].items, peer->lists[i].count);
@@ -130,6 +130,5 @@ bool exchange_holder_is_lost(const struct exchange *exchange)
 	const struct exchange_peer *last = exchange->peers;
 	for (size_t i = 1; i < exchange->count; i++)
 		last = exchange->peers[i].listed_ms > last->listed_ms ? &exchange->peers[i] : last;
-	return last->listed_ms && clock_now_ms() - last->listed_ms < LOST_MS &&
-	       (!last->current || clock_now_ms() - last->heard_ms > SILENT_MS);
+	return last->listed_ms && clock_now_ms() - last->listed_ms < LOST_MS && clock_now_ms() - last->heard_ms > SILENT_MS;
 }

@@ -74,7 +74,7 @@ static char *fault_text(const struct tracker *tracker)
 		return str_printf("it cannot open a raw socket: %s", strerror(tracker->refused));
 	struct strbuf out = {0};
 	for (const struct exchange_peer *peer = exchange->peers; peer < exchange->peers + exchange->count; peer++)
-		if (peer->current && clock_now_ms() - peer->heard_ms > UNHEARD_MS)
+		if (peer->current && clock_now_ms() - peer->awaited_ms > UNHEARD_MS)
 			strbuf_addf(&out, "%s%.64s", out.length ? ", " : "it hears nothing from ", peer->name);
 	if (out.length)
 		strbuf_addf(&out, " on UDP port %u. Open that port between the nodes, and run one version of Systole on all",

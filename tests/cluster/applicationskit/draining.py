@@ -3,7 +3,8 @@ import contextlib
 import re
 import subprocess
 
-from suite import check, check_law
+from suite import Trial, check, check_law
+from durabilitykit.look import others
 from labkit.paths import PYTHON
 from upkeepkit.command import ends, ready
 
@@ -73,6 +74,24 @@ def binlog_reader(lab):
         lab.wait_until(lambda: reader.poll() is not None, 10, "the reader to lose its connection")
 
 
-TESTS = [("transactions get drain_timeout to end, and the rest is closed before the address leaves", transactions),
+def rejoining_node(lab):
+    """One change of the CIB lets a node start and moves the primary, so Pacemaker starts it between the demotion and the promotion."""
+    old = ready(lab)
+    new, third = others(lab, old)
+    ban = f'<rsc_location id="away" rsc="db-clone" node="{third}" score="%s"/>'
+    move = f'<rsc_location id="cli-prefer-db-clone" rsc="db-clone" role="Promoted" node="{new}" score="INFINITY"/>'
+    change = "cibadmin --modify --allow-create --scope constraints --xml-pipe"
+    with Trial(lab, expect_move=True, longest=1.5) as trial:
+        lab.on_live_node(change, stdin=f"<constraints>{ban % '-INFINITY'}</constraints>")
+        lab.wait_settled(120, nodes=[old, new], failures_ok=True)
+        lab.node(third).run(": > /var/lib/systole/db/worker.log", check=True)
+        lab.on_live_node(change, stdin=f"<constraints>{ban % '0'}{move}</constraints>")
+    lab.clear()
+    check(lab.node(third).run("grep 'was started as process' /var/lib/systole/db/worker.log").ok, f"the promotion has waited for the server: {trial.note}")
+    return trial.note
+
+
+TESTS = [("a node that rejoins does not hold a switchover up", rejoining_node),
+         ("transactions get drain_timeout to end, and the rest is closed before the address leaves", transactions),
          ("a client that never rests is not waited for, and the command says so", restless_client),
          ("a reader of the binary log is closed before the address leaves", binlog_reader)]
