@@ -13,7 +13,7 @@ static unsigned int below(unsigned int limit)
 
 static struct connection connection_draw(void)
 {
-	struct connection drawn;
+	struct connection drawn = {0};
 	for (size_t i = 0; i < sizeof(drawn); i++)
 		((uint8_t *)&drawn)[i] = (uint8_t)below(256);
 	drawn.server.length = drawn.client.length = below(2) ? 4 : 16;
