@@ -7,6 +7,9 @@
 
 /* Appends the open connections to a local address and port. */
 void proc_list_connections(const struct ip *server, unsigned int port, struct connections *list);
+/* Makes the kernel forget connections that were closed here, and had the addresses and ports of some in a list. Destructive. For those in
+ * TIME-WAIT it takes Linux 6.0. */
+void proc_forget_closed(const struct ip *server, unsigned int port, struct connections *sorted);
 
 struct client_socket {
 	uint16_t port;	    /* the client's */

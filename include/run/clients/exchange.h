@@ -13,6 +13,7 @@ struct exchange_peer {
 	uint64_t heard_ms;     /* when it last proved itself */
 	uint64_t awaited_ms;   /* the same, or when it became current */
 	uint64_t listed_ms;    /* when it last told of a connection */
+	uint64_t holding_ms;   /* and of one that it holds for a switchover */
 	bool current;	       /* the cluster has it now */
 	uint32_t round;
 	struct connections lists[2]; /* of that round, and of the one before: a round may be cut short */
@@ -36,7 +37,7 @@ void exchange_receive(struct exchange *exchange);
 /* Appends all connections to an address that the peers have told of. */
 void exchange_collect(const struct exchange *exchange, const struct ip *server, struct connections *list);
 
-/* Tells whether the peer that had clients last has fallen silent, within the last minutes. */
-bool exchange_holder_is_lost(const struct exchange *exchange);
+/* Tells whether the peer that had clients last is being demoted, or has fallen silent within the last minutes. */
+bool exchange_holder_leaves(const struct exchange *exchange);
 
 #endif

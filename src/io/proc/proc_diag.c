@@ -17,6 +17,7 @@
 
 #define CONNECTED (1 << 1) /* a set of the kernel's states */
 #define UNFINISHED (CONNECTED | 1 << 3 | 1 << 4) /* and SYN-RECV and FIN-WAIT-1: the client may still wait */
+#define CLOSING (1 << 4 | 1 << 5 | 1 << 6 | 1 << 9 | 1 << 11) /* FIN-WAIT-1 and 2, TIME-WAIT, LAST-ACK, CLOSING */
 
 /* What is known of the connections from one remote port. */
 struct totals {
@@ -110,16 +111,23 @@ static struct ip ip_of(int family, const void *bytes)
 	return ip;
 }
 
+/* Reads the connection of a message, and tells whether it is to the listing's address and port. */
+static bool connection_read(struct nlmsghdr *message, const struct listing *listing, struct connection *ret)
+{
+	const struct inet_diag_msg *found = NLMSG_DATA(message);
+	if (message->nlmsg_len < NLMSG_LENGTH(sizeof(*found)) || ntohs(found->id.idiag_sport) != listing->port)
+		return false;
+	*ret = (struct connection){.server = ip_of(found->idiag_family, found->id.idiag_src),
+				   .client = ip_of(found->idiag_family, found->id.idiag_dst),
+				   .port = ntohs(found->id.idiag_dport)};
+	return ip_equal(&ret->server, listing->server);
+}
+
 static void connection_list(struct nlmsghdr *message, void *data)
 {
 	const struct listing *listing = data;
-	const struct inet_diag_msg *found = NLMSG_DATA(message);
-	if (message->nlmsg_len < NLMSG_LENGTH(sizeof(*found)) || ntohs(found->id.idiag_sport) != listing->port)
-		return;
-	const struct connection connection = {.server = ip_of(found->idiag_family, found->id.idiag_src),
-					      .client = ip_of(found->idiag_family, found->id.idiag_dst),
-					      .port = ntohs(found->id.idiag_dport)};
-	if (ip_equal(&connection.server, listing->server))
+	struct connection connection;
+	if (connection_read(message, listing, &connection))
 		connections_add(listing->list, &connection);
 }
 
@@ -128,4 +136,31 @@ void proc_list_connections(const struct ip *server, unsigned int port, struct co
 	struct listing listing = {server, port, list};
 	family_visit(AF_INET, UNFINISHED, connection_list, &listing);
 	family_visit(AF_INET6, UNFINISHED, connection_list, &listing);
+}
+
+/* Destroys the socket of a message if it is in the list. The kernel knows it by a cookie, so no newer one is hit. */
+static void connection_destroy(struct nlmsghdr *message, void *data)
+{
+	const struct listing *listing = data;
+	const struct inet_diag_msg *found = NLMSG_DATA(message);
+	struct connection connection;
+	if (!connection_read(message, listing, &connection) || !connections_contain(listing->list, &connection))
+		return;
+	const struct {
+		struct nlmsghdr head;
+		struct inet_diag_req_v2 socket;
+	} request = {
+	    {.nlmsg_len = sizeof(request), .nlmsg_type = SOCK_DESTROY, .nlmsg_flags = NLM_F_REQUEST},
+	    {.sdiag_family = found->idiag_family, .sdiag_protocol = IPPROTO_TCP, .id = found->id},
+	};
+	_cleanup_close_ int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_SOCK_DIAG);
+	if (fd >= 0)
+		(void)send(fd, &request, sizeof(request), 0);
+}
+
+void proc_forget_closed(const struct ip *server, unsigned int port, struct connections *sorted)
+{
+	struct listing listing = {server, port, sorted};
+	family_visit(AF_INET, CLOSING, connection_destroy, &listing);
+	family_visit(AF_INET6, CLOSING, connection_destroy, &listing);
 }

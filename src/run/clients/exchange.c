@@ -10,6 +10,7 @@ enum {
 	OUTDATED_MS = 60000, /* for so long another node has had clients, and so has reset those of this list */
 	SILENT_MS = 1300,    /* it greets every second */
 	LOST_MS = 120000,
+	HOLDING_MS = 5000,
 	BATCH = 1000, /* datagrams at a time, so that a flood does not keep the tracker from its other work */
 };
 
@@ -79,6 +80,7 @@ static void connections_keep(struct exchange *exchange, struct exchange_peer *pe
 		peer->round = round;
 	}
 	peer->listed_ms = clock_now_ms();
+	peer->holding_ms = told->count == 1 && told->items[0].syn_length ? peer->listed_ms : peer->holding_ms;
 	for (size_t i = 0; i < told->count; i++)
 		connections_add(&peer->lists[0], &told->items[i]);
 	for (struct exchange_peer *other = exchange->peers; other < exchange->peers + exchange->count; other++)
@@ -125,10 +127,12 @@ void exchange_collect(const struct exchange *exchange, const struct ip *server, 
 		}
 }
 
-bool exchange_holder_is_lost(const struct exchange *exchange)
+bool exchange_holder_leaves(const struct exchange *exchange)
 {
 	const struct exchange_peer *last = exchange->peers;
 	for (size_t i = 1; i < exchange->count; i++)
 		last = exchange->peers[i].listed_ms > last->listed_ms ? &exchange->peers[i] : last;
+	if (last->holding_ms && clock_now_ms() - last->holding_ms < HOLDING_MS)
+		return true;
 	return last->listed_ms && clock_now_ms() - last->listed_ms < LOST_MS && clock_now_ms() - last->heard_ms > SILENT_MS;
 }

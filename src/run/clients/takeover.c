@@ -48,7 +48,10 @@ static void clients_prompt(struct virtual_ip *address, const struct exchange *ex
 	struct connections *old = &address->old;
 	bool first = address->tickles == TICKLES;
 	exchange_collect(exchange, &address->ip, old);
-	if (!first)
+	/* A socket from this node's last time as the primary would answer in place of a reset, and each packet would prolong its life. */
+	if (first)
+		proc_forget_closed(&address->ip, exchange->port, old);
+	else
 		proc_list_connections(&address->ip, exchange->port, &own);
 	connections_sort(&own);
 	for (size_t i = 0; i < old->count; i++) {

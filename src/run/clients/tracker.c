@@ -21,7 +21,7 @@ enum {
 	TICK_MS = 1000,
 	ROUND_MS = 4000,
 	UNHEARD_MS = 30000,
-	ELECTION_MS = 20, /* between looks for an election, while the primary is lost */
+	ELECTION_MS = 20, /* between looks for an election, while the primary leaves */
 };
 
 struct tracker {
@@ -127,8 +127,8 @@ static void events_handle(struct tracker *tracker)
 {
 	struct exchange *exchange = &tracker->exchange;
 	struct pollfd fds[2 + ADDRESSES_MAX] = {{.fd = exchange->fd, .events = POLLIN}, {.fd = tracker->events, .events = POLLIN}};
-	bool lost = !tracker->addresses[0].held && exchange_holder_is_lost(exchange);
-	uint64_t until_ms = lost ? clock_now_ms() + ELECTION_MS : clock_now_ms() + TICK_MS / 4;
+	bool leaves = !tracker->addresses[0].held && exchange_holder_leaves(exchange);
+	uint64_t until_ms = leaves ? clock_now_ms() + ELECTION_MS : clock_now_ms() + TICK_MS / 4;
 	until_ms = tracker->tick_ms < until_ms ? tracker->tick_ms : until_ms;
 	for (size_t i = 0; i < tracker->count; i++) {
 		const struct virtual_ip *address = &tracker->addresses[i];
@@ -146,7 +146,7 @@ static void events_handle(struct tracker *tracker)
 			syn_handle(tracker, address);
 		if (fds[1].revents && takeover_observe(address, exchange, true))
 			tracker->round_ms = 0;
-		if (lost && is_candidate(tracker->ctx))
+		if (leaves && is_candidate(tracker->ctx))
 			takeover_expect(address, exchange);
 		takeover_tend(address, exchange);
 	}

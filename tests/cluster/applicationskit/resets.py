@@ -25,6 +25,16 @@ sysctl net.ipv4.ip_forward=1
 nft 'table ip router {{ chain nat {{ type nat hook postrouting priority 100; oif eth0 masquerade; }};
     chain filter {{ type filter hook forward priority 0; policy drop; ct state established accept; iif inner tcp flags syn accept; }}; }};'"""
 SEND = "import socket, sys; socket.socket(type=socket.SOCK_DGRAM).sendto(bytes.fromhex(sys.argv[2]), (sys.argv[1], 3306))"
+# Connects from a fixed port. With "leave", it makes the server close first; else it waits for an error.
+FIXED_PORT = """
+import socket, sys
+server = socket.create_connection((sys.argv[1], 3306), source_address=("", 998))
+print(len(server.recv(999)), flush=True)
+if sys.argv[2] == "leave":
+    server.send(bytes([1, 0, 0, 1, 0]))
+while server.recv(999):
+    pass
+"""
 
 
 def tracked(lab):
@@ -134,6 +144,22 @@ def syn_answered(lab):
     expect_reset(lab, known)
 
 
+def port_reused(lab):
+    """Both candidates were the primary a moment ago, and have a socket in TIME-WAIT for the client's port."""
+    primary = tracked(lab)
+    for successor in others(lab, primary):
+        lab.client([PYTHON, "-c", FIXED_PORT, lab.vip, "leave"], check=True)
+        lab.move(successor)
+        lab.wait_until(lambda successor=successor: lab.vip_node() == successor, 60, "the address to move")
+        lab.clear()
+        primary = ready(lab)
+    client = lab.client_popen([PYTHON, "-c", FIXED_PORT, lab.vip, "wait"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    check(client.stdout.readline(), "the client has no connection")
+    check(all(":998" in lab.node(name).run("ss -tn state time-wait").stdout for name in others(lab, primary)), "the old sockets are gone")
+    kill(lab, primary)
+    expect_reset(lab, client)
+
+
 def switched_off(lab):
     with parameters(lab, "reset_connections=false", "reset_connections=true") as primary:
         lab.wait_until(lambda: not any(node.processes("systole-tracker") for node in lab.nodes), 10, "the trackers to end")
@@ -147,5 +173,6 @@ def switched_off(lab):
 
 TESTS = [("a datagram from a stranger makes no packet", strangers), ("clients behind NAT and a stateful firewall are reset", behind_nat),
          ("a stateful firewall on the nodes needs no new rule", stateful_firewall), ("a closed UDP port is named", port_closed),
+         ("a client is reset whose port the new primary remembers", port_reused),
          ("a SYN that comes before the address is answered", syn_answered),
          ("with reset_connections=false a client hangs", switched_off), ("IPv4 and IPv6 clients of both address agents are reset", both_agents)]

@@ -120,7 +120,7 @@ class Pools(list):
         try:
             self.lab.wait_until(hanging, timeout, "every worker to work", interval=0.3)
         except LabError as failed:
-            sockets = self.lab.client(["sh", "-c", "ss -tnoipO | grep -E 'lastrcv:[0-9]{5}'"]).stdout
+            sockets = self.lab.client(["sh", "-c", "ss -tnoipO | grep -E 'lastrcv:[0-9]{5}' | cut -c 1-200"]).stdout
             sessions = [self.lab.sql(node, "SELECT * FROM information_schema.processlist WHERE user = 'app' AND time > 9", check=False).stdout
                         for node in self.lab.answering_nodes()]
             raise LabError(f"{failed}\nsilent connections:\n{sockets}old sessions: {sessions}") from None
