@@ -15,7 +15,7 @@
 enum {
 	EVERY_MS = 30000,
 	/* A round is followed by a pause of so many times what it has cost the primary, and this node's processor. */
-	PRIMARY_FACTOR = 200,
+	PRIMARY_FACTOR = 400,
 	REPLICA_FACTOR = 50,
 	ANSWER_MS = 5000,
 	LISTING_MS = 600000,

@@ -22,6 +22,7 @@ enum {
 	ROUND_MS = 4000,
 	UNHEARD_MS = 30000,
 	ELECTION_MS = 20, /* between looks for an election, while the primary leaves */
+	RECEIVE_MS = 25,  /* datagrams collect for so long, because waking for each would cost more than all else */
 };
 
 struct tracker {
@@ -32,7 +33,7 @@ struct tracker {
 	struct exchange exchange;
 	int events;
 	int refused; /* errno of a socket that cannot be opened; 0: none */
-	uint64_t tick_ms, round_ms;
+	uint64_t tick_ms, round_ms, receive_ms;
 };
 
 /* Passes a new connection on at once, with its SYN if a switchover holds that. */
@@ -130,14 +131,20 @@ static void events_handle(struct tracker *tracker)
 	bool leaves = !tracker->addresses[0].held && exchange_holder_leaves(exchange);
 	uint64_t until_ms = leaves ? clock_now_ms() + ELECTION_MS : clock_now_ms() + TICK_MS / 4;
 	until_ms = tracker->tick_ms < until_ms ? tracker->tick_ms : until_ms;
+	if (clock_left_ms(tracker->receive_ms)) {
+		fds[0].fd = -1;
+		until_ms = tracker->receive_ms < until_ms ? tracker->receive_ms : until_ms;
+	}
 	for (size_t i = 0; i < tracker->count; i++) {
 		const struct virtual_ip *address = &tracker->addresses[i];
 		fds[2 + i] = (struct pollfd){.fd = address->syns, .events = POLLIN};
 		until_ms = address->due_ms && address->due_ms < until_ms ? address->due_ms : until_ms;
 	}
 	(void)poll(fds, 2 + tracker->count, (int)clock_left_ms(until_ms));
-	if (fds[0].revents)
+	if (fds[0].revents || fds[1].revents) {
 		exchange_receive(exchange);
+		tracker->receive_ms = clock_now_ms() + RECEIVE_MS;
+	}
 	if (fds[1].revents)
 		net_discard(tracker->events);
 	for (size_t i = 0; i < tracker->count; i++) {

@@ -14,6 +14,7 @@ from labkit.shell import read_text
 from suite import check
 
 CONNECTIONS, TABLES, RATE = 3000, 5000, 500
+WARMING_SHARE = 0.5     # percent, at most, for two replicas: see PRIMARY_FACTOR in warmer.c
 # $1: the host. Opens $2 connections, and then $3 short ones a second.
 CROWD = """
 import itertools, resource, sys, time, MySQLdb
@@ -70,7 +71,7 @@ def pauses(lab, server):
     cluster_up(lab, roomy, server=server, fenced=False)
     with Pools(lab, ["SQLAlchemy"]) as pools:
         share, rate = map(median, zip(*(tracker_share(lab) for _ in range(5))))
-        yield share < 3 and rate > 0.95 * RATE, f"at {rate:.0f} new connections a second, the tracker takes {share:.2f} % of a processor"
+        yield share + WARMING_SHARE < 3 and rate > 0.95 * RATE, f"at {rate:.0f} new connections a second, the tracker takes {share:.2f} % of a processor"
         plain = {fault: median(pause(lab, pools, fault, 0) for _ in range(5)) for fault in (None, "kill-node")}
         lab.sql(ready(lab), "; ".join(f"CREATE TABLE lab.t{number} (id INT PRIMARY KEY)" for number in range(TABLES)), timeout=900)
         lab.wait_until(lambda: all(lab.sql(node, f"SHOW TABLES FROM lab LIKE 't{TABLES - 1}'") for node in lab.nodes), 300, "the tables")
