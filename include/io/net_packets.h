@@ -1,4 +1,4 @@
-/* net_packets.h - raw TCP packets, datagrams and address events. No descriptor blocks. Opening returns -1 on failure, with errno. */
+/* net_packets.h - raw TCP packets, datagrams and address events. No call blocks unless told to. Opening returns -1 on failure, with errno. */
 #ifndef SYSTOLE_IO_NET_PACKETS_H
 #define SYSTOLE_IO_NET_PACKETS_H
 
@@ -13,8 +13,8 @@ void net_discard(int fd);
 int net_syns_open(const struct ip *ip, uint16_t port);
 /* Opens one for those that arrive on an interface, before the firewall, to an address that need not be local. */
 int net_link_syns_open(const char *interface, const struct ip *ip, uint16_t port);
-/* Reads the next packet of either socket. Returns false if there is none, or if it is no SYN to this address. */
-bool net_syn_read(int fd, const struct ip *ip, struct connection *ret);
+/* Reads the next packet of either socket, for which it may wait 12 ms. Returns false if there is none, or if it is no SYN to this address. */
+bool net_syn_read(int fd, const struct ip *ip, bool waits, struct connection *ret);
 
 /* Opens a socket that sends packets of an address's family. */
 int net_packets_open(const struct ip *family);

@@ -8,10 +8,11 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <sys/time.h>
 
 #include "base/str.h"
 
-#define FLAGS (SOCK_CLOEXEC | SOCK_NONBLOCK)
+#define WAIT_US 12000
 #define IPV6_HEADER 40
 #define BUFFER_BYTES (8 << 20) /* for a whole list at once, and for packets that wait for ARP */
 
@@ -33,8 +34,10 @@ static union endpoint endpoint_of(const struct ip *ip, uint16_t port)
 static int socket_open(int family, int type, int protocol)
 {
 	const int bytes = BUFFER_BYTES;
-	int fd = socket(family, type | FLAGS, protocol);
+	const struct timeval wait = {.tv_usec = WAIT_US};
+	int fd = socket(family, type | SOCK_CLOEXEC, protocol);
 	if (fd >= 0) {
+		(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof(wait));
 		(void)setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes));
 		(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes));
 	}
@@ -62,7 +65,7 @@ int net_address_events_open(void)
 void net_discard(int fd)
 {
 	char byte;
-	while (recv(fd, &byte, 1, 0) > 0)
+	while (recv(fd, &byte, 1, MSG_DONTWAIT) > 0)
 		continue;
 }
 
@@ -105,11 +108,11 @@ int net_link_syns_open(const char *interface, const struct ip *ip, uint16_t port
 	return syns_filter(socket_bind(socket_open(AF_PACKET, SOCK_DGRAM, 0), &link), ip, port, IPV6_HEADER);
 }
 
-bool net_syn_read(int fd, const struct ip *ip, struct connection *ret)
+bool net_syn_read(int fd, const struct ip *ip, bool waits, struct connection *ret)
 {
 	uint8_t bytes[2 * TCP_HEADER_MAX] = {0};
 	union endpoint from = {.v6 = {0}};
-	if (recvfrom(fd, bytes, sizeof(bytes), 0, &from.any, &(socklen_t){sizeof(from)}) < 0)
+	if (recvfrom(fd, bytes, sizeof(bytes), waits ? 0 : MSG_DONTWAIT, &from.any, &(socklen_t){sizeof(from)}) < 0)
 		return false;
 	bool v4 = ip->length == 4, bare = from.any.sa_family == AF_INET6; /* such a socket strips the IP header */
 	const uint8_t *tcp = bytes + (v4 ? (bytes[0] & 15) * 4 : bare ? 0 : IPV6_HEADER), *source = bytes + (v4 ? 12 : 8);
@@ -130,7 +133,7 @@ int net_packets_open(const struct ip *family)
 void net_packet_send(int fd, const struct packet *packet)
 {
 	const union endpoint to = endpoint_of(&packet->to, 0);
-	(void)sendto(fd, packet->bytes, packet->length, 0, &to.any, sizeof(to));
+	(void)sendto(fd, packet->bytes, packet->length, MSG_DONTWAIT, &to.any, sizeof(to));
 }
 
 int net_datagrams_open(uint16_t port)
@@ -146,12 +149,12 @@ int net_datagrams_open(uint16_t port)
 void net_datagram_send(int fd, const struct ip *to, uint16_t port, const struct datagram *datagram)
 {
 	const union endpoint end = endpoint_of(to, port);
-	(void)sendto(fd, datagram->bytes, datagram->length, 0, &end.any, sizeof(end));
+	(void)sendto(fd, datagram->bytes, datagram->length, MSG_DONTWAIT, &end.any, sizeof(end));
 }
 
 bool net_datagram_read(int fd, struct datagram *ret)
 {
-	ssize_t length = recv(fd, ret->bytes, sizeof(ret->bytes), 0);
+	ssize_t length = recv(fd, ret->bytes, sizeof(ret->bytes), MSG_DONTWAIT);
 	ret->length = length < 0 ? 0 : (size_t)length;
 	return length >= 0;
 }

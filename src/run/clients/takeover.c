@@ -110,7 +110,7 @@ bool takeover_observe(struct virtual_ip *address, const struct exchange *exchang
 	if (syns < 0) /* IPv6 is still looking for a duplicate */
 		return false;
 	early = address->syns;
-	for (struct connection connection; early >= 0 && net_syn_read(early, &address->ip, &connection);)
+	for (struct connection connection; early >= 0 && net_syn_read(early, &address->ip, false, &connection);)
 		takeover_collect(address, &connection);
 	address->syns = syns;
 	address->held = true;

@@ -36,19 +36,23 @@ struct tracker {
 	uint64_t tick_ms, round_ms, receive_ms;
 };
 
-/* Passes a new connection on at once, with its SYN if a switchover holds that. */
+/* Passes new connections on at once, with their SYNs if a switchover holds those. On a node's only address it stays for a moment, because
+ * that costs less than a poll() for each. */
 static void syn_handle(const struct tracker *tracker, struct virtual_ip *address)
 {
+	uint64_t until_ms = address->held && tracker->count == 1 ? clock_now_ms() + RECEIVE_MS : 0;
+	bool holds = access(tracker->ctx->held_file, F_OK) == 0;
 	struct connection connection;
-	if (!net_syn_read(address->syns, &address->ip, &connection))
-		return;
-	if (!address->held) {
-		takeover_collect(address, &connection);
-		return;
-	}
-	if (access(tracker->ctx->held_file, F_OK))
-		connection.syn_length = 0;
-	exchange_send(&tracker->exchange, &connection, 1);
+	do {
+		if (!net_syn_read(address->syns, &address->ip, until_ms != 0, &connection))
+			return;
+		if (!address->held) {
+			takeover_collect(address, &connection);
+			return;
+		}
+		connection.syn_length = holds ? connection.syn_length : 0;
+		exchange_send(&tracker->exchange, &connection, 1);
+	} while (clock_left_ms(until_ms));
 }
 
 /* Sends all open connections as a new round. During a switchover they are added to the last one, which has the held SYNs. */
