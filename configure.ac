@@ -49,6 +49,7 @@ AM_CONDITIONAL([HAVE_LIBMARIADB], [test $have_libmariadb = yes])
 AC_CHECK_HEADER([zlib.h], [], [AC_MSG_ERROR([no zlib: install zlib1g-dev (the client library needs it, too)])])
 AC_CHECK_LIB([z], [crc32], [ZLIB_LIBS=-lz], [AC_MSG_ERROR([no zlib: install zlib1g-dev])])
 AC_SUBST([ZLIB_LIBS])
+PKG_CHECK_MODULES([ZSTD], [libzstd >= 1.4.0], [], [AC_MSG_ERROR([no libzstd: install libzstd-dev])])
 PKG_CHECK_MODULES([QB], [libqb])
 PKG_CHECK_MODULES([XML], [libxml-2.0])
 # For the channel of copies; pacemaker-dev brings it.

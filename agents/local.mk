@@ -4,7 +4,7 @@ alertsdir = $(datadir)/pacemaker/alerts
 dist_alerts_SCRIPTS = agents/alert_systole
 agent_PROGRAMS = agents/mysql
 agents_mysql_SOURCES = agents/mysql.c
-agents_mysql_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS)
+agents_mysql_LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(ZSTD_LIBS)
 # What moves an address in milliseconds loads the C library and libmnl, and nothing else.
 if HAVE_MNL
 agent_PROGRAMS += agents/address

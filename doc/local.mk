@@ -34,6 +34,7 @@ EXTRA_DIST += \
 	doc/how-to/patching.md \
 	doc/how-to/point-in-time-restore.md \
 	doc/how-to/rebuild-replica.md \
+	doc/how-to/remote-archive.md \
 	doc/how-to/restarts.md \
 	doc/how-to/second-site.md \
 	doc/how-to/several-databases.md \

@@ -58,6 +58,7 @@ UNIT_TESTS = \
 	tests/unit/test_quorum \
 	tests/unit/test_record \
 	tests/unit/test_relay \
+	tests/unit/test_replay \
 	tests/unit/test_voters \
 	tests/unit/test_restore \
 	tests/unit/test_rules \
@@ -214,7 +215,7 @@ tests_unit_test_sql_CPPFLAGS = $(AM_CPPFLAGS) $(CLIENT_CFLAGS)
 tests_unit_test_sql_LDADD = $(LDADD) $(CLIENT_LIBS)
 tests_unit_test_quorum_LDADD = libbase.a $(CLUSTER_LIBS) $(CMOCKA_LIBS)
 
-LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(CMOCKA_LIBS)
+LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(ZSTD_LIBS) $(CMOCKA_LIBS)
 if HAVE_CMOCKA
 check_PROGRAMS = $(UNIT_TESTS) $(FUZZ_TESTS)
 TESTS = $(check_PROGRAMS) tests/deletions tests/layers tests/manual

@@ -2,6 +2,7 @@
  * knows that all the programs have ended well, so what was cut short anywhere has none. */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
 #include <poll.h>
@@ -10,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include <zstd.h>
 
 #include "base/error.h"
 #include "base/parse.h"
@@ -21,6 +23,8 @@
 
 enum {
 	SHOW_MS = 500,
+	WORKERS_MAX = 8,
+	JOB_BYTES = 4 << 20, /* of one worker at a time, which bounds the memory */
 };
 
 struct archive {
@@ -28,24 +32,35 @@ struct archive {
 	int silent_ms; /* that what is read from may be */
 	const char *count_path;
 	uint64_t count, since_ms, shown_ms; /* bytes of data */
+	bool compressed;
+	ZSTD_CCtx *packer;
+	ZSTD_DCtx *unpacker;
+	struct strbuf first, last; /* the lines as they stand in the file */
 };
 
 static void archive_clear(struct archive *archive)
 {
 	if (archive->sum)
 		gnutls_hash_deinit(archive->sum, NULL);
+	ZSTD_freeCCtx(archive->packer);
+	ZSTD_freeDCtx(archive->unpacker);
+	strbuf_clear(&archive->first);
+	strbuf_clear(&archive->last);
 }
 
 static int archive_begin(struct archive *archive, const char *line, const char *seconds, const char *count_path)
 {
 	uint64_t silent_s;
+	struct backup about;
 	if (!parse_u64(seconds, 1, 86400, &silent_s))
 		return complain("'%s' is not a number of seconds", seconds);
 	archive->silent_ms = (int)silent_s * 1000;
 	archive->count_path = count_path;
 	archive->since_ms = archive->shown_ms = clock_now_ms();
-	if (gnutls_hash_init(&archive->sum, GNUTLS_DIG_SHA256) < 0 || gnutls_hash(archive->sum, line, strlen(line)) < 0 ||
-	    gnutls_hash(archive->sum, "\n", 1) < 0)
+	archive->compressed = backup_parse(line, &about) && about.compressed;
+	backup_line_add(&archive->first, line, archive->compressed);
+	(void)fcntl(STDIN_FILENO, F_SETPIPE_SZ, BACKUP_BLOCK_MAX);
+	if (gnutls_hash_init(&archive->sum, GNUTLS_DIG_SHA256) < 0 || gnutls_hash(archive->sum, archive->first.text, archive->first.length) < 0)
 		return complain("no SHA-256");
 	return 0;
 }
@@ -82,15 +97,18 @@ static ssize_t read_some(const struct archive *archive, void *bytes, size_t size
 	}
 }
 
+static int truncated(const struct archive *archive)
+{
+	return complain("the backup is truncated: it ends after %llu bytes of data", (unsigned long long)archive->count);
+}
+
 /* All of it, or an error. */
 static int read_whole(const struct archive *archive, char *bytes, size_t size)
 {
 	while (size > 0) {
 		ssize_t n = read_some(archive, bytes, size);
 		if (n <= 0)
-			return n < 0 ? -1
-				     : complain("the backup is truncated: it ends after %llu bytes of data",
-						(unsigned long long)archive->count);
+			return n < 0 ? -1 : truncated(archive);
 		bytes += n;
 		size -= (size_t)n;
 	}
@@ -106,12 +124,45 @@ static int block_write(struct archive *archive, const char *bytes, size_t size)
 	return write_all(STDOUT_FILENO, (const char *)&head, sizeof(head)) ? -1 : write_all(STDOUT_FILENO, bytes, size);
 }
 
+/* Makes the compressor, with a thread for half of the processors, and at least two. A library without threads uses none. */
+static int packer_make(struct archive *archive)
+{
+	long workers = sysconf(_SC_NPROCESSORS_ONLN) / 2;
+	if (!(archive->packer = ZSTD_createCCtx()))
+		return complain("no memory for the compression");
+	ZSTD_CCtx_setParameter(archive->packer, ZSTD_c_checksumFlag, 1);
+	ZSTD_CCtx_setParameter(archive->packer, ZSTD_c_nbWorkers, workers < 2 ? 2 : workers > WORKERS_MAX ? WORKERS_MAX : (int)workers);
+	ZSTD_CCtx_setParameter(archive->packer, ZSTD_c_jobSize, JOB_BYTES);
+	return 0;
+}
+
+/* Adds bytes to the compressed frame; none end it. */
+static int frame_write(struct archive *archive, const char *bytes, size_t size)
+{
+	static char chunk[BACKUP_BLOCK_MAX];
+	ZSTD_inBuffer in = {bytes, size, 0};
+	for (size_t left = 1; size ? in.pos < size : left > 0;) {
+		ZSTD_outBuffer out = {chunk, sizeof(chunk), 0};
+		left = ZSTD_compressStream2(archive->packer, &out, &in, size ? ZSTD_e_continue : ZSTD_e_end);
+		if (ZSTD_isError(left))
+			return complain("the backup cannot be compressed: %s", ZSTD_getErrorName(left));
+		if (gnutls_hash(archive->sum, chunk, out.pos) < 0 || write_all(STDOUT_FILENO, chunk, out.pos))
+			return -1;
+		/* The disk writes meanwhile, so that the last sync holds up no commit. */
+		if (out.pos)
+			(void)sync_file_range(STDOUT_FILENO, 0, 0, SYNC_FILE_RANGE_WRITE);
+	}
+	return 0;
+}
+
 static int pack_all(struct archive *archive, uint64_t rate)
 {
-	static char chunk[65536];
+	static char chunk[BACKUP_BLOCK_MAX / 4];
+	if (archive->compressed && packer_make(archive))
+		return -1;
 	for (;;) {
 		ssize_t n = read_some(archive, chunk, sizeof(chunk));
-		if (n < 0 || block_write(archive, chunk, (size_t)n))
+		if (n < 0 || (archive->compressed ? frame_write : block_write)(archive, chunk, (size_t)n))
 			return -1;
 		if (n == 0)
 			return 0;
@@ -128,8 +179,8 @@ int pack(char **args)
 	uint64_t rate;
 	if (!parse_u64(args[2], 0, 1 << 20, &rate))
 		return complain("'%s' is not a valid rate", args[2]);
-	if (archive_begin(&archive, args[0], args[1], args[3]) || write_all(STDOUT_FILENO, args[0], strlen(args[0])) ||
-	    write_all(STDOUT_FILENO, "\n", 1) || pack_all(&archive, rate))
+	if (archive_begin(&archive, args[0], args[1], args[3]) || write_all(STDOUT_FILENO, archive.first.text, archive.first.length) ||
+	    pack_all(&archive, rate))
 		return -1;
 	int length = snprintf(text, sizeof(text), "%llu ", (unsigned long long)archive.count);
 	archive_sum(&archive, text + length);
@@ -157,23 +208,47 @@ static int unpack_all(struct archive *archive)
 	}
 }
 
-/* The last line; nothing stands behind it. */
-static int end_read(const struct archive *archive, char **ret_line)
+/* Decompresses the frame, and leaves what was read behind it in archive->last. */
+static int frame_unpack(struct archive *archive)
 {
-	char *line = mem_alloc(BACKUP_END_MAX + 1);
-	size_t length = 0;
-	ssize_t n = 1;
-	while (n > 0 && length < BACKUP_END_MAX) {
-		n = read_some(archive, line + length, BACKUP_END_MAX - length);
-		length += n > 0 ? (size_t)n : 0;
+	static char packed[BACKUP_BLOCK_MAX / 4], chunk[BACKUP_BLOCK_MAX];
+	ZSTD_inBuffer in = {packed, 0, 0};
+	if (!(archive->unpacker = ZSTD_createDCtx()))
+		return complain("no memory for the decompression");
+	for (size_t left = 1; left > 0;) {
+		if (in.pos == in.size) {
+			ssize_t n = read_some(archive, packed, sizeof(packed));
+			if (n <= 0)
+				return n < 0 ? -1 : truncated(archive);
+			in = (ZSTD_inBuffer){packed, (size_t)n, 0};
+		}
+		ZSTD_outBuffer out = {chunk, sizeof(chunk), 0};
+		size_t from = in.pos;
+		left = ZSTD_decompressStream(archive->unpacker, &out, &in);
+		if (ZSTD_isError(left))
+			return complain("the backup is damaged, or was altered: %s", ZSTD_getErrorName(left));
+		if (gnutls_hash(archive->sum, packed + from, in.pos - from) < 0 || write_all(STDOUT_FILENO, chunk, out.pos))
+			return -1;
+		archive_count(archive, out.pos);
 	}
-	*ret_line = line;
+	strbuf_addn(&archive->last, packed + in.pos, in.size - in.pos);
+	return 0;
+}
+
+/* The last line; nothing stands behind it. */
+static int end_read(struct archive *archive, char **ret_line)
+{
+	struct strbuf *last = &archive->last;
+	char chunk[4096];
+	ssize_t n = 0;
+	while (last->length < BACKUP_END_MAX && (n = read_some(archive, chunk, sizeof(chunk))) > 0)
+		strbuf_addn(last, chunk, (size_t)n);
 	if (n < 0)
 		return -1;
-	if (length == 0 || line[length - 1] != '\n')
+	if (last->length == 0 || last->text[last->length - 1] != '\n')
 		return complain("the backup is truncated: its last line is incomplete");
-	line[length - 1] = '\0';
-	return strlen(line) == length - 1 ? 0 : complain("the backup is damaged: its last line is not text");
+	*ret_line = backup_line_read((const uint8_t *)last->text, last->length, archive->compressed);
+	return *ret_line ? 0 : complain("the backup is damaged: its last line is not text");
 }
 
 int unpack(char **args)
@@ -184,13 +259,14 @@ int unpack(char **args)
 	struct backup_end end;
 	struct error err;
 	signal(SIGPIPE, SIG_DFL); /* whoever reads this has ended, and says why */
-	if (archive_begin(&archive, args[0], args[1], args[2]) || unpack_all(&archive) || end_read(&archive, &line))
+	if (archive_begin(&archive, args[0], args[1], args[2]) || (archive.compressed ? frame_unpack : unpack_all)(&archive) ||
+	    end_read(&archive, &line))
 		return -1;
 	if (!backup_end_parse(line, &end))
 		return complain("the backup is damaged: its last line is not valid");
 	position = end.position;
 	archive_sum(&archive, sum);
-	if (!str_equal(sum, end.sum))
+	if (!str_equal(sum, end.sum) || end.bytes != (archive.compressed ? archive.count : 0))
 		return complain("the backup was altered: its checksum does not match");
 	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)archive.count, position);
 	return file_write(args[2], text, 0600, &err) ? complain("%s", err.sentence) : 0;

@@ -8,4 +8,4 @@ src_channel_channel_SOURCES = \
 	src/channel/main.c \
 	src/channel/seal.c
 src_channel_channel_CPPFLAGS = $(AM_CPPFLAGS) $(GNUTLS_CFLAGS)
-src_channel_channel_LDADD = libio.a libcore.a libbase.a $(GNUTLS_LIBS)
+src_channel_channel_LDADD = libio.a libcore.a libbase.a $(GNUTLS_LIBS) $(ZSTD_LIBS)

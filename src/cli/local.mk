@@ -32,6 +32,11 @@ libsystole_a_SOURCES = \
 	src/cli/commands/give_up.c \
 	src/cli/commands/switchover.c \
 	src/cli/commands/switchover.h \
+	src/cli/find/changes.c \
+	src/cli/find/changes.h \
+	src/cli/find/find.c \
+	src/cli/find/search.c \
+	src/cli/find/search.h \
 	src/cli/help.c \
 	src/cli/help.h \
 	src/cli/job/job.c \
@@ -68,19 +73,26 @@ libsystole_a_SOURCES = \
 	src/cli/query/variables.h \
 	src/cli/query/waiter.c \
 	src/cli/query/waiter.h \
+	src/cli/restore/automatic.c \
+	src/cli/restore/automatic.h \
+	src/cli/restore/backup_input.c \
+	src/cli/restore/backup_input.h \
 	src/cli/restore/backups.c \
 	src/cli/restore/backups.h \
-	src/cli/restore/find.c \
 	src/cli/restore/listing.c \
 	src/cli/restore/restore.c \
 	src/cli/restore/restore_cluster.c \
 	src/cli/restore/restore_cluster.h \
+	src/cli/restore/restore_table.c \
+	src/cli/restore/restore_table.h \
 	src/cli/restore/restoring.c \
 	src/cli/restore/restoring.h \
 	src/cli/restore/source.c \
 	src/cli/restore/source.h \
 	src/cli/restore/take_over.c \
 	src/cli/restore/take_over.h \
+	src/cli/restore/verify.c \
+	src/cli/restore/verify.h \
 	src/cli/rules/cluster.c \
 	src/cli/rules/cluster.h \
 	src/cli/rules/constraints.c \
@@ -164,6 +176,7 @@ CLI_SHELL = \
 	src/cli/job/scripts/common.sh \
 	src/cli/job/scripts/installation.sh \
 	src/cli/job/scripts/membership.sh \
+	src/cli/job/scripts/restore.sh \
 	src/cli/job/scripts/upkeep.sh
 EXTRA_DIST += $(CLI_SHELL)
 nodist_libsystole_a_SOURCES = src/cli/scripts_text.c
@@ -171,7 +184,7 @@ CLEANFILES += src/cli/scripts_text.c
 src/cli/scripts_text.c: $(CLI_SHELL)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && { echo 'extern const char remote_scripts[]; const char remote_scripts[] ='; \
 		(cd $(srcdir) && sed -e '/^#/d' -e 's/[\\"?]/\\&/g' -e 's/.*/"&\\n"/' $(CLI_SHELL)) && echo ';'; } >$@.tmp && mv $@.tmp $@
-CLI_LIBS = libsystole.a librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS) $(CPG_LIBS)
+CLI_LIBS = libsystole.a librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(ZSTD_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS) $(CPG_LIBS)
 if HAVE_SMARTCOLS
 libsystole_a_SOURCES += \
 	src/cli/commands/check.c \

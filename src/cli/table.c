@@ -13,15 +13,18 @@
 
 #define AT(field) .offset = offsetof(struct request, field)
 #define EXITS_ACTION "0: done. 1: refused, declined or failed."
-#define CREATING "--ssh --nodes --fencing --without-fencing --address --timing --adopt --settings"
+#define CREATING "--ssh --nodes --fencing --without-fencing --address --timing --archive --adopt --settings"
 /* clang-format off */
 #define OPTION_JSON {"--json", AT(json), "Print JSON.", .letter = 'j'}
 #define OPTION_YES {"--yes", AT(yes), "Do not ask for confirmation. Required without a terminal."}
 #define OPTION_DRY_RUN {"--dry-run", AT(dry_run), "Only check, and show the plan."}
 #define OPTIONS_STEPS OPTION_DRY_RUN, {"--verbose", AT(verbose), "Also show the programs that each step runs, and what it waits for."}
 #define OPTIONS_PLAN OPTION_YES, OPTIONS_STEPS
-#define OPTION_FROM(...) {"--from DIRECTORY", AT(from), "Read this archive, such as a copy, instead of the one that the parameter names.", .excludes = "FILE --empty", __VA_ARGS__}
+#define OPTION_FROM(...) {"--from ARCHIVE", AT(from), "Read this directory or REMOTE:PATH, instead of the one that the parameter names.", .excludes = "FILE --empty", __VA_ARGS__}
 #define OPTION_HISTORY(...) {"--history N", AT(history), "Use this history of the archive. The default is the newest that has what you ask for.", .excludes = "FILE --empty", __VA_ARGS__}
+#define OPTION_BACKUP(...) {"--backup TIME", AT(backup), "Begin with the last backup up to this time, and try no other.", .excludes = "FILE --empty", __VA_ARGS__}
+#define OPTION_KEYRING(...) {"--keyring FILE", AT(keyring), "Use a copy of this keyring of MySQL, from the node that took the backup.", .excludes = "--empty", __VA_ARGS__}
+#define OPTION_PARAMETERS(...) {"--parameters LIST", AT(parameters), "On a machine outside of the cluster: where the server is, such as 'binary=/opt/mysql/bin/mysqld config=/root/my.cnf'.", __VA_ARGS__}
 #define OPTION_SETTINGS {"--settings CHOICE", AT(settings), "If a node's option files differ from the database's: copy the settings to it, or keep them different.", .choices = "copy keep"}
 #define OPTION_SSH_USER {"--ssh-user USER", AT(ssh_user), "As --ssh, but log in as USER, who needs sudo without a password."}
 #define OPTIONS_SSH {"--ssh", AT(ssh), "Log in on the other nodes with ssh keys, as root or as an account with sudo."}, OPTION_SSH_USER
@@ -76,18 +79,22 @@ const struct command commands[] = {
 		"it goes into the archive, from which backups beyond backups_kept are then removed.",
 	.options = {{"--rate MB", AT(rate), "Copy at most this many megabytes a second."},
 		    {"--scheduled", AT(scheduled), "For a timer on all nodes: back up each database that has an archive, if this node is the best source.", .excludes = "FILE --verify"},
-		    {"--verify", AT(verify), "Take no backup. Restore FILE, or the newest backup and the archive, in TMPDIR or /var/tmp, and check all tables.", .excludes = "--rate"},
+		    {"--if-due", AT(if_due), "Only if an automatic backup is due, and it is this node's turn. The nodes run this by themselves.", .excludes = "FILE --verify --scheduled --take-over"},
+		    {"--verify", AT(verify), "Take no backup. Restore FILE, or the newest backup and the archive, in TMPDIR or backup_tmpdir, and check all tables.", .excludes = "--rate"},
 		    {"--take-over", AT(take_over), "First make this cluster the owner of the archive, after the cluster that wrote it was destroyed.", .excludes = "FILE --verify --scheduled"},
-		    OPTION_FROM(.needs = "--verify"), OPTION_HISTORY(.needs = "--verify"), OPTION_YES, OPTION_DRY_RUN},
+		    OPTION_FROM(.needs = "--verify"), OPTION_HISTORY(.needs = "--verify"), OPTION_BACKUP(.needs = "--verify"), OPTION_KEYRING(.needs = "--verify"),
+		    OPTION_PARAMETERS(.needs = "--verify"), OPTION_YES, OPTION_DRY_RUN},
 	.exits = "0: the backup is complete, or verified. 1: it is not.",
 	.example = "systole backup --rate 50 /backup/monday", .page = "how-to/backup-restore.md"},
     {"backups", "[--json]", "list the backups, and the times that can be restored", .show = backups_command,
 	.options = {OPTION_JSON, OPTION_FROM()},
 	.exits = "0: listed. 1: the archive has no usable backup, or cannot be read.",
 	.example = "systole backups", .page = "how-to/point-in-time-restore.md"},
-    {"find", "[TABLE] [--around TIME]", "find a DROP or TRUNCATE in the archive, with its GTID", .show = find_command, OPERAND("TABLE", table),
-	.more = "It shows the last one of TABLE, or of any table. Write TABLE with or without its schema.",
-	.options = {{"--around TIME", AT(around), "Show the transactions just before and after this time."}, OPTION_HISTORY(), OPTION_FROM()},
+    {"find", "[TABLE] [--around TIME | --since TIME]", "find what has destroyed or changed most, with its GTID", .show = find_command, OPERAND("TABLE", table),
+	.more = "It lists each DROP, TRUNCATE and RENAME, and the largest DELETE and UPDATE, of TABLE or of any table. Write TABLE with or without "
+		"its schema, or name a schema. Without a time it searches the last day, and further back until it finds something large.",
+	.options = {{"--around TIME", AT(around), "Search 20 minutes before and after this time. Without TABLE, also show the transactions next to it.", .excludes = "--since --until"},
+		    {"--since TIME", AT(since), "Search from this time on."}, {"--until TIME", AT(until), "Search up to this time."}, OPTION_HISTORY(), OPTION_FROM()},
 	.exits = "0: found. 1: nothing was found, or the archive cannot be read.",
 	.example = "systole find shop.orders", .page = "runbooks/dropped-table.md"},
 
@@ -101,6 +108,7 @@ const struct command commands[] = {
 		    {"--address ADDRESS", AT(answers[SETUP_ADDRESS]), "The virtual IP, such as 10.0.0.50/24, optionally followed by the interface. Or none."},
 		    {"--timing NAME", AT(answers[SETUP_TIMING]), "How soon a silent node is declared dead: default, fast or patient."},
 		    {"--parameters LIST", AT(answers[SETUP_PARAMETERS]), "Further parameters of the resource, as NAME=VALUE, separated by blanks."},
+		    {"--archive ARCHIVE", AT(archive), "Keep nightly backups and binary logs in this shared directory, or in REMOTE:PATH of rclone."},
 		    {"--adopt HOST", AT(host), "Prepare to adopt the database that runs on HOST. No server is stopped or started."},
 		    {"--crmsh", AT(crmsh), "Use crmsh. The default is pcs, if it is installed."},
 		    {"--mask-units", AT(mask_units), "Only stop and mask this node's own database service.", .excludes = CREATING},
@@ -160,18 +168,24 @@ const struct command commands[] = {
 	.options = {OPTIONS_PLAN},
 	.exits = "0: another node is the primary. 1: refused, declined or failed.",
 	.example = "systole give-up node1", .page = "runbooks/primary-destroyed.md"},
-    {"restore", "FILE | --until TIME | --before GTID | --latest [--to DIRECTORY | --cluster]", "restore a backup, or go back to a point in time",
+    {"restore", "FILE | --until TIME | --before GTID | --latest [--to DIRECTORY | --table TABLE | --cluster]", "restore a backup, or go back to a point in time",
 	.job = restore_command, OPERAND("FILE", file), .needs = "FILE --until --before --latest --empty",
-	.more = "If FILE is -, it is read from standard input. Without --to or --cluster, the data goes into this node's empty data "
+	.more = "If FILE is -, it is read from standard input. Without --to, --table or --cluster, the data goes into this node's empty data "
 		"directory, and the database must be stopped on this node.",
 	.options = {{"--until TIME", AT(until), "From the archive, up to but not including this second: '2026-12-28 14:32:07', 14:32, or '10 minutes ago'.", .excludes = "FILE --before --latest"},
 		    {"--before GTID", AT(before), "From the archive, up to but not including this transaction.", .excludes = "FILE --latest"},
 		    {"--latest", AT(latest), "From the archive, to its end.", .excludes = "FILE"},
 		    {"--to DIRECTORY", AT(directory), "Start a second, read-only server on the data, in this new directory. The cluster is not touched.", .letter = 't'},
 		    {"--cluster", AT(cluster), "Replace the data of all nodes. Their old data is kept. Needs --ssh.", .excludes = "--to"},
+		    {"--old-data DIRECTORY", AT(old_data), "With --cluster, for full disks: first move each node's data to this directory on another disk.", .needs = "--cluster"},
+		    {"--table TABLE", AT(table), "Put SCHEMA.TABLE beside the present table on the primary. On another node it needs --ssh.", .excludes = "--to --cluster --empty"},
+		    {"--as NAME", AT(as), "The name of that copy, by default TABLE_before. No table is overwritten.", .needs = "--table"},
+		    {"--without TABLES", AT(without), "Leave out these tables, as SCHEMA.TABLE, separated by commas.", .needs = "--to --table --cluster"},
+		    {"--force", AT(force), "Go on although a logged statement uses a MEMORY table, or one that is left out.", .needs = "--to --table --cluster"},
+		    OPTION_BACKUP(), OPTION_KEYRING(), OPTION_PARAMETERS(.needs = "--to"),
 		    {"--empty", AT(empty), "Restore nothing. Move this node's data aside, where it is kept.", .excludes = "FILE --until --before --latest --to --cluster"},
 		    OPTION_HISTORY(), OPTION_FROM(), OPTIONS_SSH, OPTIONS_PLAN},
-	.exits = "0: restored. 1: refused, declined or failed.",
+	.exits = "0: restored. 1: refused, declined or failed. 3: restored with --force, and a table may be wrong.",
 	.example = "systole restore --until '10 minutes ago' --to /var/tmp/restored", .page = "how-to/point-in-time-restore.md"},
     {"accounts", "[--yes]", "repair Systole's database accounts", .job = accounts_command,
 	.more = "Run it on the primary. It creates missing accounts, restores their grants, and sets the passwords of the credentials file.",

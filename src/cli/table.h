@@ -4,7 +4,7 @@
 
 #include "cli/job/job.h"
 
-#define COMMAND_OPTIONS 20
+#define COMMAND_OPTIONS 24
 
 struct command_option {
 	const char *typed; /* "--yes" sets a bool; "--to NODE", or an operand "NODE", a text */

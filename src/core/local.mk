@@ -9,15 +9,20 @@ libcore_a_SOURCES = \
 	include/core/address/address_config.h \
 	include/core/address/neighbour.h \
 	include/core/archive/archiver_status.h \
+	include/core/archive/decide_schedule.h \
+	include/core/archive/effect.h \
 	include/core/archive/decide_archive.h \
 	include/core/archive/decide_retention.h \
 	include/core/archive/event_summary.h \
+	include/core/archive/omissions.h \
 	include/core/archive/origin.h \
 	include/core/archive/piece.h \
+	include/core/archive/sql_words.h \
 	include/core/backup/backup.h \
 	include/core/binlog/binlog.h \
 	include/core/binlog/binlog_bytes.h \
 	include/core/binlog/gtid.h \
+	include/core/binlog/rows.h \
 	include/core/binlog/tail.h \
 	include/core/cache/hot_index.h \
 	include/core/cache/warmth.h \
@@ -87,11 +92,15 @@ libcore_a_SOURCES = \
 	src/core/address/address_config.c \
 	src/core/address/neighbour.c \
 	src/core/archive/archiver_status.c \
+	src/core/archive/decide_schedule.c \
+	src/core/archive/effect.c \
 	src/core/archive/decide_archive.c \
 	src/core/archive/decide_retention.c \
 	src/core/archive/event_summary.c \
+	src/core/archive/omissions.c \
 	src/core/archive/origin.c \
 	src/core/archive/piece.c \
+	src/core/archive/sql_words.c \
 	src/core/backup/backup.c \
 	src/core/binlog/binlog.c \
 	src/core/binlog/binlog_gtids.c \
@@ -99,6 +108,7 @@ libcore_a_SOURCES = \
 	src/core/binlog/gtid_mariadb.c \
 	src/core/binlog/gtid_mysql.c \
 	src/core/binlog/gtid_private.h \
+	src/core/binlog/rows.c \
 	src/core/binlog/tail.c \
 	src/core/cache/hot_index.c \
 	src/core/cache/warmth.c \

@@ -5,6 +5,7 @@ libio_a_SOURCES = \
 	include/io/cluster_module.h \
 	include/io/disk.h \
 	include/io/files.h \
+	include/io/files_zstd.h \
 	include/io/kernel.h \
 	include/io/knock.h \
 	include/io/log.h \
@@ -27,6 +28,7 @@ libio_a_SOURCES = \
 	src/io/files/files.c \
 	src/io/files/files_directories.c \
 	src/io/files/files_private.h \
+	src/io/files/files_zstd.c \
 	src/io/log/log.c \
 	src/io/log/log_level.c \
 	src/io/log/log_load.c \

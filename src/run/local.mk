@@ -13,12 +13,13 @@ librun_a_SOURCES = \
 	include/run/action/worker.h \
 	include/run/archive/append.h \
 	include/run/archive/archive.h \
+	include/run/archive/archive_backups.h \
 	include/run/archive/archiver.h \
 	include/run/archive/owner.h \
 	include/run/archive/plan.h \
-	include/run/archive/replay.h \
 	include/run/archive/retention.h \
 	include/run/archive/round.h \
+	include/run/archive/schedule.h \
 	include/run/archive/spans.h \
 	include/run/backup/backup.h \
 	include/run/backup/backup_clone.h \
@@ -83,6 +84,9 @@ librun_a_SOURCES = \
 	include/run/replication/followers.h \
 	include/run/replication/replication.h \
 	include/run/replication/rewrite.h \
+	include/run/restore/expansion.h \
+	include/run/restore/omitting.h \
+	include/run/restore/replay.h \
 	include/run/server/accounts.h \
 	include/run/server/certificates.h \
 	include/run/server/datadir.h \
@@ -95,6 +99,9 @@ librun_a_SOURCES = \
 	include/run/server/preflight.h \
 	include/run/server/server.h \
 	include/run/server/server_options.h \
+	include/run/storage/rclone.h \
+	include/run/storage/remote_cache.h \
+	include/run/storage/storage.h \
 	include/run/system/confinement.h \
 	include/run/system/corosync.h \
 	include/run/system/sandbox.h \
@@ -119,13 +126,14 @@ librun_a_SOURCES = \
 	src/run/action/worker.c \
 	src/run/archive/append.c \
 	src/run/archive/archive.c \
+	src/run/archive/archive_backups.c \
 	src/run/archive/archive_pieces.c \
 	src/run/archive/archiver.c \
 	src/run/archive/owner.c \
 	src/run/archive/plan.c \
-	src/run/archive/replay.c \
 	src/run/archive/retention.c \
 	src/run/archive/round.c \
+	src/run/archive/schedule.c \
 	src/run/archive/spans.c \
 	src/run/backup/backup.c \
 	src/run/backup/backup_clone.c \
@@ -190,6 +198,9 @@ librun_a_SOURCES = \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \
 	src/run/replication/rewrite.c \
+	src/run/restore/expansion.c \
+	src/run/restore/omitting.c \
+	src/run/restore/replay.c \
 	src/run/server/accounts.c \
 	src/run/server/certificates.c \
 	src/run/server/datadir.c \
@@ -202,6 +213,9 @@ librun_a_SOURCES = \
 	src/run/server/preflight.c \
 	src/run/server/server.c \
 	src/run/server/server_options.c \
+	src/run/storage/rclone.c \
+	src/run/storage/remote_cache.c \
+	src/run/storage/storage.c \
 	src/run/system/confinement.c \
 	src/run/system/corosync.c \
 	src/run/system/sandbox.c \

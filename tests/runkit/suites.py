@@ -155,8 +155,9 @@ SUITES = [
             suite("cluster/upkeep", "--server", server), 5, ("parameter that needs a", "die after", "begun at once", "one node is restarted"), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("adopt-" + server, "databases that run come under Systole, and go back, under writes",
             suite("cluster/adopt", "--server", server), 20, ("semi-synchronous",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
-    *(Suite("restore-" + server, "the archive under faults, and restores to a point in time", suite("cluster/restore", "--server", server), 25, rare=True)
+    *(Suite("restore-" + server, "the archive under faults, and restores to a point in time", suite("cluster/restore", "--server", server), 60, rare=True)
       for server in ("mariadb", "mysql80", "mysql")),
+    Suite("undo", "a backup is taken by itself, a mistake is found, and its table is put back", program("cluster/restore", "--part", "undo", "--name", "undo"), 2),
     Suite("backup-position", "copies of a busy MariaDB replica start, and apply each transaction once",
           program("cluster/restore", "--part", "mariadb-backup", "--name", "backup-position"), 3),
     Suite("adopt-mysql57", "the same for replicas of MySQL 5.7 without GTIDs",

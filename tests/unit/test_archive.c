@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "core/archive/effect.h"
 #include "core/archive/event_summary.h"
 #include "core/archive/piece.h"
 #include "core/backup/backup.h"
@@ -11,10 +12,12 @@
 #include "io/files.h"
 #include "run/archive/append.h"
 #include "run/archive/archive.h"
+#include "run/archive/archive_backups.h"
 #include "run/archive/owner.h"
 #include "run/archive/plan.h"
 #include "run/archive/retention.h"
 #include "run/archive/spans.h"
+#include "run/storage/storage.h"
 #include "unit.h"
 
 #define NOON 1798459200u /* transaction N is of N seconds later */
@@ -483,15 +486,15 @@ TEST(retention_removes_nothing_that_a_kept_backup_needs)
 	back_up(12, 12);
 	back_up(45, DAY);
 	back_up(35, 2 * DAY); /* younger, and with less */
-	assert_int_equal(retention_apply(&archive, 0, &removed, &err), 0);
+	assert_int_equal(retention_apply(&archive, 0, 0, &removed, &err), 0);
 	assert_int_equal(removed, 0);
-	assert_int_equal(retention_apply(&archive, 2, &removed, &err), 0);
+	assert_int_equal(retention_apply(&archive, 2, 0, &removed, &err), 0);
 	reopen();
 	_cleanup_(names_clear) struct names left = pieces();
 	assert_true(removed == 1 && left.count == 4);
 	assert_string_equal(planned(0, NULL), "0-1-35 0-1-70 35");
 	back_up(70, 3 * DAY);
-	assert_int_equal(retention_apply(&archive, 1, &removed, &err), 0);
+	assert_int_equal(retention_apply(&archive, 1, 0, &removed, &err), 0);
 	write_by(1, 71, 72, 0);
 	assert_string_equal(append(), "0-1-72");
 	assert_string_equal(planned(0, NULL), "0-1-70 0-1-72 2");
@@ -511,7 +514,7 @@ TEST(a_backup_with_an_errant_transaction_hides_none_of_the_history)
 static uint64_t expire(uint64_t kept)
 {
 	uint64_t removed;
-	assert_int_equal(retention_apply(&archive, kept, &removed, &err), 0);
+	assert_int_equal(retention_apply(&archive, kept, 0, &removed, &err), 0);
 	reopen();
 	return removed;
 }
@@ -575,7 +578,7 @@ TEST(a_damaged_backup_costs_no_good_one_its_place)
 	back_up(25, 25);
 	_cleanup_free_ char *newest = archive_backup_path(archive_newest(&archive), NOON + 25);
 	assert_int_equal(truncate(newest, 100), 0);
-	assert_int_equal(retention_apply(&archive, 1, &removed, &err), -1);
+	assert_int_equal(retention_apply(&archive, 1, 0, &removed, &err), -1);
 	reopen();
 	assert_string_equal(planned(20, NULL), "0-1-12 0-1-19 7");
 }
@@ -585,9 +588,9 @@ TEST(an_archive_of_another_database_or_of_a_later_format_is_refused)
 	struct archive other;
 	assert_int_equal(archive_open(dir, "shop", &other, &err), -1);
 	assert_has(err.sentence, "the archive of the database db");
-	assert_int_equal(archive_put_text(dir, ARCHIVE_MARKER, "systole-archive=2 database=db\n", &err), 0);
+	assert_int_equal(archive_put_text(dir, ARCHIVE_MARKER, "systole-archive=3 database=db\n", &err), 0);
 	assert_int_equal(archive_open(dir, "db", &other, &err), -1);
-	assert_has(err.sentence, "has format 2");
+	assert_has(err.sentence, "has format 3");
 }
 
 TEST(only_the_owner_passes_and_a_refusal_names_both_sides)
@@ -633,7 +636,7 @@ TEST(a_backup_of_another_database_is_not_removed)
 	uint64_t removed;
 	file_put(path, head, strlen(head));
 	back_up(10, DAY);
-	assert_int_equal(retention_apply(&archive, 1, &removed, &err), -1);
+	assert_int_equal(retention_apply(&archive, 1, 0, &removed, &err), -1);
 	assert_has(err.sentence, "is of database 00000000000000d2, not of 00000000000000d1");
 	assert_int_equal(path_exists(path), PRESENCE_YES);
 }
@@ -655,6 +658,63 @@ TEST(only_the_binary_logs_that_were_archived_continue_an_archive)
 		rotate(rows[i].last);
 		assert_int_equal(committed_logs_continue(&logs, &tip.piece), rows[i].continues);
 	}
+}
+
+TEST(a_history_goes_on_in_compressed_pieces)
+{
+	pieces_make(1);
+	back_up(10, 10);
+	assert_int_equal(archive_compress_from_now(&archive, &err), 0);
+	reopen();
+	write_by(1, 21, 5000, 0);
+	assert_string_equal(append(), "0-1-5000");
+	assert_string_equal(append(), "0-1-5000");
+	assert_string_equal(planned(0, NULL), "0-1-10 0-1-5000 4990");
+	_cleanup_(names_clear) struct names files = pieces();
+	uint64_t bytes;
+	assert_true(file_size(files.items[1], &bytes) && bytes < binlog.length / 2);
+	for (; bytes > 0; bytes /= 2) {
+		assert_int_equal(truncate(files.items[1], (off_t)bytes - 1), 0);
+		assert_has(planned(0, NULL), ".binlog.zst is damaged");
+	}
+}
+
+TEST(a_time_after_the_archiving_is_not_believed)
+{
+	back_up(10, 10);
+	transaction_add(0, 1, 11, UINT32_MAX - 1);
+	write_by(1, 12, 20, 0);
+	(void)append();
+	assert_string_equal(planned(15, NULL), "0-1-10 0-1-14 4");
+}
+
+TEST(each_attempt_has_another_backup_of_the_same_history)
+{
+	struct attempts attempts = {0};
+	struct plan plan;
+	back_up(10, 1);
+	history_add();
+	pieces_make(2);
+	back_up(10, 10);
+	assert_int_equal(archive_backup_mark(archive_newest(&archive), NOON + 20, MARK_TEMPORARY, "", &err), 0);
+	back_up(20, 20);
+	for (uint64_t at = 10; at <= 20; at += 10) {
+		assert_int_equal(plan_make(&archive, &(struct target){.attempts = &attempts}, &plan, &err), 0);
+		assert_int_equal(plan.backup_s, NOON + at);
+		plan_clear(&plan);
+	}
+	assert_int_equal(plan_make(&archive, &(struct target){.attempts = &attempts}, &plan, &err), -1);
+}
+
+TEST(a_weekly_schedule_of_an_earlier_release_is_remembered)
+{
+	back_up(10, 0);
+	back_up(10, DAY);
+	assert_false(archive.own_schedule);
+	back_up(10, 8 * DAY);
+	assert_int_equal(archive_compress_from_now(&archive, &err), 0);
+	reopen();
+	assert_true(archive.own_schedule && archive.compresses);
 }
 
 static void bytes_change(char *bytes, size_t size, unsigned int *seed)
@@ -688,7 +748,10 @@ static int transaction_look(const struct opened_piece *piece, bool begins, const
 	piece_as_relay(piece->map.bytes, piece->map.size, GTID_FLAVOUR_MYSQL, 1, begins, &head);
 	for (size_t at = (size_t)reader.begins_at; binlog_next(&reader, piece->map.bytes, piece->at, &at, &event) == BINLOG_WHOLE;) {
 		free(event_summary(&event));
-		*(size_t *)data += event_destroys_table(&event, "t");
+		const char *schema = "";
+		_cleanup_free_ char *text = statement_text(&event, &schema);
+		_cleanup_(effects_clear) struct effects effects = effects_parse(text ? text : "", schema);
+		*(size_t *)data += effects.count;
 	}
 	return 0;
 }
@@ -764,6 +827,10 @@ int main(void)
 	    IN_ARCHIVE(only_histories_that_are_known_to_be_of_this_database_expire),
 	    IN_ARCHIVE(a_backup_of_another_database_is_not_removed),
 	    IN_ARCHIVE(only_the_binary_logs_that_were_archived_continue_an_archive),
+	    IN_ARCHIVE(a_history_goes_on_in_compressed_pieces),
+	    IN_ARCHIVE(a_time_after_the_archiving_is_not_believed),
+	    IN_ARCHIVE(each_attempt_has_another_backup_of_the_same_history),
+	    IN_ARCHIVE(a_weekly_schedule_of_an_earlier_release_is_remembered),
 	    IN_ARCHIVE(random_changes_are_read_or_refused),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

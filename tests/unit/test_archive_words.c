@@ -4,6 +4,7 @@
 
 #include "cli/term/moment.h"
 #include "core/archive/archiver_status.h"
+#include "core/archive/effect.h"
 #include "core/archive/event_summary.h"
 #include "core/archive/piece.h"
 #include "core/binlog/binlog_bytes.h"
@@ -107,10 +108,12 @@ TEST(stamps_are_those_of_the_c_library)
 TEST(a_piece_is_named_by_its_time_and_transactions)
 {
 	struct piece_name read;
-	_cleanup_free_ char *name = piece_name_format(&(struct piece){.first = "0-1-11", .last = "0-1-20", .time_s = NOON}, 42, 0xc0ffee),
-			    *two = piece_name_format(&(struct piece){.first = "a:11", .last = "b:tag:2", .time_s = NOON}, 1, 1);
+	_cleanup_free_ char *name = piece_name_format(&(struct piece){.first = "0-1-11", .last = "0-1-20"},
+						      &(struct piece_name){42, NOON, 0xc0ffee, false}),
+			    *two = piece_name_format(&(struct piece){.first = "a:11", .last = "b:tag:2"},
+						     &(struct piece_name){1, NOON, 1, true});
 	assert_string_equal(name, PIECE);
-	assert_string_equal(two, "0000000001_20261228T120000Z_a-11..b-tag-2_00000001.binlog");
+	assert_string_equal(two, "0000000001_20261228T120000Z_a-11..b-tag-2_00000001.binlog.zst");
 	assert_true(piece_name_parse(name, &read) && read.number == 42 && read.time_s == NOON && read.sum == 0xc0ffee);
 	assert_false(piece_name_parse(PIECE ".partial", &read));
 }
@@ -153,6 +156,17 @@ static const struct {
     {"CREATE TABLE t (c INT COMMENT 'DROP TABLE orders')", NULL, false},
 };
 
+static bool event_destroys_table(const struct binlog_event *event, const char *table)
+{
+	const char *schema = "";
+	_cleanup_free_ char *text = statement_text(event, &schema);
+	_cleanup_(effects_clear) struct effects effects = effects_parse(text ? text : "", schema);
+	bool found = false;
+	for (size_t i = 0; i < effects.count; i++)
+		found |= effects.items[i].kind >= EFFECT_TRUNCATE && (!table || table_matches(&effects.items[i].table, table));
+	return found;
+}
+
 TEST(what_drops_a_table_is_recognised)
 {
 	for (size_t i = 0; i < ARRAY_LENGTH(statements); i++) {
@@ -166,6 +180,8 @@ TEST(what_drops_a_table_is_recognised)
 TEST(a_statement_is_shown_without_passwords_and_control_characters)
 {
 	static const char *const rows[][2] = {{"CREATE USER u identified by 'secret'", "shop> CREATE USER u ..."},
+					      {"SET PASSWORD FOR u = PASSWORD('secret')", "shop> SET PASSWORD FOR u ..."},
+					      {"TRUNCATE password_resets", "shop> TRUNCATE password_resets"},
 					      {"DROP\n\tTABLE \033[2J\xc2\x9b größen", "shop> DROP TABLE [2J größen"}};
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
 		uint8_t body[512];

@@ -1,6 +1,7 @@
 /* The archiver's decisions: who may write to an archive, when a history begins, and which backups stay. */
 #include "core/archive/decide_archive.h"
 #include "core/archive/decide_retention.h"
+#include "core/archive/decide_schedule.h"
 #include "unit.h"
 
 TEST(an_archiver_is_off_without_an_archive_and_paused_on_a_node_that_does_not_replicate)
@@ -170,15 +171,83 @@ TEST(many_backups_on_one_day_do_not_push_out_the_nightly_ones)
 	char stays[ARRAY_LENGTH(hours) + 1] = "";
 	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
 		all[i] = (struct dated_backup){.history = i < 2 ? i : 2, .time_s = hours[i] * 3600};
-	assert_int_equal(decide_retention(all, ARRAY_LENGTH(all), 3), 1);
+	assert_int_equal(decide_retention(all, ARRAY_LENGTH(all), 3, UINT64_MAX), 1);
 	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
 		stays[i] = all[i].stays ? '+' : '-';
 	assert_string_equal(stays, "-+++-+++");
 }
 
+#define HOUR 3600u
+#define DAY (24 * HOUR)
+
+/* Counts the backups of five days, of which each takes ten minutes. At 02:00 or 03:00 of the third, the clock jumps. */
+static unsigned int backups_taken(struct schedule_facts facts, int jump_s)
+{
+	unsigned int count = 0;
+	facts.backup_s = 10 * DAY + 4 * HOUR;
+	for (uint64_t real_s = facts.backup_s; real_s < 15 * DAY + 4 * HOUR; real_s += 600) {
+		facts.now_s = real_s + (uint64_t)(real_s >= 13 * DAY + (jump_s > 0 ? 2 : 3) * HOUR ? jump_s : 0);
+		if (decide_backup_due(&facts, &(uint64_t){0})) {
+			count++;
+			facts.backup_s = facts.now_s + 600;
+		}
+	}
+	return count;
+}
+
+TEST(each_night_has_one_backup_also_when_the_clock_changes)
+{
+	for (int jump_s = -3600; jump_s <= 3600; jump_s += 3600)
+		for (uint64_t at_s = 0; at_s < 3 * HOUR; at_s += HOUR / 2)
+			assert_int_equal(backups_taken((struct schedule_facts){.at_s = at_s}, jump_s), 5);
+	assert_int_equal(backups_taken((struct schedule_facts){.at_s = BACKUP_AT_OFF}, 0), 0);
+	assert_int_equal(backups_taken((struct schedule_facts){.own_schedule = true}, 0), 0);
+	assert_int_equal(backups_taken((struct schedule_facts){.own_schedule = true, .timer = true, .chosen = true}, 0), 5);
+	assert_int_equal(backups_taken((struct schedule_facts){.timer = true}, 0), 4);
+}
+
+TEST(the_primary_and_a_busy_cluster_take_a_backup_only_when_it_is_overdue)
+{
+	assert_true(decide_backup_turn(&(struct turn_facts){.best = true}));
+	assert_false(decide_backup_turn(&(struct turn_facts){.best = true, .primary = true}));
+	assert_true(decide_backup_turn(&(struct turn_facts){.primary = true, .overdue_s = HOUR}));
+	assert_false(decide_backup_turn(&(struct turn_facts){.best = true, .busy = true, .overdue_s = HOUR}));
+	assert_true(decide_backup_turn(&(struct turn_facts){.best = true, .busy = true, .overdue_s = 2 * HOUR}));
+	assert_false(decide_backup_turn(&(struct turn_facts){.best = true, .commanded = true, .overdue_s = DAY}));
+}
+
+TEST(retention_by_age_keeps_the_backup_before_that_time)
+{
+	struct dated_backup all[10];
+	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
+		all[i] = (struct dated_backup){.time_s = i * DAY};
+	(void)decide_retention(all, ARRAY_LENGTH(all), 2, 3 * DAY + HOUR);
+	for (size_t i = 0; i < ARRAY_LENGTH(all); i++)
+		assert_int_equal(all[i].stays, i >= 3);
+}
+
+TEST(a_remote_is_named_without_secrets)
+{
+	static const char *const refused[] = {
+	    ":s3,secret_access_key=hush:b", "s3,secret_access_key=hush:b", "s3://me:hush@b", "srv/a", "vault:", "--x:b"};
+	for (size_t i = 0; i <= ARRAY_LENGTH(refused); i++) {
+		_cleanup_free_ char *variable = str_printf("OCF_RESKEY_archive=%s", i ? refused[i - 1] : "my vault:db/");
+		_cleanup_(config_clear) struct config config = {0};
+		struct error err = {0};
+		assert_int_equal(config_load((char *[]){variable, NULL}, &config, &err), i ? -1 : 0);
+		assert_true(i ? strstr(err.sentence, "REMOTE:PATH") && !strstr(err.sentence, "hush")
+			      : str_equal(config.archive, "my vault:db"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(each_night_has_one_backup_also_when_the_clock_changes),
+	    cmocka_unit_test(the_primary_and_a_busy_cluster_take_a_backup_only_when_it_is_overdue),
+	    cmocka_unit_test(retention_by_age_keeps_the_backup_before_that_time),
+	    cmocka_unit_test(a_remote_is_named_without_secrets),
+
 	    cmocka_unit_test(an_archiver_is_off_without_an_archive_and_paused_on_a_node_that_does_not_replicate),
 	    cmocka_unit_test(a_missing_mount_never_becomes_an_archive),
 	    cmocka_unit_test(only_the_owner_writes_and_an_archive_with_histories_is_claimed_only_with_proof),

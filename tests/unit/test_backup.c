@@ -76,9 +76,13 @@ static void put(const char *path, const char *text, size_t size)
 	assert_int_equal(fclose(file), 0);
 }
 
+static bool compressed;
+
 static char *first_line(void)
 {
-	return backup_format(&of_mariadb);
+	struct backup about = of_mariadb;
+	about.compressed = compressed;
+	return backup_format(&about);
 }
 
 /* A whole backup of so many bytes, which stand in the file "data". */
@@ -99,12 +103,13 @@ static struct bytes backup_made(size_t size)
 	assert_non_null(sum);
 	_cleanup_free_ char *counted = str_printf("%zu ", size);
 	assert_true(str_starts(said, counted));
-	_cleanup_free_ char *end = backup_end_format(sum + 1, "0-1-20");
+	_cleanup_free_ char *end = backup_end_format(sum + 1, compressed ? size : 0, "0-1-20");
+	_cleanup_strbuf_ struct strbuf last = {0};
+	backup_line_add(&last, end, compressed);
 	struct bytes all = take(packed);
-	all.at = realloc(all.at, all.size + strlen(end) + 1);
-	memcpy(all.at + all.size, end, strlen(end));
-	all.size += strlen(end) + 1;
-	all.at[all.size - 1] = '\n';
+	all.at = realloc(all.at, all.size + last.length);
+	memcpy(all.at + all.size, last.text, last.length);
+	all.size += last.length;
 	return all;
 }
 
@@ -114,9 +119,9 @@ static bool taken(const char *bytes, size_t size)
 	_cleanup_free_ char *packed = in_dir("given"), *got = in_dir("got"), *count = in_dir("count");
 	struct backup backup;
 	const char *newline = memchr(bytes, '\n', size < BACKUP_LINE_MAX ? size : BACKUP_LINE_MAX);
-	_cleanup_free_ char *line = newline ? str_ndup(bytes, (size_t)(newline - bytes)) : str_dup("");
+	_cleanup_free_ char *line = backup_head((const uint8_t *)bytes, size, &backup) ? backup_format(&backup) : NULL;
 	char *const argv[] = {(char *)PROGRAM, (char *)"unpack", line, (char *)"5", count, NULL};
-	if (!newline || !backup_parse(line, &backup))
+	if (!line)
 		return false;
 	put(packed, newline + 1, size - (size_t)(newline + 1 - bytes));
 	return run(packed, got, argv) == 0;
@@ -131,7 +136,7 @@ TEST(what_a_backup_says_of_itself_is_read_as_it_was_written)
 	assert_true(backup_parse(line, &read));
 	assert_memory_equal(&read, &of_mariadb, sizeof(read));
 	assert_false(backup_parse("", &read));
-	assert_false(backup_parse("systole-backup=2 database=db node=n server=9.7.4 form=tar taken=1", &read));
+	assert_false(backup_parse("systole-backup=3 database=db node=n server=9.7.4 form=tar taken=1", &read));
 	assert_false(backup_parse("systole-backup=1 database= node=n server=9.7.4 form=tar taken=1", &read));
 	assert_true(backup_parse("systole-backup=1 database=db node=n server=9.7.4 form=tar taken=1", &read));
 	assert_int_equal(read.server.flavour, GTID_FLAVOUR_MYSQL);
@@ -221,7 +226,7 @@ TEST(random_lines_are_refused)
 {
 	for (unsigned int seed = 1; seed <= 100000; seed++) {
 		unsigned int state = seed;
-		_cleanup_free_ char *line = first_line(), *end = backup_end_format("0123", "0-1-20");
+		_cleanup_free_ char *line = first_line(), *end = backup_end_format("0123", 0, "0-1-20");
 		struct backup backup;
 		struct backup_end read = {0};
 		for (int i = 0; i < 3; i++)
@@ -262,6 +267,20 @@ TEST(a_stream_fits_no_server_with_another_redo_log)
 	assert_false(backup_fits(&old, &(struct server_version){GTID_FLAVOUR_MARIADB, 10, 11, 2}));
 }
 
+TEST(a_compressed_backup_is_checked_as_strictly)
+{
+	compressed = true;
+	a_whole_backup_gives_back_its_data_and_its_position(NULL);
+	_cleanup_bytes_ struct bytes all = backup_made(40);
+	for (size_t i = 0; i < all.size - strlen("0-1-20\n"); i++) {
+		assert_false(taken(all.at, i));
+		all.at[i] ^= 1;
+		assert_false(taken(all.at, all.size));
+		all.at[i] ^= 1;
+	}
+	compressed = false;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -273,6 +292,7 @@ int main(void)
 	    cmocka_unit_test(an_altered_backup_is_refused),
 	    cmocka_unit_test(a_hostile_length_and_what_stands_behind_the_end_are_refused),
 	    cmocka_unit_test(random_lines_are_refused),
+	    cmocka_unit_test(a_compressed_backup_is_checked_as_strictly),
 	    cmocka_unit_test(a_stream_fits_no_server_with_another_redo_log),
 	};
 	return cmocka_run_group_tests(tests, make_dir, remove_dir);

@@ -71,7 +71,7 @@ static void backup_put(const char *position)
 	if (proc_help_pipe(&reader, &writer, clock_now_ms() + 20000, &err))
 		fail_msg("%s", err.sentence);
 	assert_int_equal(file_read(count, 256, &said, &err), 0);
-	_cleanup_free_ char *end = backup_end_format(strchr(said, ' ') + 1, position);
+	_cleanup_free_ char *end = backup_end_format(strchr(said, ' ') + 1, 0, position);
 	assert_int_equal(write(output, end, strlen(end)), strlen(end));
 	assert_int_equal(write(output, "\n", 1), 1);
 	assert_int_equal(close(output), 0);

@@ -9,11 +9,12 @@
 struct dated_backup {
 	size_t history; /* index among the archive's histories */
 	uint64_t time_s;
-	bool stays;
+	bool stays; /* may be set beforehand */
 };
 
 /* Marks the backups that stay, and returns the history of the oldest of them. The newest `kept` stay. So does the first one of each day and
- * history, as far back as `kept` nightly backups would reach. `all` has the oldest first. Neither count nor kept may be 0. */
-size_t decide_retention(struct dated_backup *all, size_t count, uint64_t kept);
+ * history, as far back as `kept` nightly backups would reach. So do all from since_s on, and the last before it.
+ * `all` has the oldest first. Neither count nor kept may be 0. */
+size_t decide_retention(struct dated_backup *all, size_t count, uint64_t kept, uint64_t since_s);
 
 #endif

@@ -8,10 +8,11 @@
 #include "core/binlog/binlog.h"
 
 /* Describes an event in one shortened line: "SCHEMA> STATEMENT", cut where a password may follow; "changes rows of SCHEMA.TABLE" for a
- * table map; or "(compressed)". Returns NULL for BEGIN, a damaged table map, and all other events, rows included. The caller frees. */
+ * table map; the statement that annotates rows; or "(compressed)". Returns NULL for BEGIN, a damaged table map, and all other events, rows included. The caller frees. */
 char *event_summary(const struct binlog_event *event);
-/* Tells whether an event ends its transaction and drops, replaces or truncates a table, or drops its schema. `table` is "schema.table",
- * NULL for any, or one name: a table of any schema, or a dropped schema. Case is ignored. */
-bool event_destroys_table(const struct binlog_event *event, const char *table);
+/* Tells whether an event only quotes the statement that has changed the rows behind it. */
+bool event_annotates(const struct binlog_event *event);
+/* Returns the text as one shortened line without control characters, safe for a terminal. The caller frees. */
+char *printable_line(const char *text, size_t length);
 
 #endif

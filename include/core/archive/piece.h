@@ -11,7 +11,7 @@
 #include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
 
-#define ARCHIVE_FORMAT "1"
+#define PIECE_COMPRESSED ".zst"
 #define STAMP_TEXT 17
 
 /* Formats seconds since 1970 as a UTC time stamp, such as "20261121T141503Z". */
@@ -22,8 +22,13 @@ uint64_t stamp_parse(const char *text);
 struct piece {
 	struct gtid_set *before, *after; /* the history's position at the start and at the end of the piece */
 	char first[BINLOG_GTID_TEXT], last[BINLOG_GTID_TEXT];
-	uint64_t time_s; /* of the last transaction */
+	uint64_t time_s;	       /* of the last event, as the client has set it */
+	uint64_t commit_s;	       /* of the last transaction; only in the file's name */
+	uint64_t earliest_s, latest_s; /* the archiver knows that the transactions were committed in this span; 0: no bound */
 };
+/* Returns when the piece's transaction that `binlog` has just read was committed. Where the server has not recorded that, or the time is
+ * impossible, it is the earliest that the events, the piece and the transaction before, of previous_s, allow. */
+uint64_t piece_commit_time(const struct piece *piece, const struct binlog *binlog, uint64_t previous_s);
 
 void piece_clear(struct piece *piece);
 /* Appends the header of a piece to `out`: everything that precedes its transactions. `head` is the start of the binary log that they
@@ -41,11 +46,12 @@ uint32_t piece_sum(uint32_t sum, const uint8_t *bytes, size_t size);
 
 struct piece_name {
 	uint64_t number, time_s;
-	uint32_t sum;
+	uint32_t sum; /* of the uncompressed piece */
+	bool compressed;
 };
 
-/* Returns the file name of a piece, NUMBER_TIME_FIRST..LAST_SUM.binlog. The caller frees. */
-char *piece_name_format(const struct piece *piece, uint64_t number, uint32_t sum);
+/* Returns the file name of a piece, NUMBER_TIME_FIRST..LAST_SUM.binlog[.zst]. The caller frees. */
+char *piece_name_format(const struct piece *piece, const struct piece_name *parts);
 bool piece_name_parse(const char *name, struct piece_name *ret);
 
 #endif

@@ -5,7 +5,9 @@
  *     sum=SHA-256 position=0-1-20
  *
  * The sum is that of everything in front of its line. The position stands in the data, too. The identity has no field of its
- * own, because released versions compute the sum from the fields that they know. */
+ * own, because released versions compute the sum from the fields that they know.
+ *
+ * Format 2 is a zstd file: each of the two lines is in a skippable frame, and the data is one frame between them. */
 #ifndef SYSTOLE_CORE_BACKUP_BACKUP_H
 #define SYSTOLE_CORE_BACKUP_BACKUP_H
 
@@ -13,6 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 
@@ -21,6 +24,7 @@ enum {
 	BACKUP_END_MAX = GTID_TEXT_MAX + 128,
 	BACKUP_BLOCK_MAX = 1 << 20,
 	BACKUP_SUM_TEXT = 64,
+	BACKUP_FRAME_BYTES = 8,
 };
 
 enum backup_form {
@@ -35,6 +39,8 @@ struct backup {
 	struct server_version server;
 	enum backup_form form;
 	uint64_t taken_s; /* since 1970 */
+	bool compressed; /* format 2 */
+	char keys[256];  /* format 2: where the keys of encrypted tables were; "": the server had none */
 };
 
 /* Without a newline; the caller frees. */
@@ -44,15 +50,20 @@ bool backup_parse(const char *line, struct backup *ret);
 struct backup_end {
 	char sum[BACKUP_SUM_TEXT + 1];
 	char *position; /* owned */
+	uint64_t bytes; /* of the data, uncompressed; 0 in format 1 */
 };
 /* position: a set of GTIDs without blanks or newlines. The caller frees. */
-char *backup_end_format(const char *sum, const char *position);
+char *backup_end_format(const char *sum, uint64_t bytes, const char *position);
 bool backup_end_parse(const char *line, struct backup_end *ret);
 
 /* Reads the first line of a backup's bytes. */
 bool backup_head(const uint8_t *bytes, size_t size, struct backup *ret);
-/* Where a whole backup says that it was taken; NULL: its first or last line is none. The caller frees. */
-struct gtid_set *backup_position(const uint8_t *bytes, size_t size);
+/* Reads the last line of a backup's bytes. */
+bool backup_tail(const uint8_t *bytes, size_t size, struct backup_end *ret);
+/* Appends a line as it stands in the file: with its newline and, if `compressed`, in a skippable frame. */
+void backup_line_add(struct strbuf *out, const char *line, bool compressed);
+/* Returns the line that backup_line_add() has made exactly these bytes of, or NULL. The caller frees. */
+char *backup_line_read(const uint8_t *bytes, size_t size, bool compressed);
 
 /* False for another kind of server, for one that is older than the one it was taken from, and for one that cannot read its redo log. */
 bool backup_fits(const struct backup *backup, const struct server_version *server);

@@ -36,11 +36,14 @@ struct binlog {
 	const uint8_t *previous; /* of this file, what all before it hold; NULL: not seen. In the bytes that were given */
 	size_t previous_length;
 	enum gtid_flavour previous_flavour;
+	uint32_t writer; /* the id of the server that wrote the file */
 	/* the transaction under way */
 	bool open, begun, standalone; /* standalone: one statement that commits by itself; begun: MySQL's does not */
 	bool harmless;		      /* one statement that changes no data */
 	bool undone; /* it has the number of a transactional engine: its recovery undoes what the binary log does not have */
 	struct binlog_gtid gtid;
+	uint64_t commit_s;  /* when it was committed, or else the latest time of its events */
+	bool commit_known; /* the server has recorded that time, as MySQL 8 does */
 	size_t begins_in;   /* the file */
 	uint64_t begins_at; /* the offset of its first event there, in bytes */
 };

@@ -27,17 +27,24 @@ enum event_type {
 	EVENT_DESCRIPTION = 15,
 	EVENT_XID = 16,
 	EVENT_TABLE = 19,
+	EVENT_ROWS_V1 = 23, /* inserted; the next two types are for updated and deleted rows */
 	EVENT_IGNORABLE = 28,
+	EVENT_MYSQL_ANNOTATION = 29,
+	EVENT_ROWS = 30,
 	EVENT_MYSQL_GTID = 33,
 	EVENT_MYSQL_ANONYMOUS = 34,
 	EVENT_MYSQL_PREVIOUS = 35,
 	EVENT_XA_PREPARE = 38,
+	EVENT_MYSQL_PARTIAL_UPDATE = 39,
 	EVENT_MYSQL_PAYLOAD = 40, /* a whole transaction, compressed */
 	EVENT_MYSQL_TAGGED = 42,
+	EVENT_ANNOTATION = 160, /* the statement that has changed the rows that follow */
 	EVENT_GTID = 162,
 	EVENT_GTID_LIST = 163, /* MariaDB's previous */
 	EVENT_ENCRYPTION = 164,
 	EVENT_QUERY_COMPRESSED = 165,
+	EVENT_ROWS_V1_COMPRESSED = 166,
+	EVENT_ROWS_COMPRESSED = 169,
 };
 
 static inline uint64_t number(const uint8_t *bytes, size_t count)
@@ -50,5 +57,7 @@ static inline uint64_t number(const uint8_t *bytes, size_t count)
 
 /* The body of an EVENT_MYSQL_TAGGED. False: it is not understood. */
 bool binlog_tagged_read(const uint8_t *body, size_t length, struct binlog_gtid *ret);
+/* Returns the time of the original commit that a GTID event of MySQL 8 records, in seconds; 0 if it has none. */
+uint64_t binlog_commit_time(unsigned int type, const uint8_t *body, size_t length);
 
 #endif

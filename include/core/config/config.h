@@ -65,16 +65,19 @@ struct config {
 	uint64_t lock_limit_ms;	 /* so long a client may keep all others from writing; 0: for ever */
 	uint64_t shutdown_timeout_ms;
 	enum provision provision;
-	bool keep_old_data, hold_connections, reset_connections, sandbox, manage_events;
+	bool keep_old_data, hold_connections, reset_connections, sandbox, manage_events, prefer_row_format;
 	uint64_t drain_timeout_ms;
 	uint64_t warm_rate;	   /* MiB per second; 0: replicas are not warmed */
 	uint64_t provision_rate;   /* MiB per second; 0: no limit */
 	uint64_t binlog_keep_ms;   /* for members that are missing; 0: not at all */
 	uint64_t binlog_keep_size; /* bytes; 0: no limit */
-	char *archive;		   /* its directory; NULL: there is none */
+	char *archive;		   /* a directory, or a path on an rclone remote; NULL: there is none */
 	uint64_t archive_within_ms;
 	uint64_t backup_max_age_ms; /* 0: any */
 	uint64_t backups_kept; /* 0: all */
+	uint64_t backups_kept_ms;
+	char *backup_at; /* see backup_time_parse() */
+	char *backup_tmpdir;
 	enum tls tls;
 	char *certificates;	    /* their directory; NULL: the server has its own, or none */
 	char *certificate_names;    /* NULL: none */
@@ -110,6 +113,13 @@ uint64_t config_reports_needed(const struct config *config, uint64_t voters, boo
 const char *config_address(const struct config *config);
 /* Binary logs are kept for members that are missing, or for the archive. */
 bool config_keeps_binlogs(const struct config *config);
+
+#define RCLONE_CONFIG "/etc/systole/rclone.conf"
+/* Tells whether a path has the form REMOTE:PATH, with the name of a remote in rclone's configuration. */
+bool path_is_remote(const char *path);
+#define BACKUP_AT_OFF UINT64_MAX
+/* Parses the parameter backup_at into seconds after midnight, or BACKUP_AT_OFF. NULL gives the default. */
+bool backup_time_parse(const char *text, uint64_t *ret_s);
 
 const char *durability_name(enum durability durability);
 

@@ -189,6 +189,22 @@ enum statement {
 	STATEMENT_REPLAY_IDLE,	     /* one row: found, when all of the relay log is read and no applier has work */
 	STATEMENT_REPLAY_TABLES,     /* rows: name, quoted, of all whose data is here */
 	STATEMENT_REPLAY_CHECK,	     /* {table}: rows: Msg_type, Msg_text */
+	STATEMENT_REPLAY_MEMORY,      /* rows: db, name, of the MEMORY tables */
+	STATEMENT_REPLAY_DEFINITIONS, /* rows: db, name, body, of views and routines, and of triggers by their table's name */
+	STATEMENT_REPLAY_CASCADES,    /* {schema} {name}: rows: db, name, of the tables that its changes cascade to */
+	STATEMENT_REPLAY_IGNORE,      /* {name}: a pattern of tables that the applier skips */
+	STATEMENT_REPLAY_PERMIT,      /* lets this session drop and alter any table */
+	STATEMENT_REPLAY_DROP,	      /* {table} */
+	STATEMENT_REPLAY_EVENTS,      /* one row: found, the events that replication has disabled */
+	STATEMENT_TEMPORARY_TABLES,   /* rows: Value, how many the applier has open */
+	STATEMENT_TABLE_EXISTS,	      /* {schema} {name}: one row: found, 1 or 0, and engine */
+	STATEMENT_TABLE_ROWS,	      /* {table}: one row: found */
+	STATEMENT_TABLE_UNLINKING,    /* {schema} {name}: rows: clause, that drops a constraint whose name is unique in the schema */
+	STATEMENT_TABLE_WIDENING,     /* {schema} {name}: rows: clause, that makes a FLOAT a DOUBLE, of which a dump has all digits */
+	STATEMENT_TABLE_ALTER,	      /* {table} {value}: with that clause */
+	STATEMENT_TABLE_RENAME,	      /* {table} {name} */
+	STATEMENT_SCHEMA_ENSURE,      /* {name} */
+	STATEMENT_ON_PRIMARY,	      /* prepares a session of root, and fails on a read-only server */
 	STATEMENT_CACHED_INDEXES,    /* rows: tbl, as InnoDB names it; idx; pages, in the buffer pool */
 	STATEMENT_CACHE_SIZE,	     /* one row: page_bytes, pages */
 	STATEMENT_CACHE_STATUS,	     /* rows: Variable_name, Value */

@@ -2,37 +2,83 @@
 #ifndef SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 #define SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 
-#define ARCHIVE_COMMON                                                                                                                   \
-	[STATEMENT_REPLAY_ENTER] = "DROP USER IF EXISTS {user}@'localhost';\nCREATE USER {user}@'localhost' IDENTIFIED BY {password};\n" \
-				   "GRANT ALL ON *.* TO {user}@'localhost' WITH GRANT OPTION;\n",                                        \
-	[STATEMENT_REPLAY_LEAVE] = "DROP USER {user}@'localhost'",                                                                       \
-	[STATEMENT_REPLAY_TABLES] =                                                                                                      \
-	    "SELECT CONCAT('`', REPLACE(table_schema, '`', '``'), '`.`', REPLACE(table_name, '`', '``'), '`') AS name "                  \
-	    "FROM information_schema.tables WHERE table_type NOT LIKE '%VIEW' AND table_schema NOT IN ('information_schema', "           \
-	    "'performance_schema') "                                                                                                     \
-	    "AND IFNULL(engine, '') NOT IN ('FEDERATED', 'CONNECT', 'SPIDER')",                                                          \
-	[STATEMENT_REPLAY_IDLE] = "SELECT IF(SUM(state LIKE '%has read all relay log%' OR state LIKE 'Waiting for an event from%' OR "   \
-				  "state LIKE 'Waiting for work from%') = COUNT(*) AND MAX(state LIKE '%has read all relay log%'), 1, "  \
-				  "NULL) AS found FROM information_schema.processlist WHERE user = 'system user'",                       \
-	[STATEMENT_REPLAY_CHECK] = "CHECK TABLE {table:raw}"
+#define QUOTED(column) "'`', REPLACE(" column ", '`', '``'), '`'"
+#define OF_TABLE "table_schema = {schema} AND table_name = {name}"
+#define FOREIGN_KEYS_DROP                                       \
+	"SELECT CONCAT('DROP ', constraint_type, ' ', " QUOTED( \
+	    "constraint_name") ") AS clause "                   \
+			       "FROM information_schema.table_constraints WHERE " OF_TABLE " AND constraint_type IN ('FOREIGN KEY'"
+
+#define RESTORE_COMMON                                                                                                                   \
+	[STATEMENT_REPLAY_MEMORY] = "SELECT table_schema AS db, table_name AS name FROM information_schema.tables "                      \
+				    "WHERE engine = 'MEMORY' AND table_schema <> 'information_schema'",                                  \
+	[STATEMENT_REPLAY_DEFINITIONS] =                                                                                                 \
+	    "SELECT * FROM (SELECT CAST(table_schema AS BINARY) AS db, CAST(table_name AS BINARY) AS name, "                             \
+	    "CAST(view_definition AS BINARY) AS body FROM information_schema.views "                                                     \
+	    "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines "                        \
+	    "UNION ALL SELECT event_object_schema, event_object_table, action_statement FROM information_schema.triggers) AS d "         \
+	    "WHERE db <> 'sys' AND body IS NOT NULL",                                                                                    \
+	[STATEMENT_REPLAY_CASCADES] =                                                                                                    \
+	    "SELECT constraint_schema AS db, table_name AS name FROM information_schema.referential_constraints "                        \
+	    "WHERE unique_constraint_schema = {schema} AND referenced_table_name = {name} "                                              \
+	    "AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL'))",                                    \
+	[STATEMENT_REPLAY_DROP] = "DROP TABLE IF EXISTS {table:raw}",                                                                    \
+	[STATEMENT_REPLAY_EVENTS] = "SELECT GROUP_CONCAT(event_schema, '.', event_name SEPARATOR ', ') AS found "                        \
+				    "FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'",                                 \
+	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                                    \
+	[STATEMENT_TABLE_EXISTS] =                                                                                                       \
+	    "SELECT COUNT(*) AS found, MAX(engine) AS engine FROM information_schema.tables WHERE table_type <> 'VIEW' AND " OF_TABLE,   \
+	[STATEMENT_TABLE_ROWS] = "SELECT COUNT(*) AS found FROM {table:raw}",                                                            \
+	[STATEMENT_TABLE_WIDENING] =                                                                                                     \
+	    "SELECT CONCAT('MODIFY ', " QUOTED("column_name") ", ' DOUBLE', IF(extra LIKE '%INVISIBLE%', ' INVISIBLE', '')) "            \
+							      "AS clause FROM information_schema.columns WHERE data_type = 'float' AND " \
+							      "extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                             \
+	[STATEMENT_TABLE_ALTER] = "ALTER TABLE {table:raw} {value:raw}",                                                                 \
+	[STATEMENT_TABLE_RENAME] = "RENAME TABLE {table:raw} TO {name:raw}",                                                             \
+	[STATEMENT_SCHEMA_ENSURE] = "CREATE DATABASE IF NOT EXISTS {name:raw}",                                                          \
+	[STATEMENT_ON_PRIMARY] =                                                                                                         \
+	    "SET autocommit = 1, sql_mode = '', "                                                                                        \
+	    "sql_log_bin = IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), 'ON', 'this node is not the primary')"
+
+#define ARCHIVE_COMMON                                                                                                             \
+	RESTORE_COMMON,                                                                                                            \
+	    [STATEMENT_REPLAY_ENTER] =                                                                                             \
+		"DROP USER IF EXISTS {user}@'localhost';\nCREATE USER {user}@'localhost' IDENTIFIED BY {password};\n"              \
+		"GRANT ALL ON *.* TO {user}@'localhost' WITH GRANT OPTION;\n",                                                     \
+	    [STATEMENT_REPLAY_LEAVE] = "DROP USER {user}@'localhost'",                                                             \
+	    [STATEMENT_REPLAY_TABLES] =                                                                                            \
+		"SELECT CONCAT('`', REPLACE(table_schema, '`', '``'), '`.`', REPLACE(table_name, '`', '``'), '`') AS name "        \
+		"FROM information_schema.tables WHERE table_type NOT LIKE '%VIEW' AND table_schema NOT IN ('information_schema', " \
+		"'performance_schema') "                                                                                           \
+		"AND IFNULL(engine, '') NOT IN ('FEDERATED', 'CONNECT', 'SPIDER')",                                                \
+	    [STATEMENT_REPLAY_IDLE] =                                                                                              \
+		"SELECT IF(SUM(state LIKE '%has read all relay log%' OR state LIKE 'Waiting for an event from%' OR "               \
+		"state LIKE 'Waiting for work from%') = COUNT(*) AND MAX(state LIKE '%has read all relay log%'), 1, "              \
+		"NULL) AS found FROM information_schema.processlist WHERE user = 'system user'",                                   \
+	    [STATEMENT_REPLAY_CHECK] = "CHECK TABLE {table:raw}"
 
 /* No receiver is ever started: the host is named only because the applier needs a source. */
-#define ARCHIVE_MYSQL_57                                                                                                       \
-	ARCHIVE_COMMON,                                                                                                        \
-	    [STATEMENT_REPLAY_SOURCE] =                                                                                        \
-		"CHANGE MASTER TO MASTER_HOST = 'archive.invalid', RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4 FOR CHANNEL ''", \
-	    [STATEMENT_REPLAY_ERROR] =                                                                                         \
-		"SELECT MAX(NULLIF(last_error_message, '')) AS found FROM performance_schema.replication_applier_status_by_worker"
+#define ARCHIVE_MYSQL_57                                                                                                   \
+	[STATEMENT_REPLAY_IGNORE] = "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ({name})",                    \
+	[STATEMENT_REPLAY_PERMIT] = "SET foreign_key_checks = 0, sql_mode = ''",                                           \
+	[STATEMENT_TABLE_UNLINKING] = FOREIGN_KEYS_DROP ", 'CHECK')", ARCHIVE_COMMON,                                      \
+	[STATEMENT_REPLAY_SOURCE] =                                                                                        \
+	    "CHANGE MASTER TO MASTER_HOST = 'archive.invalid', RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4 FOR CHANNEL ''", \
+	[STATEMENT_REPLAY_ERROR] =                                                                                         \
+	    "SELECT MAX(NULLIF(last_error_message, '')) AS found FROM performance_schema.replication_applier_status_by_worker"
 
 #define ARCHIVE_MYSQL_80            \
 	[STATEMENT_REPLAY_SOURCE] = \
 	    "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'archive.invalid', RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4 FOR CHANNEL ''"
 
 /* Binlog_snapshot_position advances when a commit has been acknowledged, and is in the engine. */
-#define ARCHIVE_MARIADB                                                                                                                    \
-	ARCHIVE_COMMON, [STATEMENT_ARCHIVE_COMMITTED] = "SHOW STATUS LIKE 'Binlog\\_snapshot\\_%'",                                        \
-			[STATEMENT_REPLAY_SOURCE] =                                                                                        \
-			    "CHANGE MASTER TO MASTER_HOST = 'archive.invalid', MASTER_USE_GTID = no, MASTER_LOG_FILE = 'archive.000000', " \
-			    "MASTER_LOG_POS = 4, RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4"
+#define ARCHIVE_MARIADB                                                                                                    \
+	[STATEMENT_REPLAY_IGNORE] = "SET GLOBAL replicate_wild_ignore_table = {name}",                                     \
+	[STATEMENT_REPLAY_PERMIT] = "SET foreign_key_checks = 0, sql_mode = '', system_versioning_alter_history = KEEP",   \
+	[STATEMENT_TABLE_UNLINKING] = FOREIGN_KEYS_DROP ")",                                                               \
+	ARCHIVE_COMMON, [STATEMENT_ARCHIVE_COMMITTED] = "SHOW STATUS LIKE 'Binlog\\_snapshot\\_%'",                        \
+	[STATEMENT_REPLAY_SOURCE] =                                                                                        \
+	    "CHANGE MASTER TO MASTER_HOST = 'archive.invalid', MASTER_USE_GTID = no, MASTER_LOG_FILE = 'archive.000000', " \
+	    "MASTER_LOG_POS = 4, RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4"
 
 #endif

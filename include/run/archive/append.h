@@ -44,7 +44,7 @@ struct append_result {
 };
 
 /* Writes the committed transactions after the tip into new pieces of the history, and advances tip and cursor. A gap or a divergence is no
- * error, and is reported in *ret. Fails if another archiver was faster, or a binary log is encrypted or damaged at its start. Later damage
+ * error, and is reported in *ret. Fails if another archiver was faster, the newest binary log is encrypted, or one is damaged at its start. Later damage
  * shows as a gap, except in MariaDB's newest log, where it is an error. */
 int archive_append(const struct committed_logs *logs, const struct archive_history *history, struct tip *tip, struct read_cursor *cursor,
 		   struct append_result *ret, struct error *err);

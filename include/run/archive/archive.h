@@ -1,4 +1,4 @@
-/* archive.h - reads and writes the archive's directory: histories, backups and pieces; see doc/reference/archive.md. Every call can
+/* archive.h - reads and writes the archive: histories, backups and pieces; see doc/reference/archive.md. Every call can
  * hang as long as the storage does, so no OCF action makes one. The files are untrusted, and may be partial copies. */
 #ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVE_H
 #define SYSTOLE_RUN_ARCHIVE_ARCHIVE_H
@@ -15,12 +15,12 @@
 #include "io/files.h"
 
 #define ARCHIVE_MARKER "systole-archive"
-#define ARCHIVE_HURRY "now"	/* this file asks the archiver for a round at once */
-#define HISTORY_WANTED "wanted" /* the primary no longer has the binary logs up to this position */
-#define HISTORY_ENDED "ended"	/* a restore has ended the history */
+#define ARCHIVE_HURRY "now"				 /* this file asks the archiver for a round at once */
+#define ARCHIVE_HURRY_ATTRIBUTE "systole-%s:archive-now" /* a change of this node attribute does so for a remote */
+#define HISTORY_WANTED "wanted"				 /* the primary no longer has the binary logs up to this position */
+#define HISTORY_ENDED "ended"				 /* a restore has ended the history */
 #define HISTORY_ABOUT "about"
 #define HISTORY_UNTIL "until"
-#define BACKUP_SUFFIX ".backup"
 
 /* A history: transactions without a gap, and the backups that they go on from. Times are seconds since 1970. */
 struct archive_history {
@@ -31,10 +31,14 @@ struct archive_history {
 	uint64_t until_s, until_piece; /* the pieces up to until_piece have all transactions up to until_s */
 	uint64_t *backups;	       /* when each was complete, the oldest first */
 	size_t backup_count;
+	unsigned int *marks; /* of each backup, a set of enum backup_mark */
+	bool compresses;
 };
 
 struct archive {
 	char *dir, *resource;
+	bool compresses;		   /* format 2 */
+	bool own_schedule;		   /* under an earlier release, backups were taken less often than nightly */
 	struct identity owner;		   /* zeroes: the archive has no owner yet */
 	uint64_t owned_from;		   /* the first history that is known to be of the owner's database */
 	struct archive_history *histories; /* the oldest first */
@@ -49,27 +53,19 @@ void archive_clear(struct archive *archive);
 int archive_create(const char *dir, const char *database, struct error *err);
 /* Writes the owner, and the number of its first history, into the marker file but not into *archive. Only owner.h's functions call it. */
 int archive_mark(const struct archive *archive, const struct identity *owner, uint64_t owned_from, struct error *err);
+/* Raises the archive to format 2, which earlier releases refuse. Open it again to see that. */
+int archive_compress_from_now(const struct archive *archive, struct error *err);
 /* Returns the archive's newest history, or NULL if it has none. */
 const struct archive_history *archive_newest(const struct archive *archive);
 /* Writes a text file into a directory of the archive, atomically. */
 int archive_put_text(const char *dir, const char *name, const char *text, struct error *err);
 bool archive_has(const char *dir, const char *name);
-/* Writes the parts to a draft: a synced file in `dir` whose name readers ignore. Returns its path, which the caller frees, or NULL on
- * error. */
-char *draft_write(const char *dir, const struct file_map *parts, size_t count, struct error *err);
-/* Deletes all drafts in a directory, except the one whose path is `kept`. Destructive. */
-int drafts_remove(const char *dir, const char *kept, struct error *err);
 
 /* Creates the next history on disk, beginning at the position `start`. Open the archive again to see it. */
 int archive_history_begin(const struct archive *archive, enum origin origin, uint64_t generation, const struct gtid_set *start,
 			  struct error *err);
 /* Records that the history's pieces up to the number `piece` have all transactions up to the time until_s. */
 int archive_history_mark_complete(const struct archive_history *history, uint64_t until_s, uint64_t piece, struct error *err);
-/* Returns the path of the history's backup that was complete at time_s. The caller frees. */
-char *archive_backup_path(const struct archive_history *history, uint64_t time_s);
-/* Reads the GTID position at which the history's backup of time_s was taken. Returns NULL with an error if the backup is damaged. The
- * caller frees. */
-struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err);
 
 struct piece_file {
 	const char *day, *file; /* the path of the day's directory, and the piece's name in it */
@@ -90,10 +86,13 @@ struct opened_piece {
 	struct file_map map;
 	struct piece piece;
 	struct binlog binlog;
-	size_t at; /* for binlog_next() */
+	size_t at;	   /* for binlog_next() */
+	uint64_t commit_s; /* of the last transaction that piece_next() has ended */
 };
-/* Maps a piece into memory, and parses its header. With `whole`, it also verifies the checksum of the file. */
+/* Maps a piece into memory, and parses its header. Only with `whole` it has the transactions, and verifies the checksum. */
 int piece_open(const struct piece_file *piece_file, bool whole, struct opened_piece *ret, struct error *err);
+/* Reads the next event. Returns false at the end of the piece, or at damage. */
+bool piece_next(struct opened_piece *opened, struct binlog_event *ret);
 void piece_close(struct opened_piece *opened);
 
 /* The tip of a history: its last piece. */

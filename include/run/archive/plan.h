@@ -11,11 +11,21 @@
 #include "core/binlog/gtid.h"
 #include "run/archive/archive.h"
 
+#define ATTEMPTS_MAX 3
+/* The backups that plan_make() has chosen for a target so far, whether or not it then succeeded. All are of one history. */
+struct attempts {
+	const struct archive_history *history;
+	uint64_t backups_s[ATTEMPTS_MAX];
+	size_t count;
+};
+
 /* The moment to restore to. Without until_s and before, it is the end of the archive. */
 struct target {
 	uint64_t until_s;	       /* leave out this second and all later ones */
 	const struct gtid_set *before; /* leave out this transaction and all later ones */
 	uint64_t history;	       /* its number; 0: the newest history that has the moment */
+	uint64_t backup_s;	       /* begin with the last backup up to this time; 0: with the best */
+	struct attempts *attempts;     /* unless NULL, each plan begins with another backup */
 };
 
 struct gtid_at_time {

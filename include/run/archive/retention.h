@@ -9,8 +9,8 @@
 #include "run/archive/archive.h"
 
 /* Removes old backups, as decide_retention() chooses them, and then the pieces and histories that precede all remaining ones. Destructive.
- * Histories before archive->owned_from stay, and with `kept` 0 or without an owner everything does. It fails before any removal if a backup
+ * Histories before archive->owned_from stay, and with both `kept` and the age kept_s 0, or without an owner everything does. It fails before any removal if a backup
  * is of another database or unreadable. *ret_removed counts the backups. */
-int retention_apply(const struct archive *archive, uint64_t kept, uint64_t *ret_removed, struct error *err);
+int retention_apply(const struct archive *archive, uint64_t kept, uint64_t kept_s, uint64_t *ret_removed, struct error *err);
 
 #endif

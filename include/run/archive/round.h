@@ -14,6 +14,7 @@ struct archiver {
 	struct context *ctx;
 	struct archiver_status status;
 	bool owns; /* the archive named this cluster in the last round */
+	bool backup_due;
 	struct read_cursor cursor;
 	struct supply_wait supply;
 	const struct gtid_set *demoted_at; /* in the last round of a demoted primary: its position at status.since_s */

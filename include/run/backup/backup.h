@@ -16,6 +16,7 @@ struct backup_order {
 	bool here;			/* that is this node */
 	const char *place;		/* a directory with room for a copy, where CLONE needs one */
 	uint64_t rate;			/* MiB/s, 0 for no limit */
+	uint64_t bytes;			/* of the data, roughly */
 	int output;			/* a descriptor */
 };
 /* about: names what it is; the rest is filled in. Only a whole one has its last line. *ret_position: where it was taken; the caller frees. */
@@ -23,6 +24,8 @@ int backup_make(struct context *ctx, const struct backup_order *order, struct ba
 
 /* The first line. */
 int backup_open(int input, struct backup *ret, struct error *err);
+/* Reads what follows it, and compares the checksum. */
+int backup_check(const struct context *ctx, const struct backup *about, int input, struct error *err);
 /* What follows it becomes a data directory in dir, an empty one of the server's user. Returns where it was taken, or NULL. */
 struct gtid_set *backup_unpack(struct context *ctx, const struct backup *about, int input, const char *dir, struct error *err);
 

@@ -45,6 +45,7 @@ struct context {
 	    *guard_marker, *drill_marker, *drilled_file, *outside_file, *lines_file, *edited_file, *remedy_file;
 	char *backup_lock, *backup_place_file, *backup_server_dir, *backup_statements_file, *backup_count_file, *backup_notes_dir;
 	char *archiver_marker, *archiver_for_file, *archiver_status_file, *archive_said_file, *archive_known_file;
+	char *backup_marker, *backup_failure_file, *restore_log, *primary_since_file;
 	char *restore_lock, *restore_dir, *restore_count_file;
 	char *tls_loaded_file, *tls_until_file, *tls_said_file, *tls_trouble_file;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;

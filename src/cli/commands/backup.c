@@ -10,12 +10,16 @@
 
 #include "base/parse.h"
 #include "cli/job/local_node.h"
+#include "cli/job/wait.h"
 #include "cli/term/progress.h"
 #include "cli/view/backup_source.h"
 #include "cli/view/judge.h"
 #include "core/backup/backup.h"
+#include "io/clock.h"
 #include "io/files.h"
+#include "io/sql.h"
 #include "run/backup/backup.h"
+#include "run/storage/rclone.h"
 
 struct output {
 	int fd;
@@ -107,32 +111,80 @@ static void age_print(const struct node_view *primary, const char *position)
 			(unsigned long long)(gtid_set_count(then) - gtid_set_count(taken)));
 }
 
-int backup_take(struct job *job, const char *file, const char *scratch, char **position)
+bool nodes_read_compressed(const struct database *database)
+{
+	uint64_t able = 0;
+	for (size_t i = 0; i < database->count; i++)
+		able += database->nodes[i].version != NULL;
+	return able >= database->instances;
+}
+
+uint64_t donor_number(struct job *job, enum statement statement, const char *column)
 {
 	const struct node_view *node = backup_source_choose(job->database, local_node_name());
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct context *ctx = &job->ctx;
+	struct sql *sql = NULL;
+	struct error ignored;
+	ctx->deadline_ms = clock_now_ms() + WAIT_SOON_MS;
+	if (node && context_connect(ctx, clock_now_ms() + WAIT_ANSWER_MS, &ignored) == SQL_OK &&
+	    (node_is_here(node->name) ||
+	     context_connect_peer(ctx, &node->published, clock_now_ms() + WAIT_ANSWER_MS, &sql, &ignored) == SQL_OK))
+		(void)context_query(ctx, sql ? sql : ctx->sql, statement, &rows, &ignored, NULL);
+	sql_close(sql);
+	context_disconnect(ctx);
+	return number_or(sql_value(&rows, 0, column), 0);
+}
+
+static int local_write(struct job *job, const char *file, struct backup_order order, struct backup *about, char **position)
+{
 	const char *slash = strrchr(file, '/');
 	_cleanup_free_ char *place = !slash ? str_dup(".") : str_ndup(file, slash == file ? 1 : (size_t)(slash - file));
 	struct output output;
+	if (output_open(file, place, &output, &job->err))
+		return -1;
+	order.place = order.place ? order.place : place;
+	order.output = output.fd;
+	return output_end(&output, backup_make(&job->ctx, &order, about, position, &job->err), &job->err);
+}
+
+static int remote_write(struct job *job, const char *path, struct backup_order order, struct backup *about, char **position)
+{
+	struct rclone_stream stream;
+	if (rclone_stream_open(&stream, path, true, order.bytes, &job->err))
+		return -1;
+	order.output = stream.fd;
+	int rc = backup_make(&job->ctx, &order, about, position, &job->err);
+	return rclone_stream_close(&stream, &job->err) ? -1 : rc;
+}
+
+int backup_take(struct job *job, const char *file, const char *scratch, bool compressed, char **position)
+{
+	const struct node_view *node = backup_source_choose(job->database, local_node_name());
 	struct progress progress;
 	if (!node)
 		return job_fail(job, "no node is known to have all the data of %s", job->database->name);
-	if (job_context(job, true) || output_open(file, place, &output, &job->err))
+	if (job_context(job, true))
 		return -1;
-	struct backup_order order = {.donor = &node->published,
-				     .place = scratch ? scratch : place,
-				     .rate = number_or(job->request->rate, 0),
-				     .here = node_is_here(node->name),
-				     .output = output.fd};
-	struct backup about = {.identity = node->published.data_identity.database};
+	const struct backup_order order = {.donor = &node->published,
+					   .place = scratch,
+					   .rate = number_or(job->request->rate, 0),
+					   .bytes = donor_number(job, STATEMENT_DATA_SIZE, "bytes"),
+					   .here = node_is_here(node->name)};
+	struct backup about = {.identity = node->published.data_identity.database, .compressed = compressed};
 	snprintf(about.database, sizeof(about.database), "%s", job->database->name);
 	snprintf(about.node, sizeof(about.node), "%s", node->name);
 	str_set(position, NULL);
-	progress_begin(&progress, &job->ctx, 0);
-	int rc = output_end(&output, backup_make(&job->ctx, &order, &about, position, &job->err), &job->err);
+	progress_begin(&progress, &job->ctx, order.bytes);
+	int rc = (scratch && path_is_remote(file) ? remote_write : local_write)(job, file, order, &about, position);
 	progress_end(&progress);
 	if (rc)
 		return -1;
 	fprintf(stderr, "%s as of %s, from %s.\n", job->database->name, *position, node->name);
 	age_print(database_primary(job->database), *position);
+	if (!compressed)
+		fputs("It is not compressed, because a node is down, or has an earlier release.\n", stderr);
+	if (*about.keys)
+		fprintf(stderr, "Encrypted tables cannot be restored without their keys. Keep a copy of:\n    %s\n", about.keys);
 	return 0;
 }

@@ -32,6 +32,14 @@ int job_say(const char *format, ...)
 	return 0;
 }
 
+void job_advise(struct job *job, const char *format, ...)
+{
+	_cleanup_free_ char *text = NULL;
+	FORMATTED(text, format);
+	_cleanup_free_ char *folded = text_fold(text);
+	strbuf_addf(&job->advice, "%s\n", folded);
+}
+
 int job_refuse(struct job *job, char *why)
 {
 	_cleanup_free_ char *owned = why;
@@ -195,6 +203,9 @@ int job_main(const struct request *request, int (*command)(struct job *job))
 		failure_print(stderr, "", &job.err);
 	else if (status && *job.err.sentence)
 		failure_print(job.errors, job.failure ? job.failure : job.step ? "Stopped" : JOB_REFUSED, &job.err);
+	if (status && job.advice.text)
+		fputs(job.advice.text, job.errors);
+	strbuf_clear(&job.advice);
 	if (status && job.step && !job.failure)
 		job_say("%s", job.step->leaves);
 	for (size_t i = 0; i < job.step_count; i++) {

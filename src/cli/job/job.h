@@ -44,8 +44,9 @@ struct job {
 	const struct job_step *step; /* the running one; NULL: nothing has changed */
 	char *leaves;
 	FILE *errors;
-	const char *failure; /* the heading of any error, in place of the frame's */
-	int status;	     /* the exit status after -1 */
+	const char *failure;  /* the heading of any error, in place of the frame's */
+	struct strbuf advice; /* lines that follow the error */
+	int status;	      /* the exit status after -1 */
 	struct error err;
 	struct context ctx;
 	char **env;
@@ -70,6 +71,8 @@ bool job_refresh(struct job *job);
 int job_context(struct job *job, bool credentials);
 /* Prints a sentence, folded for the screen. Returns 0. */
 int job_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/* Adds a sentence that is printed behind the error, if the command fails. */
+void job_advise(struct job *job, const char *format, ...) __attribute__((format(printf, 2, 3)));
 #define job_fail(job, ...) error_set(&(job)->err, OCF_ERR_GENERIC, __VA_ARGS__)
 /* Fails with the result of a why_not function, which it frees. Returns 0 if that is NULL. */
 int job_refuse(struct job *job, char *why);

@@ -19,17 +19,17 @@
 static char *own_entry; /* "COMMAND NODE|PID|" */
 
 /* Asks Corosync who has the lock. Sets *ret_own if this process does, and a NULL *other to a sentence about any other holder. */
-static int holders_read(bool *ret_own, char **other, struct error *err)
+static int holders_read(const char *lock, bool *ret_own, char **other, struct error *err)
 {
-	_cleanup_free_ char *groups = NULL;
+	_cleanup_free_ char *groups = NULL, *line = str_printf("\n%s ", lock);
 	char command[32], node[128], pid[16];
 	if (program_run(
 		&(struct program){
 		    .argv = WORDS("corosync-cpgtool", "-d", "|"), .limit_ms = ANSWER_MS, .ret_output = &groups, .unlogged = true},
 		err))
 		return -1;
-	for (const char *at = groups; (at = strstr(at, "\n" LOCK " "));) {
-		at += strlen("\n" LOCK " ");
+	for (const char *at = groups; (at = strstr(at, line));) {
+		at += strlen(line);
 		if (own_entry && str_starts(at, own_entry))
 			*ret_own = true;
 		else if (!*other && sscanf(at, "%31s %127[^|\n]|%15[0-9]", command, node, pid) == 3)
@@ -41,7 +41,7 @@ static int holders_read(bool *ret_own, char **other, struct error *err)
 char *lock_holder(void)
 {
 	char *other = NULL;
-	(void)holders_read(&(bool){false}, &other, &(struct error){0});
+	(void)holders_read(LOCK, &(bool){false}, &other, &(struct error){0});
 	return other;
 }
 
@@ -52,7 +52,7 @@ int lock_take(const char *command, struct error *err)
 	if (!own_entry)
 		own_entry = str_printf("%s|%d|", label + strlen(LOCK " "), (int)getpid());
 	for (uint64_t end_ms = clock_now_ms() + TAKE_MS; clock_left_ms(end_ms); clock_pause_ms(100)) {
-		if (holders_read(&own, &other, err)) {
+		if (holders_read(LOCK, &own, &other, err)) {
 			if (!proc_find_daemon("corosync", "root").pid)
 				break;
 		} else if (other) {
@@ -62,4 +62,16 @@ int lock_take(const char *command, struct error *err)
 		}
 	}
 	return error_wrap(err, "the cluster lock cannot be taken");
+}
+
+int backup_lock_take(const char *database, bool automatic, char **ret_automatic)
+{
+	_cleanup_free_ char *lock = str_printf("systole-backup-%.40s", database), *other = NULL,
+			    *label = str_printf("%s %s %.60s", lock, automatic ? "automatic" : "backup", local_node_name());
+	struct error ignored;
+	if (!own_entry && cluster_group_claim(lock, label, clock_now_ms() + ANSWER_MS, &ignored) == 0)
+		return 0;
+	(void)holders_read(lock, &(bool){false}, &other, &ignored);
+	*ret_automatic = str_starts(other, "systole automatic ") ? str_dup(other + strlen("systole automatic ")) : NULL;
+	return -1;
 }

@@ -3,11 +3,16 @@
 #ifndef SYSTOLE_CLI_JOB_LOCK_H
 #define SYSTOLE_CLI_JOB_LOCK_H
 
+#include <stdbool.h>
+
 #include "base/error.h"
 
 /* Takes the cluster lock for `command`, or confirms it. Waits up to 15 s for Corosync, but fails at once, naming any other holder. */
 int lock_take(const char *command, struct error *err);
 /* Returns "systole restart is running on node1, as process 7", to be freed. NULL: no other process has the lock, or Corosync is silent. */
 char *lock_holder(void);
+/* Takes the lock that keeps automatic backups of a database from beginning. Fails if another process has it, or this one has the cluster
+ * lock. *ret_automatic is then "is running on node1, as process 7" if that is an automatic backup, else NULL. The caller frees. */
+int backup_lock_take(const char *database, bool automatic, char **ret_automatic);
 
 #endif

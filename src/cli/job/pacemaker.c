@@ -125,7 +125,9 @@ int resource_call(struct job *job, const char *resource, const char *const *opti
 
 int meta_set(struct job *job, const char *name, const char *value)
 {
-	return resource_call(job, job->database->clone, WORDS("--meta", "--set-parameter", name, "--parameter-value", value));
+	return resource_call(
+	    job, job->database->clone,
+	    WORDS("--meta", value ? "--set-parameter" : "--delete-parameter", name, value ? "--parameter-value" : NULL, value));
 }
 
 int node_attribute_set(struct job *job, const char *node, const char *suffix, const char *value, enum attr_kind kind)

@@ -19,7 +19,7 @@ int node_parameters_set(struct job *job, const char *node, const struct words *p
 int parameters_set(struct job *job, const struct words *parameters);
 /* Runs crm_resource with these options on a resource, for up to a minute. */
 int resource_call(struct job *job, const char *resource, const char *const *options);
-/* Sets a meta attribute of the database's clone. */
+/* Sets a meta attribute of the database's clone, or deletes it if the value is NULL. */
 int meta_set(struct job *job, const char *name, const char *value);
 /* Sets a node's attribute systole-DATABASE-SUFFIX until its reboot; ATTR_PRIVATE keeps it out of the CIB. A NULL value deletes it. */
 int node_attribute_set(struct job *job, const char *node, const char *suffix, const char *value, enum attr_kind kind);

@@ -51,8 +51,12 @@ int program_run(const struct program *program, struct error *err)
 		printf("  + %s\n", line);
 	int status = 0, input = program->input_fd ? dup(program->input_fd) : input_open(program->input ? program->input : "");
 	const struct proc_helper helper = {.argv = words.items, .input = input, .uid = program->uid, .gid = program->gid};
-	int rc = proc_help(&helper, clock_now_ms() + (program->limit_ms ? program->limit_ms : LIMIT_MS), &status, &output, &errors, err);
+	uint64_t deadline_ms = clock_now_ms() + (program->limit_ms ? program->limit_ms : LIMIT_MS);
+	int rc = program->from ? proc_help_pipe(program->from, &helper, deadline_ms, err)
+			       : proc_help(&helper, deadline_ms, &status, &output, &errors, err);
 	close(input);
+	if (program->from)
+		return rc;
 	if (program->ret_output)
 		str_set(program->ret_output, rc ? "" : output);
 	if (rc)

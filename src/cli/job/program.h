@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "core/setup/setup.h"
+#include "io/proc.h"
 
 #define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
@@ -14,8 +15,9 @@ struct program {
 	const char *const *argv;  /* as for env: variables, then a program in the system's PATH */
 	const struct words *more; /* further arguments; may be NULL */
 	const char *input;
-	int input_fd;	   /* in place of input; 0: none */
-	uint64_t limit_ms; /* 0: five minutes */
+	int input_fd;			/* in place of input; 0: none */
+	const struct proc_helper *from; /* in place of input: its output; may be NULL */
+	uint64_t limit_ms;		/* 0: five minutes */
 	uid_t uid;
 	gid_t gid;
 	char **ret_output; /* its standard output, also after a failure, which the caller frees; NULL: --verbose prints it */

@@ -156,6 +156,11 @@ int remote_run_each(const struct words *hosts, const char *const *call, struct e
 	return 0;
 }
 
+int remote_ask_long(const char *host, const char *const *call, char **ret_output, struct error *err)
+{
+	return script_run(host, call, LONG_MS, ret_output, err);
+}
+
 int remote_run_long(const char *host, const char *const *call, struct error *err)
 {
 	_cleanup_free_ char *output = NULL;
@@ -169,4 +174,10 @@ int remote_feed(const char *host, const char *command, int input_fd, struct erro
 	return ssh_run(host, login_known(host), command, (struct program){.input_fd = input_fd, .limit_ms = LONG_MS, .unlogged = true}, err)
 		   ? error_wrap(err, "%s", host)
 		   : 0;
+}
+
+int remote_pipe(const char *host, const char *command, const struct proc_helper *from, struct error *err)
+{
+	const struct program program = {.argv = WORDS("sh", "-c", command), .from = from, .limit_ms = LONG_MS, .unlogged = true};
+	return node_is_here(host) ? program_run(&program, err) : ssh_run(host, login_known(host), command, program, err);
 }

@@ -30,7 +30,14 @@ struct database *request_database(const struct request *request, struct overview
 int request_gather(const struct request *request, struct overview *ret)
 {
 	struct error err = {0};
-	if (overview_gather(request->database, ret, &err) == 0)
+	bool only_reads = request->verify || request->directory || (request->command && str_in_list("backups find", request->command));
+	bool named = request->from || request->file;
+	int rc = request->parameters ? -1 : overview_gather(request->database, ret, &err);
+	if (rc == 0 && (ret->count || !only_reads || !named))
+		return 0;
+	if (rc == 0)
+		overview_clear(ret);
+	if (only_reads && err.code != OCF_ERR_ARGS && offline_overview(request->database, request->parameters, named, ret, &err) == 0)
 		return 0;
 	fprintf(stderr, "%s\n", err.sentence);
 	if (err.code != OCF_ERR_ARGS)

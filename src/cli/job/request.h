@@ -10,11 +10,12 @@ struct request {
 	const char *database; /* NULL: all, or the only one */
 	const char *node, *host, *file, *table, *line, *directory;
 	const char *run, *set, *names, *settings, *rate, *user, *ssh_user;
-	const char *until, *before, *around, *history, *from;
+	const char *until, *before, *around, *since, *history, *from;
+	const char *backup, *without, *keyring, *as, *old_data, *parameters, *archive;
 	const char *answers[SETUP_QUESTIONS], *save_data;
 	bool help, version, json, watch, yes, dry_run, verbose, ssh;
 	bool whole_node, reboot, force, options_only;
-	bool latest, cluster, empty, verify, scheduled, take_over;
+	bool latest, cluster, empty, verify, scheduled, if_due, take_over;
 	bool finish, back, lost, describe_node;
 	bool apply, crmsh, mask_units, without_fencing;
 };
@@ -25,7 +26,8 @@ struct request {
 bool request_selects(const struct request *request, const struct database *database);
 /* Returns the one database that the request selects. If there is none or several, it prints that and returns NULL. */
 struct database *request_database(const struct request *request, struct overview *overview);
-/* Asks the cluster for an overview. If that fails, it prints why and what this node has stored, and returns -1. */
+/* Asks the cluster for an overview. If that fails, it prints why and what this node has stored, and returns -1. A command that
+ * only reads an archive or a backup gets offline_overview() instead. */
 int request_gather(const struct request *request, struct overview *ret);
 
 #endif

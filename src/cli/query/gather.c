@@ -118,6 +118,13 @@ static void certificate_store(struct node_view *node, const char *value)
 	node->certified_until = number_or(value, 0);
 }
 
+static void since_store(struct node_view *node, const char *value)
+{
+	uint64_t epoch, time_s;
+	if (value && parse_digits(&value, &epoch) && epoch == node->published.epoch && *value && parse_u64(value + 1, 1, (uint64_t)node->since, &time_s))
+		node->since = (int64_t)time_s;
+}
+
 static void archiver_store(struct node_view *node, const char *value)
 {
 	const char *blank = value ? strchr(value, ' ') : NULL;
@@ -188,6 +195,7 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:aside", saved_at_store, deadline_ms);
 		attributes_read(database, "systole-%:certificate", certificate_store, deadline_ms);
 		attributes_read(database, "systole-%:archive", archiver_store, deadline_ms);
+		attributes_read(database, "systole-%:since", since_store, deadline_ms);
 		unclean_ages_set(database);
 	}
 	cluster_close();

@@ -7,10 +7,13 @@
 #include "base/str.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
+#include "core/setup/setup_words.h"
 #include "io/files.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
+
+#define PARAMETERS_MAX 262144
 
 static void local_state_print(const struct context *ctx, const char *name)
 {
@@ -51,4 +54,43 @@ void suspension_print(const char *resource)
 	if (!str_empty(message))
 		puts(message);
 	store_close(&ctx);
+}
+
+/* Returns the parameters that are stored for the resource `only`, or any, as lines, and counts the resources. The caller frees. */
+static char *parameters_stored(const char *only, char **name, size_t *count)
+{
+	_cleanup_free_ char *names = store_resources(STORE_LASTING);
+	char *rest = NULL, *found = str_dup("");
+	for (const char *one = strtok_r(names, " ", &rest); one; one = strtok_r(NULL, " ", &rest)) {
+		struct context ctx = {0};
+		store_open(&ctx, one);
+		_cleanup_free_ char *text = store_read(ctx.parameters_file, PARAMETERS_MAX);
+		store_close(&ctx);
+		if (!text || (only && !str_equal(only, one)))
+			continue;
+		str_set(&found, text);
+		str_set(name, one);
+		++*count;
+	}
+	return found;
+}
+
+int offline_overview(const char *only, const char *typed, bool named, struct overview *ret, struct error *err)
+{
+	_cleanup_(words_clear) struct words stored = {0}, given = {0};
+	size_t count = 0;
+	_cleanup_free_ char *name = str_dup(only ? only : "restore"), *lines = parameters_stored(only, &name, &count),
+			    *instance = str_printf("OCF_RESOURCE_INSTANCE=%s", name);
+	words_add_one(&stored, instance);
+	for (char *rest = NULL, *line = strtok_r(lines, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+		words_add_one(&stored, line);
+	if (count > 1)
+		return error_set(err, OCF_ERR_ARGS, "There are several databases: name one with --database.");
+	if (typed && words_split(typed, " \t\n", &given, err))
+		return -1;
+	if (!named && str_empty(env_get(stored.items, "OCF_RESKEY_archive")))
+		return error_set(err, OCF_ERR_ARGS, "Pacemaker does not answer on this machine, so name the archive with --from.");
+	*ret = (struct overview){.databases = mem_alloc(sizeof(*ret->databases)), .count = 1};
+	*ret->databases = (struct database){.name = str_dup(name), .instances = 1, .parameters = parameters_over(stored.items, &given).items};
+	return 0;
 }

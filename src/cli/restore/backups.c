@@ -3,37 +3,32 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/parse.h"
 #include "cli/commands/backup.h"
 #include "cli/job/local_node.h"
 #include "cli/job/wait.h"
 #include "cli/query/gather.h"
+#include "cli/restore/automatic.h"
 #include "cli/restore/restoring.h"
 #include "cli/restore/source.h"
 #include "cli/restore/take_over.h"
+#include "cli/restore/verify.h"
 #include "cli/view/backup_source.h"
 #include "cli/view/judge.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
+#include "run/archive/archive_backups.h"
 #include "run/archive/retention.h"
-#include "run/backup/backup_place.h"
-#include "run/provision/scratch_server.h"
+#include "run/node/store.h"
+#include "run/storage/storage.h"
 
 enum {
 	ATTEMPTS = 3,
 	REPAIR_MS = 90000, /* until a replica's monitor has dropped an errant transaction that changes no data */
 	RATE_MAX = 1 << 20,
 };
-
-/* Returns the directory for a temporary copy of the data. The archive is not used, because the server's user may have no access there. */
-static const char *scratch_place(void)
-{
-	const char *place = getenv("TMPDIR");
-	return place && *place ? place : "/var/tmp";
-}
 
 /* --- Into the archive --- */
 
@@ -62,7 +57,8 @@ static struct gtid_set *position_parse(const char *position)
 
 /* Renames a backup, taken at the GTIDs `position`, into the newest history, and wakes the archiver, for which it may first wait 15 s.
  * Refuses unless that history has history_number and begins by `position`. Its name is the present time, so all that it holds is older. */
-static int backup_store(const struct database *database, uint64_t history_number, const char *file, const char *position, struct error *err)
+static int backup_store(const struct database *database, uint64_t history_number, const char *file, const char *position, bool temporary,
+			struct error *err)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
 	uint64_t ended_s = clock_wall_s();
@@ -75,11 +71,15 @@ static int backup_store(const struct database *database, uint64_t history_number
 	if (!history || history->number != history_number || !gtid_set_reaches(taken, start))
 		return error_set(err, OCF_ERR_GENERIC, "its data is older than the newest history of the archive. Take another one");
 	_cleanup_free_ char *path = archive_backup_path(history, ended_s);
-	if (!file_claim(file, path))
-		return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed to %s", file, path);
+	_cleanup_gtid_ struct gtid_set *stored = NULL;
+	if ((temporary && archive_backup_mark(history, ended_s, MARK_TEMPORARY, "", err)) || storage_rename(file, path, err) ||
+	    !(stored = archive_backup_position(history, ended_s, err)))
+		return -1;
 	job_say("The backup is %s.", path);
-	/* The primary hears of it. */
-	(void)archive_put_text(archive.dir, ARCHIVE_HURRY, "", NULL);
+	if (temporary)
+		job_say("Replicated temporary tables were open, and no backup has those. A restore prefers an older backup. To avoid that, "
+			"set binlog_format=ROW.");
+	source_hurry(database);
 	return 0;
 }
 
@@ -91,9 +91,13 @@ static int old_remove(const struct job_step *step)
 	_cleanup_(archive_clear) struct archive archive = {0};
 	_cleanup_(config_clear) struct config config = {0};
 	uint64_t removed;
-	if (config_load(database->parameters, &config, err) || dir_sync_all(config.archive, err) ||
-	    archive_open(config.archive, database->name, &archive, err) || source_check(database, &archive, err) ||
-	    retention_apply(&archive, config.backups_kept, &removed, err))
+	if (config_load(database->parameters, &config, err) || (!path_is_remote(config.archive) && dir_sync_all(config.archive, err)) ||
+	    archive_open(config.archive, database->name, &archive, err) || source_check(database, &archive, err))
+		return -1;
+	const struct archive_history *newest = archive_newest(&archive);
+	bool needs_older = newest && newest->backup_count && (newest->marks[newest->backup_count - 1] & MARK_TEMPORARY);
+	if (retention_apply(&archive, config.backups_kept == 1 && needs_older ? 2 : config.backups_kept, config.backups_kept_ms / 1000,
+			    &removed, err))
 		return -1;
 	if (!archive.owner.cluster)
 		job_say("Nothing old is removed until the primary is upgraded, and has given the archive its identity.");
@@ -122,14 +126,14 @@ static bool is_errant(struct database *database, const char *position, size_t *r
 
 /* Takes a backup, up to three times: one with an errant transaction is deleted, and it fails unless the replica drops that in 90 s. MariaDB
  * writes one when a MEMORY table is first opened, and a restore would skip the primary's transaction with that number. */
-static int backup_of_history(struct job *job, const char *file, char **position)
+static int backup_of_history(struct job *job, const struct archive *archive, const char *file, char **position)
 {
 	size_t holders = 0;
 	for (int attempt = 1; attempt <= ATTEMPTS && !holders; attempt++) {
-		int rc = backup_take(job, file, scratch_place(), position);
+		(void)storage_remove(archive->dir, basename(file), NULL);
+		int rc = backup_take(job, file, scratch_place(job->database), archive->compresses, position);
 		if (rc || !is_errant(job->database, *position, &holders))
 			return rc;
-		(void)file_remove(file, NULL);
 		job_say("That backup has an errant transaction. Waiting until its replica has dropped it ...");
 		for (struct wait wait = {.limit_ms = REPAIR_MS}; holders && wait_more(&wait);)
 			(void)is_errant(job->database, *position, &holders);
@@ -141,16 +145,24 @@ int backup_into_archive(const struct job_step *step)
 {
 	struct job *job = step->job;
 	_cleanup_(archive_clear) struct archive archive = {0};
+	automatic_await(job);
 	if (history_find(job->database, &archive, &job->err))
 		return -1;
+	if (!archive.compresses && archive.owner.cluster && nodes_read_compressed(job->database)) {
+		if (archive_compress_from_now(&archive, &job->err))
+			return -1;
+		archive.compresses = true;
+	}
 	_cleanup_free_ char *position = NULL, *file = str_printf("%s/new-from-%s", archive.dir, local_node_name());
-	(void)file_remove(file, NULL);
-	if (backup_of_history(job, file, &position))
-		return -1;
-	int rc = backup_store(job->database, archive_newest(&archive)->number, file, position, &job->err);
-	if (rc)
-		(void)file_remove(file, NULL);
-	return rc;
+	if (backup_of_history(job, &archive, file, &position) == 0 &&
+	    backup_store(job->database, archive_newest(&archive)->number, file, position,
+			 donor_number(job, STATEMENT_TEMPORARY_TABLES, "Value"), &job->err) == 0) {
+		store_remove(job->ctx.backup_failure_file);
+		return 0;
+	}
+	if (storage_refresh(archive.dir, ARCHIVE_MARKER, NULL) == 0)
+		(void)storage_remove(archive.dir, basename(file), NULL);
+	return -1;
 }
 
 /* --- The command --- */
@@ -158,38 +170,8 @@ int backup_into_archive(const struct job_step *step)
 static int backup_into_file(const struct job_step *step)
 {
 	_cleanup_free_ char *position = NULL;
-	return backup_take(step->job, step->job->request->file, NULL, &position);
-}
-
-/* Restores the backup in a temporary directory, checks its tables, and removes it. Refuses without room, or during a backup here. */
-static int trial_restore(const struct job_step *step)
-{
-	struct restoring *restoring = step->data;
-	struct context *ctx = restoring->ctx;
-	struct error *err = &step->job->err;
-	int lock = -1;
-	if (proc_lock(ctx->backup_lock, &lock, err))
-		return error_wrap(err, "a backup is being taken here");
-	bool fits = restoring_fits(restoring, scratch_place(), err) == 0;
-	_cleanup_free_ char *dir = fits ? backup_place_make(ctx, scratch_place(), restoring->uid, restoring->gid, err) : NULL,
-			    *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : NULL;
-	int rc = !data || dir_make(data, 0700, restoring->uid, restoring->gid, err) ? -1 : restoring_make(restoring, data, err);
-	(void)backup_place_remove(ctx, NULL);
-	close(lock);
-	return rc;
-}
-
-static int backup_verify(struct job *job)
-{
-	_cleanup_(restoring_clear) struct restoring restoring = {.replay.checks = true};
-	job->failure = "Not verified";
-	job_leaves(job, "The next backup or verification on this node removes the temporary copy.");
-	job_add(job, trial_restore, &restoring, NULL, "Restore the backup in %s, check all tables, and remove that copy", scratch_place());
-	if (restoring_open(&restoring, job) || job_run(job))
-		return -1;
-	restoring_end_print(&restoring);
-	return job_say("Verified: a server runs on it, and CHECK TABLE finds nothing wrong with its %llu tables.",
-		       (unsigned long long)restoring.replay.tables);
+	automatic_await(step->job);
+	return backup_take(step->job, step->job->request->file, NULL, nodes_read_compressed(step->job->database), &position);
 }
 
 static int backup_job(struct job *job)
@@ -200,18 +182,22 @@ static int backup_job(struct job *job)
 	if (job_begin(job, request->take_over ? JOB_LOCKS : JOB_SILENT))
 		return -1;
 	if (request->verify)
-		return backup_verify(job);
+		return verify_command(job);
 	if (!request->file && !source_directory(job->database)) {
 		job_fail(job,
 			 "Which file? Give its name, or - for standard output. Without one, the resource needs the parameter archive.");
 		return job_misused(job);
 	}
+	if (request->if_due && !automatic_begins(job))
+		return 0;
 	job_leaves(job, "There is no new backup. " JOB_AGAIN);
 	if (request->take_over && take_over_add(job))
 		return -1;
 	job_add(job, request->file ? backup_into_file : backup_into_archive, NULL, NULL, "Take a backup into %s",
 		request->file ? request->file : source_directory(job->database));
 	job_leaves(job, "The backup is complete. The next one removes what is old.");
+	if (request->if_due)
+		job_add(job, verify_if_due, NULL, NULL, "Verify it, if that is due and there is room");
 	if (!request->file && !request->take_over)
 		job_add(job, old_remove, NULL, NULL, "Remove the backups beyond backups_kept, and the binary logs before them");
 	return job_run(job);

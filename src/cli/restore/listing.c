@@ -9,7 +9,9 @@
 #include "core/archive/origin.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
+#include "run/archive/archive_backups.h"
 #include "run/archive/spans.h"
+#include "run/storage/storage.h"
 
 #define GAP "  a gap: pieces are missing\n"
 
@@ -23,7 +25,7 @@ static uint64_t backup_bytes(const struct archive_history *history, size_t i)
 {
 	_cleanup_free_ char *path = archive_backup_path(history, history->backups[i]);
 	uint64_t bytes = 0;
-	(void)file_size(path, &bytes);
+	(void)storage_find(path, &bytes);
 	return bytes;
 }
 
@@ -46,6 +48,20 @@ static void spans_print(const struct listed *listed, uint64_t since_s)
 		fputs(GAP, stdout);
 }
 
+/* Prints what stands in the way of restoring a backup. */
+static void caveats_print(const struct archive_history *history, size_t i)
+{
+	_cleanup_free_ char *path = archive_backup_path(history, history->backups[i]),
+			    *failure = archive_mark_text(history, history->backups[i], MARK_FAILED);
+	struct backup about;
+	if (failure)
+		printf("    has failed its verification: %s\n", failure);
+	if (history->marks[i] & MARK_TEMPORARY)
+		puts("    lacks temporary tables, so later moments may need an older backup");
+	if (backup_lines_read(path, &about, NULL, NULL) == 0 && *about.keys)
+		printf("    needs the keys of %s\n", about.keys);
+}
+
 static void text_print(const struct listed *listed)
 {
 	const struct archive_history *history = listed->history;
@@ -55,7 +71,11 @@ static void text_print(const struct listed *listed)
 	for (size_t i = 0; i < history->backup_count; i++) {
 		bool whole = backup_is_whole(history, i);
 		printf("  backup of %s, %llu MB%s\n", moment_format(history->backups[i]).text,
-		       (unsigned long long)(backup_bytes(history, i) >> 20), whole ? "" : ": damaged, or copied in part");
+		       (unsigned long long)(backup_bytes(history, i) >> 20),
+		       !whole				   ? ": damaged, or copied in part"
+		       : history->marks[i] & MARK_VERIFIED ? ", verified"
+							   : "");
+		caveats_print(history, i);
 		if (whole && !since_s)
 			since_s = history->backups[i];
 	}
@@ -72,8 +92,12 @@ static void json_print(const struct listed *listed, bool first)
 	       (unsigned long long)history->number, (unsigned long long)history->began_s, origin_name(history->origin),
 	       (unsigned long long)history->until_s);
 	for (size_t i = 0; i < history->backup_count; i++)
-		printf("%s{\"time\": %llu, \"bytes\": %llu, \"damaged\": %s}", i ? ", " : "", (unsigned long long)history->backups[i],
-		       (unsigned long long)backup_bytes(history, i), backup_is_whole(history, i) ? "false" : "true");
+		printf("%s{\"time\": %llu, \"bytes\": %llu, \"damaged\": %s, \"verified\": %s}", i ? ", " : "",
+		       (unsigned long long)history->backups[i], (unsigned long long)backup_bytes(history, i),
+		       backup_is_whole(history, i) ? "false" : "true",
+		       history->marks[i] & MARK_FAILED	   ? "false"
+		       : history->marks[i] & MARK_VERIFIED ? "true"
+							   : "null");
 	fputs("], \"spans\": [", stdout);
 	for (size_t i = 0; i < listed->span_count; i++)
 		printf("%s{\"from\": %llu, \"to\": %llu}", i ? ", " : "", (unsigned long long)listed->spans[i].from_s,
@@ -104,6 +128,8 @@ int backups_command(const struct request *request, struct overview *overview)
 			any = backup_is_whole(listed.history, b);
 		free(listed.spans);
 	}
+	if (storage_check(&err))
+		return failure_print(stderr, "The archive cannot be read", &err);
 	if (request->json)
 		puts("\n]");
 	else if (!request->from && (!archive.count || !archive_newest(&archive)->backup_count))

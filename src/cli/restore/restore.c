@@ -12,6 +12,7 @@
 #include "cli/job/local_node.h"
 #include "cli/job/wait.h"
 #include "cli/restore/restore_cluster.h"
+#include "cli/restore/restore_table.h"
 #include "cli/restore/restoring.h"
 #include "cli/view/judge.h"
 #include "core/setup/setup_words.h"
@@ -34,6 +35,7 @@ static void scratch_print(const struct restoring *restoring, const struct scratc
 	printf("To put a table back, dump it here, and load the file on the primary:\n    %s --socket=%s%s SCHEMA TABLE > table.sql\n"
 	       "    %s --socket=%s SCHEMA < table.sql\n",
 	       mariadb ? "mariadb-dump" : "mysqldump", socket, mariadb ? "" : " --set-gtid-purged=OFF", client, own);
+	puts("For a whole schema, dump with --databases --routines --events SCHEMA, and load\n  without SCHEMA.");
 	printf("When you are done:\n    %s --socket=%s shutdown && rm -r %s\n", mariadb ? "mariadb-admin" : "mysqladmin", socket, dir);
 }
 
@@ -62,15 +64,20 @@ static int directory_judge(const struct restoring *restoring, const struct scrat
 
 static int scratch_make(struct restoring *restoring, const struct scratch_server *scratch, struct error *err)
 {
-	static const char *const made[] = {SCRATCH_DATA, SCRATCH_TMP, KEYRING_COPY, KEYRING_COPY ".cnf"};
 	if (directory_judge(restoring, scratch, err))
 		return -1;
 	if (lchown(scratch->dir, scratch->uid, scratch->gid))
 		return error_set(err, OCF_ERR_PERM, "%s cannot be given to the server's user: %s", scratch->dir, strerror(errno));
 	if (dir_make(scratch->data, 0700, scratch->uid, scratch->gid, err) == 0 && restoring_make(restoring, scratch->data, err) == 0)
 		return scratch_server_launch(scratch, err);
-	for (size_t i = 0; i < ARRAY_LENGTH(made); i++)
-		(void)tree_remove(scratch->dir, made[i], NULL);
+	_cleanup_free_ char *dir = word_quoted(scratch->dir);
+	restoring->job->failure = "The restore is incomplete";
+	if (restoring->replay.result.readable && scratch_server_launch(scratch, &(struct error){0}) == 0)
+		job_advise(restoring->job,
+			   "What was applied is kept, with a read-only server on %s. To remove it:\n    kill -9 $(cat %s/pid); rm -r %s",
+			   scratch->socket, dir, dir);
+	else
+		job_advise(restoring->job, "What was unpacked is kept, and no server runs on it. To remove it:\n    rm -r %s", dir);
 	return -1;
 }
 
@@ -147,7 +154,7 @@ static void next_print(const struct database *database, const struct restoring *
 	const struct record *record = &database->record;
 	const char *here = restoring->ctx->config.instance.node;
 	_cleanup_free_ char *position = gtid_set_format(restoring->plan.to);
-	printf("%s has the data of %s as of %s.\n", restoring->ctx->config.datadir, restoring->about.database, position);
+	printf("%s has the data of %s as of %s.\n", restoring->ctx->config.datadir, restoring->input.about.database, position);
 	restoring_end_print(restoring);
 	if (database_primary(database)) {
 		printf("This node replicates the rest when it is started:\n    pcs node unstandby %s\n", here);
@@ -180,6 +187,8 @@ int restore_command(struct job *job)
 	if (request->cluster)
 		return restore_cluster(job);
 	job->errors = stderr;
+	if (request->table)
+		return restore_table(job);
 	if (request->empty)
 		return restore_empty(job);
 	if (job_begin(job, request->directory ? 0 : JOB_NAMES_HOLDER) ||
@@ -194,5 +203,5 @@ int restore_command(struct job *job)
 			request->directory);
 	else
 		job_add(job, restore_to_node, &restoring, NULL, "Restore the data into %s", job->ctx.config.datadir);
-	return job_run(job);
+	return job_run(job) ? -1 : restoring_verdict(&restoring);
 }

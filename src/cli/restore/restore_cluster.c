@@ -81,6 +81,30 @@ static int nodes_check(struct job *job, const char *here)
 	return 0;
 }
 
+static int rooms_check(struct job *job, const struct restoring *restoring)
+{
+	const char *elsewhere = job->request->old_data;
+	_cleanup_free_ char *needed = str_printf("%llu", (restoring_bytes(restoring) >> 20) * 21 / 20 + 64ull);
+	if (elsewhere && *elsewhere != '/')
+		return job_fail(job, "--old-data takes an absolute path");
+	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++)
+		if (remote_run(node->name, WORDS("restore_fits", job->ctx.config.datadir, needed, OR_EMPTY(elsewhere)), NULL, &job->err))
+			return elsewhere
+				   ? -1
+				   : error_remedy(&job->err, "To move the present data to another disk first, add --old-data DIRECTORY");
+	return 0;
+}
+
+/* Moves the data of the step's node aside, and from there to the directory of --old-data. */
+static int data_evacuate(const struct job_step *step)
+{
+	struct job *job = step->job;
+	_cleanup_free_ char *saved = in_datadir(&job->ctx, OWN_DAMAGED);
+	return node_empty(step)
+		   ? -1
+		   : remote_run_long(step->node, WORDS("saved_data_move", saved, job->request->old_data, step->node), &job->err);
+}
+
 /* Tells whether the database's archive has a history and fails source_check(). An archive that cannot be opened is not foreign. */
 static bool archive_is_foreign(const struct database *database, struct error *why)
 {
@@ -134,7 +158,7 @@ static void seed_write(void *data)
 	const struct seed *seed = data;
 	_cleanup_free_ char *position = gtid_set_format(seed->restoring->plan.to);
 	close(seed->pipe[0]);
-	(void)backup_of_prepared(seed->restoring->ctx, seed->restoring->about, position, seed->pipe[1], &(struct error){0});
+	(void)backup_of_prepared(seed->restoring->ctx, seed->restoring->input.about, position, seed->pipe[1], &(struct error){0});
 }
 
 /* Sends the restored data to the step's node, into its empty data directory. */
@@ -179,7 +203,7 @@ static int database_start(const struct job_step *step)
 {
 	struct job *job = step->job;
 	const struct record record = job->database->record;
-	if (meta_set(job, "target-role", "Started"))
+	if (meta_set(job, "target-role", NULL))
 		return -1;
 	if (record.mode == RECORD_ALONE && !str_equal(record.primary, step->node) && database_node(job->database, record.primary) &&
 	    (job_wait(job, record.primary, why_not_reported_empty, START_MS) ||
@@ -205,13 +229,20 @@ static void steps_add(struct job *job, struct restoring *restoring, bool archive
 {
 	const struct config *config = &job->ctx.config;
 	job_leaves(job, "The database runs as before. " JOB_AGAIN);
-	job_add(job, data_prepare, restoring, NULL, "Restore the data on this node, while the database keeps running");
+	if (!job->request->old_data)
+		job_add(job, data_prepare, restoring, NULL, "Restore the data on this node, while the database keeps running");
 	job_leaves(job, "The database is stopped, and no data is lost. " JOB_AGAIN);
 	job_add(job, database_stop, NULL, NULL, "Stop the database on all nodes");
+	for (size_t i = 0; job->request->old_data && i < job->database->count; i++)
+		job_add(job, data_evacuate, NULL, job->database->nodes[i].name, "Move the data of %s to %s", job->database->nodes[i].name,
+			job->request->old_data);
+	if (job->request->old_data)
+		job_add(job, data_prepare, restoring, NULL, "Restore the data on this node");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
 		if (str_equal(node->name, config->instance.node))
 			continue;
-		job_add(job, node_empty, NULL, node->name, "Move the data of %s aside", node->name);
+		if (!job->request->old_data)
+			job_add(job, node_empty, NULL, node->name, "Move the data of %s aside", node->name);
 		/* With that durability the first commit waits for a replica, and no copy of files ends while a commit waits. MariaDB's dump
 		 * would, but it cannot carry a prepared XA transaction. */
 		if (config->durability == DURABILITY_MAJORITY)
@@ -235,15 +266,15 @@ int restore_cluster(struct job *job)
 		return job_misused(job);
 	}
 	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED) || restoring_open(&restoring, job) ||
-	    nodes_check(job, job->ctx.config.instance.node) || restoring_fits(&restoring, job->ctx.config.datadir, &job->err))
+	    nodes_check(job, job->ctx.config.instance.node) || rooms_check(job, &restoring))
 		return -1;
 	bool archives = source_directory(job->database) && !archive_is_foreign(job->database, &why);
-	job_say("ALL NODES go back to that. Clients lose what was written later. The nodes' present data is kept in %s/" OWN_DAMAGED ".",
-		job->ctx.config.datadir);
+	job_say("ALL NODES go back to that. Clients lose what was written later. The nodes' present data is kept in %s%s.",
+		job->request->old_data ? job->request->old_data : job->ctx.config.datadir, job->request->old_data ? "" : "/" OWN_DAMAGED);
 	steps_add(job, &restoring, archives);
 	if (job_run(job))
 		return -1;
 	if (!archives && archive_is_foreign(job->database, &why))
 		job_say("Nothing is archived: %s", why.sentence);
-	return job_say("Done: the cluster is restored.");
+	return restoring_verdict(&restoring) ? -1 : job_say("Done: the cluster is restored.");
 }

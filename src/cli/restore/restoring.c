@@ -1,21 +1,27 @@
 #include "cli/restore/restoring.h"
 
-#include <errno.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/wait.h"
 #include "cli/restore/source.h"
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
 #include "cli/view/judge.h"
-#include "core/dialect/dialect_text.h"
+#include "core/archive/event_summary.h"
+#include "core/setup/setup_words.h"
 #include "io/clock.h"
-#include "run/backup/backup.h"
+#include "run/archive/archive_backups.h"
+#include "run/backup/backup_place.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
+#include "run/provision/keyring.h"
+#include "run/provision/scratch_server.h"
+#include "run/server/server_options.h"
+#include "run/storage/storage.h"
 
 /* Parses the GTID of exactly one transaction, or returns NULL. On MariaDB the result stands for all transactions up to that one. */
 static struct gtid_set *transaction_parse(enum gtid_flavour flavour, const char *text)
@@ -48,49 +54,67 @@ static void plan_print(const struct plan *plan, bool behind)
 		job_say("This history has everything up to %s.", moment_format(plan->history->until_s).text);
 }
 
-static int plan_choose(struct restoring *restoring, const struct request *request, const struct database *database, struct error *err)
+/* Reads the request's moment into restoring->target, and opens the archive. */
+static int target_take(struct restoring *restoring, const struct request *request, struct error *err)
 {
 	enum gtid_flavour flavour = restoring->ctx->dialect->from.flavour;
-	_cleanup_gtid_ struct gtid_set *before = request->before ? transaction_parse(flavour, request->before) : NULL;
-	struct target target = {.before = before};
-	bool behind;
-	if (request->before && !before)
+	struct target *target = &restoring->target;
+	target->before = restoring->before = request->before ? transaction_parse(flavour, request->before) : NULL;
+	target->attempts = &restoring->attempts;
+	if (request->before && !target->before)
 		return error_set(err, OCF_ERR_ARGS, "--before takes the GTID of one transaction, such as %s. To look for it: systole find",
 				 flavour == GTID_FLAVOUR_MARIADB ? "0-1-42" : "UUID:42");
-	if (source_history(request, &target.history, err) || (request->until && time_take(request->until, &target.until_s, err)) ||
-	    source_open(request, database, target.until_s ? target.until_s : UINT64_MAX, &restoring->archive, &behind, err) ||
-	    plan_make(&restoring->archive, &target, &restoring->plan, err))
+	if (request->until && (flavour == GTID_FLAVOUR_MARIADB || restoring->ctx->dialect->from.major < 8))
+		job_say("This server logs no time of commit, so a statement that was running then may be included. --before is exact.");
+	if (source_history(request, &target->history, err) || (request->until && time_take(request->until, &target->until_s, err)) ||
+	    (request->backup && moment_parse(request->backup, clock_wall_s(), &target->backup_s, err)))
 		return -1;
-	plan_print(&restoring->plan, behind || restoring->plan.history != archive_newest(&restoring->archive));
+	return source_open(request, restoring->job->database, target->until_s ? target->until_s : UINT64_MAX, &restoring->archive,
+			   &restoring->behind, err);
+}
+
+static int omissions_take(const char *list, struct omissions *without, struct error *err)
+{
+	for (const char *at = list; at && *(at += strspn(at, ", "));) {
+		const char *begin = at;
+		for (bool quoted = false; *at && (quoted || *at != ','); at++)
+			quoted ^= *at == '`';
+		_cleanup_free_ char *typed = str_ndup(begin, (size_t)(at - begin));
+		_cleanup_(table_clear) struct table table = table_typed(typed, NULL);
+		if (!table.name)
+			return error_set(err, OCF_ERR_ARGS, "--without takes SCHEMA.TABLE, and '%.100s' is not that", typed);
+		omissions_add(without, OMISSION_NAMED, table.schema, table.name);
+	}
 	return 0;
 }
 
-static int server_judge(const struct context *ctx, const struct backup *about, struct error *err)
+static int keyring_check(struct context *ctx, const char *file, struct error *err)
 {
-	_cleanup_free_ char *out = NULL;
-	struct server_version here;
-	if (program_run(&(struct program){.argv = WORDS(ctx->config.binary, "--no-defaults", "--version"), .ret_output = &out}, err))
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_(keyring_clear) struct keyring keyring = {0};
+	_cleanup_(file_unmap) struct file_map keys = {0};
+	if (file_map(file, &keys, err) || server_options(ctx, &options, err) || keyring_find(ctx, &options, &keyring, err))
 		return -1;
-	const struct server_version *from = &about->server;
-	if (!server_version_parse(out ? out : "", &here))
-		return error_set(err, OCF_ERR_INSTALLED, "%s does not print its version", ctx->config.binary);
-	return backup_fits(about, &here)
+	return keyring.file
 		   ? 0
-		   : error_set(err, OCF_ERR_INSTALLED,
-			       "it was taken from %s %u.%u.%u, and here is %s %u.%u.%u, which cannot read it: restore it with the version "
-			       "that took it, and upgrade afterwards",
-			       from->flavour == GTID_FLAVOUR_MARIADB ? "MariaDB" : "MySQL", from->major, from->minor, from->patch,
-			       here.flavour == GTID_FLAVOUR_MARIADB ? "MariaDB" : "MySQL", here.major, here.minor, here.patch);
+		   : error_set(err, OCF_ERR_ARGS, "--keyring is for MySQL with a keyring file. Configure the keys in %s as on the nodes",
+			       ctx->config.config);
 }
 
-static int input_open(struct restoring *restoring, const char *file, struct error *err)
+/* Takes a lock of this node. A command that a person has typed first ends an automatic backup that has it. */
+static int local_lock_take(struct job *job, const char *path, int *ret_fd)
 {
-	struct stat st;
-	restoring->input = str_equal(file, "-") ? stdin : fopen(file, "re");
-	if (!restoring->input)
-		return error_set(err, OCF_ERR_ARGS, "%s cannot be read: %s", file, strerror(errno));
-	restoring->size = fstat(fileno(restoring->input), &st) == 0 && S_ISREG(st.st_mode) ? (uint64_t)st.st_size : 0;
-	return backup_open(fileno(restoring->input), &restoring->about, err) ? -1 : server_judge(restoring->ctx, &restoring->about, err);
+	struct context *ctx = &job->ctx;
+	if (proc_lock(path, ret_fd, &job->err) == 0)
+		return 0;
+	ctx->deadline_ms = clock_now_ms() + WAIT_ANSWER_MS;
+	if (job->request->if_due || !detached_runs(ctx->backup_marker) || detached_kill(ctx, ctx->backup_marker, &job->err))
+		return -1;
+	job_say("The automatic backup or verification on this node is ended, and will be repeated.");
+	for (struct wait wait = {.limit_ms = WAIT_SOON_MS}; wait_more(&wait);)
+		if (proc_lock(path, ret_fd, &job->err) == 0)
+			return 0;
+	return -1;
 }
 
 static int context_take(struct restoring *restoring, struct error *err)
@@ -99,7 +123,7 @@ static int context_take(struct restoring *restoring, struct error *err)
 	if (context_find_dialect(ctx, err) || data_is_together(ctx, err) ||
 	    account_ids(ctx->config.user, ctx->config.group, &restoring->uid, &restoring->gid, err) || store_make(ctx, STORE_BOOT, err))
 		return -1;
-	restoring->locked = proc_lock(ctx->restore_lock, &restoring->lock, err) == 0;
+	restoring->locked = local_lock_take(restoring->job, ctx->restore_lock, &restoring->lock) == 0;
 	/* A backup may be taken here at the same time. */
 	str_set(&ctx->backup_count_file, ctx->restore_count_file);
 	return restoring->locked ? 0 : error_wrap(err, "another restore is running on this node");
@@ -112,8 +136,8 @@ static int identity_judge(const struct restoring *restoring, const struct reques
 {
 	const struct archive *archive = &restoring->archive;
 	bool owned = restoring->plan.history && restoring->plan.history->number >= archive->owned_from;
-	bool seeds = !request->directory && !request->cluster && !request->verify && database_primary(database);
-	unsigned long long own = source_identity(database).database, its = restoring->about.identity;
+	bool seeds = !request->directory && !request->cluster && !request->table && !restoring->replay.checks && database_primary(database);
+	unsigned long long own = source_identity(database).database, its = restoring->input.about.identity;
 	if (!its && owned)
 		its = archive->owner.database;
 	if (!its && own)
@@ -129,22 +153,77 @@ static int identity_judge(const struct restoring *restoring, const struct reques
 	return 0;
 }
 
+/* Opens the plan's backup, or the request's file. A dry run reads all of it, and so does a restore that moves the old data first. */
+static int input_open(struct restoring *restoring, struct error *err)
+{
+	const struct request *request = restoring->job->request;
+	const struct plan *plan = &restoring->plan;
+	_cleanup_free_ char *path = plan->history ? archive_backup_path(plan->history, plan->backup_s) : str_dup(request->file);
+	if (backup_input_open(&restoring->input, restoring->ctx, path, plan->history, err) ||
+	    identity_judge(restoring, request, restoring->job->database, err))
+		return -1;
+	bool checks = request->dry_run || (request->old_data && !str_equal(path, "-"));
+	return checks ? backup_input_read(&restoring->input, restoring->ctx, NULL, NULL, err) : 0;
+}
+
+/* Replaces the plan by one with the next backup, after the failure `why`, and says so. Returns false if there is none. */
+static bool plan_replace(struct restoring *restoring, const struct error *why)
+{
+	const struct request *request = restoring->job->request;
+	struct plan plan;
+	if (request->file || request->backup || restoring->replay.checks || storage_check(NULL))
+		return false;
+	for (size_t tried = 0; tried < restoring->attempts.count;) {
+		tried = restoring->attempts.count;
+		if (plan_make(&restoring->archive, &restoring->target, &plan, &(struct error){0}))
+			continue;
+		job_say("That has failed: %s. Another backup is tried.", why->sentence);
+		plan_clear(&restoring->plan);
+		restoring->plan = plan;
+		plan_print(&plan, restoring->behind);
+		return true;
+	}
+	return false;
+}
+
+static int plan_choose(struct restoring *restoring, struct error *err)
+{
+	if (target_take(restoring, restoring->job->request, err))
+		return -1;
+	restoring->archive_at_fault = plan_make(&restoring->archive, &restoring->target, &restoring->plan, err) != 0;
+	restoring->behind |= restoring->attempts.history != archive_newest(&restoring->archive);
+	if (restoring->archive_at_fault)
+		return plan_replace(restoring, err) ? 0 : -1;
+	plan_print(&restoring->plan, restoring->behind);
+	return 0;
+}
+
 int restoring_open(struct restoring *restoring, struct job *job)
 {
 	const struct request *request = job->request;
-	const struct database *database = job->database;
 	struct error *err = &job->err;
+	restoring->job = job;
 	restoring->ctx = &job->ctx;
-	if (job_context(job, true) || context_take(restoring, err) || (!request->file && plan_choose(restoring, request, database, err)))
+	restoring->replay.keyring = request->keyring;
+	restoring->replay.accepts_inexact = request->force;
+	if (job_context(job, job->database->count) || omissions_take(request->without, &restoring->replay.without, err) ||
+	    context_take(restoring, err) || (request->keyring && keyring_check(restoring->ctx, request->keyring, err)) ||
+	    (!request->file && plan_choose(restoring, err)))
 		return -1;
-	_cleanup_free_ char *file =
-	    request->file ? str_dup(request->file) : archive_backup_path(restoring->plan.history, restoring->plan.backup_s);
-	return input_open(restoring, file, err) ? -1 : identity_judge(restoring, request, database, err);
+	while (input_open(restoring, err))
+		if (err->code != OCF_ERR_GENERIC || !plan_replace(restoring, err))
+			return -1;
+	return 0;
+}
+
+uint64_t restoring_bytes(const struct restoring *restoring)
+{
+	return restoring->input.bytes + 2 * restoring->plan.bytes;
 }
 
 int restoring_fits(const struct restoring *restoring, const char *dir, struct error *err)
 {
-	return space_check(dir, restoring->size + 2 * restoring->plan.bytes, "the backup", err);
+	return space_check(dir, restoring_bytes(restoring), "the backup", err);
 }
 
 static int archive_apply(struct restoring *restoring, const char *data, struct error *err)
@@ -164,25 +243,110 @@ static int archive_apply(struct restoring *restoring, const char *data, struct e
 	return rc;
 }
 
-int restoring_make(void *context, const char *data, struct error *err)
+static int attempt_run(struct restoring *restoring, const char *data, struct error *err)
 {
-	struct restoring *restoring = context;
+	const struct replay *replay = &restoring->replay;
 	struct plan *plan = &restoring->plan;
-	struct progress progress;
+	_cleanup_gtid_ struct gtid_set *position = NULL;
 	if (program_verbose)
 		job_say("Unpacking the backup ...");
-	progress_begin(&progress, restoring->ctx, restoring->size);
-	_cleanup_gtid_ struct gtid_set *position = backup_unpack(restoring->ctx, &restoring->about, fileno(restoring->input), data, err);
-	progress_end(&progress);
-	if (!position)
+	if (backup_input_read(&restoring->input, restoring->ctx, data, &position, err))
 		return -1;
 	if (!plan->history)
 		*plan = (struct plan){.from = gtid_set_copy(position), .to = gtid_set_copy(position)};
 	if (gtid_set_compare(position, plan->from) != GTID_EQUAL)
 		return error_set(err, OCF_ERR_GENERIC, "the backup was replaced meanwhile");
 	/* Only a server can tell that the backup has nothing of what is to be left out. */
-	bool needs_server = plan->count || *plan->next.gtid || restoring->replay.accounts || restoring->replay.checks;
+	bool needs_server = plan->count || *plan->next.gtid || replay->accounts || replay->checks || replay->use || replay->keyring ||
+			    restoring->job->request->directory;
 	return needs_server ? archive_apply(restoring, data, err) : 0;
+}
+
+static void ways_advise(const struct restoring *restoring)
+{
+	const struct replay_result *result = &restoring->replay.result;
+	const char *keys = restoring->input.about.keys;
+	struct job *job = restoring->job;
+	_cleanup_free_ char *plain = printable_line(result->obstacle.table, strlen(result->obstacle.table)), *table = word_quoted(plain);
+	if (result->logged && !result->applied)
+		job_advise(job, "The second server's log is %s.", restoring->ctx->restore_log);
+	if (result->lacks_key || (*keys && !result->readable && strcasestr(job->err.sentence, "key")))
+		job_advise(job, "Encrypted tables need the keys of %s. Run this there, or %s.",
+			   *keys ? keys : "the node that took the backup",
+			   restoring->ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL ? "name a copy of them with --keyring FILE"
+										       : "copy them to the same path");
+	if (result->applied || restoring->replay.checks)
+		return;
+	if (*plain)
+		job_advise(job, "To restore everything but that table, add:\n    --without %s%s%s", OR_EMPTY(job->request->without),
+			   job->request->without ? "," : "", table);
+	if (*result->obstacle.gtid)
+		job_advise(job, "To end just before that transaction, use:\n    --before %s", result->obstacle.gtid);
+	if (*result->inexact.sentence)
+		job_advise(job, "To take the data as it comes, add --force.");
+	if (restoring->plan.history && restoring->plan.history->backup_count > restoring->attempts.count)
+		job_advise(job, "To begin with another backup of `systole backups`, add --backup TIME.");
+}
+
+/* Deletes what a failed attempt has made in `data`, and checks the room for the next. */
+static int data_renew(struct restoring *restoring, const char *data, struct error *err)
+{
+	_cleanup_free_ char *home = str_ndup(data, (size_t)(strrchr(data, '/') - data));
+	restoring->replay.result = (struct replay_result){0};
+	if (tree_remove(home, SCRATCH_DATA, err) || dir_make(data, 0700, restoring->uid, restoring->gid, err) || input_open(restoring, err))
+		return -1;
+	return restoring_fits(restoring, data, err);
+}
+
+int restoring_make(void *context, const char *data, struct error *err)
+{
+	struct restoring *restoring = context;
+	const struct replay_result *result = &restoring->replay.result;
+	for (struct obstacle before = {0}; attempt_run(restoring, data, err);) {
+		bool repeats = *before.gtid && str_equal(before.gtid, result->obstacle.gtid);
+		before = result->obstacle;
+		restoring->archive_at_fault = true;
+		if (repeats || result->applied || err->code == OCF_ERR_CONFIGURED || !plan_replace(restoring, err) ||
+		    data_renew(restoring, data, err)) {
+			ways_advise(restoring);
+			return -1;
+		}
+	}
+	return 0;
+}
+
+const char *scratch_place(const struct database *database)
+{
+	const char *own = getenv("TMPDIR"), *configured = env_get(database->parameters, "OCF_RESKEY_backup_tmpdir");
+	return !str_empty(own) ? own : !str_empty(configured) ? configured : "/var/tmp";
+}
+
+int restoring_in_scratch_place(const struct job_step *step)
+{
+	struct restoring *restoring = step->data;
+	struct context *ctx = restoring->ctx;
+	struct error *err = &step->job->err;
+	const char *place = scratch_place(step->job->database);
+	int lock = -1;
+	if (local_lock_take(step->job, ctx->backup_lock, &lock))
+		return error_wrap(err, "a backup is being taken here");
+	bool fits = restoring_fits(restoring, place, err) == 0;
+	_cleanup_free_ char *dir = fits ? backup_place_make(ctx, place, restoring->uid, restoring->gid, err) : NULL,
+			    *data = dir ? str_printf("%s/" SCRATCH_DATA, dir) : NULL;
+	int rc = !data || dir_make(data, 0700, restoring->uid, restoring->gid, err) ? -1 : restoring_make(restoring, data, err);
+	(void)backup_place_remove(ctx, NULL);
+	close(lock);
+	return fits ? rc : error_remedy(err, "Set TMPDIR to another directory");
+}
+
+int restoring_verdict(const struct restoring *restoring)
+{
+	struct job *job = restoring->job;
+	if (!*restoring->replay.result.inexact.sentence)
+		return 0;
+	job->failure = "Restored, but not exactly";
+	job->status = 3;
+	return job_fail(job, "%s. Later transactions may be affected too", restoring->replay.result.inexact.sentence);
 }
 
 void restoring_end_print(const struct restoring *restoring)
@@ -192,14 +356,25 @@ void restoring_end_print(const struct restoring *restoring)
 	if (plan->count)
 		job_say("The data ends with transaction %s, of %s.", plan->last.gtid, moment_format(plan->last.time_s).text);
 	else
-		job_say("The data is that of the backup: %s, as %s had it on %s.", position, restoring->about.node,
-			moment_format(restoring->about.taken_s).text);
+		job_say("The data is that of the backup: %s, as %s had it on %s.", position, restoring->input.about.node,
+			moment_format(restoring->input.about.taken_s).text);
+	const struct request *request = restoring->job->request;
+	const struct replay_result *result = &restoring->replay.result;
+	if (request->table)
+		return;
+	if (*result->emptied)
+		job_say("MEMORY tables are empty, as after a restart: %s.", result->emptied);
+	if (request->without)
+		job_say("Left out: %s.", request->without);
+	if (*result->events && (request->directory || (request->cluster && !restoring->ctx->config.manage_events)))
+		job_say("These events are disabled, as on a replica. Enable them where they are to run: %s.", result->events);
 }
 
 void restoring_clear(struct restoring *restoring)
 {
-	if (restoring->input && restoring->input != stdin)
-		fclose(restoring->input);
+	backup_input_clear(&restoring->input);
+	omissions_clear(&restoring->replay.without);
+	gtid_set_free(restoring->before);
 	if (restoring->locked)
 		close(restoring->lock);
 	plan_clear(&restoring->plan);

@@ -2,38 +2,49 @@
 #ifndef SYSTOLE_CLI_RESTORE_RESTORING_H
 #define SYSTOLE_CLI_RESTORE_RESTORING_H
 
-#include <stdio.h>
-
 #include "cli/job/job.h"
+#include "cli/restore/backup_input.h"
 #include "core/backup/backup.h"
 #include "run/archive/archive.h"
 #include "run/archive/plan.h"
-#include "run/archive/replay.h"
+#include "run/restore/replay.h"
 
 /* Zeroed at first. */
 struct restoring {
+	struct job *job;
 	struct context *ctx; /* the job's */
 	bool locked;
 	int lock;
 	uid_t uid; /* the server's */
 	gid_t gid;
 	struct archive archive;
-	struct plan plan; /* of a FILE: without a history, and filled in when it is unpacked */
-	FILE *input;
-	struct backup about;
-	uint64_t size; /* of the backup; 0: not known */
+	struct gtid_set *before;
+	struct target target;
+	struct attempts attempts;
+	bool behind;	       /* the plan's history does not reach the present */
+	bool archive_at_fault; /* an error has come from reading or applying it */
+	struct plan plan;      /* of a FILE: without a history, and filled in when it is unpacked */
+	struct backup_input input;
 	struct replay replay;
 };
 
 /* Chooses and opens the backup that the request names; from an archive, for which it may wait, it also plans and prints the transactions.
  * Opens job->ctx and takes this node's restore lock. Refuses an unfit server version, and what identity_judge() refuses. */
 int restoring_open(struct restoring *restoring, struct job *job);
-/* Checks that the directory's file system has room for the backup, and twice for the transactions: as relay log, and as data. */
+/* Returns the room that the restore needs: for the backup, and twice for the transactions, as relay log and as data. */
+uint64_t restoring_bytes(const struct restoring *restoring);
 int restoring_fits(const struct restoring *restoring, const char *dir, struct error *err);
 /* Unpacks the backup into `data`, an empty directory of the server's user. If needed, a scratch server then applies the archive's
- * transactions, checks tables and sets accounts. The context is a struct restoring, after restoring_open(). */
+ * transactions, checks tables and sets accounts. The context is a struct restoring, after restoring_open(). If that fails, it tries
+ * older backups, and at last adds the ways on to the job's advice. */
 int restoring_make(void *context, const char *data, struct error *err);
-/* Prints the transaction and the time with which the restored data ends. */
+/* Runs restoring_make() for the step's data in scratch_place(), and removes that copy. Refuses without room, or during a backup here. */
+int restoring_in_scratch_place(const struct job_step *step);
+/* Returns the directory for a temporary copy of the data. The archive is not used, because the server's user may have no access there. */
+const char *scratch_place(const struct database *database);
+/* Ends a restore that has succeeded: returns 0, or fails with exit status 3 if a table may be wrong. */
+int restoring_verdict(const struct restoring *restoring);
+/* Prints the transaction and the time with which the restored data ends, and what it lacks. */
 void restoring_end_print(const struct restoring *restoring);
 void restoring_clear(struct restoring *restoring);
 

@@ -1,5 +1,7 @@
 #include "cli/restore/source.h"
 
+#include <string.h>
+
 #include "base/parse.h"
 #include "cli/job/local_node.h"
 #include "cli/job/wait.h"
@@ -10,10 +12,13 @@
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/parameters.h"
+#include "run/storage/storage.h"
 
 enum {
 	ROUND_MS = 15000,
-	LOOK_MS = 250,
+	LOOK_MS = 50,
+	REMOTE_LOOK_MS = 1000,
+	ASK_AGAIN_S = 5,
 };
 
 const char *source_directory(const struct database *database)
@@ -71,27 +76,58 @@ static bool is_complete(const struct archive *archive, uint64_t needed_s)
 	return newest && newest->until_s >= needed_s;
 }
 
+void source_hurry(const struct database *database)
+{
+	static uint64_t asked_s;
+	const char *dir = source_directory(database);
+	if (!path_is_remote(dir)) {
+		if (!archive_has(dir, ARCHIVE_HURRY))
+			(void)archive_put_text(dir, ARCHIVE_HURRY, "", NULL);
+		return;
+	}
+	if (asked_s + ASK_AGAIN_S > clock_wall_s())
+		return;
+	asked_s = clock_wall_s();
+	_cleanup_free_ char *name = str_printf(ARCHIVE_HURRY_ATTRIBUTE, database->name),
+			    *value = str_printf("%llu", (unsigned long long)asked_s);
+	(void)cluster_attr_set(name, value, ATTR_PRIVATE, clock_now_ms() + WAIT_ANSWER_MS, &(struct error){0});
+	cluster_close();
+}
+
+/* Returns the archive that a command reads, without slashes at its end, or NULL. A local directory comes before a remote of that name. */
+static char *place_find(const struct request *request, const struct database *database)
+{
+	const char *dir = request->from ? request->from : source_directory(database);
+	size_t length = dir ? strlen(dir) : 0;
+	while (length > 1 && dir[length - 1] == '/' && dir[length - 2] != ':')
+		length--;
+	bool local = request->from && path_is_remote(dir) && path_exists(dir) == PRESENCE_YES;
+	return dir ? str_printf("%s%.*s", local ? "./" : "", (int)length, dir) : NULL;
+}
+
 int source_open(const struct request *request, const struct database *database, uint64_t needed_s, struct archive *ret, bool *ret_behind,
 		struct error *err)
 {
-	const char *dir = request->from ? request->from : source_directory(database);
+	_cleanup_free_ char *dir = place_find(request, database);
 	bool grows = !request->from && database_primary(database);
 	uint64_t next_s = clock_wall_s() + 1;
+	needed_s = needed_s < next_s ? needed_s : next_s;
 	if (!dir)
 		return error_set(err, OCF_ERR_CONFIGURED, "%s has no archive. To keep one: pcs resource update %s archive=DIRECTORY",
 				 database->name, database->name);
+	bool remote = path_is_remote(dir);
 	/* Also where there is none yet: the primary may be about to begin it, or to claim it. */
-	for (struct wait wait = {ROUND_MS, LOOK_MS, clock_now_ms()};;) {
+	for (struct wait wait = {remote ? 4 * ROUND_MS : ROUND_MS, remote ? REMOTE_LOOK_MS : LOOK_MS, clock_now_ms()};;) {
 		struct error failed = {0};
 		int rc = archive_open(dir, request->from ? NULL : database->name, ret, &failed);
 		if (rc == 0 && !request->from && (rc = source_check(database, ret, &failed))) {
 			grows = grows && !identity_conflicts(ret->owner.cluster, source_identity(database).cluster);
 			archive_clear(ret);
 		}
-		*ret_behind = rc || !is_complete(ret, needed_s < next_s ? needed_s : next_s);
-		if (rc == 0 && *ret_behind && grows && !archive_has(dir, ARCHIVE_HURRY))
-			(void)archive_put_text(dir, ARCHIVE_HURRY, "", NULL);
-		if (!*ret_behind || !grows || !wait_more(&wait))
+		*ret_behind = rc || !is_complete(ret, needed_s);
+		if (rc == 0 && *ret_behind && grows && clock_wall_s() >= needed_s)
+			source_hurry(database);
+		if (!*ret_behind || !grows || storage_check(NULL) || !wait_more(&wait))
 			return rc ? error_set(err, failed.code, "%s", failed.sentence) : 0;
 		if (rc == 0)
 			archive_clear(ret);

@@ -26,6 +26,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "run/server/origins.h"
+#include "run/storage/storage.h"
 #include "run/system/corosync.h"
 #include "run/system/units.h"
 
@@ -130,6 +131,20 @@ static int adoption_take(struct job *job, struct setup *setup)
 	return setup_config(setup, &config, &job->err) ? error_wrap(&job->err, "--adopt") : 0;
 }
 
+/* Adds the parameter archive. With --apply, it refuses a place that this node cannot list. */
+static int archive_take(struct job *job, struct setup *setup)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	_cleanup_(names_clear) struct names names = {0};
+	_cleanup_free_ char *word = str_printf("archive=%s", job->request->archive);
+	if (!*job->request->archive || words_find(&setup->parameters, "archive="))
+		return job_fail(job, "--archive: name the archive, and only once");
+	words_add_one(&setup->parameters, word);
+	if (setup_config(setup, &config, &job->err) || (job->request->apply && storage_list(config.archive, &names, &job->err)))
+		return error_wrap(&job->err, "--archive");
+	return 0;
+}
+
 static int commands_print(struct job *job, const struct setup *setup, const struct setup_way *way)
 {
 	_cleanup_(command_lines_clear) struct command_lines lines = {0};
@@ -184,7 +199,7 @@ int setup_command(struct job *job)
 	if (setup_begin(job, &setup, &way) || answers_take(job, &setup, SETUP_NODES, SETUP_NODES) ||
 	    machines_check(&setup, !way.cib, &job->err) || answers_take(job, &setup, SETUP_FENCING, SETUP_PARAMETERS))
 		return -1;
-	if (request->host && adoption_take(job, &setup))
+	if ((request->host && adoption_take(job, &setup)) || (request->archive && archive_take(job, &setup)))
 		return job_misused(job);
 	if (existing_find(&setup, &existing, &job->err))
 		return -1;

@@ -90,6 +90,15 @@ static int copies_ask(struct job *job, const struct setup *setup, const char *pa
 	return line ? 0 : job_fail(job, "the cluster was not changed: run this again when all nodes have the file");
 }
 
+/* Gives rclone's configuration, if this node has one, to the machines that have none. */
+static int remotes_distribute(const struct setup *setup, struct error *err)
+{
+	_cleanup_(secret_free) char *text = NULL;
+	if (file_read(RCLONE_CONFIG, CREDENTIALS_MAX, &text, err))
+		return -1;
+	return text ? machines_run(setup, SIZE_MAX, WORDS("file_provide", RCLONE_CONFIG, text), err) : 0;
+}
+
 int credentials_distribute(const struct job_step *step)
 {
 	struct job *job = step->job;
@@ -108,6 +117,8 @@ int credentials_distribute(const struct job_step *step)
 		return -1;
 	if (!job->request->ssh)
 		return filled ? copies_ask(job, step->data, path) : 0;
+	if (remotes_distribute(step->data, &job->err))
+		return -1;
 	return machines_run(step->data, SIZE_MAX, WORDS("file_put", path, filled ? filled : text), &job->err);
 }
 

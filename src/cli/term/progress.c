@@ -6,24 +6,40 @@
 
 #include "io/clock.h"
 #include "run/backup/backup.h"
+#include "run/backup/backup_place.h"
 
 #define SHOW_MS 1000
+
+static void line_show(uint64_t done, uint64_t all, const char *unit, uint64_t ms)
+{
+	fprintf(stderr, "\r%llu", (unsigned long long)done);
+	if (all > done)
+		fprintf(stderr, " of %llu", (unsigned long long)all);
+	fprintf(stderr, " %s", unit);
+	if (done && ms >= SHOW_MS) {
+		unsigned long long left_s = all > done ? (all - done) * ms / done / 1000 + 1 : 0;
+		fprintf(stderr, ", %llu%s/s", (unsigned long long)(done * 1000 / ms), str_starts(unit, "MB") ? " MB" : "");
+		if (left_s)
+			fprintf(stderr, ", %llu %s left", left_s < 120 ? left_s : left_s / 60, left_s < 120 ? "s" : "min");
+	}
+	fputs("\033[K", stderr);
+}
 
 static void *progress_show(void *data)
 {
 	struct progress *progress = data;
-	uint64_t began_ms = clock_now_ms(), all = progress->all;
+	uint64_t began_ms = clock_now_ms(), streamed_ms = began_ms;
 	while (!clock_posted_within(&progress->end, SHOW_MS)) {
-		uint64_t bytes = backup_counted(progress->count_path), ms = clock_now_ms() - began_ms;
-		if (!bytes) { /* the donor makes a copy first, or has not seen the request yet */
-			fputs("\rwaits for the data\033[K", stderr);
-			began_ms = clock_now_ms();
+		uint64_t now_ms = clock_now_ms(), mb = backup_counted(progress->count_path) >> 20;
+		if (mb) {
+			line_show(mb, progress->all >> 20, "MB", now_ms - streamed_ms);
 			continue;
 		}
-		fprintf(stderr, "\r%llu MB", (unsigned long long)bytes >> 20);
-		if (all > bytes)
-			fprintf(stderr, " of %llu", (unsigned long long)all >> 20);
-		fprintf(stderr, ", %llu MB/s\033[K", (unsigned long long)(bytes * 1000 / (ms + 1)) >> 20);
+		streamed_ms = now_ms;
+		if ((mb = backup_place_bytes(progress->ctx) >> 20))
+			line_show(mb, progress->all >> 20, "MB in the temporary copy", now_ms - began_ms);
+		else
+			fputs("\rwaits for the data\033[K", stderr);
 	}
 	fputs("\r\033[K", stderr);
 	return NULL;
@@ -31,7 +47,7 @@ static void *progress_show(void *data)
 
 void progress_begin(struct progress *progress, const struct context *ctx, uint64_t all)
 {
-	*progress = (struct progress){.count_path = backup_count_path(ctx), .all = all};
+	*progress = (struct progress){.ctx = ctx, .count_path = backup_count_path(ctx), .all = all};
 	progress->runs = isatty(STDERR_FILENO) && sem_init(&progress->end, 0, 0) == 0 &&
 			 pthread_create(&progress->thread, NULL, progress_show, progress) == 0;
 }
@@ -47,12 +63,14 @@ void progress_end(struct progress *progress)
 
 void progress_count(const char *unit, uint64_t done, uint64_t all)
 {
+	static const char *shown;
+	static uint64_t began_ms;
 	if (!isatty(STDERR_FILENO))
 		return;
-	fputs("\r", stderr);
-	if (unit && all)
-		fprintf(stderr, "%llu of %llu %s", (unsigned long long)done, (unsigned long long)all, unit);
-	else if (unit)
-		fprintf(stderr, "%llu %s", (unsigned long long)done, unit);
-	fputs("\033[K", stderr);
+	began_ms = str_equal(unit, shown) ? began_ms : clock_now_ms();
+	shown = unit;
+	if (unit)
+		line_show(done, all, unit, clock_now_ms() - began_ms);
+	else
+		fputs("\r\033[K", stderr);
 }

@@ -11,6 +11,7 @@
 
 /* A thread that shows how many bytes of a backup have been transferred. */
 struct progress {
+	const struct context *ctx;
 	char *count_path;
 	uint64_t all; /* bytes; 0: not known */
 	sem_t end;
@@ -22,7 +23,7 @@ struct progress {
 void progress_begin(struct progress *progress, const struct context *ctx, uint64_t all);
 void progress_end(struct progress *progress);
 
-/* Replaces a terminal's progress line with "DONE of ALL UNIT", or "DONE UNIT" if `all` is 0. A NULL unit erases the line. */
+/* Replaces a terminal's progress line with "DONE of ALL UNIT", or "DONE UNIT" if `all` is 0, the rate and the time left. A NULL unit erases the line. */
 void progress_count(const char *unit, uint64_t done, uint64_t all);
 
 #endif

@@ -57,10 +57,9 @@ static int backup_age_check(const struct config *config, const struct archiver_s
 	if (!config->backup_max_age_ms || !status->round_s || !status->backup_s ||
 	    !is_older(status->backup_s, config->backup_max_age_ms / 1000, now_s))
 		return 0;
-	return error_because(
-	    err, REASON_ARCHIVE_WITHOUT_BACKUP, OCF_ERR_GENERIC,
-	    "the newest backup is %llu hours old, more than backup_max_age. Check systole-backup.timer, and run: systole backup",
-	    (unsigned long long)((now_s - status->backup_s) / 3600));
+	return error_because(err, REASON_ARCHIVE_WITHOUT_BACKUP, OCF_ERR_GENERIC,
+			     "the newest backup is %llu hours old, more than backup_max_age. Check backup_at, and run: systole backup",
+			     (unsigned long long)((now_s - status->backup_s) / 3600));
 }
 
 int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err)
@@ -71,7 +70,8 @@ int archiver_status_check(const struct config *config, const struct archiver_sta
 	if (!overdue || !(silent || late || (status->failed && !status->primary)))
 		return status->primary && !status->failed ? backup_age_check(config, status, now_s, err) : 0;
 	_cleanup_free_ char *why = !silent && status->failed ? str_dup(status->sentence)
-							     : str_printf("%.300s is slow, or hangs. Check its mount", config->archive);
+							     : str_printf("%.300s is slow, or hangs. Check its %s", config->archive,
+									  path_is_remote(config->archive) ? "network" : "mount");
 	if (!status->primary)
 		return error_because(err, REASON_ARCHIVE_LATE, OCF_ERR_GENERIC, "as the primary this node could not archive: %s", why);
 	uint64_t since_s = status->until_s ? status->until_s : status->since_s;

@@ -19,8 +19,11 @@ enum {
 	MAY_BE_IGNORED = 0x80,
 	NUMBER_DIGITS = 10,
 	SUM_DIGITS = 8,
+	RANGE_MAX = 90, /* characters of a name's GTIDs; an encrypted name has room for 143 in all */
+	CLOCK_SKEW_S = 2,
 };
 #define SUFFIX ".binlog"
+#define FORMAT "1"
 
 void stamp_format(uint64_t time_s, char ret[static STAMP_TEXT])
 {
@@ -53,6 +56,14 @@ uint32_t piece_sum(uint32_t sum, const uint8_t *bytes, size_t size)
 		sum = (uint32_t)crc32(sum, bytes, (uInt)part);
 	}
 	return sum;
+}
+
+uint64_t piece_commit_time(const struct piece *piece, const struct binlog *binlog, uint64_t previous_s)
+{
+	uint64_t time_s = piece->latest_s && binlog->commit_s > piece->latest_s + CLOCK_SKEW_S ? 0 : binlog->commit_s;
+	if (time_s < piece->earliest_s && !(time_s && binlog->commit_known))
+		time_s = piece->earliest_s;
+	return time_s > previous_s ? time_s : previous_s;
 }
 
 void piece_clear(struct piece *piece)
@@ -92,9 +103,11 @@ static void event_add(struct strbuf *out, const uint8_t *head, size_t length, en
 void piece_begin(const struct piece *piece, const uint8_t *head, size_t length, struct strbuf *out)
 {
 	_cleanup_free_ char *before = gtid_set_format(piece->before), *after = gtid_set_format(piece->after),
-			    *note = str_printf("systole-piece=" ARCHIVE_FORMAT " server=%s before=%s after=%s first=%s last=%s time=%llu",
+			    *note = str_printf("systole-piece=" FORMAT
+					       " server=%s before=%s after=%s first=%s last=%s time=%llu earliest=%llu latest=%llu",
 					       gtid_set_flavour(piece->after) == GTID_FLAVOUR_MARIADB ? "MariaDB" : "MySQL", before, after,
-					       piece->first, piece->last, (unsigned long long)piece->time_s);
+					       piece->first, piece->last, (unsigned long long)piece->time_s,
+					       (unsigned long long)piece->earliest_s, (unsigned long long)piece->latest_s);
 	size_t from = out->length + MAGIC_BYTES;
 	strbuf_addn(out, (const char *)head, length - CHECKSUM_BYTES);
 	/* Mark the file as closed, and not as the first after a restart, which would end the sessions. */
@@ -119,7 +132,9 @@ static bool header_fields_parse(const char *line, struct piece *ret)
 	piece.before = gtid_set_parse(flavour, fields_get(&fields, "before"));
 	piece.after = gtid_set_parse(flavour, fields_get(&fields, "after"));
 	piece.time_s = number_or(fields_get(&fields, "time"), UINT64_MAX);
-	bool valid = str_equal(fields_get(&fields, "systole-piece"), ARCHIVE_FORMAT) && gtid_set_reaches(piece.after, piece.before) &&
+	piece.earliest_s = (uint32_t)number_or(fields_get(&fields, "earliest"), 0);
+	piece.latest_s = (uint32_t)number_or(fields_get(&fields, "latest"), 0);
+	bool valid = str_equal(fields_get(&fields, "systole-piece"), FORMAT) && gtid_set_reaches(piece.after, piece.before) &&
 		     piece.time_s <= UINT32_MAX && gtid_copy(fields_get(&fields, "first"), piece.first) &&
 		     gtid_copy(fields_get(&fields, "last"), piece.last);
 	fields_clear(&fields);
@@ -164,15 +179,17 @@ void piece_as_relay(const uint8_t *bytes, size_t size, enum gtid_flavour flavour
 
 /* Builds the file name of a piece. The last GTID is shortened to its number if the rest equals the first GTID. Colons become dashes,
  * because some file systems have none. */
-char *piece_name_format(const struct piece *piece, uint64_t number, uint32_t sum)
+char *piece_name_format(const struct piece *piece, const struct piece_name *parts)
 {
 	char stamp[STAMP_TEXT];
 	size_t shared = strlen(piece->last);
 	while (shared > 0 && !strchr(":-", piece->last[shared - 1]))
 		shared--;
-	stamp_format(piece->time_s, stamp);
-	char *name = str_printf("%0*llu_%s_%s..%s_%0*x" SUFFIX, NUMBER_DIGITS, (unsigned long long)number, stamp, piece->first,
-				piece->last + (strncmp(piece->first, piece->last, shared) ? 0 : shared), SUM_DIGITS, sum);
+	stamp_format(parts->time_s, stamp);
+	_cleanup_free_ char *range =
+	    str_printf("%s..%s", piece->first, piece->last + (strncmp(piece->first, piece->last, shared) ? 0 : shared));
+	char *name = str_printf("%0*llu_%s_%.*s_%0*x" SUFFIX "%s", NUMBER_DIGITS, (unsigned long long)parts->number, stamp, RANGE_MAX,
+				range, SUM_DIGITS, parts->sum, parts->compressed ? PIECE_COMPRESSED : "");
 	for (char *colon = name; (colon = strchr(colon, ':'));)
 		*colon = '-';
 	return name;
@@ -184,8 +201,10 @@ bool piece_name_parse(const char *name, struct piece_name *ret)
 	struct piece_name parsed = {0};
 	const char *at = name;
 	size_t length = strlen(name), end = SUM_DIGITS + strlen(SUFFIX);
+	parsed.compressed = str_equal(strrchr(name, '.'), PIECE_COMPRESSED);
+	length -= parsed.compressed ? strlen(PIECE_COMPRESSED) : 0;
 	if (length < NUMBER_DIGITS + STAMP_TEXT + end || !parse_digits(&at, &parsed.number) || at != name + NUMBER_DIGITS || *at != '_' ||
-	    !(parsed.time_s = stamp_parse(at + 1)) || strcmp(name + length - strlen(SUFFIX), SUFFIX) != 0)
+	    !(parsed.time_s = stamp_parse(at + 1)) || !str_starts(name + length - strlen(SUFFIX), SUFFIX))
 		return false;
 	for (at = name + length - end; at < name + length - strlen(SUFFIX); at++) {
 		const char *digit = strchr(digits, *at);

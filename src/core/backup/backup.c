@@ -10,7 +10,7 @@
 #include "core/dialect/dialect_text.h"
 #include "core/facts/identity.h"
 
-#define FORMAT "1"
+#define SKIPPABLE_FRAME "\x50\x2a\x4d\x18"
 
 static const char *const forms[] = {[BACKUP_UNKNOWN] = "", [BACKUP_STREAM] = "stream", [BACKUP_TREE] = "tar"};
 
@@ -18,9 +18,11 @@ char *backup_format(const struct backup *backup)
 {
 	const struct server_version *v = &backup->server;
 	_cleanup_free_ char *identity = identity_format(&(struct identity){.database = backup->identity});
-	return str_printf("systole-backup=" FORMAT " database=%s%s%s node=%s server=%u.%u.%u%s form=%s taken=%llu", backup->database,
-			  *identity ? "/" : "", identity, backup->node, v->major, v->minor, v->patch,
-			  v->flavour == GTID_FLAVOUR_MARIADB ? "-MariaDB" : "", forms[backup->form], (unsigned long long)backup->taken_s);
+	bool keys = backup->compressed && *backup->keys;
+	return str_printf("systole-backup=%d database=%s%s%s node=%s server=%u.%u.%u%s form=%s taken=%llu%s%s", 1 + backup->compressed,
+			  backup->database, *identity ? "/" : "", identity, backup->node, v->major, v->minor, v->patch,
+			  v->flavour == GTID_FLAVOUR_MARIADB ? "-MariaDB" : "", forms[backup->form], (unsigned long long)backup->taken_s,
+			  keys ? " keys=" : "", keys ? backup->keys : "");
 }
 
 static bool name_take(const char *name, char ret[static 256])
@@ -58,7 +60,9 @@ bool backup_parse(const char *line, struct backup *ret)
 		return false;
 	const char *server = fields_get(&fields, "server"), *taken = fields_get(&fields, "taken");
 	backup.form = form_parse(fields_get(&fields, "form"));
-	bool valid = str_equal(fields_get(&fields, "systole-backup"), FORMAT) && backup.form != BACKUP_UNKNOWN && server && taken &&
+	backup.compressed = str_equal(fields_get(&fields, "systole-backup"), "2");
+	(void)name_take(fields_get(&fields, "keys"), backup.keys);
+	bool valid = (backup.compressed || str_equal(fields_get(&fields, "systole-backup"), "1")) && backup.form && server && taken &&
 		     name_take(fields_get(&fields, "database"), backup.database) && name_take(fields_get(&fields, "node"), backup.node) &&
 		     server_version_parse(server, &backup.server) && parse_u64(taken, 0, INT64_MAX, &backup.taken_s) &&
 		     identity_split(&backup);
@@ -68,8 +72,10 @@ bool backup_parse(const char *line, struct backup *ret)
 	return valid;
 }
 
-char *backup_end_format(const char *sum, const char *position)
+char *backup_end_format(const char *sum, uint64_t bytes, const char *position)
 {
+	if (bytes)
+		return str_printf("sum=%s bytes=%llu position=%s", sum, (unsigned long long)bytes, position);
 	return str_printf("sum=%s position=%s", sum, position);
 }
 
@@ -78,8 +84,14 @@ bool backup_end_parse(const char *line, struct backup_end *ret)
 {
 	static const char first[] = "sum=", second[] = " position=";
 	const char *sum = line + strlen(first), *rest = sum + BACKUP_SUM_TEXT;
-	if (!str_starts(line, first) || strspn(sum, "0123456789abcdef") != BACKUP_SUM_TEXT || !str_starts(rest, second) ||
-	    strpbrk(rest + 1, " \n") || !rest[strlen(second)])
+	if (!str_starts(line, first) || strspn(sum, "0123456789abcdef") != BACKUP_SUM_TEXT)
+		return false;
+	ret->bytes = 0;
+	if (str_starts(rest, " bytes=")) {
+		rest += strlen(" bytes=");
+		(void)parse_digits(&rest, &ret->bytes);
+	}
+	if (!str_starts(rest, second) || strpbrk(rest + 1, " \n") || !rest[strlen(second)])
 		return false;
 	memcpy(ret->sum, sum, BACKUP_SUM_TEXT);
 	ret->sum[BACKUP_SUM_TEXT] = '\0';
@@ -87,31 +99,48 @@ bool backup_end_parse(const char *line, struct backup_end *ret)
 	return true;
 }
 
-bool backup_head(const uint8_t *bytes, size_t size, struct backup *ret)
+void backup_line_add(struct strbuf *out, const char *line, bool compressed)
 {
-	const char *text = (const char *)bytes,
-		   *newline = size ? memchr(text, '\n', size < BACKUP_LINE_MAX ? size : BACKUP_LINE_MAX) : NULL;
-	_cleanup_free_ char *line = newline ? str_ndup(text, (size_t)(newline - text)) : NULL;
-	return line && backup_parse(line, ret);
+	if (compressed)
+		strbuf_add(out, SKIPPABLE_FRAME);
+	for (size_t i = 0; compressed && i < 4; i++)
+		strbuf_addn(out, &(char){(char)((strlen(line) + 1) >> 8 * i)}, 1);
+	strbuf_addf(out, "%s\n", line);
 }
 
-struct gtid_set *backup_position(const uint8_t *bytes, size_t size)
+char *backup_line_read(const uint8_t *bytes, size_t size, bool compressed)
 {
-	const char *text = (const char *)bytes;
+	_cleanup_strbuf_ struct strbuf written = {0};
+	size_t from = compressed ? BACKUP_FRAME_BYTES : 0;
+	if (size <= from)
+		return NULL;
+	_cleanup_free_ char *line = str_ndup((const char *)bytes + from, size - from - 1);
+	backup_line_add(&written, line, compressed);
+	return written.length == size && memcmp(written.text, bytes, size) == 0 ? str_dup(line) : NULL;
+}
+
+bool backup_head(const uint8_t *bytes, size_t size, struct backup *ret)
+{
+	if (size <= BACKUP_FRAME_BYTES)
+		return false;
+	bool framed = *bytes == *SKIPPABLE_FRAME;
+	const uint8_t *newline = memchr(bytes + BACKUP_FRAME_BYTES, '\n', (size < BACKUP_LINE_MAX ? size : BACKUP_LINE_MAX) - BACKUP_FRAME_BYTES);
+	_cleanup_free_ char *line = newline ? backup_line_read(bytes, (size_t)(newline + 1 - bytes), framed) : NULL;
+	if (!line || !backup_parse(line, ret))
+		return false;
+	/* The sum is that of the line as it is written, so nothing else may stand there. */
+	_cleanup_free_ char *written = backup_format(ret);
+	return ret->compressed == framed && (!framed || str_equal(line, written));
+}
+
+bool backup_tail(const uint8_t *bytes, size_t size, struct backup_end *ret)
+{
 	size_t from = size;
-	struct backup about;
-	struct backup_end end;
-	if (!backup_head(bytes, size, &about) || text[size - 1] != '\n')
-		return NULL;
-	/* The data ends with a length of 0. */
-	while (from > 0 && text[from - 1] && size - from < BACKUP_END_MAX)
+	/* A zero precedes the line: of the length that ends the data, or of the frame's length. */
+	while (from > 0 && bytes[from - 1] && size - from < BACKUP_END_MAX)
 		from--;
-	_cleanup_free_ char *last = str_ndup(text + from, size - 1 - from);
-	if (!backup_end_parse(last, &end))
-		return NULL;
-	struct gtid_set *position = gtid_set_parse(about.server.flavour, end.position);
-	free(end.position);
-	return position;
+	_cleanup_free_ char *line = size ? backup_line_read(bytes + from, size - from, false) : NULL;
+	return line && backup_end_parse(line, ret);
 }
 
 /* A stream has a redo log that is yet to be applied, and a backup program reads one format of it. */

@@ -52,6 +52,7 @@ static bool description_read(struct binlog *binlog, const struct event *event)
 		return false;
 	unsigned int algorithm = event->body[event->body_length - 1]; /* 0: none, 1: CRC32 */
 	binlog->checksums = algorithm == 1;
+	binlog->writer = event->server;
 	return algorithm <= 1;
 }
 
@@ -253,7 +254,19 @@ static bool gtid_read(struct binlog *binlog, const struct event *event, uint64_t
 		return true;
 	}
 	transaction_open(binlog, &gtid, standalone, offset);
+	binlog->commit_s = binlog_commit_time(event->type, event->body, event->body_length);
+	binlog->commit_known = binlog->commit_s != 0;
 	return true;
+}
+
+/* Advances the transaction's time to that of an event, unless the commit's is known. A statement adds its duration, except on a replica,
+ * where that includes the lag. */
+static void time_advance(struct binlog *binlog, const struct event *event)
+{
+	bool timed = event->type == EVENT_QUERY && event->server == binlog->writer && event->body_length >= QUERY_BYTES;
+	uint32_t time_s = (uint32_t)(number(event->bytes, 4) + (timed ? number(event->body + 4, 4) : 0));
+	if (!binlog->commit_known && time_s > binlog->commit_s)
+		binlog->commit_s = time_s;
 }
 
 static enum binlog_end file_begin(struct binlog *binlog, const uint8_t *bytes, size_t size)
@@ -291,6 +304,7 @@ static enum binlog_end event_take(struct binlog *binlog, const uint8_t *bytes, s
 	}
 	if (!gtid_read(binlog, &event, from))
 		return BINLOG_TORN;
+	time_advance(binlog, &event);
 	*ret = (struct binlog_event){.type = event.type,
 				     .time_s = (uint32_t)number(event.bytes, 4),
 				     .body = event.body,

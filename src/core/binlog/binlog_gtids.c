@@ -40,7 +40,7 @@ static bool field_is(const uint8_t **at, const uint8_t *end, uint64_t wanted)
 }
 
 /* Version, size, the last field that must be known; then fields, each behind its number: flags, uuid, sequence with a sign, tag. */
-bool binlog_tagged_read(const uint8_t *body, size_t length, struct binlog_gtid *ret)
+static const uint8_t *tagged_read(const uint8_t *body, size_t length, struct binlog_gtid *ret)
 {
 	const uint8_t *at = body, *end = body + length;
 	struct binlog_gtid gtid = {.flavour = GTID_FLAVOUR_MYSQL};
@@ -53,10 +53,32 @@ bool binlog_tagged_read(const uint8_t *body, size_t length, struct binlog_gtid *
 	}
 	if (!read || !field_is(&at, end, 2) || !varying_read(&at, end, &value) || (value & 1) || !field_is(&at, end, 3) ||
 	    !tag_read(&at, end, gtid.tag))
-		return false;
+		return NULL;
 	gtid.sequence = value >> 1;
 	*ret = gtid;
-	return true;
+	return at;
+}
+
+bool binlog_tagged_read(const uint8_t *body, size_t length, struct binlog_gtid *ret)
+{
+	return tagged_read(body, length, ret) != NULL;
+}
+
+/* Reads the microseconds of this server's commit, and those of the original one, which follow if they differ. */
+uint64_t binlog_commit_time(unsigned int type, const uint8_t *body, size_t length)
+{
+	enum { TIME_AT = MYSQL_GTID_BYTES + 17, TIME_BYTES = 7, FIELD_IMMEDIATE = 6, FIELD_ORIGINAL = 7 };
+	const uint64_t more = 1ull << 55;
+	uint64_t micros = 0, id, value;
+	if (type == EVENT_MYSQL_GTID && length >= TIME_AT + TIME_BYTES) {
+		micros = number(body + TIME_AT, TIME_BYTES);
+		value = (micros & more) && length >= TIME_AT + 2 * TIME_BYTES ? number(body + TIME_AT + TIME_BYTES, TIME_BYTES) : 0;
+		micros = value ? value : micros & ~more;
+	}
+	const uint8_t *at = type == EVENT_MYSQL_TAGGED ? tagged_read(body, length, &(struct binlog_gtid){0}) : NULL;
+	while (at && varying_read(&at, body + length, &id) && id <= FIELD_ORIGINAL && varying_read(&at, body + length, &value))
+		micros = id >= FIELD_IMMEDIATE && value ? value : micros;
+	return micros / 1000000;
 }
 
 static void uuid_format(const uint8_t *uuid, char ret[static 37])

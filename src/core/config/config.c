@@ -116,6 +116,34 @@ static int hosts_parse(const struct param *param, const char *value, struct foll
 	return 0;
 }
 
+bool path_is_remote(const char *path)
+{
+	size_t length = strcspn(path, ":/,=");
+	return length && *path != '-' && path[length] == ':' && !str_starts(path + length, "://");
+}
+
+static int archive_check(const struct param *param, char *value, struct error *err)
+{
+	if (*value == '/' ? strstr(value, "/../") != NULL : !path_is_remote(value) || !strchr(value, ':')[1])
+		return param_error(param, strpbrk(value, "=@") ? "..." : value, /* it may have a password */
+				   "expected an absolute path, or REMOTE:PATH with a remote of " RCLONE_CONFIG, err);
+	for (char *last = strchr(value, '\0') - 1; *value != '/' && *last == '/' && last[-1] != ':'; last--)
+		*last = '\0';
+	return 0;
+}
+
+bool backup_time_parse(const char *text, uint64_t *ret_s)
+{
+	uint64_t hour = 2, minute = 0;
+	bool on = true;
+	if (text && !isdigit((unsigned char)*text) && parse_bool(text, &on))
+		text = NULL;
+	if (text && (!parse_digits(&text, &hour) || hour > 23 || *text != ':' || !parse_u64(text + 1, 0, 59, &minute)))
+		return false;
+	*ret_s = on ? hour * 3600 + minute * 60 : BACKUP_AT_OFF;
+	return true;
+}
+
 static int param_store(const struct param *param, const char *value, struct config *config, struct error *err)
 {
 	void *field = (char *)config + param->offset;
@@ -128,6 +156,10 @@ static int param_store(const struct param *param, const char *value, struct conf
 		str_set(field, CERTIFICATES_DIRECTORY);
 	if (param->offset == FIELD(certificate_names) && !certificate_names_valid(value))
 		return param_error(param, value, "expected DNS names or IP addresses without a port, separated by blanks or commas", err);
+	if (param->offset == FIELD(archive) && *value)
+		return archive_check(param, config->archive, err);
+	if (param->offset == FIELD(backup_at) && !backup_time_parse(config->backup_at, &(uint64_t){0}))
+		return param_error(param, value, "expected a time of day such as 02:00, or off", err);
 	if (param->type == PARAM_SYSVARS)
 		return sysvars_parse(param, value, field, err);
 	if (param->type == PARAM_HOSTS)

@@ -227,6 +227,15 @@ const struct param param_table[] = {
      .longdesc = "When a node with data is rebuilt, its old data stays in the data directory, as .systole-set-aside/TIME, until the node "
 		 "is in sync, or replicates on a disk that is nearly full. true: the old data is never removed. Errant transactions are "
 		 "saved as binary logs in any case."},
+    {.name = "prefer_row_format",
+     .type = PARAM_BOOL,
+     .fallback = "false",
+     .offset = FIELD(prefer_row_format),
+     .at_start = true,
+     .reloadable = true,
+     .shortdesc = "Log rows instead of statements",
+     .longdesc = "true: the server gets binlog_format=ROW, unless its option file names a format. Temporary and MEMORY tables then "
+		 "cannot spoil a restore, and systole find counts rows. systole setup sets it for a new database."},
     {.name = "manage_events",
      .type = PARAM_BOOL,
      .fallback = "false",
@@ -262,15 +271,15 @@ const struct param param_table[] = {
      .longdesc = "While all binary logs of a server together are larger than this, the expiry in the option file applies although a node "
 		 "is missing. In bytes, or with K, M, G or T. 0: no limit."},
     {.name = "archive",
-     .type = PARAM_PATH,
+     .type = PARAM_STRING,
      .fallback = "",
      .offset = FIELD(archive),
      .reloadable = true,
-     .shortdesc = "Directory for backups and binary logs",
-     .longdesc =
-	 "A directory that all nodes share. The primary archives its binary logs there, and systole backup puts backups beside them, "
-	 "so that systole restore can go back to any second since the oldest backup (point-in-time recovery). Binary logs do not "
-	 "expire before they are archived, unless their disk is nearly full. A slow or missing directory delays no commit."},
+     .shortdesc = "Where backups and binary logs are kept",
+     .longdesc = "A directory that all nodes share, or REMOTE:PATH on an rclone remote, such as S3 or SFTP. The primary archives its "
+		 "binary logs there, and a replica puts a backup beside them each night, so that systole restore can go back to any "
+		 "second since the oldest backup (point-in-time recovery). Binary logs do not expire before they are archived, unless "
+		 "their disk is nearly full. A slow or missing archive delays no commit."},
     {.name = "archive_within",
      .type = PARAM_DURATION,
      .fallback = "60s",
@@ -288,7 +297,31 @@ const struct param param_table[] = {
      .longdesc =
 	 "After each backup into the archive, older backups than these are removed, and so are the binary logs that none of the "
 	 "kept backups needs. Extra backups do not shorten the time that can be restored: one backup a day is also kept, as far back "
-	 "as this many nightly backups would reach. 0: nothing is ever removed."},
+	 "as this many nightly backups would reach. 0: nothing is ever removed, unless backups_kept_for is set."},
+    {.name = "backups_kept_for",
+     .type = PARAM_DURATION,
+     .fallback = "0",
+     .offset = FIELD(backups_kept_ms),
+     .reloadable = true,
+     .shortdesc = "How far back a restore must reach",
+     .longdesc = "Backups and binary logs stay while they are needed to go back this far, such as 30d, even beyond backups_kept. With "
+		 "backups_kept=0, only their age counts."},
+    {.name = "backup_at",
+     .type = PARAM_STRING,
+     .fallback = "",
+     .offset = FIELD(backup_at),
+     .reloadable = true,
+     .shortdesc = "Time of the nightly backup",
+     .longdesc = "The local time at which a node takes a backup into the archive, such as 03:30. Unset, it is 02:00, but a schedule of "
+		 "your own from an earlier release is respected. off: no backup is taken or verified automatically."},
+    {.name = "backup_tmpdir",
+     .type = PARAM_PATH,
+     .fallback = "/var/tmp",
+     .offset = FIELD(backup_tmpdir),
+     .reloadable = true,
+     .shortdesc = "Directory for a temporary copy of the data",
+     .longdesc = "A backup of MySQL, a verification and the restore of one table need room for a copy of the data there. For a command "
+		 "that you run, TMPDIR comes first."},
     {.name = "backup_max_age",
      .type = PARAM_DURATION,
      .fallback = "30h",

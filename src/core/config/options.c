@@ -563,6 +563,8 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	const char *format = user_options_get(options, "binlog_format");
 	if (format && (strcasecmp(format, "STATEMENT") == 0 || strcmp(format, "1") == 0))
 		argv_add(&argv, str_dup("--binlog-format=MIXED"));
+	if (!format && config->prefer_row_format && dialect->from.flavour == GTID_FLAVOUR_MARIADB)
+		argv_add(&argv, str_dup("--binlog-format=ROW"));
 	/* CLONE refuses less, and sample files of long ago have 1M. */
 	const char *packet = user_options_get(options, "max_allowed_packet");
 	uint64_t bytes;

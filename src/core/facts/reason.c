@@ -388,14 +388,14 @@ static const struct {
 	"These nodes had this database before. Make them [forget it](../how-to/uninstall.md#forgetting-a-resource)."},
     [REASON_ARCHIVE_LATE] = {"archive-late", SEVERITY_WARNING, CONDITION_NONE, TOPIC_ARCHIVE,
 	"\"the archive is N s behind: ...\", \"as the primary this node could not archive: ...\"",
-	"The directory of the parameter `archive` is slow, full or not mounted, or it belongs to another database or cluster. "
+	"The place of the parameter `archive` is slow, full, unreachable or not mounted, or it belongs to another database or cluster. "
 	"Clients are not affected, and binary logs are kept until "
 	"their own disk is nearly full. Fix the directory, and the archive catches up by itself."},
     [REASON_ARCHIVE_WITHOUT_BACKUP] = {"archive-without-backup", SEVERITY_WARNING, CONDITION_NONE, TOPIC_ARCHIVE,
 	"\"the archive has no backup yet, ...\", \"history N of the archive has no backup yet (...), ...\", "
-	"\"the newest backup is N hours old, ...\"",
+	"\"the newest backup is N hours old, ...\", \"a backup has failed its verification\"",
 	"Binary logs can be applied only to a backup of the same history, and the older it is, the longer a restore takes. "
-	"Take one with `systole backup`."},
+	"A node takes one by itself, unless `backup_at` is off. `systole backup` takes one now."},
     /* clang-format on */
 };
 _Static_assert(ARRAY_LENGTH(reasons) == REASON_COUNT, "every reason has a row");

@@ -128,8 +128,12 @@ static struct gtid_set *position_before(const struct committed_logs *logs, size_
 	if (gtid_set_add(before, logs->purged))
 		return before;
 	gtid_set_free(before);
-	error_set(err, OCF_ERR_GENERIC, "%s %s", logs->files.items[file],
-		  end == BINLOG_TORN ? "is damaged" : "is encrypted, and only plain binary logs can be archived");
+	if (end == BINLOG_TORN)
+		error_set(err, OCF_ERR_GENERIC, "%s is damaged", logs->files.items[file]);
+	else
+		error_set(err, OCF_ERR_UNIMPLEMENTED,
+			  "%s is encrypted, and only plain binary logs can be archived: switch their encryption off",
+			  logs->files.items[file]);
 	return NULL;
 }
 
@@ -184,8 +188,9 @@ struct piece_writer {
 	struct piece piece;	       /* the piece being collected; there is none while `after` is NULL */
 	struct file_map *parts;	       /* the piece's transactions in the mapped file */
 	size_t part_count, bytes;
-	size_t seen_at; /* the end of the previous transaction */
-	size_t done_at; /* no transaction before this offset is left for a later round */
+	size_t seen_at;	    /* the end of the previous transaction */
+	size_t done_at;	    /* no transaction before this offset is left for a later round */
+	bool follows_round; /* the history has all pieces that its last round wrote */
 	bool passed_over, at_limit, diverged;
 };
 
@@ -238,12 +243,17 @@ static int transaction_collect(struct piece_writer *writer, const struct binlog 
 		*piece =
 		    (struct piece){.before = gtid_set_copy(writer->tip->piece.after), .after = gtid_set_copy(writer->tip->piece.after)};
 		binlog_gtid_format(&binlog->gtid, piece->first);
+		piece->latest_s = clock_wall_s();
+		/* The bound does not hold for pieces that are archived again, nor after the clock was set back. */
+		if (writer->follows_round && writer->history->until_s <= piece->latest_s)
+			piece->earliest_s = writer->history->until_s;
 		writer->part_count = writer->bytes = 0;
 	}
 	part_add(writer, from, end);
 	gtid_set_add(piece->after, one);
 	binlog_gtid_format(&binlog->gtid, piece->last);
 	piece->time_s = time_s;
+	piece->commit_s = piece_commit_time(piece, binlog, piece->commit_s);
 	return writer->bytes >= PIECE_MAX ? piece_flush(writer, err) : 0;
 }
 
@@ -290,12 +300,18 @@ static int file_append(struct piece_writer *writer, const char *path, uint64_t e
 	return rc;
 }
 
+/* Tells whether position_before() has failed on an encrypted file that is not the newest. Its transactions count as purged. */
+static bool is_passed_over(const struct committed_logs *logs, size_t file, const struct error *err)
+{
+	return err->code == OCF_ERR_UNIMPLEMENTED && file + 1 < logs->files.count;
+}
+
 /* Chooses the binary log at which archiving begins: the newest one before which the history lacks nothing, or else the oldest. */
 static int file_choose(const struct committed_logs *logs, const struct gtid_set *tip, size_t *ret, struct error *err)
 {
 	for (*ret = logs->files.count - 1; *ret > 0; --*ret) {
 		_cleanup_gtid_ struct gtid_set *before = position_before(logs, *ret, err);
-		if (!before || gtid_set_reaches(tip, before))
+		if (before ? gtid_set_reaches(tip, before) : !is_passed_over(logs, *ret, err))
 			return before ? 0 : -1;
 	}
 	return 0;
@@ -304,13 +320,15 @@ static int file_choose(const struct committed_logs *logs, const struct gtid_set 
 int archive_append(const struct committed_logs *logs, const struct archive_history *history, struct tip *tip, struct read_cursor *cursor,
 		   struct append_result *ret, struct error *err)
 {
-	struct piece_writer writer = {.logs = logs, .history = history, .tip = tip};
+	struct piece_writer writer = {.logs = logs, .history = history, .tip = tip, .follows_round = tip->number >= history->until_piece};
 	size_t file;
 	*ret = (struct append_result){0};
 	if (file_choose(logs, tip->piece.after, &file, err))
 		return -1;
 	for (; file < logs->files.count && !writer.at_limit && !writer.diverged; file++) {
 		_cleanup_gtid_ struct gtid_set *before = position_before(logs, file, err);
+		if (!before && is_passed_over(logs, file, err))
+			continue;
 		if (!before)
 			return -1;
 		if (!gtid_set_reaches(tip->piece.after, before)) {

@@ -16,6 +16,7 @@
 #include "io/proc.h"
 #include "run/archive/archive.h"
 #include "run/archive/round.h"
+#include "run/archive/schedule.h"
 #include "run/node/archiver_status.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -34,14 +35,34 @@ static void process_name(const struct context *ctx)
 	log_open(ctx->config.instance.resource, "archiver", NULL, NULL);
 }
 
+/* Tells whether a command has asked for a round since the last call. A remote is not polled, because each request costs. */
+static bool is_hurried(const struct context *ctx, char **requests)
+{
+	_cleanup_free_ char *file = str_printf("%s/" ARCHIVE_HURRY, ctx->config.archive),
+			    *attribute = str_printf(ARCHIVE_HURRY_ATTRIBUTE, ctx->config.instance.resource);
+	_cleanup_(attr_values_clear) struct attr_values values = {0};
+	_cleanup_strbuf_ struct strbuf all = {0};
+	if (!path_is_remote(file))
+		return unlink(file) == 0;
+	if (cluster_attr_query(attribute, &values, clock_now_ms() + RETRY_MS, &(struct error){0})) {
+		cluster_close();
+		return false;
+	}
+	for (size_t i = 0; i < values.count; i++)
+		strbuf_addf(&all, "%s ", values.items[i].value);
+	bool changed = !str_equal(*requests, all.text);
+	str_set(requests, all.text);
+	return changed;
+}
+
 static int archiver_main(void *data)
 {
 	struct archiver *archiver = data;
-	const struct context *ctx = archiver->ctx;
-	_cleanup_free_ char *hurry = str_printf("%s/" ARCHIVE_HURRY, ctx->config.archive);
+	struct context *ctx = archiver->ctx;
+	_cleanup_free_ char *requests = NULL;
 	process_name(ctx);
 	for (uint64_t next_ms = 0; detached_is_current(ctx->archiver_marker); clock_pause_ms(POLL_MS)) {
-		bool hurried = archiver->status.primary && archiver->owns && unlink(hurry) == 0;
+		bool hurried = archiver->status.primary && archiver->owns && is_hurried(ctx, &requests);
 		uint64_t began_ms = clock_now_ms();
 		if (!hurried && began_ms < next_ms)
 			continue;
@@ -49,6 +70,8 @@ static int archiver_main(void *data)
 		next_ms = began_ms + (archiver->status.failed ? RETRY_MS : archive_within_s(&ctx->config) * 500 - POLL_MS);
 		if (detached_is_current(ctx->archiver_marker))
 			(void)archiver_status_write(ctx, &archiver->status, NULL);
+		if (detached_is_current(ctx->archiver_marker) && archiver->owns && !archiver->status.failed)
+			schedule_tend(ctx, archiver->backup_due);
 	}
 	free(archiver->cursor.key);
 	return 0;

@@ -10,6 +10,8 @@
 #include "core/binlog/gtid.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
+#include "run/archive/archive_backups.h"
+#include "run/storage/storage.h"
 
 #define DAY_S 86400
 #define SEE_SPANS "To see what can be restored: systole backups"
@@ -39,14 +41,14 @@ static int transactions_walk(struct walk *walk, struct opened_piece *opened, str
 	struct binlog_event event;
 	bool begins = true;
 	while (opened->at < opened->map.size && plan->count < walk->most) {
-		if (binlog_next(&opened->binlog, opened->map.bytes, opened->map.size, &opened->at, &event) != BINLOG_WHOLE)
+		if (!piece_next(opened, &event))
 			return error_set(err, OCF_ERR_GENERIC, "piece %llu is damaged", (unsigned long long)walk->number);
 		_cleanup_gtid_ struct gtid_set *one = event.ends ? binlog_gtid_set(&opened->binlog.gtid) : NULL;
 		if (!one || gtid_set_reaches(plan->to, one))
 			continue;
-		struct gtid_at_time *point = target_is_reached(walk->target, one, event.time_s) ? &plan->next : &plan->last;
+		struct gtid_at_time *point = target_is_reached(walk->target, one, opened->commit_s) ? &plan->next : &plan->last;
 		binlog_gtid_format(&opened->binlog.gtid, point->gtid);
-		point->time_s = event.time_s;
+		point->time_s = opened->commit_s;
 		if (point == &plan->next)
 			return 1;
 		const struct file_map transaction = {opened->map.bytes + opened->binlog.begins_at, opened->at - opened->binlog.begins_at};
@@ -68,8 +70,8 @@ static int errant_check(const struct plan *plan, const struct piece *piece, stru
 		return 0;
 	_cleanup_free_ char *path = archive_backup_path(plan->history, plan->backup_s),
 			    *errant = gtid_set_missing(plan->from, piece->after);
-	error_set(err, OCF_ERR_GENERIC, "%s ends with the errant transaction %.200s, so the archive does not go on from it", path, errant);
-	return error_remedy(err, "Move it away to restore from the one before");
+	return error_set(err, OCF_ERR_GENERIC, "%s ends with the errant transaction %.200s, so the archive does not go on from it", path,
+			 errant);
 }
 
 /* Adds one piece's transactions to the plan, as transactions_walk() does. Fails if a gap precedes it, or the backup has an errant
@@ -83,7 +85,7 @@ static int piece_walk(const struct piece_file *piece_file, void *data, struct er
 		return 0;
 	walk->number = piece_file->name.number;
 	if (piece_open(piece_file, true, &opened, &walk->damage))
-		return 0;
+		return storage_check(err);
 	if (gtid_set_reaches(walk->plan->to, opened.piece.before)) {
 		walk->damage = (struct error){0};
 		return errant_check(walk->plan, &opened.piece, err) ? -1 : transactions_walk(walk, &opened, err);
@@ -134,26 +136,48 @@ static int history_contains(const struct archive_history *history, const struct 
 	return 0;
 }
 
-/* Begins the plan with the history's newest backup from before the target. plan->from stays NULL if there is none, or the history lacks the
- * target's transaction. A damaged backup is an error, and is not skipped. */
-static int backup_choose(const struct archive_history *history, const struct target *target, struct plan *plan, struct error *err)
+static bool is_candidate(const struct archive_history *history, uint64_t backup_s, const struct target *target)
 {
-	bool has = true;
-	if (target->before && history->backup_count && history_contains(history, target->before, &has, err))
-		return -1;
-	for (size_t i = history->backup_count; has && i-- > 0;) {
-		if (target->until_s && history->backups[i] >= target->until_s)
+	const struct attempts *attempts = target->attempts;
+	for (size_t i = 0; attempts && i < attempts->count; i++)
+		if (attempts->count == ATTEMPTS_MAX || attempts->history != history || attempts->backups_s[i] == backup_s)
+			return false;
+	return (!target->until_s || backup_s < target->until_s) && (!target->backup_s || backup_s <= target->backup_s);
+}
+
+/* Begins the plan with the history's newest backup from before the target that has none of the marks `avoided`. plan->from stays NULL if
+ * there is none. A damaged backup is an error, and is not skipped. */
+static int backup_find(const struct archive_history *history, const struct target *target, unsigned int avoided, struct plan *plan,
+		       struct error *err)
+{
+	for (size_t i = history->backup_count; !plan->from && i-- > 0;) {
+		if (!is_candidate(history, history->backups[i], target) || (history->marks[i] & avoided))
 			continue;
 		_cleanup_gtid_ struct gtid_set *position = archive_backup_position(history, history->backups[i], err);
-		if (!position)
-			return error_remedy(err, "Move it away to restore from the one before");
-		if (gtid_set_reaches(position, target->before))
+		if (position && gtid_set_reaches(position, target->before))
 			continue;
+		if (target->attempts) {
+			target->attempts->history = history;
+			target->attempts->backups_s[target->attempts->count++] = history->backups[i];
+		}
+		if (!position)
+			return -1;
 		*plan = (struct plan){
 		    .history = history, .backup_s = history->backups[i], .from = gtid_set_copy(position), .to = gtid_set_copy(position)};
-		break;
 	}
 	return 0;
+}
+
+/* Begins the plan with the history's best backup, unless it lacks the target's transaction. The first attempt avoids a backup that lacks
+ * temporary tables, because their statements may fail, or change a table of the same name. */
+static int backup_choose(const struct archive_history *history, const struct target *target, struct plan *plan, struct error *err)
+{
+	bool has = true, avoids = !target->backup_s && !(target->attempts && target->attempts->count);
+	if (target->before && history->backup_count && history_contains(history, target->before, &has, err))
+		return -1;
+	return has && ((avoids && backup_find(history, target, MARK_TEMPORARY, plan, err)) || backup_find(history, target, 0, plan, err))
+		   ? -1
+		   : 0;
 }
 
 /* Chooses the history, the backup and the first piece of a plan. Fails if no backup precedes the target. */
@@ -166,9 +190,9 @@ static int beginning_choose(const struct archive *archive, const struct target *
 	if (plan->from)
 		return pieces_backward(plan->history, plan->backup_s + DAY_S, first_piece_find, plan, err);
 	error_set(err, OCF_ERR_ARGS, "%s%s has %s", target->history ? "that history of " : "", archive->dir,
-		  target->before    ? "no such transaction after any backup"
-		  : target->until_s ? "no backup from before that time"
-				    : "no backup");
+		  target->before			? "no such transaction after any backup"
+		  : target->until_s || target->backup_s ? "no backup from before that time"
+							: "no backup");
 	return error_remedy(err, SEE_SPANS);
 }
 

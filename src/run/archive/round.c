@@ -17,18 +17,22 @@
 #include "io/log.h"
 #include "run/archive/append.h"
 #include "run/archive/archive.h"
+#include "run/archive/archive_backups.h"
 #include "run/archive/owner.h"
+#include "run/archive/schedule.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/observe/position.h"
+#include "run/storage/storage.h"
 
 #define NOT_SEEN " (not seen)" /* behind the path in archive_known_file: it is no evidence of ownership */
 
 enum {
 	ANSWER_MS = 5000,
-	AGAIN = 1,     /* result of a step after which the archive must be read anew */
-	STEPS_MAX = 3, /* of a round: a new owner, a new history, and the appending */
+	FIRST_BACKUP_S = 6 * 3600, /* after this time, people are asked for it */
+	AGAIN = 1,		   /* result of a step after which the archive must be read anew */
+	STEPS_MAX = 3,		   /* of a round: a new owner, a new history, and the appending */
 };
 
 struct round {
@@ -52,9 +56,10 @@ static void round_clear(struct round *round)
 static enum archive_marker marker_observe(const char *path)
 {
 	uint64_t bytes;
-	if (file_size(path, &bytes))
+	enum presence presence = storage_find(path, &bytes);
+	if (presence == PRESENCE_YES)
 		return bytes ? MARKER_WRITTEN : MARKER_EMPTY;
-	return path_exists(path) == PRESENCE_NO ? MARKER_MISSING : MARKER_UNKNOWN;
+	return presence == PRESENCE_NO ? MARKER_MISSING : MARKER_UNKNOWN;
 }
 
 /* Opens the archive for a round. As decide_archive_directory() says, it first creates the archive, and notes on this node that one is
@@ -66,7 +71,10 @@ static int round_archive_open(struct round *round, struct error *err)
 	const char *dir = ctx->config.archive;
 	_cleanup_free_ char *known = store_read(ctx->archive_known_file, 4096), *marker = str_printf("%s/" ARCHIVE_MARKER, dir);
 	_cleanup_free_ char *presumed = str_printf("%s" NOT_SEEN, dir);
-	if (path_exists(dir) == PRESENCE_NO)
+	int rc = archive_open(dir, ctx->config.instance.resource, &round->archive, err);
+	if (storage_check(err))
+		return -1;
+	if (!path_is_remote(dir) && path_exists(dir) == PRESENCE_NO)
 		return error_set(err, OCF_ERR_ARGS, "there is no directory %s: make it, or mount it", dir);
 	const struct directory_facts facts = {.primary = status->primary,
 					      .marker = marker_observe(marker),
@@ -77,10 +85,16 @@ static int round_archive_open(struct round *round, struct error *err)
 		return -1;
 	if (verdict.remember && store_write_durably(ctx, ctx->archive_known_file, presumed, err))
 		return -1;
-	if (path_exists(marker) == PRESENCE_NO)
+	if (rc && verdict.create)
+		return archive_open(dir, ctx->config.instance.resource, &round->archive, err);
+	if (facts.marker == MARKER_MISSING && path_is_remote(dir))
+		return error_set(err, OCF_ERR_GENERIC,
+				 "%s was emptied, or rclone has another password for it. To begin a new archive: rclone touch %s", dir,
+				 marker);
+	if (facts.marker == MARKER_MISSING)
 		return error_set(err, OCF_ERR_GENERIC, "%s is not mounted, or was emptied. Mount it; or to begin a new archive: touch %s",
 				 dir, marker);
-	return archive_open(dir, ctx->config.instance.resource, &round->archive, err);
+	return rc;
 }
 
 /* Reads the history's tip, and then the server's committed binary logs and generation. The storage can block for hours, and the
@@ -170,8 +184,8 @@ static int primary_round(struct round *round, struct error *err)
 	_cleanup_gtid_ struct gtid_set *missing = result.missing;
 	if (result.diverged || missing)
 		return missing ? supply_request(round, missing, err) : new_history_begin(round, ORIGIN_DIVERGED, err);
-	_cleanup_free_ char *wanted = str_printf("%s/" HISTORY_WANTED, history->dir);
-	if (file_remove(wanted, err) || archive_history_mark_complete(history, round->asked_s, round->tip.number, err))
+	if (storage_remove(history->dir, HISTORY_WANTED, err) ||
+	    archive_history_mark_complete(history, round->asked_s, round->tip.number, err))
 		return -1;
 	round->archiver->supply = (struct supply_wait){0};
 	round->archiver->status.until_s = round->asked_s;
@@ -201,10 +215,9 @@ static int demoted_round(struct round *round, struct error *err)
  * because the primary has executed them. It is no error if another archiver was faster. */
 static int replica_round(struct round *round, struct error *err)
 {
-	_cleanup_free_ char *path = round->history ? str_printf("%s/" HISTORY_WANTED, round->history->dir) : NULL,
-			    *text = path ? store_read(path, GTID_TEXT_MAX) : NULL;
+	_cleanup_free_ char *path = round->history ? str_printf("%s/" HISTORY_WANTED, round->history->dir) : NULL, *text = NULL;
 	struct append_result result = {0};
-	if (!text)
+	if (!path || storage_read(path, GTID_TEXT_MAX, &text, NULL) || !text)
 		return 0;
 	if (round_observe(round, err))
 		return -1;
@@ -231,9 +244,15 @@ static void status_update(const struct round *round, struct archiver_status *sta
 	if (!history)
 		return;
 	status->until_s = history->until_s;
+	if (archive_backup_failed(history))
+		snprintf(status->sentence, sizeof(status->sentence),
+			 "a backup has failed its verification. To see which, and why: systole backups");
 	if (history->backup_count)
 		return;
-	if (history->origin == ORIGIN_FIRST)
+	if (backups_are_automatic(&round->archiver->ctx->config) && history->began_s + FIRST_BACKUP_S > clock_wall_s())
+		snprintf(status->sentence, sizeof(status->sentence), "the archive has no backup yet (%s); a node takes one by itself",
+			 origin_words(history->origin));
+	else if (history->origin == ORIGIN_FIRST)
 		snprintf(status->sentence, sizeof(status->sentence),
 			 "the archive has no backup yet, so nothing can be restored: systole backup");
 	else
@@ -263,6 +282,8 @@ static int access_apply(struct round *round, struct access_facts *facts, struct 
 		return -1;
 	if (verdict.reports)
 		status_update(round, &round->archiver->status);
+	if (verdict.owns && !round->archiver->demoted_at)
+		round->archiver->backup_due = schedule_is_due(&ctx->config, &round->archive, &(uint64_t){0});
 	switch (verdict.step) {
 	case ARCHIVE_WAIT:
 		break;

@@ -10,8 +10,11 @@
 #include "base/str.h"
 #include "core/archive/piece.h"
 #include "core/binlog/gtid.h"
+#include "core/config/config.h"
 #include "io/files.h"
 #include "run/archive/archive.h"
+#include "run/archive/archive_backups.h"
+#include "run/storage/storage.h"
 
 #define READERS 4
 
@@ -45,7 +48,7 @@ static struct outline day_outline(const char *day)
 {
 	_cleanup_(names_clear) struct names files = {0};
 	struct outline outline = {0};
-	if (dir_list_unsorted(day, &files, NULL))
+	if ((path_is_remote(day) ? storage_list : dir_list_unsorted)(day, &files, NULL))
 		return outline;
 	_cleanup_free_ uint64_t *numbers = mem_alloc((files.count + 1) * sizeof(*numbers));
 	const char *first = NULL;
@@ -88,7 +91,8 @@ static struct outline *days_outline(const struct names *days)
 	struct reading reading = {.days = days, .outlines = mem_alloc((days->count + 1) * sizeof(*reading.outlines))};
 	pthread_t others[READERS - 1];
 	size_t started = 0;
-	while (started < ARRAY_LENGTH(others) && pthread_create(&others[started], NULL, reader_run, &reading) == 0)
+	while (days->count && !path_is_remote(days->items[0]) && started < ARRAY_LENGTH(others) &&
+	       pthread_create(&others[started], NULL, reader_run, &reading) == 0)
 		started++;
 	(void)reader_run(&reading);
 	while (started > 0)
@@ -169,7 +173,7 @@ int spans_find(const struct archive_history *history, struct span **ret, size_t 
 {
 	struct survey survey = {.history = history};
 	backup_find(&survey, NULL);
-	if (history->backup_count && days_survey(&survey, err)) {
+	if ((history->backup_count && days_survey(&survey, err)) || storage_check(err)) {
 		free(survey.spans);
 		return -1;
 	}

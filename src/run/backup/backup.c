@@ -21,6 +21,7 @@
 #include "io/sql.h"
 #include "run/backup/backup_clone.h"
 #include "run/node/context.h"
+#include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
 #include "run/provision/copy.h"
@@ -32,6 +33,7 @@
 #include "run/provision/scratch_server.h"
 #include "run/server/datadir.h"
 #include "run/server/initialise.h"
+#include "run/server/server_options.h"
 
 /* Nothing comes from a backup program that waits for a lock, and from a tape that is being wound. */
 #define SILENT_S "900"
@@ -62,11 +64,12 @@ static char *counted_word(const char *count_path)
 	return blank && blank[1] ? str_dup(blank + 1) : NULL;
 }
 
-static int line_write(int output, const char *line, struct error *err)
+static int line_write(int output, const char *line, bool compressed, struct error *err)
 {
-	_cleanup_free_ char *text = str_printf("%s\n", line);
-	for (size_t length = strlen(text), done = 0; done < length;) {
-		ssize_t n = write(output, text + done, length - done);
+	_cleanup_strbuf_ struct strbuf text = {0};
+	backup_line_add(&text, line, compressed);
+	for (size_t done = 0; done < text.length;) {
+		ssize_t n = write(output, text.text + done, text.length - done);
 		if (n < 0 && errno != EINTR)
 			return error_set(err, OCF_ERR_GENERIC, "the end of the backup cannot be written: %s", strerror(errno));
 		done += n > 0 ? (size_t)n : 0;
@@ -89,10 +92,11 @@ static struct gtid_set *backup_files(struct context *ctx, const struct backup_or
 }
 
 /* The last line: all programs have ended well. */
-static int seal(int output, const char *count, const char *position, struct error *err)
+static int seal(int output, bool compressed, const char *count, const char *position, struct error *err)
 {
-	_cleanup_free_ char *sum = counted_word(count), *end = sum ? backup_end_format(sum, position) : NULL;
-	return end ? line_write(output, end, err)
+	_cleanup_free_ char *sum = counted_word(count),
+			    *end = sum ? backup_end_format(sum, compressed ? backup_counted(count) : 0, position) : NULL;
+	return end ? line_write(output, end, compressed, err)
 		   : error_set(err, OCF_ERR_GENERIC, "%s did not report the checksum of the backup", CHANNEL_PROGRAM);
 }
 
@@ -108,7 +112,7 @@ static int make(struct context *ctx, const struct backup_order *order, const str
 						  ? backup_clone(ctx, order->donor, order->place, order->rate, &writer, err)
 						  : backup_files(ctx, order, &writer, err);
 	_cleanup_free_ char *position = gtid_set_format(set);
-	if (!position || seal(order->output, count, position, err))
+	if (!position || seal(order->output, about->compressed, count, position, err))
 		return -1;
 	*ret_position = str_dup(position);
 	return 0;
@@ -119,6 +123,23 @@ static enum backup_form form_choose(const struct context *ctx)
 	enum gtid_flavour flavour = ctx->dialect->from.flavour;
 	bool dumps = flavour == GTID_FLAVOUR_MYSQL && !copy_programs_find(flavour, NULL) && dump_possible(ctx, NULL) == 0;
 	return ctx->dialect->has_clone || dumps ? BACKUP_TREE : BACKUP_STREAM;
+}
+
+/* Notes where the keys of encrypted tables are. CLONE encrypts its copy with those of this node. */
+static void keys_note(struct context *ctx, struct backup *about)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_(keyring_clear) struct keyring keyring = {0};
+	struct error ignored;
+	if (server_options(ctx, &options, &ignored) || keyring_find(ctx, &options, &keyring, &ignored))
+		return;
+	const char *file = keyring.file ? keyring.file : user_options_get(&options, "file_key_management_filename");
+	if (file || keyring.remote)
+		snprintf(about->keys, sizeof(about->keys), "%.64s:%.190s", about->form == BACKUP_TREE ? ctx->config.instance.node : about->node,
+			 file ? file : "key-server");
+	str_plain(about->keys, '?');
+	for (char *blank = about->keys; (blank = strchr(blank, ' '));)
+		*blank = '?';
 }
 
 int backup_make(struct context *ctx, const struct backup_order *order, struct backup *about, char **ret_position, struct error *err)
@@ -135,7 +156,11 @@ int backup_make(struct context *ctx, const struct backup_order *order, struct ba
 	if (rc == 0) {
 		about->taken_s = clock_wall_s();
 		about->form = form_choose(ctx);
-		rc = make(ctx, order, about, ret_position, err);
+		keys_note(ctx, about);
+		if (about->form == BACKUP_TREE && space_check(order->place, order->bytes, "the temporary copy", err))
+			rc = error_remedy(err, "For backups into the archive, the parameter backup_tmpdir names the place");
+		else
+			rc = make(ctx, order, about, ret_position, err);
 	}
 	(void)file_remove(count, &ignored);
 	close(lock);
@@ -145,15 +170,14 @@ int backup_make(struct context *ctx, const struct backup_order *order, struct ba
 /* A byte at a time: what follows is for another program. */
 int backup_open(int input, struct backup *ret, struct error *err)
 {
-	char line[BACKUP_LINE_MAX];
+	uint8_t line[BACKUP_LINE_MAX];
 	for (size_t length = 0; length < sizeof(line); length++) {
 		struct pollfd ready = {.fd = input, .events = POLLIN};
-		if (poll(&ready, 1, SILENT_MS) <= 0 || read(input, &line[length], 1) != 1 || !line[length])
+		if (poll(&ready, 1, SILENT_MS) <= 0 || read(input, &line[length], 1) != 1)
 			break;
-		if (line[length] != '\n')
+		if (line[length] != '\n' || length < BACKUP_FRAME_BYTES)
 			continue;
-		line[length] = '\0';
-		if (backup_parse(line, ret))
+		if (backup_head(line, length + 1, ret))
 			return 0;
 		break;
 	}
@@ -178,10 +202,18 @@ static int extract(const struct context *ctx, const struct backup *about, int in
 	char *const from[] = {(char *)CHANNEL_PROGRAM, (char *)"unpack", line, (char *)SILENT_S, count, NULL};
 	char *const stream[] = {programs ? (char *)programs->extract : NULL, (char *)"-x", (char *)"-C", (char *)dir, NULL};
 	char *const tree[] = {(char *)"/bin/tar", (char *)"-x", (char *)"--no-same-owner", (char *)"-C", (char *)dir, NULL};
+	char *const none[] = {(char *)"/usr/bin/wc", (char *)"-c", NULL};
 	const struct proc_helper reader = {.argv = from, .input = input},
-				 writer = {.argv = programs ? stream : tree, .input = -1, .uid = uid, .gid = gid};
+				 writer = {.argv = !dir ? none : programs ? stream : tree, .input = -1, .uid = uid, .gid = gid};
 	int rc = proc_help_pipe(&reader, &writer, clock_now_ms() + COPY_DEADLINE_MS, err);
 	return rc ? error_wrap(err, "the backup cannot be unpacked") : 0;
+}
+
+int backup_check(const struct context *ctx, const struct backup *about, int input, struct error *err)
+{
+	int rc = extract(ctx, about, input, NULL, NULL, 0, 0, err);
+	store_remove(ctx->backup_count_file);
+	return rc;
 }
 
 struct gtid_set *backup_unpack(struct context *ctx, const struct backup *about, int input, const char *dir, struct error *err)
@@ -230,7 +262,7 @@ int backup_of_prepared(struct context *ctx, struct backup about, const char *pos
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || file_remove(count, err) ||
 	    backup_tree_pack(dir, &writer, uid, gid, err))
 		return -1;
-	return seal(output, count, position, err);
+	return seal(output, about.compressed, count, position, err);
 }
 
 int backup_leftovers_keep(const struct context *ctx, struct error *err)

@@ -1,7 +1,9 @@
 #include "run/backup/backup_place.h"
 
+#include <fts.h>
 #include <limits.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "base/error.h"
 #include "base/str.h"
@@ -33,6 +35,21 @@ static int copy_remove(const struct context *ctx, struct error *err)
 int backup_place_remove(const struct context *ctx, struct error *err)
 {
 	return copy_remove(ctx, err) || file_remove(ctx->backup_place_file, err) ? -1 : 0;
+}
+
+uint64_t backup_place_bytes(const struct context *ctx)
+{
+	_cleanup_free_ char *above = store_read(ctx->backup_place_file, PATH_MAX),
+			    *dir = above ? str_printf("%s/" NAME, above, ctx->config.instance.resource) : NULL;
+	char *const roots[] = {dir, NULL};
+	FTS *tree = dir ? fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL) : NULL;
+	uint64_t bytes = 0;
+	if (!tree)
+		return 0;
+	for (const FTSENT *entry; (entry = fts_read(tree));)
+		bytes += entry->fts_info == FTS_F ? (uint64_t)entry->fts_statp->st_blocks * 512 : 0;
+	fts_close(tree);
+	return bytes;
 }
 
 struct sweeper {

@@ -85,6 +85,17 @@ static const char *restart_pending(const struct context *ctx)
 	return path_exists(ctx->edited_file) == PRESENCE_YES ? "restart pending: its option file has changed; run systole restart" : "";
 }
 
+/* Publishes when this node became the primary. Pacemaker's time will not do, because it promotes again after each change of a parameter. */
+static void promotion_say(struct context *ctx, const struct facts *facts, bool renew)
+{
+	if (facts->local_role != ROLE_PRIMARY)
+		return;
+	_cleanup_free_ char *before = store_read(ctx->primary_since_file, 64), *epoch = str_printf("%llu ", (unsigned long long)facts->primary_epoch),
+			    *now = str_printf("%s%llu", epoch, (unsigned long long)clock_wall_s());
+	if (renew || !str_starts(before, epoch))
+		say(ctx, "since", ctx->primary_since_file, str_starts(before, epoch) ? before : now, true);
+}
+
 /* A primary has said that as its trouble; a replica is none the worse for it. */
 static void notes_say(struct context *ctx, const struct facts *facts, bool renew)
 {
@@ -97,7 +108,10 @@ static void notes_say(struct context *ctx, const struct facts *facts, bool renew
 	_cleanup_free_ char *state = archives ? str_printf("%s %llu", fails ? "failing" : "ok", (unsigned long long)status.backup_s)
 					      : str_dup(""),
 			    *before = store_read(ctx->archive_said_file, 64);
-	say(ctx, "note", ctx->note_file, !*pending && fails && !status.primary ? why.sentence : pending, renew);
+	_cleanup_free_ char *failure = archives ? store_read(ctx->backup_failure_file, ARCHIVER_STATUS_MAX) : NULL;
+	const char *backup_note = failure ? failure + strspn(failure, "0123456789 ") : "";
+	promotion_say(ctx, facts, renew);
+	say(ctx, "note", ctx->note_file, *pending ? pending : fails && !status.primary ? why.sentence : backup_note, renew);
 	if ((renew && archives) || !str_equal(state, before ? before : ""))
 		say(ctx, "archive", ctx->archive_said_file, state, true);
 }
@@ -165,6 +179,8 @@ void explain_no_more(struct context *ctx)
 	say(ctx, "warmth", ctx->warmth_said_file, "", false);
 	say(ctx, "untracked", ctx->tracker_said_file, "", false);
 	say(ctx, "archive", ctx->archive_said_file, "", false);
+	if (path_exists(ctx->primary_since_file) == PRESENCE_YES)
+		say(ctx, "since", ctx->primary_since_file, "", false);
 	say(ctx, "receives", ctx->receives_file, "", false);
 	say(ctx, "reason", ctx->reason_file, "", false);
 }

@@ -83,3 +83,10 @@ void copy_wait_for_donor(struct context *ctx, const char *donor)
 	copy_progress(ctx, 0, "waits until %s has finished sending another copy", donor);
 	clock_pause_ms(2000);
 }
+
+char *program_path(const struct context *ctx, const char *name)
+{
+	const char *binary = ctx->config.binary;
+	_cleanup_free_ char *beside = str_printf("%.*s/%s", (int)(strrchr(binary, '/') - binary), binary, name);
+	return path_exists(beside) == PRESENCE_YES ? str_dup(beside) : str_printf("/usr/bin/%s", name);
+}

@@ -39,14 +39,6 @@ static void snapshot_clear(struct snapshot *snapshot)
 	free(snapshot->schemas_made);
 }
 
-/* Beside the server, as in a tar archive's installation, or where packages have it. The caller frees. */
-static char *program_path(const struct context *ctx, const char *name)
-{
-	const char *binary = ctx->config.binary;
-	_cleanup_free_ char *beside = str_printf("%.*s/%s", (int)(strrchr(binary, '/') - binary), binary, name);
-	return path_exists(beside) == PRESENCE_YES ? str_dup(beside) : str_printf("/usr/bin/%s", name);
-}
-
 int dump_mysql_possible(const struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *dump = program_path(ctx, "mysqldump"), *client = program_path(ctx, "mysql");

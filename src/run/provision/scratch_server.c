@@ -234,7 +234,7 @@ int scratch_server_launch(const struct scratch_server *scratch, struct error *er
 {
 	_cleanup_free_ char *log = str_printf("%s/error.log", scratch->dir), *marker = str_printf("%s/.server", scratch->dir);
 	_cleanup_(launch_clear) struct launch launch = {0};
-	if (launch_prepare(scratch, (const char *[]){"--skip-log-bin", NULL}, &launch, err))
+	if (launch_prepare(scratch, (const char *[]){"--skip-log-bin", "--transaction-read-only=ON", NULL}, &launch, err))
 		return -1;
 	const struct proc_server process = {.argv = launch.argv,
 					    .uid = scratch->uid,

@@ -23,7 +23,7 @@ static char *first_errant(const char *path, const struct gtid_set *held)
 	if (file_map(path, &map, NULL))
 		return NULL;
 	while (at < map.size && binlog_next(&binlog, map.bytes, map.size, &at, &event) == BINLOG_WHOLE) {
-		_cleanup_free_ char *words = event_summary(&event);
+		_cleanup_free_ char *words = event_annotates(&event) ? NULL : event_summary(&event);
 		_cleanup_gtid_ struct gtid_set *gtid = words && !binlog.harmless ? binlog_gtid_set(&binlog.gtid) : NULL;
 		if (gtid && !gtid_set_contains(held, gtid))
 			return str_printf("a write on this node (%.*s)", (int)strcspn(words, "(='\""), words);

@@ -201,7 +201,7 @@ def backup(lab):
 def nightly(lab):
     """The lab's shared directory stands for NFS."""
     everywhere(lab, "mkdir -p /run/systole-lab/archive; ln -s /run/systole-lab/archive /srv/archive")
-    typed(lab.node(1), "pcs resource update db archive=/srv/archive")
+    typed(lab.node(1), "pcs resource update db archive=/srv/archive backup_at=off")
     everywhere(lab, "systemctl enable --now systole-backup.timer; systemctl list-timers | grep '02:00:00.*systole-backup.service'")
     wait_whole(lab)
     everywhere(lab, "systemctl start systole-backup.service")

@@ -1,21 +1,18 @@
-"""What the manual leaves to other programs, with its own commands: directories that are not shared, and a backup read without Systole."""
-import glob
+"""What other programs do with an archive: directories that are not shared, and a backup read without Systole."""
 import os
 import re
 import shlex
-import shutil
 import tempfile
-import textwrap
 import time
 
-from suite import check, check_law
+from suite import check
 from durabilitykit.look import others, set_parameter, wait_whole
 from labkit.install import install
 from labkit.paths import PROJECT
 from labkit.shell import read_text, run
 from upkeepkit.command import ends
 
-from .disaster import RCLONE
+from .s3 import RCLONE
 from .look import ARCHIVE, WITHIN_S, back_up, expect_rows, outside, rows_at
 
 LOCAL = "/srv/archive"
@@ -23,32 +20,16 @@ LOCAL = "/srv/archive"
 
 def without_systole(lab):
     back_up(lab)
-    script = textwrap.dedent(re.search(r"^    python3 -c .*?< TIME\.backup", read_text(PROJECT + "/doc/reference/archive.md"), re.S | re.M)[0])
+    script = re.search(r"^    (zstd -dc TIME.backup)", read_text(PROJECT + "/doc/reference/archive.md"), re.M)[1]
     unpack = "mbstream -x; mariadb-backup --no-defaults --prepare --target-dir=." if lab.server == "mariadb" else "tar x"
     with tempfile.TemporaryDirectory(prefix="systole-unpacked-") as place:
         run(["sh", "-ec", f"cd {place}; {script.replace('TIME.backup', f'$(ls {outside(lab, ARCHIVE)}/*/*.backup)')} | {unpack}"])
         check(os.path.exists(place + "/lab/writes.ibd"), f"it has {os.listdir(place)}")
 
 
-def lost_mount(lab):
-    """The manual's command runs on the archive, then on an empty mount point, and then on an archive that was begun there anew."""
-    install(["rclone"])
-    recipe = re.search(r"^(    .*&&\n)? +rclone sync .*", read_text(PROJECT + "/doc/how-to/point-in-time-restore.md"), re.M)[0]
-    with tempfile.TemporaryDirectory(prefix="systole-remote-") as place:
-        def copied_from(source):
-            run(["sh", "-c", recipe.replace("rclone", shlex.join(RCLONE)).replace(LOCAL, source).replace("remote:", place + "/")], check=False)
-            return glob.glob(place + "/**/*.backup", recursive=True)
-        first = copied_from(outside(lab, ARCHIVE))
-        check(first, "no backup was copied")
-        os.mkdir(place + "/mount")
-        check_law(copied_from(place + "/mount") == first, "the remote copy was emptied")
-        shutil.copy(outside(lab, ARCHIVE) + "/systole-archive", place + "/mount")
-        check_law(len(copied_from(place + "/mount")) == len(first), "backups were deleted from the remote store")
-
-
 def merge(lab, remote):
-    """Twice, so that each has what all had."""
-    commands = re.findall(r"^    rclone (copy .*)", read_text(PROJECT + "/doc/how-to/point-in-time-restore.md"), re.M)
+    """Runs the recipe of release 0.3.0 twice, so that each has what all had."""
+    commands = [f"copy --update --include /systole-archive --include /history-*/** {LOCAL} remote:archive", f"copy --update remote:archive {LOCAL}"]
     for node in 2 * list(lab.nodes):
         for command in commands:
             run([*RCLONE, *({LOCAL: node.path(LOCAL), "remote:archive": remote}.get(word, word) for word in shlex.split(command))])
@@ -72,7 +53,7 @@ def not_shared(lab):
         new = wait_whole(lab)
         ends(lab, new, 0, "dry run", "restore", "--latest", "--to", "/var/tmp/dry", "--dry-run")       # which waits for a round
         merge(lab, remote)
-    pieces = [name[:10] for _, _, names in os.walk(lab.node(new).path(LOCAL)) for name in names if name.endswith(".binlog")]
+    pieces = [name[:10] for _, _, names in os.walk(lab.node(new).path(LOCAL)) for name in names if ".binlog" in name]
     check(len(set(pieces)) < len(pieces), "no pieces overlap: the test has shown nothing")
     rows = set(lab.rows(new))
     expect_rows(rows_at(lab, others(lab, new)[0], "--latest", "--from", LOCAL), rows, "the merged archive")
@@ -80,5 +61,4 @@ def not_shared(lab):
 
 
 TESTS = [("a backup is read without Systole", without_systole),
-         ("the remote copy survives the loss of the archive", lost_mount),
          ("directories that are not shared are merged", not_shared)]

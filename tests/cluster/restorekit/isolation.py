@@ -92,17 +92,45 @@ def keyrings_set_up(lab):
     lab.sql(lab.primary(), "CREATE TABLE lab.secret (id INT PRIMARY KEY) ENCRYPTION='Y'")
 
 
+def other_keys(lab):
+    """The third node restores the second's backup."""
+    keys = f"{lab.node(2).name}:{KEYRING}"
+    ends(lab, 3, 0, "needs the keys of " + keys, "backups")
+    with beside(lab, 3, "--latest", "--backup", f"@{int(time.time())}", status=1, says="need the keys of " + keys):
+        lab.node(2).run(["cp", KEYRING, "/run/systole-lab/keyring"], check=True)
+    with beside(lab, 3, "--latest", "--keyring", "/run/systole-lab/keyring"):
+        check_law(len(beside_sql(lab, 3, "SELECT id FROM lab.secret")) == 2, "the encrypted table lacks rows")
+
+
+def key_file_set_up(lab):
+    for node in lab.nodes:
+        node.run(f"mkdir /srv/keys; echo '1;{64 * 'a'}' > {KEYRING}; printf '[mysqld]\\nplugin_load_add = file_key_management\\n"
+                 f"file_key_management_filename = {KEYRING}\\n' >> {LAB_CNF}", check=True)
+
+
+def key_file(lab):
+    lab.sql(lab.primary(), "CREATE TABLE lab.secret (id INT PRIMARY KEY) ENCRYPTED=YES; INSERT INTO lab.secret VALUES (1)")
+    lab.wait_in_sync()
+    ends(lab, 2, 0, KEYRING, "backup")
+    lab.sql(lab.primary(), "INSERT INTO lab.secret VALUES (2)")
+    with beside(lab, 3, "--latest"):
+        check_law(len(beside_sql(lab, 3, "SELECT id FROM lab.secret")) == 2, "the encrypted table lacks rows")
+    lab.node(3).run(["rm", KEYRING], check=True)
+    ends(lab, 3, 1, "need the keys of", "restore", "--latest", "--to", BESIDE)
+
+
 def keyrings(lab):
-    """A node can restore only the backups that it has taken, because those are encrypted with its key."""
+    """A backup is encrypted with the key of the node that has taken it."""
     keyrings_set_up(lab)
     for number in (1, 2):
-        back_up(lab, number)
+        ends(lab, number, 0, f"Keep a copy of: {lab.node(number).name}:{KEYRING}", "backup")
         lab.sql(lab.primary(), f"{ROTATE}; INSERT INTO lab.secret VALUES ({number}); INSERT INTO lab.writes VALUES ({number}, 0, '')")
         wait_whole(lab)
         before = lab.node(number).run(f"sha256sum {KEYRING}*", check=True).stdout
         with beside(lab, number, "--latest"):
             check_law(len(beside_sql(lab, number, "SELECT id FROM lab.secret")) == number, "the encrypted table lacks rows")
         check_law(lab.node(number).run(f"sha256sum {KEYRING}*").stdout == before, f"the keyring of node {number} was rewritten")
+    other_keys(lab)
     ends(lab, 2, 0, "Done: the cluster is restored", "restore", "--latest", "--cluster", "--ssh", "--yes")
     for node in lab.nodes:
         check_law(len(lab.sql(node, "SELECT id FROM lab.secret")) == 2, f"{node.name} lacks rows of the encrypted table")
@@ -115,3 +143,4 @@ TESTS = [("a second server leaves production's temporary tables alone", temporar
          ("the removal of a copy enters no mount", mount_in_the_way),
          ("a restore keeps the backup that it came from", second_try)]
 KEYRING_TESTS = [("a second server works on a copy of the keyring", keyrings)]
+KEY_FILE_TESTS = [("encrypted tables are restored, and missing keys are named", key_file)]

@@ -22,18 +22,20 @@ BESIDE = "/var/tmp/restored"
 WITHIN_S = 4
 
 
-def begin(lab, server, archived=None, lived_in=True, **machines):
-    """Starts a new cluster. archived: a directory with what its archive holds beforehand."""
-    install(["dropbear-bin", "openssh-client"])
+def begin(lab, server, archived=None, lived_in=True, parameters=None, before=None, in_memory=True, **machines):
+    """Starts a new cluster. archived: a directory with what its archive holds beforehand. before: called before the resource exists."""
+    install(["dropbear-bin", "openssh-client", "zstd"])
     lab.down()
-    lab.up(server=server, in_memory=True, fenced=False, lived_in=lived_in, **machines)
+    lab.up(server=server, in_memory=in_memory, fenced=False, lived_in=lived_in, **machines)
     lab.server = server
     ssh.admit(lab)
     os.mkdir(outside(lab, ARCHIVE), 0o700)
     if archived:
         shutil.copytree(archived, outside(lab, ARCHIVE), dirs_exist_ok=True)
-    lab.resource(archive=ARCHIVE, archive_within=f"{WITHIN_S}s", durability="majority",
-                 additional_parameters=f"--binlog-expire-logs-seconds={EXPIRY_S}")
+    if before:
+        before(lab)
+    lab.resource(**{"archive": ARCHIVE, "archive_within": f"{WITHIN_S}s", "durability": "majority", "backup_at": "off",
+                    "additional_parameters": f"--binlog-expire-logs-seconds={EXPIRY_S}", **(parameters or {})})
     lab.wait_settled(180, failures_ok=True)
     lab.set_up_application()
     wait_whole(lab)
@@ -95,12 +97,29 @@ def beside_sql(lab, node, query):
 
 
 @contextlib.contextmanager
-def beside(lab, node, *words):
+def beside(lab, node, *words, status=0, says="A read-only server runs on it"):
     """A server with the data of that moment; yields what the command has said."""
     try:
-        yield ends(lab, node, 0, "A read-only server runs on it", "restore", *words, "--to", BESIDE)
+        yield ends(lab, node, status, says, "restore", *words, "--to", BESIDE)
     finally:
         lab.node(node).run(f"kill -9 $(cat {BESIDE}/pid); rm -rf {BESIDE}")
+
+
+def value_at(lab, query, *words, **expected):
+    """Restores beside node 1. Returns the first value that a query gives there, and what the command has said."""
+    with beside(lab, 1, *words, **expected) as said:
+        return beside_sql(lab, 1, query)[0][0], plain(said)
+
+
+def pieces_of(directory):
+    return sorted(glob.glob(directory + "/*/*.binlog*"))
+
+
+def flip(path, offset):
+    """Changes one bit of a file."""
+    content = bytearray(pathlib.Path(path).read_bytes())
+    content[offset] ^= 1
+    pathlib.Path(path).write_bytes(content)
 
 
 def rows_at(lab, node, *words):

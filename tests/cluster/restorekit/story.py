@@ -18,10 +18,10 @@ from rejoinkit.purge import binary_logs, standby
 from topologykit.maintenance import hands_off
 from upkeepkit.command import ends
 
-from .look import (ARCHIVE, BESIDE, back_up, backups, beside, beside_sql, expect_complete, expect_rows, expect_site_restored, histories, metric,
-                   outside, rows_at, wait_for_words, wait_untroubled, wall)
+from .look import (ARCHIVE, BESIDE, back_up, beside, beside_sql, expect_complete, expect_rows, expect_site_restored, histories, metric,
+                   flip, outside, pieces_of, rows_at, wait_for_words, wait_untroubled, wall)
 
-BACKUP_NAME = "%Y%m%dT%H%M%SZ.backup"
+STAMP = "%Y%m%dT%H%M%SZ"
 AMONG_OTHERS = """CREATE TABLE lab.`other-one` (id INT PRIMARY KEY, text LONGTEXT); CREATE USER reader IDENTIFIED BY 'Readers-secret-1';
 BEGIN; INSERT INTO lab.`other-one` VALUES (1, REPEAT('x', 3000000)); DO SLEEP(1.1); COMMIT;
 XA START 'x'; INSERT INTO lab.`other-one` VALUES (2, 'xa'); XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x';
@@ -34,7 +34,7 @@ OF_ITS_OWN = {      # one more row, in a way that only this server has
 
 
 def pieces(lab, archive=ARCHIVE):
-    return sorted(glob.glob(outside(lab, archive) + "/history-000001/*/*.binlog"))
+    return pieces_of(outside(lab, archive) + "/history-000001")
 
 
 def scheduled(lab):
@@ -163,8 +163,9 @@ def put_back(lab):
 def plain_logs(lab):
     """The server's own program reads them, and `systole find` shows no password."""
     program = os.path.dirname(lab.flavour.daemon) + "/mysqlbinlog"
+    lab.node(1).run(f"mkdir /tmp/pieces && cp {ARCHIVE}/history-000001/*/*.binlog* /tmp/pieces && zstd -qd /tmp/pieces/*.zst", check=True)
     read = lab.node(1).run(f"$(command -v {program} || command -v mysqlbinlog) --no-defaults --verify-binlog-checksum -v "
-                           f"{ARCHIVE}/history-000001/*/*.binlog > /tmp/read && grep -a -c '^### INSERT INTO `lab`.`writes`\\|^INSERT INTO lab.writes' /tmp/read",
+                           "/tmp/pieces/*.binlog > /tmp/read && grep -a -c '^### INSERT INTO `lab`.`writes`\\|^INSERT INTO lab.writes' /tmp/read",
                            timeout=120)
     check_law(read.ok and int(read.stdout) >= len(lab.had) and not read.stderr, f"{read.stdout} {read.stderr}")
     gtids = lab.node(1).run(r"grep -aoE 'GTID [0-9]+-[0-9]+-[0-9]+|GTID_NEXT= \S+:[0-9]+' /tmp/read", check=True).stdout.splitlines()
@@ -207,11 +208,7 @@ def refusals(lab):
         victim = pieces(lab, copy)[-8]
         time.sleep(2)
         refused("ends before that time", "--from", copy, "--until", f"@{copied + 1}")
-        with open(victim, "r+b") as piece:
-            piece.seek(-9, os.SEEK_END)
-            changed = bytes([piece.read(1)[0] ^ 1])
-            piece.seek(-9, os.SEEK_END)
-            piece.write(changed)
+        flip(victim, -9)
         refused(os.path.basename(victim) + " is damaged", "--from", copy, "--latest")
         ends(lab, 3, 1, "is damaged", "backup", "--verify", "--from", copy)
         os.remove(victim)
@@ -292,9 +289,10 @@ def errant_replica(lab):
 
 def age_backups(lab, hours):
     """Renames all backups as if they had been taken so much earlier."""
-    for path in sorted(backups(lab)):
-        taken = datetime.datetime.strptime(os.path.basename(path), BACKUP_NAME)
-        os.rename(path, f"{os.path.dirname(path)}/{(taken - datetime.timedelta(hours=hours)).strftime(BACKUP_NAME)}")
+    for path in sorted(glob.glob(outside(lab, ARCHIVE) + "/*/*Z.*")):
+        stamp, suffix = os.path.splitext(os.path.basename(path))
+        taken = datetime.datetime.strptime(stamp, STAMP)
+        os.rename(path, f"{os.path.dirname(path)}/{(taken - datetime.timedelta(hours=hours)).strftime(STAMP)}{suffix}")
 
 
 def old_backup(lab):
@@ -316,7 +314,7 @@ def retention(lab):
         log = application.stop()
     listed = histories(lab)
     check([(history["history"], len(history["backups"])) for history in listed] == [(2, 2)], listed)
-    first = min(glob.glob(outside(lab, ARCHIVE) + "/history-000002/*/*.binlog"))
+    first = min(pieces_of(outside(lab, ARCHIVE) + "/history-000002"))
     check(int(os.path.basename(first)[:10]) > 1, "no piece was removed")
     ends(lab, 1, 1, "no backup from before that time", "restore", "--until", f"@{marks[0] - 86400}", "--to", BESIDE)
     found = rows_at(lab, 1, "--until", f"@{marks[1] + 1}")

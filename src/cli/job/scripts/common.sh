@@ -39,3 +39,6 @@ file_put() {
 	printf %s "$2" > "$1.new"
 	sync "$1.new"; mv "$1.new" "$1"; sync "${1%/*}"
 }
+
+# Does the same unless the file exists.
+file_provide() { [ -e "$1" ] || file_put "$1" "$2"; }

@@ -1,4 +1,4 @@
-#include "run/archive/replay.h"
+#include "run/restore/replay.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,6 +15,7 @@
 #include "core/archive/piece.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
+#include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 #include "io/clock.h"
@@ -23,10 +24,13 @@
 #include "io/sql.h"
 #include "run/archive/plan.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 #include "run/provision/copy.h"
 #include "run/provision/files.h"
+#include "run/provision/keyring.h"
 #include "run/provision/scratch_server.h"
 #include "run/server/accounts.h"
+#include "run/server/server_options.h"
 
 #define ACCOUNT "systole_restore"
 #define RELAY "archive.%06u"
@@ -49,6 +53,9 @@ struct work {
 	uint64_t pieces, staged, relay_bytes;
 	bool unannounced; /* the relay log lacks the head of the present piece */
 	bool done;
+	struct omitting omitting;
+	struct gtid_set *executed; /* as last seen */
+	struct error failure;	   /* after which the server is still shut down in order */
 };
 
 /* Creates a file that only the server's user can read, in place of any old one, and opens it for writing; NULL on error. It follows no
@@ -111,9 +118,9 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 		fwrite(head.text, 1, head.length, work->relay);
 	}
 	work->relay_bytes += transaction->size;
-	return fwrite(transaction->bytes, 1, transaction->size, work->relay) == transaction->size
-		   ? 0
-		   : file_close_checked(&work->relay, work->scratch.data, err);
+	if (omitting_write(&work->omitting, piece, work->relay, err))
+		return -1;
+	return ferror(work->relay) ? file_close_checked(&work->relay, work->scratch.data, err) : 0;
 }
 
 /* Reads the backup's real position into work->from, and writes the plan's transactions after it into relay logs in the scratch server's
@@ -123,10 +130,8 @@ static int relay_stage(struct work *work, struct error *err)
 	const struct plan *plan = work->replay->plan;
 	if (!(work->from = copy_position_found(&work->session, plan->from, err)))
 		return -1;
-	if (*plan->next.gtid && !gtid_set_reaches(plan->to, work->from)) {
-		error_set(err, OCF_ERR_ARGS, "the backup has transactions from after that moment");
-		return error_remedy(err, "Move it away to restore from the one before");
-	}
+	if (*plan->next.gtid && !gtid_set_reaches(plan->to, work->from))
+		return error_set(err, OCF_ERR_ARGS, "the backup has transactions from after that moment");
 	int rc = plan->count ? plan_read(plan, transaction_stage, work, err) : 0;
 	return file_close_checked(&work->relay, work->scratch.data, rc ? NULL : err) ? -1 : rc;
 }
@@ -157,7 +162,8 @@ static int applier_start(struct work *work, struct error *err)
 	    (dialect_statement(session->dialect, STATEMENT_SET_POSITION) &&
 	     context_do(session, STATEMENT_SET_POSITION, err, "set", position, NULL)))
 		return -1;
-	if (relay_index_write(work, err) || context_do(session, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
+	if (omitting_filter(&work->omitting, session, err) || relay_index_write(work, err) ||
+	    context_do(session, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
 		return -1;
 	return context_do(session, STATEMENT_START_APPLIER, err, NULL);
 }
@@ -176,18 +182,27 @@ static int applier_check(struct work *work, struct error *err)
 			 str_empty(why) ? "its applier has stopped" : why);
 }
 
+static int executed_read(struct work *work, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(&work->session, work->session.sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
+		return -1;
+	gtid_set_free(work->executed);
+	work->executed = gtid_set_parse(gtid_set_flavour(work->from), sql_value(&rows, 0, "executed"));
+	(void)gtid_set_add(work->executed, work->from);
+	return 0;
+}
+
 /* Waits until the scratch server has applied the whole plan, and shows the progress. Fails if the applier stops or stays idle. */
 static int applier_wait(struct work *work, struct error *err)
 {
 	const struct plan *plan = work->replay->plan;
 	for (unsigned int idle = 0; idle < IDLE_POLLS; clock_pause_ms(POLL_MS)) {
-		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-		if (context_query(&work->session, work->session.sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
+		if (executed_read(work, err))
 			return -1;
-		_cleanup_gtid_ struct gtid_set *now = gtid_set_parse(gtid_set_flavour(plan->to), sql_value(&rows, 0, "executed"));
-		if (gtid_set_add(now, plan->from) && gtid_set_reaches(now, plan->to))
+		if (gtid_set_reaches(work->executed, plan->to))
 			return 0;
-		uint64_t left = gtid_set_missing_count(plan->to, now);
+		uint64_t left = gtid_set_missing_count(plan->to, work->executed);
 		work->replay->show("transactions applied", left < plan->count ? plan->count - left : 0, plan->count);
 		if (applier_check(work, err))
 			return -1;
@@ -195,6 +210,37 @@ static int applier_wait(struct work *work, struct error *err)
 		idle = waits ? idle + 1 : 0;
 	}
 	return error_set(err, OCF_ERR_GENERIC, "the server has read all of the archive, and has not applied all of it");
+}
+
+/* Notes the transaction that the applier's error names, or else the first that is not applied. */
+static int obstacle_find(const struct opened_piece *piece, bool begins, const struct file_map *transaction, void *data, struct error *err)
+{
+	struct work *work = data;
+	struct obstacle *obstacle = &work->replay->result.obstacle;
+	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&piece->binlog.gtid);
+	(void)begins, (void)transaction, (void)err;
+	if (gtid_set_reaches(work->executed, one))
+		return 0;
+	_cleanup_free_ char *gtid = gtid_set_format(one), *quoted = str_printf("transaction '%s'", gtid);
+	bool found = strstr(work->failure.sentence, quoted) || !strstr(work->failure.sentence, "transaction '");
+	if (found || !*obstacle->gtid)
+		obstacle_describe(piece, obstacle);
+	return found ? -1 : 0;
+}
+
+/* Applies the relay log. What the applier fails on goes into work->failure. */
+static int relay_apply(struct work *work, struct error *err)
+{
+	struct error why;
+	if (applier_start(work, err))
+		return -1;
+	if (applier_wait(work, &why))
+		work->failure = why;
+	if (context_do(&work->session, STATEMENT_STOP_APPLIER, err, NULL) || executed_read(work, err))
+		return -1;
+	if (work->failure.code)
+		(void)plan_read(work->replay->plan, obstacle_find, work, &why);
+	return context_do(&work->session, STATEMENT_FORGET_SOURCE, err, NULL);
 }
 
 /* --- What else is done while the server runs --- */
@@ -218,27 +264,63 @@ static int tables_check(struct work *work, struct error *err)
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	if (context_query(&work->session, work->session.sql, STATEMENT_REPLAY_TABLES, &rows, err, NULL) != SQL_OK)
 		return -1;
-	for (; work->replay->tables < rows.rows; work->replay->tables++) {
-		work->replay->show("tables checked", work->replay->tables, rows.rows);
-		if (table_check(work, sql_value(&rows, work->replay->tables, "name"), err))
+	for (; work->replay->result.tables < rows.rows; work->replay->result.tables++) {
+		work->replay->show("tables checked", work->replay->result.tables, rows.rows);
+		if (table_check(work, sql_value(&rows, work->replay->result.tables, "name"), err))
 			return -1;
 	}
 	return 0;
 }
 
-/* Applies the archive on the running scratch server, checks tables and sets accounts if asked to, and drops the temporary account. */
+/* Notes what is not as it was: MEMORY tables, events, and tables that may be inexact. */
+static void differences_note(struct work *work)
+{
+	struct replay_result *result = &work->replay->result;
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	_cleanup_free_ char *events = context_found(&work->session, work->session.sql, STATEMENT_REPLAY_EVENTS);
+	(void)context_query(&work->session, work->session.sql, STATEMENT_REPLAY_MEMORY, &rows, &(struct error){0}, NULL);
+	for (size_t i = 0, at = 0; i < rows.rows; i++, at = strlen(result->emptied))
+		snprintf(result->emptied + at, sizeof(result->emptied) - at, "%s%s.%s", i ? ", " : "", sql_value(&rows, i, "db"),
+			 sql_value(&rows, i, "name"));
+	str_plain(result->emptied, '?');
+	snprintf(result->events, sizeof(result->events), "%s", events ? events : "");
+	if (work->failure.code)
+		return;
+	result->inexact = work->omitting.inexact;
+	result->obstacle = work->omitting.first;
+	if (!work->replay->accepts_inexact)
+		work->failure = result->inexact;
+}
+
+static bool key_is_missing(const struct work *work)
+{
+	_cleanup_free_ char *log = str_printf("%s/error.log", work->scratch.dir);
+	return log_says(log, "master key") || log_says(log, "decrypt") || log_says(log, "encryption key");
+}
+
+/* Checks tables, calls replay->use and sets accounts, as far as that is asked for. */
+static int data_finish(struct work *work, struct error *err)
+{
+	struct replay *replay = work->replay;
+	replay->result.applied = true;
+	replay->show(NULL, 0, 0);
+	if ((replay->checks && tables_check(work, err)) || (replay->use && replay->use(replay->use_data, &work->session, err)))
+		return -1;
+	work->session.credentials = work->scratch.ctx->credentials;
+	return replay->accounts ? accounts_make(&work->session, true, err) : 0;
+}
+
+/* Applies the archive on the running scratch server, finishes the data unless there is a work->failure, and drops the temporary account. */
 static int replay_steps_run(struct work *work, struct error *err)
 {
 	struct context *session = &work->session;
-	const struct replay *replay = work->replay;
-	if (relay_stage(work, err))
+	if (omitting_begin(&work->omitting, session, &work->replay->without, err) || relay_stage(work, err) ||
+	    (work->relays && relay_apply(work, err)) || omitting_end(&work->omitting, session, err))
 		return -1;
-	if (work->relays &&
-	    (applier_start(work, err) || applier_wait(work, err) || context_do(session, STATEMENT_STOP_APPLIER, err, NULL) ||
-	     context_do(session, STATEMENT_FORGET_SOURCE, err, NULL)))
-		return -1;
-	session->credentials = work->scratch.ctx->credentials;
-	if ((replay->checks && tables_check(work, err)) || (replay->accounts && accounts_make(session, true, err)))
+	differences_note(work);
+	if (!work->failure.code && !work->replay->without.count && key_is_missing(work))
+		error_set(&work->failure, OCF_ERR_GENERIC, "the server lacks the key of an encrypted table");
+	if (!work->failure.code && data_finish(work, err))
 		return -1;
 	return context_do(session, STATEMENT_REPLAY_LEAVE, err, "user", ACCOUNT, NULL);
 }
@@ -292,7 +374,8 @@ static int server_run(struct work *work, struct error *err)
 	bool mariadb = work->scratch.ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
 	const char *name = work->scratch.ctx->dialect->says_source ? "replica" : "slave";
 	_cleanup_free_ char *init = str_printf("--init-file=%s/init.sql", work->scratch.dir),
-			    *pool = str_printf("--innodb-buffer-pool-size=%ldM", memory_mb / 16 > 128 ? memory_mb / 16 : 128),
+			    *pool = str_printf("--innodb-buffer-pool-size=%ldM",
+					       memory_mb / 16 > 128 && !work->replay->frugal ? memory_mb / 16 : 128),
 			    *workers = str_printf("--%s-parallel-workers=%ld", name, appliers),
 			    *order =
 				mariadb ? str_dup("--slave-parallel-mode=optimistic") : str_printf("--%s-preserve-commit-order=OFF", name);
@@ -308,10 +391,44 @@ static int server_run(struct work *work, struct error *err)
 				       "--innodb-flush-log-at-trx-commit=0",
 				       "--innodb-doublewrite=0",
 				       "--sync-relay-log-info=0",
-				       NULL};
-	if (scratch_server_run(&work->scratch, options, server_watch, work, err))
+				       "--sql-mode=NO_DIR_IN_CREATE"}; /* the one mode that an applier keeps */
+	char **all = mem_alloc(sizeof(*all));
+	for (size_t i = 0; i < ARRAY_LENGTH(options); i++)
+		all = argv_append(all, options[i]);
+	for (size_t i = 0; i < work->replay->without.count; i++) {
+		const struct table *table = &work->replay->without.items[i].table;
+		_cleanup_free_ char *filter = str_printf("--replicate-ignore-table=%s.%s", table->schema, table->name);
+		all = argv_append(all, filter);
+	}
+	int rc = scratch_server_run(&work->scratch, (const char *const *)all, server_watch, work, err);
+	argv_free(all);
+	if (rc)
 		return -1;
 	return work->done ? 0 : error_set(err, OCF_ERR_GENERIC, "the server on the copy has ended before the archive was applied");
+}
+
+/* Gives the scratch server a copy of the keyring that the user has named. */
+static int keyring_give(const struct work *work, struct error *err)
+{
+	_cleanup_(file_unmap) struct file_map keys = {0};
+	FILE *copy = file_map(work->replay->keyring, &keys, err) ? NULL : server_file_create(work, work->scratch.home, KEYRING_COPY, err);
+	if (copy && keys.size)
+		fwrite(keys.bytes, 1, keys.size, copy);
+	return copy ? file_close_checked(&copy, work->scratch.home, err) : -1;
+}
+
+static void log_keep(const struct work *work)
+{
+	const struct context *ctx = work->scratch.ctx;
+	_cleanup_free_ char *path = str_printf("%s/error.log", work->scratch.dir);
+	_cleanup_(file_unmap) struct file_map log = {0};
+	int fd;
+	store_remove(ctx->restore_log);
+	if (file_open_of(path, work->scratch.uid, &fd, NULL))
+		return;
+	if (file_map_open(fd, path, &log, NULL) == 0 && store_make(ctx, STORE_LASTING, NULL) == 0)
+		work->replay->result.logged = file_save(ctx->restore_log, &log, 1, NULL) == 0;
+	close(fd);
 }
 
 int replay_run(struct context *ctx, struct replay *replay, struct error *err)
@@ -322,9 +439,17 @@ int replay_run(struct context *ctx, struct replay *replay, struct error *err)
 	struct work work = {.scratch = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .home = home}, .replay = replay};
 	if (account_ids(ctx->config.user, ctx->config.group, &work.scratch.uid, &work.scratch.gid, err))
 		return -1;
-	int rc = account_prepare(&work, err) ? -1 : server_run(&work, err);
+	int rc = account_prepare(&work, err) || (replay->keyring && keyring_give(&work, err)) ? -1 : server_run(&work, err);
 	gtid_set_free(work.from);
-	if (rc)
+	gtid_set_free(work.executed);
+	omissions_clear(&work.omitting.omissions);
+	replay->result.readable = rc == 0;
+	if (work.failure.code)
+		*err = work.failure;
+	if (rc || work.failure.code) {
+		replay->result.lacks_key = key_is_missing(&work);
+		log_keep(&work);
 		return -1;
+	}
 	return server_file_write(&work, data, COPY_INFO, note, err) ? -1 : dir_sync_all(data, err);
 }

@@ -1,0 +1,35 @@
+/* omissions.h - the tables whose rows a restore lacks, and the statements whose result depends on them. Pure. */
+#ifndef SYSTOLE_CORE_ARCHIVE_OMISSIONS_H
+#define SYSTOLE_CORE_ARCHIVE_OMISSIONS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "core/archive/sql_words.h"
+
+enum omission_kind {
+	OMISSION_ENDED = 0, /* dropped or emptied since the backup, so that its rows are known */
+	OMISSION_MEMORY,    /* no backup has the rows of a MEMORY table */
+	OMISSION_NAMED,	    /* the user leaves it out */
+	OMISSION_INDIRECT,  /* a view, a routine, or a table with a trigger, that uses the omission `base` */
+};
+struct omissions {
+	struct omission {
+		struct table table;
+		enum omission_kind kind;
+		size_t base;
+	} * items;
+	size_t count;
+};
+
+void omissions_add(struct omissions *omissions, enum omission_kind kind, const char *schema, const char *name);
+/* Tells whether the table is an omission of this kind. */
+bool omissions_have(const struct omissions *omissions, enum omission_kind kind, const char *schema, const char *name);
+/* Adds a view, routine or trigger's table if its definition uses an omission. Tells whether that is new. */
+bool omissions_define(struct omissions *omissions, const char *schema, const char *name, const char *definition);
+/* Follows what a logged statement does to the omissions. If it makes another table's rows inexact, it returns the omission that is the
+ * cause, and that table in *ret_changed, which the caller frees. Otherwise NULL. */
+const struct omission *omissions_follow(struct omissions *omissions, const char *text, const char *schema, char **ret_changed);
+void omissions_clear(struct omissions *omissions);
+
+#endif

@@ -1,0 +1,41 @@
+/* rows.h - reads the table maps and row events of a binary log, far enough to count rows. Pure. Input is untrusted. */
+#ifndef SYSTOLE_CORE_BINLOG_ROWS_H
+#define SYSTOLE_CORE_BINLOG_ROWS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "core/binlog/binlog.h"
+
+/* Its pointers lead into the event. */
+struct table_map {
+	uint64_t id;
+	const char *schema, *name;
+	const uint8_t *types, *metadata;
+	size_t columns, metadata_length;
+};
+/* Parses a table map. Returns false for any other event, or a damaged one. */
+bool table_map_read(const struct binlog_event *event, struct table_map *ret);
+
+enum rows_kind {
+	ROWS_INSERTED = 0,
+	ROWS_UPDATED,
+	ROWS_DELETED,
+};
+struct rows {
+	uint64_t table_id;
+	enum rows_kind kind;
+	bool partial; /* JSON values are differences */
+	size_t columns;
+	const uint8_t *present[2]; /* bitmaps of the columns in a row, and in an updated row's new image */
+	const uint8_t *images, *end;
+};
+/* Parses the head of an uncompressed row event. Returns false for any other event, or a damaged one. */
+bool rows_read(const struct binlog_event *event, struct rows *ret);
+/* Returns how many rows the event changes; 0 if its images are not understood. */
+uint64_t rows_count(const struct rows *rows, const struct table_map *table);
+/* Reads a length-encoded integer of the servers' protocol, and advances *at. */
+bool packed_read(const uint8_t **at, const uint8_t *end, uint64_t *ret);
+
+#endif

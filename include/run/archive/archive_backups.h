@@ -1,0 +1,40 @@
+/* archive_backups.h - the backups of a history, and the marks beside them. */
+#ifndef SYSTOLE_RUN_ARCHIVE_ARCHIVE_BACKUPS_H
+#define SYSTOLE_RUN_ARCHIVE_ARCHIVE_BACKUPS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/backup/backup.h"
+#include "run/archive/archive.h"
+
+/* What is known about a backup. Each mark is a small file with the backup's time in its name. */
+enum backup_mark {
+	MARK_VERIFIED = 1 << 0,
+	MARK_FAILED = 1 << 1,	 /* its verification; the file says why */
+	MARK_TEMPORARY = 1 << 2, /* replicated temporary tables were open, which no backup has */
+};
+
+/* Lists a history's backups and their marks into it. */
+int archive_backups_list(struct archive_history *history, struct error *err);
+/* Returns the path of the history's backup that was complete at time_s. The caller frees. */
+char *archive_backup_path(const struct archive_history *history, uint64_t time_s);
+
+/* Reads the GTID position at which the history's backup of time_s was taken. Returns NULL with an error if the backup is damaged. The
+ * caller frees. */
+struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err);
+
+/* Reads a backup's first line, and unless ret_end is NULL its last one, whose position the caller frees. */
+int backup_lines_read(const char *path, struct backup *ret, struct backup_end *ret_end, struct error *err);
+/* Writes a mark with this text, or deletes it if that is NULL. */
+int archive_backup_mark(const struct archive_history *history, uint64_t time_s, enum backup_mark mark, const char *text, struct error *err);
+/* Returns the text of a mark as one plain line, or NULL. The caller frees. */
+char *archive_mark_text(const struct archive_history *history, uint64_t time_s, enum backup_mark mark);
+/* Returns the time of the history's newest backup with this mark, or 0. */
+uint64_t archive_newest_marked(const struct archive_history *history, enum backup_mark mark);
+/* Returns the time of a backup that has failed its verification, unless a newer one has passed; else 0. */
+uint64_t archive_backup_failed(const struct archive_history *history);
+/* Deletes a backup with its marks. Destructive. */
+int archive_backup_remove(const struct archive_history *history, uint64_t time_s, struct error *err);
+
+#endif

@@ -1,0 +1,13 @@
+/* expansion.h - decompresses the events that a server has compressed. */
+#ifndef SYSTOLE_RUN_RESTORE_EXPANSION_H
+#define SYSTOLE_RUN_RESTORE_EXPANSION_H
+
+#include "base/error.h"
+#include "core/binlog/binlog.h"
+
+/* The event lasts only for the call. */
+typedef void event_visit(const struct binlog_event *event, void *data);
+/* Calls `visit` for an event, or for the plain events that it contains. Fails if it cannot be decompressed. */
+int event_expand(const struct binlog_event *event, event_visit *visit, void *data, struct error *err);
+
+#endif

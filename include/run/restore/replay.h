@@ -1,0 +1,44 @@
+/* replay.h - applies archived transactions to an unpacked backup, with a scratch server. They become its relay log, so that its
+ * parallel appliers do the work. */
+#ifndef SYSTOLE_RUN_RESTORE_REPLAY_H
+#define SYSTOLE_RUN_RESTORE_REPLAY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/error.h"
+#include "run/archive/plan.h"
+#include "run/node/context.h"
+#include "run/restore/omitting.h"
+
+struct replay {
+	const struct plan *plan;
+	const char *data;    /* SCRATCH_DATA in a directory that is made for the scratch server */
+	const char *scratch; /* a directory of the server's user, with a short path */
+	bool accounts;	     /* set Systole's accounts as the credentials file has them */
+	bool checks;	     /* run CHECK TABLE on all tables */
+	void (*show)(const char *unit, uint64_t done, uint64_t all);
+	struct omissions without; /* the tables that the user leaves out */
+	const char *keyring;	  /* a file that the server gets in place of this node's keyring; may be NULL */
+	bool accepts_inexact;
+	bool frugal; /* the server takes little memory */
+	/* Called on the complete data while the server runs; may be NULL. The session's administration account may do everything. */
+	int (*use)(void *data, struct context *session, struct error *err);
+	void *use_data;
+	struct replay_result {
+		bool applied;		/* the data is complete, so any error came afterwards */
+		bool readable;		/* a server can run on the directory, even after an error */
+		bool lacks_key, logged; /* logged: ctx->restore_log is of this run */
+		struct obstacle obstacle;
+		struct error inexact;
+		uint64_t tables;		/* how many were checked */
+		char emptied[256], events[256]; /* lists of the MEMORY tables, and of the events that came back disabled */
+	} result;
+};
+
+/* Applies the plan's transactions to the backup in replay->data, checks tables and sets accounts if asked to, and waits for all that. On
+ * success the scratch server has shut down cleanly, and the directory is a copy at the position plan->to. After a failure its log is in
+ * ctx->restore_log. */
+int replay_run(struct context *ctx, struct replay *replay, struct error *err);
+
+#endif

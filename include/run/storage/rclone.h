@@ -1,0 +1,38 @@
+/* rclone.h - runs rclone, which carries files to and from a remote. Its secrets stay in its configuration file. */
+#ifndef SYSTOLE_RUN_STORAGE_RCLONE_H
+#define SYSTOLE_RUN_STORAGE_RCLONE_H
+
+#include <pthread.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/error.h"
+
+#define RCLONE_WORDS 12
+#define RCLONE_MISSING 1
+
+struct rclone {
+	const char *words[RCLONE_WORDS]; /* the command, the remote path, and further arguments */
+	int input, output;		 /* descriptors; 0: none */
+	uint64_t bytes;			 /* about how many it carries */
+	bool streams;			 /* another program sets the pace */
+};
+/* Runs rclone and waits for it. Returns 0, -1, or RCLONE_MISSING for a path that does not exist, which also fills in err. */
+int rclone_run(const struct rclone *call, struct error *err);
+/* Runs rclone with a text as its input, and returns its output in *ret_output, unless that is NULL. The caller frees. */
+int rclone_ask(struct rclone call, const char *input, char **ret_output, struct error *err);
+
+/* A file of a remote that is read or written through `fd`. */
+struct rclone_stream {
+	int fd, other_end;
+	struct rclone call;
+	pthread_t thread;
+	int rc;
+	struct error err;
+};
+/* Starts rclone on a file of about so many bytes. The path must last until the stream is closed. */
+int rclone_stream_open(struct rclone_stream *stream, const char *path, bool writes, uint64_t bytes, struct error *err);
+/* Ends the stream, and waits for rclone. Fails if rclone has failed for another cause than this end. */
+int rclone_stream_close(struct rclone_stream *stream, struct error *err);
+
+#endif

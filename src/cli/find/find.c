@@ -1,0 +1,135 @@
+/* find.c - `systole find`: the moment to restore to, among the transactions of the archive. */
+#include "cli/commands.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/find/search.h"
+#include "cli/job/local_node.h"
+#include "cli/job/remote.h"
+#include "cli/restore/source.h"
+#include "cli/term/moment.h"
+#include "cli/view/judge.h"
+#include "core/archive/event_summary.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+
+enum {
+	AROUND_S = 1200,
+	DAY_S = 86400,
+};
+
+struct time_span {
+	uint64_t from_s, to_s; /* from_s 0: as far back as it takes */
+};
+
+static int request_read(const struct request *request, struct search *search, struct time_span *span, struct error *err)
+{
+	uint64_t now_s = clock_wall_s(), around_s = 0;
+	*span = (struct time_span){.to_s = UINT64_MAX};
+	if (source_history(request, &search->history, err) || (request->around && moment_parse(request->around, now_s, &around_s, err)) ||
+	    (request->since && moment_parse(request->since, now_s, &span->from_s, err)) ||
+	    (request->until && moment_parse(request->until, now_s, &span->to_s, err)))
+		return -1;
+	if (request->around)
+		*span = (struct time_span){around_s > AROUND_S ? around_s - AROUND_S : 1, around_s + AROUND_S};
+	search->table = request->table;
+	search->around_s = request->table ? 0 : around_s;
+	return span->from_s < span->to_s ? 0 : error_set(err, OCF_ERR_ARGS, "--since is not before --until");
+}
+
+/* Searches the span. Without a beginning, it goes back by a day and then by ever longer steps, and sets span->from_s to where it has
+ * found something large. */
+static int archive_search(const struct archive *archive, struct search *search, struct time_span *span, struct error *err)
+{
+	if (span->from_s || !archive->count)
+		return search_span(search, archive, span->from_s, span->to_s, err);
+	for (uint64_t to_s = span->to_s, step_s = DAY_S; to_s && !ranking_has_large(&search->ranking); to_s = span->from_s, step_s *= 2) {
+		uint64_t end_s = to_s < clock_wall_s() ? to_s : clock_wall_s();
+		span->from_s = end_s > archive->histories[0].began_s + step_s ? end_s - step_s : 0;
+		if (search_span(search, archive, span->from_s, to_s, err))
+			return -1;
+	}
+	return 0;
+}
+
+static char *name_printable(const struct table *table)
+{
+	_cleanup_free_ char *shown = table_shown(table);
+	return printable_line(shown, strlen(shown));
+}
+
+static void change_print(const struct table_change *change)
+{
+	_cleanup_free_ char *table = name_printable(&change->effect.table);
+	printf("%s  %s  %s %s", moment_format(change->time_s).text, change->gtid, effect_name(change->effect.kind), table);
+	if (change->rows)
+		printf(", %llu row%s", (unsigned long long)change->rows, change->rows == 1 ? "" : "s");
+	else if (change->bytes)
+		printf(", %llu bytes", (unsigned long long)change->bytes);
+	else if (change->effect.kind <= EFFECT_DELETE)
+		fputs(change->effect.all_rows ? ", all rows" : ", rows not logged", stdout);
+	printf("%s%s\n", change->statement ? "  " : "", OR_EMPTY(change->statement));
+}
+
+/* Prints the commands that restore the table, and all data, as they were before a change. */
+static void commands_print(const struct request *request, const struct database *database, const struct archive *archive,
+			   const struct table_change *change, bool several)
+{
+	const struct node_view *primary = database_primary(database);
+	_cleanup_(table_clear) struct table typed = table_typed(OR_EMPTY(request->table), NULL);
+	const struct table *table = change->effect.table.name ? &change->effect.table : &typed;
+	_cleanup_free_ char *from = request->from || change->history < archive->owned_from ? word_quoted(archive->dir) : NULL,
+			    *command = str_printf("systole restore --before %s --history %llu%s%s%s%s", change->gtid,
+						  (unsigned long long)change->history, request->database ? " --database " : "",
+						  OR_EMPTY(request->database), from ? " --from " : "", OR_EMPTY(from));
+	printf("\nTo get the data as it was just before%s, beside the cluster:\n    %s --to /var/tmp/restored\n",
+	       several ? " the first line" : "", command);
+	if (!primary || !table->name)
+		return;
+	_cleanup_free_ char *name = name_printable(table), *word = word_quoted(name);
+	printf("To put only that table on the primary, with _before added to its name:\n    %s --table %s%s\n", command, word,
+	       node_is_here(primary->name) ? "" : " --ssh");
+}
+
+static void neighbours_print(const struct search *search)
+{
+	puts("\nThe transactions next to that time:");
+	for (size_t i = 0; i < search->before.count; i++)
+		puts(search->before.items[i]);
+	printf("--- %s ---\n", moment_format(search->around_s).text);
+	for (size_t i = 0; i < search->after.count; i++)
+		puts(search->after.items[i]);
+}
+
+int find_command(const struct request *request, struct overview *overview)
+{
+	_cleanup_(archive_clear) struct archive archive = {0};
+	_cleanup_(search_clear) struct search search = {0};
+	const struct database *database = request_database(request, overview);
+	const struct table_change *shown[2 * CHANGES_SHOWN];
+	struct time_span span;
+	struct error err = {0};
+	bool behind;
+	if (!database)
+		return 2;
+	if (request_read(request, &search, &span, &err))
+		return failure_print(stderr, "Refused", &err) + 1;
+	if (source_open(request, database, span.to_s, &archive, &behind, &err) || archive_search(&archive, &search, &span, &err))
+		return failure_print(stderr, "The archive cannot be searched", &err);
+	size_t count = ranking_list(&search.ranking, shown), neighbours = search.before.count + search.after.count;
+	for (size_t i = 0; i < count; i++)
+		change_print(shown[i]);
+	if (!count)
+		job_say("The archive has no DELETE or UPDATE, and no DROP or TRUNCATE%s%s.", request->table ? " of " : "",
+			OR_EMPTY(request->table));
+	if (span.from_s)
+		job_say("The search began at %s. To go further back, use --since TIME.", moment_format(span.from_s).text);
+	if (behind && archive.count && !request->from)
+		job_say("The archive has everything up to %s only.", moment_format(archive_newest(&archive)->until_s).text);
+	if (neighbours)
+		neighbours_print(&search);
+	if (count)
+		commands_print(request, database, &archive, shown[0], count + neighbours > 1);
+	return count || neighbours ? 0 : 1;
+}

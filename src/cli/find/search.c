@@ -1,0 +1,198 @@
+#include "cli/find/search.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/str.h"
+#include "cli/job/remote.h"
+#include "cli/term/moment.h"
+#include "cli/term/progress.h"
+#include "core/archive/event_summary.h"
+#include "core/binlog/binlog_bytes.h"
+#include "core/binlog/rows.h"
+#include "run/restore/expansion.h"
+
+enum {
+	WORDS_MAX = 200, /* bytes about one transaction, and one more table or statement */
+	MAPS = 128,	 /* tables of one statement */
+};
+
+struct reader {
+	struct search *search;
+	uint64_t history, from_s, to_s;
+	struct gtid_set *seen; /* in pieces that overlap */
+	/* Of the transaction that is being read: */
+	struct table_changes changes;
+	struct table_map maps[MAPS]; /* the latest ones; they last as long as its row events */
+	size_t map_count;
+	char *annotation;
+	struct strbuf words;
+};
+
+static bool is_wanted(const struct search *search, const struct table *table)
+{
+	if (!search->table)
+		return !str_equal(table->schema, "systole");
+	return table_matches(table, search->table) || strcasecmp(table->schema, search->table) == 0;
+}
+
+static void statement_read(struct reader *reader, const struct binlog_event *event)
+{
+	const char *schema = "";
+	_cleanup_free_ char *text = statement_text(event, &schema);
+	_cleanup_(effects_clear) struct effects effects = effects_parse(OR_EMPTY(text), schema);
+	for (size_t i = 0; i < effects.count; i++) {
+		if (effects.items[i].kind == EFFECT_INSERT || !is_wanted(reader->search, &effects.items[i].table))
+			continue;
+		table_change_add(&reader->changes, (struct table_change){.effect = effects.items[i], .statement = event_summary(event)});
+		effects.items[i].table = (struct table){0};
+	}
+}
+
+static const struct table_map *map_find(const struct reader *reader, uint64_t id)
+{
+	for (size_t age = 1; age <= reader->map_count && age <= MAPS; age++)
+		if (reader->maps[(reader->map_count - age) % MAPS].id == id)
+			return &reader->maps[(reader->map_count - age) % MAPS];
+	return NULL;
+}
+
+/* Returns the transaction's change of this kind and table, which is added if it is new. */
+static struct table_change *change_find(struct reader *reader, enum effect_kind kind, const struct table_map *map)
+{
+	struct table_changes *list = &reader->changes;
+	for (size_t i = list->count; i-- > 0;) {
+		const struct effect *effect = &list->items[i].effect;
+		if (effect->kind == kind && str_equal(effect->table.name, map->name) && str_equal(effect->table.schema, map->schema))
+			return &list->items[i];
+	}
+	table_change_add(list, (struct table_change){.effect = {.kind = kind, .table = {str_dup(map->schema), str_dup(map->name)}},
+						     .statement = str_dup(reader->annotation)});
+	return &list->items[list->count - 1];
+}
+
+static void rows_add(struct reader *reader, const struct rows *rows)
+{
+	const struct table_map *map = map_find(reader, rows->table_id);
+	if (!map || rows->kind == ROWS_INSERTED || !is_wanted(reader->search, &(struct table){(char *)map->schema, (char *)map->name}))
+		return;
+	struct table_change *change = change_find(reader, (enum effect_kind)rows->kind, map);
+	uint64_t count = rows_count(rows, map);
+	change->rows = count && (change->rows || !change->bytes) ? change->rows + count : 0;
+	change->bytes += (uint64_t)(rows->end - rows->images);
+}
+
+static void summary_add(struct strbuf *words, const struct binlog_event *event)
+{
+	_cleanup_free_ char *more = words->length < WORDS_MAX ? event_summary(event) : NULL;
+	_cleanup_free_ char *listed = str_printf("; %s;", OR_EMPTY(words->text)), *entry = str_printf("; %s;", OR_EMPTY(more));
+	if (more && !(words->length && (strstr(listed, entry) || event->ends)))
+		strbuf_addf(words, "%s%s", words->length ? "; " : "", more);
+}
+
+static void event_read(const struct binlog_event *event, void *data)
+{
+	struct reader *reader = data;
+	struct rows rows;
+	if (event_annotates(event)) {
+		free(reader->annotation);
+		reader->annotation = event_summary(event);
+		return;
+	}
+	if (table_map_read(event, &reader->maps[reader->map_count % MAPS]))
+		reader->map_count++;
+	else if (rows_read(event, &rows))
+		rows_add(reader, &rows);
+	else
+		statement_read(reader, event);
+	if (reader->search->around_s && reader->search->after.count < CHANGES_SHOWN)
+		summary_add(&reader->words, event);
+}
+
+static bool is_new(struct reader *reader, const struct binlog *binlog)
+{
+	_cleanup_gtid_ struct gtid_set *one = binlog_gtid_set(&binlog->gtid);
+	if (!one || gtid_set_reaches(reader->seen, one))
+		return false;
+	if (!reader->seen)
+		reader->seen = gtid_set_copy(one);
+	return gtid_set_add(reader->seen, one);
+}
+
+static void neighbour_add(struct search *search, uint64_t time_s, const char *gtid, const char *words)
+{
+	struct names *lines = time_s < search->around_s && !search->after.count ? &search->before : &search->after;
+	if (!search->around_s || search->after.count == CHANGES_SHOWN)
+		return;
+	if (lines->count == CHANGES_SHOWN) {
+		free(lines->items[0]);
+		memmove(lines->items, lines->items + 1, --lines->count * sizeof(*lines->items));
+	}
+	names_add(lines, str_printf("%s  %s  %s", moment_format(time_s).text, gtid, words ? words : "(nothing)"));
+}
+
+/* Moves the changes of the transaction that has just ended into the ranking. */
+static void transaction_keep(struct reader *reader, const struct opened_piece *opened, uint64_t piece)
+{
+	char gtid[BINLOG_GTID_TEXT];
+	binlog_gtid_format(&opened->binlog.gtid, gtid);
+	neighbour_add(reader->search, opened->commit_s, gtid, reader->words.text);
+	for (size_t i = 0; i < reader->changes.count; i++) {
+		struct table_change *change = &reader->changes.items[i];
+		memcpy(change->gtid, gtid, sizeof(gtid));
+		change->time_s = opened->commit_s;
+		change->history = reader->history;
+		change->piece = piece;
+		change->offset = opened->binlog.begins_at + i;
+		ranking_add(&reader->search->ranking, *change);
+	}
+	reader->changes.count = 0;
+}
+
+static void transaction_forget(struct reader *reader)
+{
+	table_changes_clear(&reader->changes);
+	reader->map_count = 0;
+	str_set(&reader->annotation, NULL);
+	strbuf_clear(&reader->words);
+}
+
+static int piece_search(const struct piece_file *piece_file, void *data, struct error *err)
+{
+	struct reader *reader = data;
+	_cleanup_(piece_close) struct opened_piece opened = {0};
+	struct binlog_event event;
+	if (piece_file->name.time_s < reader->from_s)
+		return 0;
+	progress_count("pieces searched", ++reader->search->pieces, 0);
+	int rc = piece_open(piece_file, true, &opened, err);
+	while (rc == 0 && piece_next(&opened, &event)) {
+		rc = event_expand(&event, event_read, reader, err);
+		if (event.ends && is_new(reader, &opened.binlog) && opened.commit_s >= reader->from_s && opened.commit_s < reader->to_s)
+			transaction_keep(reader, &opened, piece_file->name.number);
+		if (event.ends || event.type == EVENT_MYSQL_PAYLOAD)
+			transaction_forget(reader);
+	}
+	transaction_forget(reader);
+	return rc ? rc : opened.commit_s >= reader->to_s;
+}
+
+int search_span(struct search *search, const struct archive *archive, uint64_t from_s, uint64_t to_s, struct error *err)
+{
+	int rc = 0;
+	for (size_t i = 0; i < archive->count && rc == 0; i++) {
+		struct reader reader = {.search = search, .history = archive->histories[i].number, .from_s = from_s, .to_s = to_s};
+		if (!search->history || search->history == reader.history)
+			rc = pieces_forward(&archive->histories[i], from_s, piece_search, &reader, err);
+		gtid_set_free(reader.seen);
+	}
+	progress_count(NULL, 0, 0);
+	return rc;
+}
+
+void search_clear(struct search *search)
+{
+	ranking_clear(&search->ranking);
+	names_clear(&search->before);
+	names_clear(&search->after);
+}

@@ -1,0 +1,230 @@
+#include "cli/restore/restore_table.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "base/parse.h"
+#include "cli/job/local_node.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/secret.h"
+#include "cli/restore/restoring.h"
+#include "cli/view/judge.h"
+#include "core/dialect/dialect_text.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+#include "io/sql.h"
+#include "run/provision/copy.h"
+
+#define NAME_MAX_CHARACTERS 64
+
+struct table_copy {
+	struct job *job;
+	struct table source, target;
+	char *draft;   /* the copy's name until it is complete */
+	char *primary; /* the node */
+	char *client;  /* a command line that logs in there as root; Systole's own accounts may create no table */
+	uint64_t rows;
+	bool created; /* the draft, on the primary */
+};
+
+static void table_copy_clear(struct table_copy *copy)
+{
+	table_clear(&copy->source);
+	table_clear(&copy->target);
+	free(copy->draft);
+	free(copy->primary);
+	free(copy->client);
+}
+
+/* --- The primary --- */
+
+static char *text_quoted(void *unused, const char *text)
+{
+	struct strbuf out = {0};
+	(void)unused;
+	strbuf_add(&out, "'");
+	for (; *text; text++)
+		strbuf_addf(&out, "%s%c", strchr("'\\", *text) ? "\\" : "", *text);
+	strbuf_add(&out, "'");
+	return strbuf_take(&out);
+}
+
+/* Runs a statement with up to two arguments on the primary. *ret_number, unless NULL, gets its answer. */
+static int primary_run(const struct table_copy *copy, enum statement statement, const char *first, const char *name, uint64_t *ret_number)
+{
+	const struct statement_arg args[] = {{"schema", first}, {"table", first}, {"name", name}};
+	struct job *job = copy->job;
+	_cleanup_free_ char *text = statement_render(dialect_statement(job->ctx.dialect, statement), args, ARRAY_LENGTH(args), text_quoted,
+						     NULL),
+			    *word = word_quoted(text), *output = NULL;
+	if (remote_ask_long(copy->primary, WORDS("eval", copy->client, "--execute", word), &output, &job->err))
+		return strstr(job->err.sentence, "Access denied")
+			   ? error_remedy(&job->err, "Put a login with all privileges into /root/.my.cnf there")
+			   : -1;
+	const char *digits = output + strcspn(output, "0123456789");
+	return !ret_number || parse_digits(&digits, ret_number) ? 0 : job_fail(job, "%s gives no answer", copy->primary);
+}
+
+static bool is_mariadb(const struct context *ctx)
+{
+	return ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
+}
+
+/* Checks the login on the primary, and that the copy's name is free. */
+static int primary_check(struct table_copy *copy)
+{
+	struct job *job = copy->job;
+	_cleanup_free_ char *path = program_path(&job->ctx, is_mariadb(&job->ctx) ? "mariadb" : "mysql"), *program = word_quoted(path),
+			    *socket = word_quoted(job->ctx.config.socket),
+			    *first = word_quoted(dialect_statement(job->ctx.dialect, STATEMENT_ON_PRIMARY));
+	uint64_t exists = 0;
+	copy->primary = str_dup(database_primary(job->database)->name);
+	copy->client =
+	    str_printf("%s --host=localhost --protocol=socket --socket=%s --batch --skip-column-names --skip-force --skip-reconnect "
+		       "--binary-mode --default-character-set=utf8mb4 --max-allowed-packet=1G --init-command=%s",
+		       program, socket, first);
+	if (primary_run(copy, STATEMENT_TABLE_EXISTS, copy->target.schema, copy->target.name, &exists))
+		return -1;
+	return exists ? job_fail(job, "%s.%s exists, and is not overwritten: choose another name with --as", copy->target.schema,
+				 copy->target.name)
+		      : 0;
+}
+
+/* --- The second server --- */
+
+/* Alters the draft by all the clauses that a statement lists. */
+static int draft_alter(const struct table_copy *copy, struct context *session, enum statement clauses, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	_cleanup_strbuf_ struct strbuf all = {0};
+	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->source.schema, copy->draft});
+	if (context_query(session, session->sql, clauses, &rows, err, "schema", copy->source.schema, "name", copy->draft, NULL) != SQL_OK)
+		return -1;
+	for (size_t i = 0; i < rows.rows; i++)
+		strbuf_addf(&all, "%s%s", i ? ", " : "", sql_value(&rows, i, "clause"));
+	return all.text ? context_do(session, STATEMENT_TABLE_ALTER, err, "table", draft, "value", all.text, NULL) : 0;
+}
+
+/* Counts the table's rows, gives it the draft's name, and drops the constraints that would collide with those of the present table. */
+static int draft_make(struct table_copy *copy, struct context *session, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows found = {0}, rows = {0};
+	const struct table *source = &copy->source;
+	_cleanup_free_ char *table = table_quoted(source), *draft = table_quoted(&(struct table){source->schema, copy->draft});
+	if (context_query(session, session->sql, STATEMENT_TABLE_EXISTS, &found, err, "schema", source->schema, "name", source->name,
+			  NULL) != SQL_OK)
+		return -1;
+	if (!number_or(sql_value(&found, 0, "found"), 0))
+		return error_set(err, OCF_ERR_ARGS, "there was no table %s.%s at that moment", source->schema, source->name);
+	if (str_equal(sql_value(&found, 0, "engine"), "MEMORY"))
+		return error_set(err, OCF_ERR_ARGS, "%s.%s is a MEMORY table, whose rows are in no backup", source->schema, source->name);
+	if (context_query(session, session->sql, STATEMENT_TABLE_ROWS, &rows, err, "table", table, NULL) != SQL_OK ||
+	    context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) ||
+	    context_do(session, STATEMENT_TABLE_RENAME, err, "table", table, "name", draft, NULL))
+		return -1;
+	copy->rows = number_or(sql_value(&rows, 0, "found"), 0);
+	return draft_alter(copy, session, STATEMENT_TABLE_UNLINKING, err);
+}
+
+/* Dumps the draft's definition or its rows, as `part` says, into the primary. */
+static int draft_send(const struct table_copy *copy, const struct context *session, const char *part, struct error *err)
+{
+	const struct account *account = &session->credentials.administration;
+	_cleanup_(secret_free) char *login = option_file(ANY_SERVER, account->user, account->password);
+	_cleanup_free_ char *program = program_path(session, is_mariadb(session) ? "mariadb-dump" : "mysqldump"),
+			    *socket = str_printf("--socket=%s", session->config.socket), *schema = word_quoted(copy->target.schema),
+			    *command = str_printf("%s --database=%s", copy->client, schema);
+	const char *const argv[] = {program,
+				    "--defaults-file=@SECRET@",
+				    socket,
+				    part,
+				    is_mariadb(session) ? "--loose-dump-history" : "--set-gtid-purged=OFF",
+				    "--skip-add-drop-table",
+				    "--skip-add-locks",
+				    "--skip-disable-keys",
+				    "--skip-triggers",
+				    "--no-tablespaces",
+				    "--hex-blob",
+				    "--default-character-set=utf8mb4",
+				    "--max-allowed-packet=1G",
+				    "--",
+				    copy->source.schema,
+				    copy->draft,
+				    NULL};
+	const struct proc_helper dump = {.argv = (char *const *)argv, .input = -1, .secret = login};
+	return remote_pipe(copy->primary, command, &dump, err) ? error_wrap(err, "the table cannot be loaded on %s", copy->primary) : 0;
+}
+
+static int draft_load(void *data, struct context *session, struct error *err)
+{
+	struct table_copy *copy = data;
+	_cleanup_free_ char *schema = name_quoted(copy->target.schema);
+	if (draft_make(copy, session, err) || primary_run(copy, STATEMENT_SCHEMA_ENSURE, NULL, schema, NULL) ||
+	    draft_send(copy, session, "--no-data", err))
+		return -1;
+	copy->created = true;
+	job_say("Loading %llu rows on %s ...", (unsigned long long)copy->rows, copy->primary);
+	return draft_alter(copy, session, STATEMENT_TABLE_WIDENING, err) ? -1 : draft_send(copy, session, "--no-create-info", err);
+}
+
+/* --- The command --- */
+
+/* Gives the draft its name, once the primary has all its rows. RENAME fails if the name has been taken meanwhile. */
+static int draft_publish(const struct job_step *step)
+{
+	const struct table_copy *copy = step->data;
+	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->target.schema, copy->draft}), *target = table_quoted(&copy->target);
+	uint64_t rows = 0;
+	if (primary_run(copy, STATEMENT_TABLE_ROWS, draft, NULL, &rows))
+		return -1;
+	if (rows != copy->rows)
+		return job_fail(step->job, "%s has only %llu of %llu rows", copy->primary, (unsigned long long)rows,
+				(unsigned long long)copy->rows);
+	return primary_run(copy, STATEMENT_TABLE_RENAME, draft, target, NULL);
+}
+
+static int names_take(struct table_copy *copy)
+{
+	const struct request *request = copy->job->request;
+	size_t characters = 0;
+	copy->source = table_typed(request->table, NULL);
+	if (!copy->source.name)
+		return job_fail(copy->job, "--table takes SCHEMA.TABLE.");
+	if (request->as)
+		copy->target = table_typed(request->as, copy->source.schema);
+	else
+		copy->target = (struct table){str_dup(copy->source.schema), str_printf("%s_before", copy->source.name)};
+	for (const char *c = copy->target.name; c && *c; c++)
+		characters += (*c & 0xc0) != 0x80;
+	copy->draft = str_printf("systole_unfinished_%llx%x", (unsigned long long)clock_wall_s(), (unsigned int)getpid());
+	return characters && characters <= NAME_MAX_CHARACTERS ? 0
+							       : job_fail(copy->job, "--as takes a table's name of at most 64 characters.");
+}
+
+int restore_table(struct job *job)
+{
+	_cleanup_(table_copy_clear) struct table_copy copy = {.job = job};
+	_cleanup_(restoring_clear) struct restoring restoring = {.replay = {.use = draft_load, .use_data = &copy}};
+	if (names_take(&copy))
+		return job_misused(job);
+	job->failure = "The table was not restored";
+	if (job_begin(job, JOB_NEEDS_PRIMARY) || job_context(job, false) || context_find_dialect(&job->ctx, &job->err) ||
+	    primary_check(&copy) || restoring_open(&restoring, job))
+		return -1;
+	_cleanup_free_ char *draft = table_quoted(&(struct table){copy.target.schema, copy.draft}), *target = table_shown(&copy.target);
+	job_leaves(job, "If the primary has the table %s, drop it. " JOB_AGAIN, draft);
+	job_add(job, restoring_in_scratch_place, &restoring, NULL,
+		"Restore the data in %s, load %s on %s under a temporary name, and remove that copy", scratch_place(job->database),
+		job->request->table, copy.primary);
+	job_add(job, draft_publish, &copy, NULL, "Count its rows, and name it %s", target);
+	if (job_run(job)) {
+		if (copy.created)
+			job_advise(job, "What was loaded is kept. To remove it:\n    DROP TABLE %s;", draft);
+		return -1;
+	}
+	restoring_end_print(&restoring);
+	job_say("%s is on the primary, with %llu rows. It has no triggers and no foreign keys%s.", target, (unsigned long long)copy.rows,
+		is_mariadb(&job->ctx) ? "" : " or CHECK constraints");
+	return restoring_verdict(&restoring);
+}

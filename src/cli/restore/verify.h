@@ -1,0 +1,12 @@
+/* verify.h - proves a backup by restoring it, and notes the result in the archive. */
+#ifndef SYSTOLE_CLI_RESTORE_VERIFY_H
+#define SYSTOLE_CLI_RESTORE_VERIFY_H
+
+#include "cli/job/job.h"
+
+/* Runs `systole backup --verify`, after job_begin(). */
+int verify_command(struct job *job);
+/* Verifies the newest backup, if that is due and there is ample room. It never fails: the archive has the result. */
+int verify_if_due(const struct job_step *step);
+
+#endif

@@ -1,0 +1,116 @@
+#include "run/archive/archive_backups.h"
+
+#include <string.h>
+
+#include "base/str.h"
+#include "run/storage/storage.h"
+
+#define MARK_MAX 1024 /* bytes */
+
+/* By the value of enum backup_mark; 0 is the backup itself. */
+static const char *const suffixes[] = {
+    ".backup", [MARK_VERIFIED] = ".verified", [MARK_FAILED] = ".failed", [MARK_TEMPORARY] = ".temporary"};
+
+static char *path_make(const struct archive_history *history, uint64_t time_s, unsigned int mark)
+{
+	char stamp[STAMP_TEXT];
+	stamp_format(time_s, stamp);
+	return str_printf("%s/%s%s", history->dir, stamp, suffixes[mark]);
+}
+
+char *archive_backup_path(const struct archive_history *history, uint64_t time_s)
+{
+	return path_make(history, time_s, 0);
+}
+
+int archive_backups_list(struct archive_history *history, struct error *err)
+{
+	_cleanup_(names_clear) struct names names = {0};
+	if (storage_list(history->dir, &names, err))
+		return -1;
+	history->backups = mem_alloc((names.count + 1) * sizeof(*history->backups));
+	history->marks = mem_alloc((names.count + 1) * sizeof(*history->marks));
+	for (size_t i = 0; i < names.count; i++) {
+		uint64_t time_s = stamp_parse(names.items[i]);
+		for (unsigned int mark = 0; time_s && mark < ARRAY_LENGTH(suffixes); mark++) {
+			if (!str_equal(names.items[i] + STAMP_TEXT - 1, suffixes[mark]))
+				continue;
+			if (!mark)
+				history->backups[history->backup_count++] = time_s;
+			else if (history->backup_count && history->backups[history->backup_count - 1] == time_s)
+				history->marks[history->backup_count - 1] |= mark;
+		}
+	}
+	return 0;
+}
+
+static int damage_report(const char *path, struct error *err)
+{
+	return error_set(err, OCF_ERR_GENERIC, "the backup %s is damaged, or was copied in part", path);
+}
+
+int backup_lines_read(const char *path, struct backup *ret, struct backup_end *ret_end, struct error *err)
+{
+	_cleanup_(file_unmap) struct file_map head = {0}, tail = {0};
+	if (storage_map(path, STORAGE_HEAD, &head, err) || (ret_end && storage_map(path, STORAGE_TAIL, &tail, err)))
+		return -1;
+	return backup_head(head.bytes, head.size, ret) && (!ret_end || backup_tail(tail.bytes, tail.size, ret_end))
+		   ? 0
+		   : damage_report(path, err);
+}
+
+struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err)
+{
+	_cleanup_free_ char *path = archive_backup_path(history, time_s);
+	struct backup about;
+	struct backup_end end;
+	if (backup_lines_read(path, &about, &end, err))
+		return NULL;
+	struct gtid_set *position = gtid_set_parse(about.server.flavour, end.position);
+	free(end.position);
+	if (!position)
+		damage_report(path, err);
+	return position;
+}
+
+int archive_backup_mark(const struct archive_history *history, uint64_t time_s, enum backup_mark mark, const char *text, struct error *err)
+{
+	_cleanup_free_ char *path = path_make(history, time_s, mark);
+	if (!text)
+		return storage_remove(history->dir, basename(path), err);
+	return storage_put(history->dir, basename(path), &(struct file_map){(const uint8_t *)text, strlen(text)}, 1, err);
+}
+
+char *archive_mark_text(const struct archive_history *history, uint64_t time_s, enum backup_mark mark)
+{
+	_cleanup_free_ char *path = path_make(history, time_s, mark);
+	char *text = NULL;
+	if (storage_read(path, MARK_MAX, &text, NULL) == 0 && text)
+		str_plain(text, ' ');
+	return text;
+}
+
+uint64_t archive_newest_marked(const struct archive_history *history, enum backup_mark mark)
+{
+	for (size_t i = history->backup_count; i-- > 0;)
+		if (history->marks[i] & mark)
+			return history->backups[i];
+	return 0;
+}
+
+uint64_t archive_backup_failed(const struct archive_history *history)
+{
+	uint64_t failed_s = archive_newest_marked(history, MARK_FAILED);
+	return failed_s >= archive_newest_marked(history, MARK_VERIFIED) ? failed_s : 0;
+}
+
+int archive_backup_remove(const struct archive_history *history, uint64_t time_s, struct error *err)
+{
+	struct names names = {0};
+	for (unsigned int mark = ARRAY_LENGTH(suffixes); mark-- > 0;) {
+		_cleanup_free_ char *path = suffixes[mark] ? path_make(history, time_s, mark) : NULL;
+		if (path)
+			names_add(&names, str_dup(basename(path)));
+	}
+	return storage_remove_all(history->dir, &names, err);
+}

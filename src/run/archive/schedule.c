@@ -1,0 +1,115 @@
+#include "run/archive/schedule.h"
+
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <time.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/archive/archiver_status.h"
+#include "core/archive/decide_schedule.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/log.h"
+#include "io/proc.h"
+#include "run/node/store.h"
+#include "run/provision/copy.h"
+
+#define TIMER_LINK "/etc/systemd/system/timers.target.wants/systole-backup.timer"
+#define OFFER_MS 10000
+#define SHOWN_MS (12 * 3600000) /* a failure at night is still shown in the morning, also if another node has stepped in */
+
+static uint64_t backup_time(const struct config *config)
+{
+	uint64_t at_s = BACKUP_AT_OFF;
+	(void)backup_time_parse(config->backup_at, &at_s);
+	return at_s;
+}
+
+bool backups_are_automatic(const struct config *config)
+{
+	return backup_time(config) != BACKUP_AT_OFF;
+}
+
+static uint64_t local_time(uint64_t time_s)
+{
+	struct tm tm;
+	tzset();
+	return localtime_r(&(time_t){(time_t)time_s}, &tm) ? time_s + (uint64_t)tm.tm_gmtoff : time_s;
+}
+
+bool schedule_is_due(const struct config *config, const struct archive *archive, uint64_t *ret_overdue_s)
+{
+	const struct archive_history *history = archive_newest(archive);
+	if (!history || archive_has(history->dir, HISTORY_ENDED))
+		return false;
+	const struct schedule_facts facts = {.at_s = backup_time(config),
+					     .chosen = config->backup_at != NULL,
+					     .timer = path_exists(TIMER_LINK) == PRESENCE_YES,
+					     .own_schedule = archive->own_schedule,
+					     .began_s = local_time(history->began_s),
+					     .backup_s =
+						 history->backup_count ? local_time(history->backups[history->backup_count - 1]) : 0,
+					     .now_s = local_time(clock_wall_s())};
+	return decide_backup_due(&facts, ret_overdue_s);
+}
+
+static uint64_t failures_read(const struct context *ctx)
+{
+	_cleanup_free_ char *text = store_read(ctx->backup_failure_file, ARCHIVER_STATUS_MAX);
+	const char *at = text;
+	uint64_t count;
+	return at && parse_digits(&at, &count) ? count : 0;
+}
+
+/* Returns a program's output with single blanks between its words. The caller frees. */
+static char *line_make(char *text)
+{
+	struct strbuf line = {0};
+	for (char *rest = NULL, *word = strtok_r(text, " \n", &rest); word; word = strtok_r(NULL, " \n", &rest))
+		strbuf_addf(&line, "%s%s", line.length ? " " : "", word);
+	return strbuf_take(&line);
+}
+
+/* Runs the command, logs what it says, and notes a failure for the status screen. */
+static int backup_main(void *data)
+{
+	const struct context *ctx = data;
+	const char *const argv[] = {"/usr/bin/env", "systole", "backup", "--if-due", "--database", ctx->config.instance.resource, NULL};
+	_cleanup_free_ char *output = NULL, *errors = NULL;
+	struct error err;
+	int status = 0;
+	prctl(PR_SET_NAME, "systole-backup");
+	log_open(ctx->config.instance.resource, "backup", NULL, NULL);
+	int rc = proc_help(&(struct proc_helper){.argv = (char *const *)argv, .input = -1}, clock_now_ms() + COPY_DEADLINE_MS, &status,
+			   &output, &errors, &err);
+	_cleanup_free_ char *said = rc ? NULL : line_make(output), *why = line_make(rc ? err.sentence : errors);
+	if (!str_empty(said))
+		log_info("%s%s%s", said, status ? "" : " ", status ? "" : why);
+	if (rc == 0 && status == 0)
+		return 0;
+	_cleanup_free_ char *note = str_printf("%llu the automatic backup has failed here. %.400s", failures_read(ctx) + 1ull, why);
+	log_warning("the automatic backup has failed. %s", why);
+	return store_write(ctx, ctx->backup_failure_file, note, &err);
+}
+
+void schedule_tend(struct context *ctx, bool due)
+{
+	static uint64_t next_ms;
+	uint64_t age_ms = UINT64_MAX;
+	struct error err;
+	if (detached_runs(ctx->backup_marker))
+		return;
+	(void)file_age_ms(ctx->backup_failure_file, &age_ms);
+	if (!due && age_ms != UINT64_MAX && (age_ms > SHOWN_MS || !backups_are_automatic(&ctx->config)))
+		store_remove(ctx->backup_failure_file);
+	if (!due || clock_now_ms() < next_ms || age_ms / 1000 < backup_retry_s(failures_read(ctx)))
+		return;
+	next_ms = clock_now_ms() + OFFER_MS;
+	cluster_close(); /* a connection is not shared with a child */
+	while (waitpid(-1, NULL, WNOHANG) > 0)
+		;
+	if (proc_detach(ctx->backup_marker, ctx->worker_log, backup_main, ctx, &err))
+		log_warning("no automatic backup is taken: %s", err.sentence);
+}

@@ -1,0 +1,143 @@
+#include "run/restore/omitting.h"
+
+#include <string.h>
+
+#include "base/str.h"
+#include "core/archive/effect.h"
+#include "core/binlog/binlog_bytes.h"
+#include "core/binlog/rows.h"
+#include "io/sql.h"
+#include "run/restore/expansion.h"
+
+#define MASK "^" /* replaces the letters of a schema's and a table's name */
+
+static int cascades_check(struct context *session, const struct omissions *named, const struct table *table, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(session, session->sql, STATEMENT_REPLAY_CASCADES, &rows, err, "schema", table->schema, "name", table->name,
+			  NULL) != SQL_OK)
+		return -1;
+	for (size_t i = 0; i < rows.rows; i++)
+		if (!omissions_have(named, OMISSION_NAMED, sql_value(&rows, i, "db"), sql_value(&rows, i, "name")))
+			return error_set(err, OCF_ERR_CONFIGURED, "changes of %s.%s cascade to %s.%s: leave that out too", table->schema,
+					 table->name, sql_value(&rows, i, "db"), sql_value(&rows, i, "name"));
+	return 0;
+}
+
+int omitting_begin(struct omitting *omitting, struct context *session, const struct omissions *named, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows memory = {0}, users = {0};
+	struct omissions *all = &omitting->omissions;
+	for (size_t i = 0; i < named->count; i++) {
+		omissions_add(all, OMISSION_NAMED, named->items[i].table.schema, named->items[i].table.name);
+		if (cascades_check(session, named, &named->items[i].table, err))
+			return -1;
+	}
+	if (context_query(session, session->sql, STATEMENT_REPLAY_MEMORY, &memory, err, NULL) != SQL_OK)
+		return -1;
+	for (size_t i = 0; i < memory.rows; i++)
+		omissions_add(all, OMISSION_MEMORY, sql_value(&memory, i, "db"), sql_value(&memory, i, "name"));
+	if (all->count && context_query(session, session->sql, STATEMENT_REPLAY_DEFINITIONS, &users, err, NULL) != SQL_OK)
+		return -1;
+	for (bool more = true; more;) {
+		more = false;
+		for (size_t i = 0; i < users.rows; i++)
+			more |=
+			    omissions_define(all, sql_value(&users, i, "db"), sql_value(&users, i, "name"), sql_value(&users, i, "body"));
+	}
+	return 0;
+}
+
+static void statement_follow(const struct binlog_event *event, void *data)
+{
+	struct omitting *omitting = data;
+	const char *schema;
+	_cleanup_free_ char *text = statement_text(event, &schema), *changed = NULL;
+	const struct omission *cause = text ? omissions_follow(&omitting->omissions, text, schema, &changed) : NULL;
+	if (!cause || *omitting->inexact.sentence)
+		return;
+	binlog_gtid_format(&omitting->at->gtid, omitting->first.gtid);
+	snprintf(omitting->first.table, sizeof(omitting->first.table), "%s", changed);
+	error_set(&omitting->inexact, OCF_ERR_GENERIC, "%s may be wrong: transaction %s changes it by a statement that uses %s.%s, %s",
+		  changed, omitting->first.gtid, cause->table.schema, cause->table.name,
+		  cause->kind == OMISSION_NAMED ? "which is left out" : "a MEMORY table, whose rows are in no backup");
+}
+
+/* Writes a table map with masked names. A filter for the real name would also skip the table's DDL, and a later table of that name. */
+static void masked_write(const uint8_t *event, size_t length, const struct table_map *table, bool summed, FILE *relay)
+{
+	_cleanup_free_ uint8_t *copy = memcpy(mem_alloc(length), event, length);
+	memset(copy + ((const uint8_t *)table->schema - event), *MASK, strlen(table->schema));
+	memset(copy + ((const uint8_t *)table->name - event), *MASK, strlen(table->name));
+	uint32_t sum = piece_sum(0, copy, length - CHECKSUM_BYTES);
+	for (size_t i = 0; summed && i < CHECKSUM_BYTES; i++)
+		copy[length - CHECKSUM_BYTES + i] = (uint8_t)(sum >> 8 * i);
+	fwrite(copy, 1, length, relay);
+}
+
+int omitting_write(struct omitting *omitting, const struct opened_piece *piece, FILE *relay, struct error *err)
+{
+	const uint8_t *bytes = piece->map.bytes;
+	struct binlog reader = piece->binlog;
+	struct binlog_event event;
+	struct table_map table;
+	size_t from = (size_t)reader.begins_at;
+	omitting->at = &piece->binlog;
+	for (size_t at = from; omitting->omissions.count && binlog_next(&reader, bytes, piece->at, &at, &event) == BINLOG_WHOLE;
+	     from = at) {
+		if (event_expand(&event, statement_follow, omitting, err))
+			return -1;
+		bool masks =
+		    table_map_read(&event, &table) && omissions_have(&omitting->omissions, OMISSION_MEMORY, table.schema, table.name);
+		omitting->masked |= masks;
+		if (masks)
+			masked_write(bytes + from, at - from, &table, reader.checksums, relay);
+		else
+			fwrite(bytes + from, 1, at - from, relay);
+	}
+	fwrite(bytes + from, 1, piece->at - from, relay);
+	return 0;
+}
+
+int omitting_filter(const struct omitting *omitting, struct context *session, struct error *err)
+{
+	return omitting->masked ? context_do(session, STATEMENT_REPLAY_IGNORE, err, "name", MASK "%." MASK "%", NULL) : 0;
+}
+
+int omitting_end(const struct omitting *omitting, struct context *session, struct error *err)
+{
+	for (size_t i = 0; i < omitting->omissions.count; i++) {
+		_cleanup_free_ char *name = table_quoted(&omitting->omissions.items[i].table);
+		if (omitting->omissions.items[i].kind == OMISSION_NAMED &&
+		    (context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) ||
+		     context_do(session, STATEMENT_REPLAY_DROP, err, "table", name, NULL)))
+			return error_wrap(err, "%s cannot be left out", name);
+	}
+	return 0;
+}
+
+static void table_note(const struct binlog_event *event, void *data)
+{
+	struct obstacle *obstacle = data;
+	const char *schema = "";
+	_cleanup_free_ char *text = statement_text(event, &schema), *shown = NULL;
+	_cleanup_(effects_clear) struct effects effects = effects_parse(text ? text : "", schema);
+	struct table_map map;
+	if (table_map_read(event, &map))
+		shown = table_shown(&(struct table){(char *)map.schema, (char *)map.name});
+	else if (effects.count && effects.items[0].table.name)
+		shown = table_shown(&effects.items[0].table);
+	if (shown && !*obstacle->table)
+		snprintf(obstacle->table, sizeof(obstacle->table), "%s", shown);
+}
+
+void obstacle_describe(const struct opened_piece *piece, struct obstacle *ret)
+{
+	struct binlog reader = piece->binlog;
+	struct binlog_event event;
+	*ret->table = '\0';
+	binlog_gtid_format(&reader.gtid, ret->gtid);
+	for (size_t at = (size_t)reader.begins_at;
+	     !*ret->table && binlog_next(&reader, piece->map.bytes, piece->at, &at, &event) == BINLOG_WHOLE;)
+		(void)event_expand(&event, table_note, ret, &(struct error){0});
+}

@@ -1,0 +1,85 @@
+"""Backups are taken and verified without a command or a timer."""
+import json
+import pathlib
+import re
+import time
+
+from suite import check, check_law
+from durabilitykit.look import others, set_parameter, wait_whole
+from upkeepkit.command import ends
+
+from .look import ARCHIVE, backups, flip, histories, outside, wait_for_words
+from .story import age_backups
+
+
+def wait_for_backup(lab, after=0.0, verified=True):
+    """Waits for a backup of the newest history, and until the process that took it has ended."""
+    def reached():
+        said = lab.node(1).run("systole backups --json").stdout
+        newest = [backup for history in json.loads(said or "[]")[-1:] for backup in history["backups"][-1:]]
+        done = newest and newest[0]["time"] >= int(after) and newest[0]["verified"] == verified
+        return (done and not any(node.processes("systole-backup") for node in lab.nodes)) or said
+    lab.wait_until(reached, 120, "an automatic backup", interval=2)
+
+
+def source_of_newest(lab):
+    return re.search(rb" node=(\S+)", pathlib.Path(max(backups(lab))).read_bytes()[:1024])[1].decode()
+
+
+def first(lab):
+    set_parameter(lab, "backup_at", None)
+    wait_for_backup(lab)
+    check(len(backups(lab)) == 1 and source_of_newest(lab) != lab.primary(), f"{list(backups(lab))}, from {source_of_newest(lab)}")
+    said = ends(lab, 1, 0, "is the primary, promoted", "status")
+    age, unit = re.search(r"promoted (\d+) (\w+)", said).groups()
+    check(unit != "s" or int(age) > time.time() - histories(lab)[0]["began"] - 3, f"a new parameter counts as a promotion: {said}")
+
+
+def steps_in(lab):
+    """The first replica cannot take a backup, and the second is held back until that has tried."""
+    broken, sound = map(lab.node, others(lab, wait_whole(lab)))
+    began, channel = time.time(), "$(ls /usr/lib/systole/channel /usr/lib/*/systole/channel)"
+    broken.run(f"chmod -x {channel}", check=True)
+    sound.run("echo 1 > /run/systole/db/backup-failure", check=True)
+    try:
+        age_backups(lab, 25)
+        wait_for_words(lab, "the automatic backup has failed here", 60)
+        sound.run("rm -f /run/systole/db/backup-failure", check=True)
+        wait_for_backup(lab, began, verified=None)
+    finally:
+        broken.run(f"chmod +x {channel}; rm /run/systole/db/backup-failure")
+    check(len(backups(lab)) == 2 and source_of_newest(lab) == sound.name, f"{list(backups(lab))}, from {source_of_newest(lab)}")
+
+
+def by_hand_meanwhile(lab):
+    """After a week the backup is verified again."""
+    age_backups(lab, 7 * 24)
+    lab.wait_until(lambda: "automatic" in lab.node(1).run("corosync-cpgtool").stdout, 60, "an automatic backup to begin", interval=0.1)
+    check("Waiting for its end" in ends(lab, 1, 0, "The backup is", "backup"), "it has not waited")
+    found = [backup["verified"] for backup in histories(lab)[0]["backups"]]
+    check(found == [True, None, True, None], found)
+
+
+def failed_verification(lab):
+    newest = max(backups(lab))
+    flip(newest, 5000)
+    ends(lab, 2, 1, pathlib.Path(newest).name, "backup", "--verify")
+    wait_for_words(lab, "a backup has failed its verification")
+    ends(lab, 1, 0, "has failed its verification: ", "backups")
+    set_parameter(lab, "backups_kept", "1")
+    ends(lab, 1, 0, "Removed", "backup")
+    check_law(any(backup["verified"] for backup in histories(lab)[0]["backups"]), "the last verified backup was removed")
+
+
+def new_history(lab):
+    began = time.time() + 1
+    pathlib.Path(outside(lab, ARCHIVE), "history-000001/ended").touch()
+    wait_for_backup(lab, began)
+    check(histories(lab)[-1]["history"] == 2, histories(lab))
+
+
+TESTS = [("a replica takes the first backup, and verifies it", first),
+         ("when one node fails at the nightly backup, another steps in", steps_in),
+         ("a backup by hand waits for the automatic one", by_hand_meanwhile),
+         ("a failed verification is named, and the last good backup stays", failed_verification),
+         ("a new history gets its backup", new_history)]

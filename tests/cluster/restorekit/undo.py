@@ -1,0 +1,86 @@
+"""From a mistake to the table in two commands."""
+import re
+import shlex
+import time
+
+from suite import check, check_law
+from durabilitykit.look import others, wait_whole
+from upkeepkit.command import ends
+
+from .automatic import wait_for_backup
+from .look import BESIDE, beside
+
+CUSTOMERS = """CREATE DATABASE crm; USE crm; CREATE TABLE lands (id INT PRIMARY KEY); INSERT INTO lands VALUES (1);
+CREATE TABLE customers (id INT PRIMARY KEY, land INT DEFAULT 1, score FLOAT, name VARCHAR(300), code CHAR(3), wide CHAR(200), photo BLOB, flags BIT(10),
+    kind ENUM('a', 'b'), tags SET('x', 'y'), due DECIMAL(21, 4), seen TIMESTAMP(3) NULL, born DATETIME(6), takes TIME(1), more JSON, twice INT AS (id * 2),
+    CONSTRAINT of_land FOREIGN KEY (land) REFERENCES lands (id), CONSTRAINT positive CHECK (id > 0)) CHARSET utf8mb4;
+INSERT INTO customers (id, score, name, code, wide, photo, flags, kind, tags, due, seen, born, takes, more)
+    WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 900) SELECT i, RAND(), _utf8mb4 0xF09F9880, NULLIF(i % 3, 0), UUID(),
+    UNHEX(SHA2(i, 256)), i, 'b', 'x,y', i / 8, NOW(3), NOW(6), '1:02:03', JSON_OBJECT('i', i) FROM n;
+CREATE TRIGGER named BEFORE INSERT ON customers FOR EACH ROW SET NEW.name = 'new'; CREATE FUNCTION one() RETURNS INT DETERMINISTIC RETURN 1"""
+CONTENT = "SELECT id, score * 1e0, HEX(name), code, wide, HEX(photo), flags + 0, kind, tags, due, seen, born, takes, more, twice FROM crm.{} ORDER BY id"
+COMPRESSED = {"mariadb": "SET GLOBAL log_bin_compress = ON, log_bin_compress_min_len = 10", "mysql": "SET binlog_transaction_compression = ON"}
+
+
+def found(lab, node, first, *words):
+    """Runs `systole find`, checks its first line, and returns the commands that it prints."""
+    said = ends(lab, node, 0, first, "find", *words)
+    check(first in said.splitlines()[0], said)
+    return [shlex.split(line) for line in re.findall(r"^    systole (restore .*)", said, re.M)]
+
+
+def delete_without_where(lab):
+    primary = wait_whole(lab)
+    replica = others(lab, primary)[0]
+    wait_for_backup(lab)
+    small = "".join(f"UPDATE crm.customers SET due = due + 1 WHERE id = {i}; DELETE FROM crm.customers WHERE id = {901 - i};" for i in range(1, 51))
+    with lab.start_writers(writers=2, period_ms=50) as application:
+        lab.sql(primary, f"{CUSTOMERS}; {small}", timeout=60)
+        lab.customers = lab.sql(primary, CONTENT.format("customers"))
+        lab.sql(primary, f"DELETE FROM crm.customers; INSERT INTO crm.customers (id, due) VALUES (1, 1), (2, 2); {small}")
+        application.wait_for_ack(after=time.monotonic() + 3)
+    for words in (["crm.customers", "--around", "15 minutes ago"], ["customers", "--around", f"@{int(time.time()) + 890}"], ["crm"], []):
+        command = found(lab, replica, "DELETE crm.customers, 850 rows", *words)[1]
+    ends(lab, replica, 1, "is not overwritten", *command, "--as", "customers")
+    ends(lab, replica, 0, "with 850 rows", *command, "--as", "customers_before")
+    lab.wait_in_sync()
+    for node in lab.nodes:
+        check_law(lab.sql(node, CONTENT.format("customers_before")) == lab.customers, f"the table differs on {node.name}")
+    check_law(lab.sql(primary, "SELECT COUNT(*) FROM crm.customers; SHOW TABLES IN crm") == [["2"], ["customers"], ["customers_before"], ["lands"]],
+              "something else has changed")
+
+
+def kinds(lab):
+    """All is logged compressed."""
+    primary = lab.primary()
+    lab.sql(primary, "CREATE DATABASE `o-d`; CREATE TABLE `o-d`.password_resets (id INT PRIMARY KEY, a INT, b INT) PARTITION BY RANGE (id) "
+                     "(PARTITION p VALUES LESS THAN (10), PARTITION q VALUES LESS THAN MAXVALUE); INSERT INTO `o-d`.password_resets SELECT id, 1, 1 FROM crm.customers_before")
+    for statement, first in [("UPDATE password_resets SET a = 2", "UPDATE o-d.password_resets, 850 rows"),
+                             ("SET binlog_format = STATEMENT; UPDATE password_resets SET a = (SELECT 3 FROM crm.lands WHERE id = 1)", "all rows"),
+                             ("ALTER TABLE password_resets TRUNCATE PARTITION p", "TRUNCATE PARTITION o-d."),
+                             ("ALTER TABLE password_resets DROP PARTITION p", "DROP PARTITION o-d."),
+                             ("ALTER TABLE password_resets ADD INDEX (a), DROP b", "ALTER TABLE password_resets ADD INDEX (a), DROP b"),
+                             ("RENAME TABLE password_resets TO old; DROP TABLE old", "RENAME o-d.password_resets")]:
+        lab.sql(primary, f"USE `o-d`; {COMPRESSED[lab.flavour.name]}; {statement}")
+        command = found(lab, primary, first, "o-d.Password_Resets")[1]
+    ends(lab, primary, 0, "o-d.password_resets_before is on the primary, with 841 rows", *command)
+    ends(lab, primary, 1, "there was no table o-d.old", "restore", "--latest", "--table", "o-d.old")
+
+
+def dropped_schema(lab):
+    """After the schema was loaded again, `find` still leads to the DROP, not to the dump's own."""
+    primary = lab.primary()
+    lab.sql(primary, "DROP DATABASE crm")
+    whole, table = found(lab, primary, "DROP DATABASE crm", "crm.customers_before")
+    ends(lab, primary, 0, "crm.again is on the primary", *table, "--as", "again")
+    with beside(lab, primary, *whole[1:-2], says="--databases --routines --events SCHEMA") as said:
+        dump, load = re.findall(r"^    (.*) SCHEMA.* table.sql", said, re.M)
+        lab.node(primary).run(f"PATH=$(dirname {lab.flavour.daemon}):$PATH; {dump} --databases --routines --events crm > {BESIDE}/sql && {load} < {BESIDE}/sql",
+                              check=True)
+    check_law(lab.sql(primary, "SELECT crm.one(), COUNT(*) FROM crm.customers") == [["1", "2"]], "the schema is not whole")
+    check(found(lab, primary, "DROP DATABASE crm", "crm.customers")[0] == whole, "it leads to another moment")
+
+
+TESTS = [("a DELETE without WHERE is the first line, and its table is put beside the present one", delete_without_where),
+         ("partitions, columns and renamings are found", kinds),
+         ("a dropped schema", dropped_schema)]
