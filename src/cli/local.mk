@@ -79,6 +79,8 @@ libsystole_a_SOURCES = \
 	src/cli/restore/backup_input.h \
 	src/cli/restore/backups.c \
 	src/cli/restore/backups.h \
+	src/cli/restore/choice.c \
+	src/cli/restore/choice.h \
 	src/cli/restore/listing.c \
 	src/cli/restore/restore.c \
 	src/cli/restore/restore_cluster.c \

@@ -38,7 +38,7 @@ static int history_find(const struct database *database, struct archive *archive
 {
 	const struct node_view *primary = database_primary(database);
 	bool behind;
-	if (source_open(&(struct request){0}, database, UINT64_MAX, archive, &behind, err))
+	if (source_open(&(struct request){0}, database, clock_wall_s(), archive, &behind, err))
 		return -1;
 	/* An archive without an owner may be kept up to date by another cluster. */
 	if (!behind && (archive->owner.cluster || (primary && primary->archiver_ok == TRI_YES)))

@@ -6,14 +6,12 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
-#include "cli/restore/source.h"
+#include "cli/restore/choice.h"
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
-#include "cli/view/judge.h"
 #include "core/archive/event_summary.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
-#include "run/archive/archive_backups.h"
 #include "run/backup/backup_place.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
@@ -22,56 +20,6 @@
 #include "run/provision/scratch_server.h"
 #include "run/server/server_options.h"
 #include "run/storage/storage.h"
-
-/* Parses the GTID of exactly one transaction, or returns NULL. On MariaDB the result stands for all transactions up to that one. */
-static struct gtid_set *transaction_parse(enum gtid_flavour flavour, const char *text)
-{
-	struct gtid_set *one = strchr(text, ',') ? NULL : gtid_set_parse(flavour, text);
-	if (one && !gtid_set_empty(one) && (flavour == GTID_FLAVOUR_MARIADB || gtid_set_count(one) == 1))
-		return one;
-	gtid_set_free(one);
-	return NULL;
-}
-
-static int time_take(const char *typed, uint64_t *ret_s, struct error *err)
-{
-	if (moment_parse(typed, clock_wall_s(), ret_s, err))
-		return -1;
-	job_say("The time is understood as %s. Transactions from that second on are left out.", moment_format(*ret_s).text);
-	return *ret_s > clock_wall_s() + 1 ? error_set(err, OCF_ERR_ARGS, "that time is in the future. For all there is, use --latest") : 0;
-}
-
-static void plan_print(const struct plan *plan, bool behind)
-{
-	job_say("From history %llu of the archive: the backup of %s, and %llu transactions after it (%llu MB).",
-		(unsigned long long)plan->history->number, moment_format(plan->backup_s).text, (unsigned long long)plan->count,
-		(unsigned long long)(plan->bytes >> 20));
-	if (*plan->next.gtid)
-		job_say("The first transaction that is left out is %s, of %s.", plan->next.gtid, moment_format(plan->next.time_s).text);
-	else if (plan->cut_short)
-		job_say("The last pieces of this history are missing. If the directory is a copy, it was not copied to its end.");
-	else if (behind)
-		job_say("This history has everything up to %s.", moment_format(plan->history->until_s).text);
-}
-
-/* Reads the request's moment into restoring->target, and opens the archive. */
-static int target_take(struct restoring *restoring, const struct request *request, struct error *err)
-{
-	enum gtid_flavour flavour = restoring->ctx->dialect->from.flavour;
-	struct target *target = &restoring->target;
-	target->before = restoring->before = request->before ? transaction_parse(flavour, request->before) : NULL;
-	target->attempts = &restoring->attempts;
-	if (request->before && !target->before)
-		return error_set(err, OCF_ERR_ARGS, "--before takes the GTID of one transaction, such as %s. To look for it: systole find",
-				 flavour == GTID_FLAVOUR_MARIADB ? "0-1-42" : "UUID:42");
-	if (request->until && (flavour == GTID_FLAVOUR_MARIADB || restoring->ctx->dialect->from.major < 8))
-		job_say("This server logs no time of commit, so a statement that was running then may be included. --before is exact.");
-	if (source_history(request, &target->history, err) || (request->until && time_take(request->until, &target->until_s, err)) ||
-	    (request->backup && moment_parse(request->backup, clock_wall_s(), &target->backup_s, err)))
-		return -1;
-	return source_open(request, restoring->job->database, target->until_s ? target->until_s : UINT64_MAX, &restoring->archive,
-			   &restoring->behind, err);
-}
 
 static int omissions_take(const char *list, struct omissions *without, struct error *err)
 {
@@ -129,75 +77,6 @@ static int context_take(struct restoring *restoring, struct error *err)
 	return restoring->locked ? 0 : error_wrap(err, "another restore is running on this node");
 }
 
-/* Refuses a backup of another database, unless FILE or --from names it and it goes into no node that would follow a primary. Then, and for
- * a backup without an identity, it only prints a warning. */
-static int identity_judge(const struct restoring *restoring, const struct request *request, const struct database *database,
-			  struct error *err)
-{
-	const struct archive *archive = &restoring->archive;
-	bool owned = restoring->plan.history && restoring->plan.history->number >= archive->owned_from;
-	bool seeds = !request->directory && !request->cluster && !request->table && !restoring->replay.checks && database_primary(database);
-	unsigned long long own = source_identity(database).database, its = restoring->input.about.identity;
-	if (!its && owned)
-		its = archive->owner.database;
-	if (!its && own)
-		job_say("The backup has no identity, because an older version took it. Check that it is of the right database.");
-	if (!identity_conflicts(its, own))
-		return 0;
-	_cleanup_free_ char *both =
-	    str_printf("backup is of another database, " IDENTITY_FORMAT ", and this cluster has database " IDENTITY_FORMAT, its, own);
-	if (seeds || (!request->file && !request->from))
-		return error_set(err, OCF_ERR_ARGS, "the %s. To restore it all the same, %s", both,
-				 seeds ? "add --to DIRECTORY or --cluster" : "name the archive with --from");
-	job_say("The %s.", both);
-	return 0;
-}
-
-/* Opens the plan's backup, or the request's file. A dry run reads all of it, and so does a restore that moves the old data first. */
-static int input_open(struct restoring *restoring, struct error *err)
-{
-	const struct request *request = restoring->job->request;
-	const struct plan *plan = &restoring->plan;
-	_cleanup_free_ char *path = plan->history ? archive_backup_path(plan->history, plan->backup_s) : str_dup(request->file);
-	if (backup_input_open(&restoring->input, restoring->ctx, path, plan->history, err) ||
-	    identity_judge(restoring, request, restoring->job->database, err))
-		return -1;
-	bool checks = request->dry_run || (request->old_data && !str_equal(path, "-"));
-	return checks ? backup_input_read(&restoring->input, restoring->ctx, NULL, NULL, err) : 0;
-}
-
-/* Replaces the plan by one with the next backup, after the failure `why`, and says so. Returns false if there is none. */
-static bool plan_replace(struct restoring *restoring, const struct error *why)
-{
-	const struct request *request = restoring->job->request;
-	struct plan plan;
-	if (request->file || request->backup || restoring->replay.checks || storage_check(NULL))
-		return false;
-	for (size_t tried = 0; tried < restoring->attempts.count;) {
-		tried = restoring->attempts.count;
-		if (plan_make(&restoring->archive, &restoring->target, &plan, &(struct error){0}))
-			continue;
-		job_say("That has failed: %s. Another backup is tried.", why->sentence);
-		plan_clear(&restoring->plan);
-		restoring->plan = plan;
-		plan_print(&plan, restoring->behind);
-		return true;
-	}
-	return false;
-}
-
-static int plan_choose(struct restoring *restoring, struct error *err)
-{
-	if (target_take(restoring, restoring->job->request, err))
-		return -1;
-	restoring->archive_at_fault = plan_make(&restoring->archive, &restoring->target, &restoring->plan, err) != 0;
-	restoring->behind |= restoring->attempts.history != archive_newest(&restoring->archive);
-	if (restoring->archive_at_fault)
-		return plan_replace(restoring, err) ? 0 : -1;
-	plan_print(&restoring->plan, restoring->behind);
-	return 0;
-}
-
 int restoring_open(struct restoring *restoring, struct job *job)
 {
 	const struct request *request = job->request;
@@ -208,10 +87,10 @@ int restoring_open(struct restoring *restoring, struct job *job)
 	restoring->replay.accepts_inexact = request->force;
 	if (job_context(job, job->database->count) || omissions_take(request->without, &restoring->replay.without, err) ||
 	    context_take(restoring, err) || (request->keyring && keyring_check(restoring->ctx, request->keyring, err)) ||
-	    (!request->file && plan_choose(restoring, err)))
+	    (!request->file && choice_make(restoring, err)))
 		return -1;
-	while (input_open(restoring, err))
-		if (err->code != OCF_ERR_GENERIC || !plan_replace(restoring, err))
+	while (choice_open(restoring, err))
+		if (err->code != OCF_ERR_GENERIC || !choice_replace(restoring, err))
 			return -1;
 	return 0;
 }
@@ -293,7 +172,8 @@ static int data_renew(struct restoring *restoring, const char *data, struct erro
 {
 	_cleanup_free_ char *home = str_ndup(data, (size_t)(strrchr(data, '/') - data));
 	restoring->replay.result = (struct replay_result){0};
-	if (tree_remove(home, SCRATCH_DATA, err) || dir_make(data, 0700, restoring->uid, restoring->gid, err) || input_open(restoring, err))
+	if (tree_remove(home, SCRATCH_DATA, err) || dir_make(data, 0700, restoring->uid, restoring->gid, err) ||
+	    choice_open(restoring, err))
 		return -1;
 	return restoring_fits(restoring, data, err);
 }
@@ -302,11 +182,14 @@ int restoring_make(void *context, const char *data, struct error *err)
 {
 	struct restoring *restoring = context;
 	const struct replay_result *result = &restoring->replay.result;
+	/* The outage may be that of another archive, at which the command has looked meanwhile. */
+	if (restoring->archive.dir && storage_check(NULL) && storage_refresh(restoring->archive.dir, ARCHIVE_MARKER, err))
+		return -1;
 	for (struct obstacle before = {0}; attempt_run(restoring, data, err);) {
 		bool repeats = *before.gtid && str_equal(before.gtid, result->obstacle.gtid);
 		before = result->obstacle;
 		restoring->archive_at_fault = true;
-		if (repeats || result->applied || err->code == OCF_ERR_CONFIGURED || !plan_replace(restoring, err) ||
+		if (repeats || result->applied || err->code == OCF_ERR_CONFIGURED || !choice_replace(restoring, err) ||
 		    data_renew(restoring, data, err)) {
 			ways_advise(restoring);
 			return -1;

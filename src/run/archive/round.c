@@ -89,7 +89,7 @@ static int round_archive_open(struct round *round, struct error *err)
 		return archive_open(dir, ctx->config.instance.resource, &round->archive, err);
 	if (facts.marker == MARKER_MISSING && path_is_remote(dir))
 		return error_set(err, OCF_ERR_GENERIC,
-				 "%s was emptied, or rclone has another password for it. To begin a new archive: rclone touch %s", dir,
+				 "%s was emptied, or rclone has another password for it. To begin anew, create the empty file %s", dir,
 				 marker);
 	if (facts.marker == MARKER_MISSING)
 		return error_set(err, OCF_ERR_GENERIC, "%s is not mounted, or was emptied. Mount it; or to begin a new archive: touch %s",

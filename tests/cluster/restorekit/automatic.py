@@ -5,10 +5,14 @@ import re
 import time
 
 from suite import check, check_law
+from commandkit.setup import answers
 from durabilitykit.look import others, set_parameter, wait_whole
+from labkit.install import install
+from upkeepkit import ssh
 from upkeepkit.command import ends
 
 from .look import ARCHIVE, backups, flip, histories, outside, wait_for_words
+from .s3 import CONFIG
 from .story import age_backups
 
 
@@ -78,6 +82,19 @@ def new_history(lab):
     check(histories(lab)[-1]["history"] == 2, histories(lab))
 
 
+def by_setup(lab):
+    """Only the first node has rclone's configuration. Its remote leads to the shared directory."""
+    install(["dropbear-bin", "openssh-client", "rclone"])
+    ssh.admit(lab)
+    words = ["setup", "--apply", "--ssh", *answers(lab), "--archive", "shared:db"]
+    ends(lab, 1, 2, "needs a remote that rclone does not know", *words)
+    lab.node(1).run(f"cat > {CONFIG}", stdin=f"[shared]\ntype = alias\nremote = {ARCHIVE}\n", check=True)
+    ends(lab, 1, 0, "is the primary", *words)
+    wait_for_backup(lab)
+    check(lab.sql(1, "SELECT @@binlog_format") == [["ROW"]], "a new cluster logs statements")
+
+
+SETUP_TESTS = [("setup --archive is all that it takes", by_setup)]
 TESTS = [("a replica takes the first backup, and verifies it", first),
          ("when one node fails at the nightly backup, another steps in", steps_in),
          ("a backup by hand waits for the automatic one", by_hand_meanwhile),

@@ -8,6 +8,7 @@ from commandkit.ask import says
 from durabilitykit.look import wait_whole
 from durabilitykit.voters import wait_for_names, wait_for_voters
 from machineskit import manual, site
+from restorekit.look import ARCHIVE
 
 from .command import ends, killed_at, moves
 
@@ -116,6 +117,14 @@ def used_before(lab):
     return text
 
 
+def backs_up(lab, node):
+    """Checks that a node takes a backup although nothing was enabled there. The others pause, as after a failure."""
+    site.everywhere(lab, f"mkdir -p {ARCHIVE}; echo 9 > /run/systole/db/backup-failure")
+    site.typed(node, f"rm /run/systole/db/backup-failure; pcs resource update db archive={ARCHIVE}")
+    lab.wait_until(lambda: "verified" in node.run("systole backups").stdout, 120, f"a backup by {node.name}", interval=3)
+    site.typed(node, "pcs resource update db archive= --wait")
+
+
 def replaced(lab):
     node = lab.node(3)
     with Trial(lab) as trial:
@@ -130,6 +139,7 @@ def replaced(lab):
         admit(lab, node)
         text = ends(lab, 1, 0, "takes the place of the old machine", "add", "node3", "--ssh", "--yes")
     expect_voters(lab)
+    backs_up(lab, node)
     site.typed(lab.node(1), "systole switchover --to node3")
     with Trial(lab, expect_move=True):
         node.power_off()
