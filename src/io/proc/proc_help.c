@@ -189,11 +189,13 @@ static void run_watch(struct run *run)
 	struct proc proc;
 	uint64_t now = clock_now_ms();
 
-	if (now - run->watched_ms < WATCH_MS || proc_of_pid(run->child.pid, &proc, NULL) < 0)
+	if (*run->given_up.sentence || now - run->watched_ms < WATCH_MS || proc_of_pid(run->child.pid, &proc, NULL) < 0)
 		return;
 	run->watched_ms = now;
 	if (run->helper->watch(run->helper->data, &proc, &run->given_up))
 		kill(-run->child.pid, SIGKILL);
+	else
+		run->given_up = (struct error){0};
 }
 
 /* Returns how long it may take until there is something to be done for one of them. */
@@ -333,8 +335,9 @@ static char *first_error(const char *text)
 	for (const char *before = text; *text; before = text, text = next_line(text)) {
 		_cleanup_free_ char *line = line_of(text);
 
-		/* A server starts without our plugin, too. */
-		if (!strstr(line, "[ERROR]") || strstr(line, "systole_kill"))
+		/* A server starts without our plugin, too, and on a copy without its donor's relay log. */
+		if (!strstr(line, "[ERROR]") || strstr(line, "systole_kill") || strstr(line, "[MY-010544]") || strstr(line, "[MY-011059]") ||
+		    strstr(line, "[MY-010426]") || strstr(line, "[MY-010529]"))
 			continue;
 		if (strstr(line, "Aborting")) {
 			_cleanup_free_ char *last = line_of(before);

@@ -34,6 +34,7 @@ def temporary_table(lab):
         lab.wait_in_sync()
         ends(lab, others(lab, primary)[0], 0, "temporary tables were open", "backup")
         cursor.execute("INSERT INTO lab.totals SELECT * FROM lab.work")
+        cursor.execute("DROP TEMPORARY TABLE lab.work")
     lab.sql(primary, "INSERT INTO lab.writes VALUES (1, 0, '')")
     check_law(value_at(lab, "SELECT COUNT(*) FROM lab.totals", "--latest")[0] == "2", "the job's rows are missing")
 

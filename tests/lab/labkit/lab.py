@@ -581,7 +581,7 @@ class Lab:
             os.makedirs(target, exist_ok=True)
             for source in (node.upper + "/var/log/pacemaker", node.upper + "/var/log/corosync",
                            node.upper + "/var/log/mysql", node.directory + "/boot.log",
-                           *glob.glob(node.upper + "/var/lib/systole/*/worker.log")):
+                           *glob.glob(node.upper + "/var/lib/systole/*/*.log")):
                 copy_logs(source, target)
             if node.alive():
                 for path in glob.glob(node.path(self.datadir) + "/*.err"):
