@@ -149,8 +149,9 @@ static void ways_advise(const struct restoring *restoring)
 	_cleanup_free_ char *plain = printable_line(result->obstacle.table, strlen(result->obstacle.table)), *table = word_quoted(plain);
 	if (result->logged && !result->applied)
 		job_advise(job, "The second server's log is %s.", restoring->ctx->restore_log);
-	if (result->lacks_key || (*keys && !result->readable && strcasestr(job->err.sentence, "key")))
-		job_advise(job, "Encrypted tables need the keys of %s. Run this there, or %s.",
+	if (result->lacks_key ||
+	    (*keys && !result->readable && (strcasestr(job->err.sentence, "key") || strstr(job->err.sentence, "--prepare"))))
+		job_advise(job, "Encrypted tables need the keys of %s, and look damaged without them. Run this there, or %s.",
 			   *keys ? keys : "the node that took the backup",
 			   restoring->ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL ? "name a copy of them with --keyring FILE"
 										       : "copy them to the same path");

@@ -55,6 +55,7 @@ struct work {
 	bool done;
 	struct omitting omitting;
 	struct gtid_set *executed; /* as last seen */
+	struct gtid_set *no_ops;   /* MySQL does not count the DROP of a temporary table that it lacks as executed */
 	struct error failure;	   /* after which the server is still shut down in order */
 };
 
@@ -118,6 +119,8 @@ static int transaction_stage(const struct opened_piece *piece, bool begins, cons
 		fwrite(head.text, 1, head.length, work->relay);
 	}
 	work->relay_bytes += transaction->size;
+	if (piece->binlog.harmless)
+		(void)gtid_set_add(work->no_ops, one);
 	if (omitting_write(&work->omitting, piece, work->relay, err))
 		return -1;
 	return ferror(work->relay) ? file_close_checked(&work->relay, work->scratch.data, err) : 0;
@@ -190,6 +193,7 @@ static int executed_read(struct work *work, struct error *err)
 	gtid_set_free(work->executed);
 	work->executed = gtid_set_parse(gtid_set_flavour(work->from), sql_value(&rows, 0, "executed"));
 	(void)gtid_set_add(work->executed, work->from);
+	(void)gtid_set_add(work->executed, work->no_ops);
 	return 0;
 }
 
@@ -439,9 +443,11 @@ int replay_run(struct context *ctx, struct replay *replay, struct error *err)
 	struct work work = {.scratch = {.ctx = ctx, .dir = dir, .data = data, .socket = socket, .home = home}, .replay = replay};
 	if (account_ids(ctx->config.user, ctx->config.group, &work.scratch.uid, &work.scratch.gid, err))
 		return -1;
+	work.no_ops = gtid_set_parse(GTID_FLAVOUR_MYSQL, "");
 	int rc = account_prepare(&work, err) || (replay->keyring && keyring_give(&work, err)) ? -1 : server_run(&work, err);
 	gtid_set_free(work.from);
 	gtid_set_free(work.executed);
+	gtid_set_free(work.no_ops);
 	omissions_clear(&work.omitting.omissions);
 	replay->result.readable = rc == 0;
 	if (work.failure.code)

@@ -17,7 +17,7 @@ CREATE TABLE customers (id INT PRIMARY KEY, land INT DEFAULT 1, score FLOAT, nam
 INSERT INTO customers (id, score, name, code, wide, photo, flags, kind, tags, due, seen, born, takes, more)
     WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 900) SELECT i, RAND(), _utf8mb4 0xF09F9880, NULLIF(i % 3, 0), UUID(),
     UNHEX(SHA2(i, 256)), i, 'b', 'x,y', i / 8, NOW(3), NOW(6), '1:02:03', JSON_OBJECT('i', i) FROM n;
-CREATE TRIGGER named BEFORE INSERT ON customers FOR EACH ROW SET NEW.name = 'new'; CREATE FUNCTION one() RETURNS INT DETERMINISTIC RETURN 1"""
+CREATE FUNCTION one() RETURNS INT DETERMINISTIC RETURN 1; CREATE TRIGGER named BEFORE INSERT ON customers FOR EACH ROW SET NEW.name = 'new'"""
 CONTENT = "SELECT id, score * 1e0, HEX(name), code, wide, HEX(photo), flags + 0, kind, tags, due, seen, born, takes, more, twice FROM crm.{} ORDER BY id"
 COMPRESSED = {"mariadb": "SET GLOBAL log_bin_compress = ON, log_bin_compress_min_len = 10", "mysql": "SET binlog_transaction_compression = ON"}
 
@@ -35,7 +35,8 @@ def delete_without_where(lab):
     wait_for_backup(lab)
     small = "".join(f"UPDATE crm.customers SET due = due + 1 WHERE id = {i}; DELETE FROM crm.customers WHERE id = {901 - i};" for i in range(1, 51))
     with lab.start_writers(writers=2, period_ms=50) as application:
-        lab.sql(primary, f"{CUSTOMERS}; {small}", timeout=60)
+        lab.sql(primary, CUSTOMERS, timeout=60)
+        lab.sql(primary, small, timeout=60)
         lab.customers = lab.sql(primary, CONTENT.format("customers"))
         lab.sql(primary, f"DELETE FROM crm.customers; INSERT INTO crm.customers (id, due) VALUES (1, 1), (2, 2); {small}")
         application.wait_for_ack(after=time.monotonic() + 3)
