@@ -79,6 +79,7 @@ static void temporary_paths_add(struct launch *launch, const struct user_options
 		const char *name, *file;
 	} paths[] = {
 	    {"innodb_tmpdir", ""},
+	    {"innodb_directories", ""}, /* or it takes the tablespaces of production for its own */
 	    {"replica_load_tmpdir", ""},
 	    {"slave_load_tmpdir", ""},
 	    {"audit_log_file", "/audit.log"},
