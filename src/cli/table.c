@@ -185,7 +185,7 @@ const struct command commands[] = {
 		    OPTION_BACKUP(), OPTION_KEYRING(), OPTION_PARAMETERS(.needs = "--to"),
 		    {"--empty", AT(empty), "Restore nothing. Move this node's data aside, where it is kept.", .excludes = "FILE --until --before --latest --to --cluster"},
 		    OPTION_HISTORY(), OPTION_FROM(), OPTIONS_SSH, OPTIONS_PLAN},
-	.exits = "0: restored. 1: refused, declined or failed. 3: restored with --force, and a table may be wrong.",
+	.exits = "0: restored. 1: refused, declined or failed. 3: restored, but a table may be wrong, as the message says.",
 	.example = "systole restore --until '10 minutes ago' --to /var/tmp/restored", .page = "how-to/point-in-time-restore.md"},
     {"accounts", "[--yes]", "repair Systole's database accounts", .job = accounts_command,
 	.more = "Run it on the primary. It creates missing accounts, restores their grants, and sets the passwords of the credentials file.",

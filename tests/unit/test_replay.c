@@ -22,6 +22,7 @@ static const char *const statements[][2] = {
     {"ALTER TABLE t DROP INDEX i, ALTER a DROP DEFAULT, RENAME COLUMN a TO b", ""},
     {"ALTER TABLE `a.b`.t ADD c DECIMAL(5, 2), DROP `key`", "DROP COLUMN `a.b`.`t`;"},
     {"ALTER TABLE t DROP PARTITION p, q", "DROP PARTITION s.t;"},
+    {"ALTER TABLE t EXCHANGE PARTITION p WITH TABLE u", "EXCHANGE PARTITION s.t;EXCHANGE PARTITION s.u;"},
     {"ALTER TABLE t RENAME TO o.u", "RENAME s.t;CREATE TABLE o.u;"},
     {"RENAME TABLE t TO u, v TO t", "RENAME s.t;CREATE TABLE s.u;RENAME s.v;CREATE TABLE s.t;"},
     {"CREATE OR REPLACE TABLE `t` (u CHAR(36))", "REPLACE TABLE s.t;"},
@@ -52,7 +53,9 @@ static char *inexact_after(const char *script)
 	omissions_add(&omissions, OMISSION_NAMED, "s", "t");
 	for (char *text = strtok_r(copy, ";", &rest); text && !changed; text = strtok_r(NULL, ";", &rest))
 		(void)omissions_follow(&omissions, text, "s", &changed);
-	return changed ? changed : str_dup("");
+	if (str_empty(changed))
+		str_set(&changed, changed ? "by a trigger" : "");
+	return changed;
 }
 
 TEST(what_depends_on_missing_rows_is_noticed)
@@ -69,6 +72,7 @@ TEST(what_depends_on_missing_rows_is_noticed)
 	     "s.a"},
 	    {"CREATE TRIGGER g BEFORE INSERT ON a FOR EACH ROW SET NEW.x = (SELECT x FROM m); INSERT INTO a VALUES (1)", "s.a"},
 	    {"DROP TABLE t, a", "s.a"},
+	    {"CREATE TRIGGER g AFTER INSERT ON t FOR EACH ROW INSERT INTO a VALUES (1); INSERT INTO t VALUES (1)", "by a trigger"},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
 		_cleanup_free_ char *changed = inexact_after(rows[i][0]);

@@ -198,7 +198,8 @@ enum statement {
 	STATEMENT_REPLAY_EVENTS,      /* one row: found, the events that replication has disabled */
 	STATEMENT_TEMPORARY_TABLES,   /* rows: Value, how many the applier has open */
 	STATEMENT_TABLE_EXISTS,	      /* {schema} {name}: one row: found, 1 or 0, and engine */
-	STATEMENT_TABLE_ROWS,	      /* {table}: one row: found */
+	STATEMENT_TABLE_ROWS,	      /* {table} {name}: one row: found, its rows and the sums of these clauses */
+	STATEMENT_TABLE_SUMS,	      /* {schema} {name}: rows: name, and clause, of a checksum of each stored column */
 	STATEMENT_TABLE_UNLINKING,    /* {schema} {name}: rows: clause, that drops a constraint whose name is unique in the schema */
 	STATEMENT_TABLE_WIDENING,     /* {schema} {name}: rows: clause, that makes a FLOAT a DOUBLE, of which a dump has all digits */
 	STATEMENT_TABLE_ALTER,	      /* {table} {value}: with that clause */

@@ -2,12 +2,10 @@
 #ifndef SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 #define SYSTOLE_CORE_DIALECT_DIALECT_ARCHIVE_H
 
-#define QUOTED(column) "'`', REPLACE(" column ", '`', '``'), '`'"
 #define OF_TABLE "table_schema = {schema} AND table_name = {name}"
-#define FOREIGN_KEYS_DROP                                       \
-	"SELECT CONCAT('DROP ', constraint_type, ' ', " QUOTED( \
-	    "constraint_name") ") AS clause "                   \
-			       "FROM information_schema.table_constraints WHERE " OF_TABLE " AND constraint_type IN ('FOREIGN KEY'"
+#define FOREIGN_KEYS_DROP                                                                                        \
+	"SELECT CONCAT('DROP ', constraint_type, ' ', '`', REPLACE(constraint_name, '`', '``'), '`') AS clause " \
+	"FROM information_schema.table_constraints WHERE " OF_TABLE " AND constraint_type IN ('FOREIGN KEY'"
 
 #define RESTORE_COMMON                                                                                                                   \
 	[STATEMENT_REPLAY_MEMORY] = "SELECT table_schema AS db, table_name AS name FROM information_schema.tables "                      \
@@ -28,16 +26,19 @@
 	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                                    \
 	[STATEMENT_TABLE_EXISTS] =                                                                                                       \
 	    "SELECT COUNT(*) AS found, MAX(engine) AS engine FROM information_schema.tables WHERE table_type <> 'VIEW' AND " OF_TABLE,   \
-	[STATEMENT_TABLE_ROWS] = "SELECT COUNT(*) AS found FROM {table:raw}",                                                            \
-	[STATEMENT_TABLE_WIDENING] =                                                                                                     \
-	    "SELECT CONCAT('MODIFY ', " QUOTED("column_name") ", ' DOUBLE', IF(extra LIKE '%INVISIBLE%', ' INVISIBLE', '')) "            \
-							      "AS clause FROM information_schema.columns WHERE data_type = 'float' AND " \
-							      "extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                             \
+	[STATEMENT_TABLE_ROWS] = "SELECT CONCAT_WS(' ', COUNT(*){name:raw}) AS found FROM {table:raw}",                                  \
+	[STATEMENT_TABLE_SUMS] = "SELECT column_name AS name, CONCAT(', IFNULL(SUM(CRC32(CAST(', '`', REPLACE(column_name, '`', '``'), " \
+				 "'`', ' AS BINARY))), 0)') "                                                                            \
+				 "AS clause FROM information_schema.columns WHERE extra NOT LIKE '% GENERATED%' AND " OF_TABLE,          \
+	[STATEMENT_TABLE_WIDENING] = "SELECT CONCAT('MODIFY ', '`', REPLACE(column_name, '`', '``'), '`', ' DOUBLE', IF(extra LIKE "     \
+				     "'%INVISIBLE%', ' INVISIBLE', '')) "                                                                \
+				     "AS clause FROM information_schema.columns WHERE data_type = 'float' AND "                          \
+				     "extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                                                      \
 	[STATEMENT_TABLE_ALTER] = "ALTER TABLE {table:raw} {value:raw}",                                                                 \
 	[STATEMENT_TABLE_RENAME] = "RENAME TABLE {table:raw} TO {name:raw}",                                                             \
 	[STATEMENT_SCHEMA_ENSURE] = "CREATE DATABASE IF NOT EXISTS {name:raw}",                                                          \
 	[STATEMENT_ON_PRIMARY] =                                                                                                         \
-	    "SET autocommit = 1, sql_mode = '', "                                                                                        \
+	    "SET autocommit = 1, time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', "                         \
 	    "sql_log_bin = IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), 'ON', 'this node is not the primary')"
 
 #define ARCHIVE_COMMON                                                                                                             \
@@ -60,7 +61,7 @@
 /* No receiver is ever started: the host is named only because the applier needs a source. */
 #define ARCHIVE_MYSQL_57                                                                                                   \
 	[STATEMENT_REPLAY_IGNORE] = "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ({name})",                    \
-	[STATEMENT_REPLAY_PERMIT] = "SET foreign_key_checks = 0, sql_mode = ''",                                           \
+	[STATEMENT_REPLAY_PERMIT] = "SET foreign_key_checks = 0, time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES'",  \
 	[STATEMENT_TABLE_UNLINKING] = FOREIGN_KEYS_DROP ", 'CHECK')", ARCHIVE_COMMON,                                      \
 	[STATEMENT_REPLAY_SOURCE] =                                                                                        \
 	    "CHANGE MASTER TO MASTER_HOST = 'archive.invalid', RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4 FOR CHANNEL ''", \
@@ -72,13 +73,14 @@
 	    "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'archive.invalid', RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4 FOR CHANNEL ''"
 
 /* Binlog_snapshot_position advances when a commit has been acknowledged, and is in the engine. */
-#define ARCHIVE_MARIADB                                                                                                    \
-	[STATEMENT_REPLAY_IGNORE] = "SET GLOBAL replicate_wild_ignore_table = {name}",                                     \
-	[STATEMENT_REPLAY_PERMIT] = "SET foreign_key_checks = 0, sql_mode = '', system_versioning_alter_history = KEEP",   \
-	[STATEMENT_TABLE_UNLINKING] = FOREIGN_KEYS_DROP ")",                                                               \
-	ARCHIVE_COMMON, [STATEMENT_ARCHIVE_COMMITTED] = "SHOW STATUS LIKE 'Binlog\\_snapshot\\_%'",                        \
-	[STATEMENT_REPLAY_SOURCE] =                                                                                        \
-	    "CHANGE MASTER TO MASTER_HOST = 'archive.invalid', MASTER_USE_GTID = no, MASTER_LOG_FILE = 'archive.000000', " \
+#define ARCHIVE_MARIADB                                                                                                                   \
+	[STATEMENT_REPLAY_IGNORE] = "SET GLOBAL replicate_wild_ignore_table = {name}",                                                    \
+	[STATEMENT_REPLAY_PERMIT] =                                                                                                       \
+	    "SET foreign_key_checks = 0, time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES', system_versioning_alter_history = KEEP", \
+	[STATEMENT_TABLE_UNLINKING] = FOREIGN_KEYS_DROP ")",                                                                              \
+	ARCHIVE_COMMON, [STATEMENT_ARCHIVE_COMMITTED] = "SHOW STATUS LIKE 'Binlog\\_snapshot\\_%'",                                       \
+	[STATEMENT_REPLAY_SOURCE] =                                                                                                       \
+	    "CHANGE MASTER TO MASTER_HOST = 'archive.invalid', MASTER_USE_GTID = no, MASTER_LOG_FILE = 'archive.000000', "                \
 	    "MASTER_LOG_POS = 4, RELAY_LOG_FILE = {file}, RELAY_LOG_POS = 4"
 
 #endif

@@ -27,7 +27,7 @@ struct omitting {
 int omitting_begin(struct omitting *omitting, struct context *session, const struct omissions *named, struct error *err);
 /* Writes the transaction that was read last from a piece to the relay log. The caller checks that file for errors. */
 int omitting_write(struct omitting *omitting, const struct opened_piece *piece, FILE *relay, struct error *err);
-/* Tells the applier, before its start, what to skip. */
+/* Tells the applier, before its start, what to skip. Refuses a named table that neither the backup nor the relay log has. */
 int omitting_filter(const struct omitting *omitting, struct context *session, struct error *err);
 /* Drops the tables that the user leaves out, so that none stays with the rows of an earlier time. */
 int omitting_end(const struct omitting *omitting, struct context *session, struct error *err);

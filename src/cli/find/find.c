@@ -123,6 +123,8 @@ int find_command(const struct request *request, struct overview *overview)
 	if (!count)
 		job_say("The archive has no DELETE or UPDATE, and no DROP or TRUNCATE%s%s.", request->table ? " of " : "",
 			OR_EMPTY(request->table));
+	if (!count && request->table)
+		job_say("Check the name. If a foreign key has deleted the rows, search for the parent table.");
 	if (span.from_s)
 		job_say("The search began at %s. To go further back, use --since TIME.", moment_format(span.from_s).text);
 	if (behind && archive.count && !request->from)

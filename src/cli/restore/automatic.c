@@ -23,7 +23,8 @@ static bool is_provisioning(const struct database *database)
 static bool is_due(struct job *job, uint64_t *ret_overdue_s)
 {
 	_cleanup_(archive_clear) struct archive archive = {0};
-	return source_open(job->request, job->database, 0, &archive, &(bool){false}, &job->err) == 0 &&
+	bool behind;
+	return source_open(job->request, job->database, 0, &archive, &behind, &job->err) == 0 &&
 	       schedule_is_due(&job->ctx.config, &archive, ret_overdue_s);
 }
 

@@ -71,7 +71,7 @@ static void text_print(const struct listed *listed)
 	for (size_t i = 0; i < history->backup_count; i++) {
 		bool whole = backup_is_whole(history, i);
 		printf("  backup of %s, %llu MB%s\n", moment_format(history->backups[i]).text,
-		       (unsigned long long)(backup_bytes(history, i) >> 20),
+		       (unsigned long long)((backup_bytes(history, i) + (1 << 20) - 1) >> 20),
 		       !whole				   ? ": damaged, or copied in part"
 		       : history->marks[i] & MARK_VERIFIED ? ", verified"
 							   : "");

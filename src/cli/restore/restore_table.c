@@ -17,6 +17,7 @@
 #include "run/provision/copy.h"
 
 #define NAME_MAX_CHARACTERS 64
+#define ENGINES_WITH_ROWS "InnoDB MyISAM Aria ROCKSDB ARCHIVE CSV" /* a copy of a MERGE or FEDERATED table would write to the original */
 
 struct table_copy {
 	struct job *job;
@@ -25,6 +26,9 @@ struct table_copy {
 	char *primary; /* the node */
 	char *client;  /* a command line that logs in there as root; Systole's own accounts may create no table */
 	uint64_t rows;
+	struct sql_rows columns;
+	struct strbuf clauses, altered; /* for the columns' checksums, and the columns in which the copy differs */
+	char *sums;
 	bool created; /* the draft, on the primary */
 };
 
@@ -35,6 +39,10 @@ static void table_copy_clear(struct table_copy *copy)
 	free(copy->draft);
 	free(copy->primary);
 	free(copy->client);
+	free(copy->sums);
+	sql_rows_clear(&copy->columns);
+	strbuf_clear(&copy->clauses);
+	strbuf_clear(&copy->altered);
 }
 
 /* --- The primary --- */
@@ -50,8 +58,8 @@ static char *text_quoted(void *unused, const char *text)
 	return strbuf_take(&out);
 }
 
-/* Runs a statement with up to two arguments on the primary. *ret_number, unless NULL, gets its answer. */
-static int primary_run(const struct table_copy *copy, enum statement statement, const char *first, const char *name, uint64_t *ret_number)
+/* Runs a statement with up to two arguments on the primary. *ret_answer, unless NULL, gets its answer, to be freed. */
+static int primary_run(const struct table_copy *copy, enum statement statement, const char *first, const char *name, char **ret_answer)
 {
 	const struct statement_arg args[] = {{"schema", first}, {"table", first}, {"name", name}};
 	struct job *job = copy->job;
@@ -62,8 +70,9 @@ static int primary_run(const struct table_copy *copy, enum statement statement, 
 		return strstr(job->err.sentence, "Access denied")
 			   ? error_remedy(&job->err, "Put a login with all privileges into /root/.my.cnf there")
 			   : -1;
-	const char *digits = output + strcspn(output, "0123456789");
-	return !ret_number || parse_digits(&digits, ret_number) ? 0 : job_fail(job, "%s gives no answer", copy->primary);
+	if (ret_answer)
+		*ret_answer = str_dup(output + strcspn(output, "0123456789"));
+	return 0;
 }
 
 static bool is_mariadb(const struct context *ctx)
@@ -78,17 +87,19 @@ static int primary_check(struct table_copy *copy)
 	_cleanup_free_ char *path = program_path(&job->ctx, is_mariadb(&job->ctx) ? "mariadb" : "mysql"), *program = word_quoted(path),
 			    *socket = word_quoted(job->ctx.config.socket),
 			    *first = word_quoted(dialect_statement(job->ctx.dialect, STATEMENT_ON_PRIMARY));
-	uint64_t exists = 0;
+	/* Only the table's own schema is created if it is missing. Another one may be mistyped. */
+	_cleanup_free_ char *exists = NULL,
+			    *schema = word_quoted(str_equal(copy->source.schema, copy->target.schema) ? "mysql" : copy->target.schema);
 	copy->primary = str_dup(database_primary(job->database)->name);
 	copy->client =
 	    str_printf("%s --host=localhost --protocol=socket --socket=%s --batch --skip-column-names --skip-force --skip-reconnect "
-		       "--binary-mode --default-character-set=utf8mb4 --max-allowed-packet=1G --init-command=%s",
-		       program, socket, first);
+		       "--binary-mode --default-character-set=utf8mb4 --max-allowed-packet=1G --init-command=%s --database=%s",
+		       program, socket, first, schema);
 	if (primary_run(copy, STATEMENT_TABLE_EXISTS, copy->target.schema, copy->target.name, &exists))
 		return -1;
-	return exists ? job_fail(job, "%s.%s exists, and is not overwritten: choose another name with --as", copy->target.schema,
-				 copy->target.name)
-		      : 0;
+	return *exists != '0' ? job_fail(job, "%s.%s exists, and is not overwritten: choose another name with --as", copy->target.schema,
+					 copy->target.name)
+			      : 0;
 }
 
 /* --- The second server --- */
@@ -106,24 +117,50 @@ static int draft_alter(const struct table_copy *copy, struct context *session, e
 	return all.text ? context_do(session, STATEMENT_TABLE_ALTER, err, "table", draft, "value", all.text, NULL) : 0;
 }
 
-/* Counts the table's rows, gives it the draft's name, and drops the constraints that would collide with those of the present table. */
+static uint64_t number_next(const char **at)
+{
+	uint64_t number = UINT64_MAX;
+	*at += strspn(*at, " ");
+	(void)parse_digits(at, &number);
+	return number;
+}
+
+/* Counts the table's rows, and takes a checksum of each column. A dump is text, which cannot carry every value. */
+static int sums_take(struct table_copy *copy, struct context *session, const char *table, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(session, session->sql, STATEMENT_TABLE_SUMS, &copy->columns, err, "schema", copy->source.schema, "name",
+			  copy->source.name, NULL) != SQL_OK)
+		return -1;
+	for (size_t i = 0; i < copy->columns.rows; i++)
+		strbuf_add(&copy->clauses, sql_value(&copy->columns, i, "clause"));
+	if (context_query(session, session->sql, STATEMENT_TABLE_ROWS, &rows, err, "table", table, "name", OR_EMPTY(copy->clauses.text),
+			  NULL) != SQL_OK)
+		return -1;
+	const char *at = copy->sums = str_dup(OR_EMPTY(sql_value(&rows, 0, "found")));
+	copy->rows = number_next(&at);
+	return 0;
+}
+
+/* Takes the table's checksums, gives it the draft's name, and drops the constraints that would collide with those of the present table. */
 static int draft_make(struct table_copy *copy, struct context *session, struct error *err)
 {
-	_cleanup_(sql_rows_clear) struct sql_rows found = {0}, rows = {0};
+	_cleanup_(sql_rows_clear) struct sql_rows found = {0};
 	const struct table *source = &copy->source;
 	_cleanup_free_ char *table = table_quoted(source), *draft = table_quoted(&(struct table){source->schema, copy->draft});
 	if (context_query(session, session->sql, STATEMENT_TABLE_EXISTS, &found, err, "schema", source->schema, "name", source->name,
 			  NULL) != SQL_OK)
 		return -1;
 	if (!number_or(sql_value(&found, 0, "found"), 0))
-		return error_set(err, OCF_ERR_ARGS, "there was no table %s.%s at that moment", source->schema, source->name);
-	if (str_equal(sql_value(&found, 0, "engine"), "MEMORY"))
-		return error_set(err, OCF_ERR_ARGS, "%s.%s is a MEMORY table, whose rows are in no backup", source->schema, source->name);
-	if (context_query(session, session->sql, STATEMENT_TABLE_ROWS, &rows, err, "table", table, NULL) != SQL_OK ||
-	    context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) ||
+		return error_set(err, OCF_ERR_ARGS, "there was no table %s.%s at that moment. For a view, use --to", source->schema,
+				 source->name);
+	const char *engine = OR_EMPTY(sql_value(&found, 0, "engine"));
+	if (!str_in_list(ENGINES_WITH_ROWS, engine))
+		return error_set(err, OCF_ERR_ARGS, "%s.%s is a %s table, which has no rows of its own in a backup", source->schema,
+				 source->name, engine);
+	if (context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) || sums_take(copy, session, table, err) ||
 	    context_do(session, STATEMENT_TABLE_RENAME, err, "table", table, "name", draft, NULL))
 		return -1;
-	copy->rows = number_or(sql_value(&rows, 0, "found"), 0);
 	return draft_alter(copy, session, STATEMENT_TABLE_UNLINKING, err);
 }
 
@@ -140,9 +177,8 @@ static int draft_send(const struct table_copy *copy, const struct context *sessi
 				    socket,
 				    part,
 				    is_mariadb(session) ? "--loose-dump-history" : "--set-gtid-purged=OFF",
-				    "--skip-add-drop-table",
-				    "--skip-add-locks",
-				    "--skip-disable-keys",
+				    "--compact", /* no DROP TABLE, no locks, and no sql_mode of its own */
+
 				    "--skip-triggers",
 				    "--no-tablespaces",
 				    "--hex-blob",
@@ -170,17 +206,22 @@ static int draft_load(void *data, struct context *session, struct error *err)
 
 /* --- The command --- */
 
-/* Gives the draft its name, once the primary has all its rows. RENAME fails if the name has been taken meanwhile. */
+/* Gives the draft its name, once the primary has all its rows, and notes the columns that differ. RENAME fails if the name has been taken meanwhile. */
 static int draft_publish(const struct job_step *step)
 {
-	const struct table_copy *copy = step->data;
+	struct table_copy *copy = step->data;
 	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->target.schema, copy->draft}), *target = table_quoted(&copy->target);
-	uint64_t rows = 0;
-	if (primary_run(copy, STATEMENT_TABLE_ROWS, draft, NULL, &rows))
+	_cleanup_free_ char *sums = NULL;
+	if (primary_run(copy, STATEMENT_TABLE_ROWS, draft, OR_EMPTY(copy->clauses.text), &sums))
 		return -1;
-	if (rows != copy->rows)
+	const char *there = sums, *here = copy->sums;
+	uint64_t rows = number_next(&there);
+	if (rows != number_next(&here))
 		return job_fail(step->job, "%s has only %llu of %llu rows", copy->primary, (unsigned long long)rows,
 				(unsigned long long)copy->rows);
+	for (size_t i = 0; i < copy->columns.rows; i++)
+		if (number_next(&there) != number_next(&here))
+			strbuf_addf(&copy->altered, "%s%s", copy->altered.length ? ", " : "", sql_value(&copy->columns, i, "name"));
 	return primary_run(copy, STATEMENT_TABLE_RENAME, draft, target, NULL);
 }
 
@@ -209,15 +250,19 @@ int restore_table(struct job *job)
 	if (names_take(&copy))
 		return job_misused(job);
 	job->failure = "The table was not restored";
-	if (job_begin(job, JOB_NEEDS_PRIMARY) || job_context(job, false) || context_find_dialect(&job->ctx, &job->err) ||
-	    primary_check(&copy) || restoring_open(&restoring, job))
+	if (job_begin(job, JOB_NEEDS_PRIMARY)) {
+		job_advise(job, "Without a cluster that has a primary, use --to DIRECTORY.");
+		return -1;
+	}
+	if (job_context(job, false) || context_find_dialect(&job->ctx, &job->err) || primary_check(&copy) ||
+	    restoring_open(&restoring, job))
 		return -1;
 	_cleanup_free_ char *draft = table_quoted(&(struct table){copy.target.schema, copy.draft}), *target = table_shown(&copy.target);
 	job_leaves(job, "If the primary has the table %s, drop it. " JOB_AGAIN, draft);
 	job_add(job, restoring_in_scratch_place, &restoring, NULL,
 		"Restore the data in %s, load %s on %s under a temporary name, and remove that copy", scratch_place(job->database),
 		job->request->table, copy.primary);
-	job_add(job, draft_publish, &copy, NULL, "Count its rows, and name it %s", target);
+	job_add(job, draft_publish, &copy, NULL, "Compare its rows, and name it %s", target);
 	if (job_run(job)) {
 		if (copy.created)
 			job_advise(job, "What was loaded is kept. To remove it:\n    DROP TABLE %s;", draft);
@@ -226,5 +271,8 @@ int restore_table(struct job *job)
 	restoring_end_print(&restoring);
 	job_say("%s is on the primary, with %llu rows. It has no triggers and no foreign keys%s.", target, (unsigned long long)copy.rows,
 		is_mariadb(&job->ctx) ? "" : " or CHECK constraints");
+	if (copy.altered.text)
+		error_set(&restoring.replay.result.inexact, OCF_ERR_GENERIC,
+			  "a dump has altered values in these columns: %.300s. A restore with --to has them exactly", copy.altered.text);
 	return restoring_verdict(&restoring);
 }

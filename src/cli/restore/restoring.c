@@ -23,7 +23,7 @@
 
 static int omissions_take(const char *list, struct omissions *without, struct error *err)
 {
-	for (const char *at = list; at && *(at += strspn(at, ", "));) {
+	for (const char *at = OR_EMPTY(list); *(at += strspn(at, ", "));) {
 		const char *begin = at;
 		for (bool quoted = false; *at && (quoted || *at != ','); at++)
 			quoted ^= *at == '`';
@@ -157,7 +157,7 @@ static void ways_advise(const struct restoring *restoring)
 										       : "copy them to the same path");
 	if (result->applied || restoring->replay.checks)
 		return;
-	if (*plain)
+	if (*plain && !str_equal(plain, job->request->table))
 		job_advise(job, "To restore everything but that table, add:\n    --without %s%s%s", OR_EMPTY(job->request->without),
 			   job->request->without ? "," : "", table);
 	if (*result->obstacle.gtid)
@@ -230,7 +230,7 @@ int restoring_verdict(const struct restoring *restoring)
 		return 0;
 	job->failure = "Restored, but not exactly";
 	job->status = 3;
-	return job_fail(job, "%s. Later transactions may be affected too", restoring->replay.result.inexact.sentence);
+	return job_fail(job, "%s", restoring->replay.result.inexact.sentence);
 }
 
 void restoring_end_print(const struct restoring *restoring)

@@ -53,8 +53,9 @@ int verify_if_due(const struct job_step *step)
 {
 	_cleanup_(restoring_clear) struct restoring restoring = {.replay = {.checks = true, .frugal = true}};
 	_cleanup_(archive_clear) struct archive archive = {0};
+	bool behind;
 	struct job *job = step->job;
-	if (source_open(job->request, job->database, 0, &archive, &(bool){false}, &job->err) || !archive.count)
+	if (source_open(job->request, job->database, 0, &archive, &behind, &job->err) || !archive.count)
 		return 0;
 	const struct archive_history *history = archive_newest(&archive);
 	if (!decide_verification(archive_newest_marked(history, MARK_VERIFIED), archive_backup_failed(history), clock_wall_s()))

@@ -120,6 +120,9 @@ static void clause_parse(struct parser *parser, const char *table)
 {
 	if (next_is(parser, "TRUNCATE")) {
 		effect_add_at(parser, EFFECT_TRUNCATE_PARTITION, &table);
+	} else if (next_is(parser, "EXCHANGE") && keywords_find(&parser->at, "TABLE")) {
+		effect_add_at(parser, EFFECT_EXCHANGE_PARTITION, &table);
+		effect_add(parser, EFFECT_EXCHANGE_PARTITION);
 	} else if (next_is(parser, "DROP")) {
 		if (!next_is(parser, "INDEX KEY PRIMARY FOREIGN CONSTRAINT CHECK"))
 			effect_add_at(parser, next_is(parser, "PARTITION") ? EFFECT_DROP_PARTITION : EFFECT_DROP_COLUMN, &table);
@@ -215,6 +218,7 @@ const char *effect_name(enum effect_kind kind)
 	    [EFFECT_REPLACE_TABLE] = "REPLACE TABLE",
 	    [EFFECT_DROP_PARTITION] = "DROP PARTITION",
 	    [EFFECT_TRUNCATE_PARTITION] = "TRUNCATE PARTITION",
+	    [EFFECT_EXCHANGE_PARTITION] = "EXCHANGE PARTITION",
 	    [EFFECT_DROP_COLUMN] = "DROP COLUMN",
 	    [EFFECT_RENAME] = "RENAME",
 	};

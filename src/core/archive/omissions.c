@@ -8,7 +8,8 @@
 void omissions_add(struct omissions *omissions, enum omission_kind kind, const char *schema, const char *name)
 {
 	omissions->items = mem_grow(omissions->items, omissions->count + 1, sizeof(*omissions->items));
-	omissions->items[omissions->count] = (struct omission){{str_dup(schema), str_dup(name)}, kind, omissions->count};
+	omissions->items[omissions->count] =
+	    (struct omission){.table = {str_dup(schema), str_dup(name)}, .kind = kind, .base = omissions->count};
 	omissions->count++;
 }
 
@@ -51,6 +52,7 @@ bool omissions_define(struct omissions *omissions, const char *schema, const cha
 	for (size_t i = 0; i < before; i++) {
 		size_t base = omissions->items[i].base;
 		bool known = false;
+		omissions->items[i].has_trigger |= base == i && is_table(&omissions->items[i], schema, name);
 		for (size_t other = 0; other < omissions->count; other++)
 			known = known || (omissions->items[other].base == base && is_table(&omissions->items[other], schema, name));
 		if (known || !is_used(&omissions->items[i], definition, schema, true))
@@ -115,10 +117,16 @@ const struct omission *omissions_follow(struct omissions *omissions, const char 
 		cause = base->kind && depends_on(&omissions->items[i], &effects, text, schema) ? base : NULL;
 	}
 	for (size_t c = 0; c < effects.count; c++)
-		for (size_t i = 0; i < omissions->count; i++)
-			memory_follow(&omissions->items[i], &effects.items[c]);
+		for (size_t i = 0; i < omissions->count; i++) {
+			struct omission *omission = &omissions->items[i];
+			bool changes = is_alike(&omission->table, &effects.items[c].table);
+			omission->seen |= is_table(omission, effects.items[c].table.schema, effects.items[c].table.name);
+			if (!cause && changes && omission->kind && omission->has_trigger && effects.items[c].kind <= EFFECT_DELETE)
+				cause = omission;
+			memory_follow(omission, &effects.items[c]);
+		}
 	if (cause)
-		*ret_changed = table_shown(kept);
+		*ret_changed = kept ? table_shown(kept) : str_dup("");
 	return cause;
 }
 

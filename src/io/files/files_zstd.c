@@ -47,7 +47,7 @@ static int result_map(int fd, int rc, struct file_map *ret, struct error *err)
 
 static int part_compress(ZSTD_CCtx *zstd, const struct file_map *part, ZSTD_EndDirective end, int fd, struct error *err)
 {
-	char chunk[CHUNK];
+	char chunk[CHUNK] = "";
 	ZSTD_inBuffer in = {part->bytes, part->size, 0};
 	for (size_t left = 1; in.pos < in.size || (left && end != ZSTD_e_continue);) {
 		ZSTD_outBuffer out = {chunk, sizeof(chunk), 0};

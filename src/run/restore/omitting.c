@@ -24,13 +24,23 @@ static int cascades_check(struct context *session, const struct omissions *named
 	return 0;
 }
 
+static int existence_note(struct context *session, struct omission *omission, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(session, session->sql, STATEMENT_TABLE_EXISTS, &rows, err, "schema", omission->table.schema, "name",
+			  omission->table.name, NULL) != SQL_OK)
+		return -1;
+	omission->seen = !str_equal(sql_value(&rows, 0, "found"), "0");
+	return 0;
+}
+
 int omitting_begin(struct omitting *omitting, struct context *session, const struct omissions *named, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows memory = {0}, users = {0};
 	struct omissions *all = &omitting->omissions;
 	for (size_t i = 0; i < named->count; i++) {
 		omissions_add(all, OMISSION_NAMED, named->items[i].table.schema, named->items[i].table.name);
-		if (cascades_check(session, named, &named->items[i].table, err))
+		if (existence_note(session, &all->items[i], err) || cascades_check(session, named, &named->items[i].table, err))
 			return -1;
 	}
 	if (context_query(session, session->sql, STATEMENT_REPLAY_MEMORY, &memory, err, NULL) != SQL_OK)
@@ -58,8 +68,9 @@ static void statement_follow(const struct binlog_event *event, void *data)
 		return;
 	binlog_gtid_format(&omitting->at->gtid, omitting->first.gtid);
 	snprintf(omitting->first.table, sizeof(omitting->first.table), "%s", changed);
-	error_set(&omitting->inexact, OCF_ERR_GENERIC, "%s may be wrong: transaction %s changes it by a statement that uses %s.%s, %s",
-		  changed, omitting->first.gtid, cause->table.schema, cause->table.name,
+	error_set(&omitting->inexact, OCF_ERR_GENERIC,
+		  "%s may be wrong: transaction %s changes it by a statement that uses %s.%s, %s. Later ones may spoil other tables",
+		  *changed ? changed : "what a trigger writes", omitting->first.gtid, cause->table.schema, cause->table.name,
 		  cause->kind == OMISSION_NAMED ? "which is left out" : "a MEMORY table, whose rows are in no backup");
 }
 
@@ -101,6 +112,12 @@ int omitting_write(struct omitting *omitting, const struct opened_piece *piece, 
 
 int omitting_filter(const struct omitting *omitting, struct context *session, struct error *err)
 {
+	for (size_t i = 0; i < omitting->omissions.count; i++) {
+		const struct omission *omission = &omitting->omissions.items[i];
+		if (omission->kind == OMISSION_NAMED && !omission->seen)
+			return error_set(err, OCF_ERR_CONFIGURED, "--without names %s.%s, and there is no such table",
+					 omission->table.schema, omission->table.name);
+	}
 	return omitting->masked ? context_do(session, STATEMENT_REPLAY_IGNORE, err, "name", MASK "%." MASK "%", NULL) : 0;
 }
 

@@ -165,8 +165,7 @@ static int applier_start(struct work *work, struct error *err)
 	    (dialect_statement(session->dialect, STATEMENT_SET_POSITION) &&
 	     context_do(session, STATEMENT_SET_POSITION, err, "set", position, NULL)))
 		return -1;
-	if (omitting_filter(&work->omitting, session, err) || relay_index_write(work, err) ||
-	    context_do(session, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
+	if (relay_index_write(work, err) || context_do(session, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
 		return -1;
 	return context_do(session, STATEMENT_START_APPLIER, err, NULL);
 }
@@ -319,7 +318,8 @@ static int replay_steps_run(struct work *work, struct error *err)
 {
 	struct context *session = &work->session;
 	if (omitting_begin(&work->omitting, session, &work->replay->without, err) || relay_stage(work, err) ||
-	    (work->relays && relay_apply(work, err)) || omitting_end(&work->omitting, session, err))
+	    omitting_filter(&work->omitting, session, err) || (work->relays && relay_apply(work, err)) ||
+	    omitting_end(&work->omitting, session, err))
 		return -1;
 	differences_note(work);
 	if (!work->failure.code && !work->replay->without.count && key_is_missing(work))

@@ -68,6 +68,21 @@ def kinds(lab):
     ends(lab, primary, 1, "there was no table o-d.old", "restore", "--latest", "--table", "o-d.old")
 
 
+def odd_values(lab):
+    """Unicode has one character for two of cp932. A copy of a MERGE table would show and change the present rows."""
+    primary, words = lab.primary(), ("restore", "--latest", "--table")
+    lab.sql(primary, "USE `o-d`; SET sql_mode = ALLOW_INVALID_DATES; CREATE TABLE odd (id INT PRIMARY KEY, day DATE, sign CHAR(1) CHARSET cp932); "
+                     "INSERT INTO odd VALUES (1, '2020-02-31', 0xED40); CREATE TABLE part (id INT) ENGINE=MyISAM; CREATE TABLE parts (id INT) ENGINE=MERGE UNION=(part)")
+    ends(lab, primary, 3, "altered values in these columns: sign.", *words, "o-d.odd")
+    ends(lab, primary, 1, "no rows of its own", *words, "o-d.parts")
+    ends(lab, primary, 1, "Unknown database", *words, "o-d.odd", "--as", "typo.odd")
+    ends(lab, primary, 1, "there is no such table", *words, "o-d.odd", "--as", "other", "--without", "o-d.typo")
+    if lab.flavour.name == "mariadb":
+        lab.sql(primary, "USE `o-d`; CREATE TABLE prices (price FLOAT) WITH SYSTEM VERSIONING; INSERT INTO prices VALUES (1); UPDATE prices SET price = 2")
+        ends(lab, primary, 0, "is on the primary", *words, "o-d.prices")
+        check_law(lab.sql(primary, "SELECT SUM(price) FROM `o-d`.prices_before FOR SYSTEM_TIME ALL") == [["3"]], "the history is missing")
+
+
 def dropped_schema(lab):
     """After the schema was loaded again, `find` still leads to the DROP, not to the dump's own."""
     primary = lab.primary()
@@ -84,4 +99,5 @@ def dropped_schema(lab):
 
 TESTS = [("a DELETE without WHERE is the first line, and its table is put beside the present one", delete_without_where),
          ("partitions, columns and renamings are found", kinds),
+         ("a copy is exact, or says in which columns it is not", odd_values),
          ("a dropped schema", dropped_schema)]
