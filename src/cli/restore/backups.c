@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/parse.h"
 #include "cli/commands/backup.h"
@@ -141,12 +142,22 @@ static int backup_of_history(struct job *job, const struct archive *archive, con
 	return job_fail(job, "the replica is at %.300s, which the primary lacks. To see why: systole why", *position);
 }
 
+/* Refuses while another backup is taken on this node, before its file in the archive is touched. */
+static int others_check(struct job *job)
+{
+	int lock = -1;
+	if (job_context(job, false) || store_make(&job->ctx, STORE_BOOT, &job->err))
+		return -1;
+	return proc_lock(job->ctx.backup_lock, &lock, &job->err) ? error_wrap(&job->err, "another backup is being taken here")
+								 : close(lock);
+}
+
 int backup_into_archive(const struct job_step *step)
 {
 	struct job *job = step->job;
 	_cleanup_(archive_clear) struct archive archive = {0};
 	automatic_await(job);
-	if (history_find(job->database, &archive, &job->err))
+	if (history_find(job->database, &archive, &job->err) || others_check(job))
 		return -1;
 	if (!archive.compresses && archive.owner.cluster && nodes_read_compressed(job->database)) {
 		if (archive_compress_from_now(&archive, &job->err))

@@ -13,7 +13,7 @@ SHARED = "/run/systole-lab/db.backup"       # in the directory that the nodes sh
 DATADIR = "/var/lib/mysql"
 RATE_MB = 20
 # What a terminal gets goes through a program that makes one.
-ON_TERMINAL = f"script --quiet --return --command 'systole backup --rate {RATE_MB} {BACKUP}.slow' /dev/null < /dev/null; stat -c %s {BACKUP}.slow"
+ON_TERMINAL = f"script --quiet --return --command 'systole backup --rate {RATE_MB} {BACKUP}.slow' /dev/null < /dev/null; tail -c 999 {BACKUP}.slow | grep -aoP 'bytes=\\K[0-9]+'"
 
 
 def target_role(lab, role):
