@@ -5,7 +5,7 @@ import shutil
 import time
 
 from suite import check, check_law, judge_lived_in
-from durabilitykit.look import set_parameter, wait_whole
+from durabilitykit.look import set_parameters, wait_whole
 from labkit.resources import LAB_CNF
 from upkeepkit.command import ends
 
@@ -89,7 +89,9 @@ def files(lab, pattern):
 
 
 def retention(lab):
-    set_parameter(lab, "backups_kept", "1")
+    """Pacemaker 2.1.5 restarts a server for any new parameter if a cleanup has probed it."""
+    set_parameters(lab, backups_kept="1")
+    wait_whole(lab)
     ends(lab, 2, 0, "Removed", "backup")
     check(len(files(lab, "*.backup")) == 1 and len(files(lab, "*.zst")) < 3, files(lab, "*"))
     ends(lab, 2, 0, "Verified", "backup", "--verify")
