@@ -73,12 +73,12 @@ def moments(lab):
 
 def outage(lab, seconds):
     with undisturbed(lab) as (_, application):
-        lab.store.stop()
+        lab.client(["nft", "table ip outage { chain in { type filter hook input priority 0; tcp dport 8333 reject with tcp reset; }; }"], check=True)
         end = time.monotonic() + seconds
         wait_for_words(lab, f"s behind: rclone fails on {REMOTE}", 90)
         ends(lab, 1, 1, f"rclone fails on {REMOTE}", "backups")
         application.wait_for_ack(after=end, timeout=seconds + 30)
-        lab.store.start(lab)
+        lab.client(["nft", "delete table ip outage"], check=True)
     told = [node.run(f"cibadmin -Q | grep -rlsa {SECRET} - /var/log /var/lib/systole").stdout for node in lab.nodes]
     check_law(not any(told), f"the secret is in {told}")
     return f"{seconds} s, {lab.longest}, {expect_complete(lab)}"
