@@ -88,7 +88,8 @@ static void entry_add(const char *top, char *line)
 	_cleanup_free_ char *path = str_printf("%s/%s", top, separator + 1), *dir = directory_of(path);
 	struct remote_listing *listing = listing_make(dir);
 	listing->entries = mem_grow(listing->entries, listing->count + 1, sizeof(*listing->entries));
-	listing->entries[listing->count++] = (struct remote_entry){str_dup(path + strlen(dir) + 1), number_or(line, 0)};
+	listing->entries[listing->count++] =
+	    (struct remote_entry){str_dup(path + strlen(dir) + 1), number_or(line, 1)}; /* unknown is not empty */
 }
 
 static int listings_read(const char *dir, const char *depth, struct error *err)
@@ -118,7 +119,7 @@ const struct remote_listing *remote_list(const char *dir, struct error *err)
 static const struct remote_entry *entry_find(const char *path, const struct remote_listing **ret_listing)
 {
 	_cleanup_free_ char *dir = directory_of(path);
-	const struct remote_entry wanted = {.name = strrchr(path, '/') + 1};
+	const struct remote_entry wanted = {.name = basename(path)};
 	const struct remote_listing *listing = *ret_listing = remote_list(dir, NULL);
 	return listing ? bsearch(&wanted, listing->entries, listing->count, sizeof(wanted), entry_order) : NULL;
 }
