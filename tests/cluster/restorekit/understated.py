@@ -63,7 +63,9 @@ def restored(lab):
     _, server, number = noted(lab)
     expect_rows(rows_at(lab, 1, "--before", f"{server}{number + 6}"), had, "the backup")
     for within in (1, 5):
-        ends(lab, 1, 1, "the backup has transactions from after that moment", "restore", "--before", f"{server}{number + within}", "--to", BESIDE)
+        ends(lab, 1, 1, "the backup has transactions from after that moment", "restore", "--before", f"{server}{number + within}", "--to", BESIDE,
+             "--backup", f"@{int(time.time())}")
+        lab.node(1).run(["rm", "-r", BESIDE], check=True)
     return expect_complete(lab)
 
 
