@@ -14,6 +14,7 @@ RCLONE = ["env", "-u", "AWS_CA_BUNDLE", "rclone"]       # Debian 12's does not s
 CONFIG = "/etc/systole/rclone.conf"
 REMOTE = "vault:db"
 SECRET = "the-secret-of-the-bucket"
+OWN_TMP = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs tmp /tmp && exec "$@"', "sh"]       # its sockets there have the same names in each lab
 
 
 class Store:
@@ -22,7 +23,7 @@ class Store:
     def __init__(self):
         install(["rclone"])
         forge.ensure(WEED, ["seaweedfs"])
-        self.directory, self.server, self.lab = tempfile.mkdtemp(prefix="systole-s3-"), None, None
+        self.directory, self.server, self.lab = tempfile.mkdtemp(prefix="systole-s3-", dir="/var/tmp"), None, None
         atexit.register(shutil.rmtree, self.directory)
         atexit.register(self.stop)
 
@@ -34,7 +35,7 @@ class Store:
         write_text(self.directory + "/rclone.conf", text)
         for node in lab.nodes:
             node.run(f"umask 077; cat > {CONFIG}", stdin=text, check=True)
-        self.server = lab.client_popen(["env", "AWS_ACCESS_KEY_ID=lab", "AWS_SECRET_ACCESS_KEY=" + SECRET, WEED + "/bin/weed", "server", "-s3",
+        self.server = lab.client_popen([*OWN_TMP, "env", "AWS_ACCESS_KEY_ID=lab", "AWS_SECRET_ACCESS_KEY=" + SECRET, WEED + "/bin/weed", "server", "-s3",
                                         "-ip=127.0.0.1", "-ip.bind=0.0.0.0", f"-dir={self.directory}", "-master.volumeSizeLimitMB=200", "-volume.max=40",
                                         "-volume.preStopSeconds=0"], cwd=self.directory, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         lab.wait_until(lambda: self.rclone("rcat", "s3:archive/trial", stdin="text", check=False).ok, 120, "the S3 server")
