@@ -43,7 +43,7 @@ def ways_on(lab):
     chosen = newest_backup(lab)
     rows, said = value_at(lab, "SELECT COUNT(*) FROM lab.totals", "--latest", *chosen, status=1, says="lab.work' doesn't exist")
     check(rows == "0" and "--without lab.totals" in said and lab.node(1).run("grep lab.work /var/lib/systole/db/restore.log").ok, said)
-    check(value_at(lab, "SELECT COUNT(*) FROM lab.writes", *re.search(r"--before \S+", said)[0].split(), *chosen)[0] == "0", "it has gone too far")
+    check_law(value_at(lab, "SELECT COUNT(*) FROM lab.writes", *re.search(r"--before \S+", said)[0].split(), *chosen)[0] == "0", "it has gone too far")
     found, _ = value_at(lab, "SELECT CONCAT(COUNT(*), (SELECT COUNT(*) FROM lab.writes)) FROM information_schema.tables WHERE table_name = 'totals'",
                         "--latest", *chosen, "--without", "lab.totals", says="Left out: lab.totals")
     check_law(found == "01", f"tables named totals, and later rows: {found}")
