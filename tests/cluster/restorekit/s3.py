@@ -23,7 +23,7 @@ class Store:
     def __init__(self):
         install(["rclone"])
         forge.ensure(WEED, ["seaweedfs"])
-        self.directory, self.server, self.lab = tempfile.mkdtemp(prefix="systole-s3-", dir="/var/tmp"), None, None
+        self.directory, self.server, self.lab = tempfile.mkdtemp(prefix="lab-s3-", dir="/var/tmp"), None, None
         atexit.register(shutil.rmtree, self.directory)
         atexit.register(self.stop)
 
