@@ -14,6 +14,7 @@ from .paths import CACHE, NODE_FILES, lock_of
 from .shell import LabError, locked, read_text, run, write_text
 
 INSTALLED = ("systemd-sysv", "dbus", "libpam-systemd", "openssh-server", "openssh-client", "iproute2", "procps", "logrotate", "curl")
+DEPENDENCIES = ("nftables",)        # of Systole's package, which no other package brings
 BOARD = """name "{name}"
 set_working_mc 0x20
 startlan 1
@@ -86,7 +87,7 @@ class Machines(Lab):
         """Boots the machines. They reach no mirror: `cached` are the packages that apt can install there."""
         cgroups = prepare_host()
         base = otherroot.ensure(debian, INSTALLED, "systemd-")
-        self.boot(agent=None, base=f"{apt_cache(debian, base, cached)}:{base}", server=server, nodes=nodes, in_memory=True, cgroups=cgroups)
+        self.boot(agent=None, base=f"{apt_cache(debian, base, [*cached, *DEPENDENCIES])}:{base}", server=server, nodes=nodes, in_memory=True, cgroups=cgroups)
         for node in self.nodes:
             self.finish_delivery(node)
 
