@@ -40,11 +40,14 @@ def first(lab):
 
 
 def steps_in(lab):
-    """The first replica cannot take a backup, and the second is held back until that has tried."""
-    broken, sound = map(lab.node, others(lab, wait_whole(lab)))
+    """The first replica cannot take a backup, and the second is held back until that has tried. So is the primary, for
+    which a backup of 25 hours ago is overdue."""
+    primary = lab.node(wait_whole(lab))
+    broken, sound = map(lab.node, others(lab, primary.name))
     began, channel = time.time(), "$(ls /usr/lib/systole/channel /usr/lib/*/systole/channel)"
     broken.run(f"chmod -x {channel}", check=True)
     sound.run("echo 1 > /run/systole/db/backup-failure", check=True)
+    primary.run("echo 7 > /run/systole/db/backup-failure", check=True)
     try:
         age_backups(lab, 25)
         wait_for_words(lab, "the automatic backup has failed here", 60)
@@ -52,6 +55,7 @@ def steps_in(lab):
         wait_for_backup(lab, began, verified=None)
     finally:
         broken.run(f"chmod +x {channel}; rm /run/systole/db/backup-failure")
+        primary.run("rm /run/systole/db/backup-failure")
     check(len(backups(lab)) == 2 and source_of_newest(lab) == sound.name, f"{list(backups(lab))}, from {source_of_newest(lab)}")
 
 
