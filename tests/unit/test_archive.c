@@ -1,4 +1,5 @@
 /* The archive in a real directory, from made-up binary logs of MariaDB: what is harvested, what is planned, and what is removed. */
+#include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -679,6 +680,44 @@ TEST(a_history_goes_on_in_compressed_pieces)
 	}
 }
 
+static int piece_content(const struct piece_file *piece, void *data, struct error *failed)
+{
+	_cleanup_(piece_close) struct opened_piece opened = {0};
+	if (piece_open(piece, true, &opened, failed))
+		return -1;
+	strbuf_addn(data, (const char *)opened.map.bytes, opened.map.size);
+	return 0;
+}
+
+/* zstd's format has bits that mean nothing. */
+TEST(a_changed_bit_of_a_compressed_piece_is_refused_or_changes_nothing)
+{
+	_cleanup_strbuf_ struct strbuf sound = {0};
+	size_t refused = 0;
+	uint64_t bytes;
+	assert_int_equal(archive_compress_from_now(&archive, &err), 0);
+	reopen();
+	pieces_make(1);
+	_cleanup_(names_clear) struct names files = pieces();
+	assert_int_equal(pieces_forward(archive_newest(&archive), 0, piece_content, &sound, &err), 0);
+	assert_true(file_size(files.items[0], &bytes) && strstr(files.items[0], ".zst"));
+	int fd = open(files.items[0], O_RDWR | O_CLOEXEC);
+	for (off_t bit = 0; bit < (off_t)bytes * 8; bit++) {
+		_cleanup_strbuf_ struct strbuf found = {0};
+		uint8_t byte;
+		assert_true(pread(fd, &byte, 1, bit / 8) == 1 && pwrite(fd, &(uint8_t){(uint8_t)(byte ^ 1 << bit % 8)}, 1, bit / 8) == 1);
+		if (pieces_forward(archive_newest(&archive), 0, piece_content, &found, &err)) {
+			assert_has(err.sentence, basename(files.items[0]));
+			refused++;
+		} else {
+			assert_true(found.length == sound.length && memcmp(found.text, sound.text, sound.length) == 0);
+		}
+		assert_true(pwrite(fd, &byte, 1, bit / 8) == 1);
+	}
+	close(fd);
+	assert_true(refused > bytes * 7);
+}
+
 TEST(a_time_after_the_archiving_is_not_believed)
 {
 	back_up(10, 10);
@@ -828,6 +867,7 @@ int main(void)
 	    IN_ARCHIVE(a_backup_of_another_database_is_not_removed),
 	    IN_ARCHIVE(only_the_binary_logs_that_were_archived_continue_an_archive),
 	    IN_ARCHIVE(a_history_goes_on_in_compressed_pieces),
+	    IN_ARCHIVE(a_changed_bit_of_a_compressed_piece_is_refused_or_changes_nothing),
 	    IN_ARCHIVE(a_time_after_the_archiving_is_not_believed),
 	    IN_ARCHIVE(each_attempt_has_another_backup_of_the_same_history),
 	    IN_ARCHIVE(a_weekly_schedule_of_an_earlier_release_is_remembered),

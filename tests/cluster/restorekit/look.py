@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import shutil
+import subprocess
 import time
 
 from suite import check, check_law, judge_lived_in
@@ -120,6 +121,15 @@ def flip(path, offset):
     content = bytearray(pathlib.Path(path).read_bytes())
     content[offset] ^= 1
     pathlib.Path(path).write_bytes(content)
+
+
+def alter(path, offset):
+    """Changes one bit of a compressed file, the first from `offset` down that zstd's format does not ignore."""
+    flip(path, offset)
+    while subprocess.run(["zstd", "-qqt", path], check=False).returncode == 0:
+        flip(path, offset)
+        offset -= 1
+        flip(path, offset)
 
 
 def rows_at(lab, node, *words):

@@ -18,8 +18,8 @@ from rejoinkit.purge import binary_logs, standby
 from topologykit.maintenance import hands_off
 from upkeepkit.command import ends
 
-from .look import (ARCHIVE, BESIDE, back_up, beside, beside_sql, expect_complete, expect_rows, expect_site_restored, histories, metric,
-                   flip, outside, pieces_of, rows_at, wait_for_words, wait_untroubled, wall)
+from .look import (ARCHIVE, BESIDE, alter, back_up, beside, beside_sql, expect_complete, expect_rows, expect_site_restored, histories, metric,
+                   outside, pieces_of, rows_at, wait_for_words, wait_untroubled, wall)
 
 STAMP = "%Y%m%dT%H%M%SZ"
 AMONG_OTHERS = """CREATE TABLE lab.`other-one` (id INT PRIMARY KEY, text LONGTEXT); CREATE USER reader IDENTIFIED BY 'Readers-secret-1';
@@ -208,7 +208,7 @@ def refusals(lab):
         victim = pieces(lab, copy)[-8]
         time.sleep(2)
         refused("ends before that time", "--from", copy, "--until", f"@{copied + 1}")
-        flip(victim, -9)
+        alter(victim, -9)
         refused(os.path.basename(victim) + " is damaged", "--from", copy, "--latest")
         ends(lab, 3, 1, "is damaged", "backup", "--verify", "--from", copy)
         os.remove(victim)
