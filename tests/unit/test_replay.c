@@ -73,6 +73,11 @@ TEST(what_depends_on_missing_rows_is_noticed)
 	    {"CREATE TRIGGER g BEFORE INSERT ON a FOR EACH ROW SET NEW.x = (SELECT x FROM m); INSERT INTO a VALUES (1)", "s.a"},
 	    {"DROP TABLE t, a", "s.a"},
 	    {"CREATE TRIGGER g AFTER INSERT ON t FOR EACH ROW INSERT INTO a VALUES (1); INSERT INTO t VALUES (1)", "by a trigger"},
+	    {"CREATE FUNCTION f() RETURNS INT DELETE FROM a; INSERT INTO t VALUES (f())", "by a trigger"},
+	    {"CREATE FUNCTION f() RETURNS INT CALL p(); CREATE FUNCTION g() RETURNS INT RETURN f(); UPDATE m SET x = g()", "by a trigger"},
+	    {"CREATE FUNCTION f() RETURNS INT DELETE FROM a; INSERT INTO b VALUES (f()); INSERT INTO t (f) VALUES (1)", ""},
+	    {"CREATE TRIGGER g AFTER INSERT ON a FOR EACH ROW DELETE FROM b; INSERT INTO t SELECT * FROM a", ""},
+	    {"CREATE OR REPLACE FUNCTION f() RETURNS TEXT RETURN REPLACE('DELETE', 'D', ''); INSERT INTO t VALUES (f())", ""},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
 		_cleanup_free_ char *changed = inexact_after(rows[i][0]);

@@ -20,16 +20,17 @@ struct omissions {
 		size_t base;
 		bool has_trigger, seen; /* seen: the backup or a statement has the table */
 	} * items;
-	size_t count;
+	struct table *writers; /* the routines that change tables */
+	size_t count, writer_count;
 };
 
 void omissions_add(struct omissions *omissions, enum omission_kind kind, const char *schema, const char *name);
 /* Tells whether the table is an omission of this kind. */
 bool omissions_have(const struct omissions *omissions, enum omission_kind kind, const char *schema, const char *name);
-/* Adds a view, routine or trigger's table if its definition uses an omission. Tells whether that is new. */
+/* Adds a view, routine or trigger's table if its definition uses an omission, or writes. Tells whether that is new. */
 bool omissions_define(struct omissions *omissions, const char *schema, const char *name, const char *definition);
 /* Follows what a logged statement does to the omissions. If it makes another table's rows inexact, it returns the omission that is the
- * cause, and that table in *ret_changed, which the caller frees, and is "" for what a trigger changes. Otherwise NULL. */
+ * cause, and that table in *ret_changed, which the caller frees, and is "" for what a trigger or function changes. Otherwise NULL. */
 const struct omission *omissions_follow(struct omissions *omissions, const char *text, const char *schema, char **ret_changed);
 void omissions_clear(struct omissions *omissions);
 

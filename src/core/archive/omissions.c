@@ -46,6 +46,43 @@ static bool is_used(const struct omission *omission, const char *at, const char 
 	return false;
 }
 
+static bool calls_writer(const struct omissions *omissions, const char *at, const char *schema)
+{
+	do {
+		const char *behind = at;
+		_cleanup_(table_clear) struct table called = table_parse(&behind, schema);
+		for (size_t i = 0; i < omissions->writer_count; i++)
+			if (is_alike(&omissions->writers[i], &called) && keywords_skip(&behind, "("))
+				return true;
+	} while (token_skip(&at));
+	return false;
+}
+
+/* Tells whether a definition has a statement that writes. Before a parenthesis, INSERT and REPLACE are functions for texts. */
+static bool has_write(const char *at)
+{
+	do {
+		if (keywords_skip(&at, "OR"))
+			(void)keywords_skip(&at, "REPLACE");
+		if (keywords_skip(&at, "INSERT REPLACE UPDATE DELETE CALL") && !keywords_skip(&at, "("))
+			return true;
+	} while (token_skip(&at));
+	return false;
+}
+
+/* Adds a definition to the writers if it is one. Tells whether that is new. */
+static bool writer_define(struct omissions *omissions, const char *schema, const char *name, const char *definition)
+{
+	for (size_t i = 0; i < omissions->writer_count; i++)
+		if (str_equal(omissions->writers[i].schema, schema) && str_equal(omissions->writers[i].name, name))
+			return false;
+	if (!has_write(definition) && !calls_writer(omissions, definition, schema))
+		return false;
+	omissions->writers = mem_grow(omissions->writers, omissions->writer_count + 1, sizeof(*omissions->writers));
+	omissions->writers[omissions->writer_count++] = (struct table){str_dup(schema), str_dup(name)};
+	return true;
+}
+
 bool omissions_define(struct omissions *omissions, const char *schema, const char *name, const char *definition)
 {
 	size_t before = omissions->count;
@@ -60,7 +97,7 @@ bool omissions_define(struct omissions *omissions, const char *schema, const cha
 		omissions_add(omissions, OMISSION_INDIRECT, schema, name);
 		omissions->items[omissions->count - 1].base = base;
 	}
-	return omissions->count > before;
+	return writer_define(omissions, schema, name, definition) || omissions->count > before;
 }
 
 /* Returns the first changed table that the restore is to have exactly, or NULL. */
@@ -121,7 +158,8 @@ const struct omission *omissions_follow(struct omissions *omissions, const char 
 			struct omission *omission = &omissions->items[i];
 			bool changes = is_alike(&omission->table, &effects.items[c].table);
 			omission->seen |= is_table(omission, effects.items[c].table.schema, effects.items[c].table.name);
-			if (!cause && changes && omission->kind && omission->has_trigger && effects.items[c].kind <= EFFECT_DELETE)
+			if (!cause && changes && omission->kind && effects.items[c].kind <= EFFECT_DELETE &&
+			    (omission->has_trigger || (omission->base == i && calls_writer(omissions, text, schema))))
 				cause = omission;
 			memory_follow(omission, &effects.items[c]);
 		}
@@ -134,6 +172,9 @@ void omissions_clear(struct omissions *omissions)
 {
 	for (size_t i = 0; i < omissions->count; i++)
 		table_clear(&omissions->items[i].table);
+	for (size_t i = 0; i < omissions->writer_count; i++)
+		table_clear(&omissions->writers[i]);
 	free(omissions->items);
+	free(omissions->writers);
 	*omissions = (struct omissions){0};
 }

@@ -70,7 +70,7 @@ static void statement_follow(const struct binlog_event *event, void *data)
 	snprintf(omitting->first.table, sizeof(omitting->first.table), "%s", changed);
 	error_set(&omitting->inexact, OCF_ERR_GENERIC,
 		  "%s may be wrong: transaction %s changes it by a statement that uses %s.%s, %s. Later ones may spoil other tables",
-		  *changed ? changed : "what a trigger writes", omitting->first.gtid, cause->table.schema, cause->table.name,
+		  *changed ? changed : "what a trigger or function writes", omitting->first.gtid, cause->table.schema, cause->table.name,
 		  cause->kind == OMISSION_NAMED ? "which is left out" : "a MEMORY table, whose rows are in no backup");
 }
 
