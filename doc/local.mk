@@ -16,6 +16,7 @@ EXTRA_DIST += \
 	doc/how-to/add-remove-nodes.md \
 	doc/how-to/applications.md \
 	doc/how-to/backup-restore.md \
+	doc/how-to/bug-report.md \
 	doc/how-to/change-data-capture.md \
 	doc/how-to/changes.md \
 	doc/how-to/configure-cluster.md \
@@ -33,6 +34,7 @@ EXTRA_DIST += \
 	doc/how-to/passwords.md \
 	doc/how-to/patching.md \
 	doc/how-to/point-in-time-restore.md \
+	doc/how-to/production.md \
 	doc/how-to/rebuild-replica.md \
 	doc/how-to/remote-archive.md \
 	doc/how-to/restarts.md \
@@ -63,18 +65,22 @@ EXTRA_DIST += \
 	doc/reference/performance.md \
 	doc/reference/server-options.md \
 	doc/reference/states.md \
+	doc/runbooks/after-failover.md \
 	doc/runbooks/all-data-lost.md \
 	doc/runbooks/archive-late.md \
 	doc/runbooks/certificate-expires.md \
 	doc/runbooks/disk-full.md \
 	doc/runbooks/dropped-table.md \
 	doc/runbooks/index.md \
+	doc/runbooks/lost-writes.md \
 	doc/runbooks/no-metrics.md \
 	doc/runbooks/no-primary.md \
 	doc/runbooks/node-down.md \
+	doc/runbooks/other-problems.md \
 	doc/runbooks/primary-destroyed.md \
 	doc/runbooks/replica-broken.md \
 	doc/runbooks/replication-lag.md \
+	doc/runbooks/standby-site.md \
 	doc/runbooks/writes-hang.md \
 	doc/screens.awk \
 	doc/tutorial.md

@@ -41,6 +41,7 @@ UNIT_TESTS = \
 	tests/unit/test_history \
 	tests/unit/test_hold \
 	tests/unit/test_instances \
+	tests/unit/test_lag \
 	tests/unit/test_log \
 	tests/unit/test_metadata \
 	tests/unit/test_options \
@@ -57,6 +58,7 @@ UNIT_TESTS = \
 	tests/unit/test_publish \
 	tests/unit/test_quorum \
 	tests/unit/test_record \
+	tests/unit/test_redact \
 	tests/unit/test_relay \
 	tests/unit/test_replay \
 	tests/unit/test_voters \
@@ -144,6 +146,8 @@ tests_unit_test_health_SOURCES = src/health/health.c src/health/health.h tests/u
 tests_unit_test_health_CPPFLAGS = $(AM_CPPFLAGS) -DHEALTH_PROGRAM='"$(abs_builddir)/src/health/health"'
 tests_unit_test_health_LDADD = $(CORE_LDADD)
 tests_unit_test_history_LDADD = $(CORE_LDADD)
+tests_unit_test_lag_SOURCES = src/cli/metrics/lag.c tests/unit/test_lag.c
+tests_unit_test_lag_LDADD = $(CORE_LDADD)
 tests_unit_test_options_LDADD = $(CORE_LDADD)
 tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
@@ -172,6 +176,8 @@ tests_unit_test_overview_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_overview_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_pace_LDADD = $(CORE_LDADD)
 tests_unit_test_record_LDADD = $(CORE_LDADD)
+tests_unit_test_redact_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_redact_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
 tests_unit_test_readiness_CPPFLAGS = $(libsystole_a_CPPFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_readiness_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)

@@ -3,14 +3,14 @@ groups:
   - name: systole
     rules:
       - alert: NobodyCanWrite
-        expr: max by (cluster, database) (systole_primary) == 0
+        expr: max by (cluster, database) (systole_primary) == 0 unless on (cluster, database) min by (cluster, database) (systole_standby_site) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.database }} of {{ $labels.cluster }} has no primary. Run on any of its nodes: systole why"
           runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/no-primary.md
       - alert: NoNodeMayFail
-        expr: min by (cluster, database) (systole_spare_nodes) == 0
+        expr: min by (cluster, database) (systole_spare_nodes) == 0 unless on (cluster, database) min by (cluster, database) (systole_standby_site) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -65,14 +65,17 @@ groups:
           summary: "The TLS certificate of {{ $labels.node }} expires within 30 days. Run on any node: systole certificates --ssh"
           runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/certificate-expires.md
       - alert: ArchiveIsLate
-        expr: max by (cluster, database, node) (systole_archive_failing) == 1
+        expr: max by (cluster, database, node) (systole_archive_failing == 1 or systole_reason{reason="archive-late"})
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} cannot archive the binary logs of {{ $labels.database }}. Run on any node: systole"
           runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/archive-late.md
       - alert: BackupIsOld
-        expr: time() - max by (cluster, database) (systole_backup_timestamp_seconds) > 30 * 3600 or max by (cluster, database) (systole_reason{reason="archive-without-backup"})
+        expr: >
+          (time() - max by (cluster, database) (systole_backup_timestamp_seconds) > 30 * 3600
+            or max by (cluster, database) (systole_reason{reason="archive-without-backup"}))
+          unless on (cluster, database) min by (cluster, database) (systole_standby_site) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -91,3 +94,79 @@ groups:
         annotations:
           summary: "The Systole metrics of {{ $labels.instance }} are stale. Run there: systemctl status systole-metrics"
           runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/no-metrics.md
+      - alert: CommitsWaitForReplicas
+        expr: max by (cluster, database, node) (systole_reason{reason="commits-wait"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Writes to {{ $labels.database }} hang: too few replicas acknowledge the commits of {{ $labels.node }}. Run on any node: systole"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/writes-hang.md
+      - alert: AcknowledgedWritesLost
+        expr: max by (cluster, database, node) (systole_reason{reason="acknowledged-and-lost"})
+        labels: {severity: critical}
+        annotations:
+          summary: "Acknowledged commits of {{ $labels.database }} are not on the primary. {{ $labels.node }} has saved them. Run: systole why {{ $labels.node }}"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/lost-writes.md
+      - alert: DiskNearlyFull
+        expr: max by (cluster, database, node) (systole_reason{reason="disk-nearly-full"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A disk of {{ $labels.database }} on {{ $labels.node }} is nearly full. Run: systole why {{ $labels.node }}"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/disk-full.md
+      # The lag that a delayed replica is configured to have does not count.
+      - alert: ReplicationLagIsHigh
+        expr: >
+          max by (cluster, database, node) (systole_replication_lag_seconds)
+            - (max by (cluster, database, node) (systole_replication_delay_seconds) or max by (cluster, database, node) (systole_replication_lag_seconds) * 0) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has a replication lag of {{ $value | humanizeDuration }} in {{ $labels.database }}. Run: systole why {{ $labels.node }}"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/replication-lag.md
+      # A node with a warning has the state "replica", also at a standby site.
+      - alert: StandbySiteDoesNotReplicate
+        expr: >
+          min by (cluster, database) (systole_standby_site) == 1
+          unless on (cluster, database) (systole_replication_lag_seconds < 300 and on (cluster, database, node) (
+            systole_state{state=~"replica of the other site|catching up"} or systole_state{state="replica"} and on (cluster, database, node) systole_trouble == 1))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The standby site {{ $labels.cluster }} does not replicate {{ $labels.database }}, or is more than 5 minutes behind. Run on any of its nodes: systole"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/standby-site.md
+      - alert: FailoverHappened
+        expr: max by (cluster, database) (systole_failovers_total) > min by (cluster, database) (min_over_time(systole_failovers_total[30m]))
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} of {{ $labels.cluster }} has had a failover. Run on any of its nodes: systole history"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/after-failover.md
+      - alert: ClusterIsMisconfigured
+        expr: max by (cluster, database) (systole_configuration_problems) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The configuration of {{ $labels.cluster }} impairs failover or clients of {{ $labels.database }}. Run on any of its nodes: systole check"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/other-problems.md
+      # These two take every message id, also those of later releases. They leave out only what a rule above reports.
+      - alert: NodeHasProblem
+        expr: >
+          max by (cluster, database, node, reason) (systole_reason{severity="problem", reason!~"acknowledged-and-lost|disk-nearly-full"})
+          unless on (cluster, database, node) systole_state{state=~"(primary, )?its disk .*|not connected|broken|diverged|not filled"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} reports the problem {{ $labels.reason }} of {{ $labels.database }}. Run: systole why {{ $labels.node }}"
+          description: "What to do: file:///usr/share/doc/resource-agents-systole/doc/reference/messages.md#{{ $labels.reason }}"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/other-problems.md
+      - alert: NodeHasWarning
+        expr: >
+          max by (cluster, database, node, reason) (
+            systole_reason{severity="warning", reason!~"commits-wait|archive-late|archive-without-backup"} and on (cluster, database, node) systole_trouble == 1)
+          unless on (cluster, database, node) systole_state{state=~"primary, alone|(primary, )?(it ends no commit|a client holds a lock)|not connected|broken|diverged|not filled|catching up|provisioning"}
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has reported {{ $labels.reason }} of {{ $labels.database }} for 15 minutes. Run: systole why {{ $labels.node }}"
+          description: "What to do: file:///usr/share/doc/resource-agents-systole/doc/reference/messages.md#{{ $labels.reason }}"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/other-problems.md

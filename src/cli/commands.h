@@ -17,6 +17,7 @@ int metrics_command(const struct request *request);
 int passwords_command(struct job *job);
 int rebuild_command(struct job *job);
 int remove_command(struct job *job);
+int report_command(const struct request *request);
 int restore_command(struct job *job);
 int setup_command(struct job *job);
 int status_command(const struct request *request, struct overview *overview);

@@ -59,6 +59,11 @@ libsystole_a_SOURCES = \
 	src/cli/job/signals.h \
 	src/cli/job/wait.c \
 	src/cli/job/wait.h \
+	src/cli/metrics/command.c \
+	src/cli/metrics/lag.c \
+	src/cli/metrics/lag.h \
+	src/cli/metrics/measure.c \
+	src/cli/metrics/measure.h \
 	src/cli/options.c \
 	src/cli/options.h \
 	src/cli/query/gather.c \
@@ -73,6 +78,13 @@ libsystole_a_SOURCES = \
 	src/cli/query/variables.h \
 	src/cli/query/waiter.c \
 	src/cli/query/waiter.h \
+	src/cli/report/collect.c \
+	src/cli/report/collect.h \
+	src/cli/report/redact.c \
+	src/cli/report/redact.h \
+	src/cli/report/redact_config.c \
+	src/cli/report/redact_config.h \
+	src/cli/report/report.c \
 	src/cli/restore/automatic.c \
 	src/cli/restore/automatic.h \
 	src/cli/restore/backup_input.c \

@@ -74,6 +74,12 @@ const struct command commands[] = {
 	.more = "Without FILE, or with -, it writes to standard output.",
 	.exits = "0: written. 1: FILE could not be written. 2: Pacemaker does not answer, and only systole_up was written.",
 	.example = "systole metrics /var/lib/prometheus/node-exporter/systole.prom", .page = "how-to/monitoring.md"},
+    {"report", "[FILE] [--ssh]", "write one file for a bug report, without secrets or rows", .run = report_command, OPERAND("FILE", file),
+	.more = "It has the versions, status, check, history, configuration and logs of this node, and lists what it could not get. It also works "
+		"while Pacemaker or the server is down. Without FILE, it makes a new file in the current directory. With -, it writes to standard output.",
+	.options = {{"--ssh", AT(ssh), "Add the reports of all other nodes."}, OPTION_SSH_USER},
+	.exits = "0: written, even if parts are missing. 1: FILE exists, or could not be written.",
+	.example = "systole report --ssh", .page = "how-to/bug-report.md"},
     {"backup", "[FILE] [--rate MB] [--scheduled | --verify | --take-over]", "take a backup while clients write, or verify one", .run = backup_command, OPERAND("FILE", file),
 	.more = "The data comes from a replica that is in sync, if there is one. If FILE is -, it goes to standard output. Without FILE, "
 		"it goes into the archive, from which backups beyond backups_kept are then removed.",

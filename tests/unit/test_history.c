@@ -163,6 +163,40 @@ TEST(a_promotion_that_has_failed_is_no_change)
 	history_clear(&history);
 }
 
+TEST(failovers_and_switchovers_are_counted_apart_and_starts_not_at_all)
+{
+	static const struct {
+		const char *from, *to;
+		struct ending ending;
+		uint64_t failovers, switchovers;
+	} steps[] = {
+	    {NULL, "db1", {.started = true}, 0, 0},
+	    {"db1", "db2", {.fenced = true}, 1, 0},
+	    {"db2", "db1", {.moved = true}, 1, 1},
+	    {"db1", "db1", {.back = true}, 1, 1},
+	    {"db1", "db3", {.started = true, .booted = true}, 1, 1},
+	    {"db3", "db1", {.started = true}, 1, 1},
+	    {"db1", "db2", {.standby = true}, 1, 2},
+	    {"db2", "db3", {.drill = true}, 2, 2},
+	    {"db3", "db1", {.failure = "monitor: the server process has exited"}, 3, 2},
+	    {"db1", "db2", {.adopted = "old"}, 3, 2},
+	    {"db2", "db3", {0}, 3, 2},
+	};
+	struct history history = {0};
+	for (size_t i = 0; i < ARRAY_LENGTH(steps); i++) {
+		struct change change = {.from = str_dup(steps[i].from)};
+		change_explain(&change, &steps[i].ending);
+		_cleanup_free_ char *row = change_format(&change);
+		history_add(&history, i + 1, steps[i].to, "promotion", 1000);
+		assert_int_equal(history_count(&history, CHANGE_FAILOVER), i ? steps[i - 1].failovers : 0);
+		history_add(&history, i + 1, steps[i].to, row, 1000);
+		assert_int_equal(history_count(&history, CHANGE_FAILOVER), steps[i].failovers);
+		assert_int_equal(history_count(&history, CHANGE_SWITCHOVER), steps[i].switchovers);
+		change_clear(&change);
+	}
+	history_clear(&history);
+}
+
 TEST(a_row_that_somebody_has_written_by_hand_is_no_account)
 {
 	struct history history = {0};
@@ -227,6 +261,7 @@ int main(void)
 	    cmocka_unit_test(a_change_is_read_as_it_was_written),
 	    cmocka_unit_test(a_row_has_room_for_whatever_has_failed),
 	    cmocka_unit_test(a_promotion_that_has_failed_is_no_change),
+	    cmocka_unit_test(failovers_and_switchovers_are_counted_apart_and_starts_not_at_all),
 	    cmocka_unit_test(a_row_that_somebody_has_written_by_hand_is_no_account),
 	    cmocka_unit_test(what_was_set_aside_belongs_to_the_change_before_it),
 	    cmocka_unit_test(the_story_is_told_in_short_lines),

@@ -82,6 +82,14 @@ struct history {
 void history_add(struct history *history, uint64_t epoch, const char *node, const char *reason, int64_t at);
 /* After the last row: promotions that have failed are part of the change that came of them. */
 void history_end(struct history *history);
+
+enum change_kind {
+	CHANGE_OTHER = 0,  /* a start, an adoption, the same node again, or a change whose cause is not on record */
+	CHANGE_FAILOVER,   /* another node has taken over from a primary that failed */
+	CHANGE_SWITCHOVER, /* the same, because an administrator asked for it */
+};
+/* Counts the changes of a kind. Further rows never lower a count, because a change counts only once its cause is on record. */
+uint64_t history_count(const struct history *history, enum change_kind kind);
 void history_clear(struct history *history);
 
 #endif

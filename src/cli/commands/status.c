@@ -1,4 +1,4 @@
-/* status.c - the commands that only show: status, why, may-stop, metrics. Each returns an exit status. */
+/* status.c - the commands that only show: status, why, may-stop. Each returns an exit status. */
 #include "cli/commands.h"
 
 #include <libsmartcols.h>
@@ -15,7 +15,6 @@
 #include "cli/term/prompt.h"
 #include "cli/view/finding.h"
 #include "cli/view/judge.h"
-#include "cli/view/metrics.h"
 #include "cli/view/notes.h"
 #include "cli/view/safety.h"
 #include "cli/view/virtual_ip.h"
@@ -264,21 +263,4 @@ int may_stop_command(const struct request *request, struct overview *overview)
 	_cleanup_free_ char *sentence = node_stop_verdict(overview, database, node, &may);
 	puts(sentence);
 	return may == TRI_YES ? 0 : may == TRI_NO ? 1 : 2;
-}
-
-int metrics_command(const struct request *request)
-{
-	_cleanup_(overview_clear) struct overview overview = {0};
-	struct error err;
-	int status = overview_gather(request->database, &overview, &err) ? 2 : 0;
-	overview_confirm(&overview);
-	_cleanup_free_ char *text = metrics_text(status ? NULL : &overview, request->database);
-	if (status)
-		fprintf(stderr, "%s\n", err.sentence);
-	if (!request->file || str_equal(request->file, "-"))
-		return fputs(text, stdout) < 0 && !status ? 1 : status;
-	if (file_deliver(request->file, text, &err) == 0)
-		return status;
-	fprintf(stderr, "%s was not written: %s\n", request->file, err.sentence);
-	return status ? status : 1;
 }

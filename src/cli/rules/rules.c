@@ -85,7 +85,7 @@ static const struct rule rules[] = {
     {"other supervisor", SCOPE_DATABASE, why_not_sole_supervisor, NULL, "none",
      "because both resources would start and stop the same server", "pcs resource delete {detail}     # may restart the server",
      "crm resource stop {detail}; crm configure delete {detail}     # may restart the server"},
-    {"colocation of the address", SCOPE_ADDRESS, why_not_address_colocated, NULL, "with the primary", "or clients reach a replica",
+    {FINDING_COLOCATION, SCOPE_ADDRESS, why_not_address_colocated, NULL, "with the primary", "or clients reach a replica",
      "pcs constraint colocation add {address} with Promoted {clone}",
      "crm configure colocation {address}-with-primary inf: {address} {clone}:Promoted"},
     {"order of promotion and address", SCOPE_ADDRESS, why_not_start_ordered, NULL, "symmetrical=false",

@@ -16,5 +16,6 @@ struct finding {
 	enum reason reason;	 /* the id, if the message is the agent's */
 };
 #define FINDING_FENCING_DEVICE "fencing device"
+#define FINDING_COLOCATION "colocation of the address"
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/parse.h"
 #include "base/str.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
@@ -24,6 +25,13 @@ enum metric {
 	METRIC_STATE,
 	METRIC_REASON,
 	METRIC_VERSION,
+	METRIC_LAG_SECONDS,
+	METRIC_LAG_TRANSACTIONS,
+	METRIC_DELAY,
+	METRIC_FAILOVERS,
+	METRIC_SWITCHOVERS,
+	METRIC_STANDBY,
+	METRIC_MISCONFIGURATIONS,
 	METRIC_COUNT
 };
 
@@ -44,8 +52,50 @@ static const struct {
     [METRIC_STATE] = {"systole_state", "1 for the state that the node is in.", true},
     [METRIC_REASON] = {"systole_reason", "1 for the id of what is wrong with the node, or of why it cannot be promoted.", true},
     [METRIC_VERSION] = {"systole_version_info", "1 for the version of Systole that the node runs.", true},
+    [METRIC_LAG_SECONDS] = {"systole_replication_lag_seconds", "The age of the oldest transaction that the replica has not applied.", true},
+    [METRIC_LAG_TRANSACTIONS] = {"systole_replication_lag_transactions", "How many transactions the replica has not applied.", true},
+    [METRIC_DELAY] = {"systole_replication_delay_seconds", "The lag that a delayed replica is configured to have.", true},
+    [METRIC_FAILOVERS] = {"systole_failovers_total", "How often another node has taken over from a primary that failed.", false},
+    [METRIC_SWITCHOVERS] = {"systole_switchovers_total", "How often an administrator has moved the primary to another node.", false},
+    [METRIC_STANDBY] = {"systole_standby_site", "Whether this cluster is the standby of another site, and so is to have no primary.", false},
+    [METRIC_MISCONFIGURATIONS] = {"systole_configuration_problems", "How many settings of Pacemaker impair failover or clients now.", false},
 };
 _Static_assert(ARRAY_LENGTH(metrics) == METRIC_COUNT, "every metric has a row");
+
+/* Tells whether the database has another site, and lacks the ticket that its primary needs. */
+static bool is_standby_site(const struct overview *overview, const struct database *database)
+{
+	if (database_primary(database) || str_empty(env_get(database->parameters, "OCF_RESKEY_other_site")))
+		return false;
+	_cleanup_free_ char *ticket =
+	    overview_find(overview, "string(//rsc_ticket[@rsc='%s'][not(@ticket = //ticket_state[@granted='true']/@id)]/@ticket)",
+			  database->clone ? database->clone : database->name);
+	return ticket;
+}
+
+static uint64_t delay_s(const struct overview *overview, const struct database *database, const struct node_view *node)
+{
+	_cleanup_free_ char *text = overview_find(overview, "string(//nodes/node[@uname='%s']//nvpair[@name='systole-%s-delay']/@value)",
+						  node->name, database->name);
+	uint64_t ms;
+	return text && parse_duration_ms(text, &ms) ? ms / 1000 : 0;
+}
+
+/* Tells whether a metric has a sample. What is unknown, or does not apply, has none. */
+static bool metric_is_known(enum metric metric, const struct database *database, const struct node_view *node)
+{
+	if (metric == METRIC_REASON)
+		return node_reason(node) != REASON_NONE;
+	if (metric == METRIC_CERTIFICATE)
+		return node->certified_until;
+	if (metric == METRIC_ARCHIVE || metric == METRIC_BACKUP)
+		return node->archiver_ok != TRI_UNKNOWN;
+	if (metric == METRIC_LAG_SECONDS || metric == METRIC_LAG_TRANSACTIONS)
+		return metric == METRIC_LAG_SECONDS ? node->lag_ms.known : node->lag_transactions.known;
+	if (metric == METRIC_FAILOVERS || metric == METRIC_SWITCHOVERS)
+		return metric == METRIC_FAILOVERS ? database->failovers.known : database->switchovers.known;
+	return metric != METRIC_DELAY || node->delayed;
+}
 
 static uint64_t metric_value(enum metric metric, const struct overview *overview, const struct database *database,
 			     const struct node_view *node)
@@ -73,6 +123,20 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 		return node->archiver_ok == TRI_NO;
 	case METRIC_BACKUP:
 		return node->backup_at;
+	case METRIC_LAG_SECONDS:
+		return node->lag_ms.value / 1000;
+	case METRIC_LAG_TRANSACTIONS:
+		return node->lag_transactions.value;
+	case METRIC_DELAY:
+		return delay_s(overview, database, node);
+	case METRIC_FAILOVERS:
+		return database->failovers.value;
+	case METRIC_SWITCHOVERS:
+		return database->switchovers.value;
+	case METRIC_STANDBY:
+		return is_standby_site(overview, database);
+	case METRIC_MISCONFIGURATIONS:
+		return database->misconfigurations;
 	case METRIC_STATE:
 	case METRIC_REASON:
 	case METRIC_VERSION:
@@ -106,8 +170,7 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 		       const struct node_view *node)
 {
 	enum reason reason = metric == METRIC_REASON ? node_reason(node) : REASON_NONE;
-	if ((metric == METRIC_REASON && !reason) || (metric == METRIC_CERTIFICATE && !node->certified_until) ||
-	    ((metric == METRIC_ARCHIVE || metric == METRIC_BACKUP) && !node->archiver_ok))
+	if (!metric_is_known(metric, database, node))
 		return;
 	strbuf_addf(out, "%s{", metrics[metric].name);
 	label_add(out, "cluster", overview->cluster);
@@ -137,7 +200,8 @@ char *metrics_text(const struct overview *overview, const char *name)
 	strbuf_addf(&out, "# HELP systole_up Whether Pacemaker answers on this node.\n# TYPE systole_up gauge\nsystole_up %d\n",
 		    overview != NULL);
 	for (enum metric metric = 0; overview && metric < METRIC_COUNT; metric++) {
-		strbuf_addf(&out, "# HELP %s %s\n# TYPE %s gauge\n", metrics[metric].name, metrics[metric].help, metrics[metric].name);
+		strbuf_addf(&out, "# HELP %s %s\n# TYPE %s %s\n", metrics[metric].name, metrics[metric].help, metrics[metric].name,
+			    strstr(metrics[metric].name, "_total") ? "counter" : "gauge");
 		for (size_t i = 0; i < overview->count; i++) {
 			const struct database *database = &overview->databases[i];
 			if (name && !str_equal(database->name, name) && !str_equal(database->clone, name))

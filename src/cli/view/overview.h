@@ -21,8 +21,15 @@ enum fencing {
 	FENCING_OFF,
 };
 
+/* A number that database_measure() may not have got. */
+struct measure {
+	bool known;
+	uint64_t value;
+};
+
 struct node_view {
 	char *name;
+	struct measure lag_transactions, lag_ms;
 	bool online; /* Pacemaker runs on the node */
 	bool standby, maintenance;
 	bool unclean;			  /* the node is lost, and Pacemaker waits until it is fenced */
@@ -69,6 +76,8 @@ struct database {
 	char **parameters;	    /* as an action's environment has them */
 	enum durability durability; /* from the parameters; 0: they are invalid */
 	struct record record;
+	struct measure failovers, switchovers;
+	uint64_t misconfigurations; /* counted for the metrics only */
 	struct node_view *nodes;
 	size_t count;
 };

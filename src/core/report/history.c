@@ -63,6 +63,9 @@ void change_measure(struct change *change, const struct moments *moments)
 
 /* In rows of format 2 nothing else tells it. */
 #define WAS_FENCED " failed and was fenced"
+#define ADOPTION "adoption from "
+#define START "start after "
+#define NO_FAILURE " was demoted, and no failure is on record"
 
 uint64_t change_fencing(const struct change *change)
 {
@@ -78,7 +81,7 @@ void change_explain(struct change *change, const struct ending *ending)
 	if (failure && str_starts(ending->failure, "demote: ") && (ending->standby || ending->left || ending->moved))
 		failure = NULL;
 	if (ending->adopted && (!from || !(failure || ending->fenced || ending->gone || ending->moved)))
-		cause = str_printf("adoption from %s", ending->adopted);
+		cause = str_printf(ADOPTION "%s", ending->adopted);
 	else if (!from)
 		cause = str_dup("first start");
 	else if (ending->drill)
@@ -100,11 +103,11 @@ void change_explain(struct change *change, const struct ending *ending)
 	else if (ending->back && !ending->booted)
 		cause = str_printf("%s was away, and is back", from);
 	else if (ending->booted)
-		cause = str_dup("start after a reboot or a power cut");
+		cause = str_dup(START "a reboot or a power cut");
 	else if (ending->started)
-		cause = str_dup("start after the database was stopped");
+		cause = str_dup(START "the database was stopped");
 	else
-		cause = str_printf("%s was demoted, and no failure is on record", from);
+		cause = str_printf("%s" NO_FAILURE, from);
 	/* Until Pacemaker acted the old primary was open, even if nobody wrote. */
 	if (asked && change->took_ms[PHASE_NOTICED] != PHASE_UNKNOWN && change->took_ms[PHASE_FENCED] != PHASE_UNKNOWN)
 		change->took_ms[PHASE_NOTICED] = 0;
@@ -283,6 +286,24 @@ void history_end(struct history *history)
 		memmove(change, change + 1, (history->count - i) * sizeof(*change));
 		history->count--;
 	}
+}
+
+static enum change_kind change_kind(const struct change *change)
+{
+	if (!change->cause || !change->from || str_equal(change->from, change->to))
+		return CHANGE_OTHER;
+	if (str_equal(change->by, "administrator"))
+		return CHANGE_SWITCHOVER;
+	bool failed = !str_starts(change->cause, ADOPTION) && !str_starts(change->cause, START) && !strstr(change->cause, NO_FAILURE);
+	return failed ? CHANGE_FAILOVER : CHANGE_OTHER;
+}
+
+uint64_t history_count(const struct history *history, enum change_kind kind)
+{
+	uint64_t count = 0;
+	for (size_t i = 0; i < history->count; i++)
+		count += change_kind(&history->items[i]) == kind;
+	return count;
 }
 
 void history_clear(struct history *history)
