@@ -7,38 +7,43 @@
 	"SELECT CONCAT('DROP ', constraint_type, ' ', '`', REPLACE(constraint_name, '`', '``'), '`') AS clause " \
 	"FROM information_schema.table_constraints WHERE " OF_TABLE " AND constraint_type IN ('FOREIGN KEY'"
 
-#define RESTORE_COMMON                                                                                                                   \
-	[STATEMENT_REPLAY_MEMORY] = "SELECT table_schema AS db, table_name AS name FROM information_schema.tables "                      \
-				    "WHERE engine = 'MEMORY' AND table_schema <> 'information_schema'",                                  \
-	[STATEMENT_REPLAY_DEFINITIONS] =                                                                                                 \
-	    "SELECT * FROM (SELECT CAST(table_schema AS BINARY) AS db, CAST(table_name AS BINARY) AS name, "                             \
-	    "CAST(view_definition AS BINARY) AS body FROM information_schema.views "                                                     \
-	    "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines "                        \
-	    "UNION ALL SELECT event_object_schema, event_object_table, action_statement FROM information_schema.triggers) AS d "         \
-	    "WHERE db <> 'sys' AND body IS NOT NULL",                                                                                    \
-	[STATEMENT_REPLAY_CASCADES] =                                                                                                    \
-	    "SELECT constraint_schema AS db, table_name AS name FROM information_schema.referential_constraints "                        \
-	    "WHERE unique_constraint_schema = {schema} AND referenced_table_name = {name} "                                              \
-	    "AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL'))",                                    \
-	[STATEMENT_REPLAY_DROP] = "DROP TABLE IF EXISTS {table:raw}",                                                                    \
-	[STATEMENT_REPLAY_EVENTS] = "SELECT GROUP_CONCAT(event_schema, '.', event_name SEPARATOR ', ') AS found "                        \
-				    "FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'",                                 \
-	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                                    \
-	[STATEMENT_TABLE_EXISTS] =                                                                                                       \
-	    "SELECT COUNT(*) AS found, MAX(engine) AS engine FROM information_schema.tables WHERE table_type <> 'VIEW' AND " OF_TABLE,   \
-	[STATEMENT_TABLE_ROWS] = "SELECT CONCAT_WS(' ', COUNT(*){name:raw}) AS found FROM {table:raw}",                                  \
-	[STATEMENT_TABLE_SUMS] = "SELECT column_name AS name, CONCAT(', IFNULL(SUM(CRC32(CAST(', '`', REPLACE(column_name, '`', '``'), " \
-				 "'`', ' AS BINARY))), 0)') "                                                                            \
-				 "AS clause FROM information_schema.columns WHERE extra NOT LIKE '% GENERATED%' AND " OF_TABLE,          \
-	[STATEMENT_TABLE_WIDENING] = "SELECT CONCAT('MODIFY ', '`', REPLACE(column_name, '`', '``'), '`', ' DOUBLE', IF(extra LIKE "     \
-				     "'%INVISIBLE%', ' INVISIBLE', '')) "                                                                \
-				     "AS clause FROM information_schema.columns WHERE data_type = 'float' AND "                          \
-				     "extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                                                      \
-	[STATEMENT_TABLE_ALTER] = "ALTER TABLE {table:raw} {value:raw}",                                                                 \
-	[STATEMENT_TABLE_RENAME] = "RENAME TABLE {table:raw} TO {name:raw}",                                                             \
-	[STATEMENT_SCHEMA_ENSURE] = "CREATE DATABASE IF NOT EXISTS {name:raw}",                                                          \
-	[STATEMENT_ON_PRIMARY] =                                                                                                         \
-	    "SET autocommit = 1, time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', "                         \
+/* @ is a column. MySQL's JSON can hold times and bytes, which print like the strings that a dump makes of them. */
+#define COLUMN_SUM "CRC32(CAST(@ AS BINARY))"
+#define JSON_IS_TYPED "(@ <> CAST(CAST(@ AS CHAR CHARACTER SET utf8mb4) AS JSON))"
+
+#define RESTORE_COMMON                                                                                                                 \
+	[STATEMENT_REPLAY_MEMORY] = "SELECT table_schema AS db, table_name AS name FROM information_schema.tables "                    \
+				    "WHERE engine = 'MEMORY' AND table_schema <> 'information_schema'",                                \
+	[STATEMENT_REPLAY_DEFINITIONS] =                                                                                               \
+	    "SELECT * FROM (SELECT CAST(table_schema AS BINARY) AS db, CAST(table_name AS BINARY) AS name, "                           \
+	    "CAST(view_definition AS BINARY) AS body FROM information_schema.views "                                                   \
+	    "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines "                      \
+	    "UNION ALL SELECT event_object_schema, event_object_table, action_statement FROM information_schema.triggers) AS d "       \
+	    "WHERE db <> 'sys' AND body IS NOT NULL",                                                                                  \
+	[STATEMENT_REPLAY_CASCADES] =                                                                                                  \
+	    "SELECT constraint_schema AS db, table_name AS name FROM information_schema.referential_constraints "                      \
+	    "WHERE unique_constraint_schema = {schema} AND referenced_table_name = {name} "                                            \
+	    "AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL'))",                                  \
+	[STATEMENT_REPLAY_DROP] = "DROP TABLE IF EXISTS {table:raw}",                                                                  \
+	[STATEMENT_REPLAY_EVENTS] = "SELECT GROUP_CONCAT(event_schema, '.', event_name SEPARATOR ', ') AS found "                      \
+				    "FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'",                               \
+	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                                  \
+	[STATEMENT_TABLE_EXISTS] =                                                                                                     \
+	    "SELECT COUNT(*) AS found, MAX(engine) AS engine FROM information_schema.tables WHERE table_type <> 'VIEW' AND " OF_TABLE, \
+	[STATEMENT_TABLE_ROWS] = "SELECT CONCAT_WS(' ', COUNT(*){name:raw}) AS found FROM {table:raw}",                                \
+	[STATEMENT_TABLE_SUMS] =                                                                                                       \
+	    "SELECT column_name AS name, REPLACE(IF(data_type = 'json', ', IFNULL(SUM(" COLUMN_SUM " + " JSON_IS_TYPED "), 0)', "      \
+	    "', IFNULL(SUM(" COLUMN_SUM "), 0)'), '@', CONCAT('`', REPLACE(column_name, '`', '``'), '`')) "                            \
+	    "AS clause FROM information_schema.columns WHERE extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                             \
+	[STATEMENT_TABLE_WIDENING] = "SELECT CONCAT('MODIFY ', '`', REPLACE(column_name, '`', '``'), '`', ' DOUBLE', IF(extra LIKE "   \
+				     "'%INVISIBLE%', ' INVISIBLE', '')) "                                                              \
+				     "AS clause FROM information_schema.columns WHERE data_type = 'float' AND "                        \
+				     "extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                                                    \
+	[STATEMENT_TABLE_ALTER] = "ALTER TABLE {table:raw} {value:raw}",                                                               \
+	[STATEMENT_TABLE_RENAME] = "RENAME TABLE {table:raw} TO {name:raw}",                                                           \
+	[STATEMENT_SCHEMA_ENSURE] = "CREATE DATABASE IF NOT EXISTS {name:raw}",                                                        \
+	[STATEMENT_ON_PRIMARY] =                                                                                                       \
+	    "SET autocommit = 1, time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', "                       \
 	    "sql_log_bin = IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), 'ON', 'this node is not the primary')"
 
 #define ARCHIVE_COMMON                                                                                                             \

@@ -77,7 +77,11 @@ def odd_values(lab):
     ends(lab, primary, 1, "no rows of its own", *words, "o-d.parts")
     ends(lab, primary, 1, "Unknown database", *words, "o-d.odd", "--as", "typo.odd")
     ends(lab, primary, 1, "there is no such table", *words, "o-d.odd", "--as", "other", "--without", "o-d.typo")
-    if lab.flavour.name == "mariadb":
+    if lab.flavour.name == "mysql":
+        lab.sql(primary, "USE `o-d`; CREATE TABLE notes (id INT PRIMARY KEY, plain JSON, timed JSON); "
+                         "INSERT INTO notes VALUES (1, JSON_OBJECT('at', 'noon', 'due', 11), JSON_OBJECT('at', NOW())), (2, NULL, NULL)")
+        ends(lab, primary, 3, "altered values in these columns: timed.", *words, "o-d.notes")
+    else:
         lab.sql(primary, "USE `o-d`; CREATE TABLE prices (price FLOAT) WITH SYSTEM VERSIONING; INSERT INTO prices VALUES (1); UPDATE prices SET price = 2")
         ends(lab, primary, 0, "is on the primary", *words, "o-d.prices")
         check_law(lab.sql(primary, "SELECT SUM(price) FROM `o-d`.prices_before FOR SYSTEM_TIME ALL") == [["3"]], "the history is missing")
