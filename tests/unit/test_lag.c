@@ -54,7 +54,7 @@ TEST(a_year_of_samples_tells_every_lag_within_a_tenth)
 	for (uint64_t ago = 1; ago < runs; ago += ago / 3 + 1) {
 		uint64_t run = runs - ago, slack = 30000 + ago * 3000;
 		assert_true(lag_estimate_ms(&samples, run / 1000 * 1000000 + run, &ms));
-		assert_in_range(ms + slack, ago * 30000, ago * 30000 + 2 * slack);
+		assert_true(ms + slack >= ago * 30000 && ms <= ago * 30000 + slack);
 	}
 }
 
