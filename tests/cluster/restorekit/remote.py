@@ -99,8 +99,10 @@ def retention(lab):
 
 def damage(lab):
     """Each file is changed behind the encryption and in front of it."""
-    with lab.start_writers(period_ms=20) as application:
-        application.wait_for_ack(after=time.monotonic() + 2 * WITHIN_S, timeout=90)
+    taken = os.path.basename(files(lab, "*.backup")[-1]).partition(".")[0]
+    with lab.start_writers(period_ms=20):
+        lab.wait_until(lambda: sum(os.path.basename(name).split("_")[1] > taken for name in files(lab, "*.zst")) >= 2, 90,
+                       "two pieces that the backup lacks", interval=2)
     good, bad = lab.store.directory + "/good", lab.store.directory + "/bad"
     for name in (files(lab, "*.backup")[-1], files(lab, "*.zst")[-2]):
         encrypted = lab.store.rclone("backend", "encode", "vault:", "db/" + name).stdout.strip()
