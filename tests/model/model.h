@@ -49,9 +49,12 @@ struct node {
 	uint32_t source : 3;	/* its receiver is on, and connects to this node whenever it can */
 	uint32_t filling : 1;	/* its data were given away, and the copy that replaces them is not complete */
 	uint32_t began : 3;	/* the epoch it last began to follow; only kept for the trace that ranks by it */
+	uint32_t forgot : 1;	/* the witness: its disk was emptied, and it has not taken over the others' promise yet */
+	uint32_t released : 1;	/* it has gone alone under the record that it has; only kept where there is a witness */
 	uint32_t log : 10;	/* what it holds, received or executed, synced */
 	uint32_t best : 10;	/* as a candidate: the best set reported */
 	uint32_t best_node : 3; /* and who holds it; NOBODY: the sets have diverged */
+	uint32_t named : 2;	/* the witness that its record names; 0: none */
 	uint32_t heard : 5;	/* as a candidate: who has reported; as a primary: who has confirmed its record */
 };
 
@@ -110,6 +113,12 @@ enum action {
 	ACT_START,
 	ACT_JOIN,
 	ACT_MEET,
+	ACT_WITNESS_PROMISES,
+	ACT_WITNESS_EMPTIED,
+	ACT_WITNESS_MEETS_BOTH,
+	ACT_WITNESS_MEETS_ONE,
+	ACT_WITNESS_DROPPED,
+	ACT_WITNESS_NAMED,
 	ACT_FENCE,
 	ACT_CRASH_NODE,
 	ACT_CRASH_SERVER,
@@ -172,6 +181,15 @@ enum guard {
 	RECORD_NEVER_BACK,
 	SOURCE_REFUSES_AHEAD,
 	RELAY_LOG_KEPT,
+	WITNESS_NEEDED,
+	WITNESS_REPORTS_RECORD,
+	WITNESS_EMPTIED_IS_SILENT,
+	WITNESS_MEETS_BOTH,
+	WITNESS_MEETS_RELEASED,
+	WITNESS_TAKES_RECORD,
+	WITNESS_TAKES_PROMISE,
+	WITNESS_IS_NAMED,
+	WITNESS_PLACE_IS_STORED,
 	GUARDS
 };
 
@@ -181,7 +199,8 @@ enum fault {
 	FAULT_CUT = 4,
 	FAULT_CUT_CLUSTER = 8,
 	FAULT_CUT_REPLICATION = 16,
-	FAULT_ALL = 31
+	FAULT_ALL = 31,
+	FAULT_WITNESS_DISK = 32
 };
 
 /* SEARCHED: only for counter-examples. */
@@ -201,6 +220,7 @@ struct config {
 	uint8_t kinds;		/* of faults */
 	uint8_t server_waits;	/* acknowledgements that the server can wait for; 0: as many as wanted */
 	bool fencing, adaptive;
+	uint8_t witnesses;  /* of the voters, behind two with a server; a second one is there to replace the first */
 	bool fills;	    /* who has diverged is not only cut, but also filled again */
 	bool accepts_ahead; /* as MySQL: a source serves replicas that hold what it lacks; MariaDB refuses them */
 };
@@ -277,6 +297,10 @@ static inline bool is_voter(unsigned node)
 {
 	return node < model.voters;
 }
+static inline bool is_witness(unsigned node)
+{
+	return model.config->witnesses && node >= 2;
+}
 /* Of at most 16. */
 static inline unsigned bits(unsigned set)
 {
@@ -284,6 +308,19 @@ static inline unsigned bits(unsigned set)
 	set = (set & 0x3333U) + (set >> 2 & 0x3333U);
 	set = (set & 0x0f0fU) + (set >> 4 & 0x0f0fU);
 	return (set & 0xffU) + (set >> 8);
+}
+
+static inline void record_copy(struct node *to, const struct node *from)
+{
+	to->record = from->record;
+	to->named = from->named;
+}
+/* Counts the votes of a set of nodes. Of the witnesses, only the named one has a vote. */
+static inline unsigned votes(unsigned set, unsigned named)
+{
+	if (!model.config->witnesses || dropped(WITNESS_IS_NAMED))
+		return bits(set);
+	return bits(set & (3U | 1U << named));
 }
 
 /* The cluster's network, between machines. */
@@ -319,6 +356,7 @@ void rules_acknowledge(struct expansion *expansion);
 void rules_election(struct expansion *expansion);
 void rules_alone(struct expansion *expansion);
 void rules_rejoin(struct expansion *expansion);
+void rules_witness(struct expansion *expansion);
 void rules_faults(struct expansion *expansion);
 static inline void rules_all(struct expansion *expansion)
 {
@@ -326,6 +364,7 @@ static inline void rules_all(struct expansion *expansion)
 	rules_election(expansion);
 	rules_alone(expansion);
 	rules_rejoin(expansion);
+	rules_witness(expansion);
 	rules_faults(expansion);
 }
 /* A node adds an entry to what it holds; SAFE, or DIVERGED if it had to add it before one that it holds already. */

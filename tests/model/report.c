@@ -44,6 +44,12 @@ static const char *const sentences[ACTIONS] = {
     [ACT_START] = "{n} starts",
     [ACT_JOIN] = "{n} sees {p}, for the first time since it booted",
     [ACT_MEET] = "{n} stores the newest record and promise of {p}: {R}",
+    [ACT_WITNESS_PROMISES] = "the witness {n} promises epoch {v} to {p}, and reports the record {R}",
+    [ACT_WITNESS_EMPTIED] = "the witness {n} dies, and its disk is emptied",
+    [ACT_WITNESS_MEETS_BOTH] = "the witness {n} takes over the promise and the record of both database nodes: {R}",
+    [ACT_WITNESS_MEETS_ONE] = "the witness {n} takes over the promise and the record of {p} only: {R}",
+    [ACT_WITNESS_DROPPED] = "{n} writes the record {R}, which names no witness",
+    [ACT_WITNESS_NAMED] = "{n} writes the record {R}, which names the witness {p}",
     [ACT_FENCE] = "{n} is fenced",
     [ACT_CRASH_NODE] = "the machine {n} dies",
     [ACT_CRASH_SERVER] = "the server of {n} dies",
@@ -186,9 +192,13 @@ static void check_bounds(const struct config *c, uint64_t guards, struct options
 	model_set(c, guards);
 	explore(options->states_max, &o);
 	bool good = o.violation == SAFE && (o.complete || c->when == LONG);
-	printf("%-16s %u%s%u  %-8s %-7s %-8s %6u %6u %9u %8u %11llu %5u %6.1f  %s\n", c->name, c->voters, c->others ? "+" : " ", c->others,
-	       c->adaptive ? "adaptive" : "majority", c->fencing ? "fenced" : "-", c->accepts_ahead ? "accepts" : "refuses", c->writes,
-	       c->faults, c->promotions, c->versions, (unsigned long long)o.states, o.depth, seconds() - begin,
+	printf("%-16s %u%s%u  %-8s %-7s %-8s %6u %6u %9u %8u %11llu %5u %6.1f  %s\n", c->name, c->voters - c->witnesses,
+	       c->witnesses ? "w"
+	       : c->others  ? "+"
+			    : " ",
+	       c->others + c->witnesses, c->adaptive ? "adaptive" : "majority", c->fencing ? "fenced" : "-",
+	       c->accepts_ahead ? "accepts" : "refuses", c->writes, c->faults, c->promotions, c->versions, (unsigned long long)o.states,
+	       o.depth, seconds() - begin,
 	       o.violation != SAFE ? violation_names[o.violation]
 	       : o.complete	   ? "no violation"
 	       : c->when == LONG   ? "no violation, in part"
@@ -225,10 +235,13 @@ static const char legend[] =
     "  stuck     when the faults end, voters that are enough cannot elect and are not waiting, by rule 5 or 13, for the one that went "
     "alone;\n"
     "            or a primary stays that too few may follow; or too few whole copies are left\n"
-    "Bounds: N voters, and replicas that do not count; client writes; faults (a machine or a server dies, either network or both part);\n"
+    "Bounds: N voters with a server, and replicas that do not count (+) or a witness (w); client writes; faults (a machine or a server "
+    "dies,\n"
+    "either network or both part, the witness's disk is emptied);\n"
     "elections begun after the first; versions of the record in one epoch. Free at any time: what heals, starts, is demoted, abandoned or\n"
     "fenced. ahead: whether a source serves a replica that holds what it lacks (MySQL) or refuses it (MariaDB).\n"
-    "Not modelled: a change of voters (rule 9), a disk that loses what was synced, what is received but not applied, the contents of\n"
+    "Not modelled: a change of the voters with a server (rule 9), a server's disk that loses what was synced, what is received but not "
+    "applied, the contents of\n"
     "transactions, the first start of empty nodes, time.\n\n";
 
 static void check_configs(struct options *options)

@@ -58,7 +58,7 @@ static void confirm(struct expansion *x, unsigned v, unsigned p)
 static void go_alone(struct expansion *x, unsigned p)
 {
 	const struct node *node = &x->from->nodes[p];
-	if (!confirming(node) || (bits(node->heard) < model.majority && !dropped(ALONE_CONFIRMED)))
+	if (!confirming(node) || (votes(node->heard, node->named) < model.majority && !dropped(ALONE_CONFIRMED)))
 		return;
 	struct state next = *x->from;
 	int mark = state_mark_of(&next, p);
@@ -66,6 +66,7 @@ static void go_alone(struct expansion *x, unsigned p)
 		next.entries[mark].status = SETTLED;
 	next.nodes[p].role = PRIMARY;
 	next.nodes[p].wait_none = 1;
+	next.nodes[p].released = model.config->witnesses > 0;
 	enum violation violation = node->role == OPENING ? verify_opened(&next, p) : SAFE;
 	x->found(x, &(struct step){.action = ACT_GO_ALONE, .node = p}, &next, violation);
 }
@@ -120,7 +121,7 @@ static void store(struct expansion *x, unsigned v, unsigned from)
 	if (!newer && !dropped(RECORD_NEWEST_STAYS))
 		return;
 	struct state next = *x->from;
-	next.nodes[v].record = theirs;
+	record_copy(&next.nodes[v], &next.nodes[from]);
 	x->found(x, &(struct step){.action = newer ? ACT_STORE : ACT_STORE_OLDER, .node = v, .peer = from}, &next, SAFE);
 }
 

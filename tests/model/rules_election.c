@@ -53,7 +53,7 @@ static bool may_promise(const struct state *s, unsigned v, unsigned c)
 {
 	const struct node *voter = &s->nodes[v];
 	unsigned epoch = s->nodes[c].epoch, promised = state_promised(s, v);
-	if (v == c || !state_talks(s, v, c) || !state_decides(s, v) || voter->role != REPLICA)
+	if (v == c || is_witness(v) || !state_talks(s, v, c) || !state_decides(s, v) || voter->role != REPLICA)
 		return false;
 	return epoch > promised || (dropped(PROMISE_EXCLUSIVE) && epoch == promised && !(s->nodes[c].heard >> v & 1));
 }
@@ -87,7 +87,7 @@ static void report(struct expansion *x, unsigned v, unsigned c)
 	candidate->best_node = best_node;
 	candidate->heard |= 1U << v;
 	if (record_rank(voter->record) > record_rank(candidate->record) && !dropped(REPORT_RECORD))
-		candidate->record = voter->record;
+		record_copy(candidate, voter);
 	x->found(x, &(struct step){.action = ACT_REPORT, .node = v, .peer = c, .value = candidate->epoch}, &next, SAFE);
 }
 
@@ -95,7 +95,7 @@ static void report(struct expansion *x, unsigned v, unsigned c)
 static bool counted(const struct state *s, unsigned c)
 {
 	const struct node *candidate = &s->nodes[c];
-	unsigned sets = bits(candidate->heard), promises = sets;
+	unsigned sets = votes(candidate->heard, candidate->named), promises = sets;
 	if (dropped(ALONE_IS_COUNTED) && record_alone(candidate->record) && record_primary(candidate->record) == c)
 		return true;
 	if (model.voters == 2)
@@ -200,11 +200,12 @@ static void open_for_all(struct expansion *x, unsigned c)
 	x->found(x, &(struct step){.action = action, .node = c, .value = node->epoch}, &next, verify_opened(&next, c));
 }
 
-/* Rule 7, when the newest record says alone: its primary goes on alone in the new epoch. Nobody else does so before it is open. */
+/* Rule 7, when the newest record says alone: its primary goes on alone in the new epoch. Nobody else does so before it is open, but
+ * for one of a pair with a witness (rule 17). */
 static void record_still_alone(struct expansion *x, unsigned c)
 {
 	const struct node *node = &x->from->nodes[c];
-	bool alone = record_alone(node->record);
+	bool alone = record_alone(node->record) || model.config->witnesses;
 	if (!model.config->adaptive || node->promise != node->epoch || record_epoch(node->record) >= node->epoch)
 		return;
 	if (!alone && !dropped(NOT_ALONE_IN_PROMOTION))
@@ -212,6 +213,7 @@ static void record_still_alone(struct expansion *x, unsigned c)
 	struct state next = *x->from;
 	next.nodes[c].record = record_make(node->epoch, 1, true, c) | (alone ? 0 : 8);
 	next.nodes[c].heard = 1U << c;
+	next.nodes[c].released = 0;
 	x->found(x, &(struct step){.action = ACT_RECORD_ALONE, .node = c, .value = node->epoch}, &next, SAFE);
 }
 

@@ -15,7 +15,7 @@ static void stop_server(struct state *s, unsigned n)
 static void stop_node(struct state *s, unsigned n)
 {
 	stop_server(s, n);
-	s->nodes[n].up = 0;
+	s->nodes[n].up = s->nodes[n].released = 0;
 	s->nodes[n].joined = s->nodes[n].met = model.voters != 2;
 	if (dropped(PROMISE_DURABLE))
 		s->nodes[n].promise = 1;

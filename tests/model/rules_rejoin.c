@@ -112,6 +112,8 @@ static void start(struct expansion *x, unsigned n)
 	const struct node *node = &x->from->nodes[n];
 	bool two = model.voters == 2;
 	struct state next = *x->from;
+	if (is_witness(n))
+		return;
 	if (node->server || (node->up && ((two && !node->joined) || (node->filling && !dropped(FILLING_IS_SILENT)))))
 		return;
 	if (!node->up && two)

@@ -6,20 +6,20 @@ struct model model;
 
 void model_set(const struct config *config, uint64_t guards)
 {
-	unsigned k = config->voters / 2, waits = k;
+	unsigned voters = config->witnesses ? 3 : config->voters, k = voters / 2, waits = k;
 	if (config->server_waits && config->server_waits < waits)
 		waits = config->server_waits;
 	model =
 	    (struct model){.config = config, .dropped = guards, .nodes = config->voters + config->others, .voters = config->voters, .k = k};
 	model.waits = dropped(ACK_WAITS) ? waits - 1 : waits;
-	model.majority = config->voters / 2 + 1;
+	model.majority = voters / 2 + 1;
 	/* Rule 3 counts with what the server really waits for; N - k alone would not let two elections of an even N meet. */
-	model.sets = config->voters - (dropped(COUNT_SERVERS_K) ? k : waits);
+	model.sets = voters - (dropped(COUNT_SERVERS_K) ? k : waits);
 	if (config->voters > 2 && model.sets < model.majority)
 		model.sets = model.majority;
 	if (dropped(COUNT_MAJORITY))
 		model.sets = model.majority = config->voters - waits;
-	if (dropped(COUNT_ENOUGH)) {
+	if (dropped(COUNT_ENOUGH) || dropped(WITNESS_NEEDED)) {
 		model.sets--;
 		model.majority--;
 	}
@@ -41,6 +41,16 @@ void state_first(struct state *s)
 		node->source = n ? 0 : NOBODY;
 		node->began = dropped(RANK_BY_MARK);
 		node->best_node = NOBODY;
+		if (is_witness(n)) {
+			node->server = node->log = 0;
+			node->source = NOBODY;
+		}
+		node->named = model.config->witnesses ? 2 : 0;
+		/* A replacement takes two versions of the record. */
+		if (model.config->witnesses > 1)
+			node->record = record_make(1, 0, false, 0);
+		if (is_witness(n) && n > 2)
+			*node = (struct node){.up = 1, .joined = 1, .met = 1, .forgot = 1, .source = NOBODY, .best_node = NOBODY};
 	}
 	s->nodes[0].role = PRIMARY;
 	s->nodes[0].epoch = 1;
@@ -102,7 +112,7 @@ bool state_clean(const struct state *s, unsigned node, unsigned peer)
 bool state_decides(const struct state *s, unsigned node)
 {
 	const struct node *n = &s->nodes[node];
-	return n->up && n->joined && (n->met || dropped(TWO_MET));
+	return n->up && n->joined && (n->met || dropped(TWO_MET)) && (!n->forgot || dropped(WITNESS_EMPTIED_IS_SILENT));
 }
 
 /* --- The form in which states are compared --- */
@@ -117,6 +127,8 @@ static void settle(struct state *s)
 			node->best = 0;
 			node->best_node = NOBODY;
 		}
+		if (!record_alone(node->record) || record_primary(node->record) != n)
+			node->released = 0;
 		if (node->role == REPLICA)
 			node->epoch = node->wait_none = 0;
 		bool confirming =
@@ -154,7 +166,7 @@ static void forget_entries(struct state *s)
 	for (unsigned n = 0; n < model.nodes; n++) {
 		const struct node *node = &s->nodes[n];
 		any |= node->log | node->best;
-		all &= node->filling ? ~0U : node->log;
+		all &= node->filling || is_witness(n) ? ~0U : node->log;
 		if (node->role == CANDIDATE)
 			all &= node->best;
 	}
@@ -192,7 +204,7 @@ static uint64_t signature(const struct state *s, unsigned n)
 	hash = mix(hash, node->up | node->server << 1 | node->joined << 2 | node->met << 3 | node->role << 4 | node->epoch << 6 |
 			     node->wait_none << 9 | node->began << 10 | (node->source == NOBODY) << 13 |
 			     (record_primary(node->record) == n) << 14 | (node->best_node == NOBODY) << 15 | node->filling << 20 |
-			     bits(node->heard) << 16);
+			     bits(node->heard) << 16 | node->forgot << 21 | node->released << 22 | node->named << 23);
 	hash = mix(hash, node->log | node->best << 10);
 	hash = mix(hash, (smaller_side(s->cluster_cut) >> n & 1) | (smaller_side(s->replication_cut) >> n & 1) << 1);
 	for (unsigned i = 0; i < s->count; i++)
@@ -263,6 +275,12 @@ static void rename_nodes(struct state *s, const uint8_t *place)
 	s->replication_cut = place_cut(s->replication_cut, place);
 }
 
+/* Nodes change places only with those of their kind: voters come before the others, and a witness keeps its place. */
+static unsigned kind_of(unsigned node)
+{
+	return is_witness(node) ? node : !is_voter(node);
+}
+
 void state_normalise(struct state *s, uint8_t ret_place[static NODES_MAX])
 {
 	uint64_t plain[NODES_MAX], key[NODES_MAX];
@@ -275,7 +293,7 @@ void state_normalise(struct state *s, uint8_t ret_place[static NODES_MAX])
 	for (unsigned n = 0; n < model.nodes; n++) {
 		ret_place[n] = 0;
 		for (unsigned m = 0; m < model.nodes; m++)
-			if (is_voter(m) != is_voter(n) ? is_voter(m) : key[m] < key[n] || (key[m] == key[n] && m < n))
+			if (kind_of(m) != kind_of(n) ? kind_of(m) < kind_of(n) : key[m] < key[n] || (key[m] == key[n] && m < n))
 				ret_place[n]++;
 	}
 	rename_nodes(s, ret_place);

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#define WITH_WITNESS .voters = 3, .witnesses = 1, .kinds = FAULT_ALL | FAULT_WITNESS_DISK
+
 /* clang-format off */
 const struct config model_configs[] = {
 	{ "three", ALWAYS, .voters = 3, .writes = 2, .faults = 1, .promotions = 2, .versions = 1, .kinds = FAULT_ALL, .fills = true, .accepts_ahead = true },
@@ -19,6 +21,13 @@ const struct config model_configs[] = {
 	{ "four", ALWAYS, .voters = 4, .writes = 1, .faults = 1, .promotions = 1, .versions = 1, .kinds = FAULT_ALL, .fills = true, .accepts_ahead = true },
 	{ "five", ALWAYS, .voters = 5, .writes = 1, .faults = 1, .promotions = 1, .versions = 1, .kinds = FAULT_NODE },
 	{ "five-mariadb", ALWAYS, .voters = 5, .writes = 1, .faults = 1, .promotions = 1, .versions = 1, .kinds = FAULT_NODE, .server_waits = 1 },
+	{ "witness", ALWAYS, WITH_WITNESS, .writes = 2, .faults = 2, .promotions = 1, .versions = 1, .fills = true, .accepts_ahead = true },
+	{ "witness-elections", ALWAYS, WITH_WITNESS, .writes = 1, .faults = 1, .promotions = 2, .versions = 1, .fills = true, .accepts_ahead = true },
+	{ "witness-adaptive", ALWAYS, WITH_WITNESS, .writes = 1, .faults = 1, .promotions = 1, .versions = 3, .adaptive = true, .fills = true, .accepts_ahead = true },
+	{ "witness-replaced", ALWAYS, .voters = 4, .witnesses = 2, .writes = 1, .versions = 3, .adaptive = true },
+	{ "witness-replaced-more", LONG, .voters = 4, .witnesses = 2, .writes = 1, .promotions = 1, .versions = 3, .adaptive = true },
+	{ "witness-faults", LONG, WITH_WITNESS, .writes = 1, .faults = 2, .promotions = 1, .versions = 3, .adaptive = true, .fills = true, .accepts_ahead = true },
+	{ "witness-again", LONG, WITH_WITNESS, .writes = 1, .faults = 1, .promotions = 2, .versions = 2, .adaptive = true, .fills = true, .accepts_ahead = true },
 	{ "three-more", LONG, .voters = 3, .writes = 2, .faults = 2, .promotions = 2, .versions = 1, .kinds = FAULT_ALL, .fills = true, .accepts_ahead = true },
 	{ "three-fenced", LONG, .voters = 3, .writes = 1, .faults = 1, .promotions = 1, .versions = 3, .kinds = FAULT_ALL,
 	  .fencing = true, .adaptive = true, .accepts_ahead = true },
@@ -46,6 +55,7 @@ const struct config model_configs[] = {
 	{ "s3-alone-soon", SEARCHED, .voters = 3, .writes = 1, .faults = 1, .promotions = 1, .versions = 2, .kinds = FAULT_ALL, .adaptive = true },
 	{ "s2-soon", SEARCHED, .voters = 2, .writes = 1, .faults = 2, .promotions = 2, .versions = 2, .kinds = FAULT_ALL, .fencing = true, .adaptive = true },
 	{ "s2", SEARCHED, .voters = 2, .writes = 1, .faults = 3, .promotions = 2, .versions = 2, .kinds = FAULT_ALL, .fencing = true, .adaptive = true },
+	{ "sw", SEARCHED, WITH_WITNESS, .writes = 1, .faults = 1, .promotions = 1, .versions = 2, .adaptive = true },
 	{ "s4", SEARCHED, .voters = 4, .writes = 1, .faults = 1, .promotions = 1, .versions = 1, .kinds = FAULT_CUT },
 	{ "s5", SEARCHED, .voters = 5, .writes = 1, .promotions = 1, .versions = 1 },
 	{ "s5-elections", SEARCHED, .voters = 5, .writes = 1, .promotions = 2, .versions = 1 },
@@ -102,6 +112,15 @@ const struct mutation model_mutations[] = {
 	{ RECORD_NEVER_BACK, "record-never-back", "8, 11", "", "a late candidate or primary replaces a record of a higher epoch by its own", { "s3-both", "s3-again" }, LOST },
 	{ SOURCE_REFUSES_AHEAD, "source-refuses-ahead", "10", "", "five voters: a source serves replicas that hold what it lacks, as MySQL does", { "s5" }, DIVERGED },
 	{ RELAY_LOG_KEPT, "relay-log-kept", "10", "", "a restarted replica has lost what it had acknowledged last", { "s3" }, LOST },
+	{ WITNESS_NEEDED, "witness-needed", "17", "", "one of the pair elects itself without the witness", { "sw" }, LOST },
+	{ WITNESS_REPORTS_RECORD, "witness-reports-record", "17", "", "the witness's promise does not carry its record", { "sw" }, LOST },
+	{ WITNESS_EMPTIED_IS_SILENT, "witness-emptied-is-silent", "17", "", "a witness whose disk was emptied votes at once", { "sw" }, LOST },
+	{ WITNESS_MEETS_BOTH, "witness-meets-both", "17", "", "it takes over from either database node", { "sw" }, LOST },
+	{ WITNESS_MEETS_RELEASED, "witness-meets-released", "17", "", "it takes over from a primary whose record alone was never confirmed", { "sw" }, LOST },
+	{ WITNESS_TAKES_RECORD, "witness-takes-record", "17", "", "it takes over the promise, but not the record", { "sw" }, LOST },
+	{ WITNESS_TAKES_PROMISE, "witness-takes-promise", "17", "", "it takes over the record, but not the promise", { "sw" }, LOST },
+	{ WITNESS_IS_NAMED, "witness-is-named", "17", "", "a witness votes although the record names another", { "witness-replaced" }, LOST },
+	{ WITNESS_PLACE_IS_STORED, "witness-place-is-stored", "17", "", "a new witness is named while the replica's record names the old one", { "witness-replaced" }, LOST },
 };
 /* clang-format on */
 

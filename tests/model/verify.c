@@ -38,8 +38,10 @@ static enum violation elects(const struct state *s, unsigned set)
 		const struct node *node = &s->nodes[n];
 		if (!(set >> n & 1))
 			continue;
-		if (record_rank(node->record) > record_rank(newest))
+		if (record_rank(node->record) > record_rank(newest) && !(is_witness(n) && dropped(WITNESS_REPORTS_RECORD)))
 			newest = node->record;
+		if (is_witness(n))
+			continue;
 		if (first) {
 			best = node->log;
 			holder = n;
@@ -73,7 +75,7 @@ static enum violation primary_works(const struct state *s, unsigned p)
 		if (state_promised(s, n) > s->nodes[p].epoch)
 			higher++;
 		else
-			followers++;
+			followers += !is_witness(n);
 	}
 	return followers < model.waits && (higher == 0 || dropped(DEPOSED_STOPS)) ? STUCK : SAFE;
 }
@@ -87,11 +89,25 @@ static enum violation serves_current_data(const struct state *s, unsigned p)
 		return SAFE;
 	for (unsigned n = 0; n < model.voters; n++)
 		followers += s->nodes[n].source == p;
-	return followers >= model.voters / 2 && s->opened > s->nodes[p].epoch ? STALE : SAFE;
+	return followers >= model.k && s->opened > s->nodes[p].epoch ? STALE : SAFE;
+}
+
+static bool enough_with_witness(const struct state *s, unsigned set)
+{
+	struct node newest = {0};
+	for (unsigned n = 0; n < model.voters; n++) {
+		if (set >> n & 1 && s->nodes[n].forgot && !dropped(WITNESS_EMPTIED_IS_SILENT))
+			return false;
+		if (set >> n & 1 && record_rank(s->nodes[n].record) > record_rank(newest.record))
+			record_copy(&newest, &s->nodes[n]);
+	}
+	return set & 3 && votes(set, newest.named) >= model.majority;
 }
 
 static bool enough(const struct state *s, unsigned set)
 {
+	if (model.config->witnesses)
+		return enough_with_witness(s, set);
 	if (model.voters > 2)
 		return bits(set) >= model.sets && bits(set) >= model.majority;
 	return set == 3 || (model.config->fencing && state_decides(s, set >> 1));
