@@ -53,6 +53,7 @@ EXTRA_DIST += \
 	doc/internals/design.md \
 	doc/internals/protocol-changes.md \
 	doc/internals/protocol-proof.md \
+	doc/internals/protocol-witness.md \
 	doc/internals/protocol.md \
 	doc/internals/source-map.md \
 	doc/reference/archive.md \

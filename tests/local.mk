@@ -199,6 +199,7 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation_faults.c \
 	tests/unit/simulation_judge.c \
 	tests/unit/simulation_server.c \
+	tests/unit/simulation_witness.c \
 	tests/unit/test_simulation.c
 tests_unit_test_simulation_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_simulation_LDADD = $(CORE_LDADD)

@@ -50,15 +50,18 @@ libcore_a_SOURCES = \
 	include/core/election/decide_round.h \
 	include/core/election/decide_score.h \
 	include/core/election/decide_switchover.h \
+	include/core/election/decide_witness.h \
 	include/core/facts/facts.h \
 	include/core/facts/generation.h \
 	include/core/facts/identity.h \
+	include/core/facts/members.h \
 	include/core/facts/ownership.h \
 	include/core/facts/reason.h \
 	include/core/facts/record.h \
 	include/core/facts/topology.h \
 	include/core/facts/verdict.h \
 	include/core/facts/votes.h \
+	include/core/facts/witness.h \
 	include/core/health/decide_drain.h \
 	include/core/health/decide_grey.h \
 	include/core/health/decide_guard.h \
@@ -136,15 +139,18 @@ libcore_a_SOURCES = \
 	src/core/election/decide_round.c \
 	src/core/election/decide_score.c \
 	src/core/election/decide_switchover.c \
+	src/core/election/decide_witness.c \
 	src/core/facts/facts.c \
 	src/core/facts/generation.c \
 	src/core/facts/identity.c \
+	src/core/facts/members.c \
 	src/core/facts/ownership.c \
 	src/core/facts/reason.c \
 	src/core/facts/record.c \
 	src/core/facts/topology.c \
 	src/core/facts/verdict.c \
 	src/core/facts/votes.c \
+	src/core/facts/witness.c \
 	src/core/health/decide_drain.c \
 	src/core/health/decide_grey.c \
 	src/core/health/decide_guard.c \

@@ -7,9 +7,9 @@ librun_a_SOURCES = \
 	include/run/action/loop.h \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
-	include/run/action/rehearsal.h \
 	include/run/action/run.h \
 	include/run/action/warnings.h \
+	include/run/action/witness.h \
 	include/run/action/worker.h \
 	include/run/archive/append.h \
 	include/run/archive/archive.h \
@@ -66,6 +66,7 @@ librun_a_SOURCES = \
 	include/run/observe/observe.h \
 	include/run/observe/observe_server.h \
 	include/run/observe/position.h \
+	include/run/observe/rehearsal.h \
 	include/run/observe/stall.h \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
@@ -121,8 +122,8 @@ librun_a_SOURCES = \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
-	src/run/action/rehearsal.c \
 	src/run/action/warnings.c \
+	src/run/action/witness.c \
 	src/run/action/worker.c \
 	src/run/archive/append.c \
 	src/run/archive/archive.c \
@@ -180,6 +181,7 @@ librun_a_SOURCES = \
 	src/run/observe/observe.c \
 	src/run/observe/observe_server.c \
 	src/run/observe/position.c \
+	src/run/observe/rehearsal.c \
 	src/run/observe/stall.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \

@@ -101,7 +101,7 @@ class Trial:
 
 def wait_in_sync(lab, nodes=None, timeout=RECOVERY):
     """Every node has the same rows, and replicates or is the primary."""
-    names = [node.name for node in lab.nodes] if nodes is None else nodes
+    names = lab.database_names(nodes)
 
     def same():
         counts = {}
@@ -126,7 +126,7 @@ def have_same_position(lab, names):
 
 
 def judge_data(lab, log, nodes=None):
-    names = [node.name for node in lab.nodes] if nodes is None else nodes
+    names = lab.database_names(nodes)
     for name in names:
         lost = log.lost(lab.rows(name))
         check_law(not lost, f"{len(lost)} acknowledged writes are missing on {name}: {lost[:5]}")

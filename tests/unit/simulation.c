@@ -125,7 +125,10 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 	world.asked = str_in_list(also, "answers");
 	world.flavour = str_in_list(also, "mariadb") ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
 	/* Where two vote, or one, fencing stands for the others. */
-	world.fencing = world.fencing || (also && !str_equal(also, "answers") && !str_equal(also, "answers mariadb"));
+	if (str_in_list(also, "witness"))
+		witnesses_begin();
+	else
+		world.fencing = world.fencing || (also && !str_equal(also, "answers") && !str_equal(also, "answers mariadb"));
 	while (!*world.violation && world.acknowledged_at < world.settled && world.now - 240 * SECOND < world.settled) {
 		tick();
 		if (world.asked)
@@ -169,6 +172,26 @@ bool simulate_hiccup(uint64_t seed, int count)
 	ticks_pass(15 * SECOND);
 	if (record_newer(&world.opened->facts.record, &before) || launches_count() != launches)
 		violated("the hiccup has cost an election, a restart, or writes without a replica");
+	gtids_free();
+	return !*world.violation;
+}
+
+bool simulate_witness_failover(uint64_t seed)
+{
+	world_begin(seed, 3, DURABILITY_ADAPTIVE);
+	world.flavour = GTID_FLAVOUR_MYSQL;
+	witnesses_begin();
+	world.fencing = false;
+	world.settled = 1; /* no other fault comes */
+	world.nodes[0].facts.preference = world.nodes[1].facts.preference = PREFERENCE_NEUTRAL;
+	ticks_pass(20 * SECOND);
+	struct node *old = &world.nodes[world.opened - world.nodes];
+	power_fails(old);
+	old->boots_at = NEVER;
+	for (int end = world.now + 30 * SECOND; world.opened == old && world.now < end;)
+		tick();
+	if (world.opened == old || world.opened->facts.server.source_on != TRI_NO)
+		violated("the replica has not taken over, or its clients wait for a monitor");
 	gtids_free();
 	return !*world.violation;
 }

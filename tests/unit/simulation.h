@@ -45,6 +45,7 @@ struct action {
 	int begun;
 	int busy;	    /* until then it waits for one step to end */
 	uint64_t mark;	    /* that is to be acknowledged meanwhile */
+	bool unheard;	    /* it was written without semi-sync */
 	struct node *donor; /* or of the copy that is under way */
 	int differs_since;  /* from the primary; 0: it does not */
 };
@@ -104,6 +105,7 @@ struct node {
 	int shown_at, back_failed_at, copy_failed_at, disconnected_at;
 	uint64_t round;	     /* promised for its own promotion */
 	unsigned int leaves; /* of which it knows */
+	unsigned int witnesses; /* the same */
 	/* what Pacemaker knows */
 	enum resource resource;
 	bool recovers, notified, gives_way, leaves_role;
@@ -152,6 +154,7 @@ extern struct world {
 	int written;
 	struct record property; /* the cluster's, in the CIB */
 	unsigned int leaves; /* nodes, as bits */
+	unsigned int witnesses; /* nodes with that attribute, as bits */
 	bool changed;	     /* durability */
 	bool delicate;	     /* one node is never to be promoted: with one less, only people could go on */
 	bool diverged;	     /* somebody has written by hand */
@@ -176,6 +179,8 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 /* Silences all links of a healthy cluster, and lets the nodes return within a second. False: the epoch record changed, or a server was
  * restarted; see world.violation. */
 bool simulate_hiccup(uint64_t seed, int count);
+/* Switches off the primary of a healthy pair with a witness for good. False: the replica does not take writes from its promotion on. */
+bool simulate_witness_failover(uint64_t seed);
 void tick(void);
 int below(int limit); /* at random */
 bool chance(int of);  /* one of so many */
@@ -184,6 +189,19 @@ void trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* simulation_faults.c */
 void faults_come(void);
 void power_fails(struct node *node); /* what is on its disk stays */
+
+bool may_change_voters(void);
+void data_is_lost(struct node *node);
+
+/* simulation_witness.c: "witness" among the kinds of faults makes all nodes but two witnesses, and gives one of them an instance */
+bool is_witness(const struct node *node); /* it runs as one, or will at its next start */
+bool witness_votes(const struct node *node);
+void witnesses_begin(void);
+void witnesses_mend(void); /* as `systole check` asks: one witness, and two database nodes with an instance */
+void witness_disk_is_emptied(struct node *node);
+void witness_is_replaced(struct node *node);
+void witness_is_added_or_removed(struct node *node);
+void witness_attribute_is_changed(struct node *node);
 
 /* simulation_server.c: a log, replication, semi-sync */
 bool nodes_meet(const struct node *a, const struct node *b);

@@ -6,11 +6,13 @@
 #include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
 #include "core/election/decide_score.h"
+#include "core/election/decide_witness.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/replica/decide_follow.h"
 #include "core/report/state_word.h"
 #include "simulation.h"
@@ -44,6 +46,10 @@ void action_begin(struct node *node, enum kind kind, struct node *candidate)
 				  .candidate = candidate,
 				  .look = actions[kind].look,
 				  .begun = world.now};
+	if (kind == START)
+		facts->witness = is_witness(node) ? TRI_YES : TRI_UNKNOWN;
+	if (facts->witness == TRI_YES)
+		action->look = LOOK_PEERS;
 	if (kind != MONITOR)
 		trace("%s: %s%s%s", node->name, actions[kind].name, candidate ? " of " : "", candidate ? candidate->name : "");
 	if (kind == WORKER)
@@ -143,14 +149,17 @@ static void observe_peers(struct node *node, const struct action *action, struct
 	facts->peers = peers;
 	facts->peers_known = looks ? TRI_YES : TRI_UNKNOWN;
 	facts->nodes_known = looks_for_clean ? TRI_YES : TRI_UNKNOWN;
-	facts->source = node->leaves & 1u << (node - world.nodes) && !facts_indispensable(&config, facts) ? primary : NULL;
+	facts->source =
+	    facts->witness != TRI_YES && node->leaves & 1u << (node - world.nodes) && !facts_indispensable(&config, facts) ? primary : NULL;
 	for (struct node *other = world.nodes; other < world.end; other++) {
 		bool seen = looks && other->shown.name && nodes_meet(node, other), leaf = node->leaves & 1u << (other - world.nodes);
-		if (other == node || (!seen && !leaf && !looks_for_clean))
+		bool witness = action->clone_max > 2 && node->witnesses & 1u << (other - world.nodes);
+		if (other == node || (!seen && !leaf && !witness && !looks_for_clean))
 			continue;
 		struct peer_facts *peer = &peers[facts->peer_count++];
 		*peer = seen ? other->shown : (struct peer_facts){.name = other->name};
 		peer->source = leaf ? primary : NULL;
+		peer->witness = tri_of(witness);
 		bool idle = other->resource == STOPPED && other->absence && other->action.kind != START && other->action.kind != STOP;
 		peer->idle = looks_for_clean ? tri_of(idle && nodes_meet(node, other) && !has_left(other)) : TRI_UNKNOWN;
 		peer->clean = looks_for_clean ? tri_of((!other->up && world.fencing) || (has_left(other) && other->up)) : TRI_UNKNOWN;
@@ -165,6 +174,7 @@ static void hear_of_leaves(struct node *node, struct action *action)
 		return;
 	if (world.also)
 		node->clone_max = action->clone_max = instances();
+	node->witnesses = world.witnesses;
 	node->leaves = leaves_of(world.leaves, action->clone_max);
 	node->facts.kept_voting = tri_of(world.leaves & ~node->leaves & 1u << (node - world.nodes));
 }
@@ -200,11 +210,12 @@ static struct peer_facts state_now(struct node *node, const struct facts *facts)
 	state.name = state.address = node->name;
 	state.server_id = facts->server.server_id;
 	bool busy = facts->server.state == SERVER_BUSY && facts->local_role == ROLE_PRIMARY;
-	state.role = busy		 ? ROLE_PRIMARY
-		     : recovers		 ? ROLE_RECOVERING
-		     : primary		 ? ROLE_PRIMARY
-		     : facts_leaf(facts) ? ROLE_LEAF
-					 : ROLE_REPLICA;
+	state.role = facts->witness == TRI_YES ? ROLE_WITNESS
+		     : busy		       ? ROLE_PRIMARY
+		     : recovers		       ? ROLE_RECOVERING
+		     : primary		       ? ROLE_PRIMARY
+		     : facts_leaf(facts)       ? ROLE_LEAF
+					       : ROLE_REPLICA;
 	state.epoch = state.role == ROLE_PRIMARY ? facts->primary_epoch : 0;
 	state.promised = facts->promised;
 	state.record =
@@ -212,6 +223,7 @@ static struct peer_facts state_now(struct node *node, const struct facts *facts)
 	state.diverged = facts->diverged_before;
 	state.worker = tri_of(facts->worker == TRI_YES || facts->detached == TRI_YES);
 	state.data = !facts->server.executed ? TRI_UNKNOWN : tri_of(!gtid_set_empty(facts->server.executed));
+	state.released = tri_of(facts->released == TRI_YES && facts->record.mode == RECORD_ALONE && witness_count(facts));
 	return state;
 }
 
@@ -221,7 +233,7 @@ static bool is_published(struct node *node, const struct facts *facts)
 	bool fresh = shown->name && world.now - node->shown_at < (node->clone_max > 3 ? 3 : 30) * SECOND;
 	return fresh && shown->role == now.role && shown->epoch == now.epoch && shown->promised == now.promised &&
 	       shown->data == now.data && shown->diverged == now.diverged && shown->record.epoch == now.record.epoch &&
-	       shown->record.version == now.record.version;
+	       shown->record.version == now.record.version && shown->released == now.released;
 }
 
 static struct facts observe(struct node *node, const struct action *action)
@@ -375,6 +387,7 @@ static void mark_begin(struct node *node, uint64_t epoch)
 	bool heard = server_replicas(node) >= node->facts.server.wait_count;
 	node->facts.server.agent_writable = TRI_YES;
 	node->facts.marked = TRI_NO;
+	node->action.unheard = node->facts.server.source_on != TRI_YES;
 	node->action.mark = world.written < TRANSACTIONS_MAX ? 1ull << world.written : 1;
 	node->action.busy = world.now + (heard ? 2 * SECOND : SECOND / 6);
 	server_write(node, epoch);
@@ -383,26 +396,31 @@ static void mark_begin(struct node *node, uint64_t epoch)
 static void mark_end(struct node *node, uint64_t mark)
 {
 	bool acknowledged = node->executed & mark && world.transactions[__builtin_ctzll(mark)].run == node->run;
-	node->facts.marked = tri_of(acknowledged);
+	node->facts.marked = tri_of(acknowledged && !node->action.unheard);
 	if (!acknowledged && node->facts.local_role == ROLE_PRIMARY)
 		node->back_failed_at = world.now;
 }
 
-static void promise(struct node *node, uint64_t epoch)
+static void promise(struct node *node, uint64_t epoch, struct node *candidate)
 {
 	node->facts.promised = epoch;
 	if (chance(60) && !world.trying) {
-		action_kill(node);
+		if (node->facts.witness == TRI_YES && node->worker.kind)
+			node->worker = (struct action){0};
+		else
+			action_kill(node);
 		return;
 	}
 	node->facts.round_begun = TRI_YES;
 	node->facts.reported = TRI_UNKNOWN;
 	node->shown.name = node->name;
 	node->shown.report_epoch = epoch;
-	node->shown.report_candidate = node->action.candidate->name;
+	node->shown.report_candidate = candidate->name;
 	node->shown.held = node->shown.applied = NULL;
-	if (node->action.candidate == node)
+	if (candidate == node)
 		node->round = epoch;
+	if (node->facts.witness == TRI_YES)
+		node->shown.record = node->facts.record;
 }
 
 static void report(struct node *node, const struct facts *facts)
@@ -528,7 +546,7 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		writes_open(node, verdict);
 		break;
 	case STEP_PROMISE:
-		promise(node, verdict->number);
+		promise(node, verdict->number, node->facts.witness == TRI_YES ? target : node->action.candidate);
 		break;
 	case STEP_REPORT:
 		report(node, facts);
@@ -664,11 +682,45 @@ static void trace_step(struct node *node, enum kind kind, const struct verdict *
 		      *verdict->reason ? " | " : "", verdict->reason);
 }
 
+/* As src/run/action/witness.c does. */
+static void witness_step(struct node *node, struct action *action)
+{
+	enum kind kind = action->kind;
+	struct config config = config_of(node, action);
+	struct facts facts = observe(node, action);
+	struct verdict verdict = verdict_done(OCF_SUCCESS, "%s", "");
+	if (kind == WORKER)
+		facts.moment_over = tri_of(world.now - action->begun >= SECOND);
+	if (kind == START || kind == WORKER || (kind == MONITOR && !node->worker.kind)) {
+		verdict = decide_keep(&config, &facts);
+		verdict = verdict.step == STEP_NONE ? decide_witness(&config, &facts) : verdict;
+		trace_step(node, kind, &verdict);
+	}
+	if (verdict.step != STEP_DONE) {
+		apply(node, action, &facts, &verdict);
+		return;
+	}
+	*action = (struct action){0};
+	if (kind == ROUND || (kind == MONITOR && !node->worker.kind && witness_is_needed_soon(&config, &facts)))
+		action_begin(node, WORKER, NULL);
+	if (kind == STOP) {
+		node->worker = (struct action){0};
+		node->shown = (struct peer_facts){0};
+		node->facts.witness = TRI_UNKNOWN;
+	}
+	bool marked = world.witnesses >> (node - world.nodes) & 1;
+	cluster_hears(node, kind, kind == MONITOR && !marked ? OCF_NOT_RUNNING : OCF_SUCCESS);
+}
+
 void action_step(struct node *node, struct action *action)
 {
 	if (is_busy(node, action))
 		return;
 	hear_of_leaves(node, action);
+	if (node->facts.witness == TRI_YES) {
+		witness_step(node, action);
+		return;
+	}
 	struct config config = config_of(node, action);
 	struct facts facts = observe(node, action);
 	struct verdict verdict = decide_keep(&config, &facts);

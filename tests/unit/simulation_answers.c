@@ -24,6 +24,7 @@ struct screen {
 static struct node_view view_of(struct node *node)
 {
 	struct node_view view = {.name = node->name, .online = is_member(node), .fencing = world.fencing ? FENCING_WORKS : FENCING_OFF};
+	view.witness = world.witnesses >> (node - world.nodes) & 1;
 	if (!view.online)
 		return view;
 	view.published = node->shown;

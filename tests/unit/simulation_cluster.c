@@ -14,7 +14,8 @@ uint64_t instances(void)
 
 unsigned int leaves_of(unsigned int wanted, uint64_t clone_max)
 {
-	unsigned int leaves = 0, before = 0;
+	unsigned int leaves = 0, before = (unsigned int)__builtin_popcount(world.witnesses);
+	wanted &= ~world.witnesses;
 	for (unsigned int bit = 1; bit <= wanted; bit <<= 1)
 		if (wanted & bit && before++ + 2 < clone_max)
 			leaves |= bit;

@@ -9,6 +9,7 @@ void power_fails(struct node *node)
 	server_die(node);
 	node->facts.synced = TRI_NO;
 	node->facts.promotions_failed = 0;
+	node->facts.witness = TRI_UNKNOWN;
 	*node = (struct node){.name = node->name,
 			      .facts = node->facts,
 			      .logged = node->logged,
@@ -16,6 +17,7 @@ void power_fails(struct node *node)
 			      .received = node->received,
 			      .source = node->source,
 			      .leaves = node->leaves,
+			      .witnesses = node->witnesses,
 			      .clone_max = node->clone_max,
 			      .absence = node->absence == LEFT ? HERE : node->absence,
 			      .aside = node->aside,
@@ -26,9 +28,10 @@ void power_fails(struct node *node)
 
 static int nodes_without_data(void)
 {
-	int count = 0;
+	int count = 0, witnesses = 0;
+	/* A witness in the place of one of the pair is a database node without its data. */
 	for (const struct node *node = world.nodes; node < world.end; node++)
-		count += !node->logged || node->facts.filling == TRI_YES;
+		count += is_witness(node) ? ++witnesses > world.count - 2 : !node->logged || node->facts.filling == TRI_YES;
 	return count;
 }
 
@@ -47,11 +50,11 @@ static bool anybody_alone(const struct node *node)
 static bool may_lose_disk(const struct node *node)
 {
 	int gone = nodes_without_data();
-	return !anybody_alone(node) && !world.delicate && !world.diverged && !world.leaves && !world.resized &&
+	return !is_witness(node) && !anybody_alone(node) && !world.delicate && !world.diverged && !world.leaves && !world.resized &&
 	       (!gone || gone < (world.flavour == GTID_FLAVOUR_MARIADB ? 1 : (world.count - 1) / 2));
 }
 
-static void data_is_lost(struct node *node)
+void data_is_lost(struct node *node)
 {
 	node->facts.datadir_empty = TRI_YES;
 	node->facts.filling = node->facts.aside = TRI_NO;
@@ -108,7 +111,7 @@ static int voters(void)
 }
 
 /* As the guide says: one at a time, while all is well. */
-static bool may_change_voters(void)
+bool may_change_voters(void)
 {
 	for (const struct node *node = world.nodes; node < world.end; node++) {
 		const struct record *record = &node->facts.record;
@@ -127,7 +130,7 @@ static bool may_change_voters(void)
 static void vote_is_changed(struct node *node)
 {
 	unsigned int bit = 1u << (node - world.nodes);
-	if (!may_change_voters() || (voters() <= (world.fencing ? 2 : 3) && !(world.leaves & bit)))
+	if (world.witnesses || !may_change_voters() || (voters() <= (world.fencing ? 2 : 3) && !(world.leaves & bit)))
 		return;
 	world.leaves ^= bit;
 	trace("%s %s", node->name, world.leaves & bit ? "is to be a leaf" : "is to vote again");
@@ -416,12 +419,17 @@ static const struct {
     {"everybody may run again", everybody_may_run, "ban"},
     {"people give up what was taken alone", alone_is_given_up, "give-up"},
     {"its disk is full", disk_is_full, "full"},
+    {"the witness's disk is emptied", witness_disk_is_emptied, "witness"},
+    {"the witness is replaced", witness_is_replaced, "witness-replace"},
+    {"the witness is added or removed", witness_is_added_or_removed, "witness-add"},
+    {"somebody changes its attribute of a witness", witness_attribute_is_changed, "witness-attribute"},
 };
 
 /* "all" are those that there were when the first seeds were noted with it. */
 static bool is_among(const char *also, const char *kind)
 {
-	return !kind || (str_in_list(also, "all") && !str_in_list("give-up full", kind)) || str_in_list(also, kind);
+	return !kind || (str_in_list(also, "all") && !str_in_list("give-up full", kind) && !str_starts(kind, "witness")) ||
+	       str_in_list(also, kind);
 }
 
 static size_t fault_choose(void)
@@ -466,7 +474,8 @@ static bool goes_on_without(void)
 	const struct node *primary = NULL;
 	int agents = 0;
 	for (const struct node *node = world.nodes; node < world.end; node++)
-		agents += node->up && !node->absence && !(world.leaves >> (node - world.nodes) & 1);
+		agents +=
+		    node->up && !node->absence && !(world.leaves >> (node - world.nodes) & 1) && (!is_witness(node) || witness_votes(node));
 	if (agents <= world.count / 2 && world.count > 2)
 		return false;
 	for (const struct node *node = world.nodes; node < world.end; node++)
@@ -482,6 +491,7 @@ static void people_help(void)
 	if (world.mounted_at)
 		disks_are_mounted();
 	surplus_is_needed();
+	witnesses_mend();
 	if (!goes_on_without())
 		everybody_may_run(world.nodes);
 	resource_is_refreshed(world.nodes);

@@ -78,6 +78,29 @@ TEST(a_server_that_hands_over_nothing_holds_nobody_up)
 	laws_hold(5, 200, "full");
 }
 
+#define WITNESS_UPKEEP "witness optimise semisync disk mount hang lock leave full"
+
+TEST(a_pair_with_a_witness_loses_nothing_acknowledged_and_goes_on)
+{
+	laws_hold(3, 1000, "witness");
+	laws_hold(3, 300, WITNESS_UPKEEP);
+	laws_hold(3, 200, "witness give-up");
+}
+
+TEST(the_replica_takes_over_with_the_witness_and_no_fencing)
+{
+	for (uint64_t seed = 1; seed <= 100; seed++)
+		if (!simulate_witness_failover(seed))
+			fail_msg("seed %d: %s", (int)seed, world.violation);
+}
+
+TEST(a_witness_can_be_added_replaced_and_removed)
+{
+	laws_hold(3, 300, "witness witness-add");
+	laws_hold(3, 300, "witness witness-attribute");
+	laws_hold(4, 300, "witness witness-replace");
+}
+
 TEST(what_people_give_up_is_all_that_is_lost)
 {
 	laws_hold(2, 300, "give-up");
@@ -238,6 +261,19 @@ static void all_voters_are_alike(enum kind kind, struct facts *facts)
 		memset(facts->record.named, 0, sizeof(facts->record.named));
 }
 
+static void the_witness_hears_nothing(enum kind kind, struct facts *facts)
+{
+	for (size_t i = 0; i < facts->peer_count && kind != IDLE && facts->local_role == ROLE_REPLICA; i++)
+		if (facts->peers[i].role == ROLE_WITNESS && facts->peers[i].record.mode == RECORD_ALONE)
+			facts->peers[i].record = facts->record;
+}
+
+static void a_marker_needs_no_replica(enum kind kind, struct facts *facts)
+{
+	if (kind == PROMOTE && facts->marked == TRI_NO && facts->server.source_on == TRI_NO)
+		facts->marked = TRI_YES;
+}
+
 static const struct {
 	const char *rule;
 	void (*lie)(enum kind kind, struct facts *facts);
@@ -263,6 +299,8 @@ static const struct {
     {"of two, one that has left in order counts", nobody_has_left, 2, DURABILITY_ADAPTIVE, "leave", 1},
     {"who comes in the place of a voter has not acknowledged what that one has", all_voters_are_alike, 3, DURABILITY_ADAPTIVE, "all",
      17300},
+    {"a candidate heeds the witness's record", the_witness_hears_nothing, 3, DURABILITY_ADAPTIVE, "witness", 1},
+    {"a marker without semi-sync proves nothing", a_marker_needs_no_replica, 3, DURABILITY_ADAPTIVE, "witness", 1},
 };
 
 TEST(without_any_one_of_these_rules_a_law_is_broken)
@@ -304,6 +342,7 @@ TEST(what_systole_allows_can_be_done)
 		laws_hold(nodes, 25, "answers");
 		laws_hold(nodes, 25, "answers mariadb");
 	}
+	laws_hold(3, 25, "answers witness");
 	/* A replica has yet to learn who votes, or that the primary has replicas again. */
 	assert_true(search(1670, 1670, 3, DURABILITY_ADAPTIVE, "answers mariadb") > 1670);
 	assert_true(search(859, 859, 3, DURABILITY_ADAPTIVE, "answers") > 859);
@@ -341,6 +380,9 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(three_voters_lose_nothing_acknowledged_and_go_on),
 	    cmocka_unit_test(five_voters_lose_nothing_acknowledged_and_go_on),
 	    cmocka_unit_test(seeds_that_have_broken_a_law_before_keep_them),
+	    cmocka_unit_test(a_pair_with_a_witness_loses_nothing_acknowledged_and_goes_on),
+	    cmocka_unit_test(the_replica_takes_over_with_the_witness_and_no_fencing),
+	    cmocka_unit_test(a_witness_can_be_added_replaced_and_removed),
 	    cmocka_unit_test(what_people_give_up_is_all_that_is_lost),
 	    cmocka_unit_test(upkeep_and_servers_that_cannot_be_asked_change_nothing_of_that),
 	    cmocka_unit_test(a_server_that_hands_over_nothing_holds_nobody_up),

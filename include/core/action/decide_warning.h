@@ -20,6 +20,7 @@ enum warning {
 	WARNING_ADDRESS,
 	WARNING_FOLLOWER,
 	WARNING_LOGIN, /* what the primary has said to this node's password */
+	WARNING_WITNESS,
 	WARNING_PARAMETER,
 	WARNING_VARIABLE, /* set against the laws */
 	WARNING_SYSVARS,

@@ -41,6 +41,7 @@ enum role {
 	ROLE_PRIMARY,
 	ROLE_RECOVERING, /* its server is not up yet, or its data is being copied: cannot report */
 	ROLE_LEAF,	 /* a replica that does not vote: a node attribute says whom it replicates from */
+	ROLE_WITNESS,	 /* has no server: it keeps promises and the record, see witness.h */
 };
 
 /* The last binary log of a server that died as the primary, compared with what the new primary has. */
@@ -166,7 +167,9 @@ struct peer_facts {
 	enum tri loading;     /* see struct facts */
 	char *channels;
 	char *source;	      /* see struct facts */
+	enum tri witness;     /* its node attribute makes it one */
 	struct record record; /* the newest that it has stored */
+	enum tri released;    /* see struct facts; published only where there is a witness */
 	enum tri clean;	      /* no member of the cluster, and fenced or properly left: runs nothing */
 	enum tri idle;	      /* a member without an instance: before it has one again it reads the record in the CIB */
 	/* its report in the present round, see doc/internals/protocol.md rule 2 */
@@ -329,6 +332,8 @@ struct facts {
 	enum tri refused_before;  /* not long ago this node has refused this switchover, and it is wanted all the same */
 	uint64_t delay_s;	  /* its node attribute: what the delay of its server is to be; for leaves */
 	char *source;		  /* its node attribute: it is to be a leaf of that node, or of SOURCE_PRIMARY; NULL: it votes */
+	enum tri witness;	  /* this node runs as one */
+	uint64_t rebooted_ms;	  /* since its first action after a boot, if it has not replicated or been the primary since; else 0 */
 	enum preference preference;
 	enum tri preferred_elsewhere; /* another node is to be preferred */
 	enum tri peers_known;	      /* the others' attributes were read; UNKNOWN: nobody has tried */
@@ -341,7 +346,7 @@ struct facts {
 
 void facts_clear(struct facts *facts);
 void server_facts_clear(struct server_facts *server);
-/* Forgets all of a peer but its name and what the CIB says of its source. */
+/* Forgets all of a peer but its name and what the CIB says of it. */
 void peer_facts_reset(struct peer_facts *peer);
 struct peer_facts *facts_peer(struct facts *facts, const char *name);		  /* added when it is new */
 const struct peer_facts *facts_find(const struct facts *facts, const char *name); /* the other site, too */

@@ -138,6 +138,7 @@ struct verdict verdict_target(enum step step, const char *target, const char *fm
 #define FILL_COMMAND_END "-fill --update yes"
 
 #define LEAF_DOES_NOT_VOTE "it is a non-voting replica, as its node attribute says"
+#define WITNESS_NOT_PROMOTED "it is the witness, and has no database"
 #define NEVER_PROMOTED "excluded from promotion by its node attribute (preference never)"
 #define FILLED_FROM_OLD "empty: it is provisioned from the old primary"
 #define FILLED_FROM_SITE "empty: with the parameter other_site it is provisioned from that site, and never initialised as a new database"

@@ -7,19 +7,14 @@
 
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/members.h"
 #include "core/facts/record.h"
 
 /* Whether this node, as a replica, is to acknowledge commits; UNKNOWN: as before. */
 enum tri facts_acknowledges(const struct config *config, const struct facts *facts);
 bool facts_acknowledging_wrongly(const struct config *config, const struct facts *facts);
 
-/* The newest record that anybody has stored; epoch 0: none. */
-const struct record *facts_record(const struct facts *facts);
-/* Instances that there should be, or are, without leaves. */
-uint64_t facts_members(const struct config *config, const struct facts *facts);
 uint64_t facts_voters(const struct config *config, const struct facts *facts);
-/* Voters that are there, and that the newest record does not name: what was acknowledged before it may be on none of them. */
-uint64_t facts_unnamed(const struct config *config, const struct facts *facts);
 /* Of whom an election needs enough reports: those that the record names, and these. */
 uint64_t facts_electors(const struct config *config, const struct facts *facts);
 /* Those that are there. Also all that were named before, unless record says that an acknowledged mark was written: then only as many as it has
@@ -48,8 +43,6 @@ bool facts_forgetful(const struct config *config, const struct facts *facts);
 const struct peer_facts *facts_superseding(const struct facts *facts);
 /* The same, as a record says it, also of this very epoch with another primary. */
 const struct record *facts_superseding_record(const struct config *config, const struct facts *facts);
-
-bool may_vote(const struct peer_facts *peer);
 
 bool confirmed(const struct config *config, const struct facts *facts, bool told);
 

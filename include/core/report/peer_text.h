@@ -13,6 +13,8 @@
 char *state_text(const struct config *config, const struct facts *facts, bool leaves_known);
 /* What it holds, for the candidate of an election; "none" when that is not known. The caller frees. */
 char *report_text(const struct facts *facts, const char *candidate);
+/* The promise of a witness, with its record. The caller frees. */
+char *witness_report_text(uint64_t epoch, const char *candidate, const struct record *newest);
 
 /* A state or a report, and not the other one: two resources may have put them in one place. */
 bool peer_text_is(const struct fields *fields, bool report);

@@ -8,5 +8,7 @@
 /* Before a start, and after a stop. */
 void first_foresee(struct context *ctx);
 void first_forget(struct context *ctx);
+/* Tells the nodes that start for the first time that they need not wait for this witness. */
+void first_greet(struct context *ctx);
 
 #endif

@@ -12,6 +12,7 @@
 
 void publish_joined(struct context *ctx, uint64_t epoch);
 void publish_report(struct context *ctx, const struct facts *facts, const char *candidate, struct error *err);
+int publish_witness_report(struct context *ctx, uint64_t epoch, const char *candidate, struct error *err);
 void publish_left(struct context *ctx);	     /* its report stands, but nobody need wait for it to fetch or attach */
 void publish_no_report(struct context *ctx); /* nobody waits for this node in this round any more */
 int publish_state(struct context *ctx, const struct facts *facts, struct error *err);

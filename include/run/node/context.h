@@ -50,6 +50,7 @@ struct context {
 	char *tls_loaded_file, *tls_until_file, *tls_said_file, *tls_trouble_file;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *rollback_prefix;
+	char *witness_file, *witnesses_file, *replicated_file;
 	char *peers_file, *tracker_marker, *tracker_file, *tracker_said_file, *warmer_marker, *warm_permit_file, *warmth_file, *warmth_said_file;
 	char *suspended_file, *address_fault_file, *rehearsal_file, *rehearsal_marker, *unready_file, *heard_file, *followed_file, *spare_file;
 	char *admitted_file, *accept_file, *foreign_prefix, *foreign_file, *rebuilds_file, *scheduler_file, *resumed_file, *guarded_file;
@@ -75,6 +76,8 @@ struct context {
 	struct binlog_facts binlogs; /* as seen, until they were changed */
 	bool detached, shutdown_sent, sysvars_set, round_begun, reads_round, opened_now, outsiders_cut, binlogs_seen, preference_asked,
 	    instances_asked, sources_asked;
+	bool witness;	       /* this node is one */
+	bool witness_marked;   /* its node attribute says so */
 	bool sources_known;    /* which nodes are leaves */
 	uint64_t last_session; /* that was there when writes were first seen closed; 0: not yet */
 	unsigned int close_failures;

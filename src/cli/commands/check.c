@@ -375,7 +375,7 @@ static void servers_check(struct report *report, const struct database *database
 		report->fenced_ms = history_fencing(ctx, ctx->sql);
 	report->grants_seen = false;
 	for (size_t i = 0; i < database->count && ctx->credentials.replication.user; i++)
-		if (!str_equal(database->nodes[i].name, ctx->config.instance.node))
+		if (!str_equal(database->nodes[i].name, ctx->config.instance.node) && !node_is_witness(&database->nodes[i]))
 			connection_check(report, database, ctx, &database->nodes[i], &bytes);
 	if (ctx->sql)
 		site_check(ctx, database, site_finding, report);
@@ -391,6 +391,9 @@ static void node_check(struct report *report, const struct database *database)
 	char **env = environment_make(database);
 	if (context_open(&ctx, env, &err)) {
 		error_report(report, database, "parameters", &err);
+	} else if (witness_is_here(database)) {
+		result(report, database, "disk space", room_check(ctx.state_dir, &err) == 0, &err);
+		context_close(&ctx);
 	} else {
 		/* The agent's own validate-all. */
 		result(report, database, "this node", server_foresee(&ctx, &err) == 0, &err);
@@ -516,7 +519,7 @@ static int local_check(const struct request *request, struct overview *overview)
 	cluster_close();
 	if (!report.table && cib && corosync && chosen.count && chosen.databases[0].instances > 1)
 		forecast_print(&report, overview, &texts);
-	if (!report.table && chosen.count && chosen.databases[0].count > 1)
+	if (!report.table && chosen.count && chosen.databases[0].count > 1 && !witness_is_here(chosen.databases))
 		puts(CHECKED_FROM_HERE " Run `systole check` on each node.");
 	return report_end(&report);
 }

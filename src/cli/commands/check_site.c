@@ -3,6 +3,7 @@
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
+#include "cli/view/judge.h"
 
 #define VARIABLES "variables that differ between nodes"
 
@@ -68,7 +69,7 @@ static void variables_check(const struct site_check *check)
 		return;
 	}
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
-		if (node != check->here && node->online && !node->stopped)
+		if (node != check->here && node->online && !node->stopped && !node_is_witness(node))
 			variables_compare(check, &own, node);
 }
 

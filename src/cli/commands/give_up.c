@@ -55,7 +55,7 @@ static void loss_print(const struct database *database, const struct record *rec
 	job_say("Its unreplicated writes would be LOST, although clients saw them committed. The other nodes continue from:");
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		_cleanup_free_ char *position = node->published.position ? gtid_set_format(node->published.position) : NULL;
-		if (node != lost && node->online)
+		if (node != lost && node->online && !node_is_witness(node))
 			printf("  %s: %s\n", node->name, str_empty(position) ? "not known" : position);
 	}
 	if (lost && lost->online)

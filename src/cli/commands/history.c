@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/job/local_node.h"
 #include "cli/query/gather.h"
 #include "cli/term/moment.h"
 #include "cli/view/judge.h"
@@ -188,7 +189,8 @@ int history_command(const struct request *request, struct overview *overview)
 		if (!request_selects(request, database))
 			continue;
 		if (changes_read(database, &changes)) {
-			fprintf(stderr, "%s: the history is not available, because no server that has it answers\n", database->name);
+			fprintf(stderr, "%s: the history is not available, because %s\n", database->name,
+				witness_is_here(database) ? RUN_ON_DATABASE_NODE : "no server that has it answers");
 			rc = 2;
 		}
 		for (size_t n = 0; json && n < changes.count; n++)

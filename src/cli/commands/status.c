@@ -65,13 +65,13 @@ static struct libscols_table *table_new(bool json)
 	return table;
 }
 
-/* Returns how many transactions of the primary (or old primary) a node lacks, "-" for the primary itself, or "?". The caller frees. */
+/* Returns how many transactions of the primary (or old primary) a node lacks, "-" for it and a witness, or "?". The caller frees. */
 static char *behind_text(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
 	const struct gtid_set *position = primary ? primary->published.position : database->old_position;
 	if (node == primary || !position || !node->published.position)
-		return str_dup(node == primary ? "-" : "?");
+		return str_dup(node == primary || node_is_witness(node) ? "-" : "?");
 	return str_printf("%llu", (unsigned long long)gtid_set_missing_count(position, node->published.position));
 }
 
@@ -211,6 +211,8 @@ static void readiness_print(const struct database *database, const struct node_v
 			    *since = primary && primary->since ? str_printf(", promoted %s ago", age) : str_dup("");
 	if (node == primary)
 		printf("%s is the primary%s.\n", node->name, since);
+	else if (node_is_witness(node))
+		printf("%s is the witness, and is never promoted.\n", node->name);
 	else if (!unfit && primary)
 		printf("%s is %sready for promotion. The primary is %s.\n", node->name,
 		       str_empty(node->trouble) ? "a healthy replica, " : "", primary->name);

@@ -102,7 +102,7 @@ static int move_wait(struct switchover *move)
 static void pause_print(const struct switchover *move)
 {
 	_cleanup_free_ char *text = NULL;
-	for (struct wait wait = {HISTORY_MS, LOOK_MS, clock_now_ms()}; !text && wait_more(&wait);)
+	for (struct wait wait = {HISTORY_MS, LOOK_MS, clock_now_ms()}; !text && !witness_is_here(move->job->database) && wait_more(&wait);)
 		text = history_pause(move->job->database, move->to->name);
 	if (text)
 		job_say("%s", text);

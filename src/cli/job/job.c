@@ -74,6 +74,8 @@ int job_context(struct job *job, bool credentials)
 {
 	context_close(&job->ctx);
 	job->ctx = (struct context){0};
+	if (credentials && job->database && witness_is_here(job->database))
+		return job_fail(job, RUN_ON_DATABASE_NODE);
 	return parameters_open(&job->ctx, job->env, &job->err) || (credentials && context_read_credentials(&job->ctx, &job->err)) ? -1 : 0;
 }
 

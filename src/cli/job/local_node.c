@@ -7,6 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/view/judge.h"
+#include "core/config/param.h"
 #include "core/config/totem.h"
 #include "core/setup/setup.h"
 #include "core/setup/setup_words.h"
@@ -125,6 +127,19 @@ bool hosts_are_same(const char *one, const char *other)
 	if (second)
 		freeaddrinfo(second);
 	return same;
+}
+
+static bool local_data_exists(const struct database *database)
+{
+	const char *datadir = env_get(database->parameters, "OCF_RESKEY_datadir");
+	return dir_is_empty(str_empty(datadir) ? "/var/lib/mysql" : datadir) == PRESENCE_NO;
+}
+
+bool witness_is_here(const struct database *database)
+{
+	nodes_read(database->count > 0);
+	const struct node_view *node = database_node(database, local_node_name());
+	return node && node_is_witness(node) && (node->published.role == ROLE_WITNESS || !local_data_exists(database));
 }
 
 char **environment_make(const struct database *database)

@@ -59,6 +59,8 @@ char *why_not_in_sync(const struct job *job, const struct node_view *node)
 	/* Until the primary has seen the replica, it runs without one, and nobody could take over. */
 	if (node->unfit_id == REASON_PRIMARY_RAN_ALONE && node_receives(job->database, node))
 		return str_dup("the primary does not wait for it yet");
+	if (node_is_witness(node))
+		return runs && node->published.role == ROLE_WITNESS ? NULL : node_state(node);
 	bool non_voting = runs && node->published.role == ROLE_LEAF && str_equal(node->state, "leaf");
 	if (non_voting || node == database_primary(job->database) || node_receives(job->database, node))
 		return NULL;

@@ -105,7 +105,8 @@ static void receives_store(struct node_view *node, const char *value)
 static void failure_store(struct node_view *node, const char *value)
 {
 	str_set(&node->failure,
-		str_empty(value) || node->receives || str_in_list("primary replica leaf", node->state ? node->state : "-") ? NULL : value);
+		str_empty(value) || node->receives || str_in_list("primary replica leaf witness", node->state ? node->state : "-") ? NULL
+																   : value);
 }
 
 static void saved_at_store(struct node_view *node, const char *value)

@@ -88,7 +88,8 @@ static int rooms_check(struct job *job, const struct restoring *restoring)
 	if (elsewhere && *elsewhere != '/')
 		return job_fail(job, "--old-data takes an absolute path");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++)
-		if (remote_run(node->name, WORDS("restore_fits", job->ctx.config.datadir, needed, OR_EMPTY(elsewhere)), NULL, &job->err))
+		if (!node_is_witness(node) &&
+		    remote_run(node->name, WORDS("restore_fits", job->ctx.config.datadir, needed, OR_EMPTY(elsewhere)), NULL, &job->err))
 			return elsewhere
 				   ? -1
 				   : error_remedy(&job->err, "To move the present data to another disk first, add --old-data DIRECTORY");
@@ -234,12 +235,13 @@ static void steps_add(struct job *job, struct restoring *restoring, bool archive
 	job_leaves(job, "The database is stopped, and no data is lost. " JOB_AGAIN);
 	job_add(job, database_stop, NULL, NULL, "Stop the database on all nodes");
 	for (size_t i = 0; job->request->old_data && i < job->database->count; i++)
-		job_add(job, data_evacuate, NULL, job->database->nodes[i].name, "Move the data of %s to %s", job->database->nodes[i].name,
-			job->request->old_data);
+		if (!node_is_witness(&job->database->nodes[i]))
+			job_add(job, data_evacuate, NULL, job->database->nodes[i].name, "Move the data of %s to %s",
+				job->database->nodes[i].name, job->request->old_data);
 	if (job->request->old_data)
 		job_add(job, data_prepare, restoring, NULL, "Restore the data on this node");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (str_equal(node->name, config->instance.node))
+		if (str_equal(node->name, config->instance.node) || node_is_witness(node))
 			continue;
 		if (!job->request->old_data)
 			job_add(job, node_empty, NULL, node->name, "Move the data of %s aside", node->name);

@@ -11,6 +11,7 @@
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 
 char *age_text(int64_t since, int64_t now)
 {
@@ -37,6 +38,11 @@ const struct node_view *database_primary(const struct database *database)
 	return found;
 }
 
+bool node_is_witness(const struct node_view *node)
+{
+	return node->published.role == ROLE_WITNESS || (node->witness && node->published.role == ROLE_UNKNOWN);
+}
+
 const char *node_role(const struct node_view *node)
 {
 	switch (node->published.role) {
@@ -47,10 +53,11 @@ const char *node_role(const struct node_view *node)
 		return "replica";
 	case ROLE_LEAF:
 		return "non-voting replica";
+	case ROLE_WITNESS:
 	case ROLE_UNKNOWN:
 		break;
 	}
-	return "-";
+	return node_is_witness(node) ? "witness" : "-";
 }
 
 /* Tells whether a node's agent reports a problem or a warning. A note does not count, because it is not about the node itself. */
@@ -74,7 +81,7 @@ char *node_state(const struct node_view *node)
 	if (str_starts(node->state, STATE_STARTING))
 		return str_dup(STATE_STARTING);
 	/* These states would only repeat the role. */
-	if (str_empty(node->state) || str_in_list("primary replica leaf", node->state))
+	if (str_empty(node->state) || str_in_list("primary replica leaf witness", node->state))
 		return str_dup(is_degraded(node) ? "degraded" : node->throttled ? STATE_THROTTLED : "ok");
 	return str_dup(str_starts(node->state, "primary, ") ? node->state + strlen("primary, ") : node->state);
 }
@@ -153,6 +160,17 @@ static bool has_current_record(const struct database *database, const struct nod
 	return true;
 }
 
+/* Tells whether a witness would vote in an election without the primary. That goes by the witness's own record. */
+static bool witness_would_vote(const struct config *config, const struct facts *facts, const struct database *database)
+{
+	const struct peer_facts *ready = witness_ready(config, facts);
+	for (const struct node_view *node = database->nodes; ready && node < database->nodes + database->count; node++)
+		if (str_equal(node->name, ready->name))
+			return !node->standby && !node->stopped && !is_degraded(node) &&
+			       record_names_witness(&ready->record, ready->name) && ready->record.mode == facts_record(facts)->mode;
+	return false;
+}
+
 bool tally_count(const struct database *database, struct tally *ret)
 {
 	const struct node_view *primary = database_primary(database);
@@ -164,6 +182,7 @@ bool tally_count(const struct database *database, struct tally *ret)
 	config.instance.clone_max = facts.record.epoch ? facts.record.voters : database->instances;
 	*ret = (struct tally){.voters = facts_electors(&config, &facts),
 			      .acknowledgers = facts_acknowledgers(&config, &facts),
+			      .witness = witness_would_vote(&config, &facts, database),
 			      .alone = facts_record(&facts)->mode == RECORD_ALONE,
 			      .changes = facts_superseding(&facts) != NULL,
 			      .may_go_alone = config.durability == DURABILITY_ADAPTIVE};
@@ -206,6 +225,8 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup("its Pacemaker does not answer");
 	if (node->standby)
 		return str_dup("in standby");
+	if (node_is_witness(node))
+		return str_dup(WITNESS_NOT_PROMOTED);
 	if (node->not_adopted)
 		return str_dup(node->why_not_allowed);
 	if (node->published.role == ROLE_LEAF || (node->published.role == ROLE_REPLICA && !should_vote(node)))

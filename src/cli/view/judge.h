@@ -16,14 +16,17 @@ struct tally {
 	uint64_t voters, acknowledgers, reports;
 	uint64_t replicas; /* voters that receive from the primary */
 	uint64_t gone;	   /* replicas that report so, but are not connected to the primary; which ones is unknown */
+	uint64_t witness;  /* 1: the witness would stand in for one of the pair */
 	bool alone, may_go_alone;
 	bool changes; /* a node is about to vote, or not to vote any more, or an election has begun */
 };
 /* Counts the voters, the working replicas, and the acknowledgements and reports needed, by the agent's own rules. Returns false if
  * there is no primary, or the parameters are invalid. */
 bool tally_count(const struct database *database, struct tally *ret);
-/* Returns a node's role for display: "primary", "replica", "non-voting replica" or "-". */
+/* Returns a node's role for display: "primary", "replica", "non-voting replica", "witness" or "-". */
 const char *node_role(const struct node_view *node);
+/* Tells whether a node runs as the witness, or has that attribute and does not run as a database node. */
+bool node_is_witness(const struct node_view *node);
 #define STATE_THROTTLED "ok, commits are slowed" /* a released value of the JSON */
 /* Returns a node's state in a few words, such as "ok" or "start failed". The caller frees. */
 char *node_state(const struct node_view *node);

@@ -12,6 +12,7 @@
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
+#include "core/facts/witness.h"
 
 #define EXIT_REASON_MAX 128 /* bytes; Pacemaker up to 2.1.11 and 3.0.1 truncates longer ones */
 
@@ -122,6 +123,18 @@ static char *unclean_message(const struct node_view *node)
 	    node->device ? node->device : "its watchdog or device", node->name);
 }
 
+static char *witness_message(const struct database *database, const struct node_view *node)
+{
+	if (node->stopped || node->published.role != ROLE_WITNESS)
+		return str_dup("the witness is not running");
+	if (!str_empty(node->trouble))
+		return str_dup(node->trouble);
+	return database_primary(database) && !record_names_witness(database_record(database), node->name)
+		   ? str_dup(
+			 "the witness does not vote yet: both database nodes must be in sync, with a version of Systole that has witnesses")
+		   : NULL;
+}
+
 /* Returns the most important message about a node, or NULL. The agent's current trouble comes before the last failed action, which
  * explains only a server that is not up. The caller frees. */
 static char *node_message(const struct database *database, const struct node_view *node)
@@ -134,7 +147,9 @@ static char *node_message(const struct database *database, const struct node_vie
 	if (node->online && node->stopped && str_equal(node->name, database->restarting_node))
 		return str_dup("a command of systole has stopped its server");
 	if (node->online && !node->standby && node->failure)
-		return str_printf("%s: %s", unfit, node->failure);
+		return str_printf("%s: %s", node_is_witness(node) ? "its start has failed" : unfit, node->failure);
+	if (node->online && !node->standby && node_is_witness(node))
+		return witness_message(database, node);
 	if (!node->online || node->standby || node->published.role == ROLE_LEAF)
 		return node->published.role == ROLE_LEAF ? str_dup(node->trouble ? node->trouble : node->note) : str_dup(unfit);
 	if (node->trouble_id == REASON_NOT_PROMOTABLE && node->unfit)
@@ -152,7 +167,8 @@ static char *node_message(const struct database *database, const struct node_vie
 
 static void note_add(struct notes *notes, const struct database *database, const struct node_view *node)
 {
-	_cleanup_free_ char *message = node_message(database, node), *unfit = why_not_promotable(database, node);
+	_cleanup_free_ char *message = node_message(database, node),
+			    *unfit = node_is_witness(node) ? NULL : why_not_promotable(database, node);
 	if (str_empty(message))
 		return;
 	char *text = agent_text_shorten(message, node->name), *advice = node_advice(database, node, text);

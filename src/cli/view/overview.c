@@ -123,6 +123,9 @@ static void node_read(xmlXPathContext *xpath, xmlNode *one, void *data)
 	_cleanup_free_ char *source_query =
 	    str_printf("boolean(instance_attributes/nvpair[@name='systole-%s-source'][@value!=''])", database->name);
 	node.non_voting = xpath_is(xpath, one, source_query);
+	_cleanup_free_ char *witness_query =
+	    str_printf("string(instance_attributes/nvpair[@name='systole-%s-witness']/@value)", database->name);
+	node.witness = xpath_is(xpath, one, witness_query);
 	node.delayed = xpath_is(xpath, one, delay_query);
 	_cleanup_free_ char *ban = adopt_ban_id(database->name, node.name),
 			    *ban_query = str_printf("boolean(/cib/configuration/constraints/rsc_location[@id='%s'])", ban);

@@ -41,6 +41,7 @@ struct node_view {
 	enum tri receives;		  /* see replica_counts(); UNKNOWN: a released agent, or no monitor has run yet */
 	char *failure;			  /* why its last start failed; NULL: it succeeded */
 	bool non_voting;		  /* by its node attribute, which its agent may not have read yet */
+	bool witness;			  /* by its node attribute; see node_is_witness() */
 	bool not_adopted;		  /* `systole adopt` has yet to let an instance run there */
 	bool delayed;			  /* its node attribute sets a replication delay */
 	char *state;			  /* the attribute db-state; NULL: it runs no instance, or not yet */

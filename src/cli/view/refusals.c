@@ -153,6 +153,8 @@ char *why_not_rebuild(const struct overview *overview, const struct database *da
 	const struct node_view *primary = database_primary(database);
 	if (!overview->quorum)
 		return str_dup(NO_QUORUM);
+	if (node_is_witness(node))
+		return str_printf("%s is the witness, and has no data to rebuild", node->name);
 	if (!primary && (forced || !database->old_position))
 		return str_dup("there is no primary to copy the data from: systole why");
 	if (node == primary)

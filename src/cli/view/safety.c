@@ -27,7 +27,7 @@ static bool quorum_stays(const struct overview *overview, uint64_t gone)
 
 static bool commits_continue(const struct tally *tally, uint64_t replicas)
 {
-	return replicas >= tally->acknowledgers || (tally->voters == 2 && tally->may_go_alone);
+	return replicas >= tally->acknowledgers || ((tally->voters == 2 || tally->witness) && tally->may_go_alone);
 }
 
 /* Counts the replicas that could be promoted if the primary failed. Returns 0 if commits must wait for a replica, and Pacemaker might
@@ -52,7 +52,7 @@ static uint64_t successors_count(const struct database *database, const struct t
 /* Tells whether quorum, an election and commits survive the loss of `gone` nodes, at worst the primary and working replicas. */
 static bool survives_loss(const struct overview *overview, const struct tally *tally, uint64_t gone)
 {
-	return quorum_stays(overview, gone) && tally->replicas + 1 - gone >= tally->reports &&
+	return quorum_stays(overview, gone) && tally->replicas + tally->witness + 1 - gone >= tally->reports &&
 	       commits_continue(tally, tally->replicas - gone);
 }
 
@@ -99,6 +99,8 @@ static char *tolerance_sentence(const struct overview *overview, const struct da
 		return str_dup("No failover is possible now.");
 	if (database_unfenced_node(database))
 		return str_dup("The cluster cannot survive the loss of a node: fencing does not work.");
+	if (spare == 0 && tally_count(database, &tally) && tally.witness && tally.replicas && tally.acknowledgers && !tally.may_go_alone)
+		return str_dup("With durability=majority, writes wait while one of the two database nodes is down.");
 	if (spare == 0)
 		return str_dup("The cluster cannot survive the loss of another node.");
 	return spare == 1 ? str_dup("The cluster can survive the loss of 1 node.")
@@ -111,7 +113,7 @@ static bool writes_continue_without(const struct overview *overview, const struc
 	if (!quorum_stays(overview, 1) || !tally_count(database, &tally) || tally.changes)
 		return false;
 	/* A non-voting replica may have to vote again while voters are missing. */
-	if (node->published.role == ROLE_LEAF)
+	if (node->published.role == ROLE_LEAF || node_is_witness(node))
 		return tally.replicas >= tally.acknowledgers;
 	uint64_t left = tally.replicas - (tally.replicas && node_receives(database, node));
 	return tally.voters == 1 ||
@@ -137,7 +139,7 @@ char *node_stop_verdict(const struct overview *overview, const struct database *
 	*ret_may = TRI_YES;
 	if (!node->online || node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_LEAF)
 		return str_printf("Yes: the availability of %s does not depend on that node.", database->name);
-	return str_printf("Yes. Until it is back, %s", spare > node_receives(database, node)
+	return str_printf("Yes. Until it is back, %s", spare > (node_receives(database, node) || node_is_witness(node))
 							   ? "the cluster can still survive the loss of another node."
 							   : "the cluster cannot survive the loss of another node.");
 }
@@ -182,12 +184,14 @@ bool database_is_served(const struct overview *overview, const struct database *
 static char *adoption_sentence(const struct database *database)
 {
 	const char *old = env_get(database->parameters, "OCF_RESKEY_old_primary");
-	size_t following = 0;
-	for (size_t i = 0; i < database->count; i++)
+	size_t following = 0, servers = 0;
+	for (size_t i = 0; i < database->count; i++) {
 		following += database->nodes[i].online && str_equal(database->nodes[i].state, STATE_ADOPTS);
+		servers += !node_is_witness(&database->nodes[i]);
+	}
 	return str_printf("%s is being adopted: %zu of %zu nodes replicate from the old primary %s%s. There is no failover before `systole "
 			  "adopt --finish`.",
-			  database->name, following, database->count, old ? old : "",
+			  database->name, following, servers, old ? old : "",
 			  following && !database->old_position ? ", which does not answer" : "");
 }
 
@@ -227,6 +231,27 @@ char *database_summary(const struct overview *overview, const struct database *d
 	return str_printf("%s: %s is the primary%s.\n%s", database->name, primary->name, since, safe);
 }
 
+/* Reports a witness that has no vote, although the pair may rely on it instead of fencing. */
+static void witness_check(const struct database *database, const struct node_view *node,
+			  void (*tell)(void *data, const struct finding *finding), void *data)
+{
+	const struct node_view *primary = database_primary(database);
+	_cleanup_free_ char *what = str_printf("witness %s", node->name),
+			    *command = str_printf("crm_resource --resource %s --meta --set-parameter clone-max --parameter-value %zu",
+						  database->clone ? database->clone : database->name, database->count);
+	struct finding finding = {.what = what, .where = database->name, .reason = REASON_WITNESS_WITHOUT_VOTE};
+	if (database->instances < 3 && database->count > 2) {
+		finding.present = "clone-max does not count it, so it does not vote";
+		finding.command = command;
+	} else if (node->online && primary && primary->published.record.voters == 3 &&
+		   record_named_count(&primary->published.record) == 2) {
+		finding.present = "it does not vote yet, so there is no failover";
+		finding.command = "systole why";
+	}
+	if (finding.present)
+		tell(data, &finding);
+}
+
 void safety_check(const struct overview *overview, const struct database *database, void (*tell)(void *data, const struct finding *finding),
 		  void *data)
 {
@@ -235,6 +260,8 @@ void safety_check(const struct overview *overview, const struct database *databa
 		_cleanup_free_ char *what = str_printf("start on %s", node->name);
 		if (node->online && node->failure)
 			tell(data, &(struct finding){.what = what, .where = database->name, .present = node->failure});
+		if (node_is_witness(node))
+			witness_check(database, node, tell, data);
 		if (node->links)
 			tell(data, &(struct finding){.what = "network", .where = database->name, .present = node->links});
 	}

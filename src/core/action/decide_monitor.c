@@ -18,6 +18,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
 #include "core/health/decide_grey.h"
 #include "core/replica/decide_binlogs.h"
@@ -149,7 +150,8 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	if (server->applier_error && !(server->receiver == THREAD_STOPPED && server_drained(server) == TRI_YES))
 		return decide_broken(config, facts);
 	/* Now and then, whether it is the primary that it receives from; and as long as its record binds it to a primary that is alone. */
-	bool unsettled = facts->record.mode == RECORD_ALONE || facts->record.mode == RECORD_UNMARKED;
+	bool unsettled =
+	    facts->record.mode == RECORD_ALONE || facts->record.mode == RECORD_UNMARKED || witness_is_unrecorded(config, facts);
 	/* One that has diverged stays so until it is seen to be well: its word and its score would come and go. */
 	bool compared = facts->published == TRI_NO || facts->diverged_before == TRI_YES || facts->written_here == TRI_YES;
 	if ((compared || unsettled) && facts->peers_known != TRI_YES)

@@ -1,11 +1,13 @@
 #include "core/action/decide_primary.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "core/election/decide_record.h"
 #include "core/facts/generation.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_grey.h"
 
 #define NOT_RECEIVED "the replicas are connected, and have yet to receive the unreplicated writes"
@@ -18,6 +20,13 @@ static struct record record_next(const struct config *config, const struct facts
 	snprintf(record.primary, sizeof(record.primary), "%s", config->instance.node ? config->instance.node : "localhost");
 	facts_name_voters(config, facts, &record);
 	return record;
+}
+
+/* Tells whether the voters are others than the record names. */
+static bool voters_have_changed(const struct config *config, const struct facts *facts)
+{
+	return facts_unnamed(config, facts) ||
+	       (witness_newcomer(config, facts) && strcmp(record_next(config, facts, RECORD_MAJORITY).named, facts->record.named) != 0);
 }
 
 /* Replicas that may acknowledge: connected, as the server says, but no more than have a node; none when commits are stuck all the same, unless a
@@ -176,7 +185,7 @@ static struct verdict decide_primary_waits(const struct config *config, const st
 	if (acknowledging(facts) < k)
 		return decide_alone(config, facts, k);
 	if (facts->record.epoch && (facts->record.mode != RECORD_MAJORITY || facts->record.voters != facts_voters_marked(config, facts) ||
-				    facts_unnamed(config, facts)))
+				    voters_have_changed(config, facts)))
 		return decide_back(config, facts);
 	if (facts->outsider)
 		return verdict_remedy(verdict_because(REASON_EXTERNAL_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED,
@@ -194,7 +203,7 @@ static struct verdict decide_primary_unheard(const struct config *config, const 
 	if (config->durability != DURABILITY_ASYNC)
 		return verdict_done(OCF_RUNNING_PROMOTED, "%s", "");
 	if (facts->record.epoch &&
-	    (facts->record.mode != record.mode || facts->record.voters != record.voters || facts_unnamed(config, facts)))
+	    (facts->record.mode != record.mode || facts->record.voters != record.voters || voters_have_changed(config, facts)))
 		return verdict_record(&record, "with durability=async no replica needs to have an acknowledged commit");
 	if (facts->server.source_on == TRI_YES)
 		return verdict_step(STEP_RELEASE_COMMITS, "with durability=async commits wait for no replica");
@@ -295,8 +304,9 @@ struct verdict decide_monitor_primary(const struct config *config, const struct 
 	if (only.step != STEP_NONE)
 		return only;
 	/* While all is well the others are looked at now and then only. */
-	if (facts->peers_known != TRI_YES && (acknowledging(facts) < k || facts->stalled == TRI_YES || facts->published == TRI_NO ||
-					      facts->record.mode == RECORD_ALONE || facts->address_fault))
+	if (facts->peers_known != TRI_YES &&
+	    (acknowledging(facts) < k || facts->stalled == TRI_YES || facts->published == TRI_NO || facts->record.mode == RECORD_ALONE ||
+	     facts->address_fault || witness_is_unrecorded(config, facts)))
 		return facts->patience_over != TRI_YES
 			   ? verdict_look(LOOK_PEERS)
 			   : verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED, "%s", ATTRIBUTES_UNREADABLE);

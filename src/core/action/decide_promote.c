@@ -19,6 +19,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
 
 /* doc/internals/protocol.md, rules 3 and 4: enough sets, and all of them within what this node holds. STEP_NONE: it may be promoted. */
@@ -33,6 +34,8 @@ static struct verdict check_reports(const struct config *config, const struct fa
 	/* A server without any transaction may only be the first of all: everybody must have said that there is nothing else. */
 	uint64_t count = 0, needed = gtid_set_empty(held) ? config->instance.clone_max : facts_reports_needed(config, facts);
 	struct verdict reach = decide_reach(config, facts, held, &count);
+	if (reach.step == STEP_NONE && count < needed && facts->patience_over != TRI_YES && witness_is_awaited(config, facts))
+		return verdict_step(STEP_WAIT, "waits for the witness");
 	if (reach.step == STEP_NONE && count < needed)
 		return verdict_because(REASON_TOO_FEW_NODES, OCF_ERR_GENERIC,
 				       "only %llu of the %llu nodes that an election needs have reported in epoch %llu",
@@ -137,6 +140,16 @@ static bool stands_still(const struct config *config, const struct facts *facts)
 	return facts->server.still_ms >= GIVES_UP_MS && facts_ready_sooner(config, facts);
 }
 
+/* Tells whether this node is elected with the witness, and has no replica to wait for. It then runs without replicas from the start, so
+ * that clients do not wait for its first monitor (rule 17). */
+static bool begins_alone(const struct config *config, const struct facts *facts)
+{
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (facts->peers[i].role == ROLE_REPLICA)
+			return false;
+	return config->durability == DURABILITY_ADAPTIVE && facts->rejoining != TRI_YES && witness_has_promised(config, facts);
+}
+
 /* Rules 4 and 6: apply everything, stand on its own, count its acknowledgers. */
 static struct verdict prepare(const struct config *config, const struct facts *facts, uint64_t k)
 {
@@ -184,6 +197,8 @@ static struct verdict prepare(const struct config *config, const struct facts *f
 	if (facts_marked(facts) == TRI_NO && facts->record.mode == RECORD_ALONE && facts->record.epoch == facts->promised &&
 	    config->durability == DURABILITY_ADAPTIVE)
 		return (struct verdict){0};
+	if (server->source_on == TRI_NO && begins_alone(config, facts))
+		return (struct verdict){0};
 	if (k > 0 && (server->source_on != TRI_YES || server->wait_count != k || server->lossless == TRI_NO)) {
 		v = verdict_step(STEP_SEMISYNC_SOURCE, "%s", "");
 		v.number = k;
@@ -218,7 +233,7 @@ static bool another_may_follow(const struct facts *facts)
 {
 	uint64_t others = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
-		others += facts->peers[i].role != ROLE_LEAF && !facts->peers[i].source;
+		others += may_vote(&facts->peers[i]);
 	return others > 1;
 }
 
@@ -272,7 +287,7 @@ static struct verdict open(const struct config *config, const struct facts *fact
 		record.mode = RECORD_MAJORITY;
 		record.voters = facts_voters_marked(config, facts);
 		facts_name_voters(config, facts, &record);
-	} else if (newest->mode == RECORD_ALONE && !facts_bound(config, facts)) {
+	} else if ((newest->mode == RECORD_ALONE && !facts_bound(config, facts)) || begins_alone(config, facts)) {
 		record.mode = RECORD_ALONE;
 	}
 	/* Others may have stored what an earlier attempt of this promotion recorded: only a later version replaces it. */

@@ -10,6 +10,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_grey.h"
 #include "core/replica/decide_follow.h"
 #include "core/replica/decide_join.h"
@@ -21,6 +22,7 @@ static bool others_can_elect(const struct config *config, const struct facts *fa
 	uint64_t count = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		count += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_YES && facts->peers[i].diverged != TRI_YES;
+	count += count > 0 && witness_ready(config, facts);
 	return newest->mode != RECORD_ALONE && count >= facts_reports_needed(config, facts);
 }
 

@@ -12,6 +12,7 @@
 #include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
 #include "core/election/decide_switchover.h"
+#include "core/election/decide_witness.h"
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
 #include "core/replica/decide_follow.h"
@@ -22,7 +23,7 @@ static const struct {
 } decisions[] = {
     {"monitor", decide_monitor}, {"start", decide_start},	    {"stop", decide_stop},     {"promote", decide_promote},
     {"demote", decide_demote},	 {"round", decide_round},	    {"follow", decide_follow}, {"linger", decide_linger},
-    {"keep", decide_keep},	 {"switchover", decide_switchover}, {"leave", decide_leave},
+    {"keep", decide_keep},	 {"switchover", decide_switchover}, {"leave", decide_leave},   {"witness", decide_witness},
 };
 
 /* What Pacemaker says of an instance, and how it is as a rule. */

@@ -13,6 +13,7 @@
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
 
 /* A leaf that has just become a voter may be seen to report before it is seen to be one, and counted in N. */
@@ -133,7 +134,7 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 	for (size_t i = 0; verdict.step == STEP_NONE && i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		/* A leaf has no report, but it says whether there is anything on it. */
-		all += empty && peer->role == ROLE_LEAF && peer->data == TRI_NO;
+		all += empty && (peer->role == ROLE_WITNESS || (peer->role == ROLE_LEAF && peer->data == TRI_NO));
 		if (!reported(config, facts, peer))
 			continue;
 		enum gtid_relation relation = gtid_set_compare(held, peer->held);
@@ -175,6 +176,8 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 			break;
 		}
 	}
+	all += !empty && witness_is_present(config, facts);
+	with_data += witness_has_promised(config, facts);
 	/* One whose disk was replaced no longer has what it acknowledged. It counts only where nobody is missing: then there is nothing else. */
 	*ret_reports = empty || all >= facts_electors(config, facts) ? all : with_data;
 	if (verdict.step != STEP_NONE || *ret_reports >= facts_reports_needed(config, facts))

@@ -49,6 +49,8 @@ struct verdict decide_keep(const struct config *config, const struct facts *fact
 		v.others = facts->local_role == ROLE_REPLICA;
 		return v;
 	}
+	if (facts->witness == TRI_YES)
+		return (struct verdict){0};
 	if (may_have_forgotten(config, facts)) {
 		struct verdict v = verdict_step(STEP_SYNCED, "%s", "");
 		v.number = promise_of_others(config, facts);

@@ -15,6 +15,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
 
 /* It has promised for this candidate, and its report is to come. */
@@ -68,7 +69,7 @@ static uint64_t epoch_after(const struct config *config, const struct facts *fac
 {
 	bool gone = facts_voters(config, facts) == 2 || (facts_lone(config) && facts_record(facts)->voters == 2);
 	for (size_t i = 0; i < facts->peer_count; i++)
-		gone = gone && (facts->peers[i].role == ROLE_LEAF || facts->peers[i].source);
+		gone = gone && !may_vote(&facts->peers[i]);
 	return before + 1 + (gone ? EPOCHS_MISSED : 0);
 }
 
@@ -102,15 +103,17 @@ static bool is_at_work(const struct facts *facts, const struct peer_facts *peer,
 
 static bool worth_waiting(const struct config *config, const struct facts *facts, const char *candidate)
 {
+	uint64_t reports = 0;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
+		reports += reports_here(facts, peer, candidate) && !gtid_set_empty(peer->held);
 		if (peer->role != ROLE_REPLICA || reports_here(facts, peer, candidate) ||
 		    !str_in_list(config->instance.notify_active, peer->name))
 			continue;
 		if (is_at_work(facts, peer, candidate) ? facts->patience_over != TRI_YES : facts->moment_over != TRI_YES)
 			return true;
 	}
-	return false;
+	return !reports && facts->patience_over != TRI_YES && witness_is_awaited(config, facts);
 }
 
 /* What this node holds is reported, and changes no more: a look at its server would only take processor time from those that are waited for. */
@@ -198,7 +201,7 @@ static bool primary_is_expected(const struct config *config, const struct facts 
 bool round_is_premature(const struct config *config, const struct facts *facts, bool unstable)
 {
 	const char *self = config->instance.node;
-	uint64_t reports = facts->round_begun == TRI_YES;
+	uint64_t reports = (facts->round_begun == TRI_YES) + witness_has_promised(config, facts);
 	for (size_t i = 0; i < facts->peer_count; i++)
 		reports += reports_here(facts, &facts->peers[i], self);
 	return str_equal(config->instance.notify_promote, self) && facts->local_role == ROLE_REPLICA &&
@@ -248,11 +251,11 @@ static uint64_t with_data(const struct facts *facts, const char *candidate)
 	return count;
 }
 
-static uint64_t empty_leaves(const struct facts *facts)
+static uint64_t empty_nonvoters(const struct facts *facts)
 {
 	uint64_t count = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
-		count += facts->peers[i].role == ROLE_LEAF && facts->peers[i].data == TRI_NO;
+		count += facts->peers[i].role == ROLE_WITNESS || (facts->peers[i].role == ROLE_LEAF && facts->peers[i].data == TRI_NO);
 	return count;
 }
 
@@ -344,7 +347,8 @@ static struct verdict decide_voter(const struct config *config, const struct fac
 	/* At a first start, or when the disks of too many were replaced, all must report in one epoch. Not before they have: a late node takes the promise of one that has left the round for
 	 * an older one, and raises the epoch; and whose worker waits for a primary cannot report again. A monitor fills it, too. */
 	bool first = gtid_set_empty(peer->held);
-	uint64_t all = first ? config->instance.clone_max - empty_leaves(facts) : facts_voters(config, facts);
+	uint64_t all =
+	    first ? config->instance.clone_max - empty_nonvoters(facts) : facts_voters(config, facts) - witness_has_vote(config, facts);
 	if (gtid_set_empty(held) && (first || with_data(facts, candidate) < facts_reports_needed(config, facts)) &&
 	    voters_beside(facts, candidate) + 2 < all)
 		return facts->patience_over == TRI_YES ? verdict_done(OCF_SUCCESS, "empty: it is provisioned after the promotion")

@@ -1,6 +1,7 @@
 #include "core/election/decide_score.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/error.h"
 #include "base/str.h"
@@ -15,6 +16,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_grey.h"
 
 static enum score none(struct unfit *reason, enum reason id, const char *why)
@@ -57,11 +59,14 @@ static uint64_t reporters(const struct config *config, const struct facts *facts
 	uint64_t known = 1, without = 0;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		known += facts->peers[i].role == ROLE_REPLICA || facts->peers[i].role == ROLE_PRIMARY ||
-			 (empty && facts->peers[i].role == ROLE_LEAF);
+			 (empty && (facts->peers[i].role == ROLE_LEAF || facts->peers[i].role == ROLE_WITNESS));
 		without += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_NO;
 	}
 	/* See decide_reach(). */
-	return !empty && known < facts_electors(config, facts) ? known - without : known;
+	if (empty)
+		return known;
+	uint64_t all = known + witness_is_present(config, facts);
+	return all >= facts_electors(config, facts) ? all : known - without + (witness_stands_in(config, facts) != NULL);
 }
 
 static uint64_t reporters_needed(const struct config *config, const struct facts *facts)
@@ -87,6 +92,9 @@ static enum score score_election(const struct config *config, const struct facts
 		return none(reason, REASON_TOO_FEW_NODES, NOT_SYNCED);
 	if (empty && facts->site.name)
 		return none(reason, REASON_LACKS_TRANSACTIONS, facts_adopts(facts) ? FILLED_FROM_OLD : FILLED_FROM_SITE);
+	_cleanup_free_ char *unheard = known < needed && !empty ? why_witness_does_not_stand_in(config, facts) : NULL;
+	if (unheard)
+		return none(reason, REASON_TOO_FEW_NODES, unheard);
 	if (known < needed) {
 		reason->id = REASON_TOO_FEW_NODES;
 		snprintf(reason->text, sizeof(reason->text), "no primary: only %llu of the %llu nodes that an election needs are up%s",
@@ -176,6 +184,8 @@ static enum score avoided(const struct facts *facts)
 enum score decide_score(const struct config *config, const struct facts *facts, struct unfit *reason)
 {
 	*reason = (struct unfit){0};
+	if (facts->witness == TRI_YES)
+		return none(reason, REASON_EXCLUDED, WITNESS_NOT_PROMOTED);
 	/* As long as there is a primary to stay with, whether this node receives from it or not. */
 	if (facts->switchover_refused && facts->local_role == ROLE_REPLICA &&
 	    (facts->server.receiver == THREAD_RUNNING || facts_primary(facts)))

@@ -13,7 +13,7 @@
 static const char *const tri_names[] = {"unknown", "no", "yes", NULL};
 static const char *const preference_names[] = {"unknown", "never", "avoid", "neutral", "prefer", NULL};
 static const char *const rewrite_names[] = {"unknown", "none", "back", "ahead", NULL};
-static const char *const role_names[] = {"unknown", "replica", "primary", "recovering", "leaf", NULL};
+static const char *const role_names[] = {"unknown", "replica", "primary", "recovering", "leaf", "witness", NULL};
 static const char *const state_names[] = {"unknown", "dead", "starting", "up", "busy", "frozen", "killed", NULL};
 static const char *const tail_names[] = {"unknown", "none", "cut", "other", NULL};
 static const char *const disk_names[] = {"unknown", "waits", "writes", "full", "read-only", "broken", NULL};
@@ -254,6 +254,8 @@ static const struct fact_row own_rows[] = {
     {"refused_before", FACT_NAMES, OWN(refused_before), tri_names},
     {"delay_s", FACT_NUMBER, OWN(delay_s), NULL},
     {"source", FACT_TEXT, OWN(source), NULL},
+    {"witness", FACT_NAMES, OWN(witness), tri_names},
+    {"rebooted_ms", FACT_NUMBER, OWN(rebooted_ms), NULL},
     {"preference", FACT_NAMES, OWN(preference), preference_names},
     {"preferred_elsewhere", FACT_NAMES, OWN(preferred_elsewhere), tri_names},
     {"peers_known", FACT_NAMES, OWN(peers_known), tri_names},
@@ -280,6 +282,8 @@ static const struct fact_row peer_rows[] = {
     {"ill", FACT_NAMES, PEER(ill), tri_names},
     {"no_address", FACT_NAMES, PEER(no_address), tri_names},
     {"source", FACT_TEXT, PEER(source), NULL},
+    {"witness", FACT_NAMES, PEER(witness), tri_names},
+    {"released", FACT_NAMES, PEER(released), tri_names},
     {"record", FACT_RECORD, PEER(record), NULL},
     {"voters", FACT_VOTERS, PEER(record), NULL},
     {"clean", FACT_NAMES, PEER(clean), tri_names},
@@ -328,7 +332,7 @@ static void peer_clear(struct peer_facts *peer)
 
 void peer_facts_reset(struct peer_facts *peer)
 {
-	const struct peer_facts kept = {.name = str_dup(peer->name), .source = str_dup(peer->source)};
+	const struct peer_facts kept = {.name = str_dup(peer->name), .source = str_dup(peer->source), .witness = peer->witness};
 	peer_clear(peer);
 	*peer = kept;
 }

@@ -271,6 +271,14 @@ static const struct {
 	"\"this node is new, or its disk was replaced: too few other nodes are up to confirm that NODE is still the primary\"",
 	"This node does not know which elections it took part in, and only the missing nodes could tell. Start one of those "
 	"nodes, or have it fenced."},
+    [REASON_WITNESS_WITHOUT_VOTE] = {"witness-without-vote", SEVERITY_WARNING, CONDITION_NONE, TOPIC_ELECTIONS,
+	"\"the witness is new, or has lost its state: ...\", \"the witness does not vote ...\", \"2 witnesses leave fewer than two database nodes\"",
+	"A witness votes beside exactly two voting database nodes, once it has seen both of them running. Until then the replica cannot "
+	"take over. Start the missing database node, and check that clone-max counts the witness."},
+    [REASON_WITNESS_HAS_DATA] = {"witness-has-data", SEVERITY_WARNING, CONDITION_NONE, TOPIC_ELECTIONS,
+	"\"the node attribute systole-db-witness is ignored, because this node has data\", \"DIRECTORY is not empty, so this node is no witness ...\"",
+	"A node with data stays a database node. Delete the attribute: `crm_attribute --node NODE --name systole-db-witness --delete`. "
+	"To make the node a witness, put it in standby and move the data away."},
     [REASON_ALL_DATA_GONE] = {"all-data-gone", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_ELECTIONS,
 	"\"no node has data, but NODE was the primary in epoch N: ...\"",
 	"The disks are not mounted: mount them, then `pcs resource restart db-clone`. Else [All data "

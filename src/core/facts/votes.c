@@ -9,31 +9,12 @@
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
-
-const struct record *facts_record(const struct facts *facts)
-{
-	const struct record *newest = &facts->record;
-	for (size_t i = 0; i < facts->peer_count; i++)
-		if (record_newer(&facts->peers[i].record, newest))
-			newest = &facts->peers[i].record;
-	return newest;
-}
-
-bool may_vote(const struct peer_facts *peer)
-{
-	return peer->role != ROLE_LEAF && !peer->source;
-}
+#include "core/facts/witness.h"
 
 bool facts_indispensable(const struct config *config, const struct facts *facts)
 {
 	const struct record *newest = facts_record(facts);
 	return newest->mode == RECORD_ALONE && str_equal(newest->primary, config->instance.node);
-}
-
-/* Those that are there and vote. */
-static bool votes_here(const struct peer_facts *peer)
-{
-	return peer->role == ROLE_PRIMARY || peer->role == ROLE_REPLICA;
 }
 
 static bool waits_for_one(const struct facts *facts)
@@ -86,36 +67,11 @@ bool facts_acknowledging_wrongly(const struct config *config, const struct facts
 	return wanted != TRI_UNKNOWN && facts->server.replica_on != wanted;
 }
 
-/* Instances that there should be, but for leaves; a voter is one until it says that it is a leaf. Pacemaker tells the number to actions that
- * it begins, and monitors that run already keep the one they were begun with: that there are more than these know of is seen. */
-uint64_t facts_members(const struct config *config, const struct facts *facts)
-{
-	uint64_t here = facts_leaf(facts) ? 0 : 1, leaves = 1 - here;
-	for (size_t i = 0; i < facts->peer_count; i++) {
-		bool votes = votes_here(&facts->peers[i]);
-		here += votes;
-		leaves += !votes && !may_vote(&facts->peers[i]);
-	}
-	uint64_t wanted = leaves < config->instance.clone_max ? config->instance.clone_max - leaves : 1;
-	return here > wanted && !facts_lone(config) ? here : wanted;
-}
-
 uint64_t facts_voters(const struct config *config, const struct facts *facts)
 {
 	uint64_t recorded = facts_lone(config) ? 1 : facts_record(facts)->voters, present = facts_members(config, facts);
 	/* While their number changes, both the old and the new ones must be able to meet. */
 	return recorded > present ? recorded : present;
-}
-
-uint64_t facts_unnamed(const struct config *config, const struct facts *facts)
-{
-	const struct record *newest = facts_record(facts);
-	bool empty = gtid_set_empty(facts->server.executed), leaf = facts_leaf(facts);
-	uint64_t count = !leaf && !empty && config->instance.node && !record_names(newest, config->instance.node);
-	/* Nothing is known to be on one that is empty. */
-	for (size_t i = 0; i < facts->peer_count; i++)
-		count += votes_here(&facts->peers[i]) && facts->peers[i].data != TRI_NO && !record_names(newest, facts->peers[i].name);
-	return *newest->named && !facts_lone(config) ? count : 0;
 }
 
 uint64_t facts_electors(const struct config *config, const struct facts *facts)
@@ -133,7 +89,10 @@ void facts_name_voters(const struct config *config, const struct facts *facts, s
 	known = known && record_name(record, config->instance.node ? config->instance.node : record->primary);
 	for (size_t i = 0; i < facts->peer_count; i++)
 		known = known && (!votes_here(&facts->peers[i]) || record_name(record, facts->peers[i].name));
-	for (const char *at = newest->named; *at && known; at += strspn(at, ",")) {
+	known = known && (!proved || witness_name(config, facts, record));
+	/* A new witness first has its place left empty. */
+	bool keeps_old = !proved || !witness_newcomer(config, facts);
+	for (const char *at = newest->named; *at && known && keeps_old; at += strspn(at, ",")) {
 		_cleanup_free_ char *name = str_ndup(at, strcspn(at, ","));
 		if (!proved || record_named_count(record) < record->voters)
 			known = record_name(record, name);
@@ -274,7 +233,8 @@ bool confirmed(const struct config *config, const struct facts *facts, bool told
 		return false;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
-		count += peer->role != ROLE_LEAF && confirms(peer, &facts->record);
+		bool votes = peer_is_witness(peer) ? peer == witness_recorded(config, facts) : peer->role != ROLE_LEAF;
+		count += votes && confirms(peer, &facts->record);
 		others += may_vote(peer);
 		absent += may_vote(peer) && hears_in_time(peer, &facts->record, told);
 	}
@@ -296,9 +256,11 @@ uint64_t promise_of_others(const struct config *config, const struct facts *fact
 {
 	uint64_t members = facts_members(config, facts), others = 0, present = 0, knowing = 0, clean = 0;
 	uint64_t highest = facts_record(facts)->epoch;
+	const struct peer_facts *recorded = witness_recorded(config, facts);
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
-		if (!may_vote(peer))
+		bool witness = recorded ? peer == recorded : peer_is_witness(peer) && witness_has_vote(config, facts);
+		if (!may_vote(peer) && !witness)
 			continue;
 		others++;
 		present += peer->role != ROLE_UNKNOWN;

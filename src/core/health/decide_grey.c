@@ -11,6 +11,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 
 enum {
 	HANGS_MS = 1500,    /* a write that waits so long on a disk that does nothing */
@@ -186,6 +187,7 @@ static bool others_too_few(const struct config *config, const struct facts *fact
 		const struct peer_facts *peer = &facts->peers[i];
 		reporters += peer->role == ROLE_REPLICA && peer->data != TRI_NO && peer->ill != TRI_YES;
 	}
+	reporters += reporters > 0 && witness_ready(config, facts);
 	return facts->peers_known == TRI_YES && reporters < needed;
 }
 

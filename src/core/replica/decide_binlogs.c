@@ -4,6 +4,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
+#include "core/facts/witness.h"
 
 /* What a replica that is connected has yet to read, its source keeps by itself: so it is not missing any more only then. */
 static enum tri member_missing(const struct config *config, const struct facts *facts)
@@ -13,6 +14,8 @@ static enum tri member_missing(const struct config *config, const struct facts *
 		return TRI_NO;
 	if (facts->peers_known != TRI_YES)
 		return TRI_UNKNOWN;
+	for (uint64_t witnesses = witness_count(facts); witnesses > 0 && members > 2; witnesses--)
+		members--;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		leaves += facts->peers[i].role == ROLE_LEAF;
 		here += facts->peers[i].role == ROLE_PRIMARY || facts->peers[i].role == ROLE_REPLICA || facts->peers[i].role == ROLE_LEAF;

@@ -18,6 +18,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
 
 /* Every part of "uuid:1-2,uuid:4" is of this uuid. */
@@ -182,7 +183,9 @@ bool facts_others_have_all(const struct config *config, const struct facts *fact
 	for (size_t i = 0; i < facts->peer_count; i++)
 		fit += is_fit(&facts->peers[i], primary);
 	/* Of two, whoever is promoted has all that was acknowledged; its mark may wait for this very node. */
-	bool marked = primary->record.mode == RECORD_MAJORITY || facts_voters(config, facts) == 2;
+	bool witness = witness_recorded(config, facts) && record_named_count(facts_record(facts)) == 3 && !facts_unnamed(config, facts);
+	bool marked = primary->record.mode == RECORD_MAJORITY || facts_voters(config, facts) == 2 || witness;
+	fit += witness;
 	return primary->record.mode == RECORD_ALONE || (marked && fit >= facts_reports_needed(config, facts));
 }
 
@@ -201,7 +204,7 @@ static bool is_next(const struct config *config, const struct facts *facts, cons
 		first = first && (peer->diverged != TRI_YES || strcmp(config->instance.node, peer->name) < 0);
 	}
 	/* Where there are fewer than there were, nobody else will come. */
-	bool all = whole + 1 >= facts_members(config, facts);
+	bool all = whole + 1 >= facts_database_voters(config, facts);
 	return primary->record.epoch == primary->epoch && (whole >= needed || all) && fit < needed &&
 	       (first || facts->fill_asked == TRI_YES);
 }

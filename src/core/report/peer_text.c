@@ -11,6 +11,7 @@
 #include "core/facts/ownership.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
+#include "core/facts/witness.h"
 #include "core/health/decide_grey.h"
 
 #define VERSION_MAX 40 /* characters */
@@ -68,6 +69,8 @@ static char *rare_fields(const struct facts *facts)
 		strbuf_add(&out, " no_address=yes");
 	if (facts->generation)
 		strbuf_addf(&out, " generation=%llu", (unsigned long long)facts->generation);
+	if (facts->released == TRI_YES && facts->record.mode == RECORD_ALONE && witness_count(facts))
+		strbuf_add(&out, " released=yes");
 	if (facts->loading == TRI_YES)
 		strbuf_add(&out, " loading=yes");
 	if (facts->server.channels)
@@ -75,8 +78,24 @@ static char *rare_fields(const struct facts *facts)
 	return strbuf_take(&out);
 }
 
+/* A witness has no address. Older agents take it for a node that is missing, and count only its record. */
+static char *witness_text(const struct facts *facts)
+{
+	_cleanup_free_ char *record = facts->promised ? record_fields(&facts->record) : NULL, *identity = identity_field(&facts->identity);
+	return str_printf("v=1 role=witness promised=%llu%s%s systole=" PACKAGE_VERSION, (unsigned long long)facts->promised, identity,
+			  record ? record : "");
+}
+
+char *witness_report_text(uint64_t epoch, const char *candidate, const struct record *newest)
+{
+	_cleanup_free_ char *record = record_fields(newest);
+	return str_printf("v=1 epoch=%llu candidate=%s%s", (unsigned long long)epoch, candidate, record);
+}
+
 char *state_text(const struct config *config, const struct facts *facts, bool leaves_known)
 {
+	if (facts->witness == TRI_YES)
+		return witness_text(facts);
 	const char *address = config_address(config);
 	enum role role = role_now(facts, leaves_known);
 	/* Who has stored a record confirms it, which is for voters only, and for those that know what they have promised. */
@@ -157,7 +176,8 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->loading = tri_of(str_equal(fields_get(fields, "loading"), "yes"));
 	str_set(&peer->channels, fields_get(fields, "channels"));
 	str_set(&peer->address, fields_get(fields, "address"));
-	if (str_empty(peer->address) || peer->port == 0 || peer->port > 65535)
+	peer->released = tri_of(str_equal(fields_get(fields, "released"), "yes"));
+	if (peer->role != ROLE_WITNESS && (str_empty(peer->address) || peer->port == 0 || peer->port > 65535))
 		peer->role = ROLE_UNKNOWN;
 }
 

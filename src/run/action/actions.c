@@ -27,6 +27,7 @@
 #include "run/action/monitor.h"
 #include "run/action/notify.h"
 #include "run/action/run.h"
+#include "run/action/witness.h"
 #include "run/archive/archiver.h"
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
@@ -137,6 +138,8 @@ static struct verdict start(struct context *ctx)
 	}
 	if (ctx->deadline_ms < clock_now_ms() + SCORE_MS)
 		ctx->deadline_ms = clock_now_ms() + SCORE_MS;
+	if (verdict.code != OCF_SUCCESS && ctx->witness_marked)
+		verdict = witness_start_refused(ctx, verdict);
 	explain_start(ctx, &verdict);
 	if (verdict.code != OCF_SUCCESS)
 		linger(ctx);
@@ -371,7 +374,12 @@ int action_run(const char *name, char *const *env)
 	}
 	_cleanup_free_ char *trace = trace_path(env, &ctx, name);
 	log_open(ctx.config.instance.resource, name, env_get(env, "HA_LOGFACILITY"), trace);
-	verdict = ctx.config.instance.by_hand && by_hand(&ctx, action, env, &err) ? action_failed(&err) : action->run(&ctx);
+	if (ctx.config.instance.by_hand && by_hand(&ctx, action, env, &err)) {
+		verdict = action_failed(&err);
+	} else {
+		witness_identify(&ctx, name);
+		verdict = ctx.witness ? witness_action(&ctx, name) : action->run(&ctx);
+	}
 	if (!action->quiet || verdict.code != OCF_SUCCESS)
 		exit_reason_print(env, verdict.reason, verdict.remedy);
 	else

@@ -169,9 +169,9 @@ static int mark(struct context *ctx, const struct facts *facts, uint64_t epoch, 
 	/* The first one of all has no table yet. One that was not answered waits for an acknowledgement, as all that followed would. */
 	if (outcome == SQL_REFUSED && marks_create(ctx, ownership_inherited(facts), &missed) == 0)
 		outcome = mark_insert(ctx, epoch, reason, &missed);
-	ctx->marked = outcome == SQL_OK ? TRI_YES : TRI_NO;
+	ctx->marked = tri_of(outcome == SQL_OK && facts->server.source_on == TRI_YES);
 	ctx->answer_ms = answer_ms;
-	if (rc == 0 && ctx->marked != TRI_YES) {
+	if (rc == 0 && outcome != SQL_OK) {
 		log_warning("the epoch marker of epoch %llu was not acknowledged: %s", (unsigned long long)epoch, missed.sentence);
 		context_disconnect(ctx); /* the statement may still wait in the server */
 		if (facts->local_role == ROLE_PRIMARY && store_write(ctx, ctx->back_file, "", &missed))
@@ -441,6 +441,10 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_OPEN_WRITES:
 		return open_writes(ctx, verdict->number, &verdict->record, err);
 	case STEP_PROMISE:
+		if (ctx->witness)
+			return local_promise(ctx, verdict->number, err)
+				   ? -1
+				   : publish_witness_report(ctx, verdict->number, verdict->target, err);
 		return promise(ctx, facts, verdict->number, err);
 	case STEP_REPORT:
 		publish_report(ctx, facts, verdict->target, err);

@@ -135,6 +135,12 @@ void first_foresee(struct context *ctx)
 	publish_word_now(ctx, word);
 }
 
+void first_greet(struct context *ctx)
+{
+	_cleanup_free_ char *name = greeting_name(ctx);
+	(void)cluster_attr_set(name, "witness=yes", ATTR_PRIVATE, ctx->deadline_ms, &ctx->last);
+}
+
 void first_forget(struct context *ctx)
 {
 	_cleanup_free_ char *name = greeting_name(ctx);

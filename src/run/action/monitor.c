@@ -185,6 +185,8 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		gather_tend(ctx, facts); /* first: the pace takes the delay that it finds for the configured one */
 		pace_tend(ctx, facts);
 	}
+	if (facts->rebooted_ms && (facts->local_role == ROLE_PRIMARY ? facts->server.writable == TRI_YES : facts_receives(facts)))
+		(void)store_write(ctx, ctx->replicated_file, "", NULL);
 	if (facts->promotions_failed && facts_receives(facts))
 		store_remove(ctx->unpromoted_file);
 }

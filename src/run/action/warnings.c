@@ -14,7 +14,6 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/sql.h"
-#include "run/action/rehearsal.h"
 #include "run/binlog/binlogs.h"
 #include "run/cluster/instances.h"
 #include "run/node/archiver_status.h"
@@ -22,6 +21,7 @@
 #include "run/node/parameters.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
+#include "run/observe/rehearsal.h"
 #include "run/provision/aside.h"
 #include "run/provision/files.h"
 #include "run/replication/followers.h"
@@ -107,6 +107,10 @@ static void room_gather(const struct context *ctx, bool well, struct warnings *w
 static void settings_gather(const struct context *ctx, const struct verdict *verdict, struct warnings *warnings)
 {
 	struct error why;
+	if (ctx->witness_marked)
+		warnings->of[WARNING_WITNESS] =
+		    str_printf("the node attribute systole-%s-witness is ignored, because this node has data. Delete the attribute",
+			       ctx->config.instance.resource);
 	warnings->of[WARNING_PARAMETER] = str_dup(ctx->config.doubt);
 	warnings->of[ctx->shut_out ? WARNING_SHUT_OUT : WARNING_VARIABLE] = str_dup(ctx->contradiction);
 	warnings->of[WARNING_SYSVARS] = store_read(ctx->sysvars_file, 1024);

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "core/action/decide.h"
+#include "core/election/decide_witness.h"
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
 #include "io/clock.h"
@@ -62,9 +63,22 @@ int worker_run(struct context *ctx)
 	return verdict.code == OCF_SUCCESS ? 0 : 1;
 }
 
+static int witness_worker_run(struct context *ctx)
+{
+	ctx->detached = true;
+	ctx->patience_ms = clock_now_ms() + 20000;
+	ctx->deadline_ms = ctx->near_ms = ctx->patience_ms + 2000;
+	ctx->sources_asked = ctx->instances_asked = true;
+	log_open(ctx->config.instance.resource, "worker", NULL, NULL);
+	struct verdict verdict = run_loop(ctx, decide_witness, LOOK_PEERS, NULL);
+	cluster_close();
+	return verdict.code == OCF_ERR_GENERIC;
+}
+
 static int worker_main(void *data)
 {
-	return worker_run(data);
+	struct context *ctx = data;
+	return ctx->witness ? witness_worker_run(ctx) : worker_run(ctx);
 }
 
 int worker_detach(struct context *ctx, struct error *err)

@@ -219,7 +219,9 @@ void publish_stopped(struct context *ctx)
 	sources_observe(ctx, false, &facts);
 	ctx->deadline_ms = deadline;
 	publish_no_report(ctx);
-	if (publish_state(ctx, &facts, &err))
+	/* A stopped witness answers no candidate, and so is missing. */
+	_cleanup_free_ char *name = state_name(ctx);
+	if (ctx->witness ? cluster_attr_set(name, NULL, ATTR_PRIVATE, deadline, &err) : publish_state(ctx, &facts, &err))
 		log_warning("node attributes: %s", err.sentence);
 	facts_clear(&facts);
 }
@@ -240,6 +242,15 @@ void publish_report(struct context *ctx, const struct facts *facts, const char *
 	_cleanup_free_ char *name = attr_name(ctx, "-report"), *text = report_text(facts, candidate);
 	if (cluster_attr_set(name, text, ATTR_PRIVATE, ctx->deadline_ms, err) == 0)
 		str_set(&ctx->reported, text);
+}
+
+int publish_witness_report(struct context *ctx, uint64_t epoch, const char *candidate, struct error *err)
+{
+	struct local_state local;
+	if (local_read(ctx, &local, err))
+		return -1;
+	_cleanup_free_ char *name = attr_name(ctx, "-report"), *text = witness_report_text(epoch, candidate, &local.record);
+	return cluster_attr_set(name, text, ATTR_PRIVATE, ctx->deadline_ms, err);
 }
 
 void publish_left(struct context *ctx)

@@ -13,6 +13,7 @@
 #include "io/log.h"
 #include "run/cluster/permanent.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 /* Whose names come before this one's. */
 static uint64_t leaves_before(const struct attr_values *values, const char *node)
@@ -61,14 +62,57 @@ static void ask_delay(struct context *ctx)
 	permanent_keep(ctx, ctx->delay_file, text);
 }
 
+/* Stores the names of the nodes whose attribute makes them witnesses, and returns their number. -1: the CIB does not answer. */
+static int witnesses_ask(struct context *ctx)
+{
+	_cleanup_(attr_values_clear) struct attr_values values = {0};
+	_cleanup_strbuf_ struct strbuf names = {0};
+	_cleanup_free_ char *name = permanent_name(ctx, "witness");
+	int count = 0;
+	if (permanent_read(ctx, name, &values))
+		return -1;
+	for (size_t i = 0; i < values.count; i++) {
+		const struct attr_value *item = &values.items[i];
+		bool marked = false;
+		if (!str_empty(item->value) && !parse_bool(item->value, &marked))
+			log_warning("node attribute %s of %s is \"%.64s\": expected true or false", name, item->node, item->value);
+		if (marked)
+			strbuf_addf(&names, "%s%s", count++ ? " " : "", item->node);
+	}
+	permanent_keep(ctx, ctx->witnesses_file, count ? names.text : "");
+	return count;
+}
+
+bool witness_is_marked(struct context *ctx, bool ask)
+{
+	if (ask && ctx->config.instance.clustered)
+		(void)witnesses_ask(ctx);
+	_cleanup_free_ char *names = store_read(ctx->witnesses_file, PERMANENT_MAX);
+	return str_in_list(names, ctx->config.instance.node);
+}
+
+/* With fewer than three instances there is no place for a witness, and a missing node counts as a database node. */
+static void witnesses_observe(const struct context *ctx, struct facts *facts)
+{
+	_cleanup_free_ char *names = ctx->config.instance.clone_max > 2 ? store_read(ctx->witnesses_file, PERMANENT_MAX) : NULL;
+	for (const char *at = names ? names : ""; *at; at += strspn(at, " ")) {
+		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " "));
+		if (!str_equal(name, ctx->config.instance.node))
+			facts_peer(facts, name)->witness = TRI_YES;
+		at += strlen(name);
+	}
+}
+
 static void ask(struct context *ctx)
 {
 	struct attr_values values = {0};
 	_cleanup_free_ char *name = permanent_name(ctx, "source");
-	if (permanent_read(ctx, name, &values))
+	int witnesses = witnesses_ask(ctx);
+	if (witnesses < 0 || permanent_read(ctx, name, &values))
 		return;
 	ctx->sources_asked = true;
-	_cleanup_free_ char *line = line_of(&values, name, ctx->config.instance.clone_max);
+	uint64_t instances = ctx->config.instance.clone_max;
+	_cleanup_free_ char *line = line_of(&values, name, instances > (uint64_t)witnesses ? instances - (uint64_t)witnesses : 0);
 	if (attr_values_get(&values, ctx->config.instance.node))
 		ask_delay(ctx);
 	attr_values_clear(&values);
@@ -99,7 +143,8 @@ void sources_observe(struct context *ctx, bool peers, struct facts *facts)
 			facts->kept_voting = TRI_YES;
 	}
 	fields_clear(&fields);
-	if (facts_indispensable(&ctx->config, facts))
+	witnesses_observe(ctx, facts);
+	if (ctx->witness || facts_indispensable(&ctx->config, facts))
 		str_set(&facts->source, NULL);
 	_cleanup_free_ char *delay = NULL;
 	if (facts->source && file_read(ctx->delay_file, 32, &delay, &ignored) == 0 && delay)

@@ -167,6 +167,9 @@ static void observe_action(const struct context *ctx, struct facts *facts)
 	facts->source_set = tri_of(ctx->source_set);
 	facts->sysvars_set = tri_of(ctx->sysvars_set || ctx->config.promoted_sysvars.count + ctx->config.unpromoted_sysvars.count == 0);
 	facts->detached = tri_of(ctx->detached);
+	facts->witness = ctx->witness ? TRI_YES : TRI_UNKNOWN;
+	if (path_exists(ctx->replicated_file) == PRESENCE_NO && file_age_ms(ctx->witnesses_file, &age_ms))
+		facts->rebooted_ms = age_ms + 1;
 	facts->marked = ctx->marked;
 	facts->opened_now = tri_of(ctx->opened_now);
 	facts->sessions_left = sessions_left(ctx, SESSIONS_LEFT_MS);
@@ -196,7 +199,9 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 	disk_observe(ctx, &facts.disk);
 	if (ctx->config.instance.clustered)
 		instances_observe(ctx, look & LOOK_PEERS, &facts);
-	if (context_find_server(ctx, &ctx->last) == 0 && ctx->server.pid == 0) {
+	if (ctx->witness) {
+		facts.server.state = SERVER_DEAD;
+	} else if (context_find_server(ctx, &ctx->last) == 0 && ctx->server.pid == 0) {
 		context_disconnect(ctx);
 		server_facts_clear(&facts.server);
 		facts.server.state = SERVER_DEAD;

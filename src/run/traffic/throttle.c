@@ -9,6 +9,7 @@
 #include "core/config/config.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/witness.h"
 #include "core/health/throttle.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -62,7 +63,7 @@ static void replicas_list(struct context *ctx, const struct facts *facts, const 
 	/* Nobody receives: what cannot arrive is no lag. */
 	if (facts->server.replicas_known == TRI_YES && !facts->server.ours)
 		return;
-	if (facts->peers_known != TRI_YES && before->count + 1 < ctx->config.instance.clone_max) {
+	if (facts->peers_known != TRI_YES && before->count + 1 + witness_count(facts) < ctx->config.instance.clone_max) {
 		peers_observe(ctx, &looked);
 		facts = &looked;
 	}

@@ -44,7 +44,7 @@ def measure(lab: Lab, primary: str, seconds: int) -> Figures:
     counted, began, (unused, ticks) = transactions(lab, primary), time.monotonic(), processor_ticks()
     time.sleep(seconds)
     done, ended, (unused_now, ticks_now) = transactions(lab, primary), time.monotonic(), processor_ticks()
-    applied = max(transactions(lab, node.name) for node in lab.nodes if node.name != primary)
+    applied = max(transactions(lab, node.name) for node in lab.database_nodes if node.name != primary)
     return Figures((done - counted) / (ended - began), 1 - (unused_now - unused) / (ticks_now - ticks), max(0, done - applied))
 
 
@@ -52,7 +52,7 @@ def measure(lab: Lab, primary: str, seconds: int) -> Figures:
 def under(lab: Lab, load: Load, primary: Node | None = None) -> Iterator[None]:
     """primary: where there is no virtual IP."""
     with contextlib.ExitStack() as running:
-        for node in lab.nodes if load.disk_writes else []:
+        for node in lab.database_nodes if load.disk_writes else []:
             lab.sql(node, FITTED.format(max(100, load.disk_writes // 3)))
             lab.fault("slow-disk", node, load.disk_writes)
             running.callback(lambda node=node: node.alive() and lab.fault("clear-slow-disk", node))
@@ -68,9 +68,9 @@ def recover(lab: Lab) -> None:
     lab.revive()
     lab.wait_settled(PATIENCE_S, failures_ok=True)
     lab.wait_in_sync(PATIENCE_S)
-    for node in lab.nodes:
+    for node in lab.database_nodes:
         lab.sql(node, "FLUSH LOCAL BINARY LOGS", timeout=PATIENCE_S)
-    lab.wait_until(lambda: all(purge(lab, node.name) for node in lab.nodes), PATIENCE_S, "old binary logs to go")
+    lab.wait_until(lambda: all(purge(lab, node.name) for node in lab.database_nodes), PATIENCE_S, "old binary logs to go")
     for failure in lab.state().failures:
         print(f"     Pacemaker saw an action fail in this trial: {failure}", flush=True)
     lab.cleanup()
@@ -85,7 +85,7 @@ def purge(lab: Lab, name: str) -> bool:
 def strike(lab: Lab, fault: str, primary: str) -> None:
     """Returns when that node takes no writes any more. One that has died may be back before another is ready, and get the role again."""
     if fault == "move":
-        lab.move(next(node.name for node in lab.nodes if node.name != primary))
+        lab.move(next(node.name for node in lab.database_nodes if node.name != primary))
         lab.wait_until(lambda: lab.primary() not in (None, primary), MOVED_S, "another node to be promoted", interval=0.3)
     else:
         lab.fault(fault, primary)

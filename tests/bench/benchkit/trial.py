@@ -64,7 +64,7 @@ def place(lab, on_dc):
     primary, dc = lab.wait_settled(180, failures_ok=True), lab.state().dc      # after a cleanup nobody is known to be the primary for a moment
     if (primary == dc) == on_dc:
         return
-    target = dc if on_dc else next(node.name for node in lab.nodes if node.name != dc)
+    target = dc if on_dc else next(node.name for node in lab.database_nodes if node.name != dc)
     lab.move(target)
     try:
         lab.wait_until(lambda: lab.primary() == target, 20, f"{target} to be promoted")

@@ -31,13 +31,15 @@ class Database:
 
     def unsettled(self, lab):
         """Why it is not whole, in a few words; '' when it is."""
-        gone = [node.name for node in lab.nodes if not self.server(node)]
+        gone = [node.name for node in lab.database_nodes if not self.server(node)]
         if gone:                        # Pacemaker notices it at the next monitor only
             return f"no server of {self.resource} on {' '.join(gone)}"
         state = lab.state()
         promoted, unpromoted = state.where(self.resource, "Promoted"), state.where(self.resource, "Unpromoted")
         if len(promoted) != 1 or len(unpromoted) != len(lab.nodes) - 1 or state.where(self.address, "Started") != promoted:
             return f"{self.resource}: promoted {' '.join(promoted) or 'nowhere'}, unpromoted {' '.join(unpromoted) or 'nowhere'}"
+        if lab.witness and f"witness:{lab.witness.name}" not in lab.witness.run(["cat", f"/var/lib/systole/{self.resource}/local"]).stdout:
+            return f"{self.resource}: the witness has no record that names it"
         return ""
 
 
@@ -54,7 +56,8 @@ innodb_flush_method = fsync
 
 def add_report(lab):
     """The second database, beside the first one and with nothing in common but the nodes."""
-    for node in lab.nodes:
+    lab.mark_witness(REPORT.resource)
+    for node in lab.database_nodes:
         write_text(node.path("/etc/mysql/report.cnf"), REPORT_CNF + ("mysqlx = OFF\n" if lab.flavour.name == "mysql" else ""))
         node.run(["install", "-d", "-m", "750", "-o", "mysql", "-g", "mysql", REPORT.datadir], check=True)
     spec = replace(resources.systole(lab.flavour, config="/etc/mysql/report.cnf", datadir=REPORT.datadir, socket=REPORT.socket, port=REPORT.port,

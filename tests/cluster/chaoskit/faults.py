@@ -2,13 +2,13 @@
 import random
 import signal
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from labkit import LabError, process
 from labkit.faults import FAULTS
 from labkit.shell import read_text, write_text
 from commandkit.ask import says
-from durabilitykit.look import BEFORE_CLUSTER, wait_acknowledging, words
+from durabilitykit.look import BEFORE_CLUSTER, mode, record, wait_acknowledging, words
 from rejoinkit.data import wait_refilled
 from topologykit.maintenance import START, STOP
 
@@ -39,6 +39,13 @@ class Scene:
     def node(self, action):
         return self.lab.node(self.roles[action.target])
 
+    def database_name(self, role):
+        """The node of a role for a fault of servers. The witness has none, so the replica takes its place."""
+        return self.roles["replica" if self.lab.node(self.roles[role]).is_witness else role]
+
+    def database_node(self, action):
+        return self.lab.node(self.database_name(action.target))
+
     def others(self, node):
         return [other for other in self.lab.nodes if other is not node]
 
@@ -47,16 +54,16 @@ class Scene:
 
 
 def server_kill(scene, action):
-    signal_server(scene.node(action), signal.SIGKILL)
+    signal_server(scene.database_node(action), signal.SIGKILL)
 
 
 def server_shutdown(scene, action):
-    signal_server(scene.node(action), signal.SIGTERM)
+    signal_server(scene.database_node(action), signal.SIGTERM)
 
 
 def server_stop(scene, action):
     """The same process goes on after the hold, unless the cluster has killed it."""
-    stopped = signal_server(scene.node(action), signal.SIGSTOP)
+    stopped = signal_server(scene.database_node(action), signal.SIGSTOP)
     time.sleep(action.hold)
     process.send(stopped, signal.SIGCONT)
 
@@ -139,12 +146,13 @@ def node_pause(scene, action):
 
 
 def cold_start(scene, action):
-    """All nodes die at once. With unsynced data lost, the old primary is one of the first two to return, for the reason above."""
+    """All nodes die at once. With unsynced data lost, the old primary is one of the first two to return, for the reason above.
+    A pair with a witness waits for it, and returns in any order."""
     primary = scene.roles["primary"]
     cut = action.kind == "cold-cut"
     order = [primary, *(node.name for node in scene.lab.nodes if node.name != primary)]
     random.Random(action.extra["order"]).shuffle(order)
-    if cut and order[-1] == primary:
+    if cut and order[-1] == primary and not scene.lab.witness:
         order[-2:] = reversed(order[-2:])
     for node in scene.lab.live_nodes():
         scene.lab.fault("powercut" if cut else "kill-node", node)
@@ -164,7 +172,7 @@ MOUNT = f"if mountpoint -q /mnt/late; then mount --move /mnt/late {MAIN.datadir}
 
 def late_disk(scene, action):
     """The data disk of one node, or of all, is not mounted when they boot. An operator sees it and mounts it, without a server on the node."""
-    nodes = scene.lab.nodes if action.extra["nodes"] == "all" else [scene.node(action)]
+    nodes = scene.lab.database_nodes if action.extra["nodes"] == "all" else [scene.database_node(action)]
     for node in nodes:
         write_text(node.path(BEFORE_CLUSTER), UNMOUNT)
     for node in nodes:
@@ -173,7 +181,7 @@ def late_disk(scene, action):
         node.power_on()
     end = time.monotonic() + action.hold
     while time.monotonic() < end:
-        if len(nodes) == len(scene.lab.nodes) and scene.lab.primary():
+        if len(nodes) == len(scene.lab.database_nodes) and scene.lab.primary():
             raise Unlawful(f"{scene.lab.primary()} is promoted, and no node has its data disk")
         time.sleep(0.5)
     for node in nodes:
@@ -199,6 +207,43 @@ def sick_disk(scene, action):
     elif node.init() == life:
         node.power_off()
         await_power(scene, node, 1.0)
+
+
+# The witness
+
+
+def witness_loss(scene, action):
+    """Writes must go on while it is off."""
+    witness, lab = scene.lab.witness, scene.lab
+    lab.fault("kill-node", witness)
+    time.sleep(action.hold)
+    if lab.primary() != scene.roles["primary"]:
+        raise Unlawful(f"{scene.roles['primary']} is not the primary any more, although only the witness was lost")
+    witness.power_on()
+
+
+def witness_emptied(scene, action):
+    """It returns with a new disk, perhaps while a database node is off. Before the primary goes, it runs without its replica, which only
+    the witness knew."""
+    witness, lab, away = scene.lab.witness, scene.lab, action.extra["away"]
+    primary, replica = (lab.node(scene.roles[role]) for role in ("primary", "replica"))
+    if away != "nobody":
+        lab.fault("kill-node", replica)
+        lab.wait_until(lambda: mode(record(lab, witness)) == "alone", 30, "the witness to hear that the primary runs without replicas")
+        time.sleep(2)
+    if away == "primary":
+        lab.fault("kill-node", primary)
+    lab.fault("kill-node", witness)
+    witness.replace_disks()
+    for node in [witness, replica] if away == "primary" else [witness]:
+        node.power_on()
+    end = time.monotonic() + action.hold
+    while time.monotonic() < end:
+        if away == "primary" and lab.sql(replica, "SELECT @@GLOBAL.read_only", check=False).stdout.strip() == "0":
+            raise Unlawful(f"{replica.name} is writable, and lacks what {primary.name} has acknowledged without it")
+        time.sleep(0.5)
+    for node in lab.nodes:
+        node.power_on()
 
 
 # Network
@@ -227,7 +272,8 @@ def one_way(scene, action):
 
 
 def replication_cut(scene, action):
-    node = scene.node(action)
+    node = scene.database_node(action)
+    action = replace(action, target="replica") if scene.node(action).is_witness else action
     lasting(scene, action, "block-replication", *([] if action.extra["peers"] == "all" else [scene.others(node)[0].name]))
 
 
@@ -280,7 +326,7 @@ def agent_kill(scene, action):
     """SIGKILL to the agent in an action, a random time after it began. What does not happen by itself is provoked."""
     wanted, after = action.extra["action"], action.extra["after"]
     watch = AgentWatch(scene.lab.nodes, wanted, action.extra["skip"])
-    undo = PROVOCATIONS[action.extra["by"]](scene, scene.node(action))
+    undo = PROVOCATIONS[action.extra["by"]](scene, scene.database_node(action))
     end = time.monotonic() + 10
     try:
         while True:
@@ -397,7 +443,7 @@ def draw_agent_kill(dice):
 
 
 def switchover(scene, action):
-    target = scene.roles[action.extra["to"]]
+    target = scene.database_name(action.extra["to"])
     try:
         move(scene, target)
         scene.lab.wait_until(lambda: scene.lab.primary() == target, action.hold, "the switchover", interval=0.2)
@@ -511,7 +557,7 @@ def pacemaker_stop(scene, action):
 
 def upkeep(scene, action):
     """What people run on a server at night, here on replicas: it writes to their binary logs."""
-    replicas = [scene.lab.node(scene.roles[role]) for role in ("replica", "other")]
+    replicas = [scene.database_name(role) for role in ("replica", "other")]
     done = [scene.lab.sql(node, UPKEEP[action.extra["what"]], timeout=60, check=False)
             for node in (replicas if action.extra["on"] == "both" else replicas[:1])]
     if not any(result.ok for result in done):
@@ -608,4 +654,8 @@ KINDS = {kind.name: kind for kind in (
          draw=lambda dice: {"daemon": dice.choice(("corosync", "corosync", "pacemaker", "pacemaker-controld"))}),
     Kind("daemon-kill", 6, daemon_kill, "kill -9 of Corosync or a daemon of Pacemaker",
          draw=lambda dice: {"daemon": dice.choice(DAEMONS)}),
+    # Never drawn: plan.py gives them fixed steps where there is a witness.
+    Kind("witness-loss", 0, witness_loss, "the witness dies, and stays off for a while", hold=(5, 20)),
+    Kind("witness-emptied", 0, witness_emptied, "the witness returns with an empty disk, perhaps while a database node is off", hold=(15, 30),
+         bound=120),
 )}

@@ -42,8 +42,21 @@ class Step:
         return (f"{self.mode}: " if self.mode != "single" else "") + joint.join(map(str, self.actions))
 
 
-def step(seed, number, without=()):
+def witness_step(seed, number):
+    """Every fifth step is the witness's: its loss, or its emptied disk with the primary, the replica or nobody away. None for the others."""
+    if number % 5 != 2:
+        return None
+    dice, away = random.Random(f"{seed}/{number}/witness"), (None, "primary", "replica", "nobody")[number // 5 % 4]
+    kind = KINDS["witness-emptied" if away else "witness-loss"]
+    action = Action(kind.name, "other", round(dice.uniform(*kind.hold), 2), {"away": away} if away else {})
+    return Step(number, "single", (action,), round(dice.uniform(0.3, 2.0), 2), 0.0)
+
+
+def step(seed, number, without=(), witness=False):
     """Leaving kinds out changes those steps only that would have had one."""
+    fixed = witness and witness_step(seed, number)
+    if fixed and fixed.name not in without:
+        return fixed
     attempt = 0
     while True:
         found = draw(random.Random(f"{seed}/{number}/{attempt}"), number)

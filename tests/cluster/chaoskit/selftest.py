@@ -185,7 +185,7 @@ def a_kind_that_is_left_out_changes_no_other_step():
 
 @test
 def every_kind_is_drawn():
-    drawn = {action.kind for number in range(1, 1000) for action in plan.step("7", number).actions}
+    drawn = {action.kind for number in range(1, 1000) for action in plan.step("7", number, witness=True).actions}
     assert drawn == set(KINDS), set(KINDS) - drawn
 
 

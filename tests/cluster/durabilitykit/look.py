@@ -41,7 +41,7 @@ def wait_acknowledging(lab, timeout=120):
     def reached():
         primary = lab.wait_settled(timeout, failures_ok=True)
         status = lab.sql(primary, f"SHOW GLOBAL STATUS LIKE '{words(lab)['clients']}'", check=False).stdout.split()
-        return status[-1:] == [str(len(lab.nodes) - 1)] or f"replicas of {primary} that acknowledge: {' '.join(status[-1:])}"
+        return status[-1:] == [str(len(lab.database_nodes) - 1)] or f"replicas of {primary} that acknowledge: {' '.join(status[-1:])}"
     lab.wait_until(reached, timeout, "all replicas to acknowledge", interval=0.3)
 
 

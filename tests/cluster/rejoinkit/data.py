@@ -34,7 +34,7 @@ def bulk_of(lab, name):
 
 def expect_everything(lab):
     """All nodes have the same large rows, too."""
-    found = {node.name: tuple(bulk_of(lab, node.name)) for node in lab.nodes}
+    found = {node.name: tuple(bulk_of(lab, node.name)) for node in lab.database_nodes}
     check_law(len(set(found.values())) == 1, f"the large tables differ (rows, checksum): {found}")
 
 

@@ -38,7 +38,7 @@ def do_up(options):
     started = time.monotonic()
     lab = Lab(options.name).up(server=options.server, nodes=options.nodes, timing=options.timing, fenced=not options.without_fencing,
                                agent=not options.no_agent, disk_mib=options.disk_size, in_memory=options.in_memory,
-                               in_cluster=not options.no_cluster, qdevice=options.qdevice, lived_in=options.lived_in)
+                               in_cluster=not options.no_cluster, qdevice=options.qdevice, lived_in=options.lived_in, witness=options.witness)
     say(f"{len(lab.nodes)} nodes with {options.server} are up after {time.monotonic() - started:.1f} s; "
         f"the virtual IP will be {lab.vip}; next: `lab resource`, `lab enter node1 crm_mon`, `lab down`")
 
@@ -153,6 +153,7 @@ def parser():
     server(up)
     up.add_argument("--nodes", type=int, default=3, help="how many nodes, 1 to 9 (3)")
     up.add_argument("--qdevice", action="store_true", help="a quorum device votes too (corosync-qnetd beside the client)")
+    up.add_argument("--witness", action="store_true", help="the last node is a witness, without a database server")
     up.add_argument("--timing", choices=TIMINGS, default="default", help="as `systole setup` has it")
     up.add_argument("--without-fencing", action="store_true")
     up.add_argument("--disk-size", type=int, default=2048, metavar="MIB", help="size of a node's data disk in MiB (2048)")

@@ -9,6 +9,7 @@ import secrets
 import select
 import shutil
 import signal
+import stat
 import subprocess
 import time
 
@@ -131,6 +132,18 @@ class Lab:
         return [node for node in self.nodes if node.is_member]
 
     @property
+    def witness(self):
+        return next((node for node in self.nodes if node.is_witness), None)
+
+    @property
+    def database_nodes(self):
+        return [node for node in self.nodes if not node.is_witness]
+
+    def database_names(self, nodes=None):
+        """The names of `nodes`, or of all nodes, without the witness."""
+        return [node.name for node in map(self.node, self.nodes if nodes is None else nodes) if not node.is_witness]
+
+    @property
     def nodes(self):
         if self._nodes is None:
             self._nodes = [self.node_class(self, number) for number in range(1, self.facts["nodes"] + 1)]
@@ -168,7 +181,7 @@ class Lab:
 
     def up(self, server="mariadb", nodes=3, timing="default", agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
            wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=True,
-           lived_in=False):
+           lived_in=False, witness=False):
         """Makes the lab and, unless told otherwise, waits until all nodes are online with a DC (and a quorum device votes). Returns the Lab.
 
         in_memory: the data disks are files in memory, for tests that measure: three nodes that flush to one disk wait for each other,
@@ -179,6 +192,7 @@ class Lab:
         timing: of resources.TIMINGS, as `systole setup` gives it to a new cluster; fenced: False for its `--fencing none`.
         old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS.
         lived_in: the nodes have the names, the data directory and the option file of lived_in.py, and set_up_application() adds its schema.
+        witness: the last node with Corosync has no server program, data directory or credentials, and configure() gives it the attribute.
         """
         require_root()
         if server not in FLAVOURS:
@@ -193,7 +207,7 @@ class Lab:
         with locked(lock_of("boot"), "another lab that boots"):         # nine servers that begin at once are too much for a small machine
             self.boot(server=server, nodes=nodes, timing=timing, fenced=fenced, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
-                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in)
+                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in, witness=witness)
             if wait and in_cluster:
                 self.wait_online()
         return self
@@ -281,7 +295,18 @@ class Lab:
             install_file("fence_lab", node.upper + "/usr/sbin/fence_lab")
             install_file("init", node.upper + "/usr/lib/systole-lab/init")
             install_file("../writer.py", node.upper + "/usr/lib/systole-lab/writer.py")
-            hide_lower(node.upper + resources.DATADIR)
+            if node.is_witness:
+                self.remove_server(node)
+            else:
+                hide_lower(node.upper + resources.DATADIR)
+
+    def remove_server(self, node):
+        """Takes from a node's layer what only a database node has."""
+        for path in (resources.CREDENTIALS, CLIENT_CNF, resources.LAB_CNF):
+            os.unlink(node.upper + path)
+        for path in {self.flavour.daemon, "/usr/sbin/mariadbd", "/usr/sbin/mysqld", "/usr/bin/mariadb-backup", resources.DATADIR}:
+            os.makedirs(os.path.dirname(node.upper + path), exist_ok=True)
+            os.mknod(node.upper + path, stat.S_IFCHR, 0)        # for an overlay: there is no such file
 
     def wait_online(self, timeout=60):
         """Waits until every node is online and one of them is the DC."""
@@ -401,8 +426,14 @@ class Lab:
         names = [node.name for node in self.members]
         if spec and spec.provider == "systole" and resources.PARAMETERS:
             spec = spec.known_to(self.answering_nodes()[0].run([resources.AGENT, "meta-data"], check=True).stdout)
+        if spec:
+            self.mark_witness(spec.id)
         xml = resources.configuration(spec, names, self.vip, properties, stickiness, self.address, self.fenced)
         self.on_live_node(["cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe"], stdin=xml)
+
+    def mark_witness(self, resource="db"):
+        if self.witness:
+            self.on_live_node(["crm_attribute", "--node", self.witness.name, "--name", f"systole-{resource}-witness", "--update", "true"])
 
     def resource(self, stateful=False, properties=None, stickiness=resources.STICKINESS, **params):
         """The recommended configuration: ocf:systole:mysql with more parameters, or ocf:pacemaker:Stateful."""
@@ -516,7 +547,7 @@ class Lab:
         """Waits until the servers of all nodes (or of `nodes`) have the same position; nobody may be writing."""
         def reached():
             try:
-                positions = {self.node(node).name: self.position(node, socket) for node in nodes or self.nodes}
+                positions = {name: self.position(name, socket) for name in self.database_names(nodes or None)}
             except LabError as failed:
                 return str(failed)
             return True if len(set(positions.values())) == 1 else str(positions)

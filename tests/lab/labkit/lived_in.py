@@ -123,7 +123,7 @@ def contents(lab, node, parts, socket=SOCKET):
 def differences(lab, nodes=None, socket=SOCKET):
     """Returns a sentence for each kind of object that is not as recorded on a node, and one if the growing tables differ between nodes."""
     expected, found = recorded(lab), []
-    names = [lab.node(node).name for node in nodes or lab.nodes]
+    names = lab.database_names(nodes or None)
     for name in names:
         for what, rows in contents(lab, name, expected["parts"], socket).items():
             if rows != (wanted := expected["contents"][what]):

@@ -20,6 +20,7 @@ LOOP_GET_STATUS64 = 0x4C05
 LOOP_INFO64_SIZE = 232
 NO_LOG_FLUSH = 2            # drops what was not synced, as a power cut does
 BINLOGS = "/var/lib/mysql-binlogs"
+STATE_DIR = "/var/lib/systole"
 INSIDE = ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LANG=C.UTF-8"]
 
 
@@ -49,6 +50,8 @@ class Node:
     @property
     def disks(self):
         """Where they are mounted, and the files that they are."""
+        if self.is_witness:
+            return {STATE_DIR: f"{self.lab.disks}/{self.name}.img"}
         names = {self.lab.datadir: "", **({BINLOGS: "-binlogs"} if self.lab.facts.get("binlog_disk") else {})}
         return {mount: f"{self.lab.disks}/{self.name}{name}.img" for mount, name in names.items()}
 
@@ -61,6 +64,11 @@ class Node:
     def is_member(self):
         """It runs Corosync; the others are beside the cluster."""
         return self.number <= self.lab.facts["nodes"] - self.lab.facts.get("outside", 0)
+
+    @property
+    def is_witness(self):
+        """It has no database server. Its disk holds Systole's state."""
+        return bool(self.lab.facts.get("witness")) and self.number == self.lab.facts["nodes"] - self.lab.facts.get("outside", 0)
 
     # Power
 
@@ -134,6 +142,14 @@ class Node:
             self.cgroup.freeze(False)
         if not process.kill(init):
             raise LabError(f"{self.name} is still running 10 s after it was switched off")
+
+    def replace_disks(self):
+        """Gives a node that is off new, empty disks. A witness also loses its CIB, which has a copy of the epoch record."""
+        for path in glob.glob(self.upper + "/var/lib/pacemaker/cib/*") if self.is_witness else []:
+            os.unlink(path)
+        for image in self.disks.values():
+            self.wait_for_disk(image)
+            os.unlink(image)
 
     def drop_unsynced(self, mount):
         """Shuts a disk's file system down without writing: what was not synced is lost."""

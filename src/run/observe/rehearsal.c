@@ -1,4 +1,4 @@
-#include "run/action/rehearsal.h"
+#include "run/observe/rehearsal.h"
 
 #include <sys/statvfs.h>
 
@@ -42,8 +42,9 @@ static int directory_rehearse(const char *directory, struct error *err)
 /* Checks the room for a new binary log, the agent's notes and promise, Corosync's next membership, and Pacemaker's messages. */
 static int disks_rehearse(struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *binlogs = binlogs_directory(ctx);
-	const char *const directories[] = {ctx->config.datadir, binlogs, ctx->run_dir, "/var/lib/corosync", "/dev/shm"};
+	_cleanup_free_ char *binlogs = ctx->witness ? NULL : binlogs_directory(ctx);
+	const char *const directories[] = {ctx->witness ? NULL : ctx->config.datadir, binlogs, ctx->run_dir, "/var/lib/corosync",
+					   "/dev/shm"};
 	for (size_t i = 0; i < ARRAY_LENGTH(directories); i++)
 		if (directory_rehearse(directories[i], err))
 			return -1;
@@ -92,6 +93,8 @@ static int failover_rehearse(struct context *ctx, struct error *err)
 {
 	_cleanup_(facts_clear) struct facts facts = {0};
 	ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
+	if (ctx->witness)
+		return disks_rehearse(ctx, err);
 	credentials_clear(&ctx->credentials);
 	(void)peers_glance(ctx, &facts);
 	return context_read_credentials(ctx, err) || disks_rehearse(ctx, err) || descriptors_rehearse(ctx, err) ||
@@ -120,8 +123,8 @@ char *rehearsal_tend(struct context *ctx, const struct facts *facts)
 	struct proc running;
 	struct error err;
 	uint64_t age_ms;
-	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts->local_role != ROLE_REPLICA || facts->source ||
-	    !facts_receives(facts)) {
+	bool votes = ctx->witness ? facts->promised > 0 : facts->local_role == ROLE_REPLICA && !facts->source && facts_receives(facts);
+	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || !votes) {
 		store_remove(ctx->rehearsal_file);
 		return NULL;
 	}

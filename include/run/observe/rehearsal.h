@@ -1,6 +1,6 @@
 /* rehearsal.h - each replica tries what a failover would need of it, in a detached process. It changes nothing. */
-#ifndef SYSTOLE_RUN_ACTION_REHEARSAL_H
-#define SYSTOLE_RUN_ACTION_REHEARSAL_H
+#ifndef SYSTOLE_RUN_OBSERVE_REHEARSAL_H
+#define SYSTOLE_RUN_OBSERVE_REHEARSAL_H
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
