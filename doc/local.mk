@@ -30,6 +30,7 @@ EXTRA_DIST += \
 	doc/how-to/maintenance.md \
 	doc/how-to/migrate.md \
 	doc/how-to/monitoring.md \
+	doc/how-to/networks.md \
 	doc/how-to/non-voting-replicas.md \
 	doc/how-to/passwords.md \
 	doc/how-to/patching.md \
@@ -47,6 +48,7 @@ EXTRA_DIST += \
 	doc/how-to/uninstall.md \
 	doc/how-to/upgrades.md \
 	doc/how-to/without-fencing.md \
+	doc/how-to/witness.md \
 	doc/index.md \
 	doc/internals/commands.md \
 	doc/internals/deletions.md \

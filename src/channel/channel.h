@@ -21,6 +21,10 @@ int authority(char **args);
 int certify(char **args);
 int inspect(char **args);
 
+/* ports.c: whether a firewall closes a port. */
+int ports_watch(char **args);
+int ports_try(char **args);
+
 /* seal.c */
 int seal(char **args);
 

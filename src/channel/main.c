@@ -12,6 +12,8 @@
  *   channel authority                                       prints the certificate and the key of a new CA
  *   channel certify AUTHORITY NAMES                         prints a server's certificate and key; AUTHORITY: a file with the above
  *   channel inspect CA CERTIFICATE KEY NAME                 prints until when a client that trusts CA takes that server for NAME
+ *   channel watch PORTS                                     prints a line for each packet that arrives for one of them, until its output is deleted
+ *   channel try TARGETS                                     prints for each PROTOCOL/PORT/HOST: open, closed, or the line to expect of its watcher
  *
  * IDENTITY: a file with what the first one printed. PEER: the other's fingerprint. SECONDS: how long the other may take to be there, and what
  * is read from a backup or a backup program may be silent. */
@@ -512,8 +514,9 @@ static const struct {
 	int (*run)(char **args);
 	int count;
 } verbs[] = {
-    {"identity", identity, 0}, {"port", port_print, 0}, {"send", send_copy, 6},	     {"receive", receive_copy, 5}, {"pack", pack, 4},
-    {"unpack", unpack, 3},     {"seal", seal, 2},	{"authority", authority, 0}, {"certify", certify, 2},	   {"inspect", inspect, 4},
+    {"identity", identity, 0}, {"port", port_print, 0}, {"send", send_copy, 6},	   {"receive", receive_copy, 5},
+    {"pack", pack, 4},	       {"unpack", unpack, 3},	{"seal", seal, 2},	   {"authority", authority, 0},
+    {"certify", certify, 2},   {"inspect", inspect, 4}, {"watch", ports_watch, 1}, {"try", ports_try, 1},
 };
 
 int main(int argc, char **argv)

@@ -127,6 +127,10 @@ libsystole_a_SOURCES = \
 	src/cli/setup/installation.h \
 	src/cli/setup/leftovers.c \
 	src/cli/setup/leftovers.h \
+	src/cli/setup/networks.c \
+	src/cli/setup/networks.h \
+	src/cli/setup/ports.c \
+	src/cli/setup/ports.h \
 	src/cli/setup/questions.c \
 	src/cli/setup/questions.h \
 	src/cli/setup/setup.c \
@@ -152,6 +156,8 @@ libsystole_a_SOURCES = \
 	src/cli/term/prompt.h \
 	src/cli/upkeep/certificates.c \
 	src/cli/upkeep/certificates.h \
+	src/cli/upkeep/membership.c \
+	src/cli/upkeep/membership.h \
 	src/cli/upkeep/nodes.c \
 	src/cli/upkeep/passwords.c \
 	src/cli/upkeep/reboot.c \
@@ -161,6 +167,8 @@ libsystole_a_SOURCES = \
 	src/cli/upkeep/restart.h \
 	src/cli/upkeep/server_steps.c \
 	src/cli/upkeep/server_steps.h \
+	src/cli/upkeep/witness.c \
+	src/cli/upkeep/witness.h \
 	src/cli/view/backup_source.c \
 	src/cli/view/backup_source.h \
 	src/cli/view/explain_words.c \
@@ -190,6 +198,7 @@ CLI_SHELL = \
 	src/cli/job/scripts/common.sh \
 	src/cli/job/scripts/installation.sh \
 	src/cli/job/scripts/membership.sh \
+	src/cli/job/scripts/network.sh \
 	src/cli/job/scripts/restore.sh \
 	src/cli/job/scripts/upkeep.sh
 EXTRA_DIST += $(CLI_SHELL)

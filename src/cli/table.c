@@ -13,7 +13,9 @@
 
 #define AT(field) .offset = offsetof(struct request, field)
 #define EXITS_ACTION "0: done. 1: refused, declined or failed."
-#define CREATING "--ssh --nodes --fencing --without-fencing --address --timing --archive --adopt --settings"
+#define CREATING                                                                                                                        \
+	"--ssh --nodes --fencing --without-fencing --address --timing --witness --second-link --replication-network --archive --adopt " \
+	"--settings"
 /* clang-format off */
 #define OPTION_JSON {"--json", AT(json), "Print JSON.", .letter = 'j'}
 #define OPTION_YES {"--yes", AT(yes), "Do not ask for confirmation. Required without a terminal."}
@@ -26,6 +28,7 @@
 #define OPTION_KEYRING(...) {"--keyring FILE", AT(keyring), "Use a copy of this keyring of MySQL, from the node that took the backup.", .excludes = "--empty", __VA_ARGS__}
 #define OPTION_PARAMETERS(...) {"--parameters LIST", AT(parameters), "On a machine outside of the cluster: where the server is, such as 'binary=/opt/mysql/bin/mysqld config=/root/my.cnf'.", __VA_ARGS__}
 #define OPTION_SETTINGS {"--settings CHOICE", AT(settings), "If a node's option files differ from the database's: copy the settings to it, or keep them different.", .choices = "copy keep"}
+#define OPTION_SKIP_PORTS {"--skip-ports", AT(skip_ports), "Do not try the ports between the nodes first."}
 #define OPTION_SSH_USER {"--ssh-user USER", AT(ssh_user), "As --ssh, but log in as USER, who needs sudo without a password."}
 #define OPTIONS_SSH {"--ssh", AT(ssh), "Log in on the other nodes with ssh keys, as root or as an account with sudo."}, OPTION_SSH_USER
 #define OPERAND(name, field) .operand = {name, AT(field)}
@@ -109,10 +112,13 @@ const struct command commands[] = {
 	.options = {{"--apply", AT(apply), "Run the commands. Without this, they are only printed."},
 		    {"--ssh", AT(ssh), "With --apply: prepare the other nodes, copy the credentials file, and make TLS certificates.", .needs = "--apply --dry-run"},
 		    {"--nodes NAMES", AT(answers[SETUP_NODES]), "The nodes, separated by blanks. Needed only if there is no cluster yet."},
+		    {"--witness NODE", AT(answers[SETUP_WITNESS]), "A third machine without a database server, with which two nodes need no fencing. Also for a running pair, or in place of its witness."},
 		    {"--fencing ANSWER", AT(answers[SETUP_FENCING]), "none, watchdog, or a fencing agent with its options: 'fence_ipmilan ip=10.0.1.{1..3} ...'.", .secret = true},
 		    {"--without-fencing", AT(without_fencing), "Use no fencing, even though the cluster has other resources."},
 		    {"--address ADDRESS", AT(answers[SETUP_ADDRESS]), "The virtual IP, such as 10.0.0.50/24, optionally followed by the interface. Or none."},
 		    {"--timing NAME", AT(answers[SETUP_TIMING]), "How soon a silent node is declared dead: default, fast or patient."},
+		    {"--second-link NETWORK", AT(answers[SETUP_SECOND_LINK]), "Give Corosync a second link in this network, such as 10.0.1.0/24. Or list each machine's address."},
+		    {"--replication-network NETWORK", AT(answers[SETUP_REPLICATION]), "Replicate and copy over this network. Or list each database node's address."},
 		    {"--parameters LIST", AT(answers[SETUP_PARAMETERS]), "Further parameters of the resource, as NAME=VALUE, separated by blanks."},
 		    {"--archive ARCHIVE", AT(archive), "Keep nightly backups and binary logs in this shared directory, or in REMOTE:PATH of rclone."},
 		    {"--adopt HOST", AT(host), "Prepare to adopt the database that runs on HOST. No server is stopped or started."},
@@ -120,7 +126,7 @@ const struct command commands[] = {
 		    {"--mask-units", AT(mask_units), "Only stop and mask this node's own database service.", .excludes = CREATING},
 		    {"--save-data RESOURCE", AT(save_data), "With --apply: only move this machine's data and state aside. systole add runs this on a used machine.",
 		     .needs = "--apply", .excludes = CREATING " --mask-units"},
-		    OPTION_SETTINGS, OPTION_SSH_USER, OPTIONS_STEPS,
+		    OPTION_SETTINGS, OPTION_SKIP_PORTS, OPTION_SSH_USER, OPTIONS_STEPS,
 		    {"--yes", AT(yes), "Stop running servers that have data without asking."}},
 	.exits = "0: done, or printed. 1: refused or failed. 2: an answer is invalid.",
 	.example = "systole setup --apply --ssh --nodes \"node1 node2 node3\" --fencing none --address 10.0.0.50/24",
@@ -155,8 +161,11 @@ const struct command commands[] = {
 	.exits = EXITS_ACTION,
 	.example = "systole restart --set sandbox=true", .page = "how-to/restarts.md"},
     {"add", "NODE --ssh", "add a node, or replace a destroyed one of that name", .job = add_command, NEEDS_NODE,
-	.more = "The node is always provisioned. Data and state that the machine has from earlier use are saved first.",
-	.options = {OPTION_SETTINGS, OPTIONS_SSH, OPTIONS_PLAN},
+	.more = "The node is always provisioned. Data and state that the machine has from earlier use are saved first. "
+		"It gets an address in each network that the other nodes use.",
+	.options = {{"--second-link ADDRESS", AT(answers[SETUP_SECOND_LINK]), "Its address on Corosync's second link, if that is not in the other nodes' network."},
+		    {"--replication-network ADDRESS", AT(answers[SETUP_REPLICATION]), "Its address for replication, if that is not in the other nodes' network."},
+		    OPTION_SETTINGS, OPTION_SKIP_PORTS, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
 	.example = "systole add node4 --ssh", .page = "how-to/add-remove-nodes.md"},
     {"remove", "NODE", "remove a node from the cluster", .job = remove_command, NEEDS_NODE,

@@ -82,6 +82,7 @@ libcore_a_SOURCES = \
 	include/core/setup/setup_answers.h \
 	include/core/setup/setup_braces.h \
 	include/core/setup/setup_fencing.h \
+	include/core/setup/setup_networks.h \
 	include/core/setup/setup_words.h \
 	include/core/setup/timing.h \
 	src/core/action/decide_demote.c \
@@ -171,5 +172,6 @@ libcore_a_SOURCES = \
 	src/core/setup/setup_answers.c \
 	src/core/setup/setup_braces.c \
 	src/core/setup/setup_fencing.c \
+	src/core/setup/setup_networks.c \
 	src/core/setup/setup_words.c \
 	src/core/setup/timing.c

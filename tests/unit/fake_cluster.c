@@ -25,7 +25,7 @@
 #define TEXT_MAX (1 << 16)
 #define READ_ONLY_CALLS                                                                                                         \
 	"true systole_has file_print files_require path_print options_check reboot_check copy_fits check_run cluster_joinable " \
-	"schemas_served "                                                                                                       \
+	"schemas_served ports_watch ports_try ports_collect address_find network_of "                                           \
 	"credentials_compare certificate_option installation_configured installations_running user_command_wait"
 
 extern const char remote_scripts[];
@@ -45,6 +45,11 @@ static bool is_online(int node)
 	return !(node == 3 && is("offline")) && !(node == 2 && (is("no-primary") || (is("dies") && down)));
 }
 
+static bool is_witness(int node)
+{
+	return node == 3 && is("witness");
+}
+
 static const char *record_text(void)
 {
 	static char text[64];
@@ -54,7 +59,11 @@ static const char *record_text(void)
 
 static const char *node_state_word(int node)
 {
-	return node == down ? "" : node == primary ? "primary" : node == 3 && is("diverged") ? "diverged" : "replica";
+	return node == down		     ? ""
+	       : node == primary	     ? "primary"
+	       : is_witness(node)	     ? "witness"
+	       : node == 3 && is("diverged") ? "diverged"
+					     : "replica";
 }
 
 int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
@@ -66,10 +75,10 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 	    "<nvpair name='maintenance-mode' value='%d'/><nvpair name='systole-db' value='%s'/></cluster_property_set></crm_config><nodes>",
 	    is("maintenance"), record_text());
 	for (int node = 1; node <= node_count; node++)
-		strbuf_addf(
-		    &xml,
-		    "<node id='%d' uname='node%d'><instance_attributes><nvpair name='standby' value='%d'/></instance_attributes></node>",
-		    node, node, node == 3 && is("standby"));
+		strbuf_addf(&xml,
+			    "<node id='%d' uname='node%d'><instance_attributes><nvpair name='standby' value='%d'/>"
+			    "<nvpair name='systole-db-witness' value='%d'/></instance_attributes></node>",
+			    node, node, node == 3 && is("standby"), is_witness(node));
 	strbuf_addf(
 	    &xml,
 	    "</nodes><resources><clone id='db-clone'><primitive id=\"db\" class='ocf' provider='systole' type='mysql'>"
@@ -106,9 +115,13 @@ int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_
 		if (is_online(node) && node != down)
 			ret->items[ret->count++] = (struct attr_value){
 			    str_printf("node%d", node),
-			    str_printf("v=1 role=%s epoch=%d promised=5 address=node%d port=3306 server_id=%d series=1011 data=yes "
-				       "flavour=mariadb record=%s",
-				       node == primary ? "primary" : "replica", node == primary ? 5 : 0, node, node, record_text())};
+			    str_printf("v=1 role=%s epoch=%d promised=5 address=%s%d port=3306 server_id=%d series=1011 data=yes "
+				       "flavour=mariadb record=%s%s",
+				       node == primary	  ? "primary"
+				       : is_witness(node) ? "witness"
+							  : "replica",
+				       node == primary ? 5 : 0, is("networks") ? "10.0.1.1" : "node", node, node, record_text(),
+				       is("witness") ? " voters=node1,node2,witness:node3" : "")};
 	return 0;
 }
 
@@ -163,6 +176,19 @@ static const char *login_error(const char *arguments)
 			     : NULL;
 }
 
+/* Answers ports_try. In the situation "firewall", node2 drops TCP 2224 and rejects all else but TCP 3306. */
+static char *ports_answer(const char *call)
+{
+	_cleanup_(words_clear) struct words words = {0};
+	struct strbuf out = {0};
+	(void)words_split(call, " ;", &words, NULL);
+	for (char *rest = NULL, *target = strtok_r(words.items[2], " ", &rest); target; target = strtok_r(NULL, " ", &rest)) {
+		bool guarded = is("firewall") && strstr(target, "/node2") && !str_starts(target, "tcp/3306");
+		strbuf_addf(&out, "%s=%s\n", target, !guarded ? "arrives" : str_starts(target, "tcp/2224") ? "closed" : "vanishes");
+	}
+	return strbuf_take(&out);
+}
+
 /* Answers the call at the end of a script. Returns its error, or NULL. */
 static const char *script_answer(const char *arguments, const char *script, char **ret_output)
 {
@@ -173,7 +199,13 @@ static const char *script_answer(const char *arguments, const char *script, char
 		return "no such function";
 	if (!str_in_list(READ_ONLY_CALLS, name))
 		change_note();
-	if (str_starts(name, "installation"))
+	_cleanup_free_ char *ports = str_equal(name, "ports_try") ? ports_answer(call) : NULL,
+			    *address = str_printf("10.0.1.1%c", strstr(arguments, "node") ? strstr(arguments, "node")[4] : '1');
+	if (ports || str_equal(name, "ports_collect"))
+		output = ports ? ports : is("old-channel") ? "" : "arrives complete ";
+	else if (str_in_list("address_find network_of", name))
+		output = str_equal(name, "network_of") ? "10.0.1.12/24" : address;
+	else if (str_starts(name, "installation"))
 		output = strstr(name, "running") ? "complete=1\n" : "\ninstallation=1\ndatadir=/var/lib/mysql\ncomplete=1\n";
 	else if (str_equal(name, "check_run"))
 		output = strstr(call, "--json") ? "0\n{}\n"
@@ -218,7 +250,12 @@ int __wrap_proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int
 int __wrap_file_read(const char *path, size_t max, char **ret_text, struct error *err)
 {
 	bool exists = strstr(path, "corosync.conf") && !is("no-cluster");
-	*ret_text = str_dup(exists ? "ring0_addr: node1\nring0_addr: node2\nring0_addr: node3\n# ring0_addr: node9\n" : NULL);
+	struct strbuf text = {0};
+	for (int node = 1; exists && node <= (is("pair") ? 2 : 3); node++) {
+		strbuf_addf(&text, "node {\nring0_addr: node%d\n# ring0_addr: node9\n", node);
+		strbuf_addf(&text, "%sring1_addr: 10.0.1.1%d\n}\n", is("networks") ? "" : "# ", node);
+	}
+	*ret_text = text.text;
 	return 0;
 }
 

@@ -3,6 +3,7 @@
 
 #include "core/setup/setup.h"
 #include "core/setup/setup_answers.h"
+#include "core/setup/setup_networks.h"
 #include "core/setup/setup_words.h"
 #include "unit.h"
 
@@ -137,6 +138,20 @@ static const struct {
     {SETUP_ADDRESS, "fe80::50/64", "is on every interface"},
     {SETUP_ADDRESS, "10.0.0.50/24 eth0 eth1", "at most an interface"},
     {SETUP_ADDRESS, "10.0.0.50/24 nic=eth0", "not the name of a network interface"},
+    {SETUP_WITNESS, "node4", "three or more need none"},
+    {SETUP_WITNESS, "node3 node4", "name one machine"},
+    {SETUP_WITNESS, "$(reboot)", "is not a valid node name"},
+    {SETUP_SECOND_LINK, "", "or 3 addresses"},
+    {SETUP_SECOND_LINK, "10.0.1.11 10.0.1.12", "or 3 addresses"},
+    {SETUP_SECOND_LINK, "10.0.1.0", "a network such as"},
+    {SETUP_SECOND_LINK, "10.0.1.0/33", "is not a network"},
+    {SETUP_SECOND_LINK, "10.0.1.{11..12}", "one value for each of the 3"},
+    {SETUP_SECOND_LINK, "10.0.1.{11..13}/24", "without a prefix length"},
+    {SETUP_REPLICATION, "10.0.1.11 10.0.1.12 10.0.1.11", "named twice"},
+    {SETUP_REPLICATION, "a b 10.0.1.300", "neither an address nor a host name"},
+    {SETUP_REPLICATION, "a b c:3306", "neither an address nor a host name"},
+    {SETUP_REPLICATION, "a b 'c<d'", "neither an address nor a host name"},
+    {SETUP_REPLICATION, "a b 127.0.0.1", "no other machine reaches"},
     {SETUP_PARAMETERS, "datadri=/srv/mysql", "the agent has no such parameter"},
     {SETUP_PARAMETERS, "datadir", "the agent has no such parameter"},
     {SETUP_PARAMETERS, "datadir=srv/mysql", "datadir"},
@@ -382,6 +397,94 @@ TEST(a_way_to_fence_that_is_unsafe_here_is_refused)
 	}
 }
 
+TEST(further_networks_are_taken_as_people_type_them)
+{
+	static const char *const typed[] = {"10.0.1.11 10.0.1.12 10.0.1.13", " 10.0.1.11, 10.0.1.12;10.0.1.13\r\n", "10.0.1.{11..13}",
+					    "10.0.1.{11,12,13}"};
+	for (size_t i = 0; i < 2 * ARRAY_LENGTH(typed); i++) {
+		struct setup setup = answered(NODES, "none", "none");
+		assert_int_equal(setup_take(&setup, SETUP_SECOND_LINK, typed[i / 2], NULL), 0);
+		assert_int_equal(setup_take(&setup, SETUP_REPLICATION, typed[i / 2], NULL), 0);
+		_cleanup_free_ char *commands = commands_of(&setup, &(struct setup_way){.cib = i % 2 ? NO_CIB : NULL, .file = "f"});
+		has(commands, i % 2 ? "pcs cluster link add node1=10.0.1.11 node2=10.0.1.12 node3=10.0.1.13\n"
+				    : "setup systole node1 addr=node1 addr=10.0.1.11 node2 addr=node2 addr=10.0.1.12 node3 ");
+		has(commands, "value=\"node2\"/></rule><nvpair id=\"db-replication-node2-address\" name=\"replication_address\" "
+			      "value=\"10.0.1.12\"/>");
+	}
+}
+
+TEST(a_node_of_corosync_is_found_by_its_name_or_first_address)
+{
+	static const char text[] =
+	    "totem {\n cluster_name: b\n interface {\n linknumber: 1\n }\n}\nnodelist {\n"
+	    "  node {\n ring1_addr: 10.0.1.1\n ring0_addr: a\n }\n"
+	    "  node {\r\n\tring0_addr: 10.0.0.2\r\n\tname: b\r\n\t# ring1_addr: 10.0.1.9\r\n\tring2_addr: fd00::2\r\n}\n}\n";
+	static const struct {
+		const char *node;
+		unsigned int link;
+		const char *address;
+	} rows[] = {{"a", 1, "10.0.1.1"}, {"b", 0, "10.0.0.2"}, {"b", 1, NULL}, {"b", 2, "fd00::2"}, {"c", 0, NULL}};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *found = corosync_link_address(text, rows[i].node, rows[i].link);
+		if (!str_equal(found, rows[i].address))
+			fail_msg("link %u of %s: %s", rows[i].link, rows[i].node, found);
+	}
+}
+
+TEST(random_addresses_give_a_plain_word_for_each_machine_or_a_sentence)
+{
+	static const char *const parts[] = {"{",  "}", ",",   " ", "10.0.1.", "1",  "{1..3}",		"/",
+					    "24", "a", "b c", "'", "<",	      "::", "\nring0_addr: a\n"};
+	unsigned int seed = 1230, taken = 0;
+	for (int round = 0; round < 50000; round++) {
+		_cleanup_(words_clear) struct words addresses = {0};
+		_cleanup_strbuf_ struct strbuf text = {0};
+		struct error err = {0};
+		for (int n = 1 + rand_r(&seed) % 6; n; n--)
+			strbuf_add(&text, parts[(size_t)rand_r(&seed) % ARRAY_LENGTH(parts)]);
+		free(corosync_link_address(text.text, "a", 0));
+		assert_true(addresses_parse(text.text, 3, &addresses, &err) ? *err.sentence != '\0' : addresses.count == 3);
+		for (size_t i = 0; i < addresses.count; i++)
+			assert_true(*addresses.items[i] && !strpbrk(addresses.items[i], " '<{},\n"));
+		taken += addresses.count > 0;
+	}
+	assert_true(taken > 500);
+}
+
+static char *with_witness(const char *nodes, const char *fencing, const struct setup_way *way)
+{
+	struct setup setup = {0};
+	struct error err = {0};
+	if (setup_take(&setup, SETUP_NODES, nodes, &err) || setup_take(&setup, SETUP_WITNESS, " w\n", &err) ||
+	    setup_take(&setup, SETUP_FENCING, fencing, &err) || setup_take(&setup, SETUP_PARAMETERS, "old_primary=a", &err)) {
+		setup_clear(&setup);
+		return str_dup(err.sentence);
+	}
+	return commands_of(&setup, way);
+}
+
+TEST(a_witness_is_a_member_that_is_marked_before_the_database_exists)
+{
+	const struct setup_way bare = {.file = "f"};
+	_cleanup_free_ char *made = with_witness("a b", "none", &bare), *listed = with_witness("a w b", "none", &bare),
+			    *crmsh = with_witness("a b w", "none", &(struct setup_way){.crmsh = true, .cib = NO_CIB}),
+			    *fenced = with_witness("a b", "fence_ipmilan ip=10.0.0.{1..3} watchdog", &bare),
+			    *unfenced = with_witness("a b", "fence_ipmilan ip=10.0.0.{1,2}", &bare),
+			    *lone = with_witness("a w", "none", &bare);
+	assert_string_equal(made, listed);
+	has(made, "pcs cluster setup systole a b w totem");
+	has(made, "crm_attribute --node w --name systole-db-witness --update true\npcs cluster cib f\n");
+	has(crmsh, "systole-db-witness --update true\ncrm configure");
+	has(made, "systole-adopt-db-on-b");
+	lacks(made, "systole-adopt-db-on-w");
+	has(made, "systole-witness-db-on-w");
+	has(fenced, "fence-w fence_ipmilan ip=10.0.0.3 pcmk_host_list=w\n");
+	has(fenced, "level add 2 w watchdog");
+	lacks(fenced, "pcmk_delay_base");
+	has(unfenced, "each of the 3 nodes");
+	has(lone, "must be a third machine");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -406,6 +509,10 @@ int main(void)
 	    cmocka_unit_test(only_a_new_cluster_gets_a_timing),
 	    cmocka_unit_test(a_watchdog_is_alone_or_behind_a_device),
 	    cmocka_unit_test(a_way_to_fence_that_is_unsafe_here_is_refused),
+	    cmocka_unit_test(further_networks_are_taken_as_people_type_them),
+	    cmocka_unit_test(a_node_of_corosync_is_found_by_its_name_or_first_address),
+	    cmocka_unit_test(random_addresses_give_a_plain_word_for_each_machine_or_a_sentence),
+	    cmocka_unit_test(a_witness_is_a_member_that_is_marked_before_the_database_exists),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -15,4 +15,9 @@ void adopt_ban(const char *name, const char *clone, const char *node, struct wor
 /* The caller frees. */
 char *adopt_ban_id(const char *name, const char *node);
 
+/* The id of the ban that keeps the database off a witness until it can vote. Its arguments: the resource, and the node. */
+#define WITNESS_BAN_ID "systole-witness-%s-on-%s"
+/* Appends that ban. While it lasts, the two database nodes are the only voters. */
+void witness_ban(const char *name, const char *clone, const char *node, struct words *out);
+
 #endif

@@ -11,9 +11,12 @@
 /* What nobody but the administrator knows, in the order in which it is asked for. */
 enum setup_question {
 	SETUP_NODES,
-	SETUP_FENCING, /* needs the nodes */
+	SETUP_WITNESS, /* needs the nodes */
+	SETUP_FENCING, /* needs both */
 	SETUP_ADDRESS,
 	SETUP_TIMING,
+	SETUP_SECOND_LINK,
+	SETUP_REPLICATION,
 	SETUP_PARAMETERS,
 	SETUP_QUESTIONS
 };
@@ -46,7 +49,10 @@ enum setup_fencing {
 };
 
 struct setup {
-	struct words nodes;
+	struct words nodes;	  /* that run a database server */
+	char *witness;		  /* NULL: none */
+	struct words second_link; /* of Corosync: an address for each of setup_members(), or none */
+	struct words replication; /* an address for each of the nodes, or none */
 	enum setup_fencing fencing;
 	struct words *devices; /* each: name, agent, options */
 	size_t device_count;
@@ -58,6 +64,12 @@ struct setup {
 	struct words parameters; /* beside those that are recommended */
 };
 
+/* The node attribute of a witness. Its argument is the resource. */
+#define WITNESS_ATTRIBUTE "systole-%s-witness"
+
+/* Returns all machines of the cluster: the nodes, and then the witness. The caller clears. */
+struct words setup_members(const struct setup *setup);
+
 struct command_line {
 	struct words words;
 	char *input;  /* its standard input; NULL: none */
@@ -66,7 +78,7 @@ struct command_line {
 struct command_lines {
 	struct command_line *items;
 	size_t count;
-	size_t creating; /* so many of the first ones create the cluster */
+	size_t creating; /* so many of the first ones create the cluster, or prepare its nodes */
 };
 struct setup_way {
 	bool crmsh;	  /* and not pcs */

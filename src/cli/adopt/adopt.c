@@ -9,6 +9,7 @@
 #include "cli/adopt/follow.h"
 #include "cli/adopt/machine.h"
 #include "cli/adopt/survey.h"
+#include "cli/job/local_node.h"
 #include "cli/query/gather.h"
 #include "cli/term/prompt.h"
 #include "core/setup/adopt.h"
@@ -37,6 +38,8 @@ static int request_check(struct job *job)
 				job->database->name);
 	if (!job->database->adopting && !request->back && !request->finish)
 		return job_fail(job, "the switchover has begun: run this with --finish, or with --back");
+	if (witness_is_here(job->database))
+		return job_fail(job, RUN_ON_DATABASE_NODE);
 	if (!job->overview.quorum)
 		return job_fail(job, "this part of the cluster has no quorum");
 	return 0;

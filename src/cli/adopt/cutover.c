@@ -7,6 +7,7 @@
 #include "cli/job/remote.h"
 #include "cli/job/signals.h"
 #include "cli/upkeep/server_steps.h"
+#include "cli/upkeep/witness.h"
 #include "cli/view/judge.h"
 #include "core/setup/adopt_constraints.h"
 #include "core/setup/setup_words.h"
@@ -326,8 +327,8 @@ static int nodes_settle(const struct job_step *step)
 	return primary ? job_say("%s is the primary.", servers[primary].name) : -1;
 }
 
-/* Makes the old primary a replica, in the cluster or external, waits until it is in sync, and deletes the parameter old_primary. Refuses if
- * it has errant transactions. If its node's server is down, the agent compares the data instead. */
+/* Makes the old primary a replica, in the cluster or external, waits until it is in sync, starts a witness, and deletes the parameter
+ * old_primary. Refuses if it has errant transactions. If its node's server is down, the agent compares the data instead. */
 static int old_join(const struct job_step *step)
 {
 	struct survey *survey = step->data;
@@ -344,7 +345,7 @@ static int old_join(const struct job_step *step)
 	    (old->is_node ? node_adopt(survey, OLD, why_not_in_sync)
 			  : old_attach(survey, primary, survey->seen.address ? survey->seen.address : name)))
 		return -1;
-	return old_primary_store(survey, NULL);
+	return witness_admit(step->job) ? -1 : old_primary_store(survey, NULL);
 }
 
 static char *why_not_fit(const struct job *job, const struct node_view *node)

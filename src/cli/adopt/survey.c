@@ -12,6 +12,7 @@
 #include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
+#include "cli/view/judge.h"
 #include "core/dialect/dialect_text.h"
 #include "core/setup/adopt_constraints.h"
 #include "core/setup/setup_words.h"
@@ -229,10 +230,13 @@ static int config_take(struct survey *survey)
 bool survey_is_pair(const struct survey *survey)
 {
 	const struct database *database = survey->job->database;
-	for (size_t i = 0; database->count == 2 && i < database->count; i++)
-		if (database->nodes[i].not_adopted && hosts_are_same(database->nodes[i].name, survey->config.old_primary.host))
-			return true;
-	return false;
+	size_t servers = 0;
+	bool has_old = false;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		servers += !node_is_witness(node);
+		has_old = has_old || (node->not_adopted && hosts_are_same(node->name, survey->config.old_primary.host));
+	}
+	return servers == 2 && has_old;
 }
 
 static void cluster_look(struct survey *survey)
@@ -249,6 +253,8 @@ static void cluster_look(struct survey *survey)
 	seen->named_by_address = seen->address && hosts_are_same(old, seen->address);
 	(void)server_add(survey, old, survey->config.old_primary.port);
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
+		if (node_is_witness(node))
+			continue;
 		size_t number = server_add(survey, node->name, survey->config.port);
 		struct adopt_server *server = &seen->servers[number];
 		str_set(&server->name, node->name);

@@ -23,7 +23,7 @@ int survey_take(struct survey *survey);
 int survey_connect(struct survey *survey, size_t number);
 /* Returns the index of the server with that name, or 0, the old primary's, if there is none. */
 size_t survey_number(const struct survey *survey, const char *node);
-/* Returns whether the cluster has two nodes, of which one still runs the old primary. */
+/* Returns whether the cluster has two database nodes, of which one still runs the old primary. */
 bool survey_is_pair(const struct survey *survey);
 /* Prints the obstacles to that stage of the adoption, and the warnings. Fails if an obstacle blocks it. */
 int survey_judge(struct survey *survey, enum adopt_stage stage);

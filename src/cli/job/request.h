@@ -17,7 +17,7 @@ struct request {
 	bool whole_node, reboot, force, options_only;
 	bool latest, cluster, empty, verify, scheduled, if_due, take_over;
 	bool finish, back, lost, describe_node;
-	bool apply, crmsh, mask_units, without_fencing;
+	bool apply, crmsh, mask_units, without_fencing, skip_ports;
 };
 
 #define NO_RESOURCE "This cluster has no resource of type ocf:systole:mysql. To make one:\n    systole setup\n"

@@ -5,6 +5,7 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/secret.h"
+#include "cli/setup/networks.h"
 #include "cli/setup/setup_certificates.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/setup/setup_wait.h"
@@ -65,9 +66,11 @@ struct first_certificates {
 static int certificates_make(const struct job_step *step)
 {
 	const struct first_certificates *work = step->data;
-	for (char **node = work->setup->nodes.items; *node; node++) {
-		_cleanup_free_ char *names = str_printf("%s %s", *node, OR_EMPTY(work->setup->ip));
-		if (certificate_make(*node, names, work->authority, &step->job->err))
+	const struct setup *setup = work->setup;
+	for (size_t i = 0; i < setup->nodes.count; i++) {
+		const char *node = setup->nodes.items[i], *address = setup->replication.count ? setup->replication.items[i] : node;
+		_cleanup_free_ char *names = str_printf("%s %s %s", address, str_equal(address, node) ? "" : node, OR_EMPTY(setup->ip));
+		if (certificate_make(node, names, work->authority, &step->job->err))
 			return -1;
 	}
 	return 0;
@@ -116,21 +119,26 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 	way.file = PREPARED;
 	way.hide = true;
 	if (setup_commands(setup, &way, &lines, &job->err) || devices_check(setup, &job->err) || credentials_compare(setup, &job->err) ||
-	    outage_announce(job, setup))
+	    setup_ports_check(job, setup, &way, config.port) || outage_announce(job, setup))
 		return -1;
 	const struct command_line *last = lines.items + lines.count - 1;
 	struct line_range create = {setup, lines.items, lines.items + lines.creating}, prepare = {setup, create.end, last},
 			  load = {setup, last, last + 1};
 	struct first_certificates certificates = {setup, &authority};
+	const char *all = setup->witness ? " on the database nodes" : " on all nodes";
 	job_leaves(job, "No database server was touched. " JOB_AGAIN);
 	site_options_add(job, &site);
-	job_add(job, credentials_distribute, setup, NULL, "Write the credentials file%s", ssh ? " on all nodes" : "");
+	job_add(job, credentials_distribute, setup, NULL, "Write the credentials file%s", ssh ? all : "");
 	if (ssh && !way.cib)
 		job_add(job, pcs_prepare, setup, NULL, "Prepare the nodes for pcs");
 	if (verifies)
-		job_add(job, certificates_make, &certificates, NULL, "Make TLS certificates in " CERTIFICATES_DIRECTORY " on all nodes");
-	if (!way.cib)
-		job_add(job, lines_run, &create, NULL, "Create the cluster, and start it");
+		job_add(job, certificates_make, &certificates, NULL, "Make TLS certificates in " CERTIFICATES_DIRECTORY "%s", all);
+	if (lines.creating)
+		job_add(job, lines_run, &create, NULL, "%s",
+			!way.cib		   ? "Create the cluster, and start it"
+			: !setup->witness	   ? "Add the second link"
+			: setup->second_link.count ? "Add the second link, and mark the witness"
+						   : "Mark the witness");
 	if (!way.crmsh)
 		job_add(job, configuration_prepare, &prepare, NULL, "Prepare Pacemaker's configuration");
 	if (!adopts) {

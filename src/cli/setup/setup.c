@@ -10,13 +10,16 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
+#include "cli/query/gather.h"
 #include "cli/rules/rules.h"
 #include "cli/setup/apply.h"
 #include "cli/setup/leftovers.h"
+#include "cli/setup/networks.h"
 #include "cli/setup/questions.h"
 #include "cli/setup/setup_existing.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/term/fold.h"
+#include "cli/upkeep/witness.h"
 #include "cli/view/finding.h"
 #include "core/config/totem.h"
 #include "core/setup/setup_answers.h"
@@ -69,6 +72,8 @@ static int cluster_read(struct job *job, struct setup *setup, struct setup_way *
 	way->cib = job->overview.cib;
 	(void)rules_check(&(struct rules_texts){.wants_fencing = true}, &job->overview, missing_device_note, &lacks_device);
 	setup->fencing = lacks_device ? FENCING_UNKNOWN : FENCING_THERE;
+	if (job->overview.count && job->request->answers[SETUP_WITNESS])
+		job_advise(job, "To give this database a witness, leave out the options that describe a new one.");
 	return setup_commands(setup, way, &lines, &job->err);
 }
 
@@ -145,6 +150,22 @@ static int archive_take(struct job *job, struct setup *setup)
 	return 0;
 }
 
+/* Finds the machines' addresses in the further networks. A cluster that has a second link keeps it. */
+static int networks_take(struct job *job, struct setup *setup, const struct setup_way *way)
+{
+	_cleanup_free_ char *corosync = NULL;
+	if (setup->replication.count && words_find(&setup->parameters, "replication_address="))
+		return job_fail(job, "--replication-network and the parameter replication_address do not go together");
+	if (way->cib && setup->second_link.count && file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err))
+		return -1;
+	_cleanup_free_ char *second = corosync_value(corosync, "ring1_addr");
+	if (second) {
+		fputs("This cluster has a second link, which stays as it is.\n", stderr);
+		words_clear(&setup->second_link);
+	}
+	return setup_addresses_find(job, setup);
+}
+
 static int commands_print(struct job *job, const struct setup *setup, const struct setup_way *way)
 {
 	_cleanup_(command_lines_clear) struct command_lines lines = {0};
@@ -187,6 +208,17 @@ static int machine_prepare(struct job *job, struct setup *setup)
 	return job->request->apply ? job_run(job) : 0;
 }
 
+/* Returns whether the request names a witness for a database that exists, and describes no new one. */
+static bool is_for_running_pair(const struct request *request)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	const char *const *answers = request->answers;
+	if (!answers[SETUP_WITNESS] || answers[SETUP_ADDRESS] || answers[SETUP_TIMING] || answers[SETUP_PARAMETERS] ||
+	    answers[SETUP_NODES] || request->host || request->archive || request->crmsh)
+		return false;
+	return overview_gather(NULL, &overview, &(struct error){0}) == 0 && overview.count;
+}
+
 int setup_command(struct job *job)
 {
 	_cleanup_(setup_clear) struct setup setup = {0};
@@ -196,12 +228,14 @@ int setup_command(struct job *job)
 	job->errors = stderr;
 	if (request->mask_units || request->save_data)
 		return machine_prepare(job, &setup);
-	if (setup_begin(job, &setup, &way) || answers_take(job, &setup, SETUP_NODES, SETUP_NODES) ||
+	if (is_for_running_pair(request))
+		return witness_command(job);
+	if (setup_begin(job, &setup, &way) || answers_take(job, &setup, SETUP_NODES, SETUP_WITNESS) ||
 	    machines_check(&setup, !way.cib, &job->err) || answers_take(job, &setup, SETUP_FENCING, SETUP_PARAMETERS))
 		return -1;
 	if ((request->host && adoption_take(job, &setup)) || (request->archive && archive_take(job, &setup)))
 		return job_misused(job);
-	if (existing_find(&setup, &existing, &job->err))
+	if (networks_take(job, &setup, &way) || existing_find(&setup, &existing, &job->err))
 		return -1;
 	_cleanup_free_ char *meaning = setup_meaning(&setup);
 	for (char *rest = NULL, *line = strtok_r(meaning, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {

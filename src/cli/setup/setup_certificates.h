@@ -10,6 +10,7 @@ struct authority {
 	const struct config *config; /* the caller's */
 	char *trusted;		     /* the text of ca.pem; NULL: there is no CA yet */
 	char *secret;		     /* certificate and key of the cluster's own CA; NULL: none, or the CA is the administrator's */
+	const char *new_address;     /* the replication address of the one node that is being added; else NULL */
 	uint64_t inspected_until_s;  /* see certificate_inspect() */
 };
 

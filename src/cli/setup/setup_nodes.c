@@ -16,35 +16,48 @@
 #define CREDENTIALS_MAX (1 << 16)
 #define NO_CREDENTIALS "[administration]\nuser=systole\npassword=\n\n[replication]\nuser=systole_repl\npassword=\n"
 
-/* Runs the call on this node, and with --ssh on the others, until one fails. It skips the index `except`; SIZE_MAX skips none. */
-static int machines_run(const struct setup *setup, size_t except, const char *const *call, struct error *err)
+/* Runs the call on this machine if it is among them, and with --ssh on the others, until one fails. It skips the index `except`; SIZE_MAX
+ * skips none. */
+static int machines_run(const struct words *machines, size_t except, const char *const *call, struct error *err)
 {
-	for (size_t i = 0; i < setup->nodes.count; i++)
-		if (i != except && remote_is_allowed(setup->nodes.items[i]) && remote_run(setup->nodes.items[i], call, NULL, err))
+	for (size_t i = 0; i < machines->count; i++)
+		if (i != except && remote_is_allowed(machines->items[i]) && remote_run(machines->items[i], call, NULL, err))
 			return -1;
 	return 0;
 }
 
+/* Checks that the witness is another machine than this one, which writes the credentials, and with --ssh that its Systole knows witnesses. */
+static int witness_machine_check(const char *witness, struct error *err)
+{
+	if (node_is_here(witness))
+		return error_set(err, OCF_ERR_ARGS, "%s is to be the witness: run this on a database node", witness);
+	return remote_is_allowed(witness) ? remote_run(witness, WORDS("systole_has", "--witness", "setup"), NULL, err) : 0;
+}
+
 int machines_check(const struct setup *setup, bool bare, struct error *err)
 {
-	_cleanup_free_ char *names = words_joined(&setup->nodes);
-	for (char **node = setup->nodes.items; *node; node++)
+	_cleanup_(words_clear) struct words members = setup_members(setup);
+	_cleanup_free_ char *names = words_joined(&members);
+	if (setup->witness && witness_machine_check(setup->witness, err))
+		return -1;
+	for (char **node = members.items; *node; node++)
 		if (!node_is_here(*node) && remote_is_allowed(*node) &&
 		    remote_run(*node, WORDS("systole_has", "--mask-units", "setup"), NULL, err))
 			return -1;
-	return bare ? machines_run(setup, SIZE_MAX, WORDS("cluster_joinable", names), err) : 0;
+	return bare ? machines_run(&members, SIZE_MAX, WORDS("cluster_joinable", names), err) : 0;
 }
 
 int devices_check(const struct setup *setup, struct error *err)
 {
+	_cleanup_(words_clear) struct words members = setup_members(setup);
 	for (size_t i = 0; i < setup->device_count; i++) {
 		_cleanup_(secret_free) char *trial = setup_device_trial(&setup->devices[i]);
 		/* A machine often cannot reach its own board, and never has to. */
-		if (trial && machines_run(setup, setup->device_count > 1 ? i : SIZE_MAX, WORDS("eval", ">&2", trial), err))
+		if (trial && machines_run(&members, setup->device_count > 1 ? i : SIZE_MAX, WORDS("eval", ">&2", trial), err))
 			return error_wrap(err, "the fencing device %s (%s) does not work", setup->devices[i].items[0],
 					  setup_device_address(&setup->devices[i]));
 	}
-	return setup->watchdog ? machines_run(setup, SIZE_MAX, WORDS("watchdog_require"), err) : 0;
+	return setup->watchdog ? machines_run(&members, SIZE_MAX, WORDS("watchdog_require"), err) : 0;
 }
 
 int running_servers_print(const struct setup *setup, bool *ret_found, struct error *err)
@@ -75,7 +88,7 @@ int credentials_compare(const struct setup *setup, struct error *err)
 	const char *path = credentials_path(setup);
 	return file_read_secret(path, CREDENTIALS_MAX, &text, err)
 		   ? -1
-		   : machines_run(setup, SIZE_MAX, WORDS("credentials_compare", path, text), err);
+		   : machines_run(&setup->nodes, SIZE_MAX, WORDS("credentials_compare", path, text), err);
 }
 
 /* Prints the commands that copy the credentials file to the other nodes, and waits for Enter. Neither Pacemaker nor pcs carries such files. */
@@ -96,13 +109,14 @@ static int remotes_distribute(const struct setup *setup, struct error *err)
 	_cleanup_(secret_free) char *text = NULL;
 	if (file_read(RCLONE_CONFIG, CREDENTIALS_MAX, &text, err))
 		return -1;
-	return text ? machines_run(setup, SIZE_MAX, WORDS("file_provide", RCLONE_CONFIG, text), err) : 0;
+	return text ? machines_run(&setup->nodes, SIZE_MAX, WORDS("file_provide", RCLONE_CONFIG, text), err) : 0;
 }
 
 int credentials_distribute(const struct job_step *step)
 {
 	struct job *job = step->job;
-	const char *path = credentials_path(step->data);
+	const struct setup *setup = step->data;
+	const char *path = credentials_path(setup);
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
 	_cleanup_(secret_free) char *text = NULL, *filled = NULL, *first = secret_make(), *second = secret_make();
 	if (credentials_compare(step->data, &job->err) || file_read_secret(path, CREDENTIALS_MAX, &text, &job->err))
@@ -119,19 +133,19 @@ int credentials_distribute(const struct job_step *step)
 		return filled ? copies_ask(job, step->data, path) : 0;
 	if (remotes_distribute(step->data, &job->err))
 		return -1;
-	return machines_run(step->data, SIZE_MAX, WORDS("file_put", path, filled ? filled : text), &job->err);
+	return machines_run(&setup->nodes, SIZE_MAX, WORDS("file_put", path, filled ? filled : text), &job->err);
 }
 
 int pcs_prepare(const struct job_step *step)
 {
-	const struct setup *setup = step->data;
+	_cleanup_(words_clear) struct words members = setup_members(step->data);
 	struct error *err = &step->job->err;
 	_cleanup_(secret_free) char *password = secret_make(), *input = str_printf("%s\n", password);
-	if (remote_run_each(&setup->nodes, WORDS("pcsd_prepare", password), err))
+	if (remote_run_each(&members, WORDS("pcsd_prepare", password), err))
 		return -1;
 	for (struct wait wait = {.limit_ms = WAIT_SOON_MS}; wait_more(&wait);) /* pcsd has just been started */
 		if (program_run(
-			&(struct program){.argv = WORDS("pcs", "host", "auth", "-u", "hacluster"), .more = &setup->nodes, .input = input},
+			&(struct program){.argv = WORDS("pcs", "host", "auth", "-u", "hacluster"), .more = &members, .input = input},
 			err) == 0)
 			return 0;
 	return error_wrap(err, "pcs host auth");
@@ -144,5 +158,5 @@ int units_mask(const struct job_step *step)
 	for (char **node = setup->nodes.items; *node; node++)
 		if (!remote_is_allowed(*node))
 			printf("On %s, unless it was done there: %s --apply\n", *node, command);
-	return machines_run(setup, SIZE_MAX, WORDS("eval", command, "--apply >&2"), &step->job->err);
+	return machines_run(&setup->nodes, SIZE_MAX, WORDS("eval", command, "--apply >&2"), &step->job->err);
 }

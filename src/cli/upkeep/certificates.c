@@ -4,7 +4,9 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
+#include "cli/setup/networks.h"
 #include "cli/upkeep/restart.h"
+#include "cli/view/judge.h"
 #include "core/config/certificates.h"
 #include "core/setup/setup_words.h"
 
@@ -18,10 +20,11 @@ static const char *node_address(const struct job *job, const char *name)
 }
 
 /* Returns the names for a node's certificate: its replication address, its name, and the virtual IPs. The caller frees. */
-static char *certificate_names(const struct job *job, const char *node)
+static char *certificate_names(const struct job *job, const char *node, const struct authority *authority)
 {
 	struct strbuf names = {0};
-	strbuf_add(&names, node_address(job, node));
+	_cleanup_free_ char *configured = replication_address_find(job, node);
+	strbuf_add(&names, authority->new_address ? authority->new_address : configured ? configured : node_address(job, node));
 	if (!str_equal(names.text, node))
 		strbuf_addf(&names, " %s", node);
 	for (size_t i = 1;; i++) {
@@ -48,13 +51,13 @@ static int authority_check(struct job *job, const struct words *nodes, struct au
 
 static int certificate_renew(const struct job_step *step)
 {
-	_cleanup_free_ char *names = certificate_names(step->job, step->node);
+	_cleanup_free_ char *names = certificate_names(step->job, step->node, step->data);
 	return certificate_make(step->node, names, step->data, &step->job->err);
 }
 
 void certificate_add(struct job *job, const char *node, struct authority *authority)
 {
-	_cleanup_free_ char *own = certificate_names(job, node), *names = certificate_names_join(own, authority->config);
+	_cleanup_free_ char *own = certificate_names(job, node, authority), *names = certificate_names_join(own, authority->config);
 	job_add(job, certificate_renew, authority, node, "Make a certificate on %s, for: %s", node, names);
 }
 
@@ -121,7 +124,7 @@ int certificates_command(struct job *job)
 		return -1;
 	bool reloads = config.certificates, verifies = config.tls == TLS_VERIFY;
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (node->why_not_allowed && node->stopped)
+		if ((node->why_not_allowed && node->stopped) || node_is_witness(node))
 			continue;
 		words_add_one(&nodes, node->name);
 		reloads = reloads && (!node->published.series || node->published.series >= SERIES_RELOADS);

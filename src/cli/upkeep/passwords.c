@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "cli/job/local_node.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/secret.h"
@@ -145,8 +146,12 @@ int passwords_command(struct job *job)
 	if (job_begin(job, JOB_UPKEEP) ||
 	    sharing_check(job, renewal.path = str_dup(env_get(job->database->parameters, "OCF_RESKEY_credentials"))))
 		return -1;
+	if (witness_is_here(job->database))
+		return job_fail(job, RUN_ON_DATABASE_NODE);
 	renewal.next = str_printf("%s" CREDENTIALS_NEXT, renewal.path);
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
+		if (node_is_witness(node))
+			continue;
 		words_add_one(node->online ? &renewal.nodes : &renewal.absent, node->name);
 		if (node->online && leftover_read(job, &renewal, node->name))
 			return -1;
@@ -160,7 +165,7 @@ int passwords_command(struct job *job)
 	job_add(job, next_file_put, &renewal, NULL, "Give the nodes the new passwords, beside the old ones");
 	job_add(job, accounts_change, NULL, database_primary(job->database)->name, "Change the passwords on the primary");
 	job_add(job, files_replace, &renewal, NULL, "Replace %s on %zu of %zu nodes", renewal.path, renewal.nodes.count,
-		job->database->count);
+		renewal.nodes.count + renewal.absent.count);
 	if (job_run(job))
 		return -1;
 	job_say("Done: the new passwords are in %s.", renewal.path);

@@ -35,18 +35,21 @@ void restart_clear(struct restart *restart)
 }
 
 /* Returns the node's turn in a rolling restart. A replica left down comes first, or else those not in sync; `primary` comes last.
- * TURN_NEVER: the node is banned and stopped, or the request names another. */
+ * TURN_NEVER: the node is banned and stopped, the request names another, or it is a witness whose machine is not meant. */
 static enum turn node_turn(const struct job *job, const struct node_view *node, const char *primary)
 {
 	_cleanup_free_ char *trouble = why_not_in_sync(job, node);
 	const char *down = job->database->restarting_node;
 	if ((node->why_not_allowed && node->stopped) || (job->request->node && !str_equal(node->name, job->request->node)))
 		return TURN_NEVER;
+	const struct request *request = job->request;
+	if (node_is_witness(node) && !request->node && !request->run && !request->reboot && !str_equal(node->name, down))
+		return TURN_NEVER;
 	if (str_equal(node->name, primary))
 		return TURN_PRIMARY;
 	if (down ? str_equal(node->name, down) : trouble && node != database_primary(job->database))
 		return TURN_UNFINISHED;
-	return node->published.role == ROLE_LEAF ? TURN_NON_VOTING : TURN_REPLICA;
+	return node->published.role == ROLE_LEAF || node_is_witness(node) ? TURN_NON_VOTING : TURN_REPLICA;
 }
 
 /* Refuses a node that is offline or in standby, that cannot be reached for --run or --reboot, or whose server would refuse its options. The
@@ -60,7 +63,7 @@ static int node_check(struct job *job, const struct node_view *node)
 	if ((request->run || request->reboot) && remote_run(node->name, WORDS(request->reboot ? "reboot_check" : "true"), NULL, &job->err))
 		return -1;
 	/* The command of --run may be about to change the options, or the server. */
-	if (request->run || !remote_is_allowed(node->name))
+	if (request->run || !remote_is_allowed(node->name) || node_is_witness(node))
 		return 0;
 	return remote_run(node->name, WORDS("options_check", job->database->name, OR_EMPTY(request->set)), NULL, &job->err);
 }
@@ -130,7 +133,7 @@ static void node_steps_add(struct job *job, struct restart *restart, const char 
 		reboot_add(job, node);
 	server_start_add(job, node, &restart->parameters);
 	job_leaves(job, "All servers run. " JOB_AGAIN);
-	if (request->run && database_flavour(job->database) == GTID_FLAVOUR_MARIADB)
+	if (request->run && database_flavour(job->database) == GTID_FLAVOUR_MARIADB && !node_is_witness(database_node(job->database, node)))
 		job_add(job, tables_upgrade, NULL, node, "Run mariadb-upgrade on %s", node);
 }
 

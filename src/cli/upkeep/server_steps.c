@@ -4,6 +4,7 @@
 #include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
+#include "cli/view/judge.h"
 #include "io/clock.h"
 
 #define MONITOR_MS 1000
@@ -30,10 +31,17 @@ static int server_stop(const struct job_step *step)
 								      : job_wait(step->job, step->node, why_not_stopped, WAIT_ACTION_MS);
 }
 
+/* Returns what runs on the node, for a step's text. */
+static const char *instance_noun(const struct job *job, const char *name)
+{
+	const struct node_view *node = database_node(job->database, name);
+	return node && node_is_witness(node) ? "witness" : "server of";
+}
+
 void server_stop_add(struct job *job, const char *node)
 {
 	job_leaves(job, "The server of %s may stay down. " JOB_AGAIN, node);
-	job_add(job, server_stop, NULL, node, "Stop the server of %s", node);
+	job_add(job, server_stop, NULL, node, "Stop the %s %s", instance_noun(job, node), node);
 	job_leaves(job, "The server of %s stays down. " JOB_AGAIN, node);
 }
 
@@ -66,7 +74,7 @@ void server_start_add(struct job *job, const char *node, struct words *parameter
 {
 	job_leaves(job, "%s is not in sync, and `systole` shows why. " JOB_AGAIN "%s", node,
 		   job->request->set ? " To go back, run it without --set." : "");
-	job_add(job, server_start, parameters, node, "Start the server of %s, and wait until it is in sync", node);
+	job_add(job, server_start, parameters, node, "Start the %s %s, and wait until it is in sync", instance_noun(job, node), node);
 }
 
 int node_empty(const struct job_step *step)

@@ -126,7 +126,7 @@ static char *unclean_message(const struct node_view *node)
 static char *witness_message(const struct database *database, const struct node_view *node)
 {
 	if (node->stopped || node->published.role != ROLE_WITNESS)
-		return str_dup("the witness is not running");
+		return str_dup(database->adopting ? "the witness starts when the adoption is finished" : "the witness is not running");
 	if (!str_empty(node->trouble))
 		return str_dup(node->trouble);
 	return database_primary(database) && !record_names_witness(database_record(database), node->name)

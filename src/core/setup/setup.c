@@ -8,6 +8,7 @@
 #include "core/config/metadata.h"
 #include "core/setup/adopt_constraints.h"
 #include "core/setup/setup_fencing.h"
+#include "core/setup/setup_networks.h"
 #include "core/setup/setup_words.h"
 #include "core/setup/timing.h"
 
@@ -257,18 +258,27 @@ static struct words *pcs_new(struct command_lines *lines, const char *file, cons
 	return words;
 }
 
-static void nodes_add(struct words *words, const struct setup *setup)
+struct words setup_members(const struct setup *setup)
 {
-	for (size_t i = 0; i < setup->nodes.count; i++)
-		words_add_one(words, setup->nodes.items[i]);
+	struct words members = {0};
+	words_copy(&members, &setup->nodes, 0);
+	if (setup->witness)
+		words_add_one(&members, setup->witness);
+	return members;
 }
 
 static void cluster_make(const struct setup *setup, struct command_lines *out)
 {
-	nodes_add(line_new(out, "pcs host auth -u hacluster"), setup);
+	_cleanup_(words_clear) struct words members = setup_members(setup);
+	words_copy(line_new(out, "pcs host auth -u hacluster"), &members, 0);
 	out->items[out->count - 1].by_hand = true;
 	struct words *words = line_new(out, "pcs cluster setup systole");
-	nodes_add(words, setup);
+	for (size_t i = 0; i < members.count; i++) {
+		words_add_one(words, members.items[i]);
+		_cleanup_free_ char *links =
+		    setup->second_link.count ? str_printf("addr=%s addr=%s", members.items[i], setup->second_link.items[i]) : str_dup("");
+		words_add(words, links);
+	}
 	_cleanup_free_ char *totem = timing_totem(&timings[setup->timing]);
 	words_add(words, "totem");
 	words_add(words, totem);
@@ -278,6 +288,25 @@ static void cluster_make(const struct setup *setup, struct command_lines *out)
 		line_new(out, "pcs cluster start --all --wait=120");
 	}
 	line_new(out, TIMING_DELAY_COMMAND); /* pcs knows whole seconds only */
+}
+
+/* Creates the cluster, or gives the existing one its second link. The witness is marked before any resource can start there. */
+static void nodes_prepare(const struct setup *setup, const struct setup_way *way, struct command_lines *out)
+{
+	_cleanup_(words_clear) struct words members = setup_members(setup);
+	if (!way->cib)
+		cluster_make(setup, out);
+	struct words *link = way->cib && setup->second_link.count ? line_new(out, "pcs cluster link add") : NULL;
+	for (size_t i = 0; link && i < members.count; i++) {
+		_cleanup_free_ char *word = str_printf("%s=%s", members.items[i], setup->second_link.items[i]);
+		words_add_one(link, word);
+	}
+	if (setup->witness) {
+		_cleanup_free_ char *mark =
+		    str_printf("crm_attribute --node %s --name " WITNESS_ATTRIBUTE " --update true", setup->witness, "db");
+		line_new(out, mark);
+	}
+	out->creating = out->count;
 }
 
 struct operations {
@@ -304,10 +333,11 @@ static const char *device_of(const struct setup *setup, size_t node)
 /* The watchdog is waited for when the device has failed. */
 static void pcs_levels(const struct setup *setup, const char *file, struct command_lines *out)
 {
+	_cleanup_(words_clear) struct words members = setup_members(setup);
 	pcs_new(out, file, "stonith create watchdog fence_watchdog");
-	for (size_t i = 0; i < setup->nodes.count; i++) {
-		_cleanup_free_ char *first = str_printf("stonith level add 1 %s %s", setup->nodes.items[i], device_of(setup, i)),
-				    *second = str_printf("stonith level add 2 %s watchdog", setup->nodes.items[i]);
+	for (size_t i = 0; i < members.count; i++) {
+		_cleanup_free_ char *first = str_printf("stonith level add 1 %s %s", members.items[i], device_of(setup, i)),
+				    *second = str_printf("stonith level add 2 %s watchdog", members.items[i]);
 		pcs_new(out, file, first);
 		pcs_new(out, file, second);
 	}
@@ -315,10 +345,11 @@ static void pcs_levels(const struct setup *setup, const char *file, struct comma
 
 static void crm_levels(const struct setup *setup, struct command_lines *out)
 {
+	_cleanup_(words_clear) struct words members = setup_members(setup);
 	line_new(out, "primitive watchdog stonith:fence_watchdog");
 	struct words *levels = line_new(out, "fencing_topology");
-	for (size_t i = 0; i < setup->nodes.count; i++) {
-		_cleanup_free_ char *text = str_printf("%s: %s watchdog", setup->nodes.items[i], device_of(setup, i));
+	for (size_t i = 0; i < members.count; i++) {
+		_cleanup_free_ char *text = str_printf("%s: %s watchdog", members.items[i], device_of(setup, i));
 		words_add(levels, text);
 	}
 }
@@ -338,28 +369,39 @@ static struct words adoption_constraints(const struct setup *setup)
 	adopt_bars("db", "db-clone", setup->ip ? "vip" : NULL, &all);
 	for (size_t i = 0; i < setup->nodes.count; i++)
 		adopt_ban("db", "db-clone", setup->nodes.items[i], &all);
+	/* A witness votes only once it has seen both database nodes, and one of them may be the old primary. */
+	if (setup->witness)
+		witness_ban("db", "db-clone", setup->witness, &all);
 	return all;
 }
 
-/* The versions of pcs do not agree on how a rule is written. */
-static void pcs_adoption(const struct setup *setup, const char *file, struct command_lines *out)
+/* A line of cibadmin that changes the file. */
+static void cibadmin_new(struct command_lines *lines, const char *file, const char *options, const char *xml)
+{
+	_cleanup_free_ char *variable = str_printf("CIB_file=%s", file);
+	struct words *words = line_new(lines, "env");
+	words_add_one(words, variable);
+	words_add(words, "cibadmin");
+	words_add(words, options);
+	words_add(words, "--xml-text");
+	words_add_one(words, xml);
+}
+
+/* Adds what has rules, as XML. The versions of pcs do not agree on how a rule is written, and have none for parameters. */
+static void pcs_rules(const struct setup *setup, const char *file, struct command_lines *out)
 {
 	_cleanup_(words_clear) struct words constraints = adoption_constraints(setup);
-	_cleanup_free_ char *variable = str_printf("CIB_file=%s", file);
-	for (size_t i = 0; i < constraints.count; i++) {
-		struct words *words = line_new(out, "env");
-		words_add_one(words, variable);
-		words_add(words, "cibadmin --create --scope constraints --xml-text");
-		words_add_one(words, constraints.items[i]);
+	for (size_t i = 0; i < setup->replication.count; i++) {
+		_cleanup_free_ char *xml = replication_address_xml("db", setup->nodes.items[i], setup->replication.items[i]);
+		cibadmin_new(out, file, "--modify --scope resources", xml);
 	}
+	for (size_t i = 0; i < constraints.count; i++)
+		cibadmin_new(out, file, "--create --scope constraints", constraints.items[i]);
 }
 
 static void pcs_commands(const struct setup *setup, const struct setup_way *way, struct command_lines *out)
 {
 	const char *file = way->file;
-	if (!way->cib)
-		cluster_make(setup, out);
-	out->creating = out->count;
 	words_add_one(line_new(out, "pcs cluster cib"), file);
 	for (size_t i = 0; i < setup->device_count; i++)
 		device_add(pcs_new(out, file, "stonith create"), setup, i, 0, way->hide);
@@ -383,7 +425,7 @@ static void pcs_commands(const struct setup *setup, const struct setup_way *way,
 		pcs_new(out, file, "constraint order promote db-clone then start vip symmetrical=false");
 		pcs_new(out, file, "constraint order demote db-clone then stop vip kind=Optional symmetrical=false");
 	}
-	pcs_adoption(setup, file, out);
+	pcs_rules(setup, file, out);
 	struct words *push = line_new(out, "pcs cluster cib-push");
 	words_add_one(push, file);
 	words_add(push, "--config");
@@ -407,6 +449,11 @@ static void crm_commands(const struct setup *setup, const struct setup_way *way,
 		recommended_add(line_new(&lines, "rsc_defaults"), KIND_DEFAULT, "", NULL);
 	struct words *database = line_new(&lines, "primitive db ocf:systole:mysql params");
 	parameters_add(database, setup);
+	for (size_t i = 0; i < setup->replication.count; i++) {
+		_cleanup_free_ char *set = str_printf("params 500: rule 0: #uname eq %s replication_address=%s", setup->nodes.items[i],
+						      setup->replication.items[i]);
+		words_add(database, set);
+	}
 	actions_each(action_add, &(struct operations){database, true, setup->fencing == FENCING_NONE});
 	recommended_add(database, KIND_OPERATION, "op", NULL);
 	recommended_add(line_new(&lines, "clone db-clone db meta promotable=true"), KIND_META, "", NULL);
@@ -449,6 +496,10 @@ int setup_commands(const struct setup *setup, const struct setup_way *way, struc
 			return -1;
 	if (setup_fencing_check(setup, way, err) || (setup->watchdog && setup->device_count && is_free(way->cib, "watchdog", err)))
 		return -1;
+	if (way->crmsh && setup->second_link.count)
+		return error_set(err, OCF_ERR_ARGS,
+				 "only pcs adds a link to a running cluster: see \"A second Corosync link\" in the guide");
+	nodes_prepare(setup, way, &lines);
 	(way->crmsh ? crm_commands : pcs_commands)(setup, way, &lines);
 	*ret = lines;
 	return 0;

@@ -10,11 +10,18 @@
 #include "core/config/config.h"
 #include "core/setup/setup.h"
 #include "core/setup/setup_braces.h"
+#include "core/setup/setup_networks.h"
 #include "core/setup/setup_words.h"
 #include "core/setup/timing.h"
 
+#define WITHOUT_WITNESS "none"
+
 const struct setup_row setup_rows[SETUP_QUESTIONS] = {
     [SETUP_NODES] = {"nodes", "Names of the nodes in the cluster", "node1 node2 node3", true},
+    [SETUP_WITNESS] = {"witness",
+		       "Witness: a small third machine without a database server, with which two nodes need no fencing; \"" WITHOUT_WITNESS
+		       "\" for none",
+		       "node3", false},
     [SETUP_FENCING] = {"fencing",
 		       "Fencing: none, watchdog, or a device's agent and options. Put values that differ between nodes in braces, in the "
 		       "order of the nodes",
@@ -28,11 +35,13 @@ const struct setup_row setup_rows[SETUP_QUESTIONS] = {
 		      "How soon a silent node counts as failed: default (1 s, for servers and virtual machines in one building), fast (0.5 "
 		      "s, for dedicated machines) or patient (5 s, for clouds and machines that are paused at times)",
 		      "patient", false},
+    [SETUP_SECOND_LINK] = {"second-link", "Network of a second Corosync link, or each machine's address in it", "10.0.1.0/24", false},
+    [SETUP_REPLICATION] = {"replication-network", "Network for replication, or each node's address in it", "10.0.1.0/24", false},
     [SETUP_PARAMETERS] = {"parameters", "Further parameters of ocf:systole:mysql", "datadir=/srv/mysql durability=majority", false},
 };
 
-const char setup_fencing_ways[] = "  none      Needs three nodes and no hardware, and has the shortest failover.\n"
-				  "            Not for two nodes, other resources, or a vendor's support.\n"
+const char setup_fencing_ways[] = "  none      Needs three nodes, or two and a witness. Has the shortest failover.\n"
+				  "            Not for other resources, or a vendor's support.\n"
 				  "  watchdog  A lost node resets itself (sbd, /dev/watchdog): 10 s more for a\n"
 				  "            failover. Protects other resources, too. Needs three votes.\n"
 				  "  a device  Switches a lost node off, and the failover waits for its answer.\n"
@@ -81,6 +90,33 @@ static int nodes_take(struct setup *setup, const char *text, struct error *err)
 fail:
 	words_clear(&all);
 	return -1;
+}
+
+/* Takes the witness, which may have been named among the nodes, too. */
+static int witness_take(struct setup *setup, const char *text, struct error *err)
+{
+	_cleanup_(words_clear) struct words typed = {0}, nodes = {0};
+	if (words_split(text, BLANKS ",;", &typed, err))
+		return -1;
+	if (!typed.count || (typed.count == 1 && strcasecmp(typed.items[0], WITHOUT_WITNESS) == 0))
+		return 0;
+	if (typed.count > 1)
+		return error_set(err, OCF_ERR_ARGS, "name one machine, or " WITHOUT_WITNESS);
+	const char *name = typed.items[0];
+	if (node_check(&nodes, name, err))
+		return -1;
+	for (size_t i = 0; i < setup->nodes.count; i++)
+		if (strcasecmp(setup->nodes.items[i], typed.items[0]) == 0)
+			name = setup->nodes.items[i];
+		else
+			words_add_one(&nodes, setup->nodes.items[i]);
+	if (nodes.count != 2)
+		return error_set(err, OCF_ERR_ARGS, "a witness is for two database nodes, and %s",
+				 nodes.count > 2 ? "three or more need none" : "must be a third machine");
+	str_set(&setup->witness, name);
+	words_clear(&setup->nodes);
+	words_copy(&setup->nodes, &nodes, 0);
+	return 0;
 }
 
 static int options_check(const struct words *words, struct error *err)
@@ -143,18 +179,19 @@ static int devices_check(const struct setup *setup, struct error *err)
 /* One device for this node, or for all of them. */
 static void device_make(struct setup *setup, const struct words *typed, size_t node, bool each)
 {
+	_cleanup_(words_clear) struct words members = setup_members(setup);
 	struct words device = {0};
-	_cleanup_free_ char *name = each ? str_printf("fence-%s", setup->nodes.items[node]) : str_dup("fence"), *hosts = NULL;
+	_cleanup_free_ char *name = each ? str_printf("fence-%s", members.items[node]) : str_dup("fence"), *hosts = NULL;
 	words_add_one(&device, name);
 	words_copy(&device, typed, 0);
 	struct strbuf names = {0};
-	for (size_t i = each ? node : 0; i < (each ? node + 1 : setup->nodes.count); i++)
-		strbuf_addf(&names, "%s%s", names.text ? "," : "pcmk_host_list=", setup->nodes.items[i]);
+	for (size_t i = each ? node : 0; i < (each ? node + 1 : members.count); i++)
+		strbuf_addf(&names, "%s%s", names.text ? "," : "pcmk_host_list=", members.items[i]);
 	hosts = strbuf_take(&names);
 	if (!words_find(&device, "pcmk_host_list=") && !words_find(&device, "pcmk_host_map="))
 		words_add_one(&device, hosts);
 	/* Of two that have lost each other, one must be faster. */
-	if (setup->nodes.count == 2 && node == 0 && !words_find(&device, "pcmk_delay_")) {
+	if (members.count == 2 && node == 0 && !words_find(&device, "pcmk_delay_")) {
 		_cleanup_free_ char *delay =
 		    each ? str_dup("pcmk_delay_base=5s") : str_printf("pcmk_delay_base=%s:5s", setup->nodes.items[0]);
 		words_add_one(&device, delay);
@@ -175,9 +212,10 @@ static void devices_clear(struct setup *setup)
 static int devices_make(struct setup *setup, const char *text, struct error *err)
 {
 	bool each = true;
-	for (size_t node = 0; each && node < setup->nodes.count; node++) {
+	size_t count = setup->nodes.count + (setup->witness != NULL);
+	for (size_t node = 0; each && node < count; node++) {
 		_cleanup_(words_clear) struct words typed = {0};
-		if (braces_deal(text, node, setup->nodes.count, &typed, &each, err))
+		if (braces_deal(text, node, count, &typed, &each, err))
 			return -1;
 		if (setup->watchdog)
 			free(typed.items[--typed.count]);
@@ -205,10 +243,11 @@ static int fencing_take(struct setup *setup, const char *text, struct error *err
 		rc = error_set(err, OCF_ERR_ARGS, "name its agent and options, such as: %s", setup_rows[SETUP_FENCING].example);
 	} else if (setup->insists || strcasecmp(word, "none") == 0) {
 		/* Each would take the other for dead. */
-		if (setup->nodes.count == 2)
-			rc = error_set(err, OCF_ERR_ARGS,
-				       "two nodes need fencing: in a network split both would take writes (split brain), and the writes of "
-				       "one would be lost; see \"Two nodes\" in the guide");
+		if (setup->nodes.count == 2 && !setup->witness)
+			rc =
+			    error_set(err, OCF_ERR_ARGS,
+				      "two nodes need fencing, or --witness NODE: in a network split both would take writes (split brain), "
+				      "and the writes of one would be lost; see \"Two nodes\" in the guide");
 		else
 			setup->fencing = FENCING_NONE;
 	} else {
@@ -232,7 +271,7 @@ static int address_check(const struct setup *setup, const char *ip, const char *
 		return error_set(err, OCF_ERR_ARGS, "%s is not the name of a network interface", nic);
 	if (parsed.length == 16 && parsed.bytes[0] == 0xfe && (parsed.bytes[1] & 0xc0) == 0x80 && !nic)
 		return error_set(err, OCF_ERR_ARGS, "%s is on every interface: name an interface after it", ip);
-	if (is_among(&setup->nodes, ip))
+	if (is_among(&setup->nodes, ip) || str_equal(setup->witness, ip))
 		return error_set(err, OCF_ERR_ARGS, "%s is the address of a node: the virtual IP must be an address that no machine has",
 				 ip);
 	return 0;
@@ -304,7 +343,14 @@ int setup_take(struct setup *setup, enum setup_question question, const char *te
 	switch (question) {
 	case SETUP_NODES:
 		words_clear(&setup->nodes);
+		str_set(&setup->witness, NULL);
 		return nodes_take(setup, text, err);
+	case SETUP_WITNESS:
+		return witness_take(setup, text, err);
+	case SETUP_SECOND_LINK:
+		return addresses_parse(text, setup->nodes.count + (setup->witness != NULL), &setup->second_link, err);
+	case SETUP_REPLICATION:
+		return addresses_parse(text, setup->nodes.count, &setup->replication, err);
 	case SETUP_FENCING:
 		return fencing_take(setup, text, err);
 	case SETUP_ADDRESS:
@@ -327,7 +373,13 @@ char *setup_meaning(const struct setup *setup)
 		strbuf_add(&out, "Without fencing, a primary that is cut off acknowledges nothing, and gives up its server and the virtual "
 				 "IP by itself. "
 				 "Other resources have no such protection. See \"Without fencing\" in the guide.\n");
-	if (setup->nodes.count == 2)
+	if (setup->witness)
+		strbuf_addf(
+		    &out,
+		    "The witness %s votes, and has no data. A primary that has lost its replica has the only copy of new writes. See "
+		    "\"A pair with a witness\" in the guide.\n",
+		    setup->witness);
+	else if (setup->nodes.count == 2)
 		strbuf_add(
 		    &out,
 		    "Two nodes: after an outage of both, nothing starts before both are up (wait_for_all), and a primary that has lost "
@@ -338,6 +390,9 @@ char *setup_meaning(const struct setup *setup)
 void setup_clear(struct setup *setup)
 {
 	words_clear(&setup->nodes);
+	str_set(&setup->witness, NULL);
+	words_clear(&setup->second_link);
+	words_clear(&setup->replication);
 	words_clear(&setup->parameters);
 	devices_clear(setup);
 	str_set(&setup->ip, NULL);

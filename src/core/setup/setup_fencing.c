@@ -24,10 +24,10 @@ int setup_fencing_check(const struct setup *setup, const struct setup_way *way, 
 		    err, OCF_ERR_ARGS,
 		    "this cluster has other resources, and without fencing they could run on two nodes at once. Choose watchdog "
 		    "or a device; --" WITHOUT_FENCING " goes on all the same");
-	if (setup->watchdog && setup->nodes.count == 2 && !way->arbiter)
+	if (setup->watchdog && setup->nodes.count == 2 && !setup->witness && !way->arbiter)
 		return error_set(err, OCF_ERR_ARGS,
-				 "a watchdog resets the node that has lost quorum, and that needs three votes. Choose a device, or see \"A "
-				 "quorum device\" in the guide");
+				 "a watchdog resets the node that has lost quorum, and that needs three votes. Choose a device, or add "
+				 "--witness NODE");
 	if (setup->watchdog && way->cib && !has_element(way->cib, " name=\"have-watchdog\"", " value=\"true\"", true))
 		return error_set(err, OCF_ERR_ARGS,
 				 "sbd does not run in this cluster, and enabling it restarts the cluster, so nothing was changed. "

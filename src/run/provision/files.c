@@ -23,9 +23,9 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/provision/aside.h"
-#include "run/provision/scratch_server.h"
 #include "run/provision/copy.h"
 #include "run/provision/donate.h"
+#include "run/provision/scratch_server.h"
 #include "run/server/datadir.h"
 
 enum {
@@ -393,6 +393,15 @@ static int port_choose(uint64_t *ret, struct error *err)
 	return (at = text) && parse_digits(&at, ret) ? 0 : error_set(err, OCF_ERR_GENERIC, "%s finds no free port", CHANNEL_PROGRAM);
 }
 
+/* Adds to the error of a backup's copy where it was to arrive, and what helps if the donor never got through. Returns -1. */
+static int fetch_explain(const struct order *order, const char *donor, struct error *err)
+{
+	_cleanup_free_ char *remedy = str_printf("A firewall may close that port. A backup needs none if you run it on %s", donor);
+	bool unconnected = strstr(err->sentence, "did not connect") || strstr(err->sentence, "does not accept the copy");
+	error_wrap(err, "from %s to port %llu here", donor, (unsigned long long)order->port);
+	return unconnected ? error_remedy(err, remedy) : -1;
+}
+
 struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor, const struct proc_helper *writer, struct error *err)
 {
 	_cleanup_(order_clear) struct order order = {.attempt = attempt_name(), .for_backup = true};
@@ -408,7 +417,7 @@ struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor
 	sql_close(order.lock);
 	order.lock = NULL;
 	if (rc == 0 && receive(ctx, &order, donor->name, writer, err))
-		rc = error_wrap(err, "from %s to port %llu here", donor->name, (unsigned long long)order.port);
+		rc = fetch_explain(&order, donor->name, err);
 	if (rc == 0)
 		rc = answer_wait(ctx, &order, donor->name, "done", END_MS, err);
 	order_withdraw(ctx);

@@ -1,0 +1,202 @@
+#include "cli/upkeep/membership.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/job/secret.h"
+#include "cli/view/fencing.h"
+#include "cli/view/judge.h"
+#include "core/config/totem.h"
+#include "core/facts/witness.h"
+#include "core/setup/setup_answers.h"
+#include "core/setup/setup_words.h"
+#include "io/files.h"
+#include "run/system/corosync.h"
+
+void membership_change_clear(struct membership_change *change)
+{
+	words_clear(&change->others);
+	setup_clear(&change->setup);
+	newcomer_clear(&change->newcomer);
+	config_clear(&change->config);
+	authority_clear(&change->authority);
+	site_options_clear(&change->site);
+	free(change->corosync);
+}
+
+int others_check(struct job *job, struct membership_change *change, const char *leaving)
+{
+	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
+		if (str_equal(node->name, change->name) || str_equal(node->name, leaving) ||
+		    (node->why_not_allowed && (node->stopped || !node->online)))
+			continue;
+		if (job_refuse(job, why_not_in_sync(job, node)))
+			return error_wrap(&job->err, "all other nodes must be in sync, and %s is not", node->name);
+		words_add_one(&change->others, node->name);
+	}
+	_cleanup_free_ char *names = words_joined(&change->others);
+	if (program_run(&(struct program){.argv = WORDS("pcs", "status", "pcsd"), .more = &change->others}, &job->err))
+		return error_wrap(&job->err, "pcs does not reach all nodes (pcs host auth %s)", names);
+	return 0;
+}
+
+int membership_begin(struct job *job, const char *name, struct membership_change *change)
+{
+	*change = (struct membership_change){.name = name, .newcomer.name = name, .authority.config = &change->config};
+	if (job_begin(job, JOB_UPKEEP) || file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &change->corosync, &job->err))
+		return -1;
+	if (!name_is_plain(change->name))
+		return job_fail(job, "name the node, in letters, digits and .-_");
+	if (node_is_here(change->name))
+		return job_fail(job, "%s is this node: run the command on another one", change->name);
+	if (witness_is_here(job->database))
+		return job_fail(job, RUN_ON_DATABASE_NODE);
+	if (job->overview.count > 1)
+		return job_fail(job, "the cluster has several databases: see \"Without the commands\" in the guide");
+	change->listed = corosync_lists(change->corosync, change->name);
+	return config_load(job->database->parameters, &change->config, &job->err);
+}
+
+int instances_set(struct job *job, size_t count)
+{
+	_cleanup_free_ char *now = overview_find(&job->overview, "string(//*[@id='%s']/meta_attributes/nvpair[@name='clone-max']/@value)",
+						 job->database->clone),
+			    *wanted = str_printf("%zu", count);
+	return !now || str_equal(now, wanted) ? 0 : meta_set(job, "clone-max", wanted);
+}
+
+/* Returns NULL once the node is in sync and, unless non-voting, a witness or async, its epoch record has the new voters; else what is awaited. */
+static char *why_not_recorded(const struct job *job, const struct node_view *node)
+{
+	const struct membership_change *change = job->step->data;
+	const struct record *record = &node->published.record;
+	if (job->database->durability == DURABILITY_ASYNC || node->published.role == ROLE_LEAF || node_is_witness(node) ||
+	    (record->mode == RECORD_MAJORITY && record_named_count(record) == record->voters &&
+	     (record_names(record, change->name) || record_names_witness(record, change->name)) == change->votes))
+		return why_not_in_sync(job, node);
+	return str_dup("it has yet to record who votes");
+}
+
+int voters_wait(const struct job_step *step)
+{
+	const struct membership_change *change = step->data;
+	for (size_t i = 0; i < change->others.count; i++)
+		if (job_wait(step->job, change->others.items[i], why_not_recorded, RECORDED_MS))
+			return -1;
+	return 0;
+}
+
+/* Has Pacemaker forget each lost node that corosync.conf lacks, and asks again until it has, because its controller often drops that request.
+ * A new node that got the id or the name of such a one would never join. */
+static int removed_nodes_purge(struct job *job)
+{
+	_cleanup_free_ char *corosync = NULL, *known = NULL;
+	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err))
+		return -1;
+	for (struct wait wait = {.limit_ms = RECORDED_MS, .every_ms = 100}; wait_more(&wait);) {
+		char name[256], state[16], *rest = NULL;
+		bool stale = false;
+		if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
+			return -1;
+		for (char *line = strtok_r(known, "\n", &rest); line && !stale; line = strtok_r(NULL, "\n", &rest))
+			stale =
+			    sscanf(line, "%*s %255s %15s", name, state) == 2 && str_equal(state, "lost") && !corosync_lists(corosync, name);
+		if (!stale || !corosync_lists(corosync, local_node_name())) /* a file without names proves nothing */
+			return 0;
+		if (program_call(WORDS("crm_node", "--force", "--remove", name), &job->err) == 0)
+			job_fail(job, "Pacemaker does not forget the removed node %s", name);
+	}
+	return -1;
+}
+
+bool lacks_fencing(const struct job *job, const char *name)
+{
+	struct node_view node = {.name = (char *)name};
+	xmlXPathContext *xpath = xmlXPathNewContext(job->overview.document);
+	fencing_read(xpath, xmlDocGetRootElement(job->overview.document), &node);
+	xmlXPathFreeContext(xpath);
+	free(node.device);
+	return node.fencing == FENCING_MISSING;
+}
+
+char *own_device_find(const struct job *job, const char *name)
+{
+	return overview_find(
+	    &job->overview, "string(//primitive[@class='stonith'][instance_attributes/nvpair[@name='pcmk_host_list' and @value='%s']]/@id)",
+	    name);
+}
+
+/* Has pcs add the machine to corosync.conf, with its address on each link. */
+static int node_list(const struct newcomer *newcomer, struct error *err)
+{
+	_cleanup_(words_clear) struct words addresses = {0};
+	for (size_t i = 0; i < COROSYNC_LINKS; i++) {
+		_cleanup_free_ char *word = newcomer->links[i] ? str_printf("addr=%s", newcomer->links[i]) : NULL;
+		words_add(&addresses, OR_EMPTY(word));
+	}
+	return program_run(&(struct program){.argv = WORDS("pcs", "cluster", "node", "add", newcomer->name), .more = &addresses}, err);
+}
+
+int machine_join(const struct job_step *step)
+{
+	const struct membership_change *change = step->data;
+	_cleanup_(secret_free) char *packed = NULL;
+	struct error *err = &step->job->err;
+	if (!change->listed)
+		return removed_nodes_purge(step->job) ? -1 : node_list(&change->newcomer, err);
+	return remote_run(change->others.items[0], WORDS("membership_pack"), &packed, err)
+		   ? -1
+		   : remote_run(step->node, WORDS("membership_unpack", packed), NULL, err);
+}
+
+int cluster_start(struct job *job, const char *machine)
+{
+	_cleanup_free_ char *watchdog = overview_find(&job->overview, "string(//nvpair[@name='have-watchdog' and @value='true']/@value)");
+	return watchdog && remote_run(machine, WORDS("systemctl", "enable", "sbd"), NULL, &job->err)
+		   ? -1
+		   : remote_run(machine, WORDS("systemctl", "enable", "--now", "corosync", "pacemaker"), NULL, &job->err);
+}
+
+int instance_start(const struct job_step *step)
+{
+	struct job *job = step->job;
+	struct membership_change *change = step->data;
+	_cleanup_free_ char *ban = str_printf("cli-ban-%s-on-%s", job->database->clone, step->node);
+	if (cluster_start(job, step->node) || instances_set(job, change->others.count + 1) || constraints_delete(job, ban, NULL) ||
+	    job_wait(job, step->node, why_not_in_sync, RECORDED_MS))
+		return -1;
+	change->votes = !database_node(job->database, step->node)->non_voting;
+	return 0;
+}
+
+static char *why_not_left(const struct job *job, const struct node_view *node)
+{
+	return node->online ? why_not_stopped(job, node) : node->unclean ? str_dup("it is lost, and has yet to be fenced") : NULL;
+}
+
+int instance_ban(struct job *job, const char *node)
+{
+	return resource_call(job, job->database->clone, WORDS("--ban", "--node", node, "--quiet"))
+		   ? -1
+		   : job_wait(job, node, why_not_left, WAIT_ACTION_MS);
+}
+
+int machine_remove(const struct job_step *step)
+{
+	const struct membership_change *change = step->data;
+	const struct node_view *node = database_node(step->job->database, step->node);
+	return program_call(corosync_lists(change->corosync, step->node) ? WORDS("pcs", "cluster", "node", "remove", step->node,
+										 node && node->online ? NULL : "--skip-offline", "--force")
+									 : WORDS("crm_node", "--force", "--remove", step->node),
+			    &step->job->err);
+}
+
+int device_delete(const struct job_step *step)
+{
+	return program_call(WORDS("pcs", "stonith", "delete", step->data), &step->job->err);
+}

@@ -1,0 +1,57 @@
+/* membership.h - the checks and steps that adding and removing a node or a witness share. pcs changes the cluster; no data is deleted. */
+#ifndef SYSTOLE_CLI_UPKEEP_MEMBERSHIP_H
+#define SYSTOLE_CLI_UPKEEP_MEMBERSHIP_H
+
+#include "cli/job/job.h"
+#include "cli/job/wait.h"
+#include "cli/setup/networks.h"
+#include "cli/setup/setup_certificates.h"
+#include "cli/setup/site_options.h"
+
+#define RECORDED_MS (3 * WAIT_SOON_MS) /* a change is seen within half a minute, recorded, and then stored by each node */
+
+struct membership_change {
+	const char *name;
+	struct words others; /* that are up, and run the database */
+	struct setup setup;  /* of this one node */
+	struct newcomer newcomer;
+	struct config config;
+	struct authority authority;
+	struct site_options site;
+	char *corosync; /* this node's corosync.conf */
+	bool listed;	/* in that */
+	bool votes;	/* afterwards */
+};
+
+/* Begins the job for a change of the node with that name. Refuses this node itself, and a cluster with several databases. */
+int membership_begin(struct job *job, const char *name, struct membership_change *change);
+void membership_change_clear(struct membership_change *change);
+/* Lists the other nodes in change->others, without banned ones that are stopped or offline, and without `leaving`, which may be NULL. Refuses
+ * unless all listed are in sync and pcs reaches them, because the size of a majority is about to change. */
+int others_check(struct job *job, struct membership_change *change, const char *leaving);
+/* Returns whether fencing is on, and no device could fence a node of that name. */
+bool lacks_fencing(const struct job *job, const char *name);
+/* Returns the fencing device that is for this node only, or NULL. The caller frees. */
+char *own_device_find(const struct job *job, const char *name);
+/* Changes clone-max to that count, if it is set. Otherwise Pacemaker counts by itself. */
+int instances_set(struct job *job, size_t count);
+/* Enables and starts Corosync and Pacemaker on the machine, and sbd if the cluster has a watchdog. */
+int cluster_start(struct job *job, const char *machine);
+/* Bans the database from the node for good, and waits until it has stopped there. */
+int instance_ban(struct job *job, const char *node);
+
+/* Steps. The data of the first four is the change. */
+
+/* Makes the machine a member of Corosync's cluster. One that replaces a listed node gets a copy of the configuration, because pcs would first
+ * have to remove that node, and for a while fewer would vote. */
+int machine_join(const struct job_step *step);
+/* Starts the cluster on the new node, lets the database run there, waits until it is in sync, and sets change->votes. */
+int instance_start(const struct job_step *step);
+/* Waits until the epoch record of each of the other nodes has the new voters. */
+int voters_wait(const struct job_step *step);
+/* Removes the step's node from Corosync and Pacemaker. */
+int machine_remove(const struct job_step *step);
+/* Deletes the fencing device whose id is the data. */
+int device_delete(const struct job_step *step);
+
+#endif

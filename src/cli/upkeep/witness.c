@@ -1,0 +1,244 @@
+#include "cli/upkeep/witness.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/setup/setup_nodes.h"
+#include "cli/view/judge.h"
+#include "core/config/totem.h"
+#include "core/facts/witness.h"
+#include "core/setup/adopt_constraints.h"
+#include "core/setup/setup_words.h"
+#include "run/system/corosync.h"
+
+#define PROPERTY "/cib/configuration/crm_config//nvpair"
+#define WITH_PRIMARY "ancestor-or-self::*/@id=//rsc_colocation[@with-rsc='%s']/@rsc"
+#define OTHER_RESOURCE                                                                                            \
+	"//primitive[not(@class='stonith' or @provider='systole' or (" WITH_PRIMARY " and */nvpair/@name='ip'))]" \
+	"[not(ancestor::clone[not(meta_attributes/nvpair[@name='promotable'])])]"
+#define UNREFRESHED_ADDRESS \
+	"//primitive[@type='IPaddr2' or @type='address'][" WITH_PRIMARY "][not(*/nvpair[@name='arp_count_refresh'][@value > 0])]"
+
+bool witness_is_meant(const struct job *job, const char *node)
+{
+	_cleanup_free_ char *begun =
+	    overview_find(&job->overview, "string(//rsc_location[@id='" WITNESS_BAN_ID "']/@id)", job->database->name, node);
+	const struct node_view *known = database_node(job->database, node);
+	return begun || (known && node_is_witness(known));
+}
+
+/* Returns the witness of another name that the new one replaces, or NULL. The caller frees. */
+static char *old_witness_find(const struct job *job, const struct membership_change *change)
+{
+	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++)
+		if (node_is_witness(node) && !str_equal(node->name, change->name) && corosync_lists(change->corosync, node->name))
+			return str_dup(node->name);
+	return NULL;
+}
+
+static int pair_check(struct job *job, const struct membership_change *change)
+{
+	_cleanup_free_ char *device = corosync_value(change->corosync, "device");
+	size_t voters = 0;
+	for (size_t i = 0; i < change->others.count; i++)
+		voters += !database_node(job->database, change->others.items[i])->non_voting;
+	if (change->listed && !witness_is_meant(job, change->name))
+		return job_fail(job, "%s is a database node, and a witness must be another machine", change->name);
+	if (voters != 2)
+		return job_fail(job, "a witness is for two database nodes, and this cluster has %zu that vote", voters);
+	return device ? job_fail(job, "a witness takes the place of the quorum device. First: pcs quorum device remove") : 0;
+}
+
+/* Returns whether the request switches fencing off. */
+static bool wants_no_fencing(const struct request *request)
+{
+	return request->without_fencing || request->answers[SETUP_FENCING];
+}
+
+static int fencing_check(struct job *job, const char *name)
+{
+	const char *answer = job->request->answers[SETUP_FENCING];
+	_cleanup_free_ char *other = overview_find(&job->overview, "string(" OTHER_RESOURCE "/@id)", job->database->clone),
+			    *watchdog =
+				overview_find(&job->overview, "string(" PROPERTY "[@name='have-watchdog' and @value='true']/@value)");
+	if (answer && strcasecmp(answer, "none") != 0 && !str_equal(answer, WITHOUT_FENCING))
+		return job_fail(job,
+				"for a running pair, --fencing takes only none. Leave it out to keep the fencing that the cluster has");
+	if (watchdog && wants_no_fencing(job->request))
+		return job_fail(job, "sbd runs in this cluster. Leave out --fencing, or first: pcs stonith sbd disable");
+	if (other && answer && !str_equal(answer, WITHOUT_FENCING))
+		return job_fail(
+		    job, "without fencing, the resource %s could run on two nodes at once. --" WITHOUT_FENCING " goes on all the same",
+		    other);
+	if (!wants_no_fencing(job->request) && lacks_fencing(job, name))
+		return job_fail(job,
+				"no device could fence %s. To switch fencing off once the witness votes, run systole setup --witness with "
+				"--fencing none. To keep it, first: pcs stonith create fence-%s ... pcmk_host_list=%s",
+				name, name, name);
+	return watchdog ? remote_run(name, WORDS("watchdog_require"), NULL, &job->err) : 0;
+}
+
+/* Stops the old witness for good. clone-max goes on counting a witness, or the two database nodes would act as a pair that is fenced. */
+static int old_witness_stop(const struct job_step *step)
+{
+	const struct membership_change *change = step->data;
+	_cleanup_free_ char *count = str_printf("%zu", change->others.count + 1);
+	return meta_set(step->job, "clone-max", count) ? -1 : instance_ban(step->job, step->node);
+}
+
+/* Keeps the database off the machine, and joins it to Corosync. The attribute has to wait: Pacemaker fences a node that it finds in its
+ * configuration and has never seen. */
+static int witness_join(const struct job_step *step)
+{
+	struct job *job = step->job;
+	const struct membership_change *change = step->data;
+	_cleanup_(words_clear) struct words ban = {0};
+	witness_ban(job->database->name, job->database->clone, step->node, &ban);
+	return !change->listed && constraints_add(job, &ban) ? -1 : machine_join(step);
+}
+
+static char *why_not_joined(const struct job *job, const struct node_view *node)
+{
+	(void)job;
+	return node->online ? NULL : str_dup("its Pacemaker has not joined the cluster");
+}
+
+static int witness_start(const struct job_step *step)
+{
+	struct job *job = step->job;
+	_cleanup_free_ char *attribute = str_printf(WITNESS_ATTRIBUTE, job->database->name),
+			    *ban = str_printf(WITNESS_BAN_ID, job->database->name, step->node);
+	if (cluster_start(job, step->node) || job_wait(job, step->node, why_not_joined, RECORDED_MS) ||
+	    program_call(WORDS("crm_attribute", "--node", step->node, "--name", attribute, "--update", "true"), &job->err) ||
+	    constraints_delete(job, ban, NULL))
+		return -1;
+	return instance_start(step);
+}
+
+static char *why_not_voting(const struct job *job, const struct node_view *node)
+{
+	if (node->failure || node->published.role != ROLE_WITNESS)
+		return why_not_in_sync(job, node);
+	return record_names_witness(&node->published.record, node->name) ? why_not_in_sync(job, node) : str_dup("it does not vote yet");
+}
+
+static int votes_wait(const struct job_step *step)
+{
+	return voters_wait(step) ? -1 : job_wait(step->job, step->node, why_not_voting, RECORDED_MS);
+}
+
+int witness_admit(struct job *job)
+{
+	const struct node_view *node = job->database->nodes, *end = node + job->database->count;
+	while (node < end && !node_is_witness(node))
+		node++;
+	if (node == end)
+		return 0;
+	_cleanup_free_ char *name = str_dup(node->name), *ban = str_printf(WITNESS_BAN_ID, job->database->name, name);
+	return constraints_delete(job, ban, NULL) || job_wait(job, name, why_not_voting, RECORDED_MS)
+		   ? -1
+		   : job_say("The witness %s votes.", name);
+}
+
+static int property_set(struct job *job, const char *name, const char *value)
+{
+	return program_call(WORDS("crm_attribute", "--type", "crm_config", "--name", name, "--update", value), &job->err);
+}
+
+/* Gives the cluster the settings of `systole setup --fencing none`. Fencing goes last, so an interruption leaves it on. */
+static int fencing_switch_off(const struct job_step *step)
+{
+	struct job *job = step->job;
+	const char *name = job->database->name;
+	_cleanup_free_ char *timeout = overview_find(&job->overview, "string(//primitive[@id='%s']//op[@name='stop']/@timeout)", name),
+			    *limit = str_printf("timeout=%s", timeout ? timeout : "120s"),
+			    *other = overview_find(&job->overview, "string(" OTHER_RESOURCE "/@id)", job->database->clone),
+			    *newer = overview_find(&job->overview, "string(" PROPERTY "[@name='fencing-enabled']/@name)");
+	/* Without fencing, only the policy "stop" keeps the cluster's other resources from running twice. */
+	if (program_call(WORDS("pcs", "resource", "update", name, "op", "stop", limit, "on-fail=ignore"), &job->err) ||
+	    property_set(job, "no-quorum-policy", other ? "stop" : "freeze") || property_set(job, "stonith-enabled", "false"))
+		return -1;
+	return newer ? property_set(job, newer, "false") : 0;
+}
+
+static int address_refresh_set(const struct job_step *step)
+{
+	return resource_call(step->job, step->data, WORDS("--set-parameter", "arp_count_refresh", "--parameter-value", "1"))
+		   ? -1
+		   : pacemaker_settle(step->job, "60s");
+}
+
+/* Adds the steps that make the machine a member, in place of `old` unless that is NULL. Refuses a machine that cannot join. */
+static int machine_steps_add(struct job *job, struct membership_change *change, const char *old, char *old_device)
+{
+	const char *name = change->name;
+	str_set(&change->setup.witness, name);
+	if (machines_check(&change->setup, true, &job->err) ||
+	    newcomer_ports_check(job, change->corosync, &change->others, &change->newcomer, change->config.port))
+		return -1;
+	job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
+	if (old) {
+		job_add(job, old_witness_stop, change, old, "Stop the witness %s for good", old);
+		job_add(job, machine_remove, change, old, "Remove %s from the cluster", old);
+	}
+	if (old_device)
+		job_add(job, device_delete, old_device, NULL, "Delete its fencing device %s", old_device);
+	job_add(job, witness_join, change, name, "Add %s to the cluster%s", name,
+		change->listed ? ", where it takes the place of the old machine" : "");
+	return 0;
+}
+
+int witness_add(struct job *job, struct membership_change *change)
+{
+	const char *name = change->name;
+	const struct node_view *primary = database_primary(job->database);
+	bool unfences = wants_no_fencing(job->request), fenced = primary->fencing != FENCING_OFF;
+	_cleanup_free_ char *its_corosync = NULL, *old = old_witness_find(job, change),
+			    *old_device = old ? own_device_find(job, old) : NULL,
+			    *address = unfences ? overview_find(&job->overview, "string(" UNREFRESHED_ADDRESS "/@id)", job->database->clone)
+						: NULL;
+	change->newcomer.witness = true;
+	if (job->database->adopting || !str_empty(env_get(job->database->parameters, "OCF_RESKEY_old_primary")))
+		return job_fail(job, "finish the adoption first");
+	if (others_check(job, change, old) || pair_check(job, change) || fencing_check(job, name) ||
+	    remote_run(name, WORDS("file_print", COROSYNC_CONF), &its_corosync, &job->err) ||
+	    newcomer_addresses_find(job, change->corosync, primary->name, &change->newcomer))
+		return -1;
+	/* An older agent would take the witness for a replica that could acknowledge commits. */
+	if (remote_run_each(&change->others, WORDS("systole_has", "--witness", "setup"), &job->err))
+		return -1;
+	job_leaves(job, "The database nodes work, and %s is added in part. " JOB_AGAIN, name);
+	if (!(change->listed && str_equal(change->corosync, its_corosync)) && machine_steps_add(job, change, old, old_device))
+		return -1;
+	job_add(job, witness_start, change, name, "Start %s as the witness", name);
+	job_add(job, votes_wait, change, name, "Wait until all nodes have recorded who votes");
+	job_leaves(job, "%s is the witness, and the settings for a cluster without fencing are made in part. " JOB_AGAIN, name);
+	if (unfences && fenced)
+		job_add(job, fencing_switch_off, NULL, NULL, "Switch fencing off");
+	if (address)
+		job_add(job, address_refresh_set, address, NULL, "Restart %s with arp_count_refresh=1: clients pause for a moment",
+			address);
+	job_say("%s gets no data, and no server is restarted.%s", name, old ? " There is no failover until it votes." : "");
+	if (job_run(job))
+		return -1;
+	job_say("Done: %s is the witness.", name);
+	if (unfences && fenced)
+		job_say("Fencing is off. Its devices are no longer used, and `pcs stonith delete` removes them.");
+	return 0;
+}
+
+int witness_command(struct job *job)
+{
+	_cleanup_(membership_change_clear) struct membership_change change = {0};
+	const struct request *request = job->request;
+	job->errors = stdout;
+	if (!request->apply && !request->dry_run) {
+		job_fail(job, "The database runs, so add --apply --ssh. To see the plan first, add --dry-run --ssh.");
+		return job_misused(job);
+	}
+	return membership_begin(job, request->answers[SETUP_WITNESS], &change) ? -1 : witness_add(job, &change);
+}
