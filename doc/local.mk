@@ -2,6 +2,7 @@ EXTRA_DIST += \
 	doc/examples/alerts.yml \
 	doc/examples/ansible.yml \
 	doc/examples/haproxy.cfg \
+	doc/examples/on-role-change \
 	doc/examples/systole-reads \
 	doc/explanation/alternatives.md \
 	doc/explanation/architecture.md \
@@ -19,6 +20,7 @@ EXTRA_DIST += \
 	doc/how-to/bug-report.md \
 	doc/how-to/change-data-capture.md \
 	doc/how-to/changes.md \
+	doc/how-to/clouds.md \
 	doc/how-to/configure-cluster.md \
 	doc/how-to/dumps.md \
 	doc/how-to/external-replicas.md \

@@ -40,6 +40,7 @@ UNIT_TESTS = \
 	tests/unit/test_health \
 	tests/unit/test_history \
 	tests/unit/test_hold \
+	tests/unit/test_hook \
 	tests/unit/test_instances \
 	tests/unit/test_lag \
 	tests/unit/test_log \
@@ -179,6 +180,8 @@ tests_unit_test_record_LDADD = $(CORE_LDADD)
 tests_unit_test_redact_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_redact_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
+tests_unit_test_hook_CPPFLAGS = $(libsystole_a_CPPFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_hook_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_readiness_CPPFLAGS = $(libsystole_a_CPPFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_readiness_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_settings_SOURCES = src/cli/query/settings.c tests/unit/test_settings.c

@@ -74,7 +74,8 @@ struct cluster_clone {
 	char *first;	    /* of all databases in the CIB. The caller frees */
 	bool unfenced;	    /* nobody switches off a node that has lost its quorum, and it is not meant to go on */
 	bool freezes;	    /* no-quorum-policy is freeze */
-	char *places;	    /* a line "RESOURCE IP [NIC]" for each address of `led` in the node's own network. The caller frees */
+	char *places;	    /* a line "RESOURCE IP [NIC]" for each address of `led` that an interface gets; NIC is * if a rule chooses it.
+			     * Then a line "RESOURCE" for each agent that only asks a provider. The caller frees */
 };
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
 static inline void cluster_clone_clear(struct cluster_clone *clone)

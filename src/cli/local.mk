@@ -21,6 +21,8 @@ libsystole_a_SOURCES = \
 	src/cli/commands/accounts.c \
 	src/cli/commands/backup.c \
 	src/cli/commands/backup.h \
+	src/cli/commands/check_address.c \
+	src/cli/commands/check_address.h \
 	src/cli/commands/check_network.c \
 	src/cli/commands/check_network.h \
 	src/cli/commands/check_nodes.c \
@@ -32,6 +34,8 @@ libsystole_a_SOURCES = \
 	src/cli/commands/give_up.c \
 	src/cli/commands/switchover.c \
 	src/cli/commands/switchover.h \
+	src/cli/commands/switchover_address.c \
+	src/cli/commands/switchover_address.h \
 	src/cli/find/changes.c \
 	src/cli/find/changes.h \
 	src/cli/find/find.c \
@@ -134,6 +138,8 @@ libsystole_a_SOURCES = \
 	src/cli/setup/questions.c \
 	src/cli/setup/questions.h \
 	src/cli/setup/setup.c \
+	src/cli/setup/setup_address.c \
+	src/cli/setup/setup_address.h \
 	src/cli/setup/setup_certificates.c \
 	src/cli/setup/setup_certificates.h \
 	src/cli/setup/setup_existing.c \
@@ -176,6 +182,8 @@ libsystole_a_SOURCES = \
 	src/cli/view/fencing.c \
 	src/cli/view/fencing.h \
 	src/cli/view/finding.h \
+	src/cli/view/hook.c \
+	src/cli/view/hook.h \
 	src/cli/view/judge.c \
 	src/cli/view/judge.h \
 	src/cli/view/metrics.c \

@@ -6,6 +6,7 @@ libcore_a_SOURCES = \
 	include/core/action/decide_warning.h \
 	include/core/action/decision.h \
 	include/core/address/address.h \
+	include/core/address/address_agents.h \
 	include/core/address/address_config.h \
 	include/core/address/neighbour.h \
 	include/core/archive/archiver_status.h \
@@ -75,6 +76,7 @@ libcore_a_SOURCES = \
 	include/core/replica/decide_site.h \
 	include/core/report/history.h \
 	include/core/report/peer_text.h \
+	include/core/report/role_call.h \
 	include/core/report/state_word.h \
 	include/core/setup/adopt.h \
 	include/core/setup/adopt_constraints.h \
@@ -165,6 +167,7 @@ libcore_a_SOURCES = \
 	src/core/replica/decide_site.c \
 	src/core/report/history.c \
 	src/core/report/peer_text.c \
+	src/core/report/role_call.c \
 	src/core/report/state_word.c \
 	src/core/setup/adopt.c \
 	src/core/setup/adopt_constraints.c \

@@ -16,6 +16,7 @@ libio_a_SOURCES = \
 	include/io/proc.h \
 	include/io/proc_clients.h \
 	include/io/proc_isolation.h \
+	include/io/proc_program.h \
 	include/io/sql.h \
 	include/io/sql_module.h \
 	src/io/cluster/cluster.c \
@@ -46,8 +47,10 @@ libio_a_SOURCES = \
 	src/io/proc/proc_isolation.c \
 	src/io/proc/proc_later.c \
 	src/io/proc/proc_net.c \
+	src/io/proc/proc_program.c \
 	src/io/proc/proc_relay.c \
 	src/io/proc/proc_server.c \
+	src/io/proc/proc_trust.c \
 	src/io/proc/proc_unit.c \
 	src/io/proc/proc_unit.h \
 	src/io/sql/knock.c \

@@ -4,6 +4,7 @@ librun_a_SOURCES = \
 	include/run/action/drill.h \
 	include/run/action/first_start.h \
 	include/run/action/history.h \
+	include/run/action/hook.h \
 	include/run/action/loop.h \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
@@ -119,6 +120,9 @@ librun_a_SOURCES = \
 	src/run/action/drill.c \
 	src/run/action/first_start.c \
 	src/run/action/history.c \
+	src/run/action/hook.c \
+	src/run/action/hook_worker.c \
+	src/run/action/hook_worker.h \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \

@@ -141,6 +141,38 @@ TEST(the_addresses_that_go_with_the_primary_are_found)
 	}
 }
 
+#define AGENT(id, type, pairs) \
+	"<primitive id='" id "' class='ocf' type='" type "'><instance_attributes id='" id "-i'>" pairs "</instance_attributes></primitive>"
+#define PAIR(name, value) "<nvpair name='" name "' value='" value "'/>"
+#define GROUP(members) "<group id='vip'>" members "</group>"
+
+TEST(the_addresses_and_interfaces_of_providers_agents_are_found)
+{
+	static const struct {
+		const char *primitives, *led, *places;
+	} rows[] = {
+	    {AGENT("vip", "aws-vpc-move-ip", PAIR("ip", "10.9.0.1")), "10.9.0.1", "vip 10.9.0.1 eth0\n"},
+	    {AGENT("vip", "aws-vpc-move-ip", PAIR("address", "10.9.0.2") PAIR("ip", "10.9.0.1")), "10.9.0.1", "vip 10.9.0.1 eth0\n"},
+	    {AGENT("vip", "aliyun-vpc-move-ip", PAIR("address", "10.9.0.1") PAIR("interface", "ens5")), "10.9.0.1", "vip 10.9.0.1 ens5\n"},
+	    {AGENT("vip", "gcp-vpc-move-route", "<rule/>" PAIR("ip", "10.9.0.1") PAIR("interface", "ens4")), "10.9.0.1", "vip 10.9.0.1 *\n"},
+	    {AGENT("vip", "ocivip", PAIR("secondary_private_ip", "10.9.0.1")), "10.9.0.1", "vip 10.9.0.1\n"},
+	    {AGENT("vip", "gcp-vpc-move-vip", PAIR("alias_ip", "10.9.0.1/32")), "10.9.0.1", "vip\n"},
+	    {GROUP(AGENT("a", "awsvip", PAIR("secondary_private_ip", "10.9.0.1")) IP("b", "10.9.0.1")), "10.9.0.1", "b 10.9.0.1\na\n"},
+	    {GROUP(AGENT("a", "azure-lb", PAIR("port", "61000")) IP("b", "10.9.0.1")), "10.9.0.1", "b 10.9.0.1\na\n"},
+	    {AGENT("vip", "awseip", PAIR("elastic_ip", "192.0.2.1")), "", "vip\n"},
+	    {AGENT("vip", "aws-vpc-route53", PAIR("ip", "local")), "", "vip\n"},
+	    {AGENT("vip", "portblock", PAIR("ip", "10.9.0.1")), "", ""},
+	    {AGENT("vip", "aws", PAIR("ip", "10.9.0.1")), "", ""},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		const char *constraint = WITH("vip", "db-clone") " with-rsc-role='Promoted'/>";
+		_cleanup_free_ char *led = asked(addresses_led, rows[i].primitives, constraint),
+				    *places = asked(address_places, rows[i].primitives, constraint);
+		assert_string_equal(led, rows[i].led);
+		assert_string_equal(places, rows[i].places);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -153,6 +185,7 @@ int main(void)
 	    cmocka_unit_test(only_the_clone_is_notified),
 	    cmocka_unit_test(an_address_that_may_be_with_a_replica_is_found),
 	    cmocka_unit_test(the_addresses_that_go_with_the_primary_are_found),
+	    cmocka_unit_test(the_addresses_and_interfaces_of_providers_agents_are_found),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

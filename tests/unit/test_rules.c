@@ -236,6 +236,25 @@ TEST(before_there_is_a_resource_the_cluster_is_looked_at)
 
 #define OPTIONS "<cluster_property_set id=\"cib-bootstrap-options\">"
 
+TEST(a_providers_address_needs_the_constraints_and_without_fencing_no_freeze)
+{
+	_cleanup_free_ char *right = cib_read("readme-pcs"), *cloud = changed(right, "type=\"IPaddr2\"", "type=\"aws-vpc-move-ip\""),
+			    *loose = changed(cloud, COLOCATION, ""), *unfenced = changed(cloud, OPTIONS, OPTIONS PROPERTY("stonith-enabled", "false")),
+			    *stops = changed(unfenced, "value=\"freeze\"", "value=\"stop\"");
+#define STOP_BLOCKS "db a stop that fails: blocks -> pcs resource update db op stop timeout=120s on-fail=ignore\n"
+	const char *const rows[][2] = {
+	    {cloud, ""},
+	    {loose, "db colocation of the address: none -> pcs constraint colocation add vip with Promoted db-clone\n"},
+	    {unfenced, "no-quorum-policy: freeze, with the provider's address vip and no fencing -> pcs property set "
+		       "no-quorum-policy=stop\n" STOP_BLOCKS},
+	    {stops, STOP_BLOCKS},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *found = findings(rows[i][0], THREE_NODES QUORUM(""), true);
+		assert_string_equal(found, rows[i][1]);
+	}
+}
+
 TEST(two_voters_and_other_resources_need_fencing)
 {
 	_cleanup_free_ char *fenced = cib_read("readme-pcs"), *cib = changed(fenced, OPTIONS, OPTIONS PROPERTY("stonith-enabled", "false")),
@@ -282,6 +301,7 @@ int main(void)
 	    cmocka_unit_test(two_nodes_need_what_three_must_not_have),
 	    cmocka_unit_test(one_device_for_two_nodes_delays_one_of_them),
 	    cmocka_unit_test(before_there_is_a_resource_the_cluster_is_looked_at),
+	    cmocka_unit_test(a_providers_address_needs_the_constraints_and_without_fencing_no_freeze),
 	    cmocka_unit_test(two_voters_and_other_resources_need_fencing),
 	    cmocka_unit_test(the_forecast_has_each_setting_and_what_shortens_it),
 	};

@@ -18,6 +18,7 @@ enum warning {
 	WARNING_FULL,	     /* the data directory's disk */
 	/* Of these the first is said, when nothing else is wrong. */
 	WARNING_ADDRESS,
+	WARNING_HOOK,
 	WARNING_FOLLOWER,
 	WARNING_LOGIN, /* what the primary has said to this node's password */
 	WARNING_WITNESS,

@@ -78,6 +78,7 @@ struct config {
 	uint64_t backups_kept_ms;
 	char *backup_at; /* see backup_time_parse() */
 	char *backup_tmpdir;
+	char *on_role_change; /* NULL: none */
 	enum tls tls;
 	char *certificates;	    /* their directory; NULL: the server has its own, or none */
 	char *certificate_names;    /* NULL: none */

@@ -20,6 +20,8 @@ void takeover_collect(struct virtual_ip *address, const struct connection *conne
 /* Notices that the address has come or gone, and returns true if it has come. Then it prompts the clients. It announces the address
  * before, unless that has been here for a while, or they would answer to the old node. */
 bool takeover_observe(struct virtual_ip *address, const struct exchange *exchange, bool announces);
+/* Prompts the clients anew, from now on. Their answers reach a routed address only once the provider has moved it. */
+void takeover_repeat(struct virtual_ip *address);
 /* Does what is due. */
 void takeover_tend(struct virtual_ip *address, const struct exchange *exchange);
 

@@ -30,6 +30,9 @@ void publish_word(struct context *ctx, const char *word);	/* "": none */
 void publish_word_now(struct context *ctx, const char *word);	/* also in an election, which that holds up by a moment */
 void publish_reads(struct context *ctx, enum tri reads);	/* UNKNOWN: no attribute */
 void publish_slowed(struct context *ctx, const char *sentence); /* "": commits are not slowed */
+/* Publishes why on_role_change has not succeeded, as db-hook; NULL removes that. New words wait half a minute, because each is a change
+ * of the CIB. */
+void publish_hook(struct context *ctx, const char *failure);
 
 char *attr_name(const struct context *ctx, const char *suffix);
 

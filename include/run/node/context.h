@@ -51,6 +51,8 @@ struct context {
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *rollback_prefix;
 	char *witness_file, *witnesses_file, *replicated_file;
+	char *hook_file, *hook_marker, *hook_lock, *hook_done_file, *hook_failure_file, *hook_unsure_file, *hook_confirmed_file,
+	    *hook_said_file;
 	char *peers_file, *tracker_marker, *tracker_file, *tracker_said_file, *warmer_marker, *warm_permit_file, *warmth_file, *warmth_said_file;
 	char *suspended_file, *address_fault_file, *rehearsal_file, *rehearsal_marker, *unready_file, *heard_file, *followed_file, *spare_file;
 	char *admitted_file, *accept_file, *foreign_prefix, *foreign_file, *rebuilds_file, *scheduler_file, *resumed_file, *guarded_file;

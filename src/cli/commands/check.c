@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/parse.h"
+#include "cli/commands/check_address.h"
 #include "cli/commands/check_network.h"
 #include "cli/commands/check_nodes.h"
 #include "cli/commands/check_site.h"
@@ -28,6 +29,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/sql.h"
+#include "run/action/hook.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
 #include "run/provision/provision.h"
@@ -399,6 +401,8 @@ static void node_check(struct report *report, const struct database *database)
 		result(report, database, "this node", server_foresee(&ctx, &err) == 0, &err);
 		supervisor_check(report, database, &ctx);
 		confinement_check(report, database, &ctx);
+		if (ctx.config.on_role_change)
+			result(report, database, "on_role_change", hook_check(&ctx.config, &err) == 0, &err);
 		if (ctx.dialect && provision_foresee(&ctx, &err))
 			error_report(report, database, "provisioning", &err);
 		if (path_exists(ctx.config.datadir) == PRESENCE_YES)
@@ -466,6 +470,9 @@ static void databases_check(struct report *report, const struct overview *chosen
 			continue;
 		safety_check(chosen, &chosen->databases[i], problem_report, report);
 		network_check(&chosen->databases[i], problem_report, report);
+		_cleanup_free_ char *unrouted = why_not_routed_here(chosen, &chosen->databases[i]);
+		if (unrouted)
+			note_report(report, &chosen->databases[i], "virtual IP", unrouted);
 	}
 	if (chosen->count)
 		return;

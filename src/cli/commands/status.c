@@ -14,6 +14,7 @@
 #include "cli/rules/rules.h"
 #include "cli/term/prompt.h"
 #include "cli/view/finding.h"
+#include "cli/view/hook.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/safety.h"
@@ -158,6 +159,11 @@ static void summary_print(const struct overview *overview, const struct database
 		line_print(copies);
 	if (current)
 		fputs(addresses, stdout);
+	for (size_t i = 0; i < database->count; i++) {
+		_cleanup_free_ char *hook = hook_text(database, &database->nodes[i]);
+		if (hook)
+			line_print(hook);
+	}
 	if (crashes)
 		line_print(crashes);
 	for (size_t i = 0; i < database->count; i++)

@@ -2,6 +2,7 @@
 
 #include "base/parse.h"
 #include "cli/commands/history.h"
+#include "cli/commands/switchover_address.h"
 #include "cli/job/local_node.h"
 #include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
@@ -140,8 +141,10 @@ static int switchover_run(struct job *job, const struct node_view *target)
 		rc = resource_call(job, clone, WORDS("--move", "--promoted", "--node", target->name)) && !outcome_read(&move) ? -1 : 0;
 	if (rc == 0 && (rc = move_wait(&move)) == 0) {
 		job_say("%s is the primary now, %.1f s after the request.", target->name, (double)(clock_now_ms() - began_ms) / 1000);
+		rc = clients_arrival_wait(job, target->name);
 		draining_print(&move);
-		pause_print(&move);
+		if (rc == 0)
+			pause_print(&move);
 	}
 	/* Clearing makes Pacemaker calculate anew, so it waits until clients write. Without --node it would lift an administrator's bans, too. */
 	if (resource_call(job, clone, WORDS("--clear", "--node", target->name)))

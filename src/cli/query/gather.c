@@ -78,6 +78,11 @@ static void untracked_store(struct node_view *node, const char *value)
 	str_set(&node->untracked, value);
 }
 
+static void hook_store(struct node_view *node, const char *value)
+{
+	str_set(&node->hook, value);
+}
+
 static void links_store(struct node_view *node, const char *value)
 {
 	str_set(&node->links, value);
@@ -190,6 +195,7 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:links", links_store, deadline_ms);
 		attributes_read(database, "systole-%:warmth", warmth_store, deadline_ms);
 		attributes_read(database, "systole-%:untracked", untracked_store, deadline_ms);
+		attributes_read(database, "systole-%:hook", hook_store, deadline_ms);
 		attributes_read(database, "systole-%:unready", unready_store, deadline_ms);
 		attributes_read(database, "systole-%:receives", receives_store, deadline_ms);
 		attributes_read(database, "systole-%:failure", failure_store, deadline_ms);

@@ -44,11 +44,25 @@ char *why_not_others_fenced(struct rule_check *check)
 	return *others ? str_dup(others) : NULL;
 }
 
+/* Returns the providers' address resources if fencing is off, or NULL. The caller frees. */
+static char *unfenced_providers(struct rule_check *check)
+{
+	_cleanup_free_ char *ids = rule_query_words(check, CONFIGURATION "/resources//primitive[" IS_PROVIDER_ADDRESS "]/@id");
+	return *ids && fencing_is_off(check) ? str_dup(ids) : NULL;
+}
+
+char *why_not_provider_stopped(struct rule_check *check)
+{
+	_cleanup_free_ char *providers = unfenced_providers(check), *policy = rule_property(check, check->rule->what);
+	return providers && str_equal(policy, "freeze") ? str_printf("freeze, with the provider's address %s and no fencing", providers) : NULL;
+}
+
 char *why_not_frozen_without_quorum(struct rule_check *check)
 {
-	_cleanup_free_ char *others = why_not_others_fenced(check), *policy = rule_property(check, check->rule->what);
+	_cleanup_free_ char *others = why_not_others_fenced(check), *providers = unfenced_providers(check),
+			    *policy = rule_property(check, check->rule->what);
 	/* Other resources need the policy "stop" in place of fencing, and a pair never loses quorum. */
-	if (others || !check->overview->count || cluster_is_lone_pair(check) || (policy && !str_in_list("stop demote", policy)))
+	if (others || providers || !check->overview->count || cluster_is_lone_pair(check) || (policy && !str_in_list("stop demote", policy)))
 		return NULL;
 	return why_not_right_value(check->rule, policy);
 }
@@ -66,7 +80,7 @@ char *why_not_failed_stop_ignored(struct rule_check *check)
 char *why_not_address_reannounced(struct rule_check *check)
 {
 	check->detail =
-	    rule_query_text(check, "string(" CONFIGURATION "/resources//primitive[" IS_ADDRESS "][ancestor-or-self::*/@id=$address]"
+	    rule_query_text(check, "string(" CONFIGURATION "/resources//primitive[" IS_IPADDR2 "][ancestor-or-self::*/@id=$address]"
 				   "[not(instance_attributes/nvpair[@name='arp_count_refresh'][@value > 0])]/@id)");
 	return fencing_is_off(check) && check->detail ? str_dup("not set") : NULL;
 }

@@ -10,6 +10,9 @@ char *why_not_pair_fenced(struct rule_check *check);
 /* Returns the other resources that could run twice because fencing is off, or NULL. Plain clones run on all nodes anyway, and a doubled
  * address harms no data. */
 char *why_not_others_fenced(struct rule_check *check);
+/* Returns a text if a node without quorum would go on running a provider's address agent, or NULL. Its monitor fails once the address has
+ * moved, and Pacemaker's restart of it takes the address back. */
+char *why_not_provider_stopped(struct rule_check *check);
 char *why_not_frozen_without_quorum(struct rule_check *check);
 char *why_not_failed_stop_ignored(struct rule_check *check);
 char *why_not_address_reannounced(struct rule_check *check);

@@ -37,6 +37,8 @@ static const struct rule rules[] = {
      MENDS_PROPERTY},
     {"no-quorum-policy", SCOPE_CLUSTER, why_not_frozen_without_quorum, "stop", "freeze",
      "or a network outage of two seconds restarts every server", MENDS_PROPERTY},
+    {"no-quorum-policy", SCOPE_CLUSTER, why_not_provider_stopped, "stop", "stop", "or a primary that is cut off may take the address back",
+     MENDS_PROPERTY},
     {"two_node", SCOPE_CLUSTER, why_not_right_two_node, NULL, "1 for two nodes without a quorum device, otherwise not set",
      "because it lets one node keep quorum without the other",
      "on all nodes, in " COROSYNC_CONF ", section quorum: {detail}; then corosync-cfgtool -R",

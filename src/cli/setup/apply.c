@@ -6,6 +6,7 @@
 #include "cli/job/remote.h"
 #include "cli/job/secret.h"
 #include "cli/setup/networks.h"
+#include "cli/setup/setup_address.h"
 #include "cli/setup/setup_certificates.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/setup/setup_wait.h"
@@ -119,7 +120,7 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 	way.file = PREPARED;
 	way.hide = true;
 	if (setup_commands(setup, &way, &lines, &job->err) || devices_check(setup, &job->err) || credentials_compare(setup, &job->err) ||
-	    setup_ports_check(job, setup, &way, config.port) || outage_announce(job, setup))
+	    setup_ports_check(job, setup, &way, config.port) || address_foresee(setup, &job->err) || outage_announce(job, setup))
 		return -1;
 	const struct command_line *last = lines.items + lines.count - 1;
 	struct line_range create = {setup, lines.items, lines.items + lines.creating}, prepare = {setup, create.end, last},

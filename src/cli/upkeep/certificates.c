@@ -7,10 +7,11 @@
 #include "cli/setup/networks.h"
 #include "cli/upkeep/restart.h"
 #include "cli/view/judge.h"
+#include "core/address/address_agents.h"
 #include "core/config/certificates.h"
 #include "core/setup/setup_words.h"
 
-#define ADDRESSES "(//primitive[@type='IPaddr2' or @type='address']/instance_attributes/nvpair[@name='ip'])"
+#define ADDRESSES "(//primitive[" IS_ADDRESS "]/" ADDRESS_VALUE ")"
 #define SERIES_RELOADS 800 /* MySQL 5.7 reads a certificate only when it starts */
 
 static const char *node_address(const struct job *job, const char *name)
@@ -28,10 +29,12 @@ static char *certificate_names(const struct job *job, const char *node, const st
 	if (!str_equal(names.text, node))
 		strbuf_addf(&names, " %s", node);
 	for (size_t i = 1;; i++) {
-		_cleanup_free_ char *ip = overview_find(&job->overview, "string(" ADDRESSES "[%zu]/@value)", i);
+		_cleanup_free_ char *ip = overview_find(&job->overview, "string(" ADDRESSES "[%zu])", i);
 		if (!ip)
 			return strbuf_take(&names);
-		strbuf_addf(&names, " %s", ip);
+		ip[strcspn(ip, "/")] = '\0';
+		if (!str_in_list(names.text, ip))
+			strbuf_addf(&names, " %s", ip);
 	}
 }
 

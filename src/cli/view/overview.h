@@ -55,6 +55,7 @@ struct node_view {
 	char *unready;			  /* what its rehearsal of a failover found missing; NULL: nothing */
 	char *warmth;			  /* a word of core/cache/warmth.h; NULL: none */
 	char *untracked;		  /* why it could not reset the connections of an old primary; NULL: it could */
+	char *hook;			  /* how its call of on_role_change stands, a line of core/report/role_call.h; NULL: none */
 	char *saved_at;			  /* the time stamps of the saved data on the node; NULL: none, or unknown */
 	char *result;			  /* the exit reason of its last failed action, which may be past */
 	int64_t result_at, since;	  /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */

@@ -1,16 +1,39 @@
 #include "cli/view/virtual_ip.h"
 
+#include <string.h>
+
 #include "cli/view/xpath.h"
 
-/* Returns a field of the database's nth virtual IP, counted from 1, or NULL. The caller frees. */
+#define ADDRESSES                                                                             \
+	"(/cib/configuration/resources//primitive[" IS_ADDRESS "][ancestor-or-self::*/@id = " \
+	"/cib/configuration/constraints/rsc_colocation[@with-rsc='%s' or @with-rsc='%s']"     \
+	"[" PROMOTED("@with-rsc-role") "][not(starts-with(@score, '-'))]/@rsc])"
+
+/* Returns what an XPath finds after the database's address resources, without a prefix length, or NULL. The caller frees. */
+static char *addresses_find(const struct overview *overview, const struct database *database, const char *path)
+{
+	char *text = overview_find(overview, "string(" ADDRESSES "%s)", database->name, database->clone ? database->clone : "", path);
+	if (text)
+		text[strcspn(text, "/")] = '\0';
+	return text;
+}
+
+/* Returns a field of the database's nth address resource, counted from 1, or NULL. The caller frees. */
 static char *address_field(const struct overview *overview, const struct database *database, size_t nth, const char *field)
 {
-	return overview_find(overview,
-			     "string((/cib/configuration/resources//primitive[" IS_ADDRESS "][ancestor-or-self::*/@id = "
-			     "/cib/configuration/constraints/rsc_colocation[@with-rsc='%s' or @with-rsc='%s'][" PROMOTED(
-				 "@with-rsc-role") "]"
-						   "[not(starts-with(@score, '-'))]/@rsc])[%zu]/%s)",
-			     database->name, database->clone ? database->clone : "", nth, field);
+	_cleanup_free_ char *path = str_printf("[%zu]/%s", nth, field);
+	return addresses_find(overview, database, path);
+}
+
+char *virtual_ip_nth(const struct overview *overview, const struct database *database, size_t nth)
+{
+	return address_field(overview, database, nth, ADDRESS_VALUE);
+}
+
+bool virtual_ip_has_provider(const struct overview *overview, const struct database *database)
+{
+	_cleanup_free_ char *id = addresses_find(overview, database, "[" IS_PROVIDER_ADDRESS "]/@id");
+	return id;
 }
 
 /* Returns an online node on which the last action has left a resource running, or NULL. */
@@ -28,19 +51,57 @@ static const struct node_view *node_running(const struct overview *overview, con
 	return NULL;
 }
 
+/* Tells whether the nth resource speaks for its address. Of several with one address, that is the first that does not run, or else the
+ * first. */
+static bool speaks_for(const struct overview *overview, const struct database *database, size_t nth, const char *ip)
+{
+	size_t first = 0;
+	for (size_t i = 1;; i++) {
+		_cleanup_free_ char *resource = address_field(overview, database, i, "@id"), *its = virtual_ip_nth(overview, database, i);
+		if (!resource)
+			return first == nth;
+		if (!str_equal(its, ip))
+			continue;
+		if (!node_running(overview, database, resource))
+			return i == nth;
+		first = first ? first : i;
+	}
+}
+
 char *virtual_ip_text(const struct overview *overview, const struct database *database)
 {
 	struct strbuf out = {0};
 	for (size_t nth = 1;; nth++) {
 		_cleanup_free_ char *resource = address_field(overview, database, nth, "@id"),
-				    *ip = address_field(overview, database, nth, "*/nvpair[@name='ip']/@value");
-		if (!resource || !ip)
+				    *ip = virtual_ip_nth(overview, database, nth);
+		if (!resource)
 			return strbuf_take(&out);
+		if (ip && !speaks_for(overview, database, nth, ip))
+			continue;
 		const struct node_view *node = node_running(overview, database, resource);
+		strbuf_addf(&out, "The %s %s is ", ip ? "virtual IP" : "address resource", ip ? ip : resource);
 		if (node)
-			strbuf_addf(&out, "The virtual IP %s is on %s%s.\n", ip, node->name,
-				    node->published.no_address == TRI_YES ? ", where it does not work" : "");
+			strbuf_addf(&out, "on %s%s.\n", node->name,
+				    ip && node->published.no_address == TRI_YES ? ", where it does not work" : "");
 		else
-			strbuf_addf(&out, "The virtual IP %s is not running. See crm_mon for the resource %s.\n", ip, resource);
+			strbuf_addf(&out, "not running. See crm_mon for the resource %s.\n", resource);
+	}
+}
+
+char *why_not_addressed(const struct overview *overview, const struct database *database, const struct node_view *node)
+{
+	for (size_t nth = 1;; nth++) {
+		_cleanup_free_ char *resource = address_field(overview, database, nth, "@id");
+		if (!resource)
+			return NULL;
+		if (node_running(overview, database, resource) == node)
+			continue;
+		_cleanup_free_ char *failed = str_printf("/cib/status/node_state[@uname='%s']//lrm_resource[@id='%s']/lrm_rsc_op"
+							 "[@operation='start'][@call-id > 0][@rc-code != 0]",
+							 node->name, resource),
+				    *id = overview_find(overview, "string(%s/@id)", failed),
+				    *reason = overview_find(overview, "string(%s/@exit-reason)", failed);
+		return id ? str_printf("the start of %s has failed: %s", resource, reason ? reason : "see crm_mon")
+			  : str_printf("the resource %s has not started yet", resource);
 	}
 }

@@ -6,5 +6,12 @@
 
 /* Returns a line for each virtual IP of a database that says where it runs, or "". The caller frees. */
 char *virtual_ip_text(const struct overview *overview, const struct database *database);
+/* Returns the address of the nth of those resources, counted from 1, or NULL if it has none. The caller frees. */
+char *virtual_ip_nth(const struct overview *overview, const struct database *database, size_t nth);
+/* Tells whether one of those addresses has an agent that asks a provider, which takes seconds. */
+bool virtual_ip_has_provider(const struct overview *overview, const struct database *database);
+/* Returns which address resource does not run on the node, with the reason if its start has failed there; NULL if all run. The caller
+ * frees. */
+char *why_not_addressed(const struct overview *overview, const struct database *database, const struct node_view *node);
 
 #endif

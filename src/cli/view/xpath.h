@@ -5,6 +5,8 @@
 #include <libxml/xpath.h>
 #include <stdbool.h>
 
+#include "core/address/address_agents.h"
+
 /* Evaluates an XPath expression at the element `from`, and returns the result as text, or NULL if it is empty. The caller frees. */
 char *xpath_text(xmlXPathContext *xpath, xmlNode *from, const char *expression);
 /* Tells whether an XPath expression gives true, or another of Pacemaker's words for yes. */
@@ -19,6 +21,5 @@ void xpath_each(xmlXPathContext *xpath, xmlNode *from, const char *expression, v
 #define VALUE_IS_NO "contains(' false no n off 0 ', concat(' ', translate(@value, 'FALSENO', 'falseno'), ' '))"
 
 #define PROMOTED(role) "(" role "='Promoted' or " role "='Master')"
-#define IS_ADDRESS "@type='IPaddr2' or (@provider='systole' and @type='address')"
 
 #endif

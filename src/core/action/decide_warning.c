@@ -19,6 +19,7 @@ static const struct {
     [WARNING_SHUT_OUT] = {"shut-out", REASON_NOT_REACHABLE, ROLE_UNKNOWN},
     [WARNING_FULL] = {"full", REASON_DISK_FAULT, ROLE_UNKNOWN},
     [WARNING_ADDRESS] = {"address", REASON_ADDRESS_CANNOT_RUN, ROLE_UNKNOWN},
+    [WARNING_HOOK] = {"hook", REASON_ROLE_CHANGE_FAILED, ROLE_UNKNOWN},
     [WARNING_FOLLOWER] = {"follower", REASON_EXTERNAL_REPLICA, ROLE_PRIMARY},
     [WARNING_LOGIN] = {"login", REASON_REPLICATION_PASSWORD_CHANGED, ROLE_REPLICA},
     [WARNING_WITNESS] = {"witness", REASON_WITNESS_HAS_DATA, ROLE_UNKNOWN},
@@ -118,6 +119,9 @@ struct verdict decide_warning(const struct config *config, const struct facts *f
 	/* It is the cause of whatever else is wrong with a server that runs. */
 	if (warnings->of[WARNING_SHUT_OUT] && runs(&verdict))
 		verdict = warn(config, warnings, WARNING_SHUT_OUT, degraded(verdict.code));
+	/* A primary may run without replicas for hours after a failover, and db-state says that. Its clients may not reach it at all. */
+	if (warnings->of[WARNING_HOOK] && verdict.code == OCF_DEGRADED_PROMOTED && verdict.id == REASON_NO_REPLICA_ACKNOWLEDGES)
+		verdict = warn(config, warnings, WARNING_HOOK, verdict.code);
 	verdict = first_of(config, warnings, WARNING_ADDRESS, WARNING_RESTART, verdict);
 	/* A server whose disk is full waits, or ends, and says why in its log only. */
 	if (warnings->of[WARNING_FULL])

@@ -354,6 +354,16 @@ const struct param param_table[] = {
      .shortdesc = "More names for the TLS certificates",
      .longdesc = "DNS names or addresses that clients connect to, separated by blanks or commas. Every certificate that systole makes "
 		 "from now on is valid for them too. systole certificates --names sets this, and renews the certificates."},
+    {.name = "on_role_change",
+     .type = PARAM_PATH,
+     .fallback = "",
+     .offset = FIELD(on_role_change),
+     .reloadable = true,
+     .shortdesc = "Program to run when a node changes its role",
+     .longdesc = "A program that moves a provider's address, or updates DNS or a proxy. It runs as root on the node whose role has changed, "
+		 "with the arguments ROLE NODE EPOCH RESOURCE. ROLE is primary, replica or stopped. It runs in the background, is killed "
+		 "after 30 s, and is repeated until it exits with 0 or the role changes again. Only root may be able to write the file "
+		 "and the directories above it."},
     {.name = "followers",
      .type = PARAM_HOSTS,
      .fallback = "",

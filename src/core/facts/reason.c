@@ -52,11 +52,16 @@ static const struct {
     [REASON_ADDRESS_CANNOT_RUN] = {"address-cannot-run", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"the virtual IP ADDRESS cannot run on this node: ...\"",
 	"Its interface is down or has no carrier, or its resource does not start. A primary hands over to a replica where the address can "
-	"run. If there is none, nothing moves. Repair the interface, or run the command in the message."},
+	"run. If there is none, nothing moves. Repair the interface, or run the command in the message. An address outside of the node's "
+	"subnets needs [the name of an interface](../how-to/clouds.md)."},
     [REASON_REHEARSAL_FAILED] = {"rehearsal-failed", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"a failover would fail: ...\"",
 	"Replication works, but this replica lacks something that [a failover needs](../explanation/rehearsal.md). Fix what the message "
 	"names. It disappears within ten seconds."},
+    [REASON_ROLE_CHANGE_FAILED] = {"on-role-change-failed", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
+	"\"on_role_change (ROLE) failed: ...\", \"on_role_change (primary) waits: ...\"",
+	"The database works, but clients may not reach the primary. The message ends with what [your program](../how-to/clouds.md#when-it-fails) "
+	"printed last, or with why it is not run. Fix that. The next attempt follows within half a minute, and its success ends the message."},
     [REASON_PROMOTED_BY_HAND] = {"promoted-by-hand", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"a promotion by hand has no election: ...\"",
 	"`pcs resource debug-promote` would make a second server writable (split brain). The command in the message does a "

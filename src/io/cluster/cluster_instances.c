@@ -4,9 +4,11 @@
 
 #include <libxml/xpath.h>
 #include <libxml/xpathInternals.h>
+#include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/address/address_agents.h"
 
 enum {
 	IDS_MAX = 8
@@ -152,7 +154,7 @@ static xmlXPathContext *addresses_look(xmlNode *configuration, const char *resou
 		     "constraints/rsc_location[rule]/@rsc"},
 	    {"led", "constraints/rsc_colocation[@with-rsc=$ours][@with-rsc-role='Promoted' or @with-rsc-role='Master']"
 		    "[not(starts-with(@score, '-'))]/@rsc"},
-	    {"addresses", "resources//primitive[@type='IPaddr2' or (@provider='systole' and @type='address')]"},
+	    {"addresses", "resources//primitive[" IS_ADDRESS "]"},
 	};
 	xmlXPathContext *xpath = xmlXPathNewContext(configuration->doc);
 	xmlXPathRegisterVariable(xpath, (const xmlChar *)"db", xmlXPathNewCString(resource));
@@ -180,33 +182,48 @@ char *addresses_led(xmlNode *configuration, const char *resource)
 {
 	struct strbuf list = {0};
 	xmlXPathContext *xpath = addresses_look(configuration, resource);
-	xmlXPathObject *found =
-	    look(xpath, configuration, "$addresses[ancestor-or-self::*/@id=$led]/instance_attributes/nvpair[@name='ip']/@value");
+	/* No node sees an elastic IP: the provider translates it. */
+	xmlXPathObject *found = look(xpath, configuration, "$addresses[ancestor-or-self::*/@id=$led][@type!='awseip']/" ADDRESS_VALUE);
 	for (int i = 0; found && found->nodesetval && i < found->nodesetval->nodeNr; i++) {
-		xmlChar *ip = xmlNodeGetContent(found->nodesetval->nodeTab[i]);
-		strbuf_addf(&list, "%s%s", list.length ? " " : "", ip ? (const char *)ip : "");
-		xmlFree(ip);
+		xmlChar *value = xmlNodeGetContent(found->nodesetval->nodeTab[i]);
+		_cleanup_free_ char *ip = value ? str_ndup((const char *)value, strcspn((const char *)value, "/")) : NULL;
+		if (!str_empty(ip) && !str_in_list(list.text, ip))
+			strbuf_addf(&list, "%s%s", list.length ? " " : "", ip);
+		xmlFree(value);
 	}
 	xmlXPathFreeObject(found);
 	xmlXPathFreeContext(xpath);
 	return strbuf_take(&list);
 }
 
+/* Appends a line for each primitive that an expression finds: what the expression `line` says of it. */
+static void lines_add(struct strbuf *list, xmlXPathContext *xpath, xmlNode *configuration, const char *primitives, const char *line)
+{
+	xmlXPathObject *found = look(xpath, configuration, primitives);
+	for (int i = 0; found && found->nodesetval && i < found->nodesetval->nodeNr; i++) {
+		xmlXPathObject *text = look(xpath, found->nodesetval->nodeTab[i], line);
+		strbuf_addf(list, "%s\n", text ? (const char *)text->stringval : "");
+		xmlXPathFreeObject(text);
+	}
+	xmlXPathFreeObject(found);
+}
+
+#define LED "$addresses[ancestor-or-self::*/@id=$led]"
+#define TEXT_IF(text, condition) "substring('" text "', 1, 16 * boolean(" condition "))"
+#define INTERFACE_BY_RULE "*[rule]/nvpair[@name='nic' or @name='interface']"
+/* The agents that move a route take eth0, unless they are told otherwise. */
+#define INTERFACE                                                                      \
+	TEXT_IF("*", INTERFACE_BY_RULE)                                                \
+	", self::*[not(" INTERFACE_BY_RULE ")]/" INTERFACE_VALUE ", " TEXT_IF("eth0", "contains(@type, '-vpc-move-') and not(" INTERFACE_VALUE ")")
+
 char *address_places(xmlNode *configuration, const char *resource)
 {
 	struct strbuf list = {0};
 	xmlXPathContext *xpath = addresses_look(configuration, resource);
-	xmlXPathObject *found = look(xpath, configuration,
-				     "$addresses[ancestor-or-self::*/@id=$led][count(*/nvpair[@name='ip'])=1]"
-				     "[not(*/nvpair[@name='network_namespace'])]");
-	for (int i = 0; found && found->nodesetval && i < found->nodesetval->nodeNr; i++) {
-		xmlXPathObject *line = look(xpath, found->nodesetval->nodeTab[i],
-					    "normalize-space(concat(@id, ' ', */nvpair[@name='ip']/@value, ' ', "
-					    "self::*[not(*/rule)]/*/nvpair[@name='nic']/@value))");
-		strbuf_addf(&list, "%s\n", line ? (const char *)line->stringval : "");
-		xmlXPathFreeObject(line);
-	}
-	xmlXPathFreeObject(found);
+	lines_add(&list, xpath, configuration,
+		  LED "[" IS_LOCAL_ADDRESS "][count(" ADDRESS_VALUE ")=1][not(*/nvpair[@name='network_namespace'])]",
+		  "normalize-space(concat(@id, ' ', " ADDRESS_VALUE ", ' ', " INTERFACE "))");
+	lines_add(&list, xpath, configuration, LED "[not(" IS_LOCAL_ADDRESS ")]", "string(@id)");
 	xmlXPathFreeContext(xpath);
 	return strbuf_take(&list);
 }

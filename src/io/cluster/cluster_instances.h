@@ -14,7 +14,7 @@ bool instance_unprobed(xmlNode *configuration, const char *resource, const char 
 char *address_loose(xmlNode *configuration, const char *resource);
 /* The addresses that go with the primary, with spaces between them; "": there are none. The caller frees. */
 char *addresses_led(xmlNode *configuration, const char *resource);
-/* Returns `places` of struct cluster_clone. An interface that a rule chooses is left out. The caller frees. */
+/* Returns `places` of struct cluster_clone. The caller frees. */
 char *address_places(xmlNode *configuration, const char *resource);
 /* Of all our resources the one that stands first; "": there is none. The caller frees. */
 char *database_first(xmlNode *configuration);

@@ -218,7 +218,7 @@ __attribute__((noreturn)) static void run_child(const struct child *child, pid_t
 		unit_allow_memory_locks();
 	}
 	report.step = STEP_EXEC;
-	execve(child->argv[0], child->argv, (char *const *)environment);
+	execve(child->argv[0], child->argv, (char *const *)(child->environment ? child->environment : environment));
 failed:
 	report.number = errno;
 	ignored = write(status_fd, &report, sizeof(report));

@@ -22,6 +22,7 @@ struct child {
 	int fds[4];	   /* become 0, 1, 2, 3; the last may be -1. Nothing else stays open */
 	const char *directory;
 	const char *zone; /* "TZ=..."; NULL: the system's */
+	const char *const *environment; /* NULL: only PATH, LANG, HOME and the zone */
 	const char *const *read_only, *const *hidden; /* see unit_protect(); NULL: it sees all as it is */
 	const struct isolation *isolation;
 	uid_t uid; /* 0: stays root */

@@ -23,6 +23,7 @@
 #include "run/action/demote.h"
 #include "run/action/first_start.h"
 #include "run/action/history.h"
+#include "run/action/hook.h"
 #include "run/action/loop.h"
 #include "run/action/monitor.h"
 #include "run/action/notify.h"
@@ -166,6 +167,7 @@ static struct verdict stop(struct context *ctx)
 		parameters_try_anew(ctx);
 		store_remove(ctx->round_file);
 		publish_stopped(ctx);
+		publish_hook(ctx, NULL);
 		if (ctx->config.instance.clustered)
 			first_forget(ctx);
 		linger(ctx);
@@ -345,6 +347,18 @@ static bool nothing_runs(char *const *env)
 	return nothing;
 }
 
+/* Returns the role that an action's result proves, for on_role_change. */
+static enum call_role role_after(const struct action *action, enum ocf_code code)
+{
+	if (code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED || (code == OCF_SUCCESS && action->run == promote))
+		return CALL_PRIMARY;
+	if (code != OCF_SUCCESS && code != OCF_DEGRADED)
+		return CALL_UNKNOWN;
+	if (action->run == stop)
+		return CALL_STOPPED;
+	return action->run == start || action->run == action_demote || action->run == action_monitor ? CALL_REPLICA : CALL_UNKNOWN;
+}
+
 int action_run(const char *name, char *const *env)
 {
 	const struct action *action = action_find(name);
@@ -387,6 +401,8 @@ int action_run(const char *name, char *const *env)
 	bool runs = verdict.code == OCF_SUCCESS || verdict.code == OCF_RUNNING_PROMOTED;
 	if (runs && (action->run == start || action->run == action_monitor))
 		parameters_keep(&ctx);
+	if (action->run != validate_all && action->run != action_notify)
+		hook_tend(&ctx, role_after(action, verdict.code));
 	context_close(&ctx);
 	cluster_close();
 	log_close();

@@ -20,6 +20,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/action/drill.h"
+#include "run/action/hook.h"
 #include "run/action/loop.h"
 #include "run/action/warnings.h"
 #include "run/action/worker.h"
@@ -179,6 +180,8 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		server_edits_note(ctx);
 		certificates_tend(ctx);
 	}
+	if (facts->published != TRI_YES && facts->local_role == ROLE_PRIMARY)
+		hook_confirm(ctx);
 	if (ctx->config.instance.interval_ms) {
 		position_note(ctx, facts);
 		connections_tend(ctx, facts);
@@ -230,8 +233,10 @@ struct verdict action_monitor(struct context *ctx)
 		contents_tend(ctx, &facts, &warnings);
 	}
 	const struct verdict last = decide_warning(&ctx->config, &facts, &warnings, found);
-	if (ctx->config.instance.interval_ms)
+	if (ctx->config.instance.interval_ms) {
 		explain(ctx, &facts, &last);
+		publish_hook(ctx, warnings.of[WARNING_HOOK]);
+	}
 	const struct verdict told = tell(ctx, facts.local_role, last);
 	if (ctx->config.instance.interval_ms) {
 		guard_tend(ctx, open);

@@ -14,6 +14,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/sql.h"
+#include "run/action/hook.h"
 #include "run/binlog/binlogs.h"
 #include "run/cluster/instances.h"
 #include "run/node/archiver_status.h"
@@ -150,6 +151,7 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 	settings_gather(ctx, verdict, warnings);
 	archive_gather(ctx, warnings);
 	warnings->of[WARNING_ADDRESS] = str_dup(facts->address_fault);
+	warnings->of[WARNING_HOOK] = hook_failure(ctx);
 	warnings->of[WARNING_REHEARSAL] = rehearsal_tend(ctx, facts);
 	warnings->of[WARNING_LOST] = aside_lost(ctx);
 	if (facts->server.unguarded == TRI_YES)

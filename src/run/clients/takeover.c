@@ -121,6 +121,14 @@ bool takeover_observe(struct virtual_ip *address, const struct exchange *exchang
 	return true;
 }
 
+void takeover_repeat(struct virtual_ip *address)
+{
+	if (!address->held)
+		return;
+	address->tickles = TICKLES - 1;
+	address->due_ms = clock_now_ms();
+}
+
 void takeover_tend(struct virtual_ip *address, const struct exchange *exchange)
 {
 	if (!address->due_ms || clock_left_ms(address->due_ms))

@@ -28,6 +28,7 @@ enum {
 struct tracker {
 	struct context *ctx;
 	char *led; /* the addresses as text */
+	char *hook_state; /* of hook_done_file */
 	struct virtual_ip addresses[ADDRESSES_MAX];
 	size_t count;
 	struct exchange exchange;
@@ -127,6 +128,15 @@ static bool is_candidate(const struct context *ctx)
 	return file_age_ms(ctx->round_file, &age_ms) && age_ms < TICK_MS;
 }
 
+/* Tells whether on_role_change has succeeded since the last call. */
+static bool hook_has_succeeded(struct tracker *tracker)
+{
+	_cleanup_free_ char *state = path_exists(tracker->ctx->hook_done_file) == PRESENCE_YES ? file_state(tracker->ctx->hook_done_file) : NULL;
+	bool fresh = state && !str_equal(state, tracker->hook_state);
+	str_set(&tracker->hook_state, state);
+	return fresh;
+}
+
 /* Waits for a packet, an address or a time, and does what that calls for. */
 static void events_handle(struct tracker *tracker)
 {
@@ -151,8 +161,11 @@ static void events_handle(struct tracker *tracker)
 	}
 	if (fds[1].revents)
 		net_discard(tracker->events);
+	bool routed = hook_has_succeeded(tracker);
 	for (size_t i = 0; i < tracker->count; i++) {
 		struct virtual_ip *address = &tracker->addresses[i];
+		if (routed)
+			takeover_repeat(address);
 		if (fds[2 + i].revents)
 			syn_handle(tracker, address);
 		if (fds[1].revents && takeover_observe(address, exchange, true))
@@ -173,6 +186,7 @@ static int tracker_main(void *data)
 	credentials_clear(&tracker->ctx->credentials);
 	log_open(tracker->ctx->config.instance.resource, "tracker", NULL, NULL);
 	tracker->events = net_address_events_open();
+	(void)hook_has_succeeded(tracker);
 	while (clock_left_ms(tracker->tick_ms) || tracker_tick(tracker))
 		events_handle(tracker);
 	return 0;

@@ -344,3 +344,13 @@ void publish_slowed(struct context *ctx, const char *sentence)
 {
 	publish_attr(ctx, "slowed", ctx->slowed_file, sentence, !*sentence);
 }
+
+#define HOOK_MS 30000
+
+void publish_hook(struct context *ctx, const char *failure)
+{
+	_cleanup_free_ char *said = store_read(ctx->hook_said_file, 1024);
+	uint64_t age_ms;
+	if (failure ? str_empty(said) || !file_age_ms(ctx->hook_said_file, &age_ms) || age_ms >= HOOK_MS : !str_empty(said))
+		publish_attr(ctx, "hook", ctx->hook_said_file, failure ? failure : "", !failure);
+}

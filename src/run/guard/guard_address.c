@@ -38,25 +38,31 @@ static char *why_not_started(struct context *ctx, const char *resource, const ch
 			  resource);
 }
 
-/* Returns why the first address that has a fault cannot run here, or NULL. The caller frees. */
+/* Returns why the first address that has a fault cannot run here, or NULL. An agent that only asks a provider counts while an address is
+ * missing, because in a group its failed start keeps that away. The caller frees. */
 static char *why_not_runnable(struct address_watch *watch, struct context *ctx, const char *places, bool primary)
 {
+	_cleanup_free_ char *missing = NULL;
 	char *why = NULL;
-	bool absent = false, start_failed = false;
+	bool start_failed = false;
 	for (const char *at = places; !why && !str_empty(at); at += strcspn(at, "\n"), at += *at == '\n') {
 		_cleanup_free_ char *line = str_ndup(at, strcspn(at, "\n"));
 		char resource[128], ip[64], nic[16] = "";
 		struct interface interface;
-		if (sscanf(line, "%127s %63s %15[^:]", resource, ip, nic) < 2 || proc_find_interface(ip, nic, &interface))
+		int words = sscanf(line, "%127s %63s %15[^:]", resource, ip, nic);
+		bool by_rule = str_equal(nic, "*");
+		if (words < 2 ? words < 1 || !missing : proc_find_interface(ip, by_rule ? "" : nic, &interface) != 0)
 			continue;
-		why = why_not_connected(ip, nic, &interface);
-		if (why || interface.holds)
-			continue;
-		absent = primary;
-		why = watch->absent >= ABSENT_LOOKS || watch->start_failed ? why_not_started(ctx, resource, ip) : NULL;
+		if (words >= 2) {
+			why = by_rule && !*interface.name ? NULL : why_not_connected(ip, nic, &interface);
+			if (why || interface.holds)
+				continue;
+			str_set(&missing, ip);
+		}
+		why = watch->absent >= ABSENT_LOOKS || watch->start_failed ? why_not_started(ctx, resource, missing) : NULL;
 		start_failed = why != NULL;
 	}
-	watch->absent = absent ? watch->absent + 1 : 0;
+	watch->absent = missing && primary ? watch->absent + 1 : 0;
 	watch->start_failed = start_failed;
 	return why;
 }

@@ -8,6 +8,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/action/hook.h"
 #include "run/binlog/binlogs.h"
 #include "run/cluster/peers.h"
 #include "run/node/local.h"
@@ -89,6 +90,11 @@ static int votes_rehearse(const struct context *ctx, const struct facts *facts, 
 		   : 0;
 }
 
+static int hook_rehearse(const struct context *ctx, struct error *err)
+{
+	return hook_check(&ctx->config, err) ? error_wrap(err, "on_role_change") : 0;
+}
+
 static int failover_rehearse(struct context *ctx, struct error *err)
 {
 	_cleanup_(facts_clear) struct facts facts = {0};
@@ -98,7 +104,7 @@ static int failover_rehearse(struct context *ctx, struct error *err)
 	credentials_clear(&ctx->credentials);
 	(void)peers_glance(ctx, &facts);
 	return context_read_credentials(ctx, err) || disks_rehearse(ctx, err) || descriptors_rehearse(ctx, err) ||
-		       logins_rehearse(ctx, &facts, err) || votes_rehearse(ctx, &facts, err)
+		       logins_rehearse(ctx, &facts, err) || votes_rehearse(ctx, &facts, err) || hook_rehearse(ctx, err)
 		   ? -1
 		   : 0;
 }

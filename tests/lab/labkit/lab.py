@@ -19,6 +19,7 @@ from .network import Network, free_subnet
 from .node import BINLOGS, Node, loop_devices
 from .paths import DISKS, HERE, LOCK, NODE_FILES, PYTHON, STATE, lock_of
 from .query import ask, connect
+from .routed import RoutedNetwork
 from .shell import LabError, PATIENCE, locked, read_text, run, write_text
 
 SETTINGS = {"reboot-after": "1", "powercut": "no", "fencing-takes": "0"}    # of the power switch: seconds or never; yes or no; seconds
@@ -120,7 +121,7 @@ class Lab:
 
     @property
     def network(self):
-        return Network(self.directory, self.facts["subnet"])
+        return (RoutedNetwork if self.facts.get("routed") else Network)(self.directory, self.facts["subnet"])
 
     @property
     def vip(self):
@@ -181,7 +182,7 @@ class Lab:
 
     def up(self, server="mariadb", nodes=3, timing="default", agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
            wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=True,
-           lived_in=False, witness=False):
+           lived_in=False, witness=False, routed=False):
         """Makes the lab and, unless told otherwise, waits until all nodes are online with a DC (and a quorum device votes). Returns the Lab.
 
         in_memory: the data disks are files in memory, for tests that measure: three nodes that flush to one disk wait for each other,
@@ -193,6 +194,7 @@ class Lab:
         old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS.
         lived_in: the nodes have the names, the data directory and the option file of lived_in.py, and set_up_application() adds its schema.
         witness: the last node with Corosync has no server program, data directory or credentials, and configure() gives it the attribute.
+        routed: each node and the client have a subnet of their own; see routed.py.
         """
         require_root()
         if server not in FLAVOURS:
@@ -207,7 +209,7 @@ class Lab:
         with locked(lock_of("boot"), "another lab that boots"):         # nine servers that begin at once are too much for a small machine
             self.boot(server=server, nodes=nodes, timing=timing, fenced=fenced, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
-                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in, witness=witness)
+                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in, witness=witness, routed=routed)
             if wait and in_cluster:
                 self.wait_online()
         return self

@@ -43,6 +43,14 @@ address_release() {
 	found=$(address_show "$1") && [ -z "$found" ] || refuse "$1 is still there"
 }
 
+# Prints whether the address $1 is inside or outside of this machine's networks. Fails if the interface $2 is named, and missing.
+address_locate() {
+	[ -z "$2" ] || ip link show dev "${2%%:*}" > /dev/null 2>&1 ||
+		refuse "there is no interface $2. It has: $(ip -o link show | cut -d ' ' -f 2 | sed 's/[@:].*//' | xargs)"
+	case $1 in *:*) family=-6 ;; *) family=-4 ;; esac
+	if ip $family -o route show match "$1" | grep -qv ' via \|^default'; then echo inside; else echo outside; fi
+}
+
 # Adds the address $1 to the interface of its network, and announces it. The prefix length is $2, or that of the network.
 address_add() {
 	[ -z "$(address_show "$1")" ] || return 0

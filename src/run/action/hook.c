@@ -1,0 +1,104 @@
+#include "run/action/hook.h"
+
+#include <signal.h>
+
+#include "base/parse.h"
+#include "core/facts/reason.h"
+#include "hook_worker.h"
+#include "io/clock.h"
+#include "io/cluster.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/proc_program.h"
+#include "run/node/local.h"
+#include "run/node/store.h"
+
+enum {
+	ANSWER_MS = 500,
+	CONFIRM_MS = 10000, /* after a success; the request of the earlier primary has arrived by then */
+};
+
+/* Returns the request for a role, which is `before` if nothing has changed. A replica is not called again for each election. The caller
+ * frees. */
+static char *request_make(const struct context *ctx, enum call_role role, const char *before)
+{
+	_cleanup_(role_call_clear) struct role_call last = {0};
+	struct local_state local = {0};
+	if (!ctx->config.on_role_change)
+		return str_dup("");
+	bool known = local_read(ctx, &local, NULL) == 0;
+	if (role == CALL_UNKNOWN || (role == CALL_PRIMARY && (!known || local.role != ROLE_PRIMARY)))
+		return str_dup(before);
+	uint64_t epoch = role == CALL_PRIMARY || local.primary_epoch > local.record.epoch ? local.primary_epoch : local.record.epoch;
+	if (role_call_parse(before, &last) && last.role == role && (role != CALL_PRIMARY || last.epoch == epoch) &&
+	    str_equal(last.text, ctx->config.on_role_change))
+		return str_dup(before);
+	return role_call_format(&(struct role_call){.role = role, .epoch = epoch, .text = ctx->config.on_role_change});
+}
+
+/* Replaces the request, and kills the worker of the old one with its program. A successor is promoted only after a demotion has done this. */
+static void request_replace(struct context *ctx, const char *request)
+{
+	struct proc worker;
+	struct error err;
+	if (store_write(ctx, ctx->hook_file, request, &err))
+		log_warning("on_role_change is not called: %s", err.sentence);
+	if (proc_marker_read(ctx->hook_marker, &worker, NULL) == 0 && worker.pid)
+		(void)proc_signal_group(&worker, SIGKILL, NULL);
+	store_remove(ctx->hook_marker);
+	store_remove(ctx->hook_done_file);
+	store_remove(ctx->hook_failure_file);
+}
+
+void hook_tend(struct context *ctx, enum call_role role)
+{
+	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand)
+		return;
+	_cleanup_free_ char *before = store_read(ctx->hook_file, HOOK_LINE_MAX);
+	_cleanup_free_ char *request = before || ctx->config.on_role_change ? request_make(ctx, role, before) : NULL;
+	if (!request)
+		return;
+	if (!str_equal(request, before))
+		request_replace(ctx, request);
+	_cleanup_free_ char *done = store_read(ctx->hook_done_file, HOOK_LINE_MAX);
+	if (!str_equal(done, request) && !detached_runs(ctx->hook_marker))
+		hook_worker_start(ctx);
+}
+
+void hook_confirm(struct context *ctx)
+{
+	_cleanup_(attr_values_clear) struct attr_values values = {0};
+	_cleanup_free_ char *name = str_printf("systole-%s:hook-interrupted", ctx->config.instance.resource);
+	uint64_t age_ms, newest = 0;
+	if (!ctx->config.on_role_change || !file_age_ms(ctx->hook_done_file, &age_ms) || age_ms < CONFIRM_MS ||
+	    cluster_attr_query(name, &values, clock_now_ms() + ANSWER_MS, &(struct error){0}))
+		return;
+	_cleanup_free_ char *confirmed = store_read(ctx->hook_confirmed_file, HOOK_LINE_MAX);
+	_cleanup_strbuf_ struct strbuf all = {0};
+	strbuf_add(&all, confirmed ? confirmed : "");
+	for (size_t i = 0; i < values.count; i++) {
+		uint64_t epoch = number_or(values.items[i].value, 0);
+		_cleanup_free_ char *word = str_printf("%llu", (unsigned long long)epoch);
+		if (!epoch || str_equal(values.items[i].node, ctx->config.instance.node) || str_in_list(all.text, word))
+			continue;
+		strbuf_addf(&all, " %s", word);
+		newest = epoch;
+	}
+	if (!newest || store_write(ctx, ctx->hook_confirmed_file, all.text + (all.length > 1024 ? all.length - 1024 : 0), NULL))
+		return;
+	log_info("on_role_change is called again, because the call of epoch %llu was interrupted", (unsigned long long)newest);
+	store_remove(ctx->hook_done_file);
+}
+
+char *hook_failure(const struct context *ctx)
+{
+	return ctx->config.on_role_change ? store_read(ctx->hook_failure_file, 1024) : NULL;
+}
+
+int hook_check(const struct config *config, struct error *err)
+{
+	if (!config->on_role_change || program_trust("", 0, config->on_role_change, err) == 0)
+		return 0;
+	err->reason = REASON_ROLE_CHANGE_FAILED;
+	return -1;
+}

@@ -1,0 +1,13 @@
+/* hook_worker.h - the detached process that calls on_role_change until it succeeds. It works for the request in hook_file, and ends as soon
+ * as that file says something else. */
+#ifndef SYSTOLE_RUN_ACTION_HOOK_WORKER_H
+#define SYSTOLE_RUN_ACTION_HOOK_WORKER_H
+
+#include "run/node/context.h"
+
+#define HOOK_LINE_MAX 8192
+
+/* Starts a worker for the request in hook_file. For an empty request it only ends what an earlier one has left, and removes the files. */
+void hook_worker_start(struct context *ctx);
+
+#endif
