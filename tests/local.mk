@@ -158,6 +158,7 @@ FAKED = cluster_quorum proc_help cluster_begin cluster_cib cluster_attr_query cl
 	provision_check
 if HAVE_SMARTCOLS
 UNIT_TESTS += tests/unit/test_command_line tests/unit/test_commands
+UNIT_TESTS += tests/unit/test_site
 endif
 tests_unit_test_commands_SOURCES = tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/test_commands.c
 tests_unit_test_commands_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
@@ -165,6 +166,8 @@ tests_unit_test_commands_LDFLAGS = $(AM_LDFLAGS) $(FAKED:%=-Wl,--wrap=%)
 tests_unit_test_commands_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_command_line_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_command_line_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
+tests_unit_test_site_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_site_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_guard_LDADD = $(CORE_LDADD)
 tests_unit_test_clients_LDADD = $(CORE_LDADD)
 tests_unit_test_identity_LDADD = $(CORE_LDADD)

@@ -7,7 +7,7 @@
 core='binlog dialect config facts health replica election action report backup archive address setup clients cache'
 io='system log files net sql proc cluster'
 run='system node address cluster server binlog observe replication traffic provision storage backup archive restore contents guard clients cache action'
-cli='term view rules query job setup commands upkeep restore find metrics report adopt .'
+cli='term view rules query job setup commands upkeep restore find metrics report adopt site .'
 # A set of GTIDs has a table of functions for each flavour. Parameters and options judge each other. A step starts the worker, which runs the loop.
 rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/action/apply,loop,worker'
 # The parts of the interface to processes share their helpers.
@@ -91,7 +91,7 @@ planted_symbols() { # LINES FOUND
 planted_symbols 'core/facts/x U decide_monitor' "core/facts/x calls decide_monitor of core/action/decide_monitor, a later folder"
 planted_symbols 'io/log/x U file_read' "io/log/x calls file_read of io/files/files, a later folder"
 planted_symbols 'run/node/x U observe' "run/node/x calls observe of run/observe/observe, a later folder"
-planted_symbols 'cli/view/x U overview_gather' "cli/view/x calls overview_gather of cli/query/gather, a later folder"
+planted_symbols 'cli/term/x U overview_gather' "cli/term/x calls overview_gather of cli/query/gather, a later folder"
 planted_symbols 'run/node/x U room_check\nrun/node/x T x\nrun/node/room U x' "run/node/room and run/node/x are in a ring"
 planted_symbols 'run/x T x' "run/x is in no folder of the order"
 planted_symbols "$(seq -f 'core/backup/x%g T x' 12)" "core/backup has more than 12 sources"

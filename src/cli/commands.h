@@ -20,6 +20,7 @@ int remove_command(struct job *job);
 int report_command(const struct request *request);
 int restore_command(struct job *job);
 int setup_command(struct job *job);
+int site_command(struct job *job);
 int status_command(const struct request *request, struct overview *overview);
 int why_command(const struct request *request, struct overview *overview);
 

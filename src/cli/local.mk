@@ -74,6 +74,8 @@ libsystole_a_SOURCES = \
 	src/cli/query/gather.h \
 	src/cli/query/offline.c \
 	src/cli/query/offline.h \
+	src/cli/query/other_site.c \
+	src/cli/query/other_site.h \
 	src/cli/query/probe.c \
 	src/cli/query/probe.h \
 	src/cli/query/settings.c \
@@ -150,6 +152,19 @@ libsystole_a_SOURCES = \
 	src/cli/setup/setup_wait.h \
 	src/cli/setup/site_options.c \
 	src/cli/setup/site_options.h \
+	src/cli/site/active.c \
+	src/cli/site/describe.c \
+	src/cli/site/describe.h \
+	src/cli/site/link.c \
+	src/cli/site/link.h \
+	src/cli/site/rejoin.c \
+	src/cli/site/site.c \
+	src/cli/site/site.h \
+	src/cli/site/standby.c \
+	src/cli/site/switch.c \
+	src/cli/site/takeover.c \
+	src/cli/site/ticket.c \
+	src/cli/site/ticket.h \
 	src/cli/table.c \
 	src/cli/table.h \
 	src/cli/term/fold.c \
@@ -196,6 +211,8 @@ libsystole_a_SOURCES = \
 	src/cli/view/refusals.h \
 	src/cli/view/safety.c \
 	src/cli/view/safety.h \
+	src/cli/view/site.c \
+	src/cli/view/site.h \
 	src/cli/view/virtual_ip.c \
 	src/cli/view/virtual_ip.h \
 	src/cli/view/xpath.c \
@@ -208,6 +225,7 @@ CLI_SHELL = \
 	src/cli/job/scripts/membership.sh \
 	src/cli/job/scripts/network.sh \
 	src/cli/job/scripts/restore.sh \
+	src/cli/job/scripts/site.sh \
 	src/cli/job/scripts/upkeep.sh
 EXTRA_DIST += $(CLI_SHELL)
 nodist_libsystole_a_SOURCES = src/cli/scripts_text.c

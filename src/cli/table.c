@@ -16,6 +16,7 @@
 #define CREATING                                                                                                                        \
 	"--ssh --nodes --fencing --without-fencing --address --timing --witness --second-link --replication-network --archive --adopt " \
 	"--settings"
+#define SITE_ROLES "--switchover --take-over --rejoin"
 /* clang-format off */
 #define OPTION_JSON {"--json", AT(json), "Print JSON.", .letter = 'j'}
 #define OPTION_YES {"--yes", AT(yes), "Do not ask for confirmation. Required without a terminal."}
@@ -47,7 +48,7 @@ const struct command commands[] = {
     {"status", "[--json] [--watch]", "show the primary, the replicas and any problems", .show = status_command,
 	.more = "This is the default command. Each problem comes with the command that helps. BEHIND is the replication lag in transactions.",
 	.options = {OPTION_JSON, {"--watch", AT(watch), "Refresh every two seconds.", .letter = 'w'}},
-	.exits = "0: every database has a primary. 1: one has none, or there is no database.",
+	.exits = "0: every database has a primary, or is a healthy standby site. 1: one is neither, or there is no database.",
 	.example = "systole status --watch", .page = "reference/states.md"},
     {"why", "[NODE]", "explain why a node is not the primary, and whether it could be", .show = why_command, OPERAND("NODE", node),
 	.more = "Without NODE, it explains all nodes.",
@@ -148,6 +149,25 @@ const struct command commands[] = {
 	.options = {{"--to NODE", AT(node), "The same as NODE.", .letter = 't'}, OPTIONS_STEPS},
 	.exits = "0: the node is the primary. 1: refused or failed.",
 	.example = "systole switchover node2", .page = "how-to/switchover.md"},
+    {"site", "--standby-of HOST | --switchover | --take-over | --rejoin", "set up a standby site, switch sites, or recover from a disaster",
+	.job = site_command, OPERAND("HOST", host), .needs = "--standby-of --switchover --take-over --rejoin --prepare --revoke --describe",
+	.more = "Run it at the site that is to become the standby, or to become active. HOST is a node of the other site, for ssh. "
+		"--switchover needs it only if the sites were set up by hand.",
+	.options = {{"--standby-of HOST", AT(standby_of), "Make this new cluster the standby of the cluster that HOST is in. Needs --ssh.", .excludes = SITE_ROLES " HOST --prepare --revoke --describe"},
+		    {"--address ADDRESS", AT(answers[SETUP_ADDRESS]), "This site's address for reads, such as 10.1.0.51. It is created if it is missing.", .excludes = SITE_ROLES},
+		    {"--other-address ADDRESS", AT(other_address), "The same of the other site.", .excludes = SITE_ROLES},
+		    {"--archive ARCHIVE", AT(archive), "With --standby-of: an empty archive for the time when this site is active.", .excludes = SITE_ROLES},
+		    {"--switchover", AT(site_switchover), "Make this site the active one, and lose nothing. Needs --ssh.", .excludes = "--take-over --rejoin"},
+		    {"--wait SECONDS", AT(wait), "Call the switch off if this site has not caught up in this time. The default is 30.", .needs = "--switchover"},
+		    {"--take-over", AT(take_over), "Make this site the active one, because the other site is down. Its last writes may be lost.", .excludes = "--rejoin HOST"},
+		    {"--force", AT(force), "With --take-over: go on although read-only servers of the other site answer.", .needs = "--take-over"},
+		    {"--rejoin", AT(rejoin), "Make this site the standby, after the other site has taken over. Errant transactions are saved.", .excludes = "HOST"},
+		    {"--prepare NODES", AT(prepare), "Only the active site's part of --standby-of, which runs this there.", .needs = "--other-address", .excludes = SITE_ROLES " HOST"},
+		    {"--revoke", AT(revoke), "Only revoke this site's ticket. The nodes run this when the other site has taken over.", .excludes = SITE_ROLES " HOST --prepare"},
+		    {"--describe", AT(describe_site), "Only describe this site. The command runs this at the other site.", .excludes = SITE_ROLES " HOST --prepare --revoke"},
+		    OPTION_SETTINGS, OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = "0: done. 1: refused, declined, called off or failed.",
+	.example = "systole site --switchover --ssh", .page = "how-to/second-site.md"},
     {"drill", "[--node] [--yes]", "crash the primary on purpose, and measure the failover", .job = drill_command,
 	.more = "This is a real failover: clients lose their connections.",
 	.options = {{"--node", AT(whole_node), "Also take the primary's node out of the cluster. Run this on another node."}, OPTIONS_PLAN},

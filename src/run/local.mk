@@ -85,6 +85,7 @@ librun_a_SOURCES = \
 	include/run/replication/cause.h \
 	include/run/replication/followers.h \
 	include/run/replication/replication.h \
+	include/run/replication/site_watch.h \
 	include/run/replication/rewrite.h \
 	include/run/restore/expansion.h \
 	include/run/restore/omitting.h \
@@ -203,6 +204,7 @@ librun_a_SOURCES = \
 	src/run/replication/cause.c \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \
+	src/run/replication/site_watch.c \
 	src/run/replication/rewrite.c \
 	src/run/restore/expansion.c \
 	src/run/restore/omitting.c \

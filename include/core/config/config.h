@@ -84,6 +84,7 @@ struct config {
 	char *certificate_names;    /* NULL: none */
 	struct followers followers; /* that the primary points to itself */
 	struct follower other_site; /* where this cluster replicates from while it has no primary; host NULL: there is none */
+	uint64_t server_id_offset;
 	struct follower old_primary; /* the same, of a database that `systole adopt` takes over; it comes first */
 	char *doubt;		    /* what the administrator should write otherwise, and is told; NULL: nothing */
 	bool overruled;		    /* a parameter has its value of before */

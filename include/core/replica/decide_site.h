@@ -10,4 +10,16 @@
 /* This cluster has no primary that this node could follow. */
 struct verdict decide_site(const struct config *config, const struct facts *facts);
 
+/* Epochs count in terms of this length, and each change of the active site begins a new term. So the site that has taken over has the higher
+ * epoch, however many elections the other site holds while it is cut off. */
+#define SITE_TERM_EPOCHS 1000000
+
+/* Returns the epoch after which an election counts: `before`, or the start of the next term if the other site wrote the last epoch marker. */
+uint64_t site_epoch_before(const struct facts *facts, uint64_t before);
+/* Tells whether the other site's data is of a later term than `own_epoch`. */
+bool site_term_is_later(uint64_t site_epoch, uint64_t own_epoch);
+/* Tells whether the other site has answered, has this database, and has taken over since this node's last election and epoch marker.
+ * This site's ticket is void then. */
+bool site_has_taken_over(const struct facts *facts);
+
 #endif

@@ -13,6 +13,8 @@ int peers_glance(struct context *ctx, struct facts *facts);
 char *peers_addresses(const struct facts *facts, bool voters_only);
 /* What this server answers: position, purged, uuid, and how many commits wait. */
 int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct peer_facts *peer, struct error *err);
+/* Reads the identity and the highest epoch marker in the data of a server at the other site. Fails if it has no marker. */
+int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, struct error *err);
 void clean_observe(struct context *ctx, struct facts *facts);
 void primary_observe(struct context *ctx, unsigned int look, struct facts *facts);
 

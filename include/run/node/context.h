@@ -55,6 +55,7 @@ struct context {
 	    *hook_said_file;
 	char *peers_file, *tracker_marker, *tracker_file, *tracker_said_file, *warmer_marker, *warm_permit_file, *warmth_file, *warmth_said_file;
 	char *suspended_file, *address_fault_file, *rehearsal_file, *rehearsal_marker, *unready_file, *heard_file, *followed_file, *spare_file;
+	char *site_marker, *site_watched_file, *site_yielded_file;
 	char *admitted_file, *accept_file, *foreign_prefix, *foreign_file, *rebuilds_file, *scheduler_file, *resumed_file, *guarded_file;
 	char *state_dir, *aside_file, *failures_file, *local_file, *parameters_file, *options_file, *worker_log; /* lasting */
 	char *generation_file, *escaped_file, *hung_prefix, *aside_prefix;

@@ -11,6 +11,7 @@
 #include "cli/job/lock.h"
 #include "cli/query/gather.h"
 #include "cli/query/offline.h"
+#include "cli/query/other_site.h"
 #include "cli/rules/rules.h"
 #include "cli/term/prompt.h"
 #include "cli/view/finding.h"
@@ -18,6 +19,7 @@
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/safety.h"
+#include "cli/view/site.h"
 #include "cli/view/virtual_ip.h"
 #include "core/cache/warmth.h"
 #include "io/files.h"
@@ -33,6 +35,9 @@ enum column {
 	COLUMN_TROUBLE,
 	COLUMN_REASON,
 	COLUMN_VERSION,
+	COLUMN_SITE,
+	COLUMN_SITE_STATE,
+	COLUMN_SITE_BEHIND,
 	COLUMN_COUNT
 };
 
@@ -51,6 +56,9 @@ static const struct {
     [COLUMN_TROUBLE] = {NULL, "trouble", 0},
     [COLUMN_REASON] = {NULL, "reason", 0},
     [COLUMN_VERSION] = {NULL, "version", 0},
+    [COLUMN_SITE] = {NULL, "site", 0},
+    [COLUMN_SITE_STATE] = {NULL, "site_state", 0},
+    [COLUMN_SITE_BEHIND] = {NULL, "site_behind", 0},
 };
 
 static struct libscols_table *table_new(bool json)
@@ -66,22 +74,40 @@ static struct libscols_table *table_new(bool json)
 	return table;
 }
 
-/* Returns how many transactions of the primary (or old primary) a node lacks, "-" for it and a witness, or "?". The caller frees. */
+/* Returns how many transactions of its source a node lacks, "-" for the primary and a witness, or "?". The caller frees. */
 static char *behind_text(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
-	const struct gtid_set *position = primary ? primary->published.position : database->old_position;
+	const struct gtid_set *position = database_source_position(database);
 	if (node == primary || !position || !node->published.position)
 		return str_dup(node == primary || node_is_witness(node) ? "-" : "?");
 	return str_printf("%llu", (unsigned long long)gtid_set_missing_count(position, node->published.position));
 }
 
-static void row_add(struct libscols_table *table, bool json, const struct database *database, const struct node_view *node, int64_t now)
+/* Returns the lag of the standby site in transactions, "?", or NULL if there is no other site. The caller frees. */
+static char *site_behind_text(const struct database *database)
+{
+	uint64_t lag = site_lag(database);
+	return !database->site.address ? NULL : lag == UINT64_MAX ? str_dup("?") : str_printf("%llu", (unsigned long long)lag);
+}
+
+/* Returns "ok" for a healthy standby site, what is wrong with any other standby site, or NULL. The caller frees. */
+static char *site_state_text(const struct overview *overview, const struct database *database)
+{
+	if (!database_is_standby(database))
+		return NULL;
+	char *why = why_not_standby_healthy(overview, database);
+	return why ? why : str_dup("ok");
+}
+
+static void row_add(struct libscols_table *table, bool json, const struct overview *overview, const struct database *database,
+		    const struct node_view *node, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
 	_cleanup_free_ char *state = node_state(node), *behind = behind_text(database, node), *since = age_text(node->since, now),
 			    *unfit = why_not_promotable(database, node),
 			    *promotion = unfit ? str_printf("no: %s", unfit) : str_dup(node == primary ? "-" : "yes");
+	_cleanup_free_ char *site_state = site_state_text(overview, database), *site_behind = site_behind_text(database);
 	/* People read the reasons below the table. */
 	if (!json) {
 		state[strcspn(state, ":")] = '\0';
@@ -91,7 +117,7 @@ static void row_add(struct libscols_table *table, bool json, const struct databa
 	}
 	const char *const data[] = {
 	    database->name, node->name, node_role(node), state, behind, since, promotion, node->trouble, reason_id(node_reason(node)),
-	    node->version};
+	    node->version, site_role(database), site_state, site_behind};
 	struct libscols_line *line = scols_table_new_line(table, NULL);
 	for (size_t i = 0, at = 0; line && i < COLUMN_COUNT; i++)
 		if (json || columns[i].heading)
@@ -164,6 +190,9 @@ static void summary_print(const struct overview *overview, const struct database
 		if (hook)
 			line_print(hook);
 	}
+	_cleanup_free_ char *site = current ? other_site_text(database) : NULL;
+	if (site)
+		line_print(site);
 	if (crashes)
 		line_print(crashes);
 	for (size_t i = 0; i < database->count; i++)
@@ -188,10 +217,13 @@ int status_command(const struct request *request, struct overview *overview)
 		if (!request_selects(request, database))
 			continue;
 		positions_gather(database);
-		served = served && database_is_served(overview, database);
+		if (database_primary(database))
+			other_site_gather(database);
+		_cleanup_free_ char *site_state = site_state_text(overview, database);
+		served = served && (database_is_served(overview, database) || str_equal(site_state, "ok"));
 		struct libscols_table *own = table ? table : table_new(false);
 		for (size_t n = 0; n < database->count; n++)
-			row_add(own, request->json, database, &database->nodes[n], now);
+			row_add(own, request->json, overview, database, &database->nodes[n], now);
 		if (table)
 			continue;
 		fputs(i ? "\n" : "", stdout);
@@ -222,6 +254,8 @@ static void readiness_print(const struct database *database, const struct node_v
 	else if (!unfit && primary)
 		printf("%s is %sready for promotion. The primary is %s.\n", node->name,
 		       str_empty(node->trouble) ? "a healthy replica, " : "", primary->name);
+	else if (!unfit && database_is_standby(database))
+		printf("%s is ready for promotion, when this site gets the ticket.\n", node->name);
 	else if (!unfit)
 		printf("%s is ready for promotion, and waits for Pacemaker.\n", node->name);
 }

@@ -44,6 +44,16 @@ int constraints_add(struct job *job, const struct words *constraints)
 	return cib_change(job, "--modify --allow-create --scope constraints", str_printf("<constraints>%s</constraints>", xml.text));
 }
 
+int configuration_add(struct job *job, const char *xml)
+{
+	return cib_change(job, "--modify --allow-create --scope configuration", str_dup(xml));
+}
+
+int properties_delete(struct job *job)
+{
+	return cib_change(job, "--delete", str_printf("<cluster_property_set id=\"systole-%s\"/>", job->database->name));
+}
+
 int constraints_delete(struct job *job, const char *id, const char *other_id)
 {
 	return other_id ? cib_delete(job, str_printf("//rsc_location[@id='%s' or @id='%s']", id, other_id))

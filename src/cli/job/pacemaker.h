@@ -7,6 +7,10 @@
 
 /* Adds the constraints, which are XML elements, to the CIB in one change. */
 int constraints_add(struct job *job, const struct words *constraints);
+/* Adds resources together with their constraints in one change. The XML is an element <configuration>. */
+int configuration_add(struct job *job, const char *xml);
+/* Deletes the cluster properties in which the agents keep the database's epoch record, voters and identity. */
+int properties_delete(struct job *job);
 /* Deletes the location constraints with these ids in one change; other_id may be NULL. A missing one is no error. */
 int constraints_delete(struct job *job, const char *id, const char *other_id);
 /* Adds a constraint that keeps the node's server down, and does not wait; it stays a voter. Refuses while another node is banned so. */

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/query/other_site.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
 #include "core/binlog/gtid.h"
@@ -285,6 +286,9 @@ void positions_gather(struct database *database)
 {
 	struct context ctx;
 	struct error ignored;
+	/* The other site comes first, so that no node lacks a transaction only because it was asked earlier. */
+	if (!database_primary(database))
+		other_site_gather(database);
 	if (parameters_open(&ctx, database->parameters, &ignored))
 		return;
 	ctx.answer_ms = SERVERS_MS / (database->count ? database->count : 1);

@@ -10,6 +10,7 @@
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/refusals.h"
+#include "cli/view/site.h"
 #include "core/config/options.h"
 #include "core/facts/verdict.h"
 #include "io/clock.h"
@@ -22,8 +23,10 @@
 static void errant_print(const struct database *database, const struct node_view *node)
 {
 	const struct node_view *primary = database_primary(database);
-	const struct gtid_set *position = primary ? primary->published.position : database->old_position;
-	const char *source = primary ? primary->name : env_get(database->parameters, "OCF_RESKEY_old_primary");
+	const struct gtid_set *position = database_source_position(database);
+	const char *source = primary		  ? primary->name
+			     : database->adopting ? env_get(database->parameters, "OCF_RESKEY_old_primary")
+						  : "at the other site";
 	_cleanup_(notes_clear) struct notes notes = notes_collect(database, node);
 	_cleanup_free_ char *errant = node->published.position && position ? gtid_set_missing(node->published.position, position) : NULL;
 	if (!errant)
@@ -41,7 +44,8 @@ static char *why_not_rebuilt(const struct job *job, const struct node_view *node
 {
 	(void)job;
 	if (node->published.worker != TRI_YES && !node_needs_data(node) &&
-	    (str_equal(node->state, STATE_ADOPTS) || str_in_list("replica leaf", node->state ? node->state : "-")))
+	    (str_equal(node->state, STATE_ADOPTS) || str_equal(node->state, STATE_SECOND) ||
+	     str_in_list("replica leaf", node->state ? node->state : "-")))
 		return NULL;
 	return node->published.worker == TRI_YES || str_empty(node->trouble) ? node_state(node)
 									     : agent_text_shorten(node->trouble, node->name);

@@ -13,6 +13,7 @@
 #include "cli/view/fencing.h"
 #include "cli/view/xpath.h"
 #include "core/config/config.h"
+#include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 #include "core/setup/adopt_constraints.h"
@@ -160,6 +161,31 @@ static char *restarting_node_read(xmlXPathContext *xpath, xmlNode *from, const c
 	return xpath_text(xpath, from, path);
 }
 
+#define TICKET_CONSTRAINT "/cib/configuration/constraints/rsc_ticket[(@rsc | .//resource_ref/@id)[. = '%s' or . = '%s']]"
+#define TICKET_STATE "/cib/status/tickets/ticket_state[@id = " TICKET_CONSTRAINT "/@ticket]"
+
+/* Reads the parameter other_site, and the ticket of the clone. */
+static void site_read(xmlXPathContext *xpath, xmlNode *from, struct database *database)
+{
+	const char *address = env_get(database->parameters, "OCF_RESKEY_other_site"), *name = database->name,
+		   *clone = database->clone ? database->clone : name;
+	_cleanup_free_ char *ticket = str_printf("string(" TICKET_CONSTRAINT "/@ticket)", name, clone),
+			    *granted = str_printf("string(" TICKET_STATE "/@granted)", name, clone),
+			    *booth = str_printf("boolean(" TICKET_STATE "[@owner or @expires])", name, clone);
+	database->site = (struct site_view){.address = str_empty(address) ? NULL : str_dup(address),
+					    .ticket = xpath_text(xpath, from, ticket),
+					    .granted = xpath_is(xpath, from, granted),
+					    .booth = xpath_is(xpath, from, booth)};
+}
+
+static void site_view_clear(struct site_view *site)
+{
+	free(site->address);
+	free(site->ticket);
+	free(site->error);
+	gtid_set_free(site->position);
+}
+
 static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data)
 {
 	struct reading *reading = data;
@@ -173,6 +199,7 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	parameter_add(&database, "OCF_RESOURCE_INSTANCE", database.name);
 	xpath_each(xpath, primitive, "instance_attributes[not(rule)]/nvpair", parameter_read, &database);
 	durability_read(&database);
+	site_read(xpath, primitive, &database);
 	reading->database = &database;
 	xpath_each(xpath, primitive, "/cib/configuration/nodes/node[not(@type='remote')]", node_read, reading);
 	_cleanup_free_ char *most = xpath_text(xpath, primitive, "string(ancestor::*/meta_attributes/nvpair[@name='clone-max']/@value)"),
@@ -285,6 +312,7 @@ void overview_clear(struct overview *overview)
 		free(database->pinned_to);
 		free(database->restarting_node);
 		gtid_set_free(database->old_position);
+		site_view_clear(&database->site);
 	}
 	free(overview->databases);
 	xmlFreeDoc(overview->document);

@@ -66,12 +66,23 @@ struct node_view {
 	struct peer_facts published;
 };
 
+/* The other site of a database, and the ticket that lets this one have a primary. */
+struct site_view {
+	char *address;		   /* the parameter other_site; NULL: there is no other site */
+	char *ticket;		   /* NULL: no constraint asks for one */
+	bool granted, booth;	   /* booth: it manages the ticket */
+	struct gtid_set *position; /* of the server at that address; NULL: it was not asked, or has not answered */
+	uint64_t epoch;		   /* the highest epoch marker in its data */
+	char *error;		   /* why it has not answered */
+};
+
 struct database {
 	char *name, *clone;	       /* the resource, and the clone around it */
 	char *pinned_to;	       /* a constraint left by a move pins the primary to this node; NULL: none */
 	char *restarting_node;	       /* `systole restart` keeps the server of this node down; NULL: none */
 	bool adopting;		       /* `systole adopt` keeps all nodes from being promoted */
 	struct gtid_set *old_position; /* of the old primary during an adoption; NULL: unknown */
+	struct site_view site;
 	bool managed;
 	bool notifies;		    /* the clone has notifications, in which elections run */
 	uint64_t instances;	    /* how many the clone should have */

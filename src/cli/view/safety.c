@@ -4,6 +4,7 @@
 #include "cli/view/finding.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
+#include "cli/view/site.h"
 #include "core/config/param.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -223,8 +224,10 @@ char *database_summary(const struct overview *overview, const struct database *d
 			    database->name, database->nodes[i].name);
 	if (!primary && database->adopting)
 		return adoption_sentence(database);
-	if (!primary)
-		return str_printf("%s: no primary, so nobody can write.", database->name);
+	if (!primary) {
+		char *site = site_summary(overview, database);
+		return site ? site : str_printf("%s: no primary, so nobody can write.", database->name);
+	}
 	_cleanup_free_ char *age = age_text(primary->since, now),
 			    *since = primary->since ? str_printf(", promoted %s ago", age) : str_dup(""),
 			    *safe = tolerance_sentence(overview, database);
@@ -252,6 +255,14 @@ static void witness_check(const struct database *database, const struct node_vie
 		tell(data, &finding);
 }
 
+static void standby_check(const struct overview *overview, const struct database *database,
+			  void (*tell)(void *data, const struct finding *finding), void *data)
+{
+	_cleanup_free_ char *why = why_not_standby_healthy(overview, database);
+	if (why)
+		tell(data, &(struct finding){.what = "standby site", .where = database->name, .present = why, .command = "systole why"});
+}
+
 void safety_check(const struct overview *overview, const struct database *database, void (*tell)(void *data, const struct finding *finding),
 		  void *data)
 {
@@ -271,6 +282,8 @@ void safety_check(const struct overview *overview, const struct database *databa
 					     .present = "not finished, so there is no failover",
 					     .command = "systole adopt --finish --user NAME",
 					     .reason = REASON_NO_PRIMARY});
+	else if (database_is_standby(database))
+		standby_check(overview, database, tell, data);
 	else if (!database_primary(database) || !overview->quorum)
 		tell(data, &(struct finding){.what = "primary",
 					     .where = database->name,

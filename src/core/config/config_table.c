@@ -384,6 +384,13 @@ const struct param param_table[] = {
 	 "HOST or HOST:PORT of another cluster's address for reads, or of its virtual IP. While this cluster has no primary, because a "
 	 "ticket or a constraint forbids it, its nodes replicate from there with the account of the section [site] of the credentials "
 	 "file, acknowledge nothing, and are provisioned from there when they are empty. This parameter promotes no node, at either site."},
+    {.name = "server_id_offset",
+     .type = PARAM_NUMBER,
+     .fallback = "0",
+     .offset = FIELD(server_id_offset),
+     .shortdesc = "What is added to the node's id for its server_id",
+     .longdesc = "A server without server_id in its option file gets its node's id in Corosync, plus this number. That keeps the servers "
+		 "of two sites apart. systole site sets it at the standby site."},
     {.name = "old_primary",
      .type = PARAM_HOST,
      .fallback = "",

@@ -343,7 +343,8 @@ unsigned long server_id_choose(const struct config *config, const struct user_op
 	const char *text = user_options_get(options, "server_id");
 	if (text && parse_u64(text, 1, UINT32_MAX, &id))
 		return (unsigned long)id;
-	id = config->instance.node_id;
+	id = config->instance.node_id + config->server_id_offset;
+	id -= id > UINT32_MAX && config->instance.node_id <= UINT32_MAX ? UINT32_MAX : 0;
 	return id >= 1 && id <= UINT32_MAX ? (unsigned long)id : 1;
 }
 

@@ -17,6 +17,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
+#include "core/replica/decide_site.h"
 
 /* It has promised for this candidate, and its report is to come. */
 static bool takes_part(const struct peer_facts *peer, const char *candidate)
@@ -70,7 +71,7 @@ static uint64_t epoch_after(const struct config *config, const struct facts *fac
 	bool gone = facts_voters(config, facts) == 2 || (facts_lone(config) && facts_record(facts)->voters == 2);
 	for (size_t i = 0; i < facts->peer_count; i++)
 		gone = gone && !may_vote(&facts->peers[i]);
-	return before + 1 + (gone ? EPOCHS_MISSED : 0);
+	return site_epoch_before(facts, before) + 1 + (gone ? EPOCHS_MISSED : 0);
 }
 
 uint64_t facts_epoch_next(const struct config *config, const struct facts *facts)

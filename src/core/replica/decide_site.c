@@ -1,6 +1,7 @@
 #include "core/replica/decide_site.h"
 
 #include "base/error.h"
+#include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -54,4 +55,29 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 				       "there is no primary, and %s, %s, holds nothing later than epoch %llu", facts_site_words(facts),
 				       site->address, (unsigned long long)site->data_epoch);
 	return decide_join(config, facts, site, site);
+}
+
+uint64_t site_epoch_before(const struct facts *facts, uint64_t before)
+{
+	/* The record alone would not tell: a primary may die between its marker and its record. */
+	bool foreign = facts_on_site(facts) && !facts_adopts(facts) && facts->server.data_epoch > facts_record(facts)->epoch;
+	uint64_t next = (facts->server.data_epoch / SITE_TERM_EPOCHS + 1) * SITE_TERM_EPOCHS;
+	return foreign && next > before ? next : before;
+}
+
+bool site_term_is_later(uint64_t site_epoch, uint64_t own_epoch)
+{
+	return site_epoch / SITE_TERM_EPOCHS > own_epoch / SITE_TERM_EPOCHS;
+}
+
+bool site_has_taken_over(const struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	const struct peer_facts *site = &facts->site;
+	if (!str_equal(site->name, SITE_NAME) || site->asked != TRI_YES || site->data_epoch_known != TRI_YES ||
+	    server->data_epoch_known != TRI_YES || !server->data_epoch || facts->filling == TRI_YES || !server->identity.database ||
+	    server->identity.database != site->data_identity.database)
+		return false;
+	return site_term_is_later(site->data_epoch, server->data_epoch) && site_term_is_later(site->data_epoch, facts->promised) &&
+	       site_term_is_later(site->data_epoch, facts_record(facts)->epoch);
 }

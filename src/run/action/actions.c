@@ -42,6 +42,7 @@
 #include "run/node/parameters.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
+#include "run/replication/site_watch.h"
 #include "run/server/disk.h"
 #include "run/server/initialise.h"
 #include "run/server/preflight.h"
@@ -188,6 +189,8 @@ static struct verdict promote(struct context *ctx)
 	if (stale)
 		return verdict_because(REASON_RESTART_NEEDED, OCF_ERR_GENERIC,
 				       "the server had the old value of parameter %s, and is restarted first: nothing to do", stale);
+	if (site_promotion_check(ctx, &err))
+		return action_failed(&err);
 	ctx->reads_round = true;
 	/* The others attach in their notification after this, at the latest. */
 	ctx->patience_ms = clock_now_ms() + 1000;
@@ -401,7 +404,7 @@ int action_run(const char *name, char *const *env)
 	bool runs = verdict.code == OCF_SUCCESS || verdict.code == OCF_RUNNING_PROMOTED;
 	if (runs && (action->run == start || action->run == action_monitor))
 		parameters_keep(&ctx);
-	if (action->run != validate_all && action->run != action_notify)
+	if (action->run != validate_all && action->run != action_notify && !ctx.witness)
 		hook_tend(&ctx, role_after(action, verdict.code));
 	context_close(&ctx);
 	cluster_close();

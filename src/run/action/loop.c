@@ -20,6 +20,7 @@
 #include "run/cluster/trouble.h"
 #include "run/node/context.h"
 #include "run/observe/observe.h"
+#include "run/replication/site_watch.h"
 
 #define STARTS_MAX 3
 /* One after the other, in half a minute at least. */
@@ -112,6 +113,7 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 			observe(ctx, look, &facts);
 		}
 		others = false;
+		site_yield(ctx, &facts);
 		verdict = decide_keep(&ctx->config, &facts);
 		bool kept = verdict.step != STEP_NONE;
 		if (!kept)

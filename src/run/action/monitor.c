@@ -40,6 +40,7 @@
 #include "run/observe/position.h"
 #include "run/provision/provision.h"
 #include "run/replication/acknowledgement.h"
+#include "run/replication/site_watch.h"
 #include "run/server/certificates.h"
 #include "run/server/server.h"
 #include "run/traffic/connections.h"
@@ -247,6 +248,7 @@ struct verdict action_monitor(struct context *ctx)
 		else
 			archiver_tend(ctx, &facts, open);
 		drill_tend(ctx, &facts);
+		site_watch_tend(ctx, &facts);
 	}
 	warnings_clear(&warnings);
 	facts_clear(&facts);

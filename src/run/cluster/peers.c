@@ -171,8 +171,7 @@ int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct pee
 	return peer->position ? 0 : error_set(err, OCF_ERR_GENERIC, "its position is not a GTID set");
 }
 
-/* The highest mark in what the other site holds: a node of this one says its own by itself. */
-static int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, struct error *err)
+int site_ask(struct context *ctx, struct sql *sql, struct peer_facts *site, struct error *err)
 {
 	struct sql_rows rows = {0};
 	if (marks_identity_read(ctx, sql, &site->data_identity, err) ||

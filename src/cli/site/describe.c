@@ -1,0 +1,211 @@
+#include "cli/site/describe.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/job/lock.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/setup/setup_certificates.h"
+#include "cli/site/link.h"
+#include "cli/view/judge.h"
+#include "cli/view/refusals.h"
+#include "cli/view/site.h"
+#include "core/address/address.h"
+#include "core/setup/setup_words.h"
+
+#define KEY(name)                                              \
+	{                                                      \
+#name, offsetof(struct site_description, name) \
+	}
+
+static const struct {
+	const char *name;
+	size_t offset;
+} keys[] = {KEY(other_site), KEY(ticket),   KEY(granted),     KEY(obstacle),	 KEY(holder), KEY(primary), KEY(standby),    KEY(following),
+	    KEY(unsettled),  KEY(position), KEY(identity),    KEY(flavour),	 KEY(series), KEY(nodes),   KEY(server_ids), KEY(reads),
+	    KEY(port),	     KEY(tls),	    KEY(credentials), KEY(certificates), KEY(binary), KEY(config),  KEY(datadir)};
+_Static_assert(ARRAY_LENGTH(keys) == sizeof(struct site_description) / sizeof(char *), "every member has a key");
+
+static char **member(struct site_description *description, size_t key)
+{
+	return (char **)(void *)((char *)description + keys[key].offset);
+}
+
+void site_description_clear(struct site_description *description)
+{
+	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++)
+		str_set(member(description, i), NULL);
+}
+
+bool host_is_plain(const char *host)
+{
+	struct ip ip;
+	return name_is_plain(host) || ip_parse(host, &ip);
+}
+
+static char *why_not_switchable(const struct job *job)
+{
+	const struct database *database = job->database;
+	if (!database->site.ticket)
+		return str_dup("no ticket decides whether it has a primary");
+	if (database->site.booth)
+		return str_printf("booth manages the ticket %s. See \"With booth\" in the guide", database->site.ticket);
+	_cleanup_free_ char *other_policy =
+	    name_is_plain(database->site.ticket)
+		? overview_find(&job->overview,
+				"string(//rsc_ticket[@ticket='%s'][@loss-policy='fence' or @loss-policy='freeze' or "
+				"(@rsc='%s' and not(@loss-policy='demote'))]/@id)",
+				database->site.ticket, OR_EMPTY(database->clone))
+		: NULL;
+	if (other_policy)
+		return str_printf("the constraint %s needs loss-policy=demote", other_policy);
+	return !job->overview.quorum ? str_dup("it has no quorum") : !database->managed ? str_dup("it is in maintenance mode") : NULL;
+}
+
+/* Returns why the site may hold an acknowledged transaction that its position lacks, now or later. The caller frees. */
+static char *why_not_settled(const struct job *job)
+{
+	const struct database *database = job->database;
+	const struct record *record = database_record(database);
+	const struct node_view *primary = database_primary(database), *last = database_node(database, record->primary);
+	_cleanup_free_ char *pending =
+	    overview_find(&job->overview,
+			  "string(//node_state[@crmd != 'offline' and @crmd != '0']//lrm_resource[@id='%s']/lrm_rsc_op[@call-id < 0]"
+			  "[@operation='promote' or @operation='demote']/@operation)",
+			  database->name);
+	if (!job->overview.quorum || database->site.granted)
+		return str_dup(job->overview.quorum ? "its ticket is granted" : "it has no quorum");
+	if (primary || pending)
+		return primary ? str_printf("%s is still the primary", primary->name) : str_printf("Pacemaker is running a %s", pending);
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node_follows_site(node) && node->published.position)
+			return NULL;
+	if (!last || !last->online || last->published.role != ROLE_REPLICA || !last->published.position || last->published.data != TRI_YES)
+		return last ? str_printf("its last primary, %s, does not answer", last->name) : str_dup("no node there replicates");
+	return NULL;
+}
+
+static char *position_of_all(const struct database *database)
+{
+	_cleanup_gtid_ struct gtid_set *all = NULL;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		bool last = str_equal(node->name, database_record(database)->primary) && !database_is_standby(database);
+		if (node->published.diverged == TRI_YES && !last)
+			continue;
+		if (all)
+			(void)gtid_set_add(all, node->published.position);
+		else
+			all = gtid_set_copy(node->published.position);
+	}
+	return gtid_set_format(all);
+}
+
+static void nodes_describe(const struct job *job, struct site_description *site)
+{
+	const struct database *database = job->database;
+	struct strbuf names = {0}, ids = {0};
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		if (!node_has_server(job, node))
+			continue;
+		strbuf_addf(&names, "%s%s", names.text ? " " : "", node->name);
+		if (node->published.address && !str_equal(node->published.address, node->name))
+			strbuf_addf(&names, " %s", node->published.address);
+		if (node->published.server_id)
+			strbuf_addf(&ids, "%llu ", (unsigned long long)node->published.server_id);
+		if (node->published.series && !site->series)
+			site->series = str_printf("%llu", (unsigned long long)node->published.series);
+	}
+	site->nodes = strbuf_take(&names);
+	site->server_ids = strbuf_take(&ids);
+}
+
+static void parameters_describe(const struct database *database, struct site_description *site)
+{
+	_cleanup_(config_clear) struct config config = {0};
+	struct error ignored;
+	if (config_load(database->parameters, &config, &ignored))
+		return;
+	site->port = str_printf("%llu", (unsigned long long)config.port);
+	site->tls = str_dup(config.tls == TLS_VERIFY ? "verify" : config.tls ? "true" : "false");
+	site->credentials = str_dup(config.credentials);
+	site->certificates = str_dup(certificates_directory(&config));
+	site->binary = str_dup(config.binary);
+	site->config = str_dup(config.config);
+	site->datadir = str_dup(config.datadir);
+}
+
+char *site_describe(const struct job *job)
+{
+	const struct database *database = job->database;
+	const struct node_view *primary = database_primary(database);
+	_cleanup_free_ char *unhealthy = why_not_standby_healthy(&job->overview, database);
+	_cleanup_(site_description_clear) struct site_description site = {
+	    .other_site = str_dup(database->site.address),
+	    .ticket = str_dup(database->site.ticket),
+	    .granted = str_dup(database->site.granted ? "yes" : NULL),
+	    .obstacle = why_not_switchable(job),
+	    .holder = lock_holder(),
+	    .primary = str_dup(primary ? primary->name : NULL),
+	    .standby = str_dup(database_is_standby(database) ? "yes" : NULL),
+	    .following = str_dup(database_is_standby(database) && !unhealthy ? "yes" : NULL),
+	    .unsettled = why_not_settled(job),
+	    .position = position_of_all(database),
+	    .identity = database_identity(database) ? str_printf(IDENTITY_FORMAT, (unsigned long long)database_identity(database)) : NULL,
+	    .flavour = str_dup(database_flavour(database) ? flavour_id(database_flavour(database)) : NULL),
+	    .reads = reads_address_find(job)};
+	struct strbuf text = {0};
+	nodes_describe(job, &site);
+	parameters_describe(database, &site);
+	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
+		char *value = *member(&site, i);
+		if (value)
+			str_plain(value, ' ');
+		strbuf_addf(&text, "%s=%s\n", keys[i].name, OR_EMPTY(value));
+	}
+	strbuf_add(&text, "complete=1\n");
+	return strbuf_take(&text);
+}
+
+struct site_description site_description_parse(const char *text)
+{
+	struct site_description description = {0};
+	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
+		char *value = *member(&description, i) = line_value(text, keys[i].name);
+		if (value)
+			str_plain(value, '?');
+	}
+	return description;
+}
+
+int site_description_fetch(struct job *job, const char *host, struct site_description *description)
+{
+	_cleanup_free_ char *text = NULL;
+	const char *database = job->request->database;
+	if (remote_run(host, WORDS("site_describe", database ? "--database" : NULL, database), &text, &job->err))
+		return -1;
+	_cleanup_free_ char *complete = line_value(text, "complete");
+	if (!complete)
+		return job_fail(job, "%s has not described its site", host);
+	site_description_clear(description);
+	*description = site_description_parse(text);
+	return 0;
+}
+
+int other_site_run(struct job *job, const char *host, const char *const *arguments)
+{
+	_cleanup_(words_clear) struct words call = {0};
+	_cleanup_free_ char *output = NULL;
+	const struct request *request = job->request;
+	words_add(&call, "systole_call");
+	for (; *arguments; arguments++)
+		words_add_one(&call, *arguments);
+	words_add(&call, request->ssh_user ? "--yes --ssh-user" : "--yes --ssh");
+	if (request->ssh_user)
+		words_add_one(&call, request->ssh_user);
+	if (request->database) {
+		words_add(&call, "--database");
+		words_add_one(&call, request->database);
+	}
+	return remote_ask_long(host, (const char *const *)call.items, &output, &job->err);
+}

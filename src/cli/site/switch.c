@@ -1,0 +1,274 @@
+/* switch.c - `systole site --switchover`: makes this site the active one, and loses nothing. It keeps no state: the two tickets say how far
+ * an interrupted run has come. A ticket is granted only when the other site has none, has no primary, and has nothing that this site lacks. */
+#include <stdlib.h>
+
+#include "base/parse.h"
+#include "cli/job/local_node.h"
+#include "cli/job/lock.h"
+#include "cli/job/pacemaker.h"
+#include "cli/job/remote.h"
+#include "cli/job/signals.h"
+#include "cli/site/describe.h"
+#include "cli/site/site.h"
+#include "cli/site/ticket.h"
+#include "cli/view/judge.h"
+#include "cli/view/site.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+
+#define NO_WRITES "Neither site may take writes now. To go on, run the same command again. To go back, run it at the other site."
+
+enum {
+	CATCH_UP_S = 30,
+	NEAR_MS = 3000, /* a site that applies within this time what the other had is near enough to begin */
+	LOOK_MS = 100,
+};
+
+struct site_switch {
+	char *host; /* of the other site */
+	struct site_description other;
+	uint64_t limit_ms;
+	bool other_was_active; /* so it gets the ticket back if the switch fails */
+	bool paused;	       /* its ticket may be revoked, and this site has no primary yet */
+	uint64_t paused_ms;    /* when this run revoked it; 0: it did not */
+};
+
+static void site_switch_clear(struct site_switch *work)
+{
+	free(work->host);
+	site_description_clear(&work->other);
+}
+
+static struct site_description own_description(const struct job *job)
+{
+	_cleanup_free_ char *text = site_describe(job);
+	return site_description_parse(text);
+}
+
+/* Returns why this site's election could miss a transaction of that position, or NULL. Every running voter must have applied it, and
+ * enough of them for an election. The caller frees. */
+static char *why_not_applied(const struct database *database, const char *position)
+{
+	_cleanup_gtid_ struct gtid_set *wanted = gtid_set_parse(database_flavour(database), position);
+	uint64_t count = 0;
+	if (!wanted)
+		return str_dup("the position of the other site is not known");
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		const struct peer_facts *published = &node->published;
+		if (!node->online || node->non_voting || published->role != ROLE_REPLICA || !published->position ||
+		    published->data != TRI_YES || published->diverged == TRI_YES)
+			continue;
+		if (!gtid_set_contains(published->position, wanted))
+			return str_printf("%s lacks %llu transactions of the other site%s%s", node->name,
+					  (unsigned long long)gtid_set_missing_count(wanted, published->position),
+					  str_empty(node->trouble) ? "" : ": ", OR_EMPTY(node->trouble));
+		count++;
+	}
+	return count >= site_nodes_needed(database) ? NULL : str_dup("too few servers of this site answer for an election");
+}
+
+/* Looks at this site anew, and fails unless it has applied the other site's last known position. */
+static int applied_check(struct job *job, const struct site_switch *work)
+{
+	return job_refresh(job) ? job_refuse(job, why_not_applied(job->database, work->other.position))
+				: job_fail(job, "Pacemaker does not answer here");
+}
+
+/* Waits until this site applies within NEAR_MS what the other site has, so that the pause will be short. */
+static int lag_wait(const struct job_step *step)
+{
+	struct site_switch *work = step->data;
+	struct job *job = step->job;
+	for (struct wait whole = {.limit_ms = work->limit_ms, .every_ms = LOOK_MS}; wait_more(&whole);) {
+		if (site_description_fetch(job, work->host, &work->other))
+			return -1;
+		for (struct wait near = {.limit_ms = NEAR_MS, .every_ms = LOOK_MS}; wait_more(&near);)
+			if (applied_check(job, work) == 0)
+				return 0;
+	}
+	job->failure = "Not switched, and writes have not paused";
+	return -1;
+}
+
+static int other_revoke(const struct job_step *step)
+{
+	struct site_switch *work = step->data;
+	signals_set(SIGNALS_CANCEL, NULL);
+	work->paused = true;
+	work->paused_ms = clock_now_ms();
+	return ticket_set(work->host, work->other.ticket, false, &step->job->err);
+}
+
+/* Looks at the other site anew, and fails unless it can take no further write, and no command runs there that could grant its ticket. Each
+ * command has its own site's lock before it looks at the other's, so two of them never both go on. */
+static int settled_check(struct job *job, struct site_switch *work)
+{
+	if (site_description_fetch(job, work->host, &work->other))
+		return -1;
+	const char *why = work->other.unsettled ? work->other.unsettled : work->other.holder;
+	return why ? job_fail(job, "the other site: %s", why) : 0;
+}
+
+static int drain_wait(const struct job_step *step)
+{
+	struct site_switch *work = step->data;
+	signals_set(SIGNALS_CANCEL, NULL);
+	work->paused = true;
+	for (struct wait wait = {.limit_ms = work->limit_ms, .every_ms = LOOK_MS}; wait_more(&wait);)
+		if (settled_check(step->job, work) == 0 && applied_check(step->job, work) == 0)
+			return 0;
+	return -1;
+}
+
+static int own_grant(const struct job_step *step)
+{
+	struct site_switch *work = step->data;
+	struct job *job = step->job;
+	signals_set(SIGNALS_CANCEL, NULL);
+	work->paused = true;
+	if (!job->database->site.granted && (settled_check(job, work) || applied_check(job, work)))
+		return -1;
+	if (signals_cancelled())
+		return -1;
+	signals_set(SIGNALS_IGNORE, NULL); /* the election is the shortest way to a primary now */
+	if (ticket_grant_wait(job))
+		return -1;
+	work->paused = false;
+	if (work->paused_ms)
+		job_say("Writes have paused for at most %.1f s.", (double)(clock_now_ms() - work->paused_ms) / 1000);
+	return active_say(job);
+}
+
+static int follow_wait(const struct job_step *step)
+{
+	struct site_switch *work = step->data;
+	struct job *job = step->job;
+	job->failure = "Switched, but the other site is no healthy standby";
+	for (struct wait wait = {.limit_ms = 2 * WAIT_SOON_MS}; wait_more(&wait);) {
+		if (site_description_fetch(job, work->host, &work->other))
+			continue;
+		if (work->other.following)
+			return 0;
+		job_fail(job, "it does not replicate from this site yet. Run systole there");
+	}
+	return -1;
+}
+
+/* Revokes this site's ticket, and waits until nothing is being promoted here. Fails if this site has written anything meanwhile. */
+static int own_withdraw(struct job *job, const struct site_switch *work)
+{
+	if (!job_refresh(job) || ticket_set(local_node_name(), job->database->site.ticket, false, &job->err))
+		return error_wrap(&job->err, "the ticket of this site cannot be revoked");
+	for (uint64_t end_ms = clock_now_ms() + WAIT_SOON_MS; clock_left_ms(end_ms); clock_pause_ms(1000)) {
+		if (pacemaker_settle(job, "10s") || !job_refresh(job) || database_primary(job->database))
+			continue;
+		_cleanup_(site_description_clear) struct site_description own = own_description(job);
+		_cleanup_gtid_ struct gtid_set *ours = gtid_set_parse(database_flavour(job->database), own.position),
+					       *theirs = gtid_set_parse(database_flavour(job->database), work->other.position);
+		return gtid_set_contains(theirs, ours) ? 0 : job_fail(job, "this site may have transactions that the other site lacks");
+	}
+	return job_fail(job, "Pacemaker is still at work at this site");
+}
+
+/* Gives the ticket back to the other site, and waits for its primary. No signal ends that. */
+static int other_restore(struct job *job, struct site_switch *work)
+{
+	signals_set(SIGNALS_IGNORE, NULL);
+	if (lock_take(job->request->command, &job->err))
+		return -1;
+	if (!job_refresh(job))
+		return job_fail(job, "Pacemaker does not answer here");
+	if (((job->database->site.granted || database_primary(job->database)) && own_withdraw(job, work)) ||
+	    ticket_set(work->host, work->other.ticket, true, &job->err))
+		return -1;
+	for (uint64_t end_ms = clock_now_ms() + 2 * WAIT_SOON_MS; clock_left_ms(end_ms); clock_pause_ms(500))
+		if (site_description_fetch(job, work->host, &work->other) == 0 && work->other.primary && work->other.granted)
+			return 0;
+	return job_fail(job, "the other site has its ticket again, but no primary");
+}
+
+static int switch_call_off(struct job *job, struct site_switch *work)
+{
+	struct error cause = job->err;
+	if (signals_cancelled())
+		error_set(&cause, OCF_ERR_GENERIC, "interrupted");
+	job_say("Calling the switch off.");
+	if (other_restore(job, work) == 0) {
+		job->failure = "Called off";
+		job_advise(job, "The other site is active again, and %s is its primary. Nothing is lost.", work->other.primary);
+	} else {
+		job_advise(job, "The switch could not be called off: %s.", job->err.sentence);
+	}
+	job->err = cause;
+	return -1;
+}
+
+/* Finds a node of the other site that answers over ssh: HOST, or else one of those that the setup has stored. */
+static int other_site_reach(struct job *job, struct site_switch *work)
+{
+	_cleanup_(words_clear) struct words hosts = job->request->host ? (struct words){0} : other_nodes(job);
+	if (job->request->host)
+		words_add_one(&hosts, job->request->host);
+	if (!hosts.count || !host_is_plain(hosts.items[0]) || node_is_known(hosts.items[0]))
+		return job_fail(job, "name a node of the other site, as in: systole site --switchover HOST --ssh");
+	if (!job->request->ssh)
+		return job_fail(job, "this command must run steps at the other site: add --ssh to let it log in there");
+	for (size_t i = 0; i < hosts.count && !work->host; i++)
+		if (site_description_fetch(job, hosts.items[i], &work->other) == 0)
+			work->host = str_dup(hosts.items[i]);
+	if (!work->host)
+		job_advise(job, "If the other site is down: systole site --take-over");
+	return work->host ? 0 : -1;
+}
+
+static int sites_check(struct job *job, const struct site_switch *work, const struct site_description *own)
+{
+	const struct site_description *other = &work->other;
+	if (!other->other_site || str_equal(other->other_site, own->other_site) ||
+	    (own->identity && other->identity && !str_equal(own->identity, other->identity)))
+		return job_fail(job, "%s is not a node of the other site of this database", work->host);
+	if (own->obstacle || other->obstacle || other->holder)
+		return job_fail(job, "%s site: %s", own->obstacle ? "this" : "the other",
+				own->obstacle	  ? own->obstacle
+				: other->obstacle ? other->obstacle
+						  : other->holder);
+	if (own->granted && other->granted)
+		return job_fail(job, "both sites have the ticket. See \"When the old site returns\" in the guide");
+	_cleanup_free_ char *unhealthy = why_not_standby_healthy(&job->overview, job->database);
+	return other->granted && unhealthy ? job_fail(job, "this site is no healthy standby, because %s: systole status", unhealthy) : 0;
+}
+
+int site_switch(struct job *job)
+{
+	_cleanup_(site_switch_clear) struct site_switch work = {.limit_ms = CATCH_UP_S * 1000};
+	const char *wait = job->request->wait;
+	if (wait && (!parse_duration_ms(wait, &work.limit_ms) || work.limit_ms < 1000)) {
+		job_fail(job, "--wait takes a time of at least a second, such as 60 or 2min");
+		return job_misused(job);
+	}
+	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED) || ticket_require(job))
+		return -1;
+	_cleanup_(site_description_clear) struct site_description own = own_description(job);
+	if (other_site_reach(job, &work) || sites_check(job, &work, &own))
+		return -1;
+	if (own.granted && own.primary) {
+		active_say(job);
+		return job_say("To switch to the other site, run this command there.");
+	}
+	work.other_was_active = work.other.granted || !work.other.standby;
+	job_leaves(job, "The other site is active as before. " JOB_AGAIN);
+	if (work.other.primary && work.other.granted)
+		job_add(job, lag_wait, &work, NULL, "Wait until this site has nearly caught up");
+	job_leaves(job, NO_WRITES);
+	if (work.other.granted)
+		job_add(job, other_revoke, &work, NULL, "Revoke the ticket at the other site, on %s: writes pause", work.host);
+	if (!own.granted)
+		job_add(job, drain_wait, &work, NULL, "Wait up to %llu s until this site has applied all of the other site's transactions",
+			(unsigned long long)work.limit_ms / 1000);
+	job_add(job, own_grant, &work, NULL, "Grant the ticket at this site, and wait for a primary");
+	job_leaves(job, "This site is active, and the other site follows it by itself.");
+	job_add(job, follow_wait, &work, NULL, "Wait until the other site replicates from this one");
+	if (job_run(job) == 0)
+		return job_say("Done: nothing is lost, and the other site is the standby.");
+	return work.paused && work.other_was_active ? switch_call_off(job, &work) : -1;
+}

@@ -1,0 +1,106 @@
+#include "cli/site/ticket.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/job/local_node.h"
+#include "cli/job/program.h"
+#include "cli/job/remote.h"
+#include "cli/site/describe.h"
+#include "cli/view/judge.h"
+#include "cli/view/notes.h"
+#include "cli/view/site.h"
+#include "cli/view/virtual_ip.h"
+#include "core/setup/setup_words.h"
+
+#define PROMOTION_MS 120000
+
+int ticket_set(const char *host, const char *ticket, bool granted, struct error *err)
+{
+	return remote_run(host, WORDS("timeout", "20", "crm_ticket", "--ticket", ticket, granted ? "--grant" : "--revoke", "--force"), NULL,
+			  err);
+}
+
+static char *why_not_revoked(const struct job *job, const struct node_view *node)
+{
+	(void)node;
+	return job->database->site.granted ? str_dup("the ticket is still granted") : NULL;
+}
+
+int ticket_revoke(const struct job_step *step)
+{
+	struct job *job = step->job;
+	return ticket_set(local_node_name(), job->database->site.ticket, false, &job->err)
+		   ? -1
+		   : job_wait(job, NULL, why_not_revoked, WAIT_ANSWER_MS);
+}
+
+static char *why_not_promoted(const struct job *job, const struct node_view *node)
+{
+	(void)node;
+	if (database_primary(job->database))
+		return NULL;
+	_cleanup_(notes_clear) struct notes notes = notes_collect(job->database, NULL);
+	return notes.count ? str_printf("no node is promoted. %s: %s", notes.items[0].nodes, notes.items[0].text)
+			   : str_dup("no node is promoted");
+}
+
+static char *why_not_virtual_ip_runs(const struct job *job, const struct node_view *node)
+{
+	_cleanup_free_ char *addresses = virtual_ip_text(&job->overview, job->database);
+	(void)node;
+	return strstr(addresses, "is not running") ? str_dup("the virtual IP is not running") : NULL;
+}
+
+int ticket_grant_wait(struct job *job)
+{
+	if (ticket_set(local_node_name(), job->database->site.ticket, true, &job->err) ||
+	    job_wait(job, NULL, why_not_promoted, PROMOTION_MS))
+		return -1;
+	(void)job_wait(job, NULL, why_not_virtual_ip_runs, WAIT_ANSWER_MS); /* active_say() names one that does not come */
+	return 0;
+}
+
+int ticket_require(struct job *job)
+{
+	const struct site_view *site = &job->database->site;
+	if (!site->address)
+		return job_fail(job, "this cluster has no other site. See \"A second site\" in the guide");
+	if (!site->ticket)
+		return job_fail(job, "no ticket decides whether this site has a primary. See \"Setting it up by hand\" in the guide");
+	return job->overview.quorum ? 0 : job_fail(job, "this part of the cluster has no quorum: run this on a node in the other part");
+}
+
+struct words other_nodes(const struct job *job)
+{
+	_cleanup_(words_clear) struct words stored = {0};
+	_cleanup_free_ char *text = overview_find(
+	    &job->overview, "string(//*[@id='%s']/meta_attributes/nvpair[@name='" OTHER_NODES "']/@value)", job->database->clone);
+	struct words nodes = {0};
+	words_add(&stored, OR_EMPTY(text));
+	for (size_t i = 0; i < stored.count; i++)
+		if (host_is_plain(stored.items[i]) && !node_is_known(stored.items[i]))
+			words_add_one(&nodes, stored.items[i]);
+	return nodes;
+}
+
+int active_say(const struct job *job)
+{
+	const struct node_view *primary = database_primary(job->database);
+	_cleanup_free_ char *addresses = virtual_ip_text(&job->overview, job->database);
+	if (primary)
+		job_say("This site is active, and %s is the primary. Clients must connect here.", primary->name);
+	fputs(addresses, stdout);
+	return 0;
+}
+
+char *why_not_following(const struct job *job, const struct node_view *node)
+{
+	(void)job;
+	if (node_follows_site(node) && node->published.worker != TRI_YES)
+		return NULL;
+	if (node->failure || (node->published.worker != TRI_YES && !str_empty(node->trouble)))
+		return agent_text_shorten(node->failure ? node->failure : node->trouble, node->name);
+	return node->published.worker == TRI_YES || node->stopped ? node_state(node)
+								  : str_dup("it does not replicate from the other site yet");
+}

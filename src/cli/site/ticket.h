@@ -1,0 +1,26 @@
+/* ticket.h - the steps that the actions of `systole site` share. A ticket is granted and revoked only here. */
+#ifndef SYSTOLE_CLI_SITE_TICKET_H
+#define SYSTOLE_CLI_SITE_TICKET_H
+
+#include "cli/job/job.h"
+#include "cli/job/wait.h"
+
+/* A meta attribute of the clone: the nodes of the other site, for ssh and for the questions before a takeover. */
+#define OTHER_NODES "systole-other-site-nodes"
+
+/* Grants or revokes a ticket in the cluster of that host. Destructive: Pacemaker demotes a primary without its ticket. */
+int ticket_set(const char *host, const char *ticket, bool granted, struct error *err);
+/* A step that revokes this site's ticket, and waits until the CIB says so. */
+int ticket_revoke(const struct job_step *step);
+/* Grants this site's ticket, and waits until clients can write here. */
+int ticket_grant_wait(struct job *job);
+/* Refuses a cluster without quorum, without another site, or without a ticket. */
+int ticket_require(struct job *job);
+/* Returns the known nodes of the other site, without names that mean a node of this one. The caller clears. */
+struct words other_nodes(const struct job *job);
+/* Prints where clients write now. Returns 0. */
+int active_say(const struct job *job);
+/* Returns NULL if the node replicates from the other site, else what is awaited. */
+job_why_not why_not_following;
+
+#endif

@@ -1,0 +1,175 @@
+#include "cli/view/site.h"
+
+#include "base/str.h"
+#include "cli/view/judge.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_site.h"
+
+/* Returns the epoch of this site's last primary, or 0 if it has had none. */
+static uint64_t newest_epoch(const struct database *database)
+{
+	uint64_t epoch = database->record.epoch;
+	for (size_t i = 0; i < database->count; i++)
+		epoch = database->nodes[i].published.record.epoch > epoch ? database->nodes[i].published.record.epoch : epoch;
+	return epoch;
+}
+
+uint64_t database_identity(const struct database *database)
+{
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node->online && node->trouble_id != REASON_FOREIGN_DATA && node->published.data_identity.database)
+			return node->published.data_identity.database;
+	return 0;
+}
+
+bool database_is_standby(const struct database *database)
+{
+	bool idle = false;
+	if (!database->site.address || database->site.granted || database->adopting || database_primary(database))
+		return false;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		if (node->online && str_equal(node->state, STATE_SECOND))
+			return true;
+		/* Its agent has found that the other site holds nothing later, or has yet to ask. */
+		idle = idle || (node->online && node->state && str_in_list("replica leaf", node->state) && str_empty(node->trouble));
+	}
+	return database->site.ticket && (!idle || !newest_epoch(database));
+}
+
+const char *site_role(const struct database *database)
+{
+	if (!database->site.address)
+		return NULL;
+	return database_is_standby(database) ? "standby" : database_primary(database) || database->site.granted ? "active" : "inactive";
+}
+
+bool node_follows_site(const struct node_view *node)
+{
+	return node->online && !node->standby && !node->stopped && !node->failure && str_equal(node->state, STATE_SECOND) &&
+	       node->published.diverged != TRI_YES && node->receives != TRI_NO;
+}
+
+uint64_t site_nodes_needed(const struct database *database)
+{
+	uint64_t voters = database->instances;
+	for (size_t i = 0; i < database->count; i++)
+		voters -= database->nodes[i].non_voting && voters;
+	return voters == 2 ? 1 : voters / 2 + 1;
+}
+
+char *why_not_standby_healthy(const struct overview *overview, const struct database *database)
+{
+	uint64_t following = 0, needed = site_nodes_needed(database);
+	if (!overview->quorum || overview->outdated)
+		return str_dup("it has no quorum");
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		following += !node->non_voting && node_follows_site(node) && (str_empty(node->unfit) || node->unfit_id == REASON_EXCLUDED);
+	if (following >= needed)
+		return NULL;
+	return following ? str_printf("only %llu of the %llu nodes that an election needs replicate from the other site",
+				      (unsigned long long)following, (unsigned long long)needed)
+			 : str_dup("no node replicates from the other site and can be promoted");
+}
+
+uint64_t site_lag(const struct database *database)
+{
+	const struct node_view *primary = database_primary(database);
+	uint64_t least = UINT64_MAX;
+	if (primary)
+		return gtid_set_missing_count(primary->published.position, database->site.position);
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		uint64_t missing = gtid_set_missing_count(database->site.position, node->published.position);
+		least = missing < least && node->published.diverged != TRI_YES ? missing : least;
+	}
+	return least;
+}
+
+const struct gtid_set *database_source_position(const struct database *database)
+{
+	const struct node_view *primary = database_primary(database);
+	if (primary)
+		return primary->published.position;
+	return database->old_position ? database->old_position : other_site_is_later(database) ? database->site.position : NULL;
+}
+
+bool other_site_is_later(const struct database *database)
+{
+	return database->site.position && database->site.epoch > newest_epoch(database);
+}
+
+/* Returns "3 transactions behind", or "in sync". The caller frees. */
+static char *lag_text(uint64_t lag)
+{
+	return lag ? str_printf("%llu transaction%s behind", (unsigned long long)lag, lag == 1 ? "" : "s") : str_dup("in sync");
+}
+
+static bool any_node_diverged(const struct database *database)
+{
+	for (size_t i = 0; i < database->count; i++)
+		if (database->nodes[i].online && database->nodes[i].trouble_id == REASON_ERRANT_TRANSACTIONS)
+			return true;
+	return false;
+}
+
+static char *standby_summary(const struct overview *overview, const struct database *database)
+{
+	const struct site_view *site = &database->site;
+	_cleanup_free_ char *why = why_not_standby_healthy(overview, database), *lag = lag_text(site_lag(database));
+	struct strbuf out = {0};
+	strbuf_addf(&out, "%s: standby site of %s, ", database->name, site->address);
+	if (why)
+		strbuf_addf(&out, "not healthy: %s.", why);
+	else if (site_lag(database) == UINT64_MAX)
+		strbuf_add(&out, "healthy. Its lag is not known now.");
+	else
+		strbuf_addf(&out, "healthy and %s.", lag);
+	if (other_site_is_later(database) && any_node_diverged(database))
+		strbuf_add(&out, "\nThis site has transactions that the other site lacks, and keeps them. To save them as binary logs, and "
+				 "replicate from the other site:\n    systole site --rejoin");
+	else if (why && site->error && !site->booth)
+		strbuf_add(&out, "\nThe other site does not answer. Only if it is down, and clients are to write here:\n"
+				 "    systole site --take-over");
+	return strbuf_take(&out);
+}
+
+char *site_summary(const struct overview *overview, const struct database *database)
+{
+	const struct site_view *site = &database->site;
+	_cleanup_free_ char *unfinished = overview_find(overview, "string(//rsc_location[@id='" SITE_FIRST_ID "%s']/@id)", database->name);
+	if (unfinished)
+		return str_printf(
+		    "%s: a new standby site. Its setup is not finished. If `systole site --standby-of` has ended, run it again.",
+		    database->name);
+	if (database_is_standby(database))
+		return standby_summary(overview, database);
+	if (!site->address || !site->ticket || site->granted || database_primary(database))
+		return NULL;
+	if (other_site_is_later(database))
+		return str_printf(
+		    "%s: no primary, because the other site, %s, has been promoted. This site is about to become its standby.",
+		    database->name, site->address);
+	return str_printf("%s: no primary, because the ticket %s is not granted. A ticket is lost when all nodes restart, or when a switch "
+			  "of sites is cut short. To let clients write here again:\n    %s%s",
+			  database->name, site->ticket, site->booth ? "booth grant " : "systole site --switchover --ssh",
+			  site->booth ? site->ticket : "");
+}
+
+char *other_site_text(const struct database *database)
+{
+	const struct site_view *site = &database->site;
+	const struct node_view *primary = database_primary(database);
+	if (!site->address || !primary)
+		return NULL;
+	if (!site->position)
+		return str_printf("The standby site, %s, does not answer: %s. Run systole there.", site->address,
+				  site->error ? site->error : "it was not asked");
+	if (site_term_is_later(site->epoch, primary->published.epoch))
+		return str_printf("The other site, %s, has taken over, so both may take writes. To end the writes here:\n"
+				  "    systole site --rejoin",
+				  site->address);
+	if (gtid_set_compare(primary->published.position, site->position) == GTID_DIVERGED)
+		return str_printf("The other site, %s, has transactions that this site lacks. Run systole there.", site->address);
+	_cleanup_free_ char *lag = lag_text(site_lag(database));
+	return site_lag(database) == UINT64_MAX ? str_printf("The lag of the standby site, %s, is not known now.", site->address)
+						: str_printf("The standby site, %s, is %s.", site->address, lag);
+}

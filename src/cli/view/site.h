@@ -1,0 +1,40 @@
+/* site.h - the part that a cluster has in a pair of sites: active or standby, whether a standby is healthy, and its lag. Pure. */
+#ifndef SYSTOLE_CLI_VIEW_SITE_H
+#define SYSTOLE_CLI_VIEW_SITE_H
+
+#include "cli/view/overview.h"
+
+/* The prefixes of the constraints by which `systole site --standby-of` keeps all servers down, and all but the first. The resource's name
+ * follows. */
+#define SITE_STOP_ID "systole-site-stop-"
+#define SITE_FIRST_ID "systole-site-first-"
+
+/* Returns the identity of the database in the nodes' data, or 0 if no node has published one. */
+uint64_t database_identity(const struct database *database);
+
+/* Tells whether the cluster is the standby of another site, and so is meant to have no primary. A site that had the last primary of both,
+ * and has only lost its ticket, is none. It needs no answer of a server. */
+bool database_is_standby(const struct database *database);
+/* Returns "active" or "standby"; "inactive" for a site that is neither; NULL if there is no other site. */
+const char *site_role(const struct database *database);
+/* Tells whether a node replicates from the other site, and reports nothing that bears on that. */
+bool node_follows_site(const struct node_view *node);
+/* Returns how many voters with data an election at this site needs. */
+uint64_t site_nodes_needed(const struct database *database);
+/* Returns why a standby site could not take over with what it receives, or NULL if it is healthy: it has quorum, and a majority of its
+ * voters replicate from the other site. It needs no answer of a server. The caller frees. */
+char *why_not_standby_healthy(const struct overview *overview, const struct database *database);
+/* Returns how many transactions the standby site lacks, or UINT64_MAX if that is not known. At the standby it is the lag of its best
+ * node, after positions_gather(). At the active site it is that of the server at other_site, after other_site_gather(). */
+uint64_t site_lag(const struct database *database);
+/* Returns the position that the nodes replicate towards: the primary's, the old primary's of an adoption, or the other site's. NULL: unknown. */
+const struct gtid_set *database_source_position(const struct database *database);
+/* Tells whether the other site has answered, and has been promoted since this one last was. */
+bool other_site_is_later(const struct database *database);
+
+/* Returns the first lines of `systole status` for a site that has no primary for want of its ticket, else NULL. The caller frees. */
+char *site_summary(const struct overview *overview, const struct database *database);
+/* Returns a sentence about the other site for a cluster that has a primary, or NULL if there is no other site. The caller frees. */
+char *other_site_text(const struct database *database);
+
+#endif

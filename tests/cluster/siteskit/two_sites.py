@@ -1,0 +1,357 @@
+"""`systole site`, on two clusters with 20 ms between them: the setup of a standby, switches, a takeover, and the old site's return."""
+import contextlib
+import json
+import re
+import subprocess
+import time
+
+import driver
+from commandkit.ask import plain, says, systole
+from durabilitykit.look import BEFORE_CLUSTER
+from labkit import LabError, Log
+from labkit.paths import PROJECT
+from labkit.resources import CREDENTIALS
+from labkit.shell import read_text, run, write_text
+from labkit.sites import Sites
+from suite import check, check_law, wait_in_sync
+from upkeepkit import ssh
+from upkeepkit.command import ends, killed_at, ready
+
+SWITCH = ("site", "--switchover", "--ssh", "--yes")
+TAKE_OVER = ("site", "--take-over", "--yes")
+REJOIN = ("site", "--rejoin", "--yes")
+TICKET = "crm_ticket --ticket db-primary "
+CHANNEL = "$(find /usr/lib /usr/libexec -maxdepth 3 -path '*/systole/channel')"
+
+
+def certify(lab):
+    """Gives the site a CA of its own, as `systole setup` does."""
+    scripts = "".join(read_text(f"{PROJECT}/src/cli/job/scripts/{name}.sh") for name in ("common", "certificates"))
+    authority = lab.node(1).run(f"{CHANNEL} authority", timeout=120, check=True).stdout
+    for node in lab.nodes:
+        call = f"certificate_make {CHANNEL} /etc/systole-tls '{node.name} {lab.vip}' mysql '{authority}' ''\n"
+        node.run(["sh"], stdin=scripts + call, timeout=120, check=True)
+
+
+def up(sites, options):
+    """Two clusters that know nothing of each other: each has its own passwords, its own CA, and the server ids 1 to 3."""
+    sites.up(server=options.server, in_memory=True)
+    run(["sh", "-ec", f"mkdir -m 700 {sites.east.shared}/keys; cd {sites.east.shared}/keys; {ssh.KEYS}; cp -a . {sites.west.shared}/keys"])
+    for lab in sites.labs:
+        for node in lab.nodes:
+            write_text(node.path(BEFORE_CLUSTER), sites.route(lab) + ssh.SERVE)
+            node.run(f"sed -i '/^.site.$/,$d' {CREDENTIALS}; {ssh.SERVE}", check=True)
+        certify(lab)
+        lab.resource(tls="verify")
+    for lab in sites.labs:
+        lab.wait_settled(240, failures_ok=True)
+    sites.east.set_up_application()
+
+
+def reads(lab):
+    return lab.network.subnet + ".51"
+
+
+def roles(sites):
+    """Returns the active site, and the other."""
+    active = [lab for lab in sites.labs if lab.primary()]
+    check_law(len(active) < 2, "both sites have a primary")
+    check(active, "no site has a primary")
+    return active[0], sites.other(active[0])
+
+
+def is_granted(lab):
+    return lab.node(1).run(TICKET + "--get-attr granted").stdout.strip() == "true"
+
+
+def wait_standby(lab):
+    """Waits until the screen calls the site healthy, and all of its nodes replicate."""
+    def healthy():
+        status, text = systole(lab, 1)
+        return (status == 0 and ", healthy" in text and text.count("replica of the other site") == len(lab.nodes)) or text
+    lab.wait_until(healthy, 120, "a healthy standby site", interval=2)
+
+
+def writers(lab):
+    return lab.start_writers(writers=2, period_ms=60)
+
+
+def all_have(labs, log):
+    """Checks that each node of these sites gets every acknowledged row."""
+    for lab in labs:
+        wait_in_sync(lab)
+    for lab, node in ((lab, node) for lab in labs for node in lab.nodes):
+        with contextlib.suppress(LabError):
+            lab.wait_until(lambda lab=lab, node=node: not log.lost(lab.rows(node)), 30, "the last rows")
+        lost = log.lost(lab.rows(node))
+        check_law(not lost, f"{node.name} lacks {len(lost)} of {len(log.acked)} acknowledged writes, {lost[:3]} first")
+
+
+class Load:
+    """Writers at the virtual IPs of both sites. At the end of the block nothing is lost, and no two servers have acknowledged at once."""
+
+    def __init__(self, sites):
+        self.sites = sites
+
+    def __enter__(self):
+        active, _ = roles(self.sites)
+        self.applications = {lab: writers(lab) for lab in self.sites.labs}
+        self.writes_at(active)
+        self.began = time.monotonic()
+        return self
+
+    def writes_at(self, lab):
+        self.applications[lab].wait_for_ack(timeout=90)
+
+    def __exit__(self, kind, _value, _trace):
+        self.log = Log()
+        for lab, application in self.applications.items():
+            log = application.stop()
+            self.log.acked.update(log.acked)
+            self.log.sessions.update({(lab.name, number): session for number, session in log.sessions.items()})
+        if kind is None:
+            check_law(not self.log.doubles(), f"two servers acknowledged at the same time: {self.log.doubles()[:3]}")
+            all_have(self.sites.labs, self.log)
+            self.note = f"acknowledged {len(self.log.acked)}, lost 0, longest pause {self.log.longest_gap(after=self.began):.1f} s"
+
+    def changes(self):
+        """Returns how often the other site began to acknowledge."""
+        sites = [server.rstrip("0123456789") for _, server in sorted(self.log.acked.values())]
+        return sum(one != other for one, other in zip(sites, sites[1:]))
+
+
+def standby_of(lab, other):
+    return ("site", "--standby-of", other.node(1).name, "--address", reads(lab), "--other-address", reads(other) + "/24", "--ssh", "--yes")
+
+
+def setup_refused(sites):
+    east, west = sites.labs
+    delay = sites.round_trip_ms()
+    check(delay >= 19, f"a round trip between the sites takes {delay} ms")
+    ready(east)
+    says(west, 1, "can survive the loss of 1 node")
+    before = [read_text(lab.node(1).path(CREDENTIALS)) for lab in sites.labs]
+    ends(east, 1, 1, "has data, with the schemas: lab", *standby_of(east, west))
+    ends(west, 1, 1, "--other-address", "site", "--standby-of", "east1", "--ssh")
+    ends(west, 1, 1, "is in use", "site", "--standby-of", "east1", "--ssh", "--address", west.node(2).address, "--other-address", reads(east))
+    ends(west, 1, 1, "is the virtual IP", "site", "--standby-of", "east1", "--ssh", "--address", reads(west), "--other-address", east.vip)
+    text = ends(west, 1, 0, "this was a dry run", *standby_of(west, east), "--dry-run")
+    check(before == [read_text(lab.node(1).path(CREDENTIALS)) for lab in sites.labs] and not is_granted(east), "it has changed something")
+    return f"round trip {delay:.0f} ms\n{text}"
+
+
+def set_up(sites):
+    east, west = sites.labs
+    primary, servers = east.primary(), [node.mysqld() for node in east.nodes]
+    with writers(east) as application:
+        began = application.wait_for_ack()
+        killed_at(west, 1, "Make a certificate on west2", " ".join(standby_of(west, east)))
+        says(west, 2, "Its setup is not finished")
+        text = ends(west, 2, 0, "Done", *standby_of(west, east))
+        application.wait_for_ack()
+    log = application.log()
+    check(servers == [node.mysqld() for node in east.nodes] and {server for _, server in log.acked.values()} == {primary} and not log.refused,
+          "the active site has had an outage")
+    all_have(sites.labs, log)
+    ids = [lab.sql(node, "SELECT @@server_id")[0][0] for lab in sites.labs for node in lab.nodes]
+    check(len(set(ids)) == len(ids), f"the server ids are {ids}")
+    check(len({read_text(node.path("/etc/systole-tls/ca.pem")) for lab in sites.labs for node in lab.nodes}) == 1, "there is more than one CA")
+    for node in west.nodes:
+        with west.session(node) as session, session.cursor() as cursor:
+            cursor.execute("SHOW SLAVE STATUS" if west.flavour.name == "mariadb" else "SHOW REPLICA STATUS")
+            status = {column[0].partition("_")[2]: value for column, value in zip(cursor.description, cursor.fetchone())}
+        check((status["Host"], status["SSL_Verify_Server_Cert"]) == (reads(east), "Yes"), f"{node.name} replicates with {status}")
+    return f"longest pause at the active site {log.longest_gap(after=began):.2f} s\n{text}"
+
+
+@contextlib.contextmanager
+def lock_for(lab):
+    """Gives a function that keeps the appliers of all nodes from the application's table, until the end of the block."""
+    with contextlib.ExitStack() as stack:
+        cursors = [stack.enter_context(lab.session(node)).cursor() for node in lab.nodes]
+        yield lambda: [cursor.execute("FLUSH TABLES WITH READ LOCK") for cursor in cursors]
+
+
+def site_of(lab):
+    row = json.loads(systole(lab, 1, "--json")[1])["nodes"][0]
+    return row["site"], row["site_state"], row["site_behind"]
+
+
+def lag_shown(sites):
+    active, standby = roles(sites)
+    wait_standby(standby)
+    text = says(standby, 1, f"standby site of {reads(active)}, healthy and in sync") + says(active, 1, f"The standby site, {reads(standby)}, is in sync")
+    check(site_of(standby) == ("standby", "ok", "0") and site_of(active) == ("active", None, "0"), f"{site_of(standby)}, {site_of(active)}")
+    with lock_for(standby) as lock:
+        lock()
+        active.sql(active.primary(), "".join(f"INSERT INTO lab.writes VALUES (-{row}, 0, '');" for row in range(1, 8)))
+        standby.wait_until(lambda: site_of(standby)[2] == "7" or str(site_of(standby)), 20, "a lag of 7 transactions")
+        ends(standby, 1, 1, "writes have not paused", *SWITCH, "--wait", "2")
+    check(is_granted(active), "the ticket was revoked")
+    return "\n" + text
+
+
+def there_and_back(sites):
+    first, second = roles(sites)
+    wait_standby(second)
+    with Load(sites) as load:
+        for target in (second, first):
+            text = ends(target, 2, 0, "nothing is lost", *SWITCH)
+            load.writes_at(target)
+            wait_standby(sites.other(target))
+        ends(first, 1, 0, "This site is active", *SWITCH)
+    check(load.changes() == 2, f"the writes have changed sites {load.changes()} times")
+    return f"{load.note}\n{text}"
+
+
+def killed(sites):
+    steps = ("nearly caught up", "Revoke the ticket", "applied all of", "Grant the ticket", "replicates from this one")
+    with Load(sites) as load:
+        for step in steps:
+            old, target = roles(sites)
+            killed_at(target, 1, step, " ".join(SWITCH))
+            ends(target, 2, 0, "This site is active", *SWITCH)
+            load.writes_at(target)
+            wait_standby(old)
+    check(load.changes() == len(steps), f"the writes have changed sites {load.changes()} times")
+    return load.note
+
+
+def killed_and_taken_back(sites):
+    active, standby = roles(sites)
+    with Load(sites) as load:
+        killed_at(standby, 1, "applied all of", " ".join(SWITCH))
+        text = says(active, 1, "the ticket db-primary is not granted")
+        check(" ".join(SWITCH[:3]) in text, text)
+        ends(active, 1, 0, "This site is active", *SWITCH)
+        load.writes_at(active)
+        wait_standby(standby)
+    check(load.changes() == 0, "the standby site has taken writes")
+    return f"{load.note}\n{text}"
+
+
+def held_up(active, standby, load, then, *words):
+    """Runs a switch whose standby stops applying when the ticket is about to be revoked. `then` is called once the command waits for it."""
+    with lock_for(standby) as lock:
+        node = standby.node(1)
+        words = ["sh", "-c", 'echo $$ > /run/switch; exec systole "$@"', "sh", *SWITCH, *words]
+        with subprocess.Popen(node.command(words), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
+            text = ""
+            for line in command.stdout:
+                text += line
+                if "Revoke the ticket" in line:
+                    lock()
+                if "applied all of" in line:
+                    then(node)
+        check(command.returncode == 1 and "Called off" in text and "The other site is active again" in plain(text), text)
+        load.writes_at(active)
+    check(is_granted(active) and not is_granted(standby), "the ticket is not where it was")
+    wait_standby(standby)
+    return text
+
+
+def called_off(sites):
+    active, standby = roles(sites)
+    with Load(sites) as load:
+        text = held_up(active, standby, load, lambda node: None, "--wait", "8")
+        text += held_up(active, standby, load, lambda node: node.run("kill -INT $(cat /run/switch)", check=True))
+    check(load.changes() == 0, "the standby site has taken writes")
+    return f"{load.note}\n{text}"
+
+
+def saved_rows(lab, node):
+    """Returns the ids of the rows in the binary logs that the node has saved."""
+    program = "mariadb-binlog" if lab.flavour.name == "mariadb" else lab.flavour.client + "binlog"
+    text = node.run(f"for file in $(find /var/lib/systole/db/set-aside-* -type f -name '*.[0-9]*'); do {program} -v $file; done", timeout=120).stdout
+    return {int(row) for row in re.findall(r"(?:@1=|VALUES \()(\d+)", text)}
+
+
+def rejoin(sites, old, stranded):
+    """Checks that the site that has returned keeps its own rows until `--rejoin`, and saves them then."""
+    new = sites.other(old)
+    old.wait_until(lambda: "systole site --rejoin" in (text := systole(old, 1)[1]) or text, 120, "the screen to say how to go on", interval=2)
+    text = systole(old, 1)[1]
+    missing = set(stranded.lost(new.rows(new.primary())))
+    check(missing, "the old site has nothing that the new one lacks, so this shows nothing")
+    check_law(all(missing <= old.rows(node) for node in old.nodes), "the old site has given up its own transactions unasked")
+    ends(new, 1, 1, "Refused", *REJOIN)
+    ends(old, 1, 1, "still takes writes", *TAKE_OVER, "--force")
+    text += ends(old, 1, 0, "Done", *REJOIN)
+    for node in old.nodes:
+        check_law(missing <= saved_rows(old, node), f"{node.name} has not saved all of its {len(missing)} errant rows")
+    wait_standby(old)
+    return f"{len(missing)} rows were kept and saved\n{text}"
+
+
+def cut_off(sites):
+    old, new = roles(sites)
+    wait_standby(new)
+    ends(new, 1, 1, "the other site", *TAKE_OVER)
+    ends(new, 1, 1, "still takes writes", *TAKE_OVER, "--force")
+    with writers(old) as stranded, writers(new) as application:
+        stranded.wait_for_ack()
+        sites.cut()
+        for _ in range(2):          # it counts more elections than the site that takes over
+            says(old, 1, "can survive the loss of 1 node")
+            ends(old, 1, 0, "is the primary now", "switchover")
+        says(new, 1, "systole site --take-over")
+        text = ends(new, 1, 0, "May be lost", *TAKE_OVER)
+        application.wait_for_ack(timeout=60)
+        stranded.wait_for_ack()
+        primary = new.primary()
+        sites.cut(False)
+        healed = time.monotonic()
+        old.wait_until(lambda: not is_granted(old) and not old.primary(), 60, "the old site to give up its ticket")
+        ended = time.monotonic()
+        old.wait_until(lambda: "--rejoin" in systole(old, 1)[1], 120, "the old site to be compared", interval=2)
+        old.node(1).run(TICKET + "--grant --force", check=True)
+        old.wait_until(lambda: not is_granted(old), 60, "a ticket that is granted by mistake to be revoked")
+        note = rejoin(sites, old, stranded.log())
+        application.wait_for_ack()
+    check_law(not stranded.log().times(after=ended), "the old site has acknowledged writes again")
+    check(new.primary() == primary, "the return of the old site has moved the new site's primary")
+    all_have(sites.labs, application.log())
+    return f"the old site's writes ended {stranded.log().times()[-1] - healed:.1f} s after the link was back\n{text}{note}"
+
+
+def destroyed(sites):
+    old, new = roles(sites)
+    with writers(old) as stranded:
+        stranded.wait_for_ack()
+        sites.cut()
+        stranded.wait_for_ack(after=time.monotonic() + 1)
+    wait_in_sync(old)
+    old.set("reboot-after", "never")
+    for node in old.nodes:
+        node.power_off()
+    sites.cut(False)
+    with writers(new) as application:
+        ends(new, 1, 0, "This site is active", *TAKE_OVER)
+        application.wait_for_ack(timeout=60)
+        old.set("reboot-after", "1")
+        for node in old.nodes:
+            node.power_on()
+        old.wait_online(120)
+        note = rejoin(sites, old, stranded.log())
+    all_have(sites.labs, application.log())
+    with Load(sites) as load:
+        ends(old, 1, 0, "nothing is lost", *SWITCH)
+        load.writes_at(old)
+    return f"{load.note}; {note}"
+
+
+SET_UP = "a standby site is set up by the command, which is killed once, without an outage"
+TESTS = [("a setup of a standby site that would do harm is refused", setup_refused),
+         (SET_UP, set_up),
+         ("the standby site is shown as healthy, with its lag", lag_shown),
+         ("sites are switched there and back", there_and_back),
+         ("a switch of sites is killed at each step, and run again", killed),
+         ("a switch of sites that was killed is taken back at the old site", killed_and_taken_back),
+         ("a switch of sites is called off", called_off),
+         ("a site that was cut off returns with its ticket, after more elections", cut_off),
+         ("a site that was switched off returns, rejoins, and is made active again", destroyed)]
+
+
+def groups(options):
+    return [driver.Group(TESTS, lambda sites: up(sites, options), needed=[SET_UP], after_failure=driver.AfterFailure.STOP, name="two-sites",
+                         lab=Sites)]

@@ -1,0 +1,201 @@
+/* Two sites: the terms of their epochs, what `systole` says of a standby, and what `systole site` parses. */
+#include "cli/site/describe.h"
+#include "cli/site/link.h"
+#include "cli/view/safety.h"
+#include "cli/view/site.h"
+#include "core/config/options.h"
+#include "core/facts/verdict.h"
+#include "core/replica/decide_site.h"
+#include "unit.h"
+
+#define TERM ((uint64_t)SITE_TERM_EPOCHS)
+
+static struct facts facts_at(uint64_t own_epoch, uint64_t data_epoch, uint64_t site_epoch)
+{
+	struct facts facts = {.promised = own_epoch > data_epoch ? own_epoch : data_epoch, /* as observe() has it */
+			      .record.epoch = own_epoch,
+			      .server = {.data_epoch = data_epoch, .data_epoch_known = TRI_YES, .identity.database = 7},
+			      .site = {.name = (char *)SITE_NAME,
+				       .asked = TRI_YES,
+				       .data_epoch = site_epoch,
+				       .data_epoch_known = TRI_YES,
+				       .data_identity.database = 7}};
+	facts.site.address = (char *)"far";
+	facts.server.has_source = TRI_YES;
+	facts.server.source_host = (char *)(data_epoch > own_epoch ? "far" : "node1");
+	return facts;
+}
+
+TEST(only_the_first_election_after_a_change_of_sites_begins_a_term)
+{
+	struct facts standby = facts_at(0, 5, 0), active = facts_at(5, 5, 0), back = facts_at(9, TERM + 3, 0);
+	assert_int_equal(site_epoch_before(&standby, 5), TERM);
+	assert_int_equal(site_epoch_before(&active, 5), 5);
+	assert_int_equal(site_epoch_before(&back, TERM + 3), 2 * TERM);
+	standby.promised = TERM + 1; /* that election has failed */
+	assert_int_equal(site_epoch_before(&standby, TERM + 1), TERM + 1);
+	active.record.epoch = 4; /* the primary has died between its marker and its record */
+	assert_int_equal(site_epoch_before(&active, 5), 5);
+	back.site.name = (char *)OLD_PRIMARY_NAME;
+	assert_int_equal(site_epoch_before(&back, TERM + 3), TERM + 3);
+}
+
+TEST(of_two_sites_only_the_one_that_was_taken_over_yields_however_many_elections_it_has_held)
+{
+	for (uint64_t elections = 0; elections < TERM / 2; elections = elections * 3 + 1) {
+		struct facts standby = facts_at(0, 5, 0);
+		uint64_t new_epoch = site_epoch_before(&standby, 5) + 1, old_epoch = 5 + elections;
+		struct facts old = facts_at(old_epoch, old_epoch, new_epoch), new = facts_at(new_epoch, new_epoch, old_epoch);
+		assert_true(site_has_taken_over(&old));
+		assert_false(site_has_taken_over(&new));
+	}
+}
+
+TEST(no_ticket_is_revoked_on_a_guess_or_for_another_database_or_at_a_standby)
+{
+	struct facts cases[9];
+	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++)
+		cases[i] = facts_at(5, 5, TERM + 1);
+	cases[0].site.asked = TRI_NO;
+	cases[1].site.data_epoch_known = TRI_UNKNOWN;
+	cases[2].server.data_epoch_known = TRI_UNKNOWN;
+	cases[3].site.data_identity.database = 8;
+	cases[4].server.data_epoch = TERM + 1;
+	cases[5].server.data_epoch = 0;
+	cases[6].filling = TRI_YES;
+	cases[7].site.data_epoch = 28; /* a released agent has counted on within the term */
+	cases[8].promised = 2 * TERM + 1;
+	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++)
+		if (site_has_taken_over(&cases[i]))
+			fail_msg("case %zu", i);
+}
+
+TEST(the_offset_keeps_server_ids_apart_and_in_their_range)
+{
+	struct user_options none = {0};
+	struct config config = {.instance.node_id = 2, .server_id_offset = 1000};
+	assert_int_equal(server_id_choose(&config, &none), 1002);
+	config.instance.node_id = UINT32_MAX - 1;
+	assert_int_equal(server_id_choose(&config, &none), 999);
+}
+
+#define GRANTED "<ticket_state id='t' granted='true'/>"
+#define TICKET "<rsc_ticket rsc='db-clone' ticket='t'/>"
+
+/* Returns a site of three nodes with these values of db-state, whose last own primary had epoch 5. */
+static struct overview site_of(const char *constraint, const char *ticket, const char *first, const char *others)
+{
+	_cleanup_strbuf_ struct strbuf cib = {0};
+	struct overview overview;
+	strbuf_addf(
+	    &cib,
+	    "<cib have-quorum='1'><configuration><crm_config><nvpair name='systole-db' value='5.1:majority:3:n1'/></crm_config><nodes>"
+	    "<node uname='n1'/><node uname='n2'/><node uname='n3'/></nodes><resources><clone id='db-clone'><primitive id='db' "
+	    "class='ocf' provider='systole' type='mysql'><instance_attributes><nvpair name='other_site' value='far'/>"
+	    "</instance_attributes></primitive></clone></resources><constraints>%s</constraints></configuration><status><tickets>%s</"
+	    "tickets>",
+	    constraint, ticket);
+	for (int node = 1; node <= 3; node++)
+		strbuf_addf(&cib,
+			    "<node_state uname='n%d' in_ccm='true' crmd='online' join='member'><transient_attributes><instance_attributes>"
+			    "<nvpair name='db-state' value='%s'/></instance_attributes></transient_attributes></node_state>",
+			    node, node == 1 ? first : others);
+	strbuf_add(&cib, "</status></cib>");
+	assert_int_equal(overview_read(cib.text, &overview, NULL), 0);
+	for (size_t i = 0; i < 3; i++) {
+		overview.databases->nodes[i].published.role = ROLE_REPLICA;
+		overview.databases->nodes[i].published.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, i ? "0-1-17" : "0-1-12");
+	}
+	return overview;
+}
+
+static void assert_says(const struct overview *overview, const char *role, const char *words)
+{
+	_cleanup_free_ char *summary = database_summary(overview, overview->databases, 0);
+	assert_string_equal(site_role(overview->databases), role);
+	if (!strstr(summary, words))
+		fail_msg("%s", summary);
+}
+
+TEST(a_standby_site_is_healthy_while_enough_nodes_replicate_and_has_the_lag_of_its_best_node)
+{
+	_cleanup_(overview_clear) struct overview well = site_of(TICKET, "", "not connected", STATE_SECOND),
+						  few = site_of(TICKET, "", STATE_SECOND, "not connected"),
+						  by_constraint = site_of("", "", STATE_SECOND, STATE_SECOND);
+	assert_says(&well, "standby", "db: standby site of far, healthy. Its lag is not known now.");
+	well.databases->site.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-20");
+	assert_says(&well, "standby", "healthy and 3 transactions behind.");
+	assert_says(&few, "standby", "not healthy: only 1 of the 2 nodes");
+	assert_says(&by_constraint, "standby", ", healthy");
+	well.outdated = true;
+	_cleanup_free_ char *why = why_not_standby_healthy(&well, well.databases);
+	assert_string_equal(why, "it has no quorum");
+}
+
+TEST(a_site_that_should_have_a_primary_is_never_taken_for_a_standby)
+{
+	_cleanup_(overview_clear) struct overview
+	    granted = site_of(TICKET, GRANTED, STATE_SECOND, STATE_SECOND),
+	    lost = site_of(TICKET, "", "replica", "replica"), failing = site_of("", "", "not connected", "not connected"),
+	    booth = site_of("<rsc_ticket ticket='t'><resource_set><resource_ref id='db-clone'/></resource_set></rsc_ticket>",
+			    "<ticket_state id='t' granted='false' owner='0' expires='1'/>", "replica", "replica");
+	assert_says(&granted, "active", "no primary, so nobody can write");
+	assert_says(&lost, "inactive", "systole site --switchover --ssh");
+	assert_says(&failing, "inactive", "no primary, so nobody can write");
+	assert_says(&booth, "inactive", "booth grant t");
+}
+
+TEST(an_address_is_taken_as_people_type_it_or_refused)
+{
+	static const char *const good[][2] = {{"10.1.0.51", "10.1.0.51"},
+					      {" 10.1.0.51/24\n", "10.1.0.51"},
+					      {"fd00::51/64", "[fd00::51]"},
+					      {"reads.example.com", "reads.example.com"}};
+	static const char *const bad[] = {"",	 "10.1.0", "10.1.0.256", "10.1.0.51/", "10.1.0.51/33", "10.1.0.51:3306",
+					  "a b", "a/24",   "a'b",	 "-x"};
+	struct job job = {0};
+	for (size_t i = 0; i < ARRAY_LENGTH(good); i++) {
+		_cleanup_(site_address_clear) struct site_address address = {0};
+		assert_int_equal(site_address_parse(&job, "--address", good[i][0], &address), 0);
+		_cleanup_free_ char *text = site_address_format(address.host, 3306);
+		assert_string_equal(text, good[i][1]);
+	}
+	for (size_t i = 0; i < ARRAY_LENGTH(bad); i++)
+		if (site_address_parse(&job, "--address", bad[i], &(struct site_address){0}) == 0)
+			fail_msg("'%s' was taken", bad[i]);
+}
+
+TEST(random_text_gives_no_address_that_needs_quoting_and_no_description_with_control_characters)
+{
+	static const char *const pieces[] = {"primary=", "\n",	 "10.", "1", ".", "/",	":",	"'",
+					     "<",	 "\033", " ",	"a", "=", "\r", "\xff", "fd00::"};
+	unsigned int seed = 71, taken = 0;
+	for (int round = 0; round < 20000; round++) {
+		_cleanup_strbuf_ struct strbuf text = {0};
+		for (int n = 1 + rand_r(&seed) % 7; n; n--)
+			strbuf_add(&text, pieces[(size_t)rand_r(&seed) % ARRAY_LENGTH(pieces)]);
+		_cleanup_(site_description_clear) struct site_description site = site_description_parse(text.text);
+		_cleanup_(site_address_clear) struct site_address address = {0};
+		assert_true(!site.primary || !strpbrk(site.primary, "\033\r\n\xff"));
+		if (site_address_parse(&(struct job){0}, "--address", text.text, &address))
+			continue;
+		assert_null(strpbrk(address.host, "'<\033 =\r\n\xff/"));
+		taken++;
+	}
+	assert_true(taken > 100);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(only_the_first_election_after_a_change_of_sites_begins_a_term),
+	    cmocka_unit_test(of_two_sites_only_the_one_that_was_taken_over_yields_however_many_elections_it_has_held),
+	    cmocka_unit_test(no_ticket_is_revoked_on_a_guess_or_for_another_database_or_at_a_standby),
+	    cmocka_unit_test(the_offset_keeps_server_ids_apart_and_in_their_range),
+	    cmocka_unit_test(a_standby_site_is_healthy_while_enough_nodes_replicate_and_has_the_lag_of_its_best_node),
+	    cmocka_unit_test(a_site_that_should_have_a_primary_is_never_taken_for_a_standby),
+	    cmocka_unit_test(an_address_is_taken_as_people_type_it_or_refused),
+	    cmocka_unit_test(random_text_gives_no_address_that_needs_quoting_and_no_description_with_control_characters),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
