@@ -78,6 +78,7 @@ EXTRA_DIST += \
 	doc/runbooks/dropped-table.md \
 	doc/runbooks/index.md \
 	doc/runbooks/lost-writes.md \
+	doc/runbooks/majority-lost.md \
 	doc/runbooks/no-metrics.md \
 	doc/runbooks/no-primary.md \
 	doc/runbooks/node-down.md \

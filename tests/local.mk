@@ -48,6 +48,7 @@ UNIT_TESTS = \
 	tests/unit/test_options \
 	tests/unit/test_origins \
 	tests/unit/test_overview \
+	tests/unit/test_survivors \
 	tests/unit/test_guard \
 	tests/unit/test_clients \
 	tests/unit/test_identity \
@@ -176,6 +177,8 @@ tests_unit_test_plugin_SOURCES = src/plugin/kill.c src/plugin/kill_text.c tests/
 tests_unit_test_plugin_LDADD = $(CORE_LDADD)
 tests_unit_test_silent_SOURCES = src/plugin/kill_text.c tests/unit/test_silent.c
 tests_unit_test_silent_LDADD = $(CORE_LDADD)
+tests_unit_test_survivors_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_survivors_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_overview_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_overview_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_pace_LDADD = $(CORE_LDADD)

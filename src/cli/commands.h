@@ -11,6 +11,7 @@ int backups_command(const struct request *request, struct overview *overview);
 int drill_command(struct job *job);
 int explain_command(const struct request *request);
 int find_command(const struct request *request, struct overview *overview);
+int force_quorum_command(struct job *job);
 int give_up_command(struct job *job);
 int may_stop_command(const struct request *request, struct overview *overview);
 int metrics_command(const struct request *request);

@@ -31,6 +31,9 @@ libsystole_a_SOURCES = \
 	src/cli/commands/check_site.h \
 	src/cli/commands/drill.c \
 	src/cli/commands/explain.c \
+	src/cli/commands/force_quorum.c \
+	src/cli/commands/force_quorum_server.c \
+	src/cli/commands/force_quorum_server.h \
 	src/cli/commands/give_up.c \
 	src/cli/commands/switchover.c \
 	src/cli/commands/switchover.h \
@@ -72,6 +75,8 @@ libsystole_a_SOURCES = \
 	src/cli/options.h \
 	src/cli/query/gather.c \
 	src/cli/query/gather.h \
+	src/cli/query/lost_nodes.c \
+	src/cli/query/lost_nodes.h \
 	src/cli/query/offline.c \
 	src/cli/query/offline.h \
 	src/cli/query/other_site.c \
@@ -213,6 +218,8 @@ libsystole_a_SOURCES = \
 	src/cli/view/safety.h \
 	src/cli/view/site.c \
 	src/cli/view/site.h \
+	src/cli/view/survivors.c \
+	src/cli/view/survivors.h \
 	src/cli/view/virtual_ip.c \
 	src/cli/view/virtual_ip.h \
 	src/cli/view/xpath.c \
@@ -224,6 +231,7 @@ CLI_SHELL = \
 	src/cli/job/scripts/installation.sh \
 	src/cli/job/scripts/membership.sh \
 	src/cli/job/scripts/network.sh \
+	src/cli/job/scripts/quorum.sh \
 	src/cli/job/scripts/restore.sh \
 	src/cli/job/scripts/site.sh \
 	src/cli/job/scripts/upkeep.sh

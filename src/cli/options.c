@@ -2,6 +2,7 @@
 
 #include <getopt.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define ROWS_MAX (2 * COMMAND_OPTIONS)
@@ -109,6 +110,14 @@ static int value_store(struct parser *parser, const struct command_option *row, 
 static int operand_store(struct parser *parser, char *word, struct error *err)
 {
 	const struct command *command = parser->command;
+	if (parser->request->command && command->operand.typed && strstr(command->operand.typed, "...")) {
+		static char *list; /* of such an operand, with blanks between its words */
+		const char **field = field_of(parser, &command->operand);
+		char *longer = str_printf("%s%s%s", *field ? *field : "", *field ? " " : "", word);
+		free(list);
+		*field = list = longer;
+		return 0;
+	}
 	if (parser->request->command && command->operand.typed)
 		return value_store(parser, &command->operand, word, err);
 	if (parser->request->command || !str_equal(word, command->name))

@@ -203,6 +203,13 @@ const struct command commands[] = {
 	.options = {OPTIONS_PLAN},
 	.exits = "0: another node is the primary. 1: refused, declined or failed.",
 	.example = "systole give-up node1", .page = "runbooks/primary-destroyed.md"},
+    {"force-quorum", "[NODE...] [--ssh]", "go on with the nodes that are left, when most are gone for good", .job = force_quorum_command, OPERAND("NODE...", names),
+	.more = "Run it on the node that is to be the primary, and name all missing nodes. Without names, it only shows what is left and what may be lost. "
+		"It needs --ssh if more than one node is left.",
+	.options = {{"--check", AT(check), "Only ask the other nodes whether this one was declared lost. Pacemaker's unit runs this before it starts.", .excludes = "NODE..."},
+		    OPTIONS_SSH, OPTIONS_PLAN},
+	.exits = "0: this node is the primary. 1: refused, declined or failed. 3: with --check, this node was declared lost.",
+	.example = "systole force-quorum node2 node3", .page = "runbooks/majority-lost.md"},
     {"restore", "FILE | --until TIME | --before GTID | --latest [--to DIRECTORY | --table TABLE | --cluster]", "restore a backup, or go back to a point in time",
 	.job = restore_command, OPERAND("FILE", file), .needs = "FILE --until --before --latest --empty",
 	.more = "If FILE is -, it is read from standard input. Without --to, --table or --cluster, the data goes into this node's empty data "

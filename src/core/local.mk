@@ -35,6 +35,7 @@ libcore_a_SOURCES = \
 	include/core/config/events.h \
 	include/core/config/instance.h \
 	include/core/config/metadata.h \
+	include/core/config/nodelist.h \
 	include/core/config/options.h \
 	include/core/config/options_check.h \
 	include/core/config/param.h \
@@ -53,6 +54,7 @@ libcore_a_SOURCES = \
 	include/core/election/decide_switchover.h \
 	include/core/election/decide_witness.h \
 	include/core/facts/facts.h \
+	include/core/facts/forced.h \
 	include/core/facts/generation.h \
 	include/core/facts/identity.h \
 	include/core/facts/members.h \
@@ -127,6 +129,7 @@ libcore_a_SOURCES = \
 	src/core/config/credentials.c \
 	src/core/config/events.c \
 	src/core/config/instance.c \
+	src/core/config/nodelist.c \
 	src/core/config/options.c \
 	src/core/config/options_check.c \
 	src/core/config/param.c \
@@ -144,6 +147,7 @@ libcore_a_SOURCES = \
 	src/core/election/decide_switchover.c \
 	src/core/election/decide_witness.c \
 	src/core/facts/facts.c \
+	src/core/facts/forced.c \
 	src/core/facts/generation.c \
 	src/core/facts/identity.c \
 	src/core/facts/members.c \

@@ -36,6 +36,8 @@ dist_unit_DATA = \
 	src/packages/systemd/systole-metrics.timer
 depsdir = $(unitdir)/resource-agents-deps.target.d
 dist_deps_DATA = src/packages/resource-agents-deps.target.d/systole.conf
+pacemakerunitdir = $(unitdir)/pacemaker.service.d
+dist_pacemakerunit_DATA = src/packages/pacemaker.service.d/systole.conf
 
 # --- Packages, of what a release would have: they come to stand in packages/ ---
 dist-hook:

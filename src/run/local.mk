@@ -36,6 +36,7 @@ librun_a_SOURCES = \
 	include/run/clients/takeover.h \
 	include/run/clients/tracker.h \
 	include/run/cluster/instances.h \
+	include/run/cluster/lost.h \
 	include/run/cluster/peers.h \
 	include/run/cluster/permanent.h \
 	include/run/cluster/preference.h \
@@ -155,6 +156,7 @@ librun_a_SOURCES = \
 	src/run/clients/takeover.c \
 	src/run/clients/tracker.c \
 	src/run/cluster/instances.c \
+	src/run/cluster/lost.c \
 	src/run/cluster/peers.c \
 	src/run/cluster/permanent.c \
 	src/run/cluster/preference.c \

@@ -75,7 +75,7 @@ TEST(each_command_refuses_each_option_and_word_that_its_help_lacks)
 				assert_accepted(command, typed, strstr(help, listed));
 			}
 		assert_accepted(command, "word", command->operand.typed && strstr(command->arguments, command->operand.typed));
-		assert_accepted(command, "two words", false);
+		assert_accepted(command, "two words", command->operand.typed && strstr(command->operand.typed, "..."));
 		assert_accepted(command, "--yes --ssh", true);
 		if (command->job)
 			assert_accepted(command, "--dry-run --verbose", true);

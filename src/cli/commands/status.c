@@ -10,6 +10,7 @@
 #include "cli/commands/check.h"
 #include "cli/job/lock.h"
 #include "cli/query/gather.h"
+#include "cli/query/lost_nodes.h"
 #include "cli/query/offline.h"
 #include "cli/query/other_site.h"
 #include "cli/rules/rules.h"
@@ -181,6 +182,7 @@ static void summary_print(const struct overview *overview, const struct database
 	bool current = overview->quorum && !overview->outdated && database_primary(database);
 	line_print(summary);
 	suspension_print(database->name);
+	lost_nodes_print(overview, database);
 	if (current && copies)
 		line_print(copies);
 	if (current)

@@ -18,8 +18,8 @@ struct request {
 	bool latest, cluster, empty, verify, scheduled, if_due, take_over;
 	const char *standby_of, *other_address, *prepare, *wait;
 	bool site_switchover, rejoin, revoke, describe_site;
-	bool finish, back, lost, describe_node;
 	bool apply, crmsh, mask_units, without_fencing, skip_ports;
+	bool check, finish, back, lost, describe_node;
 };
 
 #define NO_RESOURCE "This cluster has no resource of type ocf:systole:mysql. To make one:\n    systole setup\n"

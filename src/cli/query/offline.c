@@ -9,6 +9,7 @@
 #include "core/facts/record.h"
 #include "core/setup/setup_words.h"
 #include "io/files.h"
+#include "run/cluster/lost.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
@@ -19,7 +20,7 @@ static void local_state_print(const struct context *ctx, const char *name)
 {
 	struct local_state local;
 	struct error err = {0};
-	if (local_read(ctx, &local, &err))
+	if (lost_check(ctx, &err) || local_read(ctx, &local, &err))
 		printf("%s: %s\n", name, err.sentence);
 	else if (local.role == ROLE_PRIMARY)
 		printf("%s: this node was the primary, and has not been demoted (epoch %llu).\n", name,

@@ -1,7 +1,10 @@
 #include "constraints.h"
 
+#include <string.h>
+
 #include "base/str.h"
 #include "cli/view/judge.h"
+#include "cli/view/survivors.h"
 
 #define OF_DATABASE(rsc) "(" rsc "=$clone or " rsc "=$db)"
 #define WITH_PRIMARY \
@@ -67,6 +70,15 @@ char *why_not_restart_finished(struct rule_check *check)
 	return rule_query_exists(check, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")
 		   ? str_dup("it has changed parameters on some nodes")
 		   : NULL;
+}
+
+char *why_not_force_finished(struct rule_check *check)
+{
+	check->detail = check->texts->command_runs ? NULL : force_unfinished(check->overview, check->database);
+	if (!check->detail)
+		return NULL;
+	check->detail[strlen(check->detail) - 1] = '\0';
+	return str_dup("it keeps nodes from being promoted");
 }
 
 char *why_not_free_to_move(struct rule_check *check)

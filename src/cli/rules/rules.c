@@ -100,11 +100,13 @@ static const struct rule rules[] = {
      "{detail}crm configure order {address}-after-demotion Optional: {clone}:demote {address}:stop symmetrical=false"},
     {"restart", SCOPE_CLONE, why_not_restart_finished, NULL, "finished", "so run the command again if it was interrupted",
      "systole {detail}", "systole {detail}"},
+    {"force-quorum", SCOPE_CLONE, why_not_force_finished, NULL, "finished", "so run the command again if it was interrupted",
+     "systole force-quorum {detail}", "systole force-quorum {detail}"},
     {"role", SCOPE_CLONE, why_not_free_to_move, NULL, "no such constraint", "because it moves the primary back to that node",
      "crm_resource --clear --resource {clone} --node {detail}", "crm_resource --clear --resource {clone} --node {detail}"},
 };
 
-#define URGENT_RULES "maintenance-mode is-managed notify role fencing restart" /* see `now` in struct finding */
+#define URGENT_RULES "maintenance-mode is-managed notify role fencing restart force-quorum" /* see `now` in struct finding */
 
 static char *quote_nothing(void *context, const char *text)
 {

@@ -376,8 +376,10 @@ static const struct {
 	"The data directory holds another database, so the node does not replicate, vote or get promoted. Nothing is deleted. See "
 	"[Foreign data](../how-to/foreign-data.md)."},
     [REASON_FOREIGN_STATE] = {"foreign-state", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PROVISIONING,
-	"\"foreign state: DIRECTORY is of cluster ID, and the CIB is of cluster ID\"",
-	"The machine, or the CIB, comes from another cluster. See [Foreign state](../how-to/foreign-data.md#foreign-state)."},
+	"\"foreign state: DIRECTORY is of cluster ID, and the CIB is of cluster ID\"; \"this node was declared lost, and NODE has "
+	"gone on without it\"",
+	"The machine, or the CIB, comes from another cluster. See [Foreign state](../how-to/foreign-data.md#foreign-state). Or `systole "
+	"force-quorum` has removed the machine from this one: see [A lost node returns](../runbooks/majority-lost.md#a-lost-node-returns)."},
     [REASON_COPY_FAILED] = {"copy-failed", SEVERITY_WARNING, CONDITION_NOT_FILLED, TOPIC_PROVISIONING,
 	"\"provisioning attempt N of 5 failed, retrying soon: ...\"",
 	"The message ends with the cause, which you can fix before the next attempt. With \"TABLE would be copied empty, "

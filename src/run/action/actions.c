@@ -32,6 +32,7 @@
 #include "run/archive/archiver.h"
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
+#include "run/cluster/lost.h"
 #include "run/cluster/property.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/trouble.h"
@@ -108,7 +109,7 @@ static struct verdict start_server(struct context *ctx)
 		return disk;
 	if (datadir_check(ctx, &err) || validate_patiently(ctx, &err) || datadir_judge(ctx, &err))
 		return action_failed(&err);
-	if (property_keep(ctx, &err))
+	if (property_keep(ctx, &err) || (in->clustered && lost_ask(ctx, true, &err)))
 		return action_failed(&err);
 	first_foresee(ctx);
 	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);

@@ -27,6 +27,7 @@
 #include "run/archive/archiver.h"
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
+#include "run/cluster/lost.h"
 #include "run/cluster/property.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/tell.h"
@@ -136,6 +137,8 @@ static struct verdict monitor_loop(struct context *ctx, struct facts *facts)
 		verdict = run_loop(ctx, decide_monitor, look, facts);
 	}
 	sessions_tell(ctx);
+	if (ctx->config.instance.interval_ms && lost_tend(ctx, facts, &ctx->last))
+		return verdict_as(OCF_FAILED_PROMOTED, action_failed(&ctx->last));
 	return verdict;
 }
 

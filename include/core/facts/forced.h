@@ -1,0 +1,15 @@
+/* forced.h - the epochs of a cluster whose quorum was forced, and the row of systole.mark that tells a lost node of it. Pure. */
+#ifndef SYSTOLE_CORE_FACTS_FORCED_H
+#define SYSTOLE_CORE_FACTS_FORCED_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Returns the epoch at which survivors go on whose highest is `known`. It is beyond all elections that the lost nodes can have held. */
+uint64_t forced_epoch(uint64_t known);
+/* Returns the reason of that row for a cluster's identity. The caller frees. */
+char *forced_reason(uint64_t cluster);
+/* Returns whether a row of systole.mark proves that this cluster has gone on without a node whose highest epoch is `known`. */
+bool forced_without(uint64_t cluster, uint64_t known, uint64_t row_epoch, const char *row_reason);
+
+#endif

@@ -1,0 +1,111 @@
+#include "cli/query/lost_nodes.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "cli/term/prompt.h"
+#include "cli/view/judge.h"
+#include "core/config/nodelist.h"
+#include "core/setup/setup_words.h"
+#include "io/clock.h"
+#include "io/knock.h"
+#include "run/node/store.h"
+#include "run/system/corosync.h"
+
+enum {
+	RESOLVE_MS = 1000,
+	GLANCE_MS = 200, /* the status screen waits that long for each address of a machine that is still gone */
+};
+
+char *node_addresses(const char *corosync, const char *name)
+{
+	_cleanup_free_ char *links = nodelist_addresses(corosync, name);
+	_cleanup_(words_clear) struct words hosts = {0}, found = {0};
+	_cleanup_strbuf_ struct strbuf all = {0};
+	struct strbuf unique = {0};
+	words_add(&hosts, links);
+	if (!str_in_list(links, name))
+		words_add_one(&hosts, name);
+	for (size_t i = 0; i < hosts.count; i++)
+		host_addresses_add(&all, hosts.items[i], clock_now_ms() + RESOLVE_MS);
+	words_add(&found, all.text ? all.text : "");
+	for (size_t i = 0; i < found.count; i++)
+		if (!str_in_list(unique.text, found.items[i]))
+			strbuf_addf(&unique, "%s ", found.items[i]);
+	return strbuf_take(&unique);
+}
+
+char *address_answering(const char *addresses, uint64_t port, uint64_t limit_ms)
+{
+	_cleanup_(words_clear) struct words list = {0};
+	_cleanup_free_ char *service = str_printf("%llu", (unsigned long long)port);
+	struct error ignored;
+	words_add(&list, addresses);
+	for (size_t i = 0; i < list.count; i++)
+		if (knock(list.items[i], service, clock_now_ms() + limit_ms, &ignored) == 0)
+			return str_dup(list.items[i]);
+	return NULL;
+}
+
+char *lost_transactions_command(const struct database *database, const char *position)
+{
+	const char *datadir = env_get(database->parameters, "OCF_RESKEY_datadir");
+	_cleanup_free_ char *quoted = word_quoted(position);
+	return str_printf("%s=%s -v %s/binlog.[0-9]*",
+			  strchr(position, ':') ? "mysqlbinlog --exclude-gtids" : "mariadb-binlog --start-position", quoted,
+			  str_empty(datadir) ? "/var/lib/mysql" : datadir);
+}
+
+/* Returns those addresses of a list that no node of corosync.conf has now. The caller frees. */
+static char *addresses_unused(const char *addresses)
+{
+	_cleanup_free_ char *corosync = store_read(COROSYNC_CONF, COROSYNC_CONF_MAX), *listed = nodelist_names(corosync);
+	_cleanup_(words_clear) struct words names = {0}, list = {0};
+	_cleanup_strbuf_ struct strbuf used = {0};
+	struct strbuf unused = {0};
+	words_add(&names, listed);
+	for (size_t i = 0; i < names.count; i++) {
+		_cleanup_free_ char *own = node_addresses(corosync, names.items[i]);
+		strbuf_add(&used, own);
+	}
+	words_add(&list, addresses);
+	for (size_t i = 0; i < list.count; i++)
+		if (!str_in_list(used.text, list.items[i]))
+			strbuf_addf(&unused, "%s ", list.items[i]);
+	return strbuf_take(&unused);
+}
+
+static void returned_print(const struct overview *overview, const struct database *database, const char *name, const char *address)
+{
+	_cleanup_free_ char *position =
+	    overview_find(overview, "string(//crm_config//nvpair[@name='" FORCED_PROPERTY "']/@value)", database->name);
+	_cleanup_free_ char *look = position ? lost_transactions_command(database, position) : NULL,
+			    *text = str_printf(
+				"%s was declared lost, and a machine answers at its address %s. It is not in this cluster. If it "
+				"is the old machine, it may have transactions that this cluster lacks: see \"A lost node returns\" "
+				"in the guide.",
+				name, address);
+	line_print(text);
+	if (look)
+		printf("    %s     # there, to read them\n", look);
+}
+
+void lost_nodes_print(const struct overview *overview, const struct database *database)
+{
+	uint64_t port = number_or(env_get(database->parameters, "OCF_RESKEY_port"), 3306);
+	if (!overview->quorum)
+		line_print("If the other nodes are gone for good, " MAJORITY_LOST ".");
+	for (size_t nth = 1;; nth++) {
+		_cleanup_free_ char *pair = str_printf("(//crm_config//nvpair[substring-after(@name, '.lost.systole-') = '%s'])[%zu]",
+						       database->name, nth),
+				    *name = overview_find(overview, "substring-before(%s/@name, '.lost.systole-')", pair),
+				    *addresses = overview_find(overview, "string(%s/@value)", pair);
+		if (!name)
+			return;
+		_cleanup_free_ char *unused = addresses_unused(addresses ? addresses : ""),
+				    *address = address_answering(unused, port, GLANCE_MS);
+		if (address)
+			returned_print(overview, database, name, address);
+	}
+}

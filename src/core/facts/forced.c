@@ -1,0 +1,22 @@
+#include "core/facts/forced.h"
+
+#include "base/str.h"
+#include "core/facts/identity.h"
+
+#define EPOCHS_FORCED 100000
+
+uint64_t forced_epoch(uint64_t known)
+{
+	return (known / EPOCHS_FORCED + 1) * EPOCHS_FORCED;
+}
+
+char *forced_reason(uint64_t cluster)
+{
+	return str_printf("force-quorum " IDENTITY_FORMAT, (unsigned long long)cluster);
+}
+
+bool forced_without(uint64_t cluster, uint64_t known, uint64_t row_epoch, const char *row_reason)
+{
+	_cleanup_free_ char *reason = forced_reason(cluster);
+	return cluster && known && row_epoch >= forced_epoch(known) && str_equal(row_reason, reason);
+}

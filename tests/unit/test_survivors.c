@@ -1,0 +1,183 @@
+/* What `systole force-quorum` decides: the new corosync.conf, the record, the refusals, and how a lost node knows that it is one. */
+#include "cli/view/survivors.h"
+#include "core/config/nodelist.h"
+#include "core/config/totem.h"
+#include "core/facts/forced.h"
+#include "unit.h"
+
+static const char three[] = "# node {\ntotem {\n\tversion: 2\n\tconfig_version: 7\n\tinterface {\n\t\tlinknumber: 0\n\t}\n}\n"
+			    "nodelist {\n\tnode {\n\t\tring0_addr: 10.0.0.1\n\t\tname: node1\n\t}\n"
+			    "  node{\r\n\t\tname: node10\r\n\t\tring0_addr: 10.0.0.10\r\n\t\t# }\r\n\t\tring2_addr: fd00::10\r\n  }\r\n"
+			    "\tnode {\n\t\tring0_addr: node3\n\t}\n}\n"
+			    "quorum {\n\tprovider: corosync_votequorum\n\texpected_votes: 3\n\twait_for_all: 1\n\n"
+			    "\tdevice {\n\t\tnet {\n\t\t\thost: arbiter\n\t\t}\n\t}\n}\n";
+
+static void assert_text(char *text, const char *wanted)
+{
+	_cleanup_free_ char *owned = text;
+	assert_non_null(owned);
+	assert_string_equal(owned, wanted);
+}
+
+static void assert_says(char *text, const char *wanted)
+{
+	_cleanup_free_ char *owned = text;
+	if (wanted ? !owned || !strstr(owned, wanted) : owned != NULL)
+		fail_msg("wanted \"%s\", got \"%s\"", wanted ? wanted : "", owned ? owned : "");
+}
+
+TEST(nodes_are_read_with_all_their_links)
+{
+	assert_text(nodelist_names(three), "node1 node10 node3 ");
+	assert_text(nodelist_addresses(three, "node10"), "10.0.0.10 fd00::10 ");
+	assert_text(nodelist_addresses(three, "node2"), "");
+	assert_text(nodelist_names(NULL), "");
+}
+
+TEST(one_node_keeps_nothing_that_was_made_for_more)
+{
+	assert_text(
+	    nodelist_without(three, "node10 node3"),
+	    "# node {\ntotem {\n    config_version: 8\n\tversion: 2\n\tinterface {\n\t\tlinknumber: 0\n\t}\n}\n"
+	    "nodelist {\n\tnode {\n\t\tring0_addr: 10.0.0.1\n\t\tname: node1\n\t}\n}\nquorum {\n\tprovider: corosync_votequorum\n\n}\n");
+}
+
+TEST(two_nodes_get_two_node_and_lose_it_again)
+{
+	_cleanup_free_ char *two = nodelist_without(three, "node1"), *one = nodelist_without(two, "node3");
+	assert_text(nodelist_names(two), "node10 node3 ");
+	assert_text(corosync_value(two, "two_node"), "1");
+	assert_null(corosync_value(one, "two_node"));
+	assert_text(corosync_value(one, "config_version"), "9");
+}
+
+TEST(a_damaged_file_is_read_within_its_bounds)
+{
+	unsigned int seed = 1;
+	for (int round = 0; round < 20000; round++) {
+		_cleanup_free_ char *text = str_ndup(three, (size_t)rand_r(&seed) % sizeof(three));
+		for (int change = 0; *text && change < 6; change++)
+			text[(size_t)rand_r(&seed) % strlen(text)] = "{}\n#: \r"[rand_r(&seed) % 7];
+		_cleanup_free_ char *names = nodelist_names(text), *links = nodelist_addresses(text, "node10"),
+				    *without = nodelist_without(text, "node10");
+		assert_true(strlen(names) <= strlen(text) && strlen(links) <= strlen(text));
+		assert_true(strlen(without) <= strlen(text) + 100);
+	}
+}
+
+TEST(only_a_node_of_this_cluster_that_has_missed_the_forcing_is_lost)
+{
+	_cleanup_free_ char *reason = forced_reason(7);
+	uint64_t first = forced_epoch(5), second = forced_epoch(first + 1);
+	assert_true(forced_without(7, 5, first + 1, reason));
+	assert_true(forced_without(7, 5000, first + 1, reason)); /* it has held elections of its own */
+	assert_true(forced_without(7, first + 1, second + 1, reason));
+	assert_false(forced_without(7, first, first + 1, reason)); /* a survivor that has only the record */
+	assert_false(forced_without(7, 0, first + 1, reason));	   /* a new machine */
+	assert_false(forced_without(8, 5, first + 1, reason));	   /* the other site, which replicates the row */
+	assert_false(forced_without(7, 5, first + 1, "promotion"));
+	assert_false(forced_without(7, 5, first + 1, NULL));
+}
+
+struct scene {
+	struct node_view nodes[5];
+	struct database database;
+	struct overview overview;
+	struct record record;
+};
+
+/* nodes: a letter for each of node1, node2...: primary, replica, non-voting, or - for offline. */
+static void scene_make(struct scene *scene, const char *nodes, const char *record, bool quorum)
+{
+	static char names[][6] = {"node1", "node2", "node3", "node4", "node5"};
+	*scene = (struct scene){.database = {.name = (char *)"db", .clone = (char *)"db-clone", .durability = DURABILITY_ADAPTIVE},
+				.overview.quorum = quorum};
+	scene->database.nodes = scene->nodes;
+	scene->database.instances = scene->database.count = strlen(nodes);
+	for (size_t i = 0; nodes[i]; i++)
+		scene->nodes[i] = (struct node_view){.name = names[i],
+						     .online = nodes[i] != '-',
+						     .non_voting = nodes[i] == 'n',
+						     .published.role = nodes[i] == 'p' ? ROLE_PRIMARY : ROLE_REPLICA};
+	(void)record_told_parse(record, &scene->record);
+}
+
+TEST(quorum_is_forced_only_where_the_usual_rules_cannot_go_on)
+{
+	static const struct {
+		const char *nodes, *record;
+		bool quorum;
+		const char *refusal;
+	} rows[] = {
+	    {"p--", "5.1:majority:3:node1", false, NULL},
+	    {"r--", "5.2:alone:3:node2", false, NULL},
+	    {"r-", "5.1:majority:2:node2", false, NULL},
+	    {"p-", "5.1:majority:2:node1", true, NULL},	   /* its commits wait */
+	    {"rnn--", "5.1:majority:3:node4", true, NULL}, /* Corosync counts the non-voting replicas */
+	    {"rrr--", "5.1:majority:5:node4", true, NULL}, /* MariaDB needs four reports */
+	    {"pr-", "5.1:majority:3:node1", true, "enough nodes"},
+	    {"rr-", "5.2:alone:3:node3", true, "enough nodes"},
+	    {"p-", "5.2:alone:2:node1", true, "enough nodes"},
+	    {"rp---", "5.2:alone:5:node2", false, "node2 has unreplicated writes"},
+	    {"---", "5.1:majority:3:node1", false, "still starting"},
+	    {"r--", "", false, "knows of no primary"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		struct scene scene;
+		scene_make(&scene, rows[i].nodes, rows[i].record, rows[i].quorum);
+		assert_says(why_not_force(&scene.overview, &scene.database, "node1", &scene.record), rows[i].refusal);
+	}
+}
+
+TEST(the_new_record_counts_the_survivors_and_keeps_unreplicated_writes_bound)
+{
+	static const struct {
+		const char *nodes, *before, *after;
+	} rows[] = {
+	    {"r--", "5.2:alone:3:node2", "100000.1:alone:1:node1 100000.1:node1"},
+	    {"r-r--", "5.2:alone:5:node2", "100000.1:majority:2:node1 100000.1:node1,node3"},
+	    {"r-r--", "5.2:alone:5:node1", "100000.1:alone:2:node1 100000.1:node1,node3"},
+	    {"rnr--", "100007.1:majority:4:node4", "200000.1:majority:2:node1 200000.1:node1,node3"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		struct scene scene;
+		scene_make(&scene, rows[i].nodes, rows[i].before, false);
+		const struct record next = record_forced(&scene.database, "node1", &scene.record, 6);
+		assert_text(record_told_format(&next), rows[i].after);
+	}
+}
+
+TEST(a_voter_that_only_the_record_still_names_is_missing_too)
+{
+	struct scene scene;
+	scene_make(&scene, "r-", "5.1:majority:3:node1 5.1:node1,node2,node4", false);
+	assert_text(missing_nodes(&scene.overview, &scene.database, "node1 node3 ", &scene.record), "node3 node2 node4 ");
+}
+
+TEST(no_survivor_is_told_that_nothing_can_be_lost)
+{
+	struct scene scene;
+	scene_make(&scene, "p--", "5.1:majority:3:node1", false);
+	assert_says(loss_text(&scene.database, &scene.record, 5), "If the lost nodes elected another primary");
+	assert_says(loss_text(&scene.database, &scene.record, 6), "was being replaced");
+	scene_make(&scene, "r--", "5.2:alone:3:node2", false);
+	assert_says(loss_text(&scene.database, &scene.record, 5), "node2 was running without replicas");
+	scene_make(&scene, "r--", "5.1:majority:3:node2", false);
+	assert_says(loss_text(&scene.database, &scene.record, 5), "What it had not sent here is LOST");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(nodes_are_read_with_all_their_links),
+	    cmocka_unit_test(one_node_keeps_nothing_that_was_made_for_more),
+	    cmocka_unit_test(two_nodes_get_two_node_and_lose_it_again),
+	    cmocka_unit_test(a_damaged_file_is_read_within_its_bounds),
+	    cmocka_unit_test(only_a_node_of_this_cluster_that_has_missed_the_forcing_is_lost),
+	    cmocka_unit_test(quorum_is_forced_only_where_the_usual_rules_cannot_go_on),
+	    cmocka_unit_test(the_new_record_counts_the_survivors_and_keeps_unreplicated_writes_bound),
+	    cmocka_unit_test(a_voter_that_only_the_record_still_names_is_missing_too),
+	    cmocka_unit_test(no_survivor_is_told_that_nothing_can_be_lost),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
