@@ -202,8 +202,6 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation.h \
 	tests/unit/simulation_agent.c \
 	tests/unit/simulation_answers.c \
-	src/cli/view/judge.c \
-	src/cli/view/safety.c \
 	tests/unit/simulation_cluster.c \
 	tests/unit/simulation_faults.c \
 	tests/unit/simulation_judge.c \
@@ -211,7 +209,7 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation_witness.c \
 	tests/unit/test_simulation.c
 tests_unit_test_simulation_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-tests_unit_test_simulation_LDADD = $(CORE_LDADD)
+tests_unit_test_simulation_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_instances_SOURCES = src/io/cluster/cluster_instances.c tests/unit/test_instances.c
 tests_unit_test_instances_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_instances_LDADD = $(LDADD) $(XML_LIBS)

@@ -1,17 +1,11 @@
-/* proc_program.h - runs an administrator's program as root. It never runs a file that another user could have changed, and leaves none
- * of the program's processes behind. */
+/* proc_program.h - runs an administrator's program as root. It leaves none of the program's processes behind. */
 #ifndef SYSTOLE_IO_PROC_PROGRAM_H
 #define SYSTOLE_IO_PROC_PROGRAM_H
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/types.h>
 
 #include "base/error.h"
-
-/* Checks that a program can be run, and that only root and `owner` can change it, its interpreter, and each directory and link on the way
- * to them. The error has the command that fixes it. Paths are looked up below `root`, which is "" except in tests. */
-int program_trust(const char *root, uid_t owner, const char *path, struct error *err);
 
 struct user_program {
 	char *const *argv; /* argv[0] has passed program_trust() */

@@ -17,23 +17,20 @@ libsystole_a_SOURCES = \
 	src/cli/adopt/outside.h \
 	src/cli/adopt/survey.c \
 	src/cli/adopt/survey.h \
+	src/cli/check/check_address.c \
+	src/cli/check/check_address.h \
+	src/cli/check/check_network.c \
+	src/cli/check/check_network.h \
+	src/cli/check/check_nodes.c \
+	src/cli/check/check_nodes.h \
+	src/cli/check/check_site.c \
+	src/cli/check/check_site.h \
 	src/cli/commands.h \
 	src/cli/commands/accounts.c \
 	src/cli/commands/backup.c \
 	src/cli/commands/backup.h \
-	src/cli/commands/check_address.c \
-	src/cli/commands/check_address.h \
-	src/cli/commands/check_network.c \
-	src/cli/commands/check_network.h \
-	src/cli/commands/check_nodes.c \
-	src/cli/commands/check_nodes.h \
-	src/cli/commands/check_site.c \
-	src/cli/commands/check_site.h \
 	src/cli/commands/drill.c \
 	src/cli/commands/explain.c \
-	src/cli/commands/force_quorum.c \
-	src/cli/commands/force_quorum_server.c \
-	src/cli/commands/force_quorum_server.h \
 	src/cli/commands/give_up.c \
 	src/cli/commands/switchover.c \
 	src/cli/commands/switchover.h \
@@ -71,6 +68,12 @@ libsystole_a_SOURCES = \
 	src/cli/metrics/lag.h \
 	src/cli/metrics/measure.c \
 	src/cli/metrics/measure.h \
+	src/cli/metrics/metrics.c \
+	src/cli/metrics/metrics.h \
+	src/cli/network/networks.c \
+	src/cli/network/networks.h \
+	src/cli/network/ports.c \
+	src/cli/network/ports.h \
 	src/cli/options.c \
 	src/cli/options.h \
 	src/cli/query/gather.c \
@@ -89,6 +92,11 @@ libsystole_a_SOURCES = \
 	src/cli/query/variables.h \
 	src/cli/query/waiter.c \
 	src/cli/query/waiter.h \
+	src/cli/quorum/force_quorum.c \
+	src/cli/quorum/force_quorum_server.c \
+	src/cli/quorum/force_quorum_server.h \
+	src/cli/quorum/survivors.c \
+	src/cli/quorum/survivors.h \
 	src/cli/report/collect.c \
 	src/cli/report/collect.h \
 	src/cli/report/redact.c \
@@ -138,13 +146,10 @@ libsystole_a_SOURCES = \
 	src/cli/setup/installation.h \
 	src/cli/setup/leftovers.c \
 	src/cli/setup/leftovers.h \
-	src/cli/setup/networks.c \
-	src/cli/setup/networks.h \
-	src/cli/setup/ports.c \
-	src/cli/setup/ports.h \
 	src/cli/setup/questions.c \
 	src/cli/setup/questions.h \
 	src/cli/setup/setup.c \
+	src/cli/setup/setup.h \
 	src/cli/setup/setup_address.c \
 	src/cli/setup/setup_address.h \
 	src/cli/setup/setup_certificates.c \
@@ -193,6 +198,7 @@ libsystole_a_SOURCES = \
 	src/cli/upkeep/restart.h \
 	src/cli/upkeep/server_steps.c \
 	src/cli/upkeep/server_steps.h \
+	src/cli/upkeep/setup_command.c \
 	src/cli/upkeep/witness.c \
 	src/cli/upkeep/witness.h \
 	src/cli/view/backup_source.c \
@@ -206,8 +212,6 @@ libsystole_a_SOURCES = \
 	src/cli/view/hook.h \
 	src/cli/view/judge.c \
 	src/cli/view/judge.h \
-	src/cli/view/metrics.c \
-	src/cli/view/metrics.h \
 	src/cli/view/notes.c \
 	src/cli/view/notes.h \
 	src/cli/view/overview.c \
@@ -218,8 +222,6 @@ libsystole_a_SOURCES = \
 	src/cli/view/safety.h \
 	src/cli/view/site.c \
 	src/cli/view/site.h \
-	src/cli/view/survivors.c \
-	src/cli/view/survivors.h \
 	src/cli/view/virtual_ip.c \
 	src/cli/view/virtual_ip.h \
 	src/cli/view/xpath.c \

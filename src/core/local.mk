@@ -10,10 +10,10 @@ libcore_a_SOURCES = \
 	include/core/address/address_config.h \
 	include/core/address/neighbour.h \
 	include/core/archive/archiver_status.h \
-	include/core/archive/decide_schedule.h \
-	include/core/archive/effect.h \
 	include/core/archive/decide_archive.h \
 	include/core/archive/decide_retention.h \
+	include/core/archive/decide_schedule.h \
+	include/core/archive/effect.h \
 	include/core/archive/event_summary.h \
 	include/core/archive/omissions.h \
 	include/core/archive/origin.h \
@@ -35,7 +35,6 @@ libcore_a_SOURCES = \
 	include/core/config/events.h \
 	include/core/config/instance.h \
 	include/core/config/metadata.h \
-	include/core/config/nodelist.h \
 	include/core/config/options.h \
 	include/core/config/options_check.h \
 	include/core/config/param.h \
@@ -82,6 +81,7 @@ libcore_a_SOURCES = \
 	include/core/report/state_word.h \
 	include/core/setup/adopt.h \
 	include/core/setup/adopt_constraints.h \
+	include/core/setup/nodelist.h \
 	include/core/setup/setup.h \
 	include/core/setup/setup_answers.h \
 	include/core/setup/setup_braces.h \
@@ -100,10 +100,10 @@ libcore_a_SOURCES = \
 	src/core/address/address_config.c \
 	src/core/address/neighbour.c \
 	src/core/archive/archiver_status.c \
-	src/core/archive/decide_schedule.c \
-	src/core/archive/effect.c \
 	src/core/archive/decide_archive.c \
 	src/core/archive/decide_retention.c \
+	src/core/archive/decide_schedule.c \
+	src/core/archive/effect.c \
 	src/core/archive/event_summary.c \
 	src/core/archive/omissions.c \
 	src/core/archive/origin.c \
@@ -129,7 +129,6 @@ libcore_a_SOURCES = \
 	src/core/config/credentials.c \
 	src/core/config/events.c \
 	src/core/config/instance.c \
-	src/core/config/nodelist.c \
 	src/core/config/options.c \
 	src/core/config/options_check.c \
 	src/core/config/param.c \
@@ -175,6 +174,7 @@ libcore_a_SOURCES = \
 	src/core/report/state_word.c \
 	src/core/setup/adopt.c \
 	src/core/setup/adopt_constraints.c \
+	src/core/setup/nodelist.c \
 	src/core/setup/setup.c \
 	src/core/setup/setup_answers.c \
 	src/core/setup/setup_braces.c \

@@ -5,6 +5,7 @@ libio_a_SOURCES = \
 	include/io/cluster_module.h \
 	include/io/disk.h \
 	include/io/files.h \
+	include/io/files_trust.h \
 	include/io/files_zstd.h \
 	include/io/kernel.h \
 	include/io/knock.h \
@@ -15,6 +16,7 @@ libio_a_SOURCES = \
 	include/io/net_packets.h \
 	include/io/proc.h \
 	include/io/proc_clients.h \
+	include/io/proc_filter.h \
 	include/io/proc_isolation.h \
 	include/io/proc_program.h \
 	include/io/sql.h \
@@ -29,20 +31,20 @@ libio_a_SOURCES = \
 	src/io/files/files.c \
 	src/io/files/files_directories.c \
 	src/io/files/files_private.h \
+	src/io/files/files_trust.c \
 	src/io/files/files_zstd.c \
 	src/io/log/log.c \
 	src/io/log/log_level.c \
 	src/io/log/log_load.c \
 	src/io/net/net_neighbours.c \
 	src/io/net/net_packets.c \
+	src/io/net/proc_filter.c \
 	src/io/proc/proc.c \
 	src/io/proc/proc_child.c \
 	src/io/proc/proc_child.h \
 	src/io/proc/proc_daemon.c \
 	src/io/proc/proc_diag.c \
 	src/io/proc/proc_diag.h \
-	src/io/proc/proc_filter.c \
-	src/io/proc/proc_filter.h \
 	src/io/proc/proc_help.c \
 	src/io/proc/proc_isolation.c \
 	src/io/proc/proc_later.c \
@@ -50,7 +52,6 @@ libio_a_SOURCES = \
 	src/io/proc/proc_program.c \
 	src/io/proc/proc_relay.c \
 	src/io/proc/proc_server.c \
-	src/io/proc/proc_trust.c \
 	src/io/proc/proc_unit.c \
 	src/io/proc/proc_unit.h \
 	src/io/sql/knock.c \

@@ -4,7 +4,6 @@ librun_a_SOURCES = \
 	include/run/action/drill.h \
 	include/run/action/first_start.h \
 	include/run/action/history.h \
-	include/run/action/hook.h \
 	include/run/action/loop.h \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
@@ -51,6 +50,7 @@ librun_a_SOURCES = \
 	include/run/guard/guard_address.h \
 	include/run/guard/guard_links.h \
 	include/run/guard/guard_peers.h \
+	include/run/hook/hook.h \
 	include/run/node/archiver_status.h \
 	include/run/node/context.h \
 	include/run/node/contract.h \
@@ -86,8 +86,8 @@ librun_a_SOURCES = \
 	include/run/replication/cause.h \
 	include/run/replication/followers.h \
 	include/run/replication/replication.h \
-	include/run/replication/site_watch.h \
 	include/run/replication/rewrite.h \
+	include/run/replication/site_watch.h \
 	include/run/restore/expansion.h \
 	include/run/restore/omitting.h \
 	include/run/restore/replay.h \
@@ -122,9 +122,6 @@ librun_a_SOURCES = \
 	src/run/action/drill.c \
 	src/run/action/first_start.c \
 	src/run/action/history.c \
-	src/run/action/hook.c \
-	src/run/action/hook_worker.c \
-	src/run/action/hook_worker.h \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
@@ -171,6 +168,9 @@ librun_a_SOURCES = \
 	src/run/guard/guard_address.c \
 	src/run/guard/guard_links.c \
 	src/run/guard/guard_peers.c \
+	src/run/hook/hook.c \
+	src/run/hook/hook_worker.c \
+	src/run/hook/hook_worker.h \
 	src/run/node/archiver_status.c \
 	src/run/node/context.c \
 	src/run/node/contract.c \
@@ -206,8 +206,8 @@ librun_a_SOURCES = \
 	src/run/replication/cause.c \
 	src/run/replication/followers.c \
 	src/run/replication/replication.c \
-	src/run/replication/site_watch.c \
 	src/run/replication/rewrite.c \
+	src/run/replication/site_watch.c \
 	src/run/restore/expansion.c \
 	src/run/restore/omitting.c \
 	src/run/restore/replay.c \

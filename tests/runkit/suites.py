@@ -116,6 +116,17 @@ SILENT = {"mariadb": ("no KILL", "every KILL", "RESET MASTER"), "mysql": ("no KI
 
 FENCING = ("Corosync is frozen", "drill crashes the server")
 
+# The suites of tests/cluster/sites: name, meaning, parts, minutes, and what runs without --all.
+SITES = [
+    ("witness", "a pair with a witness is set up, fails over, and refuses a stale replica", "witness witness-question witness-setup witness-adopt", 5,
+     ("primary's node dies", "has run without it")),
+    ("survivor", "the nodes that are left go on without a majority, and the dead return",
+     "survivor-primary survivor-replica survivor-rebooted survivor-five survivor-pair survivor-witness", 20, ()),
+    ("cloud", "only a provider's API moves the address", "cloud", 10, ()),
+    ("sites", "two clusters with a long link are set up, switched and taken over", "two-sites", 15, ()),
+    ("networks", "setup names closed ports, and uses further networks", "ports ports-ipv6 replication-network replication-network-crmsh", 6, ()),
+    ("report", "a report for a bug has no secret and no row", "report", 4, ())]
+
 BOTH = ("mariadb", "mysql")
 
 SUITES = [
@@ -136,7 +147,7 @@ SUITES = [
     *(Suite("command-" + server, "what the command systole says of a cluster, and does with it",
             suite("cluster/command", "--server", server, "--switchovers", "100"), 3, COMMAND, rare=server == "mysql") for server in BOTH),
     *(Suite("machines-" + debian, "README's steps on machines with a real systemd, and an administrator's first month",
-            suite("cluster/machines", "--debian", debian), 25, rare=True) for debian in ("bookworm", "trixie")),
+            suite("cluster/machines", "--debian", debian), 40, rare=True) for debian in ("bookworm", "trixie")),
     *(Suite("silent-" + server, "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
             suite("cluster/silent", "--server", server), 6, SILENT[server], rare=server == "mysql") for server in BOTH),
     *(Suite("database-" + server, "data and state of other clusters are refused and kept, and events follow the primary",
@@ -149,6 +160,12 @@ SUITES = [
       for server in ("mariadb", "mysql80")),
     *(Suite("clients-" + server, "no worker of a real pool hangs after a failover or a switchover, and replicas are warm",
             suite("cluster/applications", "--server", server), 5, ("one pool",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
+    *(Suite(f"{name}-{server}", meaning, suite("cluster/sites", "--server", server, "--name", f"{name}-{server}", *(f"--part={part}" for part in parts.split())),
+            minutes, short, rare=server != "mariadb" or not short)
+      for name, meaning, parts, minutes, short in SITES for server in ("mariadb", "mysql80")),
+    *(Suite("voters-" + server, "random faults in a pair with a witness",
+            program("cluster/chaos", "--server", server, "--witness", "--without-fencing", "--name", "voters-" + server, "--seed", "1128"), 12, rare=True)
+      for server in ("mariadb", "mysql80")),
     *(Suite("unfenced-" + server, "random faults without fencing",
             program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
     *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",
@@ -164,7 +181,7 @@ SUITES = [
           program("cluster/adopt", "--server", "mysql57", "--only", "without GTIDs"), 3, rare=True),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
-    *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 5,
+    *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 15,
             rare=True) for server in BOTH),
     *(Suite("saturation-" + server, "an hour of more than a cluster can do moves nothing, restarts nothing, and is not said wrongly",
             program("cluster/saturation", "--server", server), 65, rare=True) for server in BOTH),

@@ -25,7 +25,7 @@
 #define TEXT_MAX (1 << 16)
 #define READ_ONLY_CALLS                                                                                                         \
 	"true systole_has file_print files_require path_print options_check reboot_check copy_fits check_run cluster_joinable " \
-	"schemas_served ports_watch ports_try ports_collect address_find network_of address_locate "                                                                                        \
+	"schemas_served ports_watch ports_try ports_collect address_find network_of address_locate "                            \
 	"credentials_compare certificate_option installation_configured installations_running user_command_wait"
 
 extern const char remote_scripts[];

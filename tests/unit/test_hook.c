@@ -7,6 +7,7 @@
 #include "core/report/role_call.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/files_trust.h"
 #include "io/proc.h"
 #include "io/proc_program.h"
 #include "unit.h"

@@ -1,10 +1,10 @@
 /* What `systole` makes of Pacemaker's CIB, in parts of it as 2.1.5 and 3.0 write them, and of what the nodes say. */
 #include <stdio.h>
 
+#include "cli/metrics/metrics.h"
 #include "cli/term/fold.h"
 #include "cli/view/backup_source.h"
 #include "cli/view/judge.h"
-#include "cli/view/metrics.h"
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
 #include "cli/view/safety.h"

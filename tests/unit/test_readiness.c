@@ -1,5 +1,5 @@
 /* What is read of links, votes, names and statements, to say whether a failover would work. */
-#include "cli/commands/check_network.h"
+#include "cli/check/check_network.h"
 #include "core/config/totem.h"
 #include "core/health/decide_drain.h"
 #include "core/health/links.h"

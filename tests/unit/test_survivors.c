@@ -1,8 +1,8 @@
 /* What `systole force-quorum` decides: the new corosync.conf, the record, the refusals, and how a lost node knows that it is one. */
-#include "cli/view/survivors.h"
-#include "core/config/nodelist.h"
+#include "cli/quorum/survivors.h"
 #include "core/config/totem.h"
 #include "core/facts/forced.h"
+#include "core/setup/nodelist.h"
 #include "unit.h"
 
 static const char three[] = "# node {\ntotem {\n\tversion: 2\n\tconfig_version: 7\n\tinterface {\n\t\tlinknumber: 0\n\t}\n}\n"
@@ -86,7 +86,7 @@ struct scene {
 	struct record record;
 };
 
-/* nodes: a letter for each of node1, node2...: primary, replica, non-voting, or - for offline. */
+/* nodes: a letter for each of node1, node2...: primary, replica, non-voting, witness, or - for offline. */
 static void scene_make(struct scene *scene, const char *nodes, const char *record, bool quorum)
 {
 	static char names[][6] = {"node1", "node2", "node3", "node4", "node5"};
@@ -98,7 +98,9 @@ static void scene_make(struct scene *scene, const char *nodes, const char *recor
 		scene->nodes[i] = (struct node_view){.name = names[i],
 						     .online = nodes[i] != '-',
 						     .non_voting = nodes[i] == 'n',
-						     .published.role = nodes[i] == 'p' ? ROLE_PRIMARY : ROLE_REPLICA};
+						     .published.role = nodes[i] == 'p'	 ? ROLE_PRIMARY
+								       : nodes[i] == 'w' ? ROLE_WITNESS
+											 : ROLE_REPLICA};
 	(void)record_told_parse(record, &scene->record);
 }
 
@@ -118,6 +120,8 @@ TEST(quorum_is_forced_only_where_the_usual_rules_cannot_go_on)
 	    {"pr-", "5.1:majority:3:node1", true, "enough nodes"},
 	    {"rr-", "5.2:alone:3:node3", true, "enough nodes"},
 	    {"p-", "5.2:alone:2:node1", true, "enough nodes"},
+	    {"r-w", "5.1:majority:3:node2", true, "enough nodes"},
+	    {"r---w", "5.1:majority:4:node2", false, "the witness node5 is running"},
 	    {"rp---", "5.2:alone:5:node2", false, "node2 has unreplicated writes"},
 	    {"---", "5.1:majority:3:node1", false, "still starting"},
 	    {"r--", "", false, "knows of no primary"},

@@ -41,7 +41,7 @@ enum warning {
 };
 
 struct warnings {
-	char *of[WARNING_COUNT]; /* owned; NULL: not found */
+	char *of[WARNING_COUNT];	    /* owned; NULL: not found */
 	unsigned int remedy[WARNING_COUNT]; /* as in struct error */
 };
 

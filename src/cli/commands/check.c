@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "base/parse.h"
-#include "cli/commands/check_address.h"
-#include "cli/commands/check_network.h"
-#include "cli/commands/check_nodes.h"
-#include "cli/commands/check_site.h"
+#include "cli/check/check_address.h"
+#include "cli/check/check_network.h"
+#include "cli/check/check_nodes.h"
+#include "cli/check/check_site.h"
 #include "cli/commands/history.h"
 #include "cli/job/local_node.h"
 #include "cli/job/lock.h"
@@ -29,7 +29,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/sql.h"
-#include "run/action/hook.h"
+#include "run/hook/hook.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
 #include "run/provision/provision.h"

@@ -36,6 +36,16 @@ int cib_replace(struct job *job, const char *xpath, const char *xml)
 	return program_call(WORDS("cibadmin", "--replace", "--xpath", xpath, "--xml-text", xml), &job->err);
 }
 
+int resources_modify(struct job *job, const char *xml)
+{
+	return cib_change(job, "--modify --scope resources", str_dup(xml));
+}
+
+int element_delete(struct job *job, const char *xml)
+{
+	return cib_change(job, "--delete", str_dup(xml));
+}
+
 int constraints_add(struct job *job, const struct words *constraints)
 {
 	_cleanup_strbuf_ struct strbuf xml = {0};

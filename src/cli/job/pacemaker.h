@@ -29,6 +29,10 @@ int meta_set(struct job *job, const char *name, const char *value);
 int node_attribute_set(struct job *job, const char *node, const char *suffix, const char *value, enum attr_kind kind);
 /* Replaces the element of the CIB that the XPath finds, and fails if it finds none. Pacemaker tests and writes in one step. */
 int cib_replace(struct job *job, const char *xpath, const char *xml);
+/* Merges XML into the element of the same name and id among the resources. */
+int resources_modify(struct job *job, const char *xml);
+/* Deletes the element that has the name and id of this XML. A missing one is no error. */
+int element_delete(struct job *job, const char *xml);
 /* Waits until Pacemaker has no action left to run. Fails after the timeout, such as "5s". */
 int pacemaker_settle(struct job *job, const char *timeout);
 /* Waits up to five seconds until Pacemaker has finished reloading a parameter. Until then it takes the primary for a replica, and would promote

@@ -1,9 +1,11 @@
 #include "cli/job/wait.h"
 
 #include "cli/job/signals.h"
+#include "cli/view/hook.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/safety.h"
+#include "cli/view/virtual_ip.h"
 #include "io/clock.h"
 
 #define QUIET_MS 15000 /* a longer wait shows its reason also without --verbose */
@@ -86,4 +88,11 @@ char *why_not_stopped(const struct job *job, const struct node_view *node)
 {
 	(void)job;
 	return node->stopped ? NULL : str_dup("its server is stopping");
+}
+
+char *why_not_reachable(const struct job *job, const struct node_view *node)
+{
+	node = database_primary(job->database);
+	char *why = node ? why_not_addressed(&job->overview, job->database, node) : str_dup("there is no primary");
+	return why ? why : why_not_announced(job->database, node);
 }

@@ -5,9 +5,9 @@
 
 #include "cli/job/lock.h"
 #include "cli/metrics/measure.h"
+#include "cli/metrics/metrics.h"
 #include "cli/query/gather.h"
 #include "cli/rules/rules.h"
-#include "cli/view/metrics.h"
 #include "io/files.h"
 
 #define SERVERS_MS 10000 /* for all databases; systemd ends the timer's service after 20 s */

@@ -6,7 +6,7 @@
 #include "base/parse.h"
 #include "cli/term/prompt.h"
 #include "cli/view/judge.h"
-#include "core/config/nodelist.h"
+#include "core/setup/nodelist.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "io/knock.h"

@@ -4,7 +4,6 @@
 
 #include "base/str.h"
 #include "cli/view/judge.h"
-#include "cli/view/survivors.h"
 
 #define OF_DATABASE(rsc) "(" rsc "=$clone or " rsc "=$db)"
 #define WITH_PRIMARY \
@@ -70,6 +69,19 @@ char *why_not_restart_finished(struct rule_check *check)
 	return rule_query_exists(check, PRIMITIVE "/instance_attributes[starts-with(@id, '" RESTART_ID "')]")
 		   ? str_dup("it has changed parameters on some nodes")
 		   : NULL;
+}
+
+char *force_unfinished(const struct overview *overview, const struct database *database)
+{
+	struct strbuf names = {0};
+	for (size_t nth = 1;; nth++) {
+		_cleanup_free_ char *name = overview_find(
+		    overview, "string(//rsc_location[@id='" FORCE_ID "%s']//expression[contains(@id, '" FORCE_LOST "')][%zu]/@value)",
+		    database->name, nth);
+		if (!name)
+			return names.text;
+		strbuf_addf(&names, "%s ", name);
+	}
 }
 
 char *why_not_force_finished(struct rule_check *check)

@@ -5,7 +5,7 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/secret.h"
-#include "cli/setup/networks.h"
+#include "cli/network/networks.h"
 #include "cli/setup/setup_address.h"
 #include "cli/setup/setup_certificates.h"
 #include "cli/setup/setup_nodes.h"

@@ -1,6 +1,6 @@
 /* setup.c - `systole setup`: asks for what only the administrator knows, and prints the commands that configure the cluster, or runs them.
  * What is there already stays as it is. */
-#include "cli/commands.h"
+#include "cli/setup/setup.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,16 +10,15 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
+#include "cli/network/networks.h"
 #include "cli/query/gather.h"
 #include "cli/rules/rules.h"
 #include "cli/setup/apply.h"
 #include "cli/setup/leftovers.h"
-#include "cli/setup/networks.h"
 #include "cli/setup/questions.h"
 #include "cli/setup/setup_existing.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/term/fold.h"
-#include "cli/upkeep/witness.h"
 #include "cli/view/finding.h"
 #include "core/config/totem.h"
 #include "core/setup/setup_answers.h"
@@ -208,18 +207,7 @@ static int machine_prepare(struct job *job, struct setup *setup)
 	return job->request->apply ? job_run(job) : 0;
 }
 
-/* Returns whether the request names a witness for a database that exists, and describes no new one. */
-static bool is_for_running_pair(const struct request *request)
-{
-	_cleanup_(overview_clear) struct overview overview = {0};
-	const char *const *answers = request->answers;
-	if (!answers[SETUP_WITNESS] || answers[SETUP_ADDRESS] || answers[SETUP_TIMING] || answers[SETUP_PARAMETERS] ||
-	    answers[SETUP_NODES] || request->host || request->archive || request->crmsh)
-		return false;
-	return overview_gather(NULL, &overview, &(struct error){0}) == 0 && overview.count;
-}
-
-int setup_command(struct job *job)
+int setup_create(struct job *job)
 {
 	_cleanup_(setup_clear) struct setup setup = {0};
 	_cleanup_(existing_clear) struct existing existing = {0};
@@ -228,8 +216,6 @@ int setup_command(struct job *job)
 	job->errors = stderr;
 	if (request->mask_units || request->save_data)
 		return machine_prepare(job, &setup);
-	if (is_for_running_pair(request))
-		return witness_command(job);
 	if (setup_begin(job, &setup, &way) || answers_take(job, &setup, SETUP_NODES, SETUP_WITNESS) ||
 	    machines_check(&setup, !way.cib, &job->err) || answers_take(job, &setup, SETUP_FENCING, SETUP_PARAMETERS))
 		return -1;

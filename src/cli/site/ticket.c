@@ -1,7 +1,6 @@
 #include "cli/site/ticket.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "cli/job/local_node.h"
 #include "cli/job/program.h"
@@ -45,19 +44,12 @@ static char *why_not_promoted(const struct job *job, const struct node_view *nod
 			   : str_dup("no node is promoted");
 }
 
-static char *why_not_virtual_ip_runs(const struct job *job, const struct node_view *node)
-{
-	_cleanup_free_ char *addresses = virtual_ip_text(&job->overview, job->database);
-	(void)node;
-	return strstr(addresses, "is not running") ? str_dup("the virtual IP is not running") : NULL;
-}
-
 int ticket_grant_wait(struct job *job)
 {
 	if (ticket_set(local_node_name(), job->database->site.ticket, true, &job->err) ||
 	    job_wait(job, NULL, why_not_promoted, PROMOTION_MS))
 		return -1;
-	(void)job_wait(job, NULL, why_not_virtual_ip_runs, WAIT_ANSWER_MS); /* active_say() names one that does not come */
+	(void)job_wait(job, NULL, why_not_reachable, WAIT_ANSWER_MS); /* active_say() names one that does not come */
 	return 0;
 }
 

@@ -4,7 +4,7 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
-#include "cli/setup/networks.h"
+#include "cli/network/networks.h"
 #include "cli/upkeep/restart.h"
 #include "cli/view/judge.h"
 #include "core/address/address_agents.h"

@@ -4,7 +4,7 @@
 
 #include "cli/job/job.h"
 #include "cli/job/wait.h"
-#include "cli/setup/networks.h"
+#include "cli/network/networks.h"
 #include "cli/setup/setup_certificates.h"
 #include "cli/setup/site_options.h"
 

@@ -15,8 +15,8 @@
 #include "base/str.h"
 #include "io/kernel.h"
 #include "io/proc_clients.h"
+#include "io/proc_filter.h"
 #include "proc_diag.h"
-#include "proc_filter.h"
 
 #define INODES_MAX 16
 

@@ -4,9 +4,10 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/config/nodelist.h"
 #include "core/facts/forced.h"
+#include "core/facts/members.h"
 #include "core/facts/reason.h"
+#include "core/setup/nodelist.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -116,7 +117,9 @@ static void ask_detached(void *data)
 int lost_tend(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	uint64_t age_ms = UINT64_MAX;
-	if (!ctx->config.instance.clustered || facts->local_role != ROLE_PRIMARY || facts->server.clients + 1 >= facts->record.voters)
+	uint64_t replicas = facts->server.ours > facts->server.clients ? facts->server.ours : facts->server.clients;
+	if (!ctx->config.instance.clustered || facts->local_role != ROLE_PRIMARY ||
+	    replicas + 1 + witness_count(facts) >= facts->record.voters)
 		return 0;
 	_cleanup_free_ char *asked = str_printf("%s/lost-asked", ctx->run_dir);
 	(void)file_age_ms(asked, &age_ms);

@@ -147,6 +147,26 @@ def outgrown(lab):
     return f"{trial.note}\n{said}"
 
 
+def majority_lost(lab):
+    """Both lost machines boot again. Together they would have quorum, and the package's drop-in keeps their Pacemaker from starting."""
+    first, dead = lab.node(1), lab.nodes[1:]
+    says(lab, 1, "The cluster can survive the loss of 1 node")
+    for node in dead:
+        node.power_off()
+    says(lab, 1, "The majority is lost")
+    said = typed(first, "systole force-quorum node2 node3 --yes")
+    with lab.start_writers(writers=1) as writers:
+        writers.wait_for_ack()
+        for node in dead:
+            node.power_on()
+        for node in dead:
+            node.wait_booted()
+            lab.wait_until(lambda node=node: "declared lost" in node.run("journalctl --boot --unit pacemaker").stdout, 60, "the unit's question")
+            typed(node, "! pidof pacemakerd mariadbd")
+        writers.wait_for_ack(after=time.monotonic())
+    return said + says(lab, 2, "this node was declared lost")
+
+
 def fenced_pair(lab):
     admit(lab, machine(lab, 4))
     everywhere(lab, "apt-get install --no-install-recommends corosync-qdevice")
@@ -198,7 +218,8 @@ AFTER_ADOPTION = [("the primary loses its power, and nothing is lost", fails_ove
                   ("a dead witness is replaced by another machine", renamed),
                   ("restart reboots the witness", rebooted),
                   ("with the new witness, a failover loses nothing", fails_over),
-                  ("a third database node takes the place of the witness", outgrown)]
+                  ("a third database node takes the place of the witness", outgrown),
+                  ("one of those three goes on, and systemd starts no Pacemaker on the lost ones", majority_lost)]
 FENCES = ("two machines become a pair that is fenced", fenced_pair)
 AFTER_FENCED = [("the manual's steps give the pair a quorum device", quorum_device),
                 ("the running pair gets a witness in place of fencing", witness_added),

@@ -14,7 +14,7 @@ from upkeepkit.command import ends, killed_at
 
 from .survivor_lab import COROSYNC, NO_CLUSTER, Site
 
-GOLDEN = PROJECT + "/tests/golden/force-quorum.txt"
+GOLDEN = PROJECT + "/tests/golden/commands/force-quorum.txt"
 STEPS = 7
 RUNBOOK = 'see "The majority is lost" in the guide'
 DECLARED = "this node was declared lost"
@@ -346,6 +346,20 @@ def one_of_two(lab):
     check_law(before <= lab.rows(lab.survivor), "rows are lost")
 
 
+def replica_of_pair(lab):
+    """The primary and the witness are destroyed."""
+    primary = lab.wait_settled(120, failures_ok=True)
+    lab.survivor = next(name for name in lab.database_names() if name != primary)
+    lab.dead = [primary, lab.witness.name]
+    wait_for_screen(lab, primary, "The cluster can survive the loss of 1 node")
+    with lab.start_writers(period_ms=100) as application:
+        application.wait_for_ack()
+        destroy(lab)
+        force(lab)
+        application.wait_for_ack()
+        judge_data(lab, application.stop())
+
+
 class SiteWithoutKey(Site):
     keyed = False
 
@@ -373,3 +387,4 @@ def groups(options):
                 kind=SiteWithoutKey, spare=1, durability="async")
     yield group("five", [("two nodes of five go on with all that either has", two_of_five)], members=5)
     yield group("pair", [("the rebooted node of a pair goes on", one_of_two)], members=2, fenced=True)
+    yield group("witness", [("the replica of a pair goes on without primary and witness, and loses nothing", replica_of_pair)], witness=True)

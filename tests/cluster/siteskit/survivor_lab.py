@@ -71,9 +71,9 @@ class Site(Lab):
             if not node.is_member:
                 uncluster(node)
 
-    def begin(self, server, members=3, spare=0, fenced=False, qdevice=False, **parameters):
+    def begin(self, server, members=3, spare=0, fenced=False, witness=False, **parameters):
         install(["dropbear-bin", "openssh-client"])
-        self.up(server=server, nodes=members + spare, outside=spare, in_memory=True, fenced=fenced, qdevice=qdevice)
+        self.up(server=server, nodes=members + spare, outside=spare, in_memory=True, fenced=fenced, witness=witness)
         ssh.admit(self)
         self.set("reboot-after", "never")
         self.resource(**parameters)

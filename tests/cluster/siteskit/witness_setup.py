@@ -14,7 +14,7 @@ from .witness import fails_over, pair
 def up(options):
     def lab_up(lab):
         install(["dropbear-bin", "openssh-client", "keepalived"])
-        lab.up(server=options.server, in_memory=True, fenced=False, witness=True)
+        lab.up(server=options.server, in_memory=True, fenced=False, witness=True, lived_in=True, names=["node1", "node2", "node3"])
         ssh.admit(lab)
     return lab_up
 
@@ -40,8 +40,8 @@ def created(lab):
 
 
 def asked(lab):
-    """A person who names two nodes is asked for a witness. Nothing is applied, and this node pretends to have no cluster."""
-    line = "unshare --mount sh -c 'mount -t tmpfs tmpfs /etc/corosync; script -qec \"systole setup\" /dev/null'"
+    """A person who names two nodes is asked for a witness. Nothing is applied."""
+    line = "script -qec 'systole setup' /dev/null"
     done = lab.node(1).run(line, stdin="node1 node2\nnode2\nnode3\nnone\nnone\n", timeout=120)
     for wanted in ("Witness: a small third machine", "must be a third machine", "pcs cluster setup systole node1 node2 node3", "--node node3 --name systole-db-witness"):
         check(done.ok and wanted in done.stdout, f"it was to say {wanted!r}: {done.stdout}")
@@ -98,8 +98,9 @@ def adopted(lab):
 
 
 def groups(options):
-    yield driver.Group([("setup asks a person for the witness of two nodes", asked),
-                        ("restart gives the witness a turn only for its machine", restarted),
+    yield driver.Group([("setup asks a person for the witness of two nodes", asked)], driver.lab_up(options, in_cluster=False, witness=True),
+                       name="witness-question")
+    yield driver.Group([("restart gives the witness a turn only for its machine", restarted),
                         ("passwords and certificates leave the witness out", renewed),
                         ("a pair with a witness is restored", restored),
                         ("the restored pair fails over", fails_over("kill-node"))],

@@ -1,4 +1,4 @@
-#include "run/action/hook.h"
+#include "run/hook/hook.h"
 
 #include <signal.h>
 
@@ -8,8 +8,9 @@
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
+#include "io/files_trust.h"
 #include "io/log.h"
-#include "io/proc_program.h"
+#include "io/proc.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
 

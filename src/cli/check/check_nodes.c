@@ -1,4 +1,4 @@
-#include "cli/commands/check_nodes.h"
+#include "cli/check/check_nodes.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* hook.h - has the administrator's program on_role_change called for this node's newest role. A detached worker runs it, so no action
  * waits for the program, or fails for it. */
-#ifndef SYSTOLE_RUN_ACTION_HOOK_H
-#define SYSTOLE_RUN_ACTION_HOOK_H
+#ifndef SYSTOLE_RUN_HOOK_HOOK_H
+#define SYSTOLE_RUN_HOOK_HOOK_H
 
 #include "core/report/role_call.h"
 #include "run/node/context.h"

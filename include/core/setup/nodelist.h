@@ -1,6 +1,6 @@
 /* nodelist.h - reads the nodes of a corosync.conf, and makes one without some of them. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_NODELIST_H
-#define SYSTOLE_CORE_CONFIG_NODELIST_H
+#ifndef SYSTOLE_CORE_SETUP_NODELIST_H
+#define SYSTOLE_CORE_SETUP_NODELIST_H
 
 /* Returns the names of the nodes, each followed by a blank. A node without a name is known by its first address. The caller frees. */
 char *nodelist_names(const char *text);

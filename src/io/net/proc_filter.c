@@ -1,4 +1,4 @@
-#include "proc_filter.h"
+#include "io/proc_filter.h"
 
 #include <arpa/inet.h>
 #include <linux/bpf.h>

@@ -1,6 +1,6 @@
 /* metrics.h - the overview as metrics for the textfile collector of Prometheus's node_exporter. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_METRICS_H
-#define SYSTOLE_CLI_VIEW_METRICS_H
+#ifndef SYSTOLE_CLI_METRICS_METRICS_H
+#define SYSTOLE_CLI_METRICS_METRICS_H
 
 #include "cli/view/overview.h"
 

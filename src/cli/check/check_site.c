@@ -1,4 +1,4 @@
-#include "cli/commands/check_site.h"
+#include "cli/check/check_site.h"
 
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"

@@ -1,4 +1,4 @@
-#include "cli/commands/check_network.h"
+#include "cli/check/check_network.h"
 
 #include <string.h>
 #include <strings.h>

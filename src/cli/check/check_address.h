@@ -1,6 +1,6 @@
 /* check_address.h - whether clients would reach this node as the primary, where nodes are in different subnets. */
-#ifndef SYSTOLE_CLI_COMMANDS_CHECK_ADDRESS_H
-#define SYSTOLE_CLI_COMMANDS_CHECK_ADDRESS_H
+#ifndef SYSTOLE_CLI_CHECK_CHECK_ADDRESS_H
+#define SYSTOLE_CLI_CHECK_CHECK_ADDRESS_H
 
 #include "cli/view/overview.h"
 

@@ -1,4 +1,5 @@
-/* proc_trust.c - whether root alone decides what a path runs. */
+#include "io/files_trust.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -7,8 +8,7 @@
 #include <unistd.h>
 
 #include "base/str.h"
-#include "io/proc_program.h"
-#include "proc_child.h"
+#include "files_private.h"
 
 #define LINKS_MAX 40 /* as in the kernel */
 

@@ -1,18 +1,12 @@
 /* survivors.h - what `systole force-quorum` decides about the nodes that are left of a cluster. Pure. */
-#ifndef SYSTOLE_CLI_VIEW_SURVIVORS_H
-#define SYSTOLE_CLI_VIEW_SURVIVORS_H
+#ifndef SYSTOLE_CLI_QUORUM_SURVIVORS_H
+#define SYSTOLE_CLI_QUORUM_SURVIVORS_H
 
+#include "cli/rules/constraints.h"
 #include "cli/view/overview.h"
-
-/* The prefix of the id of the constraint that exists until the command has ended. The resource's name follows. */
-#define FORCE_ID "systole-force-quorum-"
-#define FORCE_LOST ".lost-"	 /* in the id of its expression for a lost node */
-#define FORCE_ALLOWED ".allowed" /* in that for the node that may be promoted */
 
 /* Returns whether a node is in the cluster, and no constraint bans the database from it. */
 bool node_survives(const struct node_view *node);
-/* Returns the lost nodes of a command that has not ended, each followed by a blank; NULL: there is none. The caller frees. */
-char *force_unfinished(const struct overview *overview, const struct database *database);
 /* Returns the nodes that the CIB, the list `listed` of Corosync, the record or an unfinished command names and that are not online, each
  * followed by a blank. The caller frees. */
 char *missing_nodes(const struct overview *overview, const struct database *database, const char *listed, const struct record *record);

@@ -1,7 +1,7 @@
 /* check_site.h - the part of `systole check` that finds what a failover would change for applications: variables that differ between the
  * servers, MEMORY tables, and scheduled events. It changes nothing. */
-#ifndef SYSTOLE_CLI_COMMANDS_CHECK_SITE_H
-#define SYSTOLE_CLI_COMMANDS_CHECK_SITE_H
+#ifndef SYSTOLE_CLI_CHECK_CHECK_SITE_H
+#define SYSTOLE_CLI_CHECK_CHECK_SITE_H
 
 #include "cli/view/finding.h"
 #include "cli/view/overview.h"

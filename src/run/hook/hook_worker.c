@@ -9,6 +9,7 @@
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
+#include "io/files_trust.h"
 #include "io/log.h"
 #include "io/proc_program.h"
 #include "run/cluster/peers.h"

@@ -1,4 +1,4 @@
-#include "core/config/nodelist.h"
+#include "core/setup/nodelist.h"
 
 #include <string.h>
 

@@ -7,8 +7,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/parse.h"
-#include "cli/commands/force_quorum_server.h"
 #include "cli/job/local_node.h"
 #include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
@@ -16,12 +14,13 @@
 #include "cli/job/secret.h"
 #include "cli/job/wait.h"
 #include "cli/query/lost_nodes.h"
+#include "cli/quorum/force_quorum_server.h"
+#include "cli/quorum/survivors.h"
 #include "cli/view/judge.h"
 #include "cli/view/refusals.h"
-#include "cli/view/survivors.h"
 #include "cli/view/virtual_ip.h"
-#include "core/config/nodelist.h"
 #include "core/config/totem.h"
+#include "core/setup/nodelist.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -144,23 +143,14 @@ static int names_check(struct job *job, const struct force *force)
 	return 0;
 }
 
-static int witness_refuse(struct job *job)
-{
-	_cleanup_free_ char *value =
-	    overview_find(&job->overview, "string(//nodes/node[@uname='%s']//nvpair[@name='systole-%s-witness']/@value)", local_node_name(),
-			  job->database->name);
-	bool witness;
-	return value && parse_bool(value, &witness) && witness
-		   ? job_fail(job,
-			      "this node is a witness, and has no data. Run the command on a database node. If none is left, see \"All "
-			      "data gone\" in the guide")
-		   : 0;
-}
-
 static int force_begin(struct job *job, struct force *force)
 {
-	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED) || witness_refuse(job) || job_context(job, true) ||
-	    file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &force->corosync, &job->err) || epochs_read(job, force))
+	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED))
+		return -1;
+	if (witness_is_here(job->database))
+		return job_fail(job, "this node is a witness, and has no data. Run the command on a database node. If none is left, see "
+				     "\"All data gone\" in the guide");
+	if (job_context(job, true) || file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &force->corosync, &job->err) || epochs_read(job, force))
 		return -1;
 	force->self = local_node_name();
 	_cleanup_free_ char *listed = nodelist_names(force->corosync), *unfinished = force_unfinished(&job->overview, job->database),
@@ -362,18 +352,11 @@ static int self_promote(const struct job_step *step)
 	return promotion_limit(step->job, force, force->self) ? -1 : job_wait(step->job, force->self, why_not_primary, SETTLE_MS);
 }
 
-static char *why_not_virtual_ip_runs(const struct job *job, const struct node_view *node)
-{
-	_cleanup_free_ char *places = virtual_ip_text(&job->overview, job->database);
-	(void)node;
-	return strstr(places, " not ") ? str_ndup(places, strlen(places) - strlen(".\n")) : NULL;
-}
-
 static int force_finish(const struct job_step *step)
 {
 	struct job *job = step->job;
 	_cleanup_free_ char *id = str_printf(FORCE_ID "%s", job->database->name);
-	return survivor_mark(job) || job_wait(job, NULL, why_not_virtual_ip_runs, WAIT_SOON_MS) ? -1 : constraints_delete(job, id, NULL);
+	return survivor_mark(job) || job_wait(job, NULL, why_not_reachable, WAIT_SOON_MS) ? -1 : constraints_delete(job, id, NULL);
 }
 
 /* --- The command --- */

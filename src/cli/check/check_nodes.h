@@ -1,6 +1,6 @@
 /* check_nodes.h - `systole check --ssh` and `systole check --options`. Neither changes anything, and each returns an exit status. */
-#ifndef SYSTOLE_CLI_COMMANDS_CHECK_NODES_H
-#define SYSTOLE_CLI_COMMANDS_CHECK_NODES_H
+#ifndef SYSTOLE_CLI_CHECK_CHECK_NODES_H
+#define SYSTOLE_CLI_CHECK_CHECK_NODES_H
 
 #include "cli/job/request.h"
 

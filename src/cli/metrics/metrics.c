@@ -1,4 +1,4 @@
-#include "cli/view/metrics.h"
+#include "cli/metrics/metrics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +9,7 @@
 #include "cli/view/notes.h"
 #include "cli/view/overview.h"
 #include "cli/view/safety.h"
+#include "cli/view/site.h"
 #include "core/facts/reason.h"
 
 enum metric {
@@ -57,21 +58,12 @@ static const struct {
     [METRIC_DELAY] = {"systole_replication_delay_seconds", "The lag that a delayed replica is configured to have.", true},
     [METRIC_FAILOVERS] = {"systole_failovers_total", "How often another node has taken over from a primary that failed.", false},
     [METRIC_SWITCHOVERS] = {"systole_switchovers_total", "How often an administrator has moved the primary to another node.", false},
-    [METRIC_STANDBY] = {"systole_standby_site", "Whether this cluster is the standby of another site, and so is to have no primary.", false},
-    [METRIC_MISCONFIGURATIONS] = {"systole_configuration_problems", "How many settings of Pacemaker impair failover or clients now.", false},
+    [METRIC_STANDBY] = {"systole_standby_site", "Whether this cluster is the standby of another site, and so is to have no primary.",
+			false},
+    [METRIC_MISCONFIGURATIONS] = {"systole_configuration_problems", "How many settings of Pacemaker impair failover or clients now.",
+				  false},
 };
 _Static_assert(ARRAY_LENGTH(metrics) == METRIC_COUNT, "every metric has a row");
-
-/* Tells whether the database has another site, and lacks the ticket that its primary needs. */
-static bool is_standby_site(const struct overview *overview, const struct database *database)
-{
-	if (database_primary(database) || str_empty(env_get(database->parameters, "OCF_RESKEY_other_site")))
-		return false;
-	_cleanup_free_ char *ticket =
-	    overview_find(overview, "string(//rsc_ticket[@rsc='%s'][not(@ticket = //ticket_state[@granted='true']/@id)]/@ticket)",
-			  database->clone ? database->clone : database->name);
-	return ticket;
-}
 
 static uint64_t delay_s(const struct overview *overview, const struct database *database, const struct node_view *node)
 {
@@ -134,7 +126,7 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 	case METRIC_SWITCHOVERS:
 		return database->switchovers.value;
 	case METRIC_STANDBY:
-		return is_standby_site(overview, database);
+		return database_is_standby(database);
 	case METRIC_MISCONFIGURATIONS:
 		return database->misconfigurations;
 	case METRIC_STATE:

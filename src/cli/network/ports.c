@@ -1,4 +1,4 @@
-#include "cli/setup/ports.h"
+#include "cli/network/ports.h"
 
 #include <stdio.h>
 #include <stdlib.h>

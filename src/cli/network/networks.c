@@ -1,12 +1,13 @@
-#include "cli/setup/networks.h"
+#include "cli/network/networks.h"
 
 #include <stdlib.h>
 
 #include "base/parse.h"
 #include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
-#include "cli/setup/ports.h"
+#include "cli/network/ports.h"
 #include "cli/view/judge.h"
 #include "core/config/totem.h"
 #include "core/setup/setup_words.h"
@@ -198,11 +199,11 @@ int replication_address_set(struct job *job, const char *node, const char *addre
 	_cleanup_free_ char *id = overview_find(&job->overview, "string(" REPLICATION_PAIR "/@id)", job->database->name, node),
 			    *xml = id ? str_printf("<nvpair id=\"%s\" value=\"%s\"/>", id, address)
 				      : replication_address_xml(job->database->name, node, address);
-	return program_call(WORDS("cibadmin", "--modify", "--scope", "resources", "--xml-text", xml), &job->err);
+	return resources_modify(job, xml);
 }
 
 int replication_address_delete(struct job *job, const char *node)
 {
 	_cleanup_free_ char *xml = str_printf("<instance_attributes id=\"" REPLICATION_SET_ID "\"/>", job->database->name, node);
-	return program_call(WORDS("cibadmin", "--delete", "--xml-text", xml), &job->err);
+	return element_delete(job, xml);
 }

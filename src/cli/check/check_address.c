@@ -1,4 +1,4 @@
-#include "cli/commands/check_address.h"
+#include "cli/check/check_address.h"
 
 #include "base/str.h"
 #include "cli/view/hook.h"

@@ -1,4 +1,4 @@
-#include "cli/view/survivors.h"
+#include "cli/quorum/survivors.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -7,29 +7,18 @@
 #include "cli/view/judge.h"
 #include "core/config/totem.h"
 #include "core/facts/forced.h"
+#include "core/facts/witness.h"
 
 bool node_survives(const struct node_view *node)
 {
 	return node && node->online && !node->why_not_allowed;
 }
 
-char *force_unfinished(const struct overview *overview, const struct database *database)
-{
-	struct strbuf names = {0};
-	for (size_t nth = 1;; nth++) {
-		_cleanup_free_ char *name = overview_find(
-		    overview, "string(//rsc_location[@id='" FORCE_ID "%s']//expression[contains(@id, '" FORCE_LOST "')][%zu]/@value)",
-		    database->name, nth);
-		if (!name)
-			return names.text;
-		strbuf_addf(&names, "%s ", name);
-	}
-}
-
 /* Adds those names of a list, with blanks or commas between them, that are not online and not there yet. */
 static void missing_add(struct strbuf *missing, const struct database *database, const char *list)
 {
 	for (const char *at = list ? list : ""; *(at += strspn(at, " ,")); at += strcspn(at, " ,")) {
+		at += str_starts(at, WITNESS_PREFIX) ? strlen(WITNESS_PREFIX) : 0;
 		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " ,"));
 		const struct node_view *node = database_node(database, name);
 		if (!(node && node->online) && !str_in_list(missing->text, name))
@@ -70,13 +59,6 @@ static bool are_enough(const struct overview *overview, const struct database *d
 	return voters > all / 2 && voters >= config_reports_needed(&config, all, database_flavour(database) != GTID_FLAVOUR_MYSQL);
 }
 
-static bool is_standby_site(const struct overview *overview, const struct database *database)
-{
-	_cleanup_free_ char *ticket = overview_find(
-	    overview, "string(//rsc_ticket[@rsc='%s'][not(@ticket = //ticket_state[@granted='true']/@id)]/@ticket)", database->clone);
-	return ticket;
-}
-
 char *why_not_force(const struct overview *overview, const struct database *database, const char *self, const struct record *record)
 {
 	const struct node_view *own = database_node(database, self);
@@ -87,16 +69,21 @@ char *why_not_force(const struct overview *overview, const struct database *data
 		return str_dup("the cluster has quorum, and enough nodes to go on. To see what it needs: systole why");
 	if (own->why_not_allowed)
 		return str_printf("%s cannot be promoted: %s", self, own->why_not_allowed);
-	if (!record->epoch || is_standby_site(overview, database))
+	if (!record->epoch || (database->site.ticket && !database->site.granted))
 		return str_dup(record->epoch
 				   ? "this site does not hold the ticket, so no node may be promoted: see \"A second site\" in the guide"
 				   : "this node knows of no primary, so its data cannot be judged. If it is of a standby site, see "
 				     "\"A second site\" in the guide");
 	if (record->mode == RECORD_ALONE && !str_equal(record->primary, self) && node_survives(database_node(database, record->primary)))
 		return str_printf("%s has unreplicated writes: run the command there", record->primary);
-	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		if (node->online && node_is_witness(node))
+			return str_printf(
+			    "the witness %s is running. If `systole why` shows no way on with it, switch it off and name it, too",
+			    node->name);
 		if (node_survives(node) && node->standby)
 			return str_printf("%s is in standby. First: crm_standby --node %s --delete", node->name, node->name);
+	}
 	return NULL;
 }
 

@@ -1,7 +1,7 @@
 /* hook_worker.h - the detached process that calls on_role_change until it succeeds. It works for the request in hook_file, and ends as soon
  * as that file says something else. */
-#ifndef SYSTOLE_RUN_ACTION_HOOK_WORKER_H
-#define SYSTOLE_RUN_ACTION_HOOK_WORKER_H
+#ifndef SYSTOLE_RUN_HOOK_HOOK_WORKER_H
+#define SYSTOLE_RUN_HOOK_HOOK_WORKER_H
 
 #include "run/node/context.h"
 

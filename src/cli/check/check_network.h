@@ -1,6 +1,6 @@
 /* check_network.h - what this node needs to get through a network outage. */
-#ifndef SYSTOLE_CLI_COMMANDS_CHECK_NETWORK_H
-#define SYSTOLE_CLI_COMMANDS_CHECK_NETWORK_H
+#ifndef SYSTOLE_CLI_CHECK_CHECK_NETWORK_H
+#define SYSTOLE_CLI_CHECK_CHECK_NETWORK_H
 
 #include "cli/view/finding.h"
 #include "cli/view/overview.h"

@@ -1,7 +1,7 @@
 /* networks.h - finds the machines' addresses on Corosync's links and on the network for replication, for `systole setup` and `systole add`,
  * and tries the ports there. Only replication_address_set() and _delete() change something. */
-#ifndef SYSTOLE_CLI_SETUP_NETWORKS_H
-#define SYSTOLE_CLI_SETUP_NETWORKS_H
+#ifndef SYSTOLE_CLI_NETWORK_NETWORKS_H
+#define SYSTOLE_CLI_NETWORK_NETWORKS_H
 
 #include "cli/job/job.h"
 #include "core/setup/setup_networks.h"

@@ -1,6 +1,6 @@
 /* ports.h - tries the ports that the nodes need between each other, and names those that a firewall closes. It changes nothing. */
-#ifndef SYSTOLE_CLI_SETUP_PORTS_H
-#define SYSTOLE_CLI_SETUP_PORTS_H
+#ifndef SYSTOLE_CLI_NETWORK_PORTS_H
+#define SYSTOLE_CLI_NETWORK_PORTS_H
 
 #include "cli/job/job.h"
 

@@ -1,6 +1,6 @@
 /* force_quorum_server.h - what `systole force-quorum` asks of this node's server and files. All but the last need job_context(). */
-#ifndef SYSTOLE_CLI_COMMANDS_FORCE_QUORUM_SERVER_H
-#define SYSTOLE_CLI_COMMANDS_FORCE_QUORUM_SERVER_H
+#ifndef SYSTOLE_CLI_QUORUM_FORCE_QUORUM_SERVER_H
+#define SYSTOLE_CLI_QUORUM_FORCE_QUORUM_SERVER_H
 
 #include "cli/job/job.h"
 

@@ -1,12 +1,12 @@
-#include "cli/commands/force_quorum_server.h"
+#include "cli/quorum/force_quorum_server.h"
 
 #include <glob.h>
 #include <string.h>
 
 #include "cli/job/wait.h"
 #include "cli/query/offline.h"
+#include "cli/quorum/survivors.h"
 #include "cli/term/moment.h"
-#include "cli/view/survivors.h"
 #include "core/facts/forced.h"
 #include "core/facts/ownership.h"
 #include "core/health/decide_drain.h"
