@@ -3,6 +3,7 @@ libio_a_SOURCES = \
 	include/io/cluster.h \
 	include/io/cluster_group.h \
 	include/io/cluster_module.h \
+	include/io/cluster_purge.h \
 	include/io/disk.h \
 	include/io/files.h \
 	include/io/files_trust.h \

@@ -3,9 +3,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/job/local_node.h"
 #include "cli/job/program.h"
 #include "cli/job/wait.h"
+#include "core/config/totem.h"
 #include "core/setup/setup_words.h"
+#include "io/clock.h"
+#include "io/cluster_purge.h"
+#include "io/files.h"
+#include "run/system/corosync.h"
 
 /* A rule for one node, whose id names the command for `systole`. Its arguments: an id, the command, that id again, and the node. */
 #define NODE_RULE(score)                                 \
@@ -168,4 +174,32 @@ void reload_wait(struct job *job)
 {
 	if (pacemaker_settle(job, "5s"))
 		puts("Pacemaker is still busy after 5 s (crm_mon -1 shows with what). Going on.");
+}
+
+/* Reads a line of `crm_node --list`, and tells whether it names a node that is no member. A node that was never seen has no state. */
+static bool cached_node_is_gone(const char *line, char name[static 256])
+{
+	char state[16] = "";
+	return sscanf(line, "%*s %255s %15s", name, state) >= 1 && !str_in_list("member lost", name) && !str_equal(state, "member");
+}
+
+int removed_nodes_purge(struct job *job)
+{
+	_cleanup_free_ char *corosync = NULL, *known = NULL;
+	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err))
+		return -1;
+	for (struct wait wait = {.limit_ms = 3 * WAIT_SOON_MS, .every_ms = 100}; wait_more(&wait);) {
+		char name[256], *rest = NULL;
+		bool stale = false;
+		if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
+			return -1;
+		for (char *line = strtok_r(known, "\n", &rest); line && !stale; line = strtok_r(NULL, "\n", &rest))
+			stale = cached_node_is_gone(line, name) && !corosync_lists(corosync, name);
+		if (!stale || !corosync_lists(corosync, local_node_name())) /* a file without names proves nothing */
+			return 0;
+		if (cluster_node_purge(name, clock_now_ms() + WAIT_ANSWER_MS, &job->err) == 0 &&
+		    program_call(WORDS("crm_node", "--force", "--remove", name), &job->err) == 0)
+			job_fail(job, "Pacemaker does not forget the removed node %s", name);
+	}
+	return -1;
 }

@@ -33,6 +33,9 @@ int cib_replace(struct job *job, const char *xpath, const char *xml);
 int resources_modify(struct job *job, const char *xml);
 /* Deletes the element that has the name and id of this XML. A missing one is no error. */
 int element_delete(struct job *job, const char *xml);
+/* Has Pacemaker forget each absent node that corosync.conf lacks, and waits until it has. A new node that got the id or the
+ * name of such a one would never join. */
+int removed_nodes_purge(struct job *job);
 /* Waits until Pacemaker has no action left to run. Fails after the timeout, such as "5s". */
 int pacemaker_settle(struct job *job, const char *timeout);
 /* Waits up to five seconds until Pacemaker has finished reloading a parameter. Until then it takes the primary for a replica, and would promote

@@ -279,6 +279,9 @@ static int node_forget(struct job *job, const char *name)
 static int pacemaker_shrink(const struct job_step *step)
 {
 	const struct force *force = step->data;
+	/* What the controller still knows, it puts back into the CIB at the next change of members. */
+	if (removed_nodes_purge(step->job))
+		return -1;
 	for (size_t i = 0; i < force->lost.count; i++)
 		if (node_forget(step->job, force->lost.items[i]))
 			return -1;

@@ -1,6 +1,5 @@
 #include "cli/upkeep/membership.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -89,29 +88,6 @@ int voters_wait(const struct job_step *step)
 		if (job_wait(step->job, change->others.items[i], why_not_recorded, RECORDED_MS))
 			return -1;
 	return 0;
-}
-
-/* Has Pacemaker forget each lost node that corosync.conf lacks, and asks again until it has, because its controller often drops that request.
- * A new node that got the id or the name of such a one would never join. */
-static int removed_nodes_purge(struct job *job)
-{
-	_cleanup_free_ char *corosync = NULL, *known = NULL;
-	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &job->err))
-		return -1;
-	for (struct wait wait = {.limit_ms = RECORDED_MS, .every_ms = 100}; wait_more(&wait);) {
-		char name[256], state[16], *rest = NULL;
-		bool stale = false;
-		if (program_run(&(struct program){.argv = WORDS("crm_node", "--list"), .ret_output = &known}, &job->err))
-			return -1;
-		for (char *line = strtok_r(known, "\n", &rest); line && !stale; line = strtok_r(NULL, "\n", &rest))
-			stale =
-			    sscanf(line, "%*s %255s %15s", name, state) == 2 && str_equal(state, "lost") && !corosync_lists(corosync, name);
-		if (!stale || !corosync_lists(corosync, local_node_name())) /* a file without names proves nothing */
-			return 0;
-		if (program_call(WORDS("crm_node", "--force", "--remove", name), &job->err) == 0)
-			job_fail(job, "Pacemaker does not forget the removed node %s", name);
-	}
-	return -1;
 }
 
 bool lacks_fencing(const struct job *job, const char *name)

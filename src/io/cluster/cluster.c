@@ -14,6 +14,7 @@
 #include "base/str.h"
 #include "cluster_wire.h"
 #include "io/clock.h"
+#include "io/cluster_purge.h"
 #include "io/log.h"
 
 /* The module works in a child process, the speaker. Pacemaker's and Corosync's libraries wait without bound for a daemon that hangs,
@@ -40,6 +41,7 @@ static const struct {
     [OPERATION_ATTR_MEND] = {"Pacemaker's CIB manager (pacemaker-based)", "comparing attribute"},
     [OPERATION_MANAGED] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the meta attributes of"},
     [OPERATION_NODE_LOCAL] = {"Pacemaker's controller (pacemaker-controld)", "asking which node this is"},
+    [OPERATION_NODE_PURGE] = {"Pacemaker's controller (pacemaker-controld)", "forgetting the node"},
     [OPERATION_NODES] = {"Pacemaker's CIB manager (pacemaker-based)", "listing the nodes"},
     [OPERATION_PROPERTY_GET] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the property"},
     [OPERATION_PROPERTY_PUT] = {"Pacemaker's CIB manager (pacemaker-based)", "setting the property"},
@@ -287,6 +289,13 @@ int cluster_node_local(char **ret_name, uint64_t *ret_id, uint64_t deadline_ms, 
 	*ret_name = str_dup(name);
 	*ret_id = (uint64_t)reply.header.detail;
 	return 0;
+}
+
+int cluster_node_purge(const char *name, uint64_t deadline_ms, struct error *err)
+{
+	_cleanup_message_ struct message reply = {0};
+
+	return call(OPERATION_NODE_PURGE, 0, name, NULL, &reply, deadline_ms, err);
 }
 
 int cluster_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, uint64_t deadline_ms, struct error *err)

@@ -252,7 +252,8 @@ static void on_controller_event(pcmk_ipc_api_t *api, enum pcmk_ipc_event event, 
 	}
 }
 
-static int pacemaker_node_local(char **ret_name, uint64_t *ret_id, struct error *err)
+/* Asks the controller which node this is. Unless `purged` is NULL, it first has the controller forget that node. */
+static int controller_ask(const char *purged, char **ret_name, uint64_t *ret_id, struct error *err)
 {
 	struct local_answer answer = {0};
 	pcmk_ipc_api_t *api = NULL;
@@ -262,6 +263,8 @@ static int pacemaker_node_local(char **ret_name, uint64_t *ret_id, struct error 
 		pcmk_register_ipc_callback(api, on_controller_event, &answer);
 		rc = pcmk_connect_ipc(api, pcmk_ipc_dispatch_poll);
 	}
+	if (rc == pcmk_rc_ok && purged)
+		rc = pcmk_ipc_purge_node(api, purged, 0);
 	if (rc == pcmk_rc_ok)
 		rc = pcmk_controld_api_node_info(api, 0);
 	while (rc == pcmk_rc_ok && !answer.ended) {
@@ -279,6 +282,20 @@ static int pacemaker_node_local(char **ret_name, uint64_t *ret_id, struct error 
 	*ret_name = answer.name;
 	*ret_id = answer.id;
 	return 0;
+}
+
+static int pacemaker_node_local(char **ret_name, uint64_t *ret_id, struct error *err)
+{
+	return controller_ask(NULL, ret_name, ret_id, err);
+}
+
+/* The controller does not answer a purge, and drops it if the client has gone. The answer to a second request proves that it was read. */
+static int pacemaker_node_purge(const char *name, struct error *err)
+{
+	_cleanup_free_ char *local = NULL;
+	uint64_t id;
+
+	return controller_ask(name, &local, &id, err);
 }
 
 static void corosync_close(void)
@@ -347,6 +364,7 @@ __attribute__((visibility("default"))) const struct cluster_module systole_clust
     .managed = pacemaker_managed,
     .nodes_query = pacemaker_nodes_query,
     .node_local = pacemaker_node_local,
+    .node_purge = pacemaker_node_purge,
     .property_get = pacemaker_property_get,
     .property_put = pacemaker_property_put,
     .cib = pacemaker_cib,

@@ -125,6 +125,8 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		reply->header.detail = (int32_t)number;
 		message_put(reply, text);
 		return 0;
+	case OPERATION_NODE_PURGE:
+		return module->node_purge(name, err);
 	case OPERATION_NODES:
 		return answer_nodes(module, value, reply, err);
 	case OPERATION_PROPERTY_GET:

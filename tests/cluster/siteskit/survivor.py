@@ -78,6 +78,7 @@ def grows(lab):
     lab.start_pcsd(lab.survivor)
     note = add(lab, "node4")
     lab.install_anew(lab.dead[1])
+    lab.wait_until(lambda: lab.machine(lab.survivor).run(f"ping -c 1 -W 1 {lab.dead[1]}").ok, 60, "its new hardware address to be learnt")
     note += "; " + add(lab, lab.dead[1])
     wait_for_screen(lab, lab.survivor, "The cluster can survive the loss of 1 node")
     check("declared lost" not in screen(lab, lab.survivor), "the new machine is taken for the old one")
