@@ -21,6 +21,16 @@ static bool is_second(const struct facts *facts)
 	return gtid_set_empty(facts->server.executed) || facts->server.data_epoch > facts_record(facts)->epoch;
 }
 
+/* Tells whether this node still replicates from a former primary that has diverged. It is connected, and nothing will ever arrive. */
+static bool source_has_diverged(const struct facts *facts)
+{
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (facts->peers[i].diverged == TRI_YES && facts->server.source_host &&
+		    str_equal(facts->peers[i].address, facts->server.source_host))
+			return facts_receives(facts);
+	return false;
+}
+
 struct verdict decide_site(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -34,7 +44,7 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 						       : verdict_look(LOOK_MARK);
 	/* It has left the site for an election whose marker has not arrived. */
 	bool electing = facts->promised > server->data_epoch && !gtid_set_empty(server->executed) && !facts_on_site(facts);
-	if ((electing || !is_second(facts)) && facts->disconnected_ms < OWN_ELECTION_MS)
+	if ((electing || !is_second(facts)) && facts->disconnected_ms < OWN_ELECTION_MS && !source_has_diverged(facts))
 		return verdict_because(REASON_WAITS_FOR_PRIMARY, OCF_SUCCESS, "no primary is known yet");
 	if (site->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
