@@ -170,6 +170,13 @@ chown mysql:mysql {MAIN.datadir}
 MOUNT = f"if mountpoint -q /mnt/late; then mount --move /mnt/late {MAIN.datadir}; fi"
 
 
+def promoted_node(lab):
+    """A witness that stayed up names the old primary until it has noticed the reboot, so with one the servers are asked."""
+    if not lab.witness:
+        return lab.primary()
+    return next((node.name for node in lab.database_nodes if lab.sql(node, "SELECT @@GLOBAL.read_only", check=False).stdout.strip() == "0"), None)
+
+
 def late_disk(scene, action):
     """The data disk of one node, or of all, is not mounted when they boot. An operator sees it and mounts it, without a server on the node."""
     nodes = scene.lab.database_nodes if action.extra["nodes"] == "all" else [scene.database_node(action)]
@@ -181,8 +188,8 @@ def late_disk(scene, action):
         node.power_on()
     end = time.monotonic() + action.hold
     while time.monotonic() < end:
-        if len(nodes) == len(scene.lab.database_nodes) and scene.lab.primary():
-            raise Unlawful(f"{scene.lab.primary()} is promoted, and no node has its data disk")
+        if len(nodes) == len(scene.lab.database_nodes) and (promoted := promoted_node(scene.lab)):
+            raise Unlawful(f"{promoted} is promoted, and no node has its data disk")
         time.sleep(0.5)
     for node in nodes:
         standby_on(scene, node)
