@@ -141,6 +141,8 @@ TEST(no_value_in_a_message_is_left_however_it_is_truncated_or_folded)
 						   "provisioning failed: /usr/bin/mysql failed with status 1: ",
 						   "the server at /run/s refused the statement: ",
 						   "db_monitor_2000[5] error output [ WARNING: error 13117: ",
+						   "on_role_change (primary) failed: exit status 22: ",
+						   "on_role_change (replica) failed: killed after 30 s: ",
 						   "other_start_0[5] error output [ ",
 						   "Transition 2 aborted by fence-x doing create unheard_of=",
 						   "notice: Setting board[node1]: (unset) -> ",

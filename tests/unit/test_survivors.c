@@ -1,7 +1,9 @@
 /* What `systole force-quorum` decides: the new corosync.conf, the record, the refusals, and how a lost node knows that it is one. */
 #include "cli/quorum/survivors.h"
+#include "cli/view/refusals.h"
 #include "core/config/totem.h"
 #include "core/facts/forced.h"
+#include "core/facts/witness.h"
 #include "core/setup/nodelist.h"
 #include "unit.h"
 
@@ -133,6 +135,15 @@ TEST(quorum_is_forced_only_where_the_usual_rules_cannot_go_on)
 	}
 }
 
+TEST(the_newest_record_names_its_voters_also_when_the_cib_has_caught_up)
+{
+	struct scene scene;
+	scene_make(&scene, "prw", "5.1:majority:3:node1", true);
+	scene.database.record = scene.nodes[0].published.record = scene.record;
+	assert_true(record_name(&scene.nodes[0].published.record, "witness:node3"));
+	assert_true(record_names_witness(database_record(&scene.database), "node3"));
+}
+
 TEST(the_new_record_counts_the_survivors_and_keeps_unreplicated_writes_bound)
 {
 	static const struct {
@@ -179,6 +190,7 @@ int main(void)
 	    cmocka_unit_test(a_damaged_file_is_read_within_its_bounds),
 	    cmocka_unit_test(only_a_node_of_this_cluster_that_has_missed_the_forcing_is_lost),
 	    cmocka_unit_test(quorum_is_forced_only_where_the_usual_rules_cannot_go_on),
+	    cmocka_unit_test(the_newest_record_names_its_voters_also_when_the_cib_has_caught_up),
 	    cmocka_unit_test(the_new_record_counts_the_survivors_and_keeps_unreplicated_writes_bound),
 	    cmocka_unit_test(a_voter_that_only_the_record_still_names_is_missing_too),
 	    cmocka_unit_test(no_survivor_is_told_that_nothing_can_be_lost),

@@ -487,6 +487,9 @@ static void forecast_print(const struct report *report, const struct overview *o
 	_cleanup_free_ char *text = forecast_text(&forecast);
 	const struct database *database = overview->databases;
 	fputs(text, stdout);
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node_is_witness(node) && (!node->online || node->stopped))
+			printf("But there is no failover while the witness %s is down.\n", node->name);
 	if (overview->cib && database->count && database->nodes[0].fencing == FENCING_OFF && filter_check(true, &(struct error){0}))
 		puts("A primary that loses quorum is killed here. With nftables and Linux 5.16 it\nwould only suspend its clients.");
 }

@@ -9,6 +9,7 @@
 #include "cli/job/signals.h"
 #include "cli/job/wait.h"
 #include "cli/query/gather.h"
+#include "cli/view/hook.h"
 #include "cli/view/judge.h"
 #include "core/cache/warmth.h"
 #include "io/clock.h"
@@ -21,12 +22,14 @@ enum {
 	HISTORY_MS = 12000, /* the new primary writes its history some four seconds after a client's first write */
 };
 
-/* Returns a node's rank as the next primary, by its promotion score. With --reboot the local node loses a tie, as it reboots last. */
+/* Returns a node's rank as the next primary, by its promotion score. With --reboot the local node loses a tie, as it reboots last. A
+ * node whose on_role_change fails comes last. */
 static uint64_t node_rank(const struct job *job, const struct node_view *node)
 {
 	_cleanup_free_ char *score = overview_find(&job->overview, "string(//node_state[@uname='%s']//nvpair[@name='master-%s']/@value)",
 						   node->name, job->database->name);
-	return 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
+	_cleanup_free_ char *failure = hook_failure_text(job->database, node);
+	return failure ? 0 : 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
 }
 
 const struct node_view *switchover_target(const struct job *job)
@@ -162,6 +165,9 @@ static char *why_not_switch(const struct database *database, const struct node_v
 	_cleanup_free_ char *unfit = target ? why_not_promotable(database, target) : NULL;
 	if (!target || unfit)
 		return target ? str_printf("%s: %s", target->name, unfit) : str_dup("no other node can be promoted: systole why");
+	_cleanup_free_ char *failure = hook_failure_text(database, target);
+	if (failure)
+		return str_printf("clients might not reach %s as the primary, because its %s", target->name, failure);
 	if (!primary->published.channels)
 		return NULL;
 	return str_printf("a switchover would end the replication of %s from outside of the cluster, by %s. Stop that replication first, "

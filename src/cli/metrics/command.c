@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "base/str.h"
 #include "cli/job/lock.h"
 #include "cli/metrics/measure.h"
 #include "cli/metrics/metrics.h"
@@ -44,7 +45,10 @@ int metrics_command(const struct request *request)
 		fprintf(stderr, "%s\n", err.sentence);
 	if (!request->file || str_equal(request->file, "-"))
 		return fputs(text, stdout) < 0 && !status ? 1 : status;
-	if (file_deliver(request->file, text, &err) == 0)
+	_cleanup_free_ char *inside = str_printf("%s/.", request->file);
+	if (path_exists(inside) == PRESENCE_YES)
+		error_set(&err, OCF_ERR_ARGS, "it is a directory. Name a file in it, such as systole.prom");
+	else if (file_deliver(request->file, text, &err) == 0)
 		return status;
 	fprintf(stderr, "%s was not written: %s\n", request->file, err.sentence);
 	return status ? status : 1;

@@ -216,7 +216,8 @@ static int lost_declare(const struct job_step *step)
 		const struct node_view *node = database_node(job->database, name);
 		_cleanup_free_ char *property = str_printf(LOST_PROPERTY, name, job->database->name),
 				    *addresses = corosync_lists(force->corosync, name) ? node_addresses(force->corosync, name) : NULL;
-		if ((!str_empty(addresses) && property_put(job, property, addresses)) ||
+		bool has_data = !node || !node_is_witness(node);
+		if ((has_data && !str_empty(addresses) && property_put(job, property, addresses)) ||
 		    (node && node->fencing != FENCING_OFF && program_call(WORDS("stonith_admin", "--confirm", name), &job->err)))
 			return -1;
 	}

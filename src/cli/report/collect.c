@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cli/job/local_node.h"
 #include "cli/job/program.h"
 #include "cli/job/secret.h"
 #include "cli/report/redact.h"
@@ -206,13 +207,15 @@ static void database_add(struct collection *collection, const struct database *d
 		part_miss(collection, database->name, err.sentence);
 		return;
 	}
-	tool_add(collection, WORDS(ctx.config.binary, "--version"));
 	program_add(collection, ctx.state_dir, WORDS("ls", "-lA", ctx.state_dir), PART_MS, redact_lines);
 	program_add(collection, ctx.local_file, WORDS("cat", ctx.local_file), PART_MS, redact_lines);
-	program_add(collection, "free space", WORDS("df", "-h", ctx.config.datadir, ctx.state_dir), PART_MS, redact_lines);
-	option_files_add(collection, ctx.config.config);
-	server_add(collection, &ctx);
-	log_add(collection, ctx.config.log, "", redact_server_log);
+	if (!witness_is_here(database)) {
+		tool_add(collection, WORDS(ctx.config.binary, "--version"));
+		program_add(collection, "free space", WORDS("df", "-h", ctx.config.datadir, ctx.state_dir), PART_MS, redact_lines);
+		option_files_add(collection, ctx.config.config);
+		server_add(collection, &ctx);
+		log_add(collection, ctx.config.log, "", redact_server_log);
+	}
 	if (path_exists(ctx.worker_log) == PRESENCE_YES)
 		log_add(collection, ctx.worker_log, "", redact_cluster_log);
 	if (path_exists(ctx.restore_log) == PRESENCE_YES)

@@ -170,6 +170,13 @@ static const char *foreign_setting_end(const char *at)
 	return known ? NULL : end;
 }
 
+/* If the failure of on_role_change is told at `at`, returns where the program's own output begins, which may have a provider's key. */
+static const char *program_output_start(const char *at)
+{
+	size_t length = prefix_length(at, LIST(") failed: exit status ", ") failed: signal ", ") failed: killed after "));
+	return length ? at + length + strspn(at + length, DIGITS) : NULL;
+}
+
 /* Returns where the harmless part of a message of Systole, Pacemaker or the system ends. */
 static const char *message_end(const struct redactor *redactor, const char *line)
 {
@@ -179,6 +186,8 @@ static const char *message_end(const struct redactor *redactor, const char *line
 			return server_message_end(at + length, true);
 		if (foreign_setting_end(at))
 			return foreign_setting_end(at);
+		if (program_output_start(at))
+			return program_output_start(at);
 		if (str_starts(at, "cannot connect to the server at "))
 			return strchr(at, '\0');
 		length = is_quote(line, at) ? harmless_quote_length(redactor, at) : 1;

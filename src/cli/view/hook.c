@@ -34,3 +34,9 @@ char *hook_text(const struct database *database, const struct node_view *node)
 	_cleanup_free_ char *why = told ? str_dup("on_role_change fails, and is tried again.") : why_not_announced(database, node);
 	return str_printf("Clients may not reach %s yet: %s%s", node->name, why, call.state == CALL_PENDING && !told ? "." : "");
 }
+
+char *hook_failure_text(const struct database *database, const struct node_view *node)
+{
+	_cleanup_(role_call_clear) struct role_call call = {0};
+	return hook_program(database) && role_call_parse(node->hook, &call) && call.state == CALL_FAILED ? str_dup(call.text) : NULL;
+}

@@ -12,5 +12,7 @@ char *why_not_announced(const struct database *database, const struct node_view 
 /* Returns a sentence on a node's call for the status screen, or NULL if the call has succeeded or the node's trouble says the same. The
  * caller frees. */
 char *hook_text(const struct database *database, const struct node_view *node);
+/* Returns why the newest call of a node fails, in any role, or NULL. The caller frees. */
+char *hook_failure_text(const struct database *database, const struct node_view *node);
 
 #endif

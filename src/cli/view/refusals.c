@@ -23,9 +23,12 @@
 const struct record *database_record(const struct database *database)
 {
 	const struct record *newest = &database->record;
-	for (size_t i = 0; i < database->count; i++)
-		if (record_newer(&database->nodes[i].published.record, newest))
-			newest = &database->nodes[i].published.record;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		const struct record *its = &node->published.record;
+		/* Only the nodes' copies name the voters. */
+		if (record_newer(its, newest) || (!record_newer(newest, its) && !*newest->named && *its->named))
+			newest = its;
+	}
 	return newest;
 }
 
@@ -59,7 +62,7 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 	const struct record *record = database_record(database);
 	const struct node_view *primary = database_primary(database);
 	if (!overview->quorum)
-		return str_dup(NO_QUORUM);
+		return str_dup(NO_QUORUM ". If those nodes are gone for good, see \"The majority is lost\" in the guide");
 	if (primary)
 		return str_printf("%s is the primary: there is nothing to give up", primary->name);
 	if (record->mode != RECORD_ALONE)

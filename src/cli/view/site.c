@@ -124,7 +124,7 @@ static char *standby_summary(const struct overview *overview, const struct datab
 	else
 		strbuf_addf(&out, "healthy and %s.", lag);
 	if (other_site_is_later(database) && any_node_diverged(database))
-		strbuf_add(&out, "\nThis site has transactions that the other site lacks, and keeps them. To save them as binary logs, and "
+		strbuf_add(&out, "\nThis site has transactions that the other site lacks, and keeps them.\nTo save them as binary logs, and "
 				 "replicate from the other site:\n    systole site --rejoin");
 	else if (why && site->error && !site->booth)
 		strbuf_add(&out, "\nThe other site does not answer. Only if it is down, and clients are to write here:\n"

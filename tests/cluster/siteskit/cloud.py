@@ -301,6 +301,7 @@ def only_roots_file(lab):
     said = "others than root can write to the directory /opt/site"
     wait_for(lab, lambda: screen(lab, lab.primary()), said)
     check(f"db, on_role_change: {said}" in (text := checked(lab, bad.name)), text)
+    wait_for(lab, lambda: screen(lab, bad.name, "switchover", bad.name, "--dry-run"), f"clients might not reach {bad.name} as the primary")
     check(not bad.run(["test", "-e", "/run/other"]).ok, "it has run a file that mysql could have replaced")
     bad.run(["chown", "root", "/opt/site"], check=True)
     for node in lab.nodes:

@@ -306,6 +306,8 @@ def cut_off(sites):
         old.wait_until(lambda: "--rejoin" in systole(old, 1)[1], 120, "the old site to be compared", interval=2)
         old.node(1).run(TICKET + "--grant --force", check=True)
         old.wait_until(lambda: not is_granted(old), 60, "a ticket that is granted by mistake to be revoked")
+        old.node(1).run("crm_resource --wait --timeout 240s", timeout=300, check=True)      # a refused promotion restarts that server
+        old.wait_until(lambda: all(old.sql(node, "DO 0", check=False).ok for node in old.nodes), 120, "the old site's servers")
         note = rejoin(sites, old, stranded.log())
         application.wait_for_ack()
     check_law(not stranded.log().times(after=ended), "the old site has acknowledged writes again")

@@ -34,6 +34,8 @@ def tells_the_truth(lab):
     for node in (primary, witness):
         check(f"{witness} witness ok" in plain(says(lab, node, SURVIVES)), f"the status on {node} does not show the witness")
         says(lab, node, " 0 problems", "check")
+    text = systole(lab, witness, "report", "-")[1]
+    check("=== systole status ===" in text and "create it" not in text, text[:1000])
     says(lab, replica, f"{witness} is the witness, and is never promoted", "why")
     for node, wanted in ((witness, 0), (replica, 0), (primary, 1)):
         code, text = systole(lab, witness, "may-stop", node)
@@ -66,6 +68,7 @@ def witness_is_lost(lab):
     with Trial(lab, expect_move=False) as trial:
         lab.fault("kill-node", lab.witness)
         says(lab, primary, "cannot survive the loss of another node")
+        says(lab, primary, "no failover while the witness", "check")
         check(systole(lab, primary, "may-stop", replica)[0] == 1, "the replica may be stopped while the witness is off")
     return trial.note
 
