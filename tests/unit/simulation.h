@@ -198,6 +198,9 @@ bool is_witness(const struct node *node); /* it runs as one, or will at its next
 bool witness_votes(const struct node *node);
 void witnesses_begin(void);
 void witnesses_mend(void); /* as `systole check` asks: one witness, and two database nodes with an instance */
+/* If the new primary and the witness have both lost their disks, nobody knows of that election. The old primary then counts as the primary
+ * again, and is judged as if it were promoted now: it must have all that was acknowledged. */
+void election_may_be_forgotten(void);
 void witness_disk_is_emptied(struct node *node);
 void witness_is_replaced(struct node *node);
 void witness_is_added_or_removed(struct node *node);

@@ -73,6 +73,7 @@ static void disk_is_replaced(struct node *node)
 	node->facts.preference = preference;
 	node->facts.server = (struct server_facts){.state = SERVER_DEAD};
 	data_is_lost(node);
+	election_may_be_forgotten();
 }
 
 /* Where only one node may be promoted, or is whole, people must say what is right: beside a new disk, after writes that were taken alone, and

@@ -57,6 +57,16 @@ static struct node *witness_find(enum absence absence)
 	return NULL;
 }
 
+void election_may_be_forgotten(void)
+{
+	const struct node *witness = witness_find(HERE);
+	if (!witness || witness->facts.promised || !world.opened || world.opened->facts.promised)
+		return;
+	for (const struct node *node = world.nodes; node < world.end; node++)
+		if (node != world.opened && node->facts.server.writable == TRI_YES)
+			judge_opening(node);
+}
+
 /* At any moment: also while a database node is away, or the primary runs without replicas. */
 void witness_disk_is_emptied(struct node *node)
 {
@@ -66,6 +76,7 @@ void witness_disk_is_emptied(struct node *node)
 	power_fails(node);
 	node->facts.promised = 0;
 	node->facts.record = (struct record){0};
+	election_may_be_forgotten();
 }
 
 /* At any moment, too. A witness that comes back later has kept its state. */

@@ -154,6 +154,7 @@ TEST(seeds_that_have_broken_a_law_before_keep_them)
 	    {110050881, 4, DURABILITY_ASYNC, NULL},
 	    {1417204129, 5, DURABILITY_ADAPTIVE, NULL},
 	    {46370041, 3, DURABILITY_ADAPTIVE, "all"},
+	    {99128, 3, DURABILITY_ADAPTIVE, "witness"},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(once); i++)
 		if (!simulate(once[i].seed, once[i].voters, once[i].durability, once[i].also))
