@@ -51,6 +51,7 @@ CLIENT_CNF = "/etc/systole/client.cnf"
 class Lab:
     """One lab, by its name. `Lab("x").up(...)` makes it; `Lab("x")` alone refers to one that is up."""
     node_class = Node
+    witnesses_beside = frozenset()      # names of machines that may run a witness, and are not among `nodes`
 
     def __init__(self, name="lab"):
         if not re.fullmatch(r"[a-z][a-z0-9-]{0,15}", name):
@@ -157,6 +158,8 @@ class Lab:
         for node in self.nodes:
             if str(which) in (node.name, node.hostname, str(node.number)):
                 return node
+        if which in self.witnesses_beside:
+            return self.node_class(self, int(which.removeprefix("node")))
         raise LabError(f"lab {self.name!r} has no node {which!r}, only {', '.join(node.name for node in self.nodes)}")
 
     def live_nodes(self):
@@ -474,7 +477,7 @@ class Lab:
             (not wanted <= state.online, f"online: {' '.join(sorted(state.online)) or 'none'}"),
             (bool(state.unclean), f"unclean: {' '.join(sorted(state.unclean))}"),
             (len(promoted) != 1, f"promoted: {' '.join(promoted) or 'none'}"),
-            (set(promoted) | set(unpromoted) != wanted, f"unpromoted: {' '.join(unpromoted) or 'none'}"),
+            ((set(promoted) | set(unpromoted)) - (self.witnesses_beside - wanted) != wanted, f"unpromoted: {' '.join(unpromoted) or 'none'}"),
             (state.where("vip", "Started") != promoted, f"vip: {' '.join(state.where('vip', 'Started')) or 'nowhere'}"),
             (bool(state.failures) and not failures_ok, "failed: " + "; ".join(state.failures)),
             (bool(state.pending), "; ".join(state.pending)),
