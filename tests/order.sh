@@ -88,7 +88,7 @@ expect "found: a signal handler in a command" "1:signal(SIGINT, x);" "$(echo 'si
 planted_symbols() { # LINES FOUND
 	expect "found: $2" "$2" "$(printf '%s\n%b\n' "$built" "$1" | violations)"
 }
-planted_symbols 'core/facts/x U decide_monitor' "core/facts/x calls decide_monitor of core/action/decide_monitor, a later folder"
+planted_symbols 'core/health/x U decide_monitor' "core/health/x calls decide_monitor of core/action/decide_monitor, a later folder"
 planted_symbols 'io/log/x U file_read' "io/log/x calls file_read of io/files/files, a later folder"
 planted_symbols 'run/node/x U observe' "run/node/x calls observe of run/observe/observe, a later folder"
 planted_symbols 'cli/term/x U overview_gather' "cli/term/x calls overview_gather of cli/query/gather, a later folder"

@@ -132,9 +132,9 @@ BOTH = ("mariadb", "mysql")
 SUITES = [
     Suite("lint", "the usual linters on new files", program("lint"), 1),
     Suite("check-mysql", "compiled with warnings as errors, make check, in the root of the mysql flavour: Pacemaker 3, MySQL's client library",
-          make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 3),
+          make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 10),
     Suite("check-mariadb", "the same on this machine, with the address and undefined behaviour sanitizers, without the enumerations",
-          make_check("mariadb", "check-mariadb", QUICK_TESTS, "--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1"), 6),
+          make_check("mariadb", "check-mariadb", QUICK_TESTS, "--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1"), 15),
     Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 2),
     *(Suite("rejoin-" + server, "nodes diverge, were away for too long, are filled again and killed at it",
             suite("cluster/rejoin", "--server", server, "--moments", "4", "--seed", "1128"), 6, REJOIN[server]) for server in BOTH),
