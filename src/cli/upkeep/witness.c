@@ -180,13 +180,18 @@ static int machine_steps_add(struct job *job, struct membership_change *change, 
 	if (machines_check(&change->setup, true, &job->err) ||
 	    newcomer_ports_check(job, change->corosync, &change->others, &change->newcomer, change->config.port))
 		return -1;
-	job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
+	/* pcs authorizes no machine while a node is down. A witness that lives votes until the new one is prepared. */
+	bool old_is_down = old && !database_node(job->database, old)->online;
+	if (!old_is_down)
+		job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
 	if (old) {
 		job_add(job, old_witness_stop, change, old, "Stop the witness %s for good", old);
 		job_add(job, machine_remove, change, old, "Remove %s from the cluster", old);
 	}
 	if (old_device)
 		job_add(job, device_delete, old_device, NULL, "Delete its fencing device %s", old_device);
+	if (old_is_down)
+		job_add(job, pcs_prepare, &change->setup, NULL, "Prepare %s for pcs", name);
 	job_add(job, witness_join, change, name, "Add %s to the cluster%s", name,
 		change->listed ? ", where it takes the place of the old machine" : "");
 	return 0;
