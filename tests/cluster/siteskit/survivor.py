@@ -29,6 +29,10 @@ def wait_for_screen(lab, name, words, timeout=90):
     lab.wait_until(lambda: words in (text := screen(lab, name)) or text, timeout, f"{name} to say {words!r}", interval=2)
 
 
+def names_a_dead_node(lab):
+    return "declared lost" in screen(lab, lab.survivor)
+
+
 def force(lab, *options):
     return ends(lab, lab.survivor, 0, f"Done: {lab.survivor} is the primary", "force-quorum", *lab.dead, "--yes", *options)
 
@@ -81,7 +85,7 @@ def grows(lab):
     lab.wait_until(lambda: lab.machine(lab.survivor).run(f"ping -c 1 -W 1 {lab.dead[1]}").ok, 60, "its new hardware address to be learnt")
     note += "; " + add(lab, lab.dead[1])
     wait_for_screen(lab, lab.survivor, "The cluster can survive the loss of 1 node")
-    check("declared lost" not in screen(lab, lab.survivor), "the new machine is taken for the old one")
+    check(not names_a_dead_node(lab), "the new machine is taken for the old one")
     return note
 
 
@@ -176,7 +180,7 @@ def namesake_returns(lab):
     lab.swap(name).power_on()
     lab.look_at(lab.survivor, "node4", name)
     lab.machine(lab.survivor).run(f"crm_attribute --name {lab.dead[0]}.lost.systole-db --delete", check=True)
-    check("declared lost" not in screen(lab, lab.survivor), "a node that was forgotten is still named")
+    check(not names_a_dead_node(lab), "a node that was forgotten is still named")
     return "\n" + note
 
 
@@ -233,7 +237,7 @@ def replica_goes_on(lab):
     session.close()
     lab.lost = set(log.lost(lab.rows(lab.survivor)))
     check_law(not received & lab.lost, "rows of its relay log are lost")
-    check(lab.lost, "the test has made no row that only the dead have")
+    check_law(lab.lost, "the test has made no row that only the dead have")
     return f"lost, as announced: {len(lab.lost)}\n{text}"
 
 
@@ -265,7 +269,7 @@ def brought_back(lab):
         add(lab, name)
         check_law(node.run(f"cd {lab.datadir}/.systole-damaged/*; {sums}").stdout == data, f"the old data of {name} was not saved whole")
     wait_for_screen(lab, lab.survivor, "The cluster can survive the loss of 1 node")
-    check("declared lost" not in screen(lab, lab.survivor), "they are still named")
+    check(not names_a_dead_node(lab), "they are still named")
 
 
 # The survivor was rebooted, and the others were only cut off; durability=async, and Corosync has no key
