@@ -467,14 +467,14 @@ TEST(a_witness_is_a_member_that_is_marked_before_the_database_exists)
 {
 	const struct setup_way bare = {.file = "f"};
 	_cleanup_free_ char *made = with_witness("a b", "none", &bare), *listed = with_witness("a w b", "none", &bare),
-			    *crmsh = with_witness("a b w", "none", &(struct setup_way){.crmsh = true, .cib = NO_CIB}),
+			    *by_crm = with_witness("a b w", "none", &(struct setup_way){.crmsh = true, .cib = NO_CIB}),
 			    *fenced = with_witness("a b", "fence_ipmilan ip=10.0.0.{1..3} watchdog", &bare),
 			    *unfenced = with_witness("a b", "fence_ipmilan ip=10.0.0.{1,2}", &bare),
 			    *lone = with_witness("a w", "none", &bare);
 	assert_string_equal(made, listed);
 	has(made, "pcs cluster setup systole a b w totem");
 	has(made, "crm_attribute --node w --name systole-db-witness --update true\npcs cluster cib f\n");
-	has(crmsh, "systole-db-witness --update true\ncrm configure");
+	has(by_crm, "systole-db-witness --update true\ncrm configure");
 	has(made, "systole-adopt-db-on-b");
 	lacks(made, "systole-adopt-db-on-w");
 	has(made, "systole-witness-db-on-w");

@@ -24,8 +24,9 @@ static void assert_text(char *text, const char *wanted)
 static void assert_says(char *text, const char *wanted)
 {
 	_cleanup_free_ char *owned = text;
-	if (wanted ? !owned || !strstr(owned, wanted) : owned != NULL)
-		fail_msg("wanted \"%s\", got \"%s\"", wanted ? wanted : "", owned ? owned : "");
+	const char *said = owned ? owned : "";
+	if (wanted ? !strstr(said, wanted) : *said != '\0')
+		fail_msg("wanted \"%s\", got \"%s\"", wanted ? wanted : "", said);
 }
 
 TEST(nodes_are_read_with_all_their_links)

@@ -127,6 +127,7 @@ static int ports_try(struct ports *ports, struct error *err)
 {
 	_cleanup_(words_clear) struct words machines = {0};
 	_cleanup_strbuf_ struct strbuf names = {0};
+	struct error ignored;
 	int rc = 0;
 	for (size_t i = 0; i < 2 * ports->count; i++) {
 		const char *name = i % 2 ? ports->items[i / 2].to : ports->items[i / 2].from;
@@ -139,7 +140,7 @@ static int ports_try(struct ports *ports, struct error *err)
 	for (size_t i = 0; rc == 0 && i < machines.count; i++)
 		rc = packets_send(ports, machines.items[i], err);
 	for (size_t i = 0; i < machines.count; i++)
-		rc = watcher_end(ports, machines.items[i], rc ? &(struct error){0} : err) ? -1 : rc;
+		rc = watcher_end(ports, machines.items[i], rc ? &ignored : err) ? -1 : rc;
 	return rc;
 }
 

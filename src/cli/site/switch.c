@@ -206,9 +206,11 @@ static int switch_call_off(struct job *job, struct site_switch *work)
 /* Finds a node of the other site that answers over ssh: HOST, or else one of those that the setup has stored. */
 static int other_site_reach(struct job *job, struct site_switch *work)
 {
-	_cleanup_(words_clear) struct words hosts = job->request->host ? (struct words){0} : other_nodes(job);
+	_cleanup_(words_clear) struct words hosts = {0};
 	if (job->request->host)
 		words_add_one(&hosts, job->request->host);
+	else
+		hosts = other_nodes(job);
 	if (!hosts.count || !host_is_plain(hosts.items[0]) || node_is_known(hosts.items[0]))
 		return job_fail(job, "name a node of the other site, as in: systole site --switchover HOST --ssh");
 	if (!job->request->ssh)
