@@ -135,7 +135,7 @@ SUITES = [
           make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 10),
     Suite("check-mariadb", "the same on this machine, with the address and undefined behaviour sanitizers, without the enumerations",
           make_check("mariadb", "check-mariadb", QUICK_TESTS, "--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1"), 15),
-    Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 2),
+    Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 6),
     *(Suite("rejoin-" + server, "nodes diverge, were away for too long, are filled again and killed at it",
             suite("cluster/rejoin", "--server", server, "--moments", "4", "--seed", "1128"), 6, REJOIN[server]) for server in BOTH),
     *(Suite("switchover-" + server, "planned moves of the primary, and who may become one",
