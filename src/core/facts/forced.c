@@ -10,6 +10,11 @@ uint64_t forced_epoch(uint64_t known)
 	return (known / EPOCHS_FORCED + 1) * EPOCHS_FORCED;
 }
 
+bool forced_between(uint64_t earlier, uint64_t later)
+{
+	return later >= forced_epoch(earlier);
+}
+
 char *forced_reason(uint64_t cluster)
 {
 	return str_printf("force-quorum " IDENTITY_FORMAT, (unsigned long long)cluster);
@@ -18,5 +23,5 @@ char *forced_reason(uint64_t cluster)
 bool forced_without(uint64_t cluster, uint64_t known, uint64_t row_epoch, const char *row_reason)
 {
 	_cleanup_free_ char *reason = forced_reason(cluster);
-	return cluster && known && row_epoch >= forced_epoch(known) && str_equal(row_reason, reason);
+	return cluster && known && forced_between(known, row_epoch) && str_equal(row_reason, reason);
 }

@@ -64,6 +64,7 @@ void change_measure(struct change *change, const struct moments *moments)
 /* In rows of format 2 nothing else tells it. */
 #define WAS_FENCED " failed and was fenced"
 #define ADOPTION "adoption from "
+#define FORCED "force-quorum: the missing nodes were declared lost"
 #define START "start after "
 #define NO_FAILURE " was demoted, and no failure is on record"
 
@@ -84,6 +85,8 @@ void change_explain(struct change *change, const struct ending *ending)
 		cause = str_printf(ADOPTION "%s", ending->adopted);
 	else if (!from)
 		cause = str_dup("first start");
+	else if (ending->forced)
+		cause = str_dup(FORCED);
 	else if (ending->drill)
 		cause = str_printf("drill: %s%s", from, ending->fenced ? WAS_FENCED : " was crashed on purpose");
 	else if (ending->ill) /* what came of it, also a server that could not be ended, is no cause */
@@ -114,7 +117,7 @@ void change_explain(struct change *change, const struct ending *ending)
 	change->closed = !ending->fenced;
 	free(change->cause);
 	change->cause = cause;
-	str_set(&change->by, asked ? "administrator" : "Pacemaker");
+	str_set(&change->by, asked || str_equal(cause, FORCED) ? "administrator" : "Pacemaker");
 }
 
 uint64_t change_pause(const struct change *change)
@@ -292,7 +295,7 @@ static enum change_kind change_kind(const struct change *change)
 {
 	if (!change->cause || !change->from || str_equal(change->from, change->to))
 		return CHANGE_OTHER;
-	if (str_equal(change->by, "administrator"))
+	if (str_equal(change->by, "administrator") && !str_equal(change->cause, FORCED))
 		return CHANGE_SWITCHOVER;
 	bool failed = !str_starts(change->cause, ADOPTION) && !str_starts(change->cause, START) && !strstr(change->cause, NO_FAILURE);
 	return failed ? CHANGE_FAILOVER : CHANGE_OTHER;

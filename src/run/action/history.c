@@ -9,6 +9,7 @@
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/forced.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 #include "core/report/history.h"
@@ -316,7 +317,7 @@ static void ending_observe(struct context *ctx, struct change *change, const str
 }
 
 /* When the old primary was promoted: what was before that is not the cause of its end. */
-static uint64_t promoted_at(struct context *ctx, const char *node)
+static uint64_t promoted_at(struct context *ctx, const char *node, bool *ret_forced)
 {
 	struct history history;
 	struct error ignored;
@@ -326,6 +327,7 @@ static uint64_t promoted_at(struct context *ctx, const char *node)
 	for (size_t i = 0; i + 1 < history.count; i++)
 		if (str_equal(history.items[i].to, node))
 			at = (uint64_t)history.items[i].at;
+	*ret_forced = history.count > 1 && forced_between(history.items[history.count - 2].epoch, history.items[history.count - 1].epoch);
 	history_clear(&history);
 	return at;
 }
@@ -388,7 +390,7 @@ static void write_down(void *data)
 	change_measure(&change, moments);
 	if (change.from)
 		clock_pause_ms(LATE_MS);
-	uint64_t promoted = change.from ? promoted_at(ctx, change.from) : 0,
+	uint64_t promoted = change.from ? promoted_at(ctx, change.from, &ending.forced) : 0,
 		 since = clock_wall_s() - (clock_now_ms() - moments->begun_ms) / 1000 - RECENT_S;
 	since = promoted > since ? promoted : since;
 	ending.failure = failed_at >= since ? failure : NULL;
