@@ -121,6 +121,16 @@ static bool writes_continue_without(const struct overview *overview, const struc
 	       (!tally.alone && failover_is_enabled(database) && !primary_refuses(database) && commits_continue(&tally, left));
 }
 
+static bool has_successor(const struct database *database)
+{
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		_cleanup_free_ char *unfit = why_not_promotable(database, node);
+		if (!unfit && node != database_primary(database))
+			return true;
+	}
+	return false;
+}
+
 char *node_stop_verdict(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)
 {
 	const struct node_view *primary = database_primary(database);
@@ -133,7 +143,9 @@ char *node_stop_verdict(const struct overview *overview, const struct database *
 		return str_printf("Not known: %s has not reported its state. Try again in half a minute.", node->name);
 	*ret_may = TRI_NO;
 	if (node == primary)
-		return str_printf("No: %s is the primary. First: systole switchover", node->name);
+		return has_successor(database)
+			   ? str_printf("No: %s is the primary. First: systole switchover", node->name)
+			   : str_printf("No: %s is the primary, and no other node can be promoted: systole why", node->name);
 	if (node->online && !writes_continue_without(overview, database, node))
 		return str_printf("No: without %s there would be no primary that takes writes safely. systole status says what is missing.",
 				  node->name);

@@ -70,7 +70,22 @@ def witness_is_lost(lab):
         says(lab, primary, "cannot survive the loss of another node")
         says(lab, primary, "no failover while the witness", "check")
         check(systole(lab, primary, "may-stop", replica)[0] == 1, "the replica may be stopped while the witness is off")
+        text = systole(lab, primary, "may-stop", primary)[1]
+        check("no other node can be promoted" in text, f"a switchover that would be refused is advised: {text}")
     return trial.note
+
+
+def run_alone(lab, application, replica):
+    lab.fault("kill-node", replica)
+    lab.wait_until(lambda: mode(record(lab, lab.witness)) == "alone", 30, "the witness to store the record")
+    application.wait_for_ack(after=time.monotonic())
+
+
+def all_return(lab, application):
+    """Starts the nodes that are off, waits for a write, and returns the application's log."""
+    lab.revive()
+    application.wait_for_ack(after=time.monotonic(), timeout=120)
+    return application.stop()
 
 
 def refused_after_running_alone(lab):
@@ -78,17 +93,13 @@ def refused_after_running_alone(lab):
     primary, replica = pair(lab)
     with lab.start_writers() as application:
         application.wait_for_ack()
-        lab.fault("kill-node", replica)
-        lab.wait_until(lambda: mode(record(lab, lab.witness)) == "alone", 30, "the witness to store the record")
-        application.wait_for_ack(after=time.monotonic())
+        run_alone(lab, application, replica)
         lab.fault("kill-node", primary)
         lab.node(replica).power_on()
         text = says(lab, replica, f"{primary} has unreplicated writes")
         check(f"systole give-up {primary}" in text and "otherwise start that node" in text, f"the refusal has no advice: {text}")
         expect_nobody_open(lab, [replica], "although the primary has run without it")
-        lab.revive()
-        application.wait_for_ack(after=time.monotonic(), timeout=120)
-        log = application.stop()
+        log = all_return(lab, application)
     check(pair(lab)[0] == primary, "another node has become the primary")
     judge_data(lab, log)
 
@@ -97,9 +108,7 @@ def emptied_witness_is_silent(lab):
     primary, replica = pair(lab)
     with lab.start_writers() as application:
         application.wait_for_ack()
-        lab.fault("kill-node", replica)
-        lab.wait_until(lambda: mode(record(lab, lab.witness)) == "alone", 30, "the witness to store the record")
-        application.wait_for_ack(after=time.monotonic())
+        run_alone(lab, application, replica)
         for node in (primary, lab.witness):
             lab.fault("kill-node", node)
         lab.witness.replace_disks()
@@ -108,9 +117,7 @@ def emptied_witness_is_silent(lab):
         lab.wait_until(lambda: len(lab.state().where("db", "Unpromoted")) == 2, 60, "the replica and the witness to start")
         says(lab, replica, f"the witness {lab.witness.name} is new, or has lost its state. Start the other database node")
         check_law(mode(record(lab, replica)) == "majority" and not lab.primary(), "the replica has not been kept from its promotion")
-        lab.revive()
-        application.wait_for_ack(after=time.monotonic(), timeout=120)
-        log = application.stop()
+        log = all_return(lab, application)
     pair(lab)
     judge_data(lab, log)
 
@@ -127,9 +134,7 @@ def power_cut_of_the_pair(lab):
         lab.wait_until(lambda: len(lab.state().where("db", "Unpromoted")) == 2, 60, "the replica to start")
         says(lab, replica, f"this node has rebooted, and may lack the last commits of {primary}")
         expect_nobody_open(lab, [replica], "although it may have lost acknowledged commits with its power")
-        lab.revive()
-        application.wait_for_ack(after=time.monotonic(), timeout=120)
-        log = application.stop()
+        log = all_return(lab, application)
     pair(lab)
     judge_data(lab, log)
 
