@@ -269,7 +269,8 @@ static struct verdict decide_diverged(const struct config *config, const struct 
 	if (facts->diverged_twice != TRI_YES)
 		return verdict_with(CONDITION_DIFFERS,
 				    verdict_step(STEP_WAIT, "has %.120s which %s does not show; checking again", missing, primary->name));
-	_cleanup_free_ char *what = str_printf("errant transaction %.160s is not on the primary %s", missing, primary->name);
+	_cleanup_free_ char *what = str_printf("errant transaction %.160s is not on the primary %s", missing,
+					       str_equal(primary->name, SITE_NAME) ? "of the other site" : primary->name);
 	return give_up(config, facts, primary, what);
 }
 

@@ -55,7 +55,7 @@ def dumps(lab, name):
 def refills(lab, name):
     """What it had when its primary died, nobody had acknowledged, and the next one lacks: each time that it was filled again for that."""
     text = read_text(lab.node(name).path("/var/lib/systole/db/worker.log"), "")
-    return re.findall(r"diverged: errant transaction (\S+) is not on the primary \S+; this node is rebuilt", text)
+    return re.findall(r"diverged: errant transaction (\S+) is not on the primary [^;]+; this node is rebuilt", text)
 
 
 def acknowledges(lab, name):
