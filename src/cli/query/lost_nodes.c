@@ -10,11 +10,14 @@
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "io/knock.h"
+#include "run/cluster/lost.h"
+#include "run/node/parameters.h"
 #include "run/node/store.h"
 #include "run/system/corosync.h"
 
 enum {
 	RESOLVE_MS = 1000,
+	ASK_MS = 5000,
 	GLANCE_MS = 200, /* the status screen waits that long for each address of a machine that is still gone */
 };
 
@@ -91,11 +94,26 @@ static void returned_print(const struct overview *overview, const struct databas
 		printf("    %s     # there, to read them\n", look);
 }
 
+/* Says why this node has no quorum, if the others have gone on without it, and else where to read on. */
+static void minority_print(const struct database *database)
+{
+	_cleanup_(context_close) struct context ctx = {0};
+	struct error err = {0};
+	bool opened = parameters_open(&ctx, database->parameters, &err) == 0;
+	ctx.deadline_ms = clock_now_ms() + ASK_MS;
+	if (opened && lost_ask(&ctx, &err)) {
+		_cleanup_free_ char *text = str_printf("%s: %s.", database->name, err.sentence);
+		line_print(text);
+	} else {
+		line_print("If the other nodes are gone for good, " MAJORITY_LOST ".");
+	}
+}
+
 void lost_nodes_print(const struct overview *overview, const struct database *database)
 {
 	uint64_t port = number_or(env_get(database->parameters, "OCF_RESKEY_port"), 3306);
 	if (!overview->quorum)
-		line_print("If the other nodes are gone for good, " MAJORITY_LOST ".");
+		minority_print(database);
 	for (size_t nth = 1;; nth++) {
 		_cleanup_free_ char *pair = str_printf("(//crm_config//nvpair[substring-after(@name, '.lost.systole-') = '%s'])[%zu]",
 						       database->name, nth),

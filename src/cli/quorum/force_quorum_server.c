@@ -21,6 +21,7 @@
 #include "run/observe/observe.h"
 
 #define PROGRESS_MS 10000
+#define NETWORK_MS 35000 /* a switch with spanning tree blocks a new link for 30 s; Pacemaker's unit may take 60 s to start */
 #define EXIT_LOST 3
 
 static void server_look(struct job *job, unsigned int look, struct facts *facts)
@@ -157,6 +158,7 @@ int lost_node_check(struct job *job)
 {
 	_cleanup_free_ char *names = store_resources(STORE_LASTING);
 	char *rest = NULL;
+	uint64_t end_ms = clock_now_ms() + NETWORK_MS;
 	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
 		_cleanup_(overview_clear) struct overview stored = {0};
 		_cleanup_(context_close) struct context ctx = {0};
@@ -164,7 +166,7 @@ int lost_node_check(struct job *job)
 		    parameters_open(&ctx, stored.databases->parameters, &job->err))
 			continue;
 		ctx.deadline_ms = clock_now_ms() + WAIT_SOON_MS;
-		if (lost_ask(&ctx, false, &job->err)) {
+		if (lost_ask_at_boot(&ctx, end_ms, &job->err)) {
 			job->failure = "Pacemaker must not start";
 			job->status = EXIT_LOST;
 			return -1;

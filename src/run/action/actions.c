@@ -109,7 +109,7 @@ static struct verdict start_server(struct context *ctx)
 		return disk;
 	if (datadir_check(ctx, &err) || validate_patiently(ctx, &err) || datadir_judge(ctx, &err))
 		return action_failed(&err);
-	if (property_keep(ctx, &err) || (in->clustered && lost_ask(ctx, true, &err)))
+	if (property_keep(ctx, &err) || (in->clustered && lost_ask(ctx, &err)))
 		return action_failed(&err);
 	first_foresee(ctx);
 	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);

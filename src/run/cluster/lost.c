@@ -21,8 +21,15 @@
 enum {
 	KNOCK_MS = 300, /* short, because a start waits that long for each node that is off */
 	BOOT_KNOCK_MS = 1500,
+	BOOT_AGAIN_MS = 500,
+	BOOT_SILENT_MS = 5000, /* how long a silent node is asked again once the network is seen to work */
 	ANSWER_MS = 3000,
 	EVERY_MS = 15000,
+};
+
+/* How many of the nodes that were asked have answered, be it that no server runs there, and how many have not. */
+struct answers {
+	size_t heard, silent;
 };
 
 static char *lost_path(const struct context *ctx)
@@ -42,8 +49,8 @@ int lost_check(const struct context *ctx, struct error *err)
 	return survivor ? lost_refuse(survivor, err) : 0;
 }
 
-/* Tells whether the server at this address has the row of a forced quorum that this node has missed. */
-static bool server_went_on(struct context *ctx, const struct local_state *local, const char *address, uint64_t knock_ms)
+/* Tells whether the server at this address has the row of a forced quorum that this node has missed. TRI_UNKNOWN: no answer came. */
+static enum tri server_went_on(struct context *ctx, const struct local_state *local, const char *address, uint64_t knock_ms)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)ctx->config.port);
@@ -51,16 +58,19 @@ static bool server_went_on(struct context *ctx, const struct local_state *local,
 	uint64_t known = local->promised > local->record.epoch ? local->promised : local->record.epoch;
 	struct error ignored;
 	struct sql *sql = NULL;
-	if (knock(address, port, clock_now_ms() + knock_ms, &ignored) == 0 && context_read_credentials(ctx, &ignored) == 0 &&
-	    (ctx->dialect || context_find_dialect(ctx, &ignored) == 0) &&
-	    context_connect_peer(ctx, &peer, clock_now_ms() + ANSWER_MS, &sql, &ignored) == SQL_OK)
-		(void)context_query(ctx, sql, STATEMENT_MARKS, &rows, &ignored, NULL);
+	if (knock(address, port, clock_now_ms() + knock_ms, &ignored))
+		return TRI_UNKNOWN;
+	if (context_read_credentials(ctx, &ignored) || (!ctx->dialect && context_find_dialect(ctx, &ignored)))
+		return TRI_NO;
+	enum sql_outcome outcome = context_connect_peer(ctx, &peer, clock_now_ms() + ANSWER_MS, &sql, &ignored);
+	if (outcome == SQL_OK)
+		outcome = context_query(ctx, sql, STATEMENT_MARKS, &rows, &ignored, NULL);
 	sql_close(sql);
 	for (size_t i = 0; i < rows.rows; i++)
 		if (forced_without(local->identity.cluster, known, number_or(sql_value(&rows, i, "epoch"), 0),
 				   sql_value(&rows, i, "reason")))
-			return true;
-	return false;
+			return TRI_YES;
+	return outcome == SQL_UNKNOWN || outcome == SQL_BUSY ? TRI_UNKNOWN : TRI_NO;
 }
 
 static bool is_member(const struct cluster_nodes *nodes, const char *name)
@@ -80,29 +90,59 @@ static char *node_address(const char *corosync, const char *name, uint64_t limit
 	return resolved.length ? str_dup(name) : str_ndup(addresses, strcspn(addresses, " "));
 }
 
-int lost_ask(struct context *ctx, bool pacemaker_runs, struct error *err)
+/* Asks each node of corosync.conf that is no member among `nodes`. */
+static int nodes_ask(struct context *ctx, const struct cluster_nodes *nodes, uint64_t knock_ms, struct answers *ret, struct error *err)
 {
-	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
 	_cleanup_free_ char *corosync = store_read(COROSYNC_CONF, COROSYNC_CONF_MAX), *names = nodelist_names(corosync),
 			    *path = lost_path(ctx);
-	uint64_t knock_ms = pacemaker_runs ? KNOCK_MS : BOOT_KNOCK_MS;
 	struct local_state local;
 	struct error ignored;
 	char *rest = NULL;
-	if (lost_check(ctx, err))
-		return -1;
-	if (local_read(ctx, &local, &ignored) || !local.identity.cluster ||
-	    (pacemaker_runs && cluster_nodes_query(NULL, &nodes, clock_now_ms() + ANSWER_MS, &ignored)))
+	*ret = (struct answers){0};
+	if (local_read(ctx, &local, &ignored) || !local.identity.cluster)
 		return 0;
 	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
-		_cleanup_free_ char *address = is_member(&nodes, name) ? NULL : node_address(corosync, name, knock_ms);
-		if (!address || !server_went_on(ctx, &local, address, knock_ms))
+		if (is_member(nodes, name))
 			continue;
-		if (store_write_durably(ctx, path, name, &ignored))
-			log_warning("%s", ignored.sentence);
-		return lost_refuse(name, err);
+		_cleanup_free_ char *address = node_address(corosync, name, knock_ms);
+		enum tri went_on = server_went_on(ctx, &local, address, knock_ms);
+		if (went_on == TRI_YES) {
+			if (store_write_durably(ctx, path, name, &ignored))
+				log_warning("%s", ignored.sentence);
+			return lost_refuse(name, err);
+		}
+		ret->heard += went_on == TRI_NO;
+		ret->silent += went_on == TRI_UNKNOWN;
 	}
 	return 0;
+}
+
+int lost_ask(struct context *ctx, struct error *err)
+{
+	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
+	struct answers answers;
+	struct error ignored;
+	if (lost_check(ctx, err))
+		return -1;
+	if (cluster_nodes_query(NULL, &nodes, clock_now_ms() + ANSWER_MS, &ignored))
+		return 0;
+	return nodes_ask(ctx, &nodes, KNOCK_MS, &answers, err);
+}
+
+int lost_ask_at_boot(struct context *ctx, uint64_t end_ms, struct error *err)
+{
+	if (lost_check(ctx, err))
+		return -1;
+	for (;; clock_pause_ms(BOOT_AGAIN_MS)) {
+		struct answers answers;
+		if (nodes_ask(ctx, &(struct cluster_nodes){0}, BOOT_KNOCK_MS, &answers, err))
+			return -1;
+		/* This node is one of those that are heard. While it is the only one, it has no quorum, and waiting costs nothing. */
+		if (answers.heard > 1 && clock_left_ms(end_ms) > BOOT_SILENT_MS)
+			end_ms = clock_now_ms() + BOOT_SILENT_MS;
+		if (!answers.silent || !clock_left_ms(end_ms))
+			return 0;
+	}
 }
 
 static void ask_detached(void *data)
@@ -110,7 +150,7 @@ static void ask_detached(void *data)
 	struct context *ctx = data;
 	ctx->sql = NULL; /* the monitor's */
 	ctx->deadline_ms = clock_now_ms() + EVERY_MS;
-	(void)lost_ask(ctx, true, &ctx->last);
+	(void)lost_ask(ctx, &ctx->last);
 	cluster_close();
 }
 

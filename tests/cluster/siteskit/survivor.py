@@ -158,6 +158,8 @@ def one_returns(lab):
         lab.machine(name).power_on()
         wait_for_screen(lab, lab.survivor, f"{name} was declared lost, and a machine answers")
         wait_for_screen(lab, name, "no quorum")
+        wait_for_screen(lab, name, DECLARED)
+        check(RUNBOOK not in screen(lab, name), "it advises to force quorum there too")
         check(membership(lab) == ring, "it has disturbed Corosync")
         expect_no_server(lab, [name])
     ends(lab, lab.survivor, 1, "it is a node of a cluster already", "add", name, "--ssh", "--yes")
@@ -242,11 +244,11 @@ def replica_goes_on(lab):
 
 
 def both_return(lab):
-    """Together they would have quorum, and fence the survivor."""
+    """Together they would have quorum, and fence the survivor. Their switch forwards nothing at first."""
     boot = lab.machine(lab.survivor).init()
     with Trial(lab, expect_move=False):
         for name in lab.dead:
-            lab.boot_as_systemd(name)
+            lab.boot_as_systemd(name, deaf_s=8)
         for name in lab.dead:
             wait_for_screen(lab, name, DECLARED)
             wait_for_screen(lab, lab.survivor, f"{name} was declared lost, and a machine answers")
@@ -292,6 +294,8 @@ def rebooted_goes_on(lab):
         cut(lab, name, f"ip saddr {node.address}")
     text = force(lab)
     check_law(received <= lab.rows(node), "rows of its relay log are lost")
+    lab.wait_until(lambda: "were declared lost (decided by an administrator)" in (told := plain(node.run("systole history").stdout)) or told,
+                   60, "the history to name the cause", interval=2)
     return "\n" + text
 
 

@@ -36,6 +36,10 @@ done
 CONDITION = """condition=$(sed -n 's/\\$\\$/$/; s/^ExecCondition=//p' /usr/lib/systemd/system/pacemaker.service.d/systole.conf)
 eval "$condition" > /run/condition.log 2>&1 || exec sleep infinity
 """
+# A switch whose port begins to forward some seconds after the boot.
+DEAF = """nft 'table inet deaf {{ chain in {{ type filter hook input priority 0; iifname eth0 drop; }}; }}'
+(sleep {}; nft delete table inet deaf) &
+"""
 
 
 class Site(Lab):
@@ -117,9 +121,9 @@ class Site(Lab):
         write_text(node.path(BEFORE_CLUSTER), ssh.SERVE)
         node.run(ssh.SERVE, check=True)
 
-    def boot_as_systemd(self, name):
+    def boot_as_systemd(self, name, deaf_s=0):
         node = self.machine(name)
-        write_text(node.upper + BEFORE_CLUSTER, ssh.SERVE + CONDITION)
+        write_text(node.upper + BEFORE_CLUSTER, ssh.SERVE + (DEAF.format(deaf_s) if deaf_s else "") + CONDITION)
         node.power_on()
 
     def start_pcsd(self, name):
