@@ -278,6 +278,7 @@ def brought_back(lab):
 
 def rebooted_goes_on(lab):
     choose(lab, primary_survives=False)
+    wait_in_sync(lab)
     node = lab.machine(lab.survivor)
     with lab.start_writers(period_ms=100) as application:
         application.wait_for_ack()
