@@ -101,6 +101,7 @@ TEST(the_cause_is_what_was_seen_and_never_a_guess)
 		     "db1: the disk of /srv does not answer", "Pacemaker");
 	assert_cause("db1", (struct ending){.forced = true, .started = true, .booted = true},
 		     "force-quorum: the missing nodes were declared lost", "administrator");
+	assert_cause("db1", (struct ending){.other_site = true, .forced = true}, "this site has become the active one", "Pacemaker");
 	struct ending killed = {.failure = "demote: writes could not be closed"};
 	assert_cause("db1", killed, "db1: writes could not be closed", "Pacemaker");
 	killed.moved = true;
@@ -184,6 +185,7 @@ TEST(failovers_and_switchovers_are_counted_apart_and_starts_not_at_all)
 	    {"db1", "db2", {.adopted = "old"}, 3, 2},
 	    {"db2", "db3", {0}, 3, 2},
 	    {"db3", "db1", {.forced = true}, 4, 2},
+	    {"db1", "far1", {.other_site = true}, 4, 2},
 	};
 	struct history history = {0};
 	for (size_t i = 0; i < ARRAY_LENGTH(steps); i++) {

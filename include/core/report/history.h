@@ -51,6 +51,7 @@ struct ending {
 	const char *adopted; /* the old primary outside of the cluster, whose writes it takes over; NULL: none */
 	bool drill;	     /* `systole drill` has asked for the crash */
 	bool forced;	     /* `systole force-quorum` has declared the other nodes lost */
+	bool other_site;     /* the old primary is of the other site */
 };
 /* Sets cause and by; a change that was asked for took no time to be noticed. change->from: NULL when there was no primary before. */
 void change_explain(struct change *change, const struct ending *ending);

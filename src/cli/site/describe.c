@@ -106,7 +106,7 @@ static void nodes_describe(const struct job *job, struct site_description *site)
 	const struct database *database = job->database;
 	struct strbuf names = {0}, ids = {0};
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		if (!node_has_server(job, node))
+		if (node_is_witness(node))
 			continue;
 		strbuf_addf(&names, "%s%s", names.text ? " " : "", node->name);
 		if (node->published.address && !str_equal(node->published.address, node->name))

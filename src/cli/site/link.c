@@ -9,6 +9,7 @@
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
+#include "cli/view/judge.h"
 #include "cli/view/xpath.h"
 #include "core/address/address.h"
 #include "core/setup/setup_words.h"
@@ -129,14 +130,6 @@ int ticket_constraint_add(struct job *job)
 	return job->database->site.ticket ? 0 : constraints_add(job, &constraints);
 }
 
-bool node_has_server(const struct job *job, const struct node_view *node)
-{
-	_cleanup_free_ char *witness = overview_find(
-	    &job->overview, "string(//nodes/node[@uname='%s']//nvpair[@name='systole-%s-witness'][not(" VALUE_IS_NO ")]/@value)",
-	    node->name, job->database->name);
-	return !witness;
-}
-
 int site_nodes_check(struct job *job, struct words *ret)
 {
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
@@ -145,7 +138,7 @@ int site_nodes_check(struct job *job, struct words *ret)
 					node->online ? "in standby" : "offline");
 		if (remote_run(node->name, WORDS("systole_has", "site"), NULL, &job->err))
 			return -1;
-		if (node_has_server(job, node) && !(node->why_not_allowed && node->stopped))
+		if (!node_is_witness(node) && !(node->why_not_allowed && node->stopped))
 			words_add_one(ret, node->name);
 	}
 	return ret->count ? 0 : job_fail(job, "no node may run the database: systole check");

@@ -27,8 +27,6 @@ void site_address_clear(struct site_address *address);
 char *ticket_name(const struct database *database);
 /* Adds the constraint that lets the database have a primary only with its ticket, unless there is one. */
 int ticket_constraint_add(struct job *job);
-/* Tells whether a node is meant to have a database server, which a witness is not. */
-bool node_has_server(const struct job *job, const struct node_view *node);
 /* Refuses while a node is offline, or has a Systole without this command. Gives the names of the nodes that have a server. */
 int site_nodes_check(struct job *job, struct words *ret);
 /* Appends NAME=VALUE to a list of parameters. */

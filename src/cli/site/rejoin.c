@@ -2,7 +2,6 @@
  * node's errant transactions before it replaces that node's data. */
 #include "cli/job/pacemaker.h"
 #include "cli/query/other_site.h"
-#include "cli/site/link.h"
 #include "cli/site/site.h"
 #include "cli/site/ticket.h"
 #include "cli/view/judge.h"
@@ -81,7 +80,7 @@ int site_rejoin(struct job *job)
 	if (job->database->site.granted)
 		job_add(job, ticket_revoke, NULL, NULL, "Revoke the ticket: writes end at this site");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (!node_has_server(job, node))
+		if (node_is_witness(node))
 			continue;
 		if (node->online && !node->standby && !node->stopped)
 			job_add(job, node_rejoin, NULL, node->name, "Rebuild %s if it has diverged, and wait until it replicates",

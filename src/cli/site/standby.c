@@ -352,7 +352,7 @@ int standby_set_up(struct job *job)
 	}
 	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED) || config_load(job->database->parameters, &standby.config, &job->err))
 		return -1;
-	if (node_is_known(standby.host) || node_is_here(standby.host))
+	if (node_is_known(node_name_complete(standby.host)) || node_is_here(standby.host))
 		return job_fail(
 		    job,
 		    "%s is a node of this cluster. Run this at the new site, and name a node of the active site, by its address if "

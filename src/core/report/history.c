@@ -65,6 +65,7 @@ void change_measure(struct change *change, const struct moments *moments)
 #define WAS_FENCED " failed and was fenced"
 #define ADOPTION "adoption from "
 #define FORCED "force-quorum: the missing nodes were declared lost"
+#define SITES "this site has become the active one"
 #define START "start after "
 #define NO_FAILURE " was demoted, and no failure is on record"
 
@@ -85,6 +86,8 @@ void change_explain(struct change *change, const struct ending *ending)
 		cause = str_printf(ADOPTION "%s", ending->adopted);
 	else if (!from)
 		cause = str_dup("first start");
+	else if (ending->other_site)
+		cause = str_dup(SITES);
 	else if (ending->forced)
 		cause = str_dup(FORCED);
 	else if (ending->drill)
@@ -293,7 +296,7 @@ void history_end(struct history *history)
 
 static enum change_kind change_kind(const struct change *change)
 {
-	if (!change->cause || !change->from || str_equal(change->from, change->to))
+	if (!change->cause || !change->from || str_equal(change->from, change->to) || str_equal(change->cause, SITES))
 		return CHANGE_OTHER;
 	if (str_equal(change->by, "administrator") && !str_equal(change->cause, FORCED))
 		return CHANGE_SWITCHOVER;

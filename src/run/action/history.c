@@ -12,6 +12,7 @@
 #include "core/facts/forced.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/replica/decide_site.h"
 #include "core/report/history.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -316,8 +317,8 @@ static void ending_observe(struct context *ctx, struct change *change, const str
 	cluster_nodes_clear(&nodes);
 }
 
-/* When the old primary was promoted: what was before that is not the cause of its end. */
-static uint64_t promoted_at(struct context *ctx, const char *node, bool *ret_forced)
+/* When the old primary was promoted: what was before that is not the cause of its end. It adds to `ending` what the epochs tell. */
+static uint64_t promoted_at(struct context *ctx, const char *node, struct ending *ending)
 {
 	struct history history;
 	struct error ignored;
@@ -327,7 +328,11 @@ static uint64_t promoted_at(struct context *ctx, const char *node, bool *ret_for
 	for (size_t i = 0; i + 1 < history.count; i++)
 		if (str_equal(history.items[i].to, node))
 			at = (uint64_t)history.items[i].at;
-	*ret_forced = history.count > 1 && forced_between(history.items[history.count - 2].epoch, history.items[history.count - 1].epoch);
+	if (history.count > 1) {
+		uint64_t before = history.items[history.count - 2].epoch, now = history.items[history.count - 1].epoch;
+		ending->other_site = ctx->config.other_site.host && site_term_is_later(now, before);
+		ending->forced = forced_between(before, now);
+	}
 	history_clear(&history);
 	return at;
 }
@@ -390,7 +395,7 @@ static void write_down(void *data)
 	change_measure(&change, moments);
 	if (change.from)
 		clock_pause_ms(LATE_MS);
-	uint64_t promoted = change.from ? promoted_at(ctx, change.from, &ending.forced) : 0,
+	uint64_t promoted = change.from ? promoted_at(ctx, change.from, &ending) : 0,
 		 since = clock_wall_s() - (clock_now_ms() - moments->begun_ms) / 1000 - RECENT_S;
 	since = promoted > since ? promoted : since;
 	ending.failure = failed_at >= since ? failure : NULL;

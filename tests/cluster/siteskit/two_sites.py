@@ -200,6 +200,7 @@ def there_and_back(sites):
             load.writes_at(target)
             wait_standby(sites.other(target))
         ends(first, 1, 0, "This site is active", *SWITCH)
+        says(first, 1, "this site has become the active one", "history")
     check(load.changes() == 2, f"the writes have changed sites {load.changes()} times")
     return f"{load.note}\n{text}"
 
