@@ -79,6 +79,9 @@ TEST(only_a_node_of_this_cluster_that_has_missed_the_forcing_is_lost)
 	assert_false(forced_without(7, 0, first + 1, reason));	   /* a new machine */
 	assert_false(forced_without(8, 5, first + 1, reason));	   /* the other site, which replicates the row */
 	assert_false(forced_without(7, 5, first + 1, "promotion"));
+	assert_true(forced_without(0, 5, first + 1, reason)); /* it was lost before it had stored the identity */
+	assert_false(forced_without(0, 5, first + 1, "promotion"));
+	assert_false(forced_without(0, 5, first + 1, NULL));
 	assert_false(forced_without(7, 5, first + 1, NULL));
 }
 

@@ -15,6 +15,7 @@
 #include "run/action/apply.h"
 #include "run/cluster/instances.h"
 #include "run/cluster/lost.h"
+#include "run/cluster/property.h"
 #include "run/node/local.h"
 #include "run/node/parameters.h"
 #include "run/node/store.h"
@@ -144,10 +145,12 @@ int survivor_mark(struct job *job)
 		return -1;
 	if (local.role != ROLE_PRIMARY)
 		return job_fail(job, "this node is no longer the primary");
-	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)local.primary_epoch),
-			    *reason = forced_reason(local.identity.cluster);
 	ctx->answer_ms = WAIT_SOON_MS;
 	ctx->deadline_ms = clock_now_ms() + WAIT_SOON_MS;
+	if (property_identity(ctx, &local.identity, &job->err))
+		return -1;
+	_cleanup_free_ char *epoch = str_printf("%llu", (unsigned long long)local.primary_epoch),
+			    *reason = forced_reason(local.identity.cluster);
 	if (context_connect(ctx, ctx->deadline_ms, &job->err) != SQL_OK ||
 	    context_do(ctx, STATEMENT_MARK, &job->err, "epoch", epoch, "node", ctx->config.instance.node, "reason", reason, NULL))
 		return error_wrap(&job->err, "the first write has failed");

@@ -49,13 +49,17 @@ int lost_check(const struct context *ctx, struct error *err)
 	return survivor ? lost_refuse(survivor, err) : 0;
 }
 
+static uint64_t epoch_known(const struct local_state *local)
+{
+	return local->promised > local->record.epoch ? local->promised : local->record.epoch;
+}
+
 /* Tells whether the server at this address has the row of a forced quorum that this node has missed. TRI_UNKNOWN: no answer came. */
 static enum tri server_went_on(struct context *ctx, const struct local_state *local, const char *address, uint64_t knock_ms)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)ctx->config.port);
 	const struct peer_facts peer = {.address = (char *)address, .port = ctx->config.port};
-	uint64_t known = local->promised > local->record.epoch ? local->promised : local->record.epoch;
 	struct error ignored;
 	struct sql *sql = NULL;
 	if (knock(address, port, clock_now_ms() + knock_ms, &ignored))
@@ -67,7 +71,7 @@ static enum tri server_went_on(struct context *ctx, const struct local_state *lo
 		outcome = context_query(ctx, sql, STATEMENT_MARKS, &rows, &ignored, NULL);
 	sql_close(sql);
 	for (size_t i = 0; i < rows.rows; i++)
-		if (forced_without(local->identity.cluster, known, number_or(sql_value(&rows, i, "epoch"), 0),
+		if (forced_without(local->identity.cluster, epoch_known(local), number_or(sql_value(&rows, i, "epoch"), 0),
 				   sql_value(&rows, i, "reason")))
 			return TRI_YES;
 	return outcome == SQL_UNKNOWN || outcome == SQL_BUSY ? TRI_UNKNOWN : TRI_NO;
@@ -99,7 +103,8 @@ static int nodes_ask(struct context *ctx, const struct cluster_nodes *nodes, uin
 	struct error ignored;
 	char *rest = NULL;
 	*ret = (struct answers){0};
-	if (local_read(ctx, &local, &ignored) || !local.identity.cluster)
+	/* A standby site has the rows of the active one, and only the identity tells them from its own. */
+	if (local_read(ctx, &local, &ignored) || !epoch_known(&local) || (!local.identity.cluster && ctx->config.other_site.host))
 		return 0;
 	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
 		if (is_member(nodes, name))

@@ -12,7 +12,7 @@ from labkit.paths import PROJECT
 from labkit.shell import read_text, write_text
 from upkeepkit.command import ends, killed_at
 
-from .survivor_lab import COROSYNC, NO_CLUSTER, Site
+from .survivor_lab import ANONYMOUS, COROSYNC, DEAF, NO_CLUSTER, Site
 
 GOLDEN = PROJECT + "/tests/golden/commands/force-quorum.txt"
 STEPS = 7
@@ -247,8 +247,8 @@ def both_return(lab):
     """Together they would have quorum, and fence the survivor. Their switch forwards nothing at first."""
     boot = lab.machine(lab.survivor).init()
     with Trial(lab, expect_move=False):
-        for name in lab.dead:
-            lab.boot_as_systemd(name, deaf_s=8)
+        lab.boot_as_systemd(lab.dead[0], DEAF)
+        lab.boot_as_systemd(lab.dead[1], DEAF + ANONYMOUS)
         for name in lab.dead:
             wait_for_screen(lab, name, DECLARED)
             wait_for_screen(lab, lab.survivor, f"{name} was declared lost, and a machine answers")

@@ -37,9 +37,11 @@ CONDITION = """condition=$(sed -n 's/\\$\\$/$/; s/^ExecCondition=//p' /usr/lib/s
 eval "$condition" > /run/condition.log 2>&1 || exec sleep infinity
 """
 # A switch whose port begins to forward some seconds after the boot.
-DEAF = """nft 'table inet deaf {{ chain in {{ type filter hook input priority 0; iifname eth0 drop; }}; }}'
-(sleep {}; nft delete table inet deaf) &
+DEAF = """nft 'table inet deaf { chain in { type filter hook input priority 0; iifname eth0 drop; }; }'
+(sleep 8; nft delete table inet deaf) &
 """
+# The state of a node that was lost before it had stored the cluster's identity.
+ANONYMOUS = "sed -i 's/ identity=[^ ]*//' /var/lib/systole/db/local\n"
 
 
 class Site(Lab):
@@ -121,9 +123,9 @@ class Site(Lab):
         write_text(node.path(BEFORE_CLUSTER), ssh.SERVE)
         node.run(ssh.SERVE, check=True)
 
-    def boot_as_systemd(self, name, deaf_s=0):
+    def boot_as_systemd(self, name, before=""):
         node = self.machine(name)
-        write_text(node.upper + BEFORE_CLUSTER, ssh.SERVE + (DEAF.format(deaf_s) if deaf_s else "") + CONDITION)
+        write_text(node.upper + BEFORE_CLUSTER, ssh.SERVE + before + CONDITION)
         node.power_on()
 
     def start_pcsd(self, name):
