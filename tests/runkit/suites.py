@@ -119,7 +119,7 @@ FENCING = ("Corosync is frozen", "drill crashes the server")
 # The suites of tests/cluster/sites: name, meaning, parts, minutes, and what runs without --all.
 SITES = [
     ("witness", "a pair with a witness fails over, and refuses a stale replica", "witness", 4, ("tells the truth", "primary's node dies", "has run without it")),
-    ("pair", "a pair with a witness is set up, adopted and maintained", "witness-question witness-setup witness-adopt", 6, ()),
+    ("pair", "a pair with a witness is set up, adopted and maintained", "witness-question witness-setup witness-adopt witness-outgrown", 10, ()),
     ("survivor", "the nodes that are left go on without a majority, and the dead return",
      "survivor-primary survivor-replica survivor-rebooted survivor-five survivor-pair survivor-witness", 20, ()),
     ("cloud", "only a provider's API moves the address", "cloud", 10, ()),

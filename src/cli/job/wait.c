@@ -53,10 +53,19 @@ bool node_is_troubled(const struct node_view *node)
 	return !str_empty(node->trouble);
 }
 
+/* Tells whether the node is a witness whose only trouble is that more than two database nodes vote. */
+static bool witness_is_spare(const struct database *database, const struct node_view *node)
+{
+	size_t voters = 0;
+	for (size_t i = 0; i < database->count; i++)
+		voters += !node_is_witness(&database->nodes[i]) && !database->nodes[i].non_voting;
+	return node_is_witness(node) && node->trouble_id == REASON_WITNESS_WITHOUT_VOTE && voters > 2;
+}
+
 char *why_not_in_sync(const struct job *job, const struct node_view *node)
 {
 	bool runs = node->online && !node->stopped;
-	if (node->failure || (runs && node_is_troubled(node)))
+	if (node->failure || (runs && node_is_troubled(node) && !witness_is_spare(job->database, node)))
 		return agent_text_shorten(node->failure ? node->failure : node->trouble, node->name);
 	/* Until the primary has seen the replica, it runs without one, and nobody could take over. */
 	if (node->unfit_id == REASON_PRIMARY_RAN_ALONE && node_receives(job->database, node))

@@ -128,11 +128,13 @@ class Site(Lab):
         write_text(node.upper + BEFORE_CLUSTER, ssh.SERVE + before + CONDITION)
         node.power_on()
 
-    def start_pcsd(self, name):
-        """Leaves a node as `systole setup` does: its pcsd runs, and pcs has logged in there."""
-        node, password = self.machine(name), secrets.token_hex(8)
-        node.run("chpasswd; chage --expiredate -1 hacluster; systemctl start pcsd", stdin=f"hacluster:{password}\n", check=True)
-        self.wait_until(lambda: node.run(f"pcs host auth -u hacluster {name}", stdin=password + "\n", timeout=120).ok, 60, "pcsd", interval=2)
+    def start_pcsd(self, *names):
+        """Leaves nodes as `systole setup` does: their pcsd runs, and pcs has logged in to them on the first."""
+        password = secrets.token_hex(8)
+        for name in names:
+            self.machine(name).run("chpasswd; chage --expiredate -1 hacluster; systemctl start pcsd", stdin=f"hacluster:{password}\n", check=True)
+        self.wait_until(lambda: self.machine(names[0]).run(["pcs", "host", "auth", "-u", "hacluster", *names], stdin=password + "\n", timeout=120).ok,
+                        60, "pcsd", interval=2)
 
 
 def uncluster(node):

@@ -1,13 +1,15 @@
-"""Setup, adoption and the upkeep commands with a witness. What needs pcs and systemd is in machineskit/witness.py."""
+"""Setup, adoption and the upkeep commands with a witness. What needs systemd is in machineskit/witness.py."""
 import driver
 from suite import Trial, check, check_law
 from adoptkit import before, steps
 from commandkit.ask import says
+from durabilitykit.voters import wait_for_names
 from labkit.install import install
 from labkit.resources import CREDENTIALS, LAB_CNF, SOCKET
 from upkeepkit import ssh
 from upkeepkit.command import ends
 
+from .survivor_lab import Site
 from .witness import fails_over, pair
 
 
@@ -97,6 +99,17 @@ def adopted(lab):
     return text
 
 
+def outgrown(lab):
+    pair(lab)
+    lab.start_pcsd("node1", "node2", "node3")
+    with Trial(lab, expect_move=False) as trial:
+        ends(lab, "node1", 0, "systole remove node3", "add", "node4", "--ssh", "--yes")
+        ends(lab, "node1", 0, "Done: 3 nodes run the database", "remove", "node3", "--yes")
+        lab.look_at("node1", "node2", "node4")
+    wait_for_names(lab, ["node1", "node2", "node4"])
+    return trial.note
+
+
 def groups(options):
     yield driver.Group([("setup asks a person for the witness of two nodes", asked)], driver.lab_up(options, in_cluster=False, witness=True),
                        name="witness-question")
@@ -107,3 +120,6 @@ def groups(options):
                        up(options), ("setup makes a pair with a witness", created), name="witness-setup")
     yield driver.Group([("the adopted pair fails over", fails_over("kill-node"))],
                        up(options), ("a Keepalived pair under writes becomes a pair with a witness", adopted), name="witness-adopt")
+    yield driver.Group([("a third database node is added, and the witness is removed", outgrown), ("the three nodes fail over", fails_over("kill-node"))],
+                       lambda lab: lab.begin(options.server, spare=1, witness=True), after_failure=driver.AfterFailure.STOP,
+                       name="witness-outgrown", lab=Site)
