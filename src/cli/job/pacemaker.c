@@ -203,3 +203,18 @@ int removed_nodes_purge(struct job *job)
 	}
 	return -1;
 }
+
+int node_forget(struct job *job, const char *name)
+{
+	for (struct wait wait = {.limit_ms = WAIT_SOON_MS}; wait_more(&wait);) {
+		/* What the controller still knows, it puts back into the CIB at the next change of members. */
+		if (removed_nodes_purge(job))
+			return -1;
+		if (program_call(WORDS("crm_node", "--force", "--remove", name), &job->err))
+			continue;
+		if (job_refresh(job) && !database_node(job->database, name))
+			return 0;
+		job_fail(job, "Pacemaker does not forget %s", name);
+	}
+	return -1;
+}

@@ -36,6 +36,8 @@ int element_delete(struct job *job, const char *xml);
 /* Has Pacemaker forget each absent node that corosync.conf lacks, and waits until it has. A new node that got the id or the
  * name of such a one would never join. */
 int removed_nodes_purge(struct job *job);
+/* Removes a node that corosync.conf no longer has from Pacemaker, and asks again until the CIB lacks it. It refreshes the job's overview. */
+int node_forget(struct job *job, const char *name);
 /* Waits until Pacemaker has no action left to run. Fails after the timeout, such as "5s". */
 int pacemaker_settle(struct job *job, const char *timeout);
 /* Waits up to five seconds until Pacemaker has finished reloading a parameter. Until then it takes the primary for a replica, and would promote

@@ -260,31 +260,19 @@ static int corosync_shrink(const struct job_step *step)
 	return job_wait(job, NULL, why_not_quorate, WAIT_SOON_MS);
 }
 
-/* Has Pacemaker forget a node, and asks again until it has. The ban stays, as after `systole remove`, until the node is added again. */
-static int node_forget(struct job *job, const char *name)
+/* Bans the database from a lost node. The ban stays, as after `systole remove`, until the node is added again. */
+static int node_ban(struct job *job, const char *name)
 {
 	_cleanup_free_ char *ban = str_printf("<rsc_location id='cli-ban-%s-on-%s' rsc='%s' role='Started' node='%s' score='-INFINITY'/>",
 					      job->database->clone, name, job->database->clone, name);
-	if (constraints_add(job, &(struct words){&ban, 1}))
-		return -1;
-	for (struct wait wait = {.limit_ms = WAIT_SOON_MS}; wait_more(&wait);) {
-		if (program_call(WORDS("crm_node", "--force", "--remove", name), &job->err))
-			continue;
-		if (job_refresh(job) && !database_node(job->database, name))
-			return 0;
-		job_fail(job, "Pacemaker does not forget %s", name);
-	}
-	return -1;
+	return constraints_add(job, &(struct words){&ban, 1});
 }
 
 static int pacemaker_shrink(const struct job_step *step)
 {
 	const struct force *force = step->data;
-	/* What the controller still knows, it puts back into the CIB at the next change of members. */
-	if (removed_nodes_purge(step->job))
-		return -1;
 	for (size_t i = 0; i < force->lost.count; i++)
-		if (node_forget(step->job, force->lost.items[i]))
+		if (node_ban(step->job, force->lost.items[i]) || node_forget(step->job, force->lost.items[i]))
 			return -1;
 	return step->job->database->restarting_node ? server_unban(step->job) : 0;
 }

@@ -166,10 +166,11 @@ int machine_remove(const struct job_step *step)
 {
 	const struct membership_change *change = step->data;
 	const struct node_view *node = database_node(step->job->database, step->node);
-	return program_call(corosync_lists(change->corosync, step->node) ? WORDS("pcs", "cluster", "node", "remove", step->node,
-										 node && node->online ? NULL : "--skip-offline", "--force")
-									 : WORDS("crm_node", "--force", "--remove", step->node),
-			    &step->job->err);
+	const char *const *removal =
+	    WORDS("pcs", "cluster", "node", "remove", step->node, node && node->online ? NULL : "--skip-offline", "--force");
+	if (corosync_lists(change->corosync, step->node) && program_call(removal, &step->job->err))
+		return -1;
+	return node_forget(step->job, step->node);
 }
 
 int device_delete(const struct job_step *step)
