@@ -233,8 +233,8 @@ LDADD = librun.a libio.a libcore.a libbase.a $(ZLIB_LIBS) $(ZSTD_LIBS) $(CMOCKA_
 if HAVE_CMOCKA
 check_PROGRAMS = $(UNIT_TESTS) $(FUZZ_TESTS)
 TESTS = $(check_PROGRAMS) tests/deletions tests/layers tests/manual
-# make check TESTS='$(QUICK_TESTS)': without the enumerations, which take longest and of which sanitizers say nothing new.
-QUICK_TESTS = $(filter-out tests/unit/test_enumerate%,$(check_PROGRAMS)) tests/deletions tests/layers tests/manual
+# make check TESTS='$(QUICK_TESTS)': without the enumerations and the simulation, which take longest, above all with sanitizers.
+QUICK_TESTS = $(filter-out tests/unit/test_enumerate% tests/unit/test_simulation,$(check_PROGRAMS)) tests/deletions tests/layers tests/manual
 else
 check-local:
 	@echo "make check needs cmocka (libcmocka-dev), which configure did not find." >&2; exit 1

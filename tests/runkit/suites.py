@@ -46,6 +46,7 @@ class Suite:
 
 
 ALL_TESTS, QUICK_TESTS = "$(check_PROGRAMS) tests/layers tests/manual tests/deletions", "$(QUICK_TESTS)"     # of tests/local.mk
+SANITIZED = ("--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1")
 
 
 def make_check(server: str, name: str, tests: str, *arguments: str) -> Command:
@@ -133,8 +134,10 @@ SUITES = [
     Suite("lint", "the usual linters on new files", program("lint"), 1),
     Suite("check-mysql", "compiled with warnings as errors, make check, in the root of the mysql flavour: Pacemaker 3, MySQL's client library",
           make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 10),
-    Suite("check-mariadb", "the same on this machine, with the address and undefined behaviour sanitizers, without the enumerations",
-          make_check("mariadb", "check-mariadb", QUICK_TESTS, "--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1"), 15),
+    Suite("check-mariadb", "the same on this machine, with the address and undefined behaviour sanitizers, without the enumerations and the simulation",
+          make_check("mariadb", "check-mariadb", QUICK_TESTS, *SANITIZED), 15),
+    Suite("simulation-sanitized", "the simulation with those sanitizers",
+          make_check("mariadb", "simulation-sanitized", "tests/unit/test_simulation", *SANITIZED), 15, rare=True),
     Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 6),
     *(Suite("rejoin-" + server, "nodes diverge, were away for too long, are filled again and killed at it",
             suite("cluster/rejoin", "--server", server, "--moments", "4", "--seed", "1128"), 6, REJOIN[server]) for server in BOTH),
