@@ -68,6 +68,8 @@ char *entry_mounted(const char *dir);
 int tree_remove(const char *dir, const char *name, struct error *err);
 int file_remove(const char *path, struct error *err); /* not there: fine */
 
+/* Syncs a regular file or a directory. One that is not there is fine, and nothing else is opened. */
+int file_sync(const char *path, struct error *err);
 /* Everything that was written to the file system of this directory is on its disk afterwards. */
 int dir_sync_all(const char *path, struct error *err);
 /* mkdir -p with this mode and owner for what is created; existing directories are left as they are. */

@@ -199,7 +199,7 @@ const struct command commands[] = {
 	.exits = "0: the node is in sync. 1: refused, declined or failed.",
 	.example = "systole rebuild node3", .page = "how-to/rebuild-replica.md"},
     {"give-up", "NODE [--yes]", "accept the loss of a dead primary's unreplicated writes", .job = give_up_command, NEEDS_NODE,
-	.more = "A replica can then be promoted. The command first shows what would be lost.",
+	.more = "A replica can then be promoted. This also ends the wait for a missing node after a power cut. The command first shows what would be lost.",
 	.options = {OPTIONS_PLAN},
 	.exits = "0: another node is the primary. 1: refused, declined or failed.",
 	.example = "systole give-up node1", .page = "runbooks/primary-destroyed.md"},

@@ -46,6 +46,7 @@ libcore_a_SOURCES = \
 	include/core/dialect/dialect_events.h \
 	include/core/dialect/dialect_grants.h \
 	include/core/dialect/dialect_text.h \
+	include/core/election/decide_proof.h \
 	include/core/election/decide_reach.h \
 	include/core/election/decide_record.h \
 	include/core/election/decide_round.h \
@@ -75,6 +76,7 @@ libcore_a_SOURCES = \
 	include/core/replica/decide_join.h \
 	include/core/replica/decide_reads.h \
 	include/core/replica/decide_site.h \
+	include/core/replica/markers.h \
 	include/core/report/history.h \
 	include/core/report/peer_text.h \
 	include/core/report/role_call.h \
@@ -139,6 +141,7 @@ libcore_a_SOURCES = \
 	src/core/dialect/dialect_mysql.c \
 	src/core/dialect/dialect_private.h \
 	src/core/dialect/dialect_text.c \
+	src/core/election/decide_proof.c \
 	src/core/election/decide_reach.c \
 	src/core/election/decide_record.c \
 	src/core/election/decide_round.c \
@@ -168,6 +171,7 @@ libcore_a_SOURCES = \
 	src/core/replica/decide_join.c \
 	src/core/replica/decide_reads.c \
 	src/core/replica/decide_site.c \
+	src/core/replica/markers.c \
 	src/core/report/history.c \
 	src/core/report/peer_text.c \
 	src/core/report/role_call.c \

@@ -26,6 +26,7 @@ librun_a_SOURCES = \
 	include/run/backup/backup_place.h \
 	include/run/binlog/binlogs.h \
 	include/run/binlog/relay.h \
+	include/run/binlog/syncer.h \
 	include/run/binlog/tail.h \
 	include/run/binlog/uncommitted.h \
 	include/run/cache/scan.h \
@@ -36,6 +37,7 @@ librun_a_SOURCES = \
 	include/run/clients/tracker.h \
 	include/run/cluster/instances.h \
 	include/run/cluster/lost.h \
+	include/run/cluster/lost_writes.h \
 	include/run/cluster/peers.h \
 	include/run/cluster/permanent.h \
 	include/run/cluster/preference.h \
@@ -62,6 +64,7 @@ librun_a_SOURCES = \
 	include/run/node/scheduler.h \
 	include/run/node/store.h \
 	include/run/node/warmth.h \
+	include/run/observe/amnesia.h \
 	include/run/observe/drain.h \
 	include/run/observe/grey.h \
 	include/run/observe/identity.h \
@@ -70,6 +73,7 @@ librun_a_SOURCES = \
 	include/run/observe/position.h \
 	include/run/observe/rehearsal.h \
 	include/run/observe/stall.h \
+	include/run/observe/target.h \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
 	include/run/provision/copy.h \
@@ -85,6 +89,8 @@ librun_a_SOURCES = \
 	include/run/replication/acknowledgement.h \
 	include/run/replication/cause.h \
 	include/run/replication/followers.h \
+	include/run/replication/marker.h \
+	include/run/replication/recovery.h \
 	include/run/replication/replication.h \
 	include/run/replication/rewrite.h \
 	include/run/replication/site_watch.h \
@@ -144,6 +150,7 @@ librun_a_SOURCES = \
 	src/run/backup/backup_place.c \
 	src/run/binlog/binlogs.c \
 	src/run/binlog/relay.c \
+	src/run/binlog/syncer.c \
 	src/run/binlog/tail.c \
 	src/run/binlog/uncommitted.c \
 	src/run/cache/scan.c \
@@ -154,6 +161,7 @@ librun_a_SOURCES = \
 	src/run/clients/tracker.c \
 	src/run/cluster/instances.c \
 	src/run/cluster/lost.c \
+	src/run/cluster/lost_writes.c \
 	src/run/cluster/peers.c \
 	src/run/cluster/permanent.c \
 	src/run/cluster/preference.c \
@@ -182,6 +190,7 @@ librun_a_SOURCES = \
 	src/run/node/scheduler.c \
 	src/run/node/store.c \
 	src/run/node/warmth.c \
+	src/run/observe/amnesia.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \
 	src/run/observe/identity.c \
@@ -190,6 +199,7 @@ librun_a_SOURCES = \
 	src/run/observe/position.c \
 	src/run/observe/rehearsal.c \
 	src/run/observe/stall.c \
+	src/run/observe/target.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
 	src/run/provision/copy.c \
@@ -205,6 +215,8 @@ librun_a_SOURCES = \
 	src/run/replication/acknowledgement.c \
 	src/run/replication/cause.c \
 	src/run/replication/followers.c \
+	src/run/replication/marker.c \
+	src/run/replication/recovery.c \
 	src/run/replication/replication.c \
 	src/run/replication/rewrite.c \
 	src/run/replication/site_watch.c \

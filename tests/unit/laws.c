@@ -297,6 +297,15 @@ static bool stays_alone(void)
 	return newest()->mode == RECORD_ALONE && holds_what_was_taken_alone() && mark_missed() && law_acknowledgers() > 0;
 }
 
+/* Tells whether the record has to say "alone": also where clients may read what an election without this node would not find. */
+static bool binds_election(void)
+{
+	uint64_t data = facts.server.data_epoch;
+	bool successor = !ours(newest()) && newest()->epoch == data && (voters() == 2 || facts.promised == data + 1);
+	bool visible_elsewhere = data == 0 || data >= facts.promised || (successor && law_acknowledgers() == 1);
+	return stays_alone() || (mark_missed() && law_acknowledgers() > 0 && !visible_elsewhere);
+}
+
 static const char *open_law(const struct verdict *v)
 {
 	const struct record *record = &v->record;
@@ -320,11 +329,11 @@ static const char *open_law(const struct verdict *v)
 	LAW(record->epoch == facts.promised && record->version > 0 && ours(record));
 	/* Whoever has stored the one before takes this one for newer. */
 	LAW(newer(record, &facts.record) || memcmp(record, &facts.record, sizeof(*record)) == 0);
-	LAW((record->mode == RECORD_ALONE) == stays_alone());
+	LAW((record->mode == RECORD_ALONE) == binds_election());
 	LAW(record->mode != RECORD_MAJORITY || (facts.marked == TRI_YES && only_ours()) || law_acknowledgers() == 0);
 	LAW(record->mode == RECORD_UNMARKED || record->mode == RECORD_MAJORITY || record->mode == RECORD_ALONE);
 	LAW(voters_may_be(record->voters));
-	if (record->mode == RECORD_ALONE && config.durability == DURABILITY_ADAPTIVE)
+	if (stays_alone() && config.durability == DURABILITY_ADAPTIVE)
 		LAW(facts.server.source_on == TRI_NO && law_confirmed() && facts.record.mode == RECORD_ALONE);
 	else
 		LAW(waits_for_acknowledgers());
@@ -434,9 +443,9 @@ static const char *record_law(enum decision decision, const struct verdict *v)
 	if (decision == PROMOTE)
 		LAW(waits_for_acknowledgers());
 	/* As it will be when writes are opened. */
-	if (decision == PROMOTE && (record->mode != RECORD_ALONE || config.durability != DURABILITY_ADAPTIVE)) {
+	if (decision == PROMOTE && (record->mode != RECORD_ALONE || !stays_alone() || config.durability != DURABILITY_ADAPTIVE)) {
 		LAW(ours(record) && record->epoch == facts.promised && voters_may_be(record->voters));
-		LAW((record->mode == RECORD_ALONE) == (facts.marked != TRI_UNKNOWN && stays_alone()));
+		LAW((record->mode == RECORD_ALONE) == (facts.marked != TRI_UNKNOWN && binds_election()));
 		LAW(record->mode != RECORD_MAJORITY || (facts.marked == TRI_YES && only_ours()) || law_acknowledgers() == 0);
 		return write_law();
 	}
@@ -951,7 +960,7 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		LAW(server->writable == TRI_NO && facts.local_role == ROLE_REPLICA && server->lock && server_drained(server) == TRI_NO);
 		break;
 	case STEP_NEW_GENERATION:
-		LAW(facts.rewrite > REWRITE_NONE);
+		LAW(facts.rewrite > REWRITE_NONE || ((facts.mismatch || facts.gap) && facts.diverged_twice == TRI_YES));
 		break;
 	case STEP_KEEP_IDENTITY:
 		LAW(facts_primary(&facts) || facts.site.name);

@@ -62,6 +62,8 @@ char *gtid_set_missing(const struct gtid_set *a, const struct gtid_set *b);
 uint64_t gtid_set_missing_count(const struct gtid_set *a, const struct gtid_set *b);
 /* The same of all that it holds. */
 uint64_t gtid_set_count(const struct gtid_set *set);
+/* Returns the number of the last transaction in a domain of MariaDB; 0: there is none, or the set is not MariaDB's. */
+uint64_t gtid_set_sequence(const struct gtid_set *set, uint64_t domain);
 
 /* The one canonical text, without blanks or newlines: equal sets have equal text, and it parses to an equal set (when not longer than
  * GTID_TEXT_MAX, which only a union can be). The caller frees. NULL for NULL. */

@@ -1,4 +1,4 @@
-/* tail.h - what the last binary log of a crashed MySQL primary holds beyond what the new primary has: commits that nobody acknowledged. MySQL
+/* tail.h - what the last binary log of a crashed primary holds beyond what the new primary has: commits that nobody acknowledged. MySQL
  * would take them for its own in its recovery; cut off before, they are undone like any transaction that was under way. Pure. */
 #ifndef SYSTOLE_CORE_BINLOG_TAIL_H
 #define SYSTOLE_CORE_BINLOG_TAIL_H
@@ -12,6 +12,7 @@
 struct tail {
 	enum tail_state state;
 	uint64_t at;	    /* TAIL_CUT: where the first of them begins, in bytes; everything from there on is unacknowledged */
+	uint64_t preceding_at; /* TAIL_CUT: from here to `at`, acknowledged commits may be only prepared in the engine, too */
 	uint64_t count;	    /* of transactions, TAIL_CUT */
 	char *gtids;	    /* theirs, separated by commas; the caller frees */
 	const char *reason; /* TAIL_OTHER: why it cannot be cut */

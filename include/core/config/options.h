@@ -71,6 +71,7 @@ char *binlog_expiry(const struct dialect *dialect, const struct user_options *op
 enum launch_as {
 	LAUNCH_PLAIN = 0,
 	LAUNCH_BEHIND_PRIMARY, /* another primary exists: MariaDB may drop what it had not acknowledged */
+	LAUNCH_WITHOUT_GAP,    /* MySQL's data has no gap, which its own old transactions would fill out of order */
 };
 /* argv for the server, NULL at the end; the caller frees with argv_free. */
 char **server_argv(const struct config *config, const struct dialect *dialect, const struct user_options *options, enum launch_as as);

@@ -143,6 +143,9 @@ enum statement {
 	STATEMENT_DATA_EPOCH,	     /* one row: epoch, NULL without marks; refused when the table is not there yet */
 	STATEMENT_MARK,		     /* {epoch} {node} {reason} */
 	STATEMENT_MARK_SCHEMA,
+	STATEMENT_MARK_PROMOTION, /* {epoch} {node} {reason} {second}: two rows, with these reasons */
+	STATEMENT_MARKERS,	  /* id, epoch, reason, at: the newest rows, the newest first */
+	STATEMENT_SEE_WAITING,	  /* the next statement also reads rows whose commit waits for a replica */
 	STATEMENT_MARK_TABLE,
 	STATEMENT_MARKS,   /* epoch, node, reason, at in seconds since 1970: the newest first */
 	STATEMENT_BY_ROWS, /* for this session, before the next one */

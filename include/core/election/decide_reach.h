@@ -6,6 +6,7 @@
 
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
+#include "core/election/decide_proof.h"
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
 
@@ -16,5 +17,7 @@ struct verdict decide_bound(const struct config *config, const struct facts *fac
 /* No other node has data: whether this one, which is empty, may be the first of all. STEP_NONE: yes, or it has some. Where there was a
  * database before, its disks are not mounted, and nobody begins anew but an operator. */
 struct verdict decide_first(const struct facts *facts);
+/* Rule 18: returns what the reports to this candidate prove. */
+enum proof proof_reported(const struct config *config, const struct facts *facts);
 
 #endif

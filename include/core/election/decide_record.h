@@ -12,5 +12,8 @@ struct verdict decide_keep(const struct config *config, const struct facts *fact
 
 /* A node that has just lost its instance: waits, within bounds, while the primary lacks acknowledgers and its record may change. */
 struct verdict decide_linger(const struct config *config, const struct facts *facts);
+/* Rule 7: tells whether clients could read commits on this candidate that an election without it would not find. Until its marker is
+ * acknowledged, its record then says `alone`. */
+bool promotion_may_bind(const struct config *config, const struct facts *facts, const char *candidate, uint64_t data_epoch);
 
 #endif

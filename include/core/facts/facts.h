@@ -49,7 +49,7 @@ enum tail_state {
 	TAIL_UNKNOWN = 0,
 	TAIL_NONE,  /* the primary has everything */
 	TAIL_CUT,   /* it lacks what stands at the end, from tail_at on */
-	TAIL_OTHER, /* what it lacks does not stand at the end, or that cannot be seen */
+	TAIL_OTHER, /* what it lacks does not stand at the end, or that cannot be seen, or the server has to cut it off itself */
 };
 
 /* What has happened to a server's transactions since the monitor before this one. */
@@ -58,6 +58,15 @@ enum rewrite {
 	REWRITE_NONE,
 	REWRITE_BACK,  /* it has forgotten some: RESET MASTER */
 	REWRITE_AHEAD, /* it counts some that it has never logged: a dump has set gtid_purged */
+};
+
+/* Why a node may lack commits that it has acknowledged; the graver cause comes later. What cannot be told is DATA. A released agent
+ * publishes none, and counts as it always has. */
+enum amnesia {
+	AMNESIA_NONE = 0,
+	AMNESIA_POWER,	 /* it has booted without a clean stop: the end of its relay log may be gone, but not that of its binary log */
+	AMNESIA_DATA,	 /* its binary log was truncated, or it holds less than it did */
+	AMNESIA_RESTORE, /* `systole restore` has put its data there */
 };
 
 /* What this server answers. */
@@ -163,6 +172,8 @@ struct peer_facts {
 	enum tri worker;      /* its server is being brought back, or its data copied */
 	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
 	uint64_t generation;  /* see generation.h */
+	enum amnesia amnesia; /* see struct facts */
+	uint64_t amnesia_epoch;
 	enum tri no_address;  /* the virtual IP cannot run there */
 	enum tri loading;     /* see struct facts */
 	char *channels;
@@ -193,6 +204,7 @@ struct peer_facts {
 	char *obstacle;	  /* what a switchover would hold up, or lose; NULL: nothing, or not asked for */
 	char *ask_error;
 	enum tri denied; /* it has refused the account */
+	uint64_t unproved_epoch; /* by its markers, the last epoch that began without proof; 0: none */
 };
 
 /* This server's binary logs; seen now and then. */
@@ -262,6 +274,10 @@ struct facts {
 	enum tri loading;	  /* and the session that did it may still write, past the binary log */
 	enum tri commits_escaped; /* since the monitor before this one some have ended that no replica had acknowledged: by a KILL */
 	enum tri written_here;	  /* a replica has executed something since then that it has not received */
+	enum amnesia amnesia;	  /* until it has caught up */
+	uint64_t amnesia_epoch;	  /* the last epoch of which it may have forgotten commits */
+	char *mismatch;		  /* how its epoch markers differ from the primary's; NULL: no difference was seen */
+	char *gap;		  /* says which GTIDs replication has passed over; NULL: none were seen */
 	/* the host */
 	enum tri datadir_empty;
 	char *stranger;	       /* a server that this resource has not started works there: what ends it; NULL: none */
@@ -333,7 +349,8 @@ struct facts {
 	uint64_t delay_s;	  /* its node attribute: what the delay of its server is to be; for leaves */
 	char *source;		  /* its node attribute: it is to be a leaf of that node, or of SOURCE_PRIMARY; NULL: it votes */
 	enum tri witness;	  /* this node runs as one */
-	uint64_t rebooted_ms;	  /* since its first action after a boot, if it has not replicated or been the primary since; else 0 */
+	uint64_t rebooted_ms;	  /* decides nothing: traces of release 0.4.0 have it */
+	uint64_t unproved_ms;	  /* for so long an election has lacked only proof, see decide_proof.h */
 	enum preference preference;
 	enum tri preferred_elsewhere; /* another node is to be preferred */
 	enum tri peers_known;	      /* the others' attributes were read; UNKNOWN: nobody has tried */
@@ -362,6 +379,9 @@ enum gtid_flavour facts_flavour(const struct facts *facts);
 const char *tri_name(enum tri value);
 const char *role_name(enum role value);
 enum role role_parse(const char *name);
+const char *amnesia_name(enum amnesia value);
+/* Returns NONE for NULL, and DATA for a name that is not known. */
+enum amnesia amnesia_parse(const char *name);
 const char *flavour_id(enum gtid_flavour flavour);
 enum gtid_flavour flavour_of_id(const char *name);
 /* Reads a value of read_only: 0 or 1, and from MariaDB 12 on OFF, ON, NO_LOCK or NO_LOCK_NO_ADMIN. */

@@ -9,7 +9,8 @@
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
 
-/* 0 is the first one, and later ones are the time of their beginning. This is that of a replica whose own history was rewritten. */
+/* 0 is the first one, and later ones are the time of their beginning. This is that of a replica whose own history was rewritten,
+ * or is not the primary's. */
 #define GENERATION_SPOILT 1
 
 /* before: what the same process had executed earlier. */
@@ -20,6 +21,8 @@ uint64_t sequence_own(const struct gtid_set *set, const struct server_facts *ser
 const char *rewrite_cause(enum rewrite rewrite);
 /* This node's data is of another generation than the primary's or, while there is none, of an older one than another node's. */
 bool facts_outdated(const struct facts *facts);
+/* Says how the data of such a node differs. */
+const char *why_outdated(const struct facts *facts);
 /* Its position says nothing to this node. */
 bool peer_is_outdated(const struct facts *facts, const struct peer_facts *peer);
 

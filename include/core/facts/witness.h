@@ -13,9 +13,6 @@
 /* Stands before the witness's name among the voters of a record. Older agents pass it on, and take it for a node that is missing. */
 #define WITNESS_PREFIX "witness:"
 
-/* After a power cut a replica waits so long for the last primary, before the witness may stand in for that. */
-#define POWER_CUT_WAIT_MS 300000
-
 bool record_names_witness(const struct record *record, const char *node);
 /* Tells whether the voters are two database nodes and a witness. Beside more database nodes a witness has no vote. */
 bool witness_has_vote(const struct config *config, const struct facts *facts);

@@ -27,6 +27,7 @@ struct change {
 	char *by;    /* who decided it */
 	bool closed; /* the old primary was not fenced */
 	bool brief;  /* it has no cause, and another came after it */
+	bool unproved; /* its election had no proof: acknowledged writes may be lost */
 	uint64_t took_ms[PHASE_COUNT];
 };
 void change_clear(struct change *change);

@@ -13,8 +13,12 @@
 /* The paths in the list of binary logs, the newest first, at most so many; NULL at the end. The caller frees with argv_free. received: those of
  * the relay log of a server that runs. */
 char **binlogs_listed(struct context *ctx, size_t max, bool received, struct error *err);
+/* Returns the same for a list whose path is known. */
+char **binlogs_in_list(const struct context *ctx, const char *list, size_t max, struct error *err);
 /* Compares the end of the binary log of a server that does not run with the new primary's position. */
 void tail_observe(struct context *ctx, struct facts *facts);
+/* Saves all that MariaDB may cut off in its crash recovery. Nothing is left of an attempt that fails. */
+int tail_save(struct context *ctx, const struct facts *facts, struct error *err);
 /* Sets aside what stands there from `at` on, and cuts it off; destructive. Does nothing unless it finds exactly what was seen. */
 int tail_cut(struct context *ctx, const struct facts *facts, uint64_t at, struct error *err);
 

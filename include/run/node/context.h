@@ -50,7 +50,9 @@ struct context {
 	char *tls_loaded_file, *tls_until_file, *tls_said_file, *tls_trouble_file;
 	char *donor_notes_dir, *relay_prefix, *follower_prefix, *errand_prefix, *stopped_prefix, *lock_prefix;
 	char *rollback_prefix;
-	char *witness_file, *witnesses_file, *replicated_file;
+	char *witness_file, *witnesses_file;
+	char *amnesia_file, *checked_file, *clean_stop_file, *holding_file, *had_file, *target_file, *unproved_file, *syncer_marker,
+	    *relay_list_file, *lost_writes_file, *lost_said_file, *mismatch_file, *gap_file, *truncated_file;
 	char *hook_file, *hook_marker, *hook_lock, *hook_done_file, *hook_failure_file, *hook_unsure_file, *hook_confirmed_file,
 	    *hook_said_file;
 	char *peers_file, *tracker_marker, *tracker_file, *tracker_said_file, *warmer_marker, *warm_permit_file, *warmth_file, *warmth_said_file;
@@ -79,6 +81,8 @@ struct context {
 	struct binlog_facts binlogs; /* as seen, until they were changed */
 	bool detached, shutdown_sent, sysvars_set, round_begun, reads_round, opened_now, outsiders_cut, binlogs_seen, preference_asked,
 	    instances_asked, sources_asked;
+	bool unproved;	       /* it has written the marker of an election without proof */
+	bool tail_saved;       /* what MariaDB may cut off, for all attempts to launch it */
 	bool witness;	       /* this node is one */
 	bool witness_marked;   /* its node attribute says so */
 	bool sources_known;    /* which nodes are leaves */
@@ -151,6 +155,8 @@ enum sql_outcome context_connect_follower(struct context *ctx, const struct foll
 
 /* The server's process: by its marker, else by its working directory. pid 0: none, or one that is not ours, see `stranger`. */
 int context_find_server(struct context *ctx, struct error *err);
+/* Returns a text that names that process, and no later one. The caller frees. */
+char *context_process(const struct context *ctx);
 /* From `binary --version`: before there is a connection. */
 int context_find_dialect(struct context *ctx, struct error *err);
 

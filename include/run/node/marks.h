@@ -16,5 +16,8 @@ int marks_identity_write(struct context *ctx, const struct identity *identity, s
 int marks_create(struct context *ctx, const struct identity *identity, struct error *err);
 /* Gives a random number for an identity. */
 int marks_number_make(uint64_t *ret, struct error *err);
+/* Compares this server's epoch markers with those of the primary at `sql`. It fails when one of them does not answer. A table that is missing
+ * or locked shows no difference, because its commit may wait for this very node: later monitors compare again. */
+int marks_compare(struct context *ctx, struct sql *sql, struct peer_facts *primary, struct facts *facts, struct error *err);
 
 #endif

@@ -16,6 +16,8 @@ struct errant {
 	bool received;		     /* some of it may never have been applied: after a restart, or by a leaf with a delay */
 	const struct gtid_set *held; /* by the primary */
 	bool foreign;		     /* the data is not shown to be the cluster's: all of it is kept for good */
+	bool acknowledged;	     /* an election without proof has left them behind */
+	bool ambiguous;		     /* GTIDs do not tell them from the primary's: all the data is kept for good */
 	const char *cause;	     /* see cause.h; NULL: this rebuild does not count towards the limit */
 };
 /* When all of that are statements that change no data (OPTIMIZE, FLUSH, what a server writes by itself), the server forgets their numbers, and
@@ -31,7 +33,5 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 /* Destructive: what was loaded in part, into an empty server, is removed. */
 int half_give_up(struct context *ctx, struct error *err);
 int asides_drop(struct context *ctx, struct error *err);
-/* A sentence on transactions that were set aside although clients were told of them; NULL: there are none. The caller frees. */
-char *aside_lost(const struct context *ctx);
 
 #endif

@@ -49,22 +49,22 @@ static void since_print(struct job *job, const struct record *record)
 			(unsigned long long)record->epoch);
 }
 
-static void loss_print(const struct database *database, const struct record *record)
+static void loss_print(const struct database *database, const char *name)
 {
-	const struct node_view *lost = database_node(database, record->primary);
+	const struct node_view *lost = database_node(database, name);
 	job_say("Its unreplicated writes would be LOST, although clients saw them committed. The other nodes continue from:");
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
 		_cleanup_free_ char *position = node->published.position ? gtid_set_format(node->published.position) : NULL;
 		if (node != lost && node->online && !node_is_witness(node))
 			printf("  %s: %s\n", node->name, str_empty(position) ? "not known" : position);
 	}
-	if (lost && lost->online)
+	if (lost && lost->online && lost->published.data == TRI_NO)
 		job_say("%s is up, and its data directory is empty. If its disk is only not mounted, mount it, and nothing is lost.",
 			lost->name);
 	else
 		job_say("If the disk of %s can be recovered, start that node instead, and nothing is lost. If the node returns later, its "
 			"errant transactions are saved there.",
-			record->primary);
+			name);
 }
 
 /* Replaces the record in the cluster property by one that binds nobody. It replaces only the record that was shown, and only while the lost
@@ -78,7 +78,7 @@ static int record_replace(const struct job_step *step)
 		return job_fail(job, "the cluster has changed meanwhile: run the command again");
 	if (give_up_check(job))
 		return -1;
-	*record = record_given_up(record);
+	*record = database_given_up(job->database);
 	_cleanup_free_ char *before = record_format(&job->database->record), *after = record_format(record),
 			    *name = str_printf("systole-%s", job->database->name);
 	if (strpbrk(after, "'<&"))
@@ -115,10 +115,14 @@ int give_up_command(struct job *job)
 	if (job_begin(job, JOB_NAMES_HOLDER | JOB_ASKS) || give_up_check(job))
 		return -1;
 	struct record record = *database_record(job->database);
-	since_print(job, &record);
-	loss_print(job->database, &record);
-	job_leaves(job, "`systole` shows whether the nodes still wait for %s.", record.primary);
-	job_add(job, record_replace, &record, NULL, "Give up the unreplicated writes of %s", record.primary);
+	const char *name = job->request->node;
+	if (database_awaited(job->database))
+		job_say("The nodes that are up may have forgotten their last commits. Only %s may still have them.", name);
+	else
+		since_print(job, &record);
+	loss_print(job->database, name);
+	job_leaves(job, "`systole` shows whether the nodes still wait for %s.", name);
+	job_add(job, record_replace, &record, NULL, "Give up the unreplicated writes of %s", name);
 	job_leaves(job, "The writes are given up, and the other nodes elect a primary by themselves.");
 	job_add(job, election_wait, &record, NULL, "Wait until the other nodes have elected a primary");
 	return job_run(job) ? -1 : job_say("%s is the primary now.", database_primary(job->database)->name);

@@ -9,6 +9,7 @@
 #include "cli/job/local_node.h"
 #include "cli/query/gather.h"
 #include "cli/term/moment.h"
+#include "cli/term/prompt.h"
 #include "cli/view/judge.h"
 #include "core/report/history.h"
 #include "io/clock.h"
@@ -118,6 +119,7 @@ static struct libscols_table *json_table(void)
 		_cleanup_free_ char *name = str_printf("%s_ms", i ? phase_name(i - 1) : "pause");
 		scols_column_set_json_type(scols_table_new_column(table, name, 0, 0), SCOLS_JSON_NUMBER);
 	}
+	scols_column_set_json_type(scols_table_new_column(table, "writes_may_be_lost", 0, 0), SCOLS_JSON_BOOLEAN);
 	return table;
 }
 
@@ -138,6 +140,7 @@ static void json_add(struct libscols_table *table, const struct database *databa
 	cell(line, &column, number_text(change_pause(change)));
 	for (size_t i = 0; i < PHASE_COUNT; i++)
 		cell(line, &column, number_text(change->took_ms[i]));
+	cell(line, &column, str_dup(change->unproved ? "1" : "0"));
 }
 
 static size_t widest(const struct history *changes, size_t least)
@@ -179,6 +182,15 @@ static void changes_print(const struct database *database, const struct history 
 	scols_unref_table(table);
 }
 
+static void lost_writes_print(const struct node_view *node)
+{
+	if (!node->lost_writes)
+		return;
+	_cleanup_free_ char *text = str_printf("%s: %s", node->name, node->lost_writes);
+	puts("");
+	line_print(text);
+}
+
 int history_command(const struct request *request, struct overview *overview)
 {
 	struct libscols_table *json = request->json ? json_table() : NULL;
@@ -199,6 +211,8 @@ int history_command(const struct request *request, struct overview *overview)
 			printf("%s%s\n", i ? "\n" : "", database->name);
 		if (!json && changes.count)
 			changes_print(database, &changes);
+		for (size_t n = 0; !json && n < database->count; n++)
+			lost_writes_print(&database->nodes[n]);
 		history_clear(&changes);
 	}
 	if (json)

@@ -76,8 +76,6 @@ static uint64_t delay_s(const struct overview *overview, const struct database *
 /* Tells whether a metric has a sample. What is unknown, or does not apply, has none. */
 static bool metric_is_known(enum metric metric, const struct database *database, const struct node_view *node)
 {
-	if (metric == METRIC_REASON)
-		return node_reason(node) != REASON_NONE;
 	if (metric == METRIC_CERTIFICATE)
 		return node->certified_until;
 	if (metric == METRIC_ARCHIVE || metric == METRIC_BACKUP)
@@ -159,10 +157,9 @@ static void label_add(struct strbuf *out, const char *name, const char *value)
 }
 
 static void sample_add(struct strbuf *out, enum metric metric, const struct overview *overview, const struct database *database,
-		       const struct node_view *node)
+		       const struct node_view *node, enum reason reason)
 {
-	enum reason reason = metric == METRIC_REASON ? node_reason(node) : REASON_NONE;
-	if (!metric_is_known(metric, database, node))
+	if (metric == METRIC_REASON ? reason == REASON_NONE : !metric_is_known(metric, database, node))
 		return;
 	strbuf_addf(out, "%s{", metrics[metric].name);
 	label_add(out, "cluster", overview->cluster);
@@ -186,6 +183,16 @@ static void sample_add(struct strbuf *out, enum metric metric, const struct over
 	strbuf_addf(out, "} %llu\n", (unsigned long long)metric_value(metric, overview, database, node));
 }
 
+/* Adds a node's samples of a metric. No other reason hides lost writes. */
+static void node_samples_add(struct strbuf *out, enum metric metric, const struct overview *overview, const struct database *database,
+			     const struct node_view *node)
+{
+	enum reason reason = metric == METRIC_REASON ? node_reason(node) : REASON_NONE;
+	sample_add(out, metric, overview, database, node, reason);
+	if (metric == METRIC_REASON && node->lost_writes && reason != REASON_ACKNOWLEDGED_AND_LOST)
+		sample_add(out, metric, overview, database, node, REASON_ACKNOWLEDGED_AND_LOST);
+}
+
 char *metrics_text(const struct overview *overview, const char *name)
 {
 	struct strbuf out = {0};
@@ -199,9 +206,9 @@ char *metrics_text(const struct overview *overview, const char *name)
 			if (name && !str_equal(database->name, name) && !str_equal(database->clone, name))
 				continue;
 			if (!metrics[metric].of_node)
-				sample_add(&out, metric, overview, database, NULL);
+				sample_add(&out, metric, overview, database, NULL, REASON_NONE);
 			for (size_t n = 0; n < database->count && metrics[metric].of_node; n++)
-				sample_add(&out, metric, overview, database, &database->nodes[n]);
+				node_samples_add(&out, metric, overview, database, &database->nodes[n]);
 		}
 	}
 	return strbuf_take(&out);

@@ -64,6 +64,11 @@ static void reason_ids_store(struct node_view *node, const char *value)
 	node->unfit_id = str_empty(node->unfit) || !comma ? REASON_NONE : reason_of_id(comma + 1);
 }
 
+static void lost_writes_store(struct node_view *node, const char *value)
+{
+	str_set(&node->lost_writes, str_empty(value) ? NULL : value);
+}
+
 static void unready_store(struct node_view *node, const char *value)
 {
 	str_set(&node->unready, value);
@@ -197,6 +202,7 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:warmth", warmth_store, deadline_ms);
 		attributes_read(database, "systole-%:untracked", untracked_store, deadline_ms);
 		attributes_read(database, "systole-%:hook", hook_store, deadline_ms);
+		attributes_read(database, "systole-%:lost", lost_writes_store, deadline_ms);
 		attributes_read(database, "systole-%:unready", unready_store, deadline_ms);
 		attributes_read(database, "systole-%:receives", receives_store, deadline_ms);
 		attributes_read(database, "systole-%:failure", failure_store, deadline_ms);

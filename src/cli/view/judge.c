@@ -211,6 +211,8 @@ static char *why_not_electable(const struct database *database, const struct nod
 		return NULL;
 	if (tally.alone)
 		return str_printf("%s has unreplicated writes", database_primary(database)->name);
+	if (node->published.amnesia)
+		return str_dup("it may have forgotten commits in a power cut, a crash or a restore, and has not caught up yet");
 	if (!node_receives(database, node))
 		return str_dup("it is not known to replicate from the primary");
 	uint64_t there = tally.replicas + should_vote(database_primary(database));

@@ -106,6 +106,8 @@ static char *node_advice(const struct database *database, const struct node_view
 		return str_printf("crm_resource --cleanup --resource %s     # after you have fixed the cause", database->name);
 	if (reason == REASON_PRIMARY_RAN_ALONE && data_may_be_lost(database_node(database, record->primary)))
 		return str_printf("systole give-up %s     # only if its disk is lost; otherwise start that node", record->primary);
+	if (reason == REASON_PROOF_AWAITED && database_awaited(database))
+		return str_printf("systole give-up %s     # only if it will not come back in time", database_awaited(database));
 	if (reason == REASON_SWITCHOVER_REFUSED)
 		return str_printf("systole switchover --to %s     # when that is over", node->name);
 	if (reason == REASON_REPLICATION_DENIED || reason == REASON_REPLICATION_PASSWORD_CHANGED || reason == REASON_ADMINISTRATION_DENIED)
@@ -187,12 +189,23 @@ static void note_add(struct notes *notes, const struct database *database, const
 	notes->items[notes->count++] = (struct note){.nodes = str_dup(node->name), .unfit = unfit != NULL, .text = text, .advice = advice};
 }
 
+/* Adds a node's message about lost writes, where another message has taken its place. */
+static void lost_writes_add(struct notes *notes, const struct node_view *node)
+{
+	if (!node->lost_writes || node->trouble_id == REASON_ACKNOWLEDGED_AND_LOST)
+		return;
+	notes->items = mem_grow(notes->items, notes->count + 1, sizeof(*notes->items));
+	notes->items[notes->count++] = (struct note){.nodes = str_dup(node->name), .text = str_dup(node->lost_writes)};
+}
+
 struct notes notes_collect(const struct database *database, const struct node_view *only)
 {
 	struct notes notes = {0};
 	for (size_t i = 0; i < database->count; i++)
-		if (!only || only == &database->nodes[i])
+		if (!only || only == &database->nodes[i]) {
 			note_add(&notes, database, &database->nodes[i]);
+			lost_writes_add(&notes, &database->nodes[i]);
+		}
 	return notes;
 }
 

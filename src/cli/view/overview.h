@@ -52,6 +52,7 @@ struct node_view {
 	char *note;			  /* a message that is no trouble; NULL: none */
 	char *links;			  /* a message about its bad links to other nodes; NULL: none */
 	bool hears;			  /* it replicates from the primary while Corosync is unstable */
+	char *lost_writes;		  /* its message that acknowledged writes may be lost, whatever else is wrong; NULL: none */
 	char *unready;			  /* what its rehearsal of a failover found missing; NULL: nothing */
 	char *warmth;			  /* a word of core/cache/warmth.h; NULL: none */
 	char *untracked;		  /* why it could not reset the connections of an old primary; NULL: it could */

@@ -11,7 +11,9 @@
 #include "cli/view/safety.h"
 #include "cli/view/site.h"
 #include "core/config/config.h"
+#include "core/election/decide_proof.h"
 #include "core/facts/facts.h"
+#include "core/facts/members.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -57,6 +59,24 @@ static bool is_successor(const struct node_view *node, const char *name)
 	return !str_equal(node->name, name) && node->online && node->published.role == ROLE_REPLICA && node->published.data == TRI_YES;
 }
 
+static bool is_missing(const struct node_view *node)
+{
+	return !node || !node->online || !votes_here(&node->published);
+}
+
+const char *database_awaited(const struct database *database)
+{
+	const struct record *record = database_record(database);
+	const char *missing = is_missing(database_node(database, record->primary)) ? record->primary : NULL;
+	bool waits = false;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		waits = waits || (node->online && node->unfit_id == REASON_PROOF_AWAITED);
+		if (!missing && is_missing(node) && record_names(record, node->name))
+			missing = node->name;
+	}
+	return waits ? missing : NULL;
+}
+
 char *why_not_give_up(const struct overview *overview, const struct database *database, const char *name, enum tri clean)
 {
 	const struct record *record = database_record(database);
@@ -65,6 +85,10 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 		return str_dup(NO_QUORUM ". If those nodes are gone for good, see \"The majority is lost\" in the guide");
 	if (primary)
 		return str_printf("%s is the primary: there is nothing to give up", primary->name);
+	/* It need not be fenced: the election goes by the usual rules, as it does when the time is over. */
+	const char *awaited = database_awaited(database);
+	if (awaited)
+		return str_equal(awaited, name) ? NULL : str_printf("the node that the election waits for is %s", awaited);
 	if (record->mode != RECORD_ALONE)
 		return str_dup("no node is known to have unreplicated writes. To see why no node is promoted: systole why");
 	if (!str_equal(record->primary, name))
@@ -93,6 +117,18 @@ struct record record_given_up(const struct record *record)
 		next.epoch += EPOCHS_UNSEEN;
 		next.version = 1;
 	}
+	return next;
+}
+
+struct record database_given_up(const struct database *database)
+{
+	struct record next = *database_record(database);
+	bool waits = database_awaited(database) != NULL;
+	if (!waits)
+		next = record_given_up(&next);
+	for (size_t i = 0; i < database->count; i++)
+		waits = waits || (database->nodes[i].published.amnesia && database->nodes[i].published.data == TRI_YES);
+	next.version += waits ? VERSION_GIVEN_UP : 0;
 	return next;
 }
 

@@ -16,6 +16,10 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 /* Returns the epoch record that replaces `record` when its unreplicated writes are given up. It lets other nodes be promoted, and every
  * node takes it for newer. */
 struct record record_given_up(const struct record *record);
+/* Returns the record that `systole give-up` writes. It also ends a wait for proof, where one has begun or would follow. */
+struct record database_given_up(const struct database *database);
+/* Returns the missing node that an election without proof waits for, or NULL. */
+const char *database_awaited(const struct database *database);
 /* Returns the first online voting replica whose epoch record is older than `record`, or NULL. It skips a node that is recovering. */
 const struct node_view *node_lacking_record(const struct database *database, const struct record *record);
 /* Tells whether a node reports that it has diverged or is not provisioned, in any attribute, since they arrive one after another. */

@@ -153,7 +153,7 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	bool unsettled =
 	    facts->record.mode == RECORD_ALONE || facts->record.mode == RECORD_UNMARKED || witness_is_unrecorded(config, facts);
 	/* One that has diverged stays so until it is seen to be well: its word and its score would come and go. */
-	bool compared = facts->published == TRI_NO || facts->diverged_before == TRI_YES || facts->written_here == TRI_YES;
+	bool compared = facts->published == TRI_NO || facts->diverged_before == TRI_YES || facts->written_here == TRI_YES || facts->amnesia;
 	if ((compared || unsettled) && facts->peers_known != TRI_YES)
 		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE)
 						       : verdict_look(LOOK_PEERS);

@@ -9,6 +9,7 @@
 #include "core/action/decide_demote.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
+#include "core/election/decide_proof.h"
 #include "core/election/decide_reach.h"
 #include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
@@ -40,6 +41,8 @@ static struct verdict check_reports(const struct config *config, const struct fa
 		return verdict_because(REASON_TOO_FEW_NODES, OCF_ERR_GENERIC,
 				       "only %llu of the %llu nodes that an election needs have reported in epoch %llu",
 				       (unsigned long long)count, (unsigned long long)needed, (unsigned long long)facts->promised);
+	if (reach.step == STEP_NONE && proof_reported(config, facts) == PROOF_AWAITED)
+		return proof_refusal(config, facts);
 	return reach;
 }
 
@@ -281,20 +284,23 @@ static struct verdict open(const struct config *config, const struct facts *fact
 		v.number = facts->promised;
 		return v;
 	}
+	bool alone = (newest->mode == RECORD_ALONE && !facts_bound(config, facts)) || begins_alone(config, facts);
 	if (facts_lone(config) && config->durability != DURABILITY_ASYNC) {
 		record.mode = RECORD_ALONE;
 	} else if (facts_marked(facts) == TRI_YES || k == 0) {
 		record.mode = RECORD_MAJORITY;
 		record.voters = facts_voters_marked(config, facts);
 		facts_name_voters(config, facts, &record);
-	} else if ((newest->mode == RECORD_ALONE && !facts_bound(config, facts)) || begins_alone(config, facts)) {
+	} else if (alone || promotion_may_bind(config, facts, config->instance.node, facts->server.data_epoch)) {
 		record.mode = RECORD_ALONE;
 	}
 	/* Others may have stored what an earlier attempt of this promotion recorded: only a later version replaces it. */
 	if (facts->record.epoch == record.epoch)
 		record.version = facts->record.version + (facts->record.mode != record.mode || facts->record.voters != record.voters ||
 								  strcmp(facts->record.named, record.named) != 0);
-	if (record.mode == RECORD_ALONE && config->durability == DURABILITY_ADAPTIVE && !facts_lone(config)) {
+	/* Where commits go on waiting, replicas store the record in their next notification, before the virtual IP starts. */
+	bool adaptive = config->durability == DURABILITY_ADAPTIVE;
+	if (record.mode == RECORD_ALONE && (adaptive ? alone : witness_has_promised(config, facts)) && !facts_lone(config)) {
 		if (record_newer(&record, &facts->record))
 			return verdict_record(&record, "will run without replicas: the semi-sync replicas are not connected");
 		if (record.voters == 2 && !facts_clean_known(facts) && !facts_confirmed(config, facts) && facts->deadline_near != TRI_YES)
@@ -308,7 +314,7 @@ static struct verdict open(const struct config *config, const struct facts *fact
 						     "the semi-sync replicas are not connected, and too few nodes have agreed that this "
 						     "node may run without replicas")
 				   : verdict_step(STEP_WAIT, "waits until a majority of the nodes agrees that it may run without replicas");
-		if (facts->server.source_on != TRI_NO || facts->released != TRI_YES)
+		if (adaptive && (facts->server.source_on != TRI_NO || facts->released != TRI_YES))
 			return verdict_step(STEP_RELEASE_COMMITS, "will run without replicas");
 	}
 	v = tell_before(config, facts, &record);

@@ -21,7 +21,8 @@ static bool others_can_elect(const struct config *config, const struct facts *fa
 	const struct record *newest = facts_record(facts);
 	uint64_t count = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
-		count += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_YES && facts->peers[i].diverged != TRI_YES;
+		count += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_YES && facts->peers[i].diverged != TRI_YES &&
+			 !facts->peers[i].amnesia;
 	count += count > 0 && witness_ready(config, facts);
 	return newest->mode != RECORD_ALONE && count >= facts_reports_needed(config, facts);
 }
@@ -60,16 +61,19 @@ static struct verdict launch(const struct config *config, const struct facts *fa
 	/* MariaDB: behind it stands what cannot be undone, a DDL statement or a table that knows no transactions. */
 	if (facts->undo_refused == TRI_YES)
 		return verdict_step(STEP_LAUNCH, "keeps unacknowledged transactions, because the server cannot roll them back");
-	if (config->durability != DURABILITY_ASYNC) {
-		if (facts->tail == TAIL_UNKNOWN && facts->patience_over != TRI_YES)
-			return verdict_look(LOOK_PRIMARY | LOOK_TAIL);
-		if (facts->tail == TAIL_CUT) {
-			struct verdict v = verdict_step(STEP_CUT_TAIL, "%llu unacknowledged commits, which %s lacks, are rolled back",
-							(unsigned long long)facts->tail_count, primary->name);
-			v.number = facts->tail_at;
-			return v;
-		}
+	if (config->durability == DURABILITY_ASYNC || primary->unproved_epoch > facts->primary_epoch)
+		return verdict_step(STEP_LAUNCH, "keeps what %s lacks, because it may have been acknowledged", primary->name);
+	if (facts->tail == TAIL_UNKNOWN && (facts->patience_over != TRI_YES || primary->asked == TRI_UNKNOWN))
+		return verdict_look(LOOK_PRIMARY | LOOK_TAIL);
+	if (facts->tail == TAIL_CUT) {
+		struct verdict v = verdict_step(STEP_CUT_TAIL, "%llu unacknowledged commits, which %s lacks, are rolled back",
+						(unsigned long long)facts->tail_count, primary->name);
+		v.number = facts->tail_at;
+		return v;
 	}
+	/* MariaDB would cut off its last acknowledged commits, too. */
+	if (facts->tail != TAIL_OTHER)
+		return verdict_step(STEP_LAUNCH, "%s is the primary", primary->name);
 	return verdict_step(STEP_LAUNCH_BEHIND, "%s is the primary", primary->name);
 }
 

@@ -158,6 +158,11 @@ static uint64_t domain_last(const struct gtid_set *set, uint32_t number)
 	return 0;
 }
 
+uint64_t gtid_set_sequence(const struct gtid_set *set, uint64_t domain)
+{
+	return set && set->algebra == &gtid_mariadb_algebra ? domain_last(set, (uint32_t)domain) : 0;
+}
+
 static bool mariadb_reaches(const struct gtid_set *position, const struct gtid_set *other)
 {
 	struct domain domain = {0};

@@ -10,11 +10,14 @@
 
 /* More were never waiting at once: each has a client. */
 #define TAIL_MAX 10000
+/* Each group of commits syncs those of the groups before it, and no group is larger. */
+#define PRECEDING_MAX 1000
 
 struct search {
 	const struct gtid_set *held;
 	struct strbuf gtids;
 	uint64_t at, count;
+	uint64_t shared, shared_at[PRECEDING_MAX]; /* how many the primary has, and in a ring where the last of them begin */
 	const char *reason; /* NULL: none yet */
 };
 
@@ -23,10 +26,11 @@ static void transaction_found(const struct binlog *binlog, void *data)
 	struct search *search = data;
 	char text[BINLOG_GTID_TEXT];
 	binlog_gtid_format(&binlog->gtid, text);
-	_cleanup_gtid_ struct gtid_set *one = gtid_set_parse(GTID_FLAVOUR_MYSQL, text);
+	_cleanup_gtid_ struct gtid_set *one = gtid_set_parse(gtid_set_flavour(search->held), text);
 	if (!one || gtid_set_empty(one)) {
 		search->reason = "one of its transactions has no readable GTID";
 	} else if (gtid_set_contains(search->held, one)) {
+		search->shared_at[search->shared++ % PRECEDING_MAX] = binlog->begins_at;
 		if (search->count > 0)
 			search->reason = "a transaction that the primary has comes after one that the primary lacks";
 	} else if (!binlog->undone) {
@@ -60,6 +64,8 @@ void tail_find(const uint8_t *bytes, size_t size, const struct gtid_set *held, s
 	enum binlog_end end = binlog_read(&binlog, bytes, size, transaction_found, &search);
 	_cleanup_gtid_ struct gtid_set *previous = binlog_previous(&binlog);
 	*ret = (struct tail){.state = judge(end, previous, &search), .at = search.at, .count = search.count, .reason = search.reason};
+	uint64_t oldest = search.shared > PRECEDING_MAX ? search.shared % PRECEDING_MAX : 0;
+	ret->preceding_at = search.shared ? search.shared_at[oldest] : search.at;
 	ret->gtids = strbuf_take(&search.gtids);
 	if (ret->state != TAIL_CUT) {
 		free(ret->gtids);

@@ -588,6 +588,9 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	const char *ignore = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "dirs" : dialect->from.major == 5 ? "dir" : NULL;
 	for (size_t i = 0; ignore && i < ARRAY_LENGTH(own); i++)
 		argv_add(&argv, str_printf("--ignore-db-%s=%s", ignore, own[i]));
+	/* Otherwise a node with older data passes over what it once wrote itself. MySQL 5.7 refuses this option beside log_slave_updates. */
+	if (as == LAUNCH_WITHOUT_GAP && dialect->says_source)
+		argv_add(&argv, str_dup("--replicate-same-server-id=ON"));
 	/* Before 10.6.19, 10.11.9, 11.1.6, 11.2.5 and 11.4.3 ON lets a crashed server drop its tail, too. It is set once the server is up. */
 	if (dialect->from.flavour == GTID_FLAVOUR_MARIADB)
 		argv_add(&argv, str_dup(as == LAUNCH_BEHIND_PRIMARY ? "--init-rpl-role=SLAVE" : "--rpl_semi_sync_slave_enabled=OFF"));

@@ -106,6 +106,10 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 /* The table of marks, the same everywhere. Its schema is named after us and holds nothing of anybody else's. */
 #define MARK_STATEMENTS                                                                                                          \
 	[STATEMENT_DATA_EPOCH] = "SELECT MAX(epoch) AS epoch FROM systole.mark", [STATEMENT_MARK] = MARK_INSERT MARK_VALUES,     \
+	[STATEMENT_MARK_PROMOTION] = MARK_INSERT MARK_VALUES ", ({epoch:raw}, {node}, {second})",                                \
+	[STATEMENT_MARKERS] = "SELECT id AS id, epoch AS epoch, reason AS reason, UNIX_TIMESTAMP(at) AS at FROM systole.mark "   \
+			      "ORDER BY id DESC LIMIT 1000",                                                                     \
+	[STATEMENT_SEE_WAITING] = "SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED",                                            \
 	[STATEMENT_MARK_SCHEMA] = "CREATE DATABASE IF NOT EXISTS systole",                                                       \
 	[STATEMENT_MARK_TABLE] = "CREATE TABLE IF NOT EXISTS systole.mark (id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT, epoch "   \
 				 "BIGINT UNSIGNED NOT NULL, node VARCHAR(255) NOT NULL, reason VARCHAR(255) NOT NULL, at "       \

@@ -63,7 +63,8 @@ static struct verdict lacks(const struct gtid_set *held, const struct peer_facts
 static bool was_last_primary(const struct config *config, const struct facts *facts)
 {
 	const struct record *newest = facts_record(facts);
-	return newest->epoch && str_equal(newest->primary, config->instance.node) && facts->server.data_epoch == newest->epoch;
+	return newest->epoch && str_equal(newest->primary, config->instance.node) && facts->server.data_epoch == newest->epoch &&
+	       facts->amnesia < AMNESIA_DATA;
 }
 
 /* Sets of which neither contains the other: the one with the lower data epoch has a tail that nobody acknowledged, and in one epoch somebody has
@@ -120,6 +121,15 @@ static bool never_reached(const struct facts *facts, const struct peer_facts *pe
 	       server->data_epoch_known == TRI_YES && peer->data_epoch_known == TRI_YES && server->data_epoch == peer->data_epoch;
 }
 
+enum proof proof_reported(const struct config *config, const struct facts *facts)
+{
+	struct vouchers vouchers = vouchers_begin(config, facts);
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (reported(config, facts, &facts->peers[i]))
+			vouchers_add(&vouchers, facts, &facts->peers[i]);
+	return proof_of(config, facts, &vouchers);
+}
+
 struct verdict decide_reach(const struct config *config, const struct facts *facts, const struct gtid_set *held, uint64_t *ret_reports)
 {
 	bool empty = gtid_set_empty(held);
@@ -128,6 +138,7 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 	bool last_primary = was_last_primary(config, facts);
 	const struct peer_facts *left_out = NULL, *late = NULL;
 	uint64_t all = 1, with_data = 1;
+	struct vouchers reached = vouchers_begin(config, facts);
 	struct verdict verdict = empty ? (struct verdict){0} : decide_bound(config, facts);
 	if (verdict.step == STEP_NONE && facts_outdated(facts))
 		verdict = verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC, "%s", OUTDATED);
@@ -149,11 +160,13 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 		if (peer_is_outdated(facts, peer)) {
 			all++;
 			with_data += peer->generation != GENERATION_SPOILT;
+			vouchers_add(&reached, facts, peer);
 			continue;
 		}
 		bool may_lack = relation == GTID_BEHIND || (relation == GTID_DIVERGED && !last_primary);
 		if (may_leave_out && may_lack && never_reached(facts, peer, held, relation)) {
 			left_out = peer;
+			reached.present++;
 			continue;
 		}
 		/* A server whose disk is full reports what it hands over to nobody. */
@@ -163,6 +176,7 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 		}
 		all++;
 		with_data += !gtid_set_empty(peer->held);
+		vouchers_add(&reached, facts, peer);
 		switch (relation) {
 		case GTID_EQUAL:
 		case GTID_AHEAD:
@@ -180,7 +194,9 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 	with_data += witness_has_promised(config, facts);
 	/* One whose disk was replaced no longer has what it acknowledged. It counts only where nobody is missing: then there is nothing else. */
 	*ret_reports = empty || all >= facts_electors(config, facts) ? all : with_data;
-	if (verdict.step != STEP_NONE || *ret_reports >= facts_reports_needed(config, facts))
+	/* No report is passed over that the proof rests on. */
+	bool dispensable = proof_of(config, facts, &reached) == PROOF_GIVEN || (!late && proof_reported(config, facts) != PROOF_GIVEN);
+	if (verdict.step != STEP_NONE || (*ret_reports >= facts_reports_needed(config, facts) && dispensable))
 		return verdict;
 	if (late)
 		return fetch(facts, late);

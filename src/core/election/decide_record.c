@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/str.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/identity.h"
@@ -57,6 +58,16 @@ struct verdict decide_keep(const struct config *config, const struct facts *fact
 		return v.number ? v : (struct verdict){0};
 	}
 	return facts_members(config, facts) == 2 && !facts_leaf(facts) ? keep_in_step(facts) : (struct verdict){0};
+}
+
+bool promotion_may_bind(const struct config *config, const struct facts *facts, const char *candidate, uint64_t data_epoch)
+{
+	const struct record *newest = facts_record(facts);
+	/* The last primary has all that its replica holds, and no marker of an election in between can win over both. */
+	bool was_replica = data_epoch == newest->epoch && !str_equal(newest->primary, candidate);
+	bool unrivalled = facts_database_voters(config, facts) == 2 || facts->promised == data_epoch + 1;
+	/* A marker of this epoch is visible once it is acknowledged. */
+	return data_epoch > 0 && data_epoch < facts->promised && !(was_replica && unrivalled && facts_acknowledgers(config, facts) == 1);
 }
 
 struct verdict decide_linger(const struct config *config, const struct facts *facts)

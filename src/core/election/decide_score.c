@@ -7,6 +7,7 @@
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
+#include "core/election/decide_proof.h"
 #include "core/election/decide_reach.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
@@ -78,7 +79,8 @@ static uint64_t reporters_needed(const struct config *config, const struct facts
 bool round_in_vain(const struct config *config, const struct facts *facts)
 {
 	return str_equal(config->instance.notify_promote, config->instance.node) && facts->local_role == ROLE_REPLICA &&
-	       facts->peers_known == TRI_YES && facts->server.executed && reporters(config, facts) < reporters_needed(config, facts);
+	       facts->peers_known == TRI_YES && facts->server.executed &&
+	       (reporters(config, facts) < reporters_needed(config, facts) || proof_expected(config, facts) == PROOF_AWAITED);
 }
 
 /* Nobody is the primary: is there a point in promoting this one? */
@@ -102,6 +104,8 @@ static enum score score_election(const struct config *config, const struct facts
 			 empty && !facts_record(facts)->epoch ? ": the first start needs every node (or clone-max)" : "");
 		return SCORE_NONE;
 	}
+	if (proof_expected(config, facts) == PROOF_AWAITED)
+		return none(reason, REASON_PROOF_AWAITED, proof_refusal(config, facts).reason);
 	if (empty && with_data)
 		return none(reason, REASON_LACKS_TRANSACTIONS,
 			    facts->server.user_data == TRI_YES
@@ -112,7 +116,8 @@ static enum score score_election(const struct config *config, const struct facts
 		return none(reason, first.id, first.reason);
 	/* In the very first start there may be no account yet to fetch it with: the other is to be chosen. Later, a candidate fetches what it
 	 * lacks, and a change of scores in the middle of an election costs more than that. */
-	bool behind = (!facts_record(facts)->epoch && behind_a_report(facts)) || may_have_a_tail(config, facts);
+	bool behind = (!facts_record(facts)->epoch && behind_a_report(facts)) || may_have_a_tail(config, facts) ||
+		      (!empty && facts->amnesia >= AMNESIA_DATA);
 	if (!behind && empty && facts->server.user_data != TRI_YES)
 		return SCORE_EMPTY;
 	/* Pacemaker starts it again, and would choose it again: another has its turn, whichever has failed least. */
@@ -157,7 +162,7 @@ static enum score score_server(const struct config *config, const struct facts *
 		return SCORE_NONE;
 	}
 	if (facts_outdated(facts))
-		return none(reason, REASON_LACKS_TRANSACTIONS, OUTDATED);
+		return none(reason, REASON_LACKS_TRANSACTIONS, why_outdated(facts));
 	if (facts_lone(config)) {
 		struct verdict first = decide_first(facts);
 		return first.step == STEP_NONE ? SCORE_GOOD : none(reason, first.id, first.reason);

@@ -12,6 +12,7 @@
 
 static const char *const tri_names[] = {"unknown", "no", "yes", NULL};
 static const char *const preference_names[] = {"unknown", "never", "avoid", "neutral", "prefer", NULL};
+static const char *const amnesia_names[] = {"none", "power", "data", "restore", NULL};
 static const char *const rewrite_names[] = {"unknown", "none", "back", "ahead", NULL};
 static const char *const role_names[] = {"unknown", "replica", "primary", "recovering", "leaf", "witness", NULL};
 static const char *const state_names[] = {"unknown", "dead", "starting", "up", "busy", "frozen", "killed", NULL};
@@ -37,6 +38,19 @@ static int name_find(const char *const *names, const char *name)
 		if (strcmp(names[i], name) == 0)
 			return i;
 	return -1;
+}
+
+const char *amnesia_name(enum amnesia value)
+{
+	return amnesia_names[value];
+}
+
+enum amnesia amnesia_parse(const char *name)
+{
+	for (int i = 0; amnesia_names[i]; i++)
+		if (str_equal(name, amnesia_names[i]))
+			return (enum amnesia)i;
+	return name ? AMNESIA_DATA : AMNESIA_NONE;
 }
 
 enum role role_parse(const char *name)
@@ -255,6 +269,11 @@ static const struct fact_row own_rows[] = {
     {"delay_s", FACT_NUMBER, OWN(delay_s), NULL},
     {"source", FACT_TEXT, OWN(source), NULL},
     {"witness", FACT_NAMES, OWN(witness), tri_names},
+    {"amnesia", FACT_NAMES, OWN(amnesia), amnesia_names},
+    {"amnesia_epoch", FACT_NUMBER, OWN(amnesia_epoch), NULL},
+    {"mismatch", FACT_TEXT, OWN(mismatch), NULL},
+    {"gap", FACT_TEXT, OWN(gap), NULL},
+    {"unproved_ms", FACT_NUMBER, OWN(unproved_ms), NULL},
     {"rebooted_ms", FACT_NUMBER, OWN(rebooted_ms), NULL},
     {"preference", FACT_NAMES, OWN(preference), preference_names},
     {"preferred_elsewhere", FACT_NAMES, OWN(preferred_elsewhere), tri_names},
@@ -306,6 +325,9 @@ static const struct fact_row peer_rows[] = {
     {"clients", FACT_NUMBER, PEER(clients), NULL},
     {"obstacle", FACT_TEXT, PEER(obstacle), NULL},
     {"generation", FACT_NUMBER, PEER(generation), NULL},
+    {"amnesia", FACT_NAMES, PEER(amnesia), amnesia_names},
+    {"amnesia_epoch", FACT_NUMBER, PEER(amnesia_epoch), NULL},
+    {"unproved_epoch", FACT_NUMBER, PEER(unproved_epoch), NULL},
     {"loading", FACT_NAMES, PEER(loading), tri_names},
     {"channels", FACT_TEXT, PEER(channels), NULL},
     {"denied", FACT_NAMES, PEER(denied), tri_names},

@@ -69,6 +69,13 @@ bool facts_outdated(const struct facts *facts)
 	return false;
 }
 
+const char *why_outdated(const struct facts *facts)
+{
+	if (facts->mismatch)
+		return facts->mismatch;
+	return facts->gap ? facts->gap : OUTDATED;
+}
+
 bool peer_is_outdated(const struct facts *facts, const struct peer_facts *peer)
 {
 	return peer->data == TRI_YES && peer->generation != facts->generation;

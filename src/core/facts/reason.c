@@ -186,9 +186,9 @@ static const struct {
 	"\"commits do not wait for the new replica, because the primary was promoted as a single node. Do a switchover\"",
 	"New commits may exist only on this node until you run `systole switchover`."},
     [REASON_ACKNOWLEDGED_AND_LOST] = {"acknowledged-and-lost", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_SERVERS,
-	"\"acknowledged and lost: ...\"",
-	"A KILL released commits that no replica had, and another node was promoted. Read those commits with `mariadb-binlog` "
-	"in the directory that is named, repeat what is needed, and remove the file `lost` there."},
+	"\"acknowledged and lost: ...\", \"acknowledged writes may be lost: ...\"",
+	"The cluster went on without a node that may have had the last writes, or a KILL released commits that no replica had. The message "
+	"stays until you remove the file that it names: [Acknowledged writes are lost](../runbooks/lost-writes.md)."},
     [REASON_HISTORY_REWRITTEN] = {"history-rewritten", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the only copy: its binary logs were reset ..., a dump has bypassed the binary log ...\"",
 	"The replicas are rebuilt one after the other; with `provision=manual`, by `systole rebuild NODE`. Do not stop the "
@@ -256,6 +256,10 @@ static const struct {
 	"\"not to be promoted: NODE has unreplicated writes of epoch N: only it may be promoted\"",
 	"NODE was running without replicas. Start NODE again. If its disk is lost for good: "
 	"[The primary is destroyed](../runbooks/primary-destroyed.md)."},
+    [REASON_PROOF_AWAITED] = {"waits-for-last-writes", SEVERITY_NOTE, CONDITION_NONE, TOPIC_ELECTIONS,
+	"\"only NODE may have the last acknowledged writes: start it. In N s the cluster goes on without them\"",
+	"A node that is up may have forgotten commits, in a power cut, a crash recovery or a restore. Start NODE, and nothing is lost. "
+	"`systole give-up NODE` ends the wait: [After a power cut](../runbooks/no-primary.md#after-a-power-cut)."},
     [REASON_NOT_PROMOTABLE] = {"not-promotable", SEVERITY_NOTE, CONDITION_NONE, TOPIC_ELECTIONS,
 	"\"not to be promoted: ...\"",
 	"There is no primary, and the message says why this node cannot be promoted. `systole why` shows all nodes."},

@@ -29,13 +29,6 @@ const struct peer_facts *witness_ready(const struct config *config, const struct
 	return witness && witness->role == ROLE_WITNESS && witness->promised > 0 ? witness : NULL;
 }
 
-/* Tells whether this node may have lost the end of its relay log with its power, and the last primary may still be booting. */
-static bool awaits_last_primary(const struct config *config, const struct facts *facts)
-{
-	return facts->rebooted_ms > 0 && facts->rebooted_ms < POWER_CUT_WAIT_MS && !config->power_safe &&
-	       config->durability != DURABILITY_ASYNC && !str_equal(facts_record(facts)->primary, config->instance.node);
-}
-
 /* A record that names more than three is of a change of the voters. A third database node may have acknowledged commits then. */
 static bool is_of_another_pair(const struct config *config, const struct facts *facts)
 {
@@ -46,7 +39,7 @@ static bool is_of_another_pair(const struct config *config, const struct facts *
 const struct peer_facts *witness_stands_in(const struct config *config, const struct facts *facts)
 {
 	const struct peer_facts *witness = witness_ready(config, facts);
-	return witness && !awaits_last_primary(config, facts) && !is_of_another_pair(config, facts) ? witness : NULL;
+	return witness && !is_of_another_pair(config, facts) ? witness : NULL;
 }
 
 bool witness_has_promised(const struct config *config, const struct facts *facts)
@@ -87,10 +80,7 @@ char *why_witness_does_not_stand_in(const struct config *config, const struct fa
 		return str_dup("the witness is not running. Start the witness or the other database node");
 	if (!running->promised)
 		return str_printf("the witness %.64s is new, or has lost its state. Start the other database node", running->name);
-	if (!recorded || is_of_another_pair(config, facts))
-		return str_printf("the witness %.64s does not vote for this pair yet. Start the other database node", running->name);
-	return str_printf("this node has rebooted, and may lack the last commits of %.64s. Start that node, or wait up to %d min",
-			  facts_record(facts)->primary, POWER_CUT_WAIT_MS / 60000);
+	return str_printf("the witness %.64s does not vote for this pair yet. Start the other database node", running->name);
 }
 
 bool witness_is_unrecorded(const struct config *config, const struct facts *facts)

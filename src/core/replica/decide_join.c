@@ -462,6 +462,18 @@ struct verdict decide_duplicate(const struct config *config, const struct facts 
 	return (struct verdict){0};
 }
 
+/* Rule 19: takes a node out whose history is not the primary's, although its position fits. STEP_NONE: no difference is seen. */
+static struct verdict decide_history(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
+{
+	if (!facts->mismatch && !facts->gap)
+		return (struct verdict){0};
+	if (facts->diverged_twice != TRI_YES)
+		return verdict_with(CONDITION_DIFFERS, verdict_step(STEP_WAIT, "%s; checking again", why_outdated(facts)));
+	if (primary == &facts->site || facts_outdated(facts))
+		return give_up(config, facts, primary, why_outdated(facts));
+	return verdict_step(STEP_NEW_GENERATION, "%s", why_outdated(facts));
+}
+
 struct verdict decide_own(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			  const struct gtid_set *held)
 {
@@ -469,11 +481,9 @@ struct verdict decide_own(const struct config *config, const struct facts *facts
 	_cleanup_free_ char *executed = gtid_set_missing(facts->server.executed, primary->position),
 			    *received = gtid_set_missing(held, primary->position);
 	const char *missing = executed && !*executed ? received : executed;
-	if (missing && !*missing)
-		return (struct verdict){0};
 	/* A commit that waits, for an acknowledgement or a disk, is not yet in the primary's executed set, but this replica may have it. */
-	if (missing && missing_is_under_way(missing, primary))
-		return (struct verdict){0};
+	if (missing && (!*missing || missing_is_under_way(missing, primary)))
+		return decide_history(config, facts, primary);
 	return decide_diverged(config, facts, primary, missing ? missing : "an unknown position");
 }
 
@@ -510,8 +520,8 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 				       "its own position is not known, so it cannot be compared with the primary %s", primary->name);
 	if (primary != &facts->site && facts_outdated(facts))
 		return server->has_source == TRI_YES && server->receiver != THREAD_STOPPED
-			   ? verdict_step(STEP_STOP_RECEIVER, "%s", OUTDATED)
-			   : give_up(config, facts, primary, OUTDATED);
+			   ? verdict_step(STEP_STOP_RECEIVER, "%s", why_outdated(facts))
+			   : give_up(config, facts, primary, why_outdated(facts));
 	if (gtid_set_empty(held))
 		return decide_empty(config, facts, primary);
 	/* It has not come to the new primary itself, and may hold what that one lacks. */

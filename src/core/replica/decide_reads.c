@@ -46,7 +46,7 @@ static enum tri replica_reads(const struct config *config, const struct facts *f
 		return facts->reads_before;
 	if (server->applier == THREAD_STOPPED || server->applier_error || server->filter || gtid_set_empty(server->executed))
 		return TRI_NO;
-	if (facts->diverged_twice == TRI_YES || facts_outdated(facts) || !ownership_admits(facts))
+	if (facts->diverged_twice == TRI_YES || facts_outdated(facts) || !ownership_admits(facts) || facts->amnesia >= AMNESIA_DATA)
 		return TRI_NO;
 	if (config->max_lag_ms == 0)
 		return TRI_YES;

@@ -5,8 +5,8 @@
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "core/replica/markers.h"
 
-#define PROMOTION "promotion" /* the mark's own reason */
 #define TOOK "took "
 
 static const char *const phase_names[] = {
@@ -166,6 +166,8 @@ char *change_story(const struct change *change, size_t width)
 					 : "not recorded yet");
 	if (change->by)
 		strbuf_addf(&out, " (decided by %s)", str_equal(change->by, "administrator") ? "an administrator" : change->by);
+	if (change->unproved)
+		strbuf_add(&out, "; acknowledged writes may be lost");
 	for (size_t i = 0; i < PHASE_COUNT; i++) {
 		if (change->took_ms[i] == PHASE_UNKNOWN)
 			continue;
@@ -261,7 +263,9 @@ void history_add(struct history *history, uint64_t epoch, const char *node, cons
 	bool known = last && last->epoch == epoch;
 	if (known && str_equal(last->to, node) && str_starts(reason, TOOK)) {
 		change_parse(last, reason + strlen(TOOK));
-	} else if (!known && str_equal(reason, PROMOTION)) {
+	} else if (known && marker_is_unproved(reason)) {
+		last->unproved = true;
+	} else if (!known && str_equal(reason, MARKER_PROMOTION)) {
 		history->items = mem_grow(history->items, history->count + 1, sizeof(*history->items));
 		last = history->count ? &history->items[history->count - 1] : NULL;
 		struct change change = {.epoch = epoch, .at = at, .from = last ? str_dup(last->to) : NULL, .to = str_dup(node)};
@@ -288,6 +292,7 @@ void history_end(struct history *history)
 		change->brief = !change->cause;
 		if (!has_failed(change, change + 1))
 			continue;
+		change[1].unproved |= change->unproved;
 		change_clear(change);
 		memmove(change, change + 1, (history->count - i) * sizeof(*change));
 		history->count--;

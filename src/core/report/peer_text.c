@@ -71,6 +71,8 @@ static char *rare_fields(const struct facts *facts)
 		strbuf_addf(&out, " generation=%llu", (unsigned long long)facts->generation);
 	if (facts->released == TRI_YES && facts->record.mode == RECORD_ALONE && witness_count(facts))
 		strbuf_add(&out, " released=yes");
+	if (facts->amnesia)
+		strbuf_addf(&out, " amnesia=%s amnesia_epoch=%llu", amnesia_name(facts->amnesia), (unsigned long long)facts->amnesia_epoch);
 	if (facts->loading == TRI_YES)
 		strbuf_add(&out, " loading=yes");
 	if (facts->server.channels)
@@ -173,6 +175,8 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->ill = tri_of(str_equal(fields_get(fields, "ill"), "yes"));
 	peer->no_address = tri_of(str_equal(fields_get(fields, "no_address"), "yes"));
 	peer->generation = field_number(fields, "generation");
+	peer->amnesia = amnesia_parse(fields_get(fields, "amnesia"));
+	peer->amnesia_epoch = field_number(fields, "amnesia_epoch");
 	peer->loading = tri_of(str_equal(fields_get(fields, "loading"), "yes"));
 	str_set(&peer->channels, fields_get(fields, "channels"));
 	str_set(&peer->address, fields_get(fields, "address"));

@@ -63,7 +63,7 @@ bool replica_counts(const struct config *config, const struct facts *facts, cons
 	if (facts->record.epoch && facts_members(config, facts) > facts->record.voters)
 		return false;
 	return facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO && server->receiver == THREAD_RUNNING && applies &&
-	       verdict->condition == CONDITION_NONE && !facts_outdated(facts);
+	       verdict->condition == CONDITION_NONE && !facts_outdated(facts) && !facts->amnesia;
 }
 
 uint64_t counts_stamp(uint64_t promised, const struct record *record)

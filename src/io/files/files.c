@@ -276,6 +276,19 @@ int file_remove(const char *path, struct error *err)
 	return 0;
 }
 
+int file_sync(const char *path, struct error *err)
+{
+	_cleanup_close_ int place = open(path, O_PATH | O_CLOEXEC);
+	struct stat st;
+	if (place < 0 || fstat(place, &st) < 0)
+		return errno == ENOENT ? 0 : fail_errno(err, "open", path);
+	if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))
+		return error_set(err, OCF_ERR_PERM, "%s is not a plain file", path);
+	_cleanup_free_ char *judged = str_printf("/proc/self/fd/%d", place);
+	_cleanup_close_ int fd = open(judged, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	return fd < 0 || fsync(fd) < 0 ? fail_errno(err, "sync", path) : 0;
+}
+
 bool file_claim(const char *path, const char *claimed)
 {
 	return rename(path, claimed) == 0;

@@ -29,6 +29,7 @@
 #include "run/action/run.h"
 #include "run/action/witness.h"
 #include "run/archive/archiver.h"
+#include "run/binlog/syncer.h"
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
 #include "run/cluster/lost.h"
@@ -164,6 +165,7 @@ static struct verdict stop(struct context *ctx)
 		tracker_end(ctx);
 		warmer_end(ctx);
 		archiver_end(ctx);
+		syncer_finish(ctx);
 		store_remove(ctx->server_marker);
 		store_remove(ctx->binlog_list_file);
 		parameters_try_anew(ctx);

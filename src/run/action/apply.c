@@ -24,13 +24,13 @@
 #include "run/action/history.h"
 #include "run/action/worker.h"
 #include "run/binlog/binlogs.h"
+#include "run/binlog/syncer.h"
 #include "run/binlog/tail.h"
 #include "run/cluster/property.h"
 #include "run/cluster/publish.h"
 #include "run/contents/events.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
-#include "run/node/marks.h"
 #include "run/node/rebuilds.h"
 #include "run/node/store.h"
 #include "run/observe/drain.h"
@@ -40,21 +40,17 @@
 #include "run/provision/donate.h"
 #include "run/provision/files.h"
 #include "run/provision/provision.h"
+#include "run/replication/marker.h"
+#include "run/replication/recovery.h"
 #include "run/replication/replication.h"
 #include "run/replication/rewrite.h"
 #include "run/server/accounts.h"
 #include "run/server/datadir.h"
-#include "run/server/disk.h"
 #include "run/server/hang_report.h"
 #include "run/server/initialise.h"
 #include "run/server/server.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/hold.h"
-
-/* Replicas that are connected acknowledge within milliseconds. Where too few are, the mark is written all the same: later it says of
- * which epoch the data are. */
-#define MARK_MS 2000
-#define MARK_UNHEARD_MS 150
 
 /* InnoDB shows its transactions anew when nobody has asked for a tenth of a second. */
 #define ROW_AWAITED_MS 150
@@ -114,6 +110,8 @@ static int open_writes(struct context *ctx, uint64_t epoch, const struct record 
 	if (record_tell(ctx, record, err) || local_take_role(ctx, epoch, record, err))
 		return -1;
 	store_remove(ctx->resumed_file);
+	if (record->mode == RECORD_MAJORITY)
+		store_remove(ctx->escaped_file);
 	int rc = context_do(ctx, STATEMENT_OPEN_WRITES, err, NULL);
 	ctx->opened_ms = clock_now_ms();
 	clients_let_in(ctx);
@@ -146,40 +144,6 @@ static int promise(struct context *ctx, const struct facts *facts, uint64_t epoc
 	return 0;
 }
 
-/* The marks are also the history of the promotions. Rows, not one that is changed: an earlier attempt may still wait for its
- * acknowledgement, and would hold its lock. */
-static enum sql_outcome mark_insert(struct context *ctx, uint64_t epoch, const char *reason, struct error *err)
-{
-	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)epoch);
-	return context_run(ctx, ctx->sql, STATEMENT_MARK, err, "epoch", number, "node", ctx->config.instance.node, "reason", reason, NULL);
-}
-
-/* doc/internals/protocol.md, rule 7. Waits for the acknowledgement, within bounds: an effect that was not seen in time is no error, but it is not
- * taken for one that was. */
-static int mark(struct context *ctx, const struct facts *facts, uint64_t epoch, const char *reason, struct error *err)
-{
-	struct error missed;
-	uint64_t answer_ms = ctx->answer_ms;
-	ctx->answer_ms = facts->server.clients >= facts->server.wait_count ? MARK_MS : MARK_UNHEARD_MS;
-	/* Where it waits for the disk, the next look is to know. */
-	if (facts->local_role == ROLE_PRIMARY)
-		disk_ask(ctx, false);
-	int rc = context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL);
-	enum sql_outcome outcome = rc ? SQL_UNKNOWN : mark_insert(ctx, epoch, reason, &missed);
-	/* The first one of all has no table yet. One that was not answered waits for an acknowledgement, as all that followed would. */
-	if (outcome == SQL_REFUSED && marks_create(ctx, ownership_inherited(facts), &missed) == 0)
-		outcome = mark_insert(ctx, epoch, reason, &missed);
-	ctx->marked = tri_of(outcome == SQL_OK && facts->server.source_on == TRI_YES);
-	ctx->answer_ms = answer_ms;
-	if (rc == 0 && outcome != SQL_OK) {
-		log_warning("the epoch marker of epoch %llu was not acknowledged: %s", (unsigned long long)epoch, missed.sentence);
-		context_disconnect(ctx); /* the statement may still wait in the server */
-		if (facts->local_role == ROLE_PRIMARY && store_write(ctx, ctx->back_file, "", &missed))
-			log_warning("%s", missed.sentence);
-	}
-	return rc;
-}
-
 /* From now on commits are acknowledged that only this node has: only once a majority has stored that, and promotes no other. */
 static int release_commits(struct context *ctx, const struct facts *facts, struct error *err)
 {
@@ -191,6 +155,8 @@ static int release_commits(struct context *ctx, const struct facts *facts, struc
 		silent = silent || (facts->stuck == TRI_YES && facts->peers[i].role == ROLE_REPLICA);
 	if (silent)
 		(void)store_write(ctx, ctx->back_file, "", &ignored);
+	if (facts->record.mode == RECORD_ALONE && path_exists(ctx->escaped_file) != PRESENCE_YES)
+		(void)store_write_durably(ctx, ctx->escaped_file, "", NULL);
 	if (store_write(ctx, ctx->released_file, record ? record : "", err))
 		return -1;
 	return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL);
@@ -353,12 +319,12 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_INITIALISE:
 		return server_initialise(ctx, err);
 	case STEP_LAUNCH:
-		return server_launch(ctx, LAUNCH_PLAIN, err);
 	case STEP_LAUNCH_BEHIND:
-		return server_launch(ctx, LAUNCH_BEHIND_PRIMARY, err);
+		return recovery_launch(ctx, facts, verdict->step == STEP_LAUNCH_BEHIND, err);
 	case STEP_CUT_TAIL:
 		return tail_cut(ctx, facts, verdict->number, err);
 	case STEP_SHUTDOWN:
+		syncer_note(ctx, &facts->server);
 		return server_shutdown(ctx, err);
 	case STEP_KILL_SERVER:
 		str_set(&ctx->killed_for, verdict->reason);
@@ -450,7 +416,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		publish_report(ctx, facts, verdict->target, err);
 		return ctx->reported ? 0 : -1;
 	case STEP_MARK:
-		return mark(ctx, facts, verdict->number, *verdict->reason ? verdict->reason : "promotion", err);
+		return marker_write(ctx, facts, verdict->number, verdict->reason, err);
 	case STEP_RELEASE_COMMITS:
 		return release_commits(ctx, facts, err);
 	case STEP_PUBLISH:

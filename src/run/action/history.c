@@ -386,7 +386,7 @@ static void write_down(void *data)
 	struct later *later = data;
 	struct context *ctx = later->ctx;
 	struct moments *moments = &later->begun.moments;
-	struct change change = {.from = later->begun.from};
+	struct change change = {.from = later->begun.from, .unproved = ctx->unproved};
 	begin(ctx);
 	uint64_t failed_at = 0;
 	struct ending ending = {.moved = later->begun.moved, .ill = later->begun.ill};

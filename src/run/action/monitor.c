@@ -24,6 +24,7 @@
 #include "run/action/warnings.h"
 #include "run/action/worker.h"
 #include "run/archive/archiver.h"
+#include "run/binlog/syncer.h"
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
 #include "run/cluster/lost.h"
@@ -37,6 +38,7 @@
 #include "run/hook/hook.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
+#include "run/observe/amnesia.h"
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
 #include "run/provision/provision.h"
@@ -114,7 +116,8 @@ static struct verdict monitor_unseen(struct context *ctx)
 static void hear_of_giving_up(struct context *ctx, const struct facts *facts)
 {
 	struct error err;
-	bool waits = facts->record.mode == RECORD_ALONE && facts->local_role == ROLE_REPLICA && facts->peers_known != TRI_NO;
+	bool waits = (facts->record.mode == RECORD_ALONE || facts->unproved_ms) && facts->local_role == ROLE_REPLICA &&
+		     facts->peers_known != TRI_NO;
 	if (ctx->config.instance.interval_ms && waits && !facts_primary(facts) && property_keep(ctx, &err))
 		log_warning("the cluster property that accepts the loss of the unreplicated writes of %s: %s", facts->record.primary,
 			    err.sentence);
@@ -173,6 +176,7 @@ static void monitor_publish(struct context *ctx, struct facts *facts, const stru
 static void monitor_tend(struct context *ctx, const struct facts *facts, const struct verdict *verdict)
 {
 	hear_of_giving_up(ctx, facts);
+	unproved_tend(ctx, facts);
 	if (facts->replaced && facts_in_sync(facts, verdict))
 		store_remove(ctx->replaced_file);
 	/* It has been compared with the primary since. */
@@ -192,8 +196,6 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		gather_tend(ctx, facts); /* first: the pace takes the delay that it finds for the configured one */
 		pace_tend(ctx, facts);
 	}
-	if (facts->rebooted_ms && (facts->local_role == ROLE_PRIMARY ? facts->server.writable == TRI_YES : facts_receives(facts)))
-		(void)store_write(ctx, ctx->replicated_file, "", NULL);
 	if (facts->promotions_failed && facts_receives(facts))
 		store_remove(ctx->unpromoted_file);
 }
@@ -243,6 +245,7 @@ struct verdict action_monitor(struct context *ctx)
 	}
 	const struct verdict told = tell(ctx, facts.local_role, last);
 	if (ctx->config.instance.interval_ms) {
+		syncer_tend(ctx, &facts);
 		guard_tend(ctx, open);
 		tracker_tend(ctx);
 		warmer_tend(ctx, &facts);

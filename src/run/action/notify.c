@@ -6,6 +6,7 @@
 #include "base/str.h"
 #include "core/action/decide.h"
 #include "core/config/instance.h"
+#include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
 #include "core/election/decide_score.h"
 #include "core/election/decide_switchover.h"
@@ -109,6 +110,14 @@ static struct verdict applier_await(struct context *ctx, struct facts *facts, st
 	return verdict;
 }
 
+/* Spares a voter the notification after the promotion, unless it may have a record to store before the virtual IP starts. */
+static void settled_note(const struct context *ctx, const struct facts *facts)
+{
+	const struct peer_facts *candidate = facts_find(facts, ctx->config.instance.notify_promote);
+	if (candidate && !promotion_may_bind(&ctx->config, facts, candidate->name, candidate->data_epoch))
+		(void)store_write(ctx, ctx->settled_file, candidate->name, NULL);
+}
+
 static struct verdict notify_round(struct context *ctx)
 {
 	uint64_t age_ms;
@@ -138,9 +147,8 @@ static struct verdict notify_round(struct context *ctx)
 	/* The promotion would be refused, and the server restarted for that; or it would take long. */
 	if (in_vain || gives_way)
 		clock_pause_ms(SCORE_ARRIVES_MS);
-	struct error ignored;
 	if (round_settled(&ctx->config, &facts))
-		(void)store_write(ctx, ctx->settled_file, ctx->config.instance.notify_promote, &ignored);
+		settled_note(ctx, &facts);
 	else if (!gives_way && facts.worker != TRI_YES)
 		publish_left(ctx);
 	worker_reserve(ctx, &facts);

@@ -16,6 +16,7 @@
 #include "io/sql.h"
 #include "run/binlog/binlogs.h"
 #include "run/cluster/instances.h"
+#include "run/cluster/lost_writes.h"
 #include "run/hook/hook.h"
 #include "run/node/archiver_status.h"
 #include "run/node/context.h"
@@ -23,7 +24,6 @@
 #include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/observe/rehearsal.h"
-#include "run/provision/aside.h"
 #include "run/provision/files.h"
 #include "run/replication/followers.h"
 #include "run/server/datadir.h"
@@ -153,7 +153,7 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 	warnings->of[WARNING_ADDRESS] = str_dup(facts->address_fault);
 	warnings->of[WARNING_HOOK] = hook_failure(ctx);
 	warnings->of[WARNING_REHEARSAL] = rehearsal_tend(ctx, facts);
-	warnings->of[WARNING_LOST] = aside_lost(ctx);
+	warnings->of[WARNING_LOST] = lost_writes_text(ctx);
 	if (facts->server.unguarded == TRI_YES)
 		warnings->of[WARNING_PLUGIN] =
 		    str_printf("the plugin systole_kill is not loaded, so a client's KILL can release a commit that no "

@@ -17,6 +17,8 @@
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/node/room.h"
+#include "run/node/store.h"
 #include "run/server/datadir.h"
 #include "run/server/server_options.h"
 
@@ -50,11 +52,10 @@ static char *index_find(struct context *ctx, char **ret_relay, struct error *err
 	return index;
 }
 
-char **binlogs_listed(struct context *ctx, size_t max, bool received, struct error *err)
+char **binlogs_in_list(const struct context *ctx, const char *list, size_t max, struct error *err)
 {
-	_cleanup_free_ char *relay = NULL, *index = index_find(ctx, &relay, err), *text = NULL;
-	const char *list = received ? relay : index;
-	if (!index || (list && file_read(list, LIST_MAX, &text, err)))
+	_cleanup_free_ char *text = NULL;
+	if (list && file_read(list, LIST_MAX, &text, err))
 		return NULL;
 	char **paths = mem_alloc((max + 1) * sizeof(*paths));
 	size_t count = 0;
@@ -69,6 +70,12 @@ char **binlogs_listed(struct context *ctx, size_t max, bool received, struct err
 		end = line - 1;
 	}
 	return paths;
+}
+
+char **binlogs_listed(struct context *ctx, size_t max, bool received, struct error *err)
+{
+	_cleanup_free_ char *relay = NULL, *index = index_find(ctx, &relay, err);
+	return index ? binlogs_in_list(ctx, received ? relay : index, max, err) : NULL;
 }
 
 /* NULL, with the reason, when there is none. */
@@ -99,7 +106,7 @@ static void end_clear(struct end *end)
 		close(end->fd);
 }
 
-/* Only what has a primary's answer to compare with; MariaDB undoes by itself what is undecided (--init-rpl-role). */
+/* Only what has a primary's answer to compare with. */
 static int end_read(struct context *ctx, const struct facts *facts, struct end *end, struct error *err)
 {
 	const struct peer_facts *primary = facts_primary(facts);
@@ -120,10 +127,13 @@ void tail_observe(struct context *ctx, struct facts *facts)
 	_cleanup_(end_clear) struct end end = {.fd = -1};
 	struct error err;
 	const struct peer_facts *primary = facts_primary(facts);
-	if (!ctx->dialect)
+	if (!ctx->dialect) {
+		facts->tail = TAIL_OTHER; /* the launch fails, and says why */
 		return;
+	}
 	/* Where there is no CLONE (it came with 8.0.17) a commit that was not undone would leave no trace in the server's own set. */
-	if (!ctx->dialect->has_clone) {
+	bool mariadb = ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
+	if (!ctx->dialect->has_clone && !mariadb) {
 		facts->tail = TAIL_NONE;
 		return;
 	}
@@ -132,23 +142,29 @@ void tail_observe(struct context *ctx, struct facts *facts)
 	if (end_read(ctx, facts, &end, &err)) {
 		log_info("the end of the binary log was not compared with what %s has: %s", primary->name, err.sentence);
 		end.tail.state = TAIL_OTHER;
-	} else if (end.tail.state == TAIL_OTHER) {
+	} else if (end.tail.state == TAIL_OTHER && !mariadb) {
 		log_info("%s is left as it is: %s", end.path, end.tail.reason);
 	}
-	facts->tail = end.tail.state;
+	/* Only MariaDB itself knows which of its commits can still be undone (--init-rpl-role). */
+	facts->tail = mariadb && end.tail.state == TAIL_CUT ? TAIL_OTHER : end.tail.state;
 	facts->tail_at = end.tail.at;
 	facts->tail_count = end.tail.count;
 }
 
-/* A binary log of its own, which mysqlbinlog reads, and the list of what is in it. */
-static int end_set_aside(struct context *ctx, const struct end *end, struct error *err)
+/* Returns the path of a directory for saved transactions that is not there yet. The caller frees. */
+static char *aside_path(const struct context *ctx)
 {
 	char stamp[17];
 	stamp_unused(ctx->aside_prefix, stamp);
+	return str_printf("%s%s", ctx->aside_prefix, stamp);
+}
+
+/* A binary log of its own, which mysqlbinlog reads, and the list of what is in it. */
+static int end_set_aside(const struct end *end, const char *dir, struct error *err)
+{
 	const char *name = strrchr(end->path, '/');
 	const struct file_map *map = &end->map;
 	const struct tail *tail = &end->tail;
-	_cleanup_free_ char *dir = str_printf("%s%s", ctx->aside_prefix, stamp);
 	_cleanup_free_ char *copy = str_printf("%s%s", dir, name), *list = str_printf("%s/gtids", dir);
 	const struct file_map parts[] = {{map->bytes, binlog_head(map->bytes, map->size)}, {map->bytes + tail->at, map->size - tail->at}};
 	const struct file_map gtids[] = {{(const uint8_t *)tail->gtids, strlen(tail->gtids)}, {(const uint8_t *)"\n", 1}};
@@ -157,6 +173,49 @@ static int end_set_aside(struct context *ctx, const struct end *end, struct erro
 		return -1;
 	log_warning("%llu unacknowledged transactions were saved to %s: %.400s", (unsigned long long)tail->count, dir, tail->gtids);
 	return 0;
+}
+
+/* Saves the transactions before a tail that MariaDB may cut off with it, and notes the tail's GTIDs. */
+static int preceding_set_aside(const struct context *ctx, const struct end *end, const char *dir, struct error *err)
+{
+	_cleanup_free_ char *copy = str_printf("%s/preceding", dir);
+	_cleanup_gtid_ struct gtid_set *cut = gtid_set_parse(GTID_FLAVOUR_MARIADB, end->tail.gtids);
+	_cleanup_free_ char *last = gtid_set_format(cut);
+	const struct file_map parts[] = {{end->map.bytes, binlog_head(end->map.bytes, end->map.size)},
+					 {end->map.bytes + end->tail.preceding_at, end->tail.at - end->tail.preceding_at}};
+	return file_save(copy, parts, ARRAY_LENGTH(parts), err) || store_write_durably(ctx, ctx->truncated_file, last ? last : "", err) ? -1 : 0;
+}
+
+/* Saves the last two binary logs whole: a commit may wait in the file before the last. */
+static int files_set_aside(struct context *ctx, const char *dir, struct error *err)
+{
+	uid_t uid;
+	gid_t gid;
+	char **paths = binlogs_listed(ctx, 2, false, err);
+	bool saved = paths && account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) == 0 && dir_make(dir, 0700, 0, 0, err) == 0;
+	for (size_t i = 0; saved && paths[i]; i++) {
+		_cleanup_(end_clear) struct end end = {.fd = -1};
+		_cleanup_free_ char *copy = str_printf("%s%s", dir, strrchr(paths[i], '/'));
+		saved = file_open_of(paths[i], uid, &end.fd, err) == 0 && file_map_open(end.fd, paths[i], &end.map, err) == 0 &&
+			space_check(dir, end.map.size, "saving the binary log", err) == 0 && file_save(copy, &end.map, 1, err) == 0;
+	}
+	argv_free(paths);
+	if (saved)
+		log_warning("the last binary logs, which may end with unacknowledged transactions, were saved to %s", dir);
+	return saved ? 0 : -1;
+}
+
+int tail_save(struct context *ctx, const struct facts *facts, struct error *err)
+{
+	_cleanup_(end_clear) struct end end = {.fd = -1};
+	_cleanup_free_ char *dir = aside_path(ctx);
+	if (end_read(ctx, facts, &end, err))
+		return -1;
+	bool failed = end.tail.state == TAIL_CUT ? end_set_aside(&end, dir, err) || preceding_set_aside(ctx, &end, dir, err)
+						 : files_set_aside(ctx, dir, err);
+	if (failed)
+		(void)store_remove_tree(dir, &(struct error){0});
+	return failed ? -1 : 0;
 }
 
 int tail_cut(struct context *ctx, const struct facts *facts, uint64_t at, struct error *err)
@@ -169,8 +228,9 @@ int tail_cut(struct context *ctx, const struct facts *facts, uint64_t at, struct
 	int rc = end_read(ctx, facts, &end, err);
 	if (rc == 0 && (end.tail.state != TAIL_CUT || end.tail.at != at))
 		rc = error_set(err, OCF_ERR_GENERIC, "%s has changed, and is not truncated", end.path);
+	_cleanup_free_ char *dir = aside_path(ctx);
 	if (rc == 0)
-		rc = end_set_aside(ctx, &end, err);
+		rc = end_set_aside(&end, dir, err);
 	file_unmap(&end.map);
 	/* A new server_uuid: the numbers of what is undone are never given again. A node that has held it all the time, and returns later than
 	 * this one was the primary again, would be taken for equal. */

@@ -205,7 +205,8 @@ static void silence_note(const struct context *ctx, const struct peer_facts *pee
 	(void)store_write(ctx, ctx->unanswered_file, text, NULL);
 }
 
-static void peer_observe(struct context *ctx, unsigned int look, struct peer_facts *peer, uint64_t connect_ms)
+/* compared: the facts of this node, if its history is to be compared with the peer's. */
+static void peer_observe(struct context *ctx, unsigned int look, struct peer_facts *peer, uint64_t connect_ms, struct facts *compared)
 {
 	struct error err = {0};
 	struct sql *sql = NULL;
@@ -224,7 +225,8 @@ static void peer_observe(struct context *ctx, unsigned int look, struct peer_fac
 	else if (outcome == SQL_OK)
 		store_remove(ctx->denied_file);
 	if (outcome == SQL_OK && peer_ask(ctx, sql, look, peer, &err) == 0 &&
-	    (!str_in_list(OUTSIDE_NAMES, peer->name) || site_ask(ctx, sql, peer, &err) == 0)) {
+	    (!str_in_list(OUTSIDE_NAMES, peer->name) || site_ask(ctx, sql, peer, &err) == 0) &&
+	    (!compared || marks_compare(ctx, sql, peer, compared, &err) == 0)) {
 		peer->asked = TRI_YES;
 		/* A released agent does not publish it. */
 		if (!peer->data_identity.database)
@@ -244,15 +246,16 @@ void primary_observe(struct context *ctx, unsigned int look, struct facts *facts
 		return;
 	/* Whose address has gone with its primary, or its network: an election does not wait for that. */
 	if (!primary && facts->site.name)
-		peer_observe(ctx, look, &facts->site, 1000);
+		peer_observe(ctx, look, &facts->site, 1000, facts);
 	if (!primary)
 		return;
+	bool switchover = look & LOOK_OBSTACLE;
 	/* Of a primary that ends no commits it does not count, and a server whose disk hangs may not say it at all. */
 	if (primary->ill == TRI_YES)
 		look &= ~(unsigned int)LOOK_OBSTACLE;
-	peer_observe(ctx, look, facts_peer(facts, primary->name), 3000);
+	peer_observe(ctx, look, facts_peer(facts, primary->name), 3000, switchover || primary->ill == TRI_YES ? NULL : facts);
 	if (source != primary)
-		peer_observe(ctx, look & ~(unsigned int)LOOK_OBSTACLE, facts_peer(facts, source->name), 3000);
+		peer_observe(ctx, look & ~(unsigned int)LOOK_OBSTACLE, facts_peer(facts, source->name), 3000, NULL);
 }
 
 #define RESOLVE_MS 200

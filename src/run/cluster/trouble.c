@@ -19,6 +19,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
+#include "run/cluster/lost_writes.h"
 #include "run/node/archiver_status.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -130,7 +131,9 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	_cleanup_free_ char *ids = str_printf("%s%s%s", well ? "" : reason_id(verdict->id), unfit.id ? "," : "", reason_id(unfit.id));
 	say(ctx, "reason", ctx->reason_file, ids, renew);
 	say(ctx, "trouble", ctx->trouble_file, well ? "" : verdict->reason, renew);
-	say(ctx, "unfit", ctx->unfit_file, unfit.text, renew);
+	say(ctx, "unfit", ctx->unfit_file, unfit.text, renew || unfit.id == REASON_PROOF_AWAITED);
+	_cleanup_free_ char *lost = lost_writes_text(ctx);
+	say(ctx, "lost", ctx->lost_said_file, lost ? lost : "", renew);
 	_cleanup_free_ char *warmth = warmth_text(ctx, facts), *untracked = store_read(ctx->tracker_file, 1024);
 	say(ctx, "warmth", ctx->warmth_said_file, warmth, renew);
 	say(ctx, "untracked", ctx->tracker_said_file, untracked ? untracked : "", renew);

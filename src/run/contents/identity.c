@@ -22,7 +22,8 @@ static int state_set_aside(const struct context *ctx, struct error *err)
 {
 	const char *const files[] = {ctx->aside_file,	 ctx->accept_file,	  ctx->generation_file, ctx->escaped_file,
 				     ctx->failures_file, ctx->replaced_file,	  ctx->rebuilds_file,	ctx->parameters_file,
-				     ctx->options_file,	 ctx->archive_known_file, ctx->local_file};
+				     ctx->options_file,	 ctx->archive_known_file, ctx->amnesia_file,	ctx->had_file,
+				     ctx->truncated_file, ctx->local_file};
 	char stamp[17];
 	stamp_unused(ctx->foreign_prefix, stamp);
 	_cleanup_free_ char *directory = str_printf("%s%s", ctx->foreign_prefix, stamp);

@@ -485,6 +485,11 @@ int context_find_dialect(struct context *ctx, struct error *err)
 	return 0;
 }
 
+char *context_process(const struct context *ctx)
+{
+	return str_printf("%d.%llu", (int)ctx->server.pid, (unsigned long long)ctx->server.start_time);
+}
+
 bool detached_runs(const char *marker)
 {
 	struct proc named;

@@ -4,8 +4,10 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "base/parse.h"
 #include "base/str.h"
 #include "core/dialect/dialect.h"
+#include "core/replica/markers.h"
 
 #define REASON "identity "
 
@@ -41,6 +43,47 @@ int marks_create(struct context *ctx, const struct identity *identity, struct er
 	if (data.database)
 		return 0;
 	return !identity && marks_number_make(&data.database, err) ? -1 : marks_identity_write(ctx, identity ? identity : &data, err);
+}
+
+/* The newest rows of the table, with the answer that their texts point into. */
+struct table {
+	struct sql_rows answer;
+	struct markers markers;
+};
+
+static void table_clear(struct table *table)
+{
+	sql_rows_clear(&table->answer);
+	free(table->markers.rows);
+}
+
+static enum sql_outcome table_read(struct context *ctx, struct sql *sql, struct table *ret, struct error *err)
+{
+	enum sql_outcome outcome = context_run(ctx, sql, STATEMENT_SEE_WAITING, err, NULL);
+	if (outcome == SQL_OK)
+		outcome = context_query(ctx, sql, STATEMENT_MARKERS, &ret->answer, err, NULL);
+	ret->markers.count = ret->answer.rows;
+	ret->markers.rows = mem_alloc((ret->answer.rows + 1) * sizeof(*ret->markers.rows));
+	for (size_t i = 0; i < ret->answer.rows; i++)
+		ret->markers.rows[i] = (struct marker){.id = number_or(sql_value(&ret->answer, i, "id"), 0),
+						       .epoch = number_or(sql_value(&ret->answer, i, "epoch"), 0),
+						       .at_s = number_or(sql_value(&ret->answer, i, "at"), 0),
+						       .reason = sql_value(&ret->answer, i, "reason")};
+	return outcome;
+}
+
+int marks_compare(struct context *ctx, struct sql *sql, struct peer_facts *primary, struct facts *facts, struct error *err)
+{
+	_cleanup_(table_clear) struct table own = {0}, theirs = {0};
+	if (table_read(ctx, sql, &theirs, err) == SQL_UNKNOWN)
+		return -1;
+	primary->unproved_epoch = markers_unproved_epoch(&theirs.markers);
+	if (!theirs.markers.count || !ctx->sql || facts->server.state != SERVER_UP || facts->filling != TRI_NO || facts->mismatch)
+		return 0;
+	if (table_read(ctx, ctx->sql, &own, err) == SQL_UNKNOWN)
+		return -1;
+	facts->mismatch = markers_mismatch(&facts->server, &own.markers, &theirs.markers);
+	return 0;
 }
 
 int marks_number_make(uint64_t *ret, struct error *err)

@@ -24,7 +24,7 @@ static bool admitted_read(const char *note, const char *process, struct facts *f
 void identity_observe(struct context *ctx, struct facts *facts)
 {
 	struct server_facts *server = &facts->server;
-	_cleanup_free_ char *process = str_printf("%d.%llu", (int)ctx->server.pid, (unsigned long long)ctx->server.start_time);
+	_cleanup_free_ char *process = context_process(ctx);
 	_cleanup_free_ char *before = store_read(ctx->admitted_file, 256);
 	/* A note never refuses data: replication may have brought a newer row since. */
 	if (admitted_read(before, process, facts) && (!facts->identity.database || ownership_matches(facts))) {

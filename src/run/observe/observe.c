@@ -29,9 +29,11 @@
 #include "run/node/rebuilds.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
+#include "run/observe/amnesia.h"
 #include "run/observe/identity.h"
 #include "run/observe/observe_server.h"
 #include "run/observe/position.h"
+#include "run/observe/target.h"
 #include "run/server/accounts.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
@@ -168,8 +170,6 @@ static void observe_action(const struct context *ctx, struct facts *facts)
 	facts->sysvars_set = tri_of(ctx->sysvars_set || ctx->config.promoted_sysvars.count + ctx->config.unpromoted_sysvars.count == 0);
 	facts->detached = tri_of(ctx->detached);
 	facts->witness = ctx->witness ? TRI_YES : TRI_UNKNOWN;
-	if (path_exists(ctx->replicated_file) == PRESENCE_NO && file_age_ms(ctx->witnesses_file, &age_ms))
-		facts->rebooted_ms = age_ms + 1;
 	facts->marked = ctx->marked;
 	facts->opened_now = tri_of(ctx->opened_now);
 	facts->sessions_left = sessions_left(ctx, SESSIONS_LEFT_MS);
@@ -196,6 +196,7 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 	struct facts facts = {.server = server};
 	observe_action(ctx, &facts);
 	observe_local(ctx, &facts);
+	uint64_t promised = facts.promised;
 	disk_observe(ctx, &facts.disk);
 	if (ctx->config.instance.clustered)
 		instances_observe(ctx, look & LOOK_PEERS, &facts);
@@ -211,7 +212,8 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		facts.datadir_empty = datadir_unfinished(ctx) ? TRI_YES : tri_presence(dir_is_empty(ctx->config.datadir));
 	} else if (ctx->server.pid != 0 && (look & LOOK_SERVER)) {
 		_cleanup_free_ char *noted = position_noted(ctx);
-		server_observe(ctx, look, &facts);
+		/* A worker tells by the data epoch whether errant transactions were acknowledged. */
+		server_observe(ctx, ctx->detached && facts.filling == TRI_NO ? look | LOOK_MARK : look, &facts);
 		if (facts.server.state == SERVER_UP && ctx->sql)
 			position_compare(ctx, noted, &facts);
 	}
@@ -231,7 +233,7 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 	if (ctx->config.instance.clustered && (look & LOOK_PEERS))
 		peers_observe(ctx, &facts);
 	/* Whoever holds the mark of an epoch has promised it. */
-	if (facts.server.data_epoch > facts.promised && ownership_admits(&facts))
+	if ((look & LOOK_MARK) && facts.server.data_epoch > facts.promised && ownership_admits(&facts))
 		facts.promised = facts.server.data_epoch;
 	if (ctx->config.instance.clustered)
 		preference_observe(ctx, look & LOOK_PEERS, &facts);
@@ -239,6 +241,9 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		(void)context_find_dialect(ctx, &ctx->last);
 	if (ctx->config.instance.clustered && (look & LOOK_PRIMARY))
 		primary_observe(ctx, look, &facts);
+	if (ctx->config.instance.clustered && facts.server.state == SERVER_UP)
+		amnesia_observe(ctx, promised, target_observe(ctx, &facts), &facts);
+	facts.unproved_ms = unproved_ms(ctx, &facts);
 	if (facts.server.state == SERVER_DEAD && (look & LOOK_TAIL))
 		tail_observe(ctx, &facts);
 	if (ctx->config.instance.clustered && (look & LOOK_CLEAN))

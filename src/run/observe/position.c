@@ -93,6 +93,11 @@ void generation_observe(const struct context *ctx, struct facts *facts)
 	/* As for the local file. Taken for 0 on a primary, it would have all replicas copied anew. */
 	if (file_read(ctx->generation_file, 32, &text, NULL) || (text && !parse_u64(text, 0, UINT64_MAX / 2, &facts->generation)))
 		facts->local_role = ROLE_UNKNOWN;
+	if (facts->generation == GENERATION_SPOILT) {
+		facts->gap = store_read(ctx->gap_file, 1024);
+		if (file_read(ctx->mismatch_file, 1024, &facts->mismatch, NULL))
+			facts->mismatch = str_dup("its epoch markers differ from the primary's");
+	}
 	if (!facts->generation || facts->local_role != ROLE_PRIMARY)
 		return;
 	_cleanup_free_ char *how = store_read(ctx->rewritten_file, 16);
@@ -103,5 +108,11 @@ void generation_observe(const struct context *ctx, struct facts *facts)
 int generation_store(const struct context *ctx, uint64_t generation, struct error *err)
 {
 	_cleanup_free_ char *text = str_printf("%llu", (unsigned long long)generation);
-	return store_write_durably(ctx, ctx->generation_file, text, err);
+	if (store_write_durably(ctx, ctx->generation_file, text, err))
+		return -1;
+	if (generation != GENERATION_SPOILT) {
+		store_remove(ctx->mismatch_file);
+		store_remove(ctx->gap_file);
+	}
+	return 0;
 }

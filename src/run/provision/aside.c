@@ -1,6 +1,5 @@
 #include "run/provision/aside.h"
 
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,6 +23,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/binlog/tail.h"
+#include "run/cluster/lost_writes.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
 #include "run/node/rebuilds.h"
@@ -198,27 +198,13 @@ static bool found_is_all(const struct search *search, const char *missing)
 	return search->whole && gtid_set_contains(search->found, wanted);
 }
 
-#define LOST "/lost"
-
 /* The server has undone what it had not committed: the rest was seen by clients. */
-static int lost_note(const struct context *ctx, const char *dir, const char *missing, struct error *err)
+static int lost_note(const struct context *ctx, const char *dir, const struct errant *errant, struct error *err)
 {
-	_cleanup_free_ char *path = str_printf("%s" LOST, dir);
-	if (path_exists(ctx->escaped_file) == PRESENCE_NO)
+	_cleanup_free_ char *path = str_printf("%s" LOST_NOTE, dir);
+	if (!errant->acknowledged && path_exists(ctx->escaped_file) == PRESENCE_NO)
 		return 0;
-	return file_write_durably(path, missing, 0600, err) || file_remove(ctx->escaped_file, err) ? -1 : 0;
-}
-
-char *aside_lost(const struct context *ctx)
-{
-	_cleanup_free_ char *pattern = str_printf("%s*" LOST, ctx->aside_prefix);
-	glob_t found = {0};
-	_cleanup_free_ char *gtids = glob(pattern, 0, NULL, &found) == 0 ? store_read(found.gl_pathv[0], GTID_TEXT_MAX) : NULL;
-	char *sentence =
-	    gtids ? str_printf("acknowledged and lost: transactions up to %.100s, which a KILL released: see %s", gtids, found.gl_pathv[0])
-		  : NULL;
-	globfree(&found);
-	return sentence;
+	return file_write_durably(path, errant->missing, 0600, err) || file_remove(ctx->escaped_file, err) ? -1 : 0;
 }
 
 /* ret_all: whether all of it stands in what was kept. Logs are purged, and lists of them may be of another server. */
@@ -232,7 +218,7 @@ static int errant_set_aside(struct context *ctx, const struct errant *errant, bo
 	struct search search = {.held = errant->held, .found = found};
 	int rc = dir_make(dir, 0700, 0, 0, err) || file_write_durably(list, errant->missing, 0600, err) ||
 			 (errant->received && logs_set_aside(ctx, &search, true, dir, &count, err)) ||
-			 logs_set_aside(ctx, &search, false, dir, &count, err) || lost_note(ctx, dir, errant->missing, err)
+			 logs_set_aside(ctx, &search, false, dir, &count, err) || lost_note(ctx, dir, errant, err)
 		     ? -1
 		     : 0;
 	/* It is tried again: what is half would fill the disk. */
@@ -405,6 +391,7 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 	rc = rc || ctx->put_off || (!str_empty(errant->missing) && errant_set_aside(ctx, errant, &all, err)) || server_down(ctx, err)
 		     ? -1
 		     : 0;
+	all = all && !errant->ambiguous;
 	if (rc == 0 && errant->foreign)
 		rc = datadir_keep_replaced(ctx, err);
 	if (rc == 0 && errant->cause)
@@ -412,7 +399,7 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 	if (rc == 0 && !all)
 		log_warning("%s: the old data is kept for good, in %s/%s",
 			    errant->foreign ? "its data is not known to be this cluster's"
-					    : "its binary logs no longer have all errant transactions",
+					    : "its errant transactions were not all found in its binary logs",
 			    ctx->config.datadir, OWN_DAMAGED);
 	if (rc == 0)
 		rc = datadir_set_aside(ctx, all ? OWN_REPLACED : OWN_DAMAGED, err);

@@ -157,6 +157,9 @@ static int errant_find(const struct facts *facts, const struct peer_facts *prima
 		return error_set(err, OCF_ERR_GENERIC, "the errant transactions of this node are not known: its data is kept");
 	*ret =
 	    (struct errant){.missing = str_dup(*executed ? executed : received), .received = !str_empty(relay), .held = primary->position};
+	ret->acknowledged = primary->unproved_epoch > facts->server.data_epoch;
+	/* A plain tail also stands at the number of the next marker. */
+	ret->ambiguous = facts->mismatch && (facts_outdated(facts) || ret->acknowledged || str_empty(ret->missing));
 	return 0;
 }
 
@@ -284,7 +287,7 @@ static int fill(struct context *ctx, const struct facts *facts, const struct pee
 	if (rc == 0 && !forgotten) {
 		_cleanup_free_ char *cause =
 		    compared && !facts_outdated(facts) ? cause_of_divergence(ctx, facts, !str_empty(errant.missing), errant.held) : NULL;
-		errant.cause = cause;
+		errant.cause = !cause && compared && (facts->mismatch || facts->gap) ? why_outdated(facts) : cause;
 		store_remove(ctx->accept_file);
 		rc = fill_from(ctx, facts, primary, &errant, err);
 	}

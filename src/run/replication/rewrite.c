@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
@@ -9,6 +10,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/sql.h"
+#include "run/cluster/lost_writes.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/observe/drain.h"
@@ -48,12 +50,24 @@ static void history_resume(struct context *ctx, const struct facts *facts)
 	context_disconnect(ctx); /* it waits on in the server */
 }
 
+/* Notes how a replica's history differs. With other markers, it has transactions that the primary lacks. */
+static int difference_note(const struct context *ctx, const struct facts *facts, struct error *err)
+{
+	if (!facts->mismatch)
+		return facts->gap ? store_write_durably(ctx, ctx->gap_file, facts->gap, err) : 0;
+	_cleanup_free_ char *why = str_printf("this node had diverged (%s). A rebuild keeps its old data in %s/" OWN_DAMAGED, facts->mismatch,
+					      ctx->config.datadir);
+	return lost_writes_note(ctx, why, err) || store_write_durably(ctx, ctx->mismatch_file, facts->mismatch, err) ? -1 : 0;
+}
+
 int generation_begin(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	bool primary = facts->local_role == ROLE_PRIMARY, ahead = facts->rewrite == REWRITE_AHEAD;
 	uint64_t now = clock_wall_s(), least = facts->generation + GENERATION_SPOILT + 1;
 	if (primary &&
 	    (store_write(ctx, ctx->rewritten_file, ahead ? "ahead" : "back", err) || store_write(ctx, ctx->loading_file, "", err)))
+		return -1;
+	if (!primary && difference_note(ctx, facts, err))
 		return -1;
 	if (generation_store(ctx, !primary ? GENERATION_SPOILT : now > least ? now : least, err))
 		return -1;

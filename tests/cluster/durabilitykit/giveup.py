@@ -3,6 +3,7 @@ import time
 import types
 
 from suite import check
+from amnesiakit.look import loss_is_told
 
 from .alone import go_alone
 from .look import DATADIR, break_server, crm_mon, expect_nobody_open, mend_server, mode, others, record, wait_for_sentence, wait_whole
@@ -121,6 +122,7 @@ def away(lab):
     check(aside, f"{primary} has set nothing aside of what it took alone")
     told = lab.node(promoted).run(["systole", "history"]).stdout
     check(f"errant transactions saved on {primary} since:" in told and aside[-1].split("/")[-2] in told, f"the history does not say what was set aside: {told}")
+    loss_is_told(lab, primary, "acknowledged and lost")
     return f"{text.splitlines()[-1]} What {primary} took alone is in {aside[-1]}"
 
 

@@ -92,7 +92,7 @@ def wait_for_mode(lab, wanted, timeout, enough=None):
 def marks(lab, name):
     """The table of marks: (epoch, node, reason), without what stands there for `systole history` only."""
     rows = lab.sql(name, "SELECT epoch, node, reason FROM systole.mark WHERE epoch > 0 ORDER BY id")
-    return [tuple(row) for row in rows if not row[2].startswith("took ")]
+    return [tuple(row) for row in rows if not row[2].startswith(("took ", "gtid "))]
 
 
 # What the operator sees

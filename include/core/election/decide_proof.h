@@ -1,0 +1,45 @@
+/* decide_proof.h - rule 18 of the protocol: whether the nodes of an election prove that no acknowledged commit is missing. Pure. */
+#ifndef SYSTOLE_CORE_ELECTION_DECIDE_PROOF_H
+#define SYSTOLE_CORE_ELECTION_DECIDE_PROOF_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/config/config.h"
+#include "core/facts/facts.h"
+#include "core/facts/verdict.h"
+
+/* An election without proof waits so long for the missing nodes. */
+#define PROOF_WAIT_MS 300000
+
+/* `systole give-up` ends that wait with a record of at least this version, which no primary reaches. */
+#define VERSION_GIVEN_UP 1000000000
+
+enum proof {
+	PROOF_AWAITED = 0, /* a missing node may have it */
+	PROOF_NONE,	   /* the election goes on without it: acknowledged writes may be lost */
+	PROOF_GIVEN,
+};
+
+/* The database nodes of an election, this one included. */
+struct vouchers {
+	uint64_t present;
+	uint64_t vouching; /* have forgotten nothing */
+	uint64_t covered;  /* have forgotten at most what the last primary had */
+	uint64_t replaced; /* are empty, or restored from a backup */
+	enum tri last;	   /* the last primary has all its data; UNKNOWN: it is missing */
+};
+
+/* Returns the count of this node alone. */
+struct vouchers vouchers_begin(const struct config *config, const struct facts *facts);
+void vouchers_add(struct vouchers *vouchers, const struct facts *facts, const struct peer_facts *peer);
+enum proof proof_of(const struct config *config, const struct facts *facts, const struct vouchers *vouchers);
+/* Returns what the nodes that are up would prove, if they reported. */
+enum proof proof_expected(const struct config *config, const struct facts *facts);
+/* Says which node is awaited, for how long, and what follows. */
+struct verdict proof_refusal(const struct config *config, const struct facts *facts);
+
+/* Tells whether this node again holds all that it may have forgotten. caught_up: it holds a position that its primary had since then. */
+bool amnesia_is_over(const struct facts *facts, bool caught_up);
+
+#endif

@@ -1,0 +1,17 @@
+/* syncer.h - the process that syncs the relay log and notes the position once a second. No commit and no monitor waits for it. */
+#ifndef SYSTOLE_RUN_BINLOG_SYNCER_H
+#define SYSTOLE_RUN_BINLOG_SYNCER_H
+
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Notes where the relay log is, for a server that has just started. */
+void syncer_prepare(struct context *ctx);
+/* Hands the server's position over, to be noted in the file `had` once the node is known to have no gap. */
+void syncer_note(const struct context *ctx, const struct server_facts *server);
+/* Starts the process if it is missing. It ends with the server. */
+void syncer_tend(struct context *ctx, const struct facts *facts);
+/* Syncs a last time after a replica's server has ended, and notes the clean stop. It waits only briefly for a disk. */
+void syncer_finish(struct context *ctx);
+
+#endif

@@ -1,0 +1,24 @@
+/* amnesia.h - finds out whether this node may have forgotten commits, and remembers that until it has caught up (rule 18). */
+#ifndef SYSTOLE_RUN_OBSERVE_AMNESIA_H
+#define SYSTOLE_RUN_OBSERVE_AMNESIA_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Notes a cause durably. An earlier note keeps its graver cause and its later epoch. */
+int amnesia_note(const struct context *ctx, enum amnesia cause, uint64_t epoch, struct error *err);
+/* Adds the amnesia of a running server to the facts. The first look at a process may begin it, and any look may end it. promised: by the
+ * local file. */
+void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, struct facts *facts);
+/* Returns what a server lacks of the position that it had before its start; "": nothing. NULL: that cannot be told. The caller frees. */
+char *position_forgotten(const struct context *ctx, const struct gtid_set *held);
+/* Returns how long the election after the newest record has lacked proof, by the monotonic clock. */
+uint64_t unproved_ms(const struct context *ctx, const struct facts *facts);
+/* Starts that time when only proof is lacking, and forgets it when there is a primary. */
+void unproved_tend(const struct context *ctx, const struct facts *facts);
+
+#endif

@@ -1,0 +1,15 @@
+/* recovery.h - launches the server so that its crash recovery loses nothing unsaved, and no GTID is used twice. */
+#ifndef SYSTOLE_RUN_REPLICATION_RECOVERY_H
+#define SYSTOLE_RUN_REPLICATION_RECOVERY_H
+
+#include <stdbool.h>
+
+#include "base/error.h"
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Launches the server. superseded: it died as the primary, with transactions that its successor lacks. A MySQL server that has to start
+ * again is left shut down. */
+int recovery_launch(struct context *ctx, const struct facts *facts, bool superseded, struct error *err);
+
+#endif

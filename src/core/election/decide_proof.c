@@ -1,0 +1,107 @@
+#include "core/election/decide_proof.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/generation.h"
+#include "core/facts/ownership.h"
+#include "core/facts/reason.h"
+#include "core/facts/topology.h"
+#include "core/facts/votes.h"
+#include "core/facts/witness.h"
+
+#define COUNTDOWN_STEP_S 10 /* each change of the message is logged on every node */
+
+void vouchers_add(struct vouchers *vouchers, const struct facts *facts, const struct peer_facts *peer)
+{
+	const struct record *newest = facts_record(facts);
+	bool has_data = peer->data != TRI_NO && peer->generation != GENERATION_SPOILT;
+	/* A promise beyond the record may belong to a primary of which no node here has heard. */
+	bool of_last_epoch = peer->amnesia_epoch <= newest->epoch;
+	vouchers->present++;
+	vouchers->vouching += has_data && !peer->amnesia;
+	vouchers->covered += has_data && peer->amnesia && of_last_epoch;
+	vouchers->replaced += !has_data || peer->amnesia == AMNESIA_RESTORE;
+	if (str_equal(peer->name, newest->primary))
+		vouchers->last = tri_of(has_data && peer->amnesia < AMNESIA_DATA);
+}
+
+struct vouchers vouchers_begin(const struct config *config, const struct facts *facts)
+{
+	struct vouchers vouchers = {0};
+	const struct peer_facts self = {.name = config->instance.node, .amnesia = facts->amnesia, .amnesia_epoch = facts->amnesia_epoch};
+	vouchers_add(&vouchers, facts, &self);
+	return vouchers;
+}
+
+/* Tells whether there can be acknowledged commits that an election has to find. */
+static bool proof_is_needed(const struct config *config, const struct facts *facts)
+{
+	return config->durability != DURABILITY_ASYNC && !facts_lone(config) && facts_record(facts)->epoch &&
+	       !gtid_set_empty(facts->server.executed) && facts->accept_data != TRI_YES;
+}
+
+enum proof proof_of(const struct config *config, const struct facts *facts, const struct vouchers *vouchers)
+{
+	const struct record *newest = facts_record(facts);
+	if (!proof_is_needed(config, facts) || vouchers->vouching == vouchers->present)
+		return PROOF_GIVEN;
+	uint64_t databases = facts_electors(config, facts) - (witness_has_vote(config, facts) || witness_recorded(config, facts));
+	uint64_t needed = databases > 2 ? facts_reports_needed(config, facts) : 1;
+	bool all = vouchers->present >= databases, only_copy_gone = newest->mode == RECORD_ALONE && vouchers->last == TRI_NO;
+	if (vouchers->vouching >= needed && !only_copy_gone)
+		return PROOF_GIVEN;
+	if (vouchers->last == TRI_YES && (all || vouchers->vouching + vouchers->covered >= needed))
+		return PROOF_GIVEN;
+	/* A person who restores the whole cluster has chosen what is lost. */
+	if (all)
+		return vouchers->replaced == vouchers->present ? PROOF_GIVEN : PROOF_NONE;
+	return facts->unproved_ms >= PROOF_WAIT_MS || newest->version >= VERSION_GIVEN_UP ? PROOF_NONE : PROOF_AWAITED;
+}
+
+enum proof proof_expected(const struct config *config, const struct facts *facts)
+{
+	struct vouchers vouchers = vouchers_begin(config, facts);
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (votes_here(&facts->peers[i]))
+			vouchers_add(&vouchers, facts, &facts->peers[i]);
+	return proof_of(config, facts, &vouchers);
+}
+
+static bool is_missing(const struct config *config, const struct facts *facts, const char *name)
+{
+	const struct peer_facts *peer = facts_find(facts, name);
+	return !str_equal(name, config->instance.node) && !str_starts(name, WITNESS_PREFIX) && !(peer && votes_here(peer));
+}
+
+/* Returns the name of a missing database node, the last primary first. The caller frees. */
+static char *awaited_name(const struct config *config, const struct facts *facts)
+{
+	const struct record *newest = facts_record(facts);
+	_cleanup_free_ char *names = str_printf("%s,%s", newest->primary, newest->named);
+	for (const char *at = names; *at; at += strspn(at, ",")) {
+		_cleanup_free_ char *name = str_ndup(at, strcspn(at, ","));
+		if (is_missing(config, facts, name))
+			return str_dup(name);
+		at += strlen(name);
+	}
+	return str_dup("another node");
+}
+
+struct verdict proof_refusal(const struct config *config, const struct facts *facts)
+{
+	_cleanup_free_ char *name = awaited_name(config, facts);
+	uint64_t left_s = PROOF_WAIT_MS / 1000 - facts->unproved_ms / 1000 / COUNTDOWN_STEP_S * COUNTDOWN_STEP_S;
+	return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
+			       "only %.64s may have the last acknowledged writes: start it. In %llu s the cluster goes on without them",
+			       name, (unsigned long long)left_s);
+}
+
+bool amnesia_is_over(const struct facts *facts, bool caught_up)
+{
+	if (facts->filling == TRI_YES || !ownership_admits(facts) || facts_outdated(facts))
+		return false;
+	return caught_up || (facts->local_role == ROLE_PRIMARY && facts->server.writable == TRI_YES);
+}

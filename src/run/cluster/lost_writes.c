@@ -1,0 +1,35 @@
+#include "run/cluster/lost_writes.h"
+
+#include <glob.h>
+#include <stdlib.h>
+
+#include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/node/store.h"
+
+#define MAY_BE_LOST "acknowledged writes may be lost"
+
+int lost_writes_note(const struct context *ctx, const char *why, struct error *err)
+{
+	log_warning(MAY_BE_LOST ": %s", why);
+	return store_write_durably(ctx, ctx->lost_writes_file, why, err);
+}
+
+char *lost_writes_text(const struct context *ctx)
+{
+	_cleanup_free_ char *pattern = str_printf("%s*" LOST_NOTE, ctx->aside_prefix);
+	_cleanup_(globfree) glob_t found = {0};
+	if (glob(pattern, 0, NULL, &found) == 0) {
+		_cleanup_free_ char *gtids = store_read(found.gl_pathv[0], GTID_TEXT_MAX);
+		return str_printf(
+		    "acknowledged and lost: transactions up to %.100s are saved, but not on the primary. Read them, then remove %s",
+		    gtids ? gtids : "an unknown GTID", found.gl_pathv[0]);
+	}
+	if (path_exists(ctx->lost_writes_file) != PRESENCE_YES)
+		return NULL;
+	_cleanup_free_ char *why = store_read(ctx->lost_writes_file, 1024);
+	return str_printf(MAY_BE_LOST ": %.300s. When you have checked that, remove %s", why ? why : "the cause cannot be read",
+			  ctx->lost_writes_file);
+}

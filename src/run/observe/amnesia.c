@@ -1,0 +1,134 @@
+#include "run/observe/amnesia.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/election/decide_proof.h"
+#include "core/election/decide_score.h"
+#include "core/facts/members.h"
+#include "core/facts/topology.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/binlog/syncer.h"
+#include "run/node/store.h"
+
+struct note {
+	enum amnesia cause;
+	uint64_t epoch;
+};
+
+/* Reads the file, "5 power". One that cannot be read stands for the worst. */
+static struct note note_read(const struct context *ctx)
+{
+	_cleanup_free_ char *text = NULL;
+	struct note note = {0};
+	if (file_read(ctx->amnesia_file, 64, &text, NULL) == 0 && !text)
+		return note;
+	const char *at = text;
+	if (!at || !parse_digits(&at, &note.epoch) || *at != ' ')
+		return (struct note){AMNESIA_DATA, UINT64_MAX / 2};
+	note.cause = amnesia_parse(at + 1);
+	return note;
+}
+
+static void note_raise(struct note *note, enum amnesia cause, uint64_t epoch)
+{
+	note->cause = cause > note->cause ? cause : note->cause;
+	note->epoch = epoch > note->epoch ? epoch : note->epoch;
+}
+
+int amnesia_note(const struct context *ctx, enum amnesia cause, uint64_t epoch, struct error *err)
+{
+	struct note note = note_read(ctx);
+	note_raise(&note, cause, epoch);
+	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)note.epoch, amnesia_name(note.cause));
+	return store_write_durably(ctx, ctx->amnesia_file, text, err);
+}
+
+char *position_forgotten(const struct context *ctx, const struct gtid_set *held)
+{
+	_cleanup_free_ char *text = NULL;
+	if (file_read(ctx->had_file, GTID_TEXT_MAX, &text, NULL))
+		return NULL;
+	_cleanup_gtid_ struct gtid_set *had = gtid_set_parse(gtid_set_flavour(held), text ? text : "");
+	return gtid_set_missing(had, held);
+}
+
+/* Returns why a server that has just started may have forgotten commits. unclean: the machine has booted without a clean stop. */
+static enum amnesia cause_find(const struct context *ctx, const struct facts *facts, const struct gtid_set *held, bool unclean)
+{
+	_cleanup_free_ char *forgotten = position_forgotten(ctx, held);
+	if (!str_equal(forgotten, ""))
+		return AMNESIA_DATA;
+	/* One that replicates already was started by a released agent, which notes nothing. */
+	if (!unclean || facts->server.receiver == THREAD_RUNNING)
+		return AMNESIA_NONE;
+	return ctx->config.power_safe ? AMNESIA_NONE : AMNESIA_POWER;
+}
+
+/* Notes that the node lacks nothing, and so has no gap. From then on its position is kept. */
+static void whole_note(const struct context *ctx, const struct gtid_set *held)
+{
+	_cleanup_free_ char *text = gtid_set_format(held);
+	if (text && path_exists(ctx->had_file) == PRESENCE_NO)
+		(void)store_write(ctx, ctx->holding_file, text, NULL);
+}
+
+void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, struct facts *facts)
+{
+	/* These are read in the reverse order of their writing, because a monitor and a worker may look at once. */
+	bool clean = path_exists(ctx->clean_stop_file) == PRESENCE_YES;
+	_cleanup_free_ char *checked = store_read(ctx->checked_file, 64), *process = context_process(ctx);
+	struct note note = note_read(ctx);
+	_cleanup_gtid_ struct gtid_set *held = server_held(&facts->server);
+	bool is_new = !str_equal(checked, process), noted = held != NULL;
+	enum amnesia cause = is_new ? cause_find(ctx, facts, held, !checked && !clean) : AMNESIA_NONE;
+	uint64_t epoch = promised > facts_record(facts)->epoch ? promised : facts_record(facts)->epoch;
+	if (is_new && (cause || note.cause == AMNESIA_RESTORE) && epoch) {
+		note_raise(&note, cause, epoch);
+		noted = held && amnesia_note(ctx, note.cause, note.epoch, &ctx->last) == 0;
+	}
+	if (note.cause && amnesia_is_over(facts, caught_up)) {
+		store_remove(ctx->amnesia_file);
+		note = (struct note){0};
+		noted = true;
+	}
+	facts->amnesia = note.cause;
+	facts->amnesia_epoch = note.epoch;
+	if (caught_up || (facts->local_role == ROLE_PRIMARY && facts->server.writable == TRI_YES))
+		whole_note(ctx, held);
+	if (is_new && noted) {
+		syncer_prepare(ctx);
+		(void)store_write(ctx, ctx->checked_file, process, NULL);
+	}
+	if (clean && (file_remove(ctx->clean_stop_file, &ctx->last) || file_sync(ctx->state_dir, &ctx->last)))
+		log_warning("a power cut would pass for a clean stop: %s", ctx->last.sentence);
+}
+
+uint64_t unproved_ms(const struct context *ctx, const struct facts *facts)
+{
+	_cleanup_free_ char *text = store_read(ctx->unproved_file, 64);
+	const char *at = text;
+	uint64_t epoch, end_ms;
+	if (!at || !parse_digits(&at, &epoch) || epoch != facts_record(facts)->epoch || *at != ' ' ||
+	    !parse_u64(at + 1, 0, clock_now_ms() + PROOF_WAIT_MS, &end_ms))
+		return 0;
+	return PROOF_WAIT_MS - clock_left_ms(end_ms);
+}
+
+void unproved_tend(const struct context *ctx, const struct facts *facts)
+{
+	struct unfit unfit;
+	(void)decide_score(&ctx->config, facts, &unfit);
+	if (facts->unproved_ms && facts_primary(facts))
+		store_remove(ctx->unproved_file);
+	if (facts->unproved_ms || unfit.id != REASON_PROOF_AWAITED)
+		return;
+	_cleanup_free_ char *text =
+	    str_printf("%llu %llu", (unsigned long long)facts_record(facts)->epoch, (unsigned long long)clock_now_ms() + PROOF_WAIT_MS);
+	log_warning("%s", unfit.text);
+	(void)store_write(ctx, ctx->unproved_file, text, NULL);
+}

@@ -1,0 +1,54 @@
+#include "run/replication/recovery.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/str.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "io/proc.h"
+#include "run/binlog/tail.h"
+#include "run/observe/amnesia.h"
+#include "run/observe/observe_server.h"
+#include "run/server/server.h"
+
+/* Tells whether MariaDB may cut off what it has only prepared. That includes acknowledged commits, so they are saved first, and the node
+ * vouches for nothing until it has them back. */
+static bool truncation_prepare(struct context *ctx, const struct facts *facts)
+{
+	struct error err;
+	if (!ctx->tail_saved && (tail_save(ctx, facts, &err) || amnesia_note(ctx, AMNESIA_DATA, facts->primary_epoch, &err))) {
+		log_warning("unacknowledged transactions are not rolled back, because they cannot be saved: %s", err.sentence);
+		return false;
+	}
+	ctx->tail_saved = true;
+	return true;
+}
+
+/* Shuts a MySQL server down without its server_uuid, if it has forgotten GTIDs that it gave under that. */
+static int uuid_renew(struct context *ctx, struct error *err)
+{
+	_cleanup_(server_facts_clear) struct server_facts server = {0};
+	if (!ctx->sql || follower_observe(ctx, &server) != SQL_OK)
+		return 0;
+	_cleanup_free_ char *forgotten = position_forgotten(ctx, server.executed), *path = str_printf("%s/auto.cnf", ctx->config.datadir);
+	if (!forgotten || str_empty(server.uuid) || !strstr(forgotten, server.uuid))
+		return 0;
+	log_warning("the data has gone back, and lacks %.300s: the server is restarted with a new server_uuid", forgotten);
+	if (file_remove(path, err) || server_shutdown(ctx, err))
+		return -1;
+	return proc_wait_dead(&ctx->server, ctx->deadline_ms) ? 0 : error_set(err, OCF_ERR_GENERIC, "the server does not shut down");
+}
+
+int recovery_launch(struct context *ctx, const struct facts *facts, bool superseded, struct error *err)
+{
+	if (!ctx->dialect && context_find_dialect(ctx, err))
+		return -1;
+	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB)
+		return server_launch(ctx, superseded && truncation_prepare(ctx, facts) ? LAUNCH_BEHIND_PRIMARY : LAUNCH_PLAIN, err);
+	/* A node that a released agent has left with a gap has never noted its position, and was not restored. */
+	bool whole = path_exists(ctx->had_file) == PRESENCE_YES || facts->accept_data == TRI_YES;
+	return server_launch(ctx, whole ? LAUNCH_WITHOUT_GAP : LAUNCH_PLAIN, err) || uuid_renew(ctx, err) ? -1 : 0;
+}

@@ -1,0 +1,132 @@
+"""All nodes lose their power while the appliers lag, with default parameters."""
+import concurrent.futures
+import contextlib
+import itertools
+import re
+import time
+
+from suite import check, check_law, judge_data
+from commandkit.ask import plain, says, systole
+from commandkit.backups import target_role
+from durabilitykit.look import wait_whole
+
+from .look import AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, whole
+
+BETWEEN_S = 20
+ROLES = ("primary", "first replica", "second replica")
+
+
+def power_cut(lab, replicas, quiet_s=0, synced=True):
+    """Cuts the power of all nodes while a reader's lock holds the appliers. Returns the application's log. quiet_s: the writes end so long
+    before. Without `synced`, the relay logs' last sync is seconds ago."""
+    with contextlib.ExitStack() as sessions, lab.start_writers(writers=10) as application:
+        application.wait_for_ack()
+        for name in replicas:
+            sessions.enter_context(contextlib.closing(lab.session(name))).cursor().execute("LOCK TABLES lab.writes READ")
+            if not synced:
+                lab.node(name).run("kill -STOP $(grep -o '[0-9]*' /run/systole/db/syncer | head -n 1)", check=True)
+        application.wait_for_ack(after=time.monotonic() + 2)
+        if quiet_s:
+            application.stop()
+            time.sleep(quiet_s)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: node.power_off(True), lab.nodes))
+        return application.stop()
+
+
+def boot(lab, *names):
+    for name in names:
+        lab.node(name).power_on()
+
+
+def boots_in(order):
+    def test(lab):
+        names = whole(lab)
+        log = power_cut(lab, names[1:])
+        first, second, last = (names[ROLES.index(role)] for role in order)
+        for name in (first, second):
+            boot(lab, name)
+            time.sleep(BETWEEN_S)
+        elected = wait_for_verdict(lab, [first, second])
+        boot(lab, last)
+        wait_whole(lab)
+        judge_data(lab, log)
+        check(elected == (last != names[0]), f"{first} and {second} have {'not ' * elected}waited for {last}")
+        whole(lab)
+        return f"acknowledged {len(log.acked)}, lost 0"
+    return f"after a power cut they boot: {', '.join(order)}", test
+
+
+def give_up(lab, primary, replicas):
+    boot(lab, *replicas)
+    check(not wait_for_verdict(lab, replicas), "the replicas have not waited for the primary")
+    says(lab, replicas[0], f"systole give-up {primary}")
+    code, text = systole(lab, replicas[0], "give-up", replicas[1], "--yes")
+    check(code == 1 and f"waits for is {primary}" in plain(text), text)
+    code, text = systole(lab, replicas[0], "give-up", primary, "--yes")
+    check(code == 0, text)
+    promoted = next(name for name in replicas if is_writable(lab, name))
+    loss_is_told(lab, promoted, "acknowledged writes may be lost")
+    return promoted
+
+
+def given_up(lab):
+    primary, *replicas = whole(lab)
+    log = power_cut(lab, replicas, synced=False)
+    promoted = give_up(lab, primary, replicas)
+    lost = log.lost(lab.rows(promoted))
+    check(lost, "the replicas had everything: the test shows nothing")
+    says(lab, promoted, '"writes_may_be_lost": true', "history", "--json")
+    boot(lab, primary)
+    wait_whole(lab)
+    saved = lab.node(primary).run(f"mysqlbinlog --no-defaults -v $(dirname {STATE}/set-aside-*/lost)/*.0* | tr -cd '[:print:]\\n'", check=True).stdout
+    check_law(not log.lost(lab.rows(promoted) | set(map(int, re.findall(r"\d+", saved)))), "not all lost writes are saved")
+    loss_is_told(lab, primary, "acknowledged and lost")
+    return f"{len(lost)} lost writes are saved"
+
+
+def relay_logs_are_synced(lab):
+    primary, *replicas = whole(lab)
+    log = power_cut(lab, replicas, quiet_s=3)
+    give_up(lab, primary, replicas)
+    boot(lab, primary)
+    wait_whole(lab)
+    judge_data(lab, log)
+
+
+def clean_reboot(lab):
+    primary, *replicas = whole(lab)
+    log = some_writes(lab)
+    target_role(lab, "Stopped")
+    for node in lab.nodes:
+        node.power_off(True)
+    boot(lab, *replicas)
+    lab.wait_until(lambda: lab.node(replicas[0]).run("crm_mon -1 | grep 'with quorum'").ok, 60, "two nodes to have quorum")
+    target_role(lab, None)
+    check(wait_for_verdict(lab, replicas), "the replicas wait after a clean stop")
+    boot(lab, primary)
+    whole(lab)
+    judge_data(lab, log)
+
+
+def wait_ends(lab):
+    """The new primary runs without replicas, which must not hide the loss."""
+    _, replica = whole(lab)
+    power_cut(lab, [replica])
+    boot(lab, replica, lab.witness)
+    shown = []
+
+    def promoted():
+        shown.extend(map(int, re.findall(AWAITS + r".*? In (\d+) s", plain(systole(lab, replica)[1]))))
+        return is_writable(lab, replica)
+    lab.wait_until(promoted, 360, "the wait to end", interval=5)
+    check(shown and shown == sorted(shown, reverse=True) and shown[0] > 200 and shown[-1] < 100, f"the countdown was {shown}")
+    some_writes(lab)
+    loss_is_told(lab, replica, "acknowledged writes may be lost")
+
+
+ORDERS = [boots_in(order) for order in itertools.permutations(ROLES)]
+TESTS = [("give-up ends the wait, and the loss is told and saved", given_up),
+         ("what a replica received some seconds before a power cut stays", relay_logs_are_synced),
+         ("after a clean stop and a reboot nobody waits", clean_reboot)]
+LONG = [("the wait is counted down, and ends by itself", wait_ends)]
