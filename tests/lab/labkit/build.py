@@ -4,7 +4,7 @@ import hashlib
 import os
 import shutil
 
-from .paths import CACHE, LOGS, PROJECT, STATE, lock_of
+from .paths import CACHE, LOGS, NODE_FILES, PROJECT, STATE, lock_of
 from .shell import LabError, locked, read_text, run, run_logged, say, write_text
 
 CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--with-ocfdir=/usr/lib/ocf", "CFLAGS=-O2"]
@@ -25,14 +25,24 @@ make -j2
 make install DESTDIR="$destination"
 """
 
+# Follows RECIPE: links the agent again, with failpoint.c. It is moved away, so that no later build installs it.
+FAILPOINT = NODE_FILES + "/failpoint.c"
+RELINK = """gcc -O2 -Wall -Wextra -Werror -fPIE -I. -I../src/include -I../src/src -c ../failpoint.c
+rm -f agents/mysql
+make agents/mysql LDFLAGS="failpoint.o -Wl,--wrap=apply,--wrap=log_open"
+mv agents/mysql "$destination/usr/lib/ocf/resource.d/systole/mysql"
+"""
 
-def ensure(flavour, base, commit=None):
-    """The directory of the installed agent for this flavour, built when the sources changed. `commit`: from that one's sources."""
+
+def ensure(flavour, base, commit=None, failpoints=False):
+    """The directory of the installed agent for this flavour, built when the sources changed. `commit`: from that one's sources.
+    `failpoints`: the agent is linked with node/failpoint.c."""
     top = sources_of(commit) if commit else PROJECT
     files = source_files(top)
     if "configure.ac" not in files:
         raise LabError(f"there is nothing to build yet: {top} has no configure.ac (`--no-agent` goes without)")
-    installed = f"{CACHE}/agent/{flavour.name}-{source_hash(files, base + revision(top), top)}"
+    variant = RELINK + read_text(FAILPOINT) if failpoints else ""
+    installed = f"{CACHE}/agent/{flavour.name}-{source_hash(files, base + revision(top) + variant, top)}"
     if os.path.isdir(installed):
         os.utime(installed)
         return installed
@@ -40,12 +50,14 @@ def ensure(flavour, base, commit=None):
     with locked(lock_of("build." + os.path.basename(work)), "another build of the same sources"):
         if not os.path.isdir(installed):
             synchronise(files, work, top)
-            build(flavour, base, work, installed)
+            if failpoints:
+                shutil.copy(FAILPOINT, work)
+            build(flavour, base, work, installed, RECIPE + RELINK if failpoints else RECIPE)
             prune(installed)
     return installed
 
 
-def build(flavour, base, work, installed):
+def build(flavour, base, work, installed, recipe):
     log = f"{LOGS}/build-{os.path.basename(work)}.log"
     write_text(log, "")
     say(f"building the agent for {flavour.name} ({flavour.base}; progress in {log})")
@@ -54,13 +66,13 @@ def build(flavour, base, work, installed):
     if base == "/":
         # All private copies look alike to a compiler's cache: what another checkout has compiled already is there.
         cached = {"CC": "ccache gcc", "CCACHE_NOHASHDIR": "1"} if shutil.which("ccache") else {}
-        run_logged(["sh", "-c", RECIPE, "sh", work, work + "/install", *CONFIGURE], log, what=what, env={**cached, **os.environ})
+        run_logged(["sh", "-c", recipe, "sh", work, work + "/install", *CONFIGURE], log, what=what, env={**cached, **os.environ})
     else:
         script = ('mount --bind "$2" "$1/mnt" && mount --rbind /dev "$1/dev" && mount -t proc proc "$1/proc" && '
                   'shift 2 && exec chroot "$0" "$@"')
         run_logged(["unshare", "--mount", "--pid", "--fork", "--kill-child", "--", "sh", "-c", script, base, base, work,
                     "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8",
-                    "sh", "-c", RECIPE, "sh", "/mnt", "/mnt/install", *CONFIGURE], log, what=what)
+                    "sh", "-c", recipe, "sh", "/mnt", "/mnt/install", *CONFIGURE], log, what=what)
     if not os.path.isdir(work + "/install"):
         raise LabError(f"the project builds, but its `make install` installed nothing (see {log})")
     os.makedirs(os.path.dirname(installed), exist_ok=True)

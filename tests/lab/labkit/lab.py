@@ -185,7 +185,7 @@ class Lab:
 
     def up(self, server="mariadb", nodes=3, timing="default", agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
            wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=True,
-           lived_in=False, witness=False, routed=False):
+           lived_in=False, witness=False, routed=False, state_disk=False, failpoints=False):
         """Makes the lab and, unless told otherwise, waits until all nodes are online with a DC (and a quorum device votes). Returns the Lab.
 
         in_memory: the data disks are files in memory, for tests that measure: three nodes that flush to one disk wait for each other,
@@ -198,6 +198,8 @@ class Lab:
         lived_in: the nodes have the names, the data directory and the option file of lived_in.py, and set_up_application() adds its schema.
         witness: the last node with Corosync has no server program, data directory or credentials, and configure() gives it the attribute.
         routed: each node and the client have a subnet of their own; see routed.py.
+        state_disk: /var/lib/systole is a disk on every node, so a power cut drops what the agent has not synced.
+        failpoints: the agent lets a test hold it before each step; see node/failpoint.c.
         """
         require_root()
         if server not in FLAVOURS:
@@ -208,11 +210,12 @@ class Lab:
             raise LabError("a quorum device is for an even number of nodes: its algorithm ffsplit breaks the tie of two halves")
         if lived_in and not names:
             names = [f"node{number}.{site.DOMAIN}" for number in range(1, nodes + 1)]
-        base, installed = prepare(server, agent)
+        base, installed = prepare(server, agent, failpoints)
         with locked(lock_of("boot"), "another lab that boots"):         # nine servers that begin at once are too much for a small machine
             self.boot(server=server, nodes=nodes, timing=timing, fenced=fenced, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
-                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in, witness=witness, routed=routed)
+                      outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in, witness=witness, routed=routed,
+                      state_disk=state_disk)
             if wait and in_cluster:
                 self.wait_online()
         return self
@@ -620,7 +623,7 @@ class Lab:
                            *glob.glob(node.upper + "/var/lib/systole/*/*.log")):
                 copy_logs(source, target)
             if node.alive():
-                for path in glob.glob(node.path(self.datadir) + "/*.err"):
+                for path in glob.glob(node.path(self.datadir) + "/*.err") + glob.glob(node.path("/var/lib/systole/*/*.log")):
                     copy_logs(path, target)
         copy_logs(self.directory + "/power.log", directory)
         for name, command in (("crm_mon.txt", ["crm_mon", "-1", "-A", "-f", "-r"]), ("cib.xml", ["cibadmin", "-Q"])):
@@ -630,7 +633,7 @@ class Lab:
         return directory
 
 
-def prepare(server, agent=True):
+def prepare(server, agent=True, failpoints=False):
     """Installs and builds what is missing: (root of the nodes, directory of the installed agent or None)."""
     flavour = FLAVOURS[server]
     if agent and "configure.ac" not in build.source_files():
@@ -639,7 +642,7 @@ def prepare(server, agent=True):
     if flavour.forge:
         forge.ensure(f"{FORGE}/{server}", flavour.forge)
     base = "/" if flavour.base == "host" else flavour.base if flavour.base[0] == "/" else otherroot.ensure(flavour.base, flavour.inside)
-    return base, build.ensure(flavour, base, os.environ.get("SYSTOLE_AGENT") if agent is True else agent) if agent else None
+    return base, build.ensure(flavour, base, os.environ.get("SYSTOLE_AGENT") if agent is True else agent, failpoints) if agent else None
 
 
 def all_labs():

@@ -52,7 +52,8 @@ class Node:
         """Where they are mounted, and the files that they are."""
         if self.is_witness:
             return {STATE_DIR: f"{self.lab.disks}/{self.name}.img"}
-        names = {self.lab.datadir: "", **({BINLOGS: "-binlogs"} if self.lab.facts.get("binlog_disk") else {})}
+        names = {**({STATE_DIR: "-state"} if self.lab.facts.get("state_disk") else {}), self.lab.datadir: "",
+                 **({BINLOGS: "-binlogs"} if self.lab.facts.get("binlog_disk") else {})}
         return {mount: f"{self.lab.disks}/{self.name}{name}.img" for mount, name in names.items()}
 
     @property
@@ -130,14 +131,14 @@ class Node:
         self.lab.network.remove(self.port)
         if init is None:
             return
-        if powercut:
-            for mount in self.disks:
-                self.drop_unsynced(mount)
-        with process.held_namespace(init[0], "mnt") as inside, self.open_disk(self.faulty) as disk:
+        with process.held_namespace(init[0], "mnt") as inside, contextlib.ExitStack() as held:
+            disks = {mount: held.enter_context(self.open_disk(mount)) for mount in self.disks}
             process.send(init, signal.SIGKILL)
             for who in process.in_namespaces({inside} - {None}, "mnt"):     # whoever entered must let go, or it cannot die
                 process.send(who, signal.SIGKILL)
-            thaw(disk)              # what waits for it has the signal already
+            for disk in disks.values() if powercut else ():                 # after the signals: no program sees its disk fail
+                shut_down(disk)
+            thaw(disks[self.faulty])            # what waits for it has the signal already
         if self.cgroup.is_frozen():             # a frozen process of version 1 does not die
             self.cgroup.freeze(False)
         if not process.kill(init):
@@ -154,7 +155,7 @@ class Node:
     def drop_unsynced(self, mount):
         """Shuts a disk's file system down without writing: what was not synced is lost."""
         with self.open_disk(mount) as disk:
-            fcntl.ioctl(disk, EXT4_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
+            shut_down(disk)
 
     # Disk
 
@@ -252,6 +253,10 @@ def make_disk(image, mib):
         file.truncate(mib << 20)
     run(["mkfs.ext4", "-q", "-F", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1,nodiscard", unfinished])
     os.rename(unfinished, image)
+
+
+def shut_down(disk):
+    fcntl.ioctl(disk, EXT4_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
 
 
 def thaw(disk):
