@@ -33,7 +33,6 @@ class Scene:
         replicas = [node.name for node in lab.nodes if node.name != primary]
         self.lab = lab
         self.roles = {"primary": primary, "replica": replicas[0], "other": replicas[-1]}
-        self.cut = set()                # nodes whose unsynced data are gone
         self.moved = False              # an operator has moved the primary
 
     def node(self, action):
@@ -84,19 +83,18 @@ def signal_server(node, number, timeout=15.0):
 
 def node_kill(scene, action):
     switch_off(scene, action, "kill-node")
-    await_power(scene, scene.node(action), SEEN_BY_CLUSTER)
+    await_power(scene.node(action), SEEN_BY_CLUSTER)
 
 
 def power_cut(scene, action):
-    scene.cut.add(scene.roles[action.target])
     switch_off(scene, action, "powercut")
-    await_power(scene, scene.node(action), SEEN_BY_CLUSTER)
+    await_power(scene.node(action), SEEN_BY_CLUSTER)
 
 
 def node_blink(scene, action):
     """Off and on again from outside, perhaps before the cluster has noticed."""
     switch_off(scene, action, "kill-node")
-    await_power(scene, scene.node(action), action.hold)
+    await_power(scene.node(action), action.hold)
 
 
 def switch_off(scene, action, fault):
@@ -105,15 +103,11 @@ def switch_off(scene, action, fault):
     scene.lab.fault(fault, node)
 
 
-def await_power(scene, node, patience):
-    """Waits for fencing to switch the node on, then does it. Where two nodes lost unsynced data, the old primary is the first
-    to return: its disk is the only place that is sure to hold what was acknowledged last (doc/explanation/durability.md)."""
+def await_power(node, patience):
+    """Waits for fencing to switch the node on, then does it."""
     end = time.monotonic() + patience
     while not node.alive() and time.monotonic() < end:
         time.sleep(0.05)
-    primary = scene.lab.node(scene.roles["primary"])
-    if len(scene.cut) > 1 and node is not primary and not primary.alive():
-        primary.power_on()
     node.power_on()
 
 
@@ -126,7 +120,7 @@ def node_fence(scene, action):
     others[0].run(["stonith_admin", "--reboot", node.name, "--timeout", "15"], timeout=25)
     if node.init() == started:
         raise Missed(f"{node.name} was not fenced in 25 s")
-    await_power(scene, node, SEEN_BY_CLUSTER)
+    await_power(node, SEEN_BY_CLUSTER)
 
 
 def node_freeze(scene, action):
@@ -146,14 +140,11 @@ def node_pause(scene, action):
 
 
 def cold_start(scene, action):
-    """All nodes die at once. With unsynced data lost, the old primary is one of the first two to return, for the reason above.
-    A pair with a witness waits for it, and returns in any order."""
+    """All nodes die at once, and return in any order."""
     primary = scene.roles["primary"]
     cut = action.kind == "cold-cut"
     order = [primary, *(node.name for node in scene.lab.nodes if node.name != primary)]
     random.Random(action.extra["order"]).shuffle(order)
-    if cut and order[-1] == primary and not scene.lab.witness:
-        order[-2:] = reversed(order[-2:])
     for node in scene.lab.live_nodes():
         scene.lab.fault("powercut" if cut else "kill-node", node)
     for name in order:
@@ -209,11 +200,11 @@ def sick_disk(scene, action):
     life = inject(scene, fault, node, *SICK[fault])
     during(node, life, action.hold)
     if FAULTS[fault].clear:
-        await_power(scene, node, SEEN_BY_CLUSTER)       # what fills a disk is there after a boot, too
+        await_power(node, SEEN_BY_CLUSTER)       # what fills a disk is there after a boot, too
         clear(scene, fault, node)
     elif node.init() == life:
         node.power_off()
-        await_power(scene, node, 1.0)
+        await_power(node, 1.0)
 
 
 # The witness
@@ -543,7 +534,7 @@ def daemon_kill(scene, action):
         during(node, life, SEEN_BY_CLUSTER)
         if node.init() == life:
             node.power_off()
-        await_power(scene, node, 1.0)
+        await_power(node, 1.0)
 
 
 def daemon_freeze(scene, action):
@@ -607,7 +598,7 @@ def await_true(predicate, timeout, otherwise):
 
 
 def draw_return(dice):
-    return {"order": dice.randrange(1000), "delay": dice.choice((0, 0.5, 3, 8))}
+    return {"order": dice.randrange(1000), "delay": dice.choice((0, 0.5, 3, 8, 20))}
 
 
 DAEMONS = ("pacemaker-controld", "pacemaker-execd", "pacemaker-attrd", "pacemaker-based", "pacemaker-fenced", "corosync")
