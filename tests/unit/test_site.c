@@ -185,6 +185,18 @@ TEST(random_text_gives_no_address_that_needs_quoting_and_no_description_with_con
 	assert_true(taken > 100);
 }
 
+TEST(a_grant_holds_for_one_term_and_a_new_grant_for_any)
+{
+	assert_true(site_grant_is_void(site_grant_parse("5:1700", "1700"), 2 * TERM + 1));
+	assert_true(site_grant_is_void(5, TERM + 2)); /* the returning node is the candidate */
+	assert_false(site_grant_is_void(TERM + 1, TERM + 9));
+	assert_false(site_grant_is_void(site_grant_parse("5:1700", "1800"), 2 * TERM + 1));
+	assert_false(site_grant_is_void(site_grant_parse("5:1700", "170"), 2 * TERM + 1)); /* the clock was set back */
+	assert_false(site_grant_is_void(site_grant_parse(NULL, "1700"), TERM + 1));
+	assert_int_equal(site_grant_parse("5:", NULL), 0);
+	assert_int_equal(site_grant_parse("5", ""), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -196,6 +208,7 @@ int main(void)
 	    cmocka_unit_test(a_site_that_should_have_a_primary_is_never_taken_for_a_standby),
 	    cmocka_unit_test(an_address_is_taken_as_people_type_it_or_refused),
 	    cmocka_unit_test(random_text_gives_no_address_that_needs_quoting_and_no_description_with_control_characters),
+	    cmocka_unit_test(a_grant_holds_for_one_term_and_a_new_grant_for_any),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -21,5 +21,10 @@ bool site_term_is_later(uint64_t site_epoch, uint64_t own_epoch);
 /* Tells whether the other site has answered, has this database, and has taken over since this node's last election and epoch marker.
  * This site's ticket is void then. */
 bool site_has_taken_over(const struct facts *facts);
+/* Returns the epoch of a ticket's record, "EPOCH:LAST-GRANTED", or 0 if that is of another grant than `granted`. Either may be NULL. */
+uint64_t site_grant_parse(const char *recorded, const char *granted);
+/* Tells whether a grant that had a primary in `grant_epoch` (0: never) is void for an election of `epoch`. A grant holds for one term: the
+ * other site has been active since, so it was revoked, and only a merged CIB has it. */
+bool site_grant_is_void(uint64_t grant_epoch, uint64_t epoch);
 
 #endif

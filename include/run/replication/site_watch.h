@@ -1,5 +1,5 @@
 /* site_watch.h - has this site's ticket revoked when the other site has taken over. Pacemaker then demotes the primary, and promotes no
- * other. It never grants a ticket, and does nothing while the other site does not answer. */
+ * other. It never grants a ticket. */
 #ifndef SYSTOLE_RUN_REPLICATION_SITE_WATCH_H
 #define SYSTOLE_RUN_REPLICATION_SITE_WATCH_H
 
@@ -11,7 +11,8 @@
 void site_yield(struct context *ctx, const struct facts *facts);
 /* Has a primary ask the other site every few seconds, in a detached process, so that no monitor waits for the long link. */
 void site_watch_tend(struct context *ctx, const struct facts *facts);
-/* Fails if the other site has taken over. It asks only if this site has had no primary lately, so a failover does not wait for it. */
+/* Fails if the other site has taken over. It asks only if this site has had no primary lately, so a failover does not wait for it.
+ * Whether that site answers or not, it fails an election that would begin a term with the grant of an earlier one. */
 int site_promotion_check(struct context *ctx, struct error *err);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "cli/job/local_node.h"
 #include "cli/job/program.h"
+#include "cli/job/remote.h"
 #include "cli/job/wait.h"
 #include "core/config/totem.h"
 #include "core/setup/setup_words.h"
@@ -40,6 +41,12 @@ static int cib_delete(struct job *job, char *xpath)
 int cib_replace(struct job *job, const char *xpath, const char *xml)
 {
 	return program_call(WORDS("cibadmin", "--replace", "--xpath", xpath, "--xml-text", xml), &job->err);
+}
+
+int cib_version_raise(const char *host, struct error *err)
+{
+	return remote_run(host, WORDS("timeout", "20", "cibadmin", "--modify", "--xml-text", "<cib admin_epoch=\"admin_epoch++\"/>"), NULL,
+			  err);
 }
 
 int resources_modify(struct job *job, const char *xml)

@@ -29,6 +29,8 @@ int meta_set(struct job *job, const char *name, const char *value);
 int node_attribute_set(struct job *job, const char *node, const char *suffix, const char *value, enum attr_kind kind);
 /* Replaces the element of the CIB that the XPath finds, and fails if it finds none. Pacemaker tests and writes in one step. */
 int cib_replace(struct job *job, const char *xpath, const char *xml);
+/* Raises admin_epoch in the cluster of that host, which must have quorum. Its CIB then wins the merge with that of any absent node. */
+int cib_version_raise(const char *host, struct error *err);
 /* Merges XML into the element of the same name and id among the resources. */
 int resources_modify(struct job *job, const char *xml);
 /* Deletes the element that has the name and id of this XML. A missing one is no error. */

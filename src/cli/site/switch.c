@@ -96,7 +96,7 @@ static int other_revoke(const struct job_step *step)
 	signals_set(SIGNALS_CANCEL, NULL);
 	work->paused = true;
 	work->paused_ms = clock_now_ms();
-	return ticket_set(work->host, work->other.ticket, false, &step->job->err);
+	return ticket_move(work->host, work->other.ticket, false, &step->job->err);
 }
 
 /* Looks at the other site anew, and fails unless it can take no further write, and no command runs there that could grant its ticket. Each
@@ -157,7 +157,7 @@ static int follow_wait(const struct job_step *step)
 /* Revokes this site's ticket, and waits until nothing is being promoted here. Fails if this site has written anything meanwhile. */
 static int own_withdraw(struct job *job, const struct site_switch *work)
 {
-	if (!job_refresh(job) || ticket_set(local_node_name(), job->database->site.ticket, false, &job->err))
+	if (!job_refresh(job) || ticket_move(local_node_name(), job->database->site.ticket, false, &job->err))
 		return error_wrap(&job->err, "the ticket of this site cannot be revoked");
 	for (uint64_t end_ms = clock_now_ms() + WAIT_SOON_MS; clock_left_ms(end_ms); clock_pause_ms(1000)) {
 		if (pacemaker_settle(job, "10s") || !job_refresh(job) || database_primary(job->database))
@@ -179,7 +179,7 @@ static int other_restore(struct job *job, struct site_switch *work)
 	if (!job_refresh(job))
 		return job_fail(job, "Pacemaker does not answer here");
 	if (((job->database->site.granted || database_primary(job->database)) && own_withdraw(job, work)) ||
-	    ticket_set(work->host, work->other.ticket, true, &job->err))
+	    ticket_move(work->host, work->other.ticket, true, &job->err))
 		return -1;
 	for (uint64_t end_ms = clock_now_ms() + 2 * WAIT_SOON_MS; clock_left_ms(end_ms); clock_pause_ms(500))
 		if (site_description_fetch(job, work->host, &work->other) == 0 && work->other.primary && work->other.granted)

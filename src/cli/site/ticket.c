@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "cli/job/local_node.h"
+#include "cli/job/pacemaker.h"
 #include "cli/job/program.h"
 #include "cli/job/remote.h"
 #include "cli/site/describe.h"
@@ -18,6 +19,11 @@ int ticket_set(const char *host, const char *ticket, bool granted, struct error 
 {
 	return remote_run(host, WORDS("timeout", "20", "crm_ticket", "--ticket", ticket, granted ? "--grant" : "--revoke", "--force"), NULL,
 			  err);
+}
+
+int ticket_move(const char *host, const char *ticket, bool granted, struct error *err)
+{
+	return cib_version_raise(host, err) ? -1 : ticket_set(host, ticket, granted, err);
 }
 
 static char *why_not_revoked(const struct job *job, const struct node_view *node)
@@ -46,7 +52,7 @@ static char *why_not_promoted(const struct job *job, const struct node_view *nod
 
 int ticket_grant_wait(struct job *job)
 {
-	if (ticket_set(local_node_name(), job->database->site.ticket, true, &job->err) ||
+	if (ticket_move(local_node_name(), job->database->site.ticket, true, &job->err) ||
 	    job_wait(job, NULL, why_not_promoted, PROMOTION_MS))
 		return -1;
 	(void)job_wait(job, NULL, why_not_reachable, WAIT_ANSWER_MS); /* active_say() names one that does not come */

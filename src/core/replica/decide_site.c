@@ -1,6 +1,7 @@
 #include "core/replica/decide_site.h"
 
 #include "base/error.h"
+#include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -90,4 +91,17 @@ bool site_has_taken_over(const struct facts *facts)
 		return false;
 	return site_term_is_later(site->data_epoch, server->data_epoch) && site_term_is_later(site->data_epoch, facts->promised) &&
 	       site_term_is_later(site->data_epoch, facts_record(facts)->epoch);
+}
+
+uint64_t site_grant_parse(const char *recorded, const char *granted)
+{
+	uint64_t epoch;
+	if (!recorded || !granted || !parse_digits(&recorded, &epoch))
+		return 0;
+	return *recorded == ':' && str_equal(recorded + 1, granted) ? epoch : 0;
+}
+
+bool site_grant_is_void(uint64_t grant_epoch, uint64_t epoch)
+{
+	return grant_epoch && site_term_is_later(epoch, grant_epoch);
 }

@@ -12,11 +12,13 @@
 #include "run/cluster/peers.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
+#include "run/replication/site_grant.h"
 
 enum {
 	EVERY_MS = 3000,
 	FAILOVER_MS = 15000, /* a promotion this soon after the last primary is an ordinary failover */
 	YIELDED_MS = 10000,  /* before the ticket is revoked once more */
+	GRANT_MS = 60000,    /* between two looks at the ticket's record */
 	ASK_MS = 5000,
 	REVOKE_MS = 10000,
 };
@@ -32,7 +34,7 @@ static bool has_other_site(const struct context *ctx)
 	return ctx->config.instance.clustered && ctx->config.other_site.host && !ctx->config.old_primary.host;
 }
 
-static void ticket_revoke(struct context *ctx, const struct facts *facts)
+static void ticket_revoke(struct context *ctx, uint64_t epoch)
 {
 	const char *const argv[] = {
 	    "/usr/bin/env", "systole", "site", "--revoke", "--yes", "--database", ctx->config.instance.resource, NULL};
@@ -44,8 +46,8 @@ static void ticket_revoke(struct context *ctx, const struct facts *facts)
 	if (output)
 		str_plain(output, ' ');
 	if (rc || status || !str_empty(output))
-		log_warning("the other site, %s, has taken over in epoch %llu, so this site must have no primary: %s", facts->site.address,
-			    (unsigned long long)facts->site.data_epoch, rc ? err.sentence : output);
+		log_warning("the other site, %s, has taken over after epoch %llu, so this site must have no primary: %s",
+			    ctx->config.other_site.host, (unsigned long long)epoch, rc ? err.sentence : output);
 	if (rc == 0 && status == 0)
 		(void)store_write(ctx, ctx->site_yielded_file, "", NULL);
 }
@@ -53,7 +55,7 @@ static void ticket_revoke(struct context *ctx, const struct facts *facts)
 void site_yield(struct context *ctx, const struct facts *facts)
 {
 	if (site_has_taken_over(facts) && !is_younger(ctx->site_yielded_file, YIELDED_MS))
-		ticket_revoke(ctx, facts);
+		ticket_revoke(ctx, facts->server.data_epoch);
 }
 
 /* Asks this node's server and the other site, and has the ticket revoked if that site has taken over. Returns whether it has. */
@@ -74,16 +76,26 @@ static bool site_compare(struct context *ctx)
 	primary_observe(ctx, 0, &facts);
 	if (!site_has_taken_over(&facts))
 		return false;
-	ticket_revoke(ctx, &facts);
+	ticket_revoke(ctx, own.data_epoch);
 	return true;
 }
 
+struct watch {
+	struct context *ctx;
+	uint64_t epoch; /* to be recorded in the ticket; 0: that is not due */
+};
+
 static int watch_main(void *data)
 {
-	struct context *ctx = data;
+	const struct watch *watch = data;
+	struct context *ctx = watch->ctx;
+	struct error err;
 	log_open(ctx->config.instance.resource, "site", NULL, NULL);
 	ctx->deadline_ms = clock_now_ms() + ASK_MS;
-	(void)site_compare(ctx);
+	if (site_compare(ctx) || !watch->epoch)
+		return 0;
+	if (site_grant_record(ctx, watch->epoch, &err))
+		log_warning("the epoch cannot be recorded in the ticket: %s", err.sentence);
 	return 0;
 }
 
@@ -94,18 +106,46 @@ void site_watch_tend(struct context *ctx, const struct facts *facts)
 	     follows = facts_receives(facts) && !facts_on_site(facts) && (facts->peers_known != TRI_YES || facts_primary(facts));
 	if (!has_other_site(ctx) || !(primary || follows) || is_younger(ctx->site_watched_file, EVERY_MS))
 		return;
-	(void)store_write(ctx, ctx->site_watched_file, "", NULL);
-	if (!primary || detached_runs(ctx->site_marker))
+	bool asks = primary && !detached_runs(ctx->site_marker);
+	_cleanup_free_ char *before = store_read(ctx->site_watched_file, 64),
+			    *now = str_printf("%llu %llu", (unsigned long long)facts->primary_epoch,
+					      (unsigned long long)clock_now_ms() / GRANT_MS);
+	(void)store_write(ctx, ctx->site_watched_file, asks ? now : "", NULL);
+	if (!asks)
 		return;
+	struct watch watch = {.ctx = ctx, .epoch = str_equal(before, now) ? 0 : facts->primary_epoch};
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
-	if (proc_detach(ctx->site_marker, ctx->worker_log, watch_main, ctx, &err))
+	if (proc_detach(ctx->site_marker, ctx->worker_log, watch_main, &watch, &err))
 		log_warning("the other site cannot be asked whether it has taken over: %s", err.sentence);
+}
+
+/* Fails if this node's election would begin a term with a void grant, and has that revoked. An ordinary failover reads no ticket. */
+static int grant_check(struct context *ctx, struct error *err)
+{
+	struct local_state local;
+	uint64_t grant_epoch;
+	if (local_read(ctx, &local, err))
+		return -1;
+	if (!site_term_is_later(local.promised, local.record.epoch))
+		return 0;
+	if (site_grant_epoch(ctx, &grant_epoch, err))
+		return error_wrap(err, "the ticket cannot be read");
+	if (!site_grant_is_void(grant_epoch, local.promised))
+		return 0;
+	ticket_revoke(ctx, grant_epoch);
+	return error_because(err, REASON_SUPERSEDED, OCF_ERR_GENERIC,
+			     "the ticket was granted before the other site, %.64s, took over, and is void: nothing to do",
+			     ctx->config.other_site.host);
 }
 
 int site_promotion_check(struct context *ctx, struct error *err)
 {
-	if (!has_other_site(ctx) || is_younger(ctx->site_watched_file, FAILOVER_MS) || !site_compare(ctx))
+	if (!has_other_site(ctx))
+		return 0;
+	if (grant_check(ctx, err))
+		return -1;
+	if (is_younger(ctx->site_watched_file, FAILOVER_MS) || !site_compare(ctx))
 		return 0;
 	return error_because(err, REASON_SUPERSEDED, OCF_ERR_GENERIC, "the other site, %.64s, has taken over: systole site --rejoin",
 			     ctx->config.other_site.host);

@@ -7,8 +7,9 @@ import time
 
 import driver
 from commandkit.ask import plain, says, systole
-from durabilitykit.look import BEFORE_CLUSTER
+from durabilitykit.look import BEFORE_CLUSTER, others
 from labkit import LabError, Log
+from labkit.install import install
 from labkit.paths import PROJECT
 from labkit.resources import CREDENTIALS
 from labkit.shell import read_text, run, write_text
@@ -35,6 +36,7 @@ def certify(lab):
 
 def up(sites, options):
     """Two clusters that know nothing of each other: each has its own passwords, its own CA, and the server ids 1 to 3."""
+    install(["dropbear-bin", "openssh-client"])
     sites.up(server=options.server, in_memory=True)
     run(["sh", "-ec", f"mkdir -m 700 {sites.east.shared}/keys; cd {sites.east.shared}/keys; {ssh.KEYS}; cp -a . {sites.west.shared}/keys"])
     for lab in sites.labs:
@@ -260,6 +262,72 @@ def called_off(sites):
     return f"{load.note}\n{text}"
 
 
+def cib_epoch(node):
+    return int(re.search(r' epoch="(\d+)"', node.run("cibadmin --query", check=True).stdout)[1])
+
+
+@contextlib.contextmanager
+def replica_away(lab):
+    """Unplugs a replica, and gives a node that stays. The replica returns with more changes in its CIB than the others have made."""
+    stays = lab.node(lab.primary())
+    away = lab.node(others(lab, stays.name)[0])
+    lab.fault("unplug", away)
+    says(lab, away.name, "no quorum")
+    lab.wait_until(lambda: f"{away.name} lost" in stays.run("crm_node --list").stdout, 30, "the others to miss it")
+    yield stays
+    for number in range(cib_epoch(stays) - cib_epoch(away) + 10):
+        away.run(f"crm_attribute --name edited-on-{away.name} --update {number}", check=True)
+    check(away.run(TICKET + "--get-attr granted").stdout.strip() == "true", "its CIB has no ticket, so this shows nothing")
+    lab.fault("clear-unplug", away)
+    lab.wait_until(lambda: stays.run("cibadmin --query").stdout.count('join="member"') == len(lab.nodes), 90, "the node to join", interval=1)
+
+
+def wait_without_ticket(lab, load, since):
+    def revoked():
+        check_law(not load.applications[lab].log().times(after=since), "the old site acknowledges writes again")
+        return not is_granted(lab)
+    lab.wait_until(revoked, 90, "the old site to be without the ticket", interval=1)
+
+
+def merged_after_switch(sites):
+    old, new = roles(sites)
+    wait_standby(new)
+    with Load(sites) as load:
+        with replica_away(old) as stays:
+            ends(new, 1, 0, "nothing is lost", *SWITCH, stays.name)
+            load.writes_at(new)
+            switched, servers = time.monotonic(), [node.mysqld() for node in old.nodes]
+        wait_without_ticket(old, load, switched)
+        wait_standby(old)
+        load.writes_at(new)
+    check_law(load.changes() == 1, f"the writes have changed sites {load.changes()} times")
+    check(servers == [node.mysqld() for node in old.nodes], "a server of the old site was restarted")
+    return load.note
+
+
+def merged_after_grant(sites):
+    """The ticket is moved as booth or a person does it, and the other site is silent when the old CIB wins."""
+    old, new = roles(sites)
+    wait_standby(new)
+    with Load(sites) as load:
+        with replica_away(old) as stays:
+            stays.run(TICKET + "--revoke --force && crm_resource --wait", timeout=120, check=True)
+            new.wait_until(lambda: all(new.rows(node) == old.rows(stays) for node in new.nodes), 60, "the last rows")
+            new.node(1).run(TICKET + "--grant --force", check=True)
+            load.writes_at(new)
+            switched = time.monotonic()
+            says(old, stays.name, ", healthy")
+            sites.cut()
+        check("edited-on-" in stays.run("cibadmin --query").stdout, "the old CIB has not won, so this shows nothing")
+        wait_without_ticket(old, load, switched)
+        sites.cut(False)
+        wait_standby(old)
+        check_law(not load.applications[old].log().times(after=switched), "the old site has acknowledged writes again")
+        ends(old, 1, 0, "nothing is lost", *SWITCH)
+        load.writes_at(old)
+    return load.note
+
+
 def saved_rows(lab, node):
     """Returns the ids of the rows in the binary logs that the node has saved."""
     program = "mariadb-binlog" if lab.flavour.name == "mariadb" else lab.flavour.client + "binlog"
@@ -351,6 +419,8 @@ TESTS = [("a setup of a standby site that would do harm is refused", setup_refus
          ("a switch of sites is killed at each step, and run again", killed),
          ("a switch of sites that was killed is taken back at the old site", killed_and_taken_back),
          ("a switch of sites is called off", called_off),
+         ("a returning node's CIB does not undo a switch of sites", merged_after_switch),
+         ("a returning node's CIB does not undo the move of a ticket by hand", merged_after_grant),
          ("a site that was cut off returns with its ticket, after more elections", cut_off),
          ("a site that was switched off returns, rejoins, and is made active again", destroyed)]
 
