@@ -139,6 +139,8 @@ int proc_signal_group(const struct proc *leader, int signal, struct error *err);
 /* Runs work(data) in a process that outlives this one by a moment: for what need not be waited for, and does no harm when it is not done. It has
  * a copy of all that is open. */
 int proc_later(void (*work)(void *data), void *data, struct error *err);
+/* The same for a resident caller: it reaps *child, which is 0 at first, and starts no other while that runs. */
+int proc_later_again(pid_t *child, void (*work)(void *data), void *data, struct error *err);
 /* The same beside something that this process waits for: after each every_ms, until the descriptor that is returned is closed. -1: it never runs. */
 int proc_meanwhile(void (*work)(void *data), void *data, int every_ms);
 

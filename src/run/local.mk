@@ -51,6 +51,7 @@ librun_a_SOURCES = \
 	include/run/guard/guard.h \
 	include/run/guard/guard_address.h \
 	include/run/guard/guard_links.h \
+	include/run/guard/guard_local.h \
 	include/run/guard/guard_peers.h \
 	include/run/hook/hook.h \
 	include/run/node/archiver_status.h \
@@ -122,6 +123,7 @@ librun_a_SOURCES = \
 	include/run/traffic/gate.h \
 	include/run/traffic/group_commit.h \
 	include/run/traffic/hold.h \
+	include/run/traffic/local_socket.h \
 	include/run/traffic/throttle.h \
 	src/run/action/actions.c \
 	src/run/action/apply.c \
@@ -176,6 +178,7 @@ librun_a_SOURCES = \
 	src/run/guard/guard.c \
 	src/run/guard/guard_address.c \
 	src/run/guard/guard_links.c \
+	src/run/guard/guard_local.c \
 	src/run/guard/guard_peers.c \
 	src/run/hook/hook.c \
 	src/run/hook/hook_worker.c \
@@ -249,6 +252,7 @@ librun_a_SOURCES = \
 	src/run/traffic/gate.c \
 	src/run/traffic/group_commit.c \
 	src/run/traffic/hold.c \
+	src/run/traffic/local_socket.c \
 	src/run/traffic/throttle.c
 nodist_librun_a_SOURCES = src/run/metadata_text.c
 if HAVE_MNL

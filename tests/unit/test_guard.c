@@ -20,6 +20,10 @@ TEST(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenan
 	    {{CUT_OFF, .followed = true, .suspended_ms = 90000}, GUARD_SERVE, false},
 	    {{CUT_OFF, .suspended_ms = 70000}, GUARD_SUSPEND, false},
 	    {{CUT_OFF, .suspended_ms = 75000}, GUARD_REFUSE, false},
+	    {{CUT_OFF, .local_failed_ms = 3000}, GUARD_SUSPEND, false},
+	    {{CUT_OFF, .local_failed_ms = 4000}, GUARD_STEP_DOWN, false},
+	    {{.primary = true, .quorum = TRI_YES, .lost = true}, GUARD_STEP_DOWN, false},
+	    {{.primary = true, .quorum = TRI_YES, .lost = true, .fenced = true}, GUARD_STEP_DOWN, false},
 	    {{CUT_OFF, .filter_failed = true}, GUARD_STEP_DOWN, false},
 	    {{CUT_OFF, .followed = true, .superseded = true}, GUARD_STEP_DOWN, false},
 	    {{CUT_OFF, .fenced = true}, GUARD_SUSPEND, false},
@@ -78,12 +82,22 @@ TEST(a_random_file_gives_no_time_beyond_a_day)
 	}
 }
 
+TEST(local_clients_are_stopped_only_where_another_primary_can_run_meanwhile)
+{
+	assert_int_equal(decide_guard(&(struct guard_facts){CUT_OFF}).local, GUARD_LOCAL_SUSPEND);
+	assert_int_equal(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 2000}).local, GUARD_LOCAL_CLOSE);
+	assert_int_equal(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 90000}).local, GUARD_LOCAL_CLOSE);
+	assert_int_equal(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 9000, .followed = true}).local, GUARD_LOCAL_SERVE);
+	assert_int_equal(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 9000, .fenced = true}).local, GUARD_LOCAL_SERVE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenance),
 	    cmocka_unit_test(the_times_are_those_of_corosync),
 	    cmocka_unit_test(a_random_file_gives_no_time_beyond_a_day),
+	    cmocka_unit_test(local_clients_are_stopped_only_where_another_primary_can_run_meanwhile),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,14 @@
 /* What `systole force-quorum` decides: the new corosync.conf, the record, the refusals, and how a lost node knows that it is one. */
+#include <unistd.h>
+
 #include "cli/quorum/survivors.h"
 #include "cli/view/refusals.h"
 #include "core/config/totem.h"
 #include "core/facts/forced.h"
 #include "core/facts/witness.h"
 #include "core/setup/nodelist.h"
+#include "io/files.h"
+#include "run/cluster/lost.h"
 #include "unit.h"
 
 static const char three[] = "# node {\ntotem {\n\tversion: 2\n\tconfig_version: 7\n\tinterface {\n\t\tlinknumber: 0\n\t}\n}\n"
@@ -185,6 +189,26 @@ TEST(no_survivor_is_told_that_nothing_can_be_lost)
 	assert_says(loss_text(&scene.database, &scene.record, 5), "What it had not sent here is LOST");
 }
 
+TEST(a_file_lost_that_cannot_be_read_permits_no_start)
+{
+	char directory[] = "/tmp/systole-lost-XXXXXX";
+	assert_non_null(mkdtemp(directory));
+	_cleanup_free_ char *path = str_printf("%s/lost", directory), *run = str_printf("%s/run", directory);
+	const struct context ctx = {.state_dir = directory, .run_dir = run};
+	struct error err = {0};
+	assert_int_equal(lost_check(&ctx, &err), 0);
+	assert_int_equal(file_write(path, "node1", 0600, &err), 0);
+	assert_int_equal(lost_check(&ctx, &err), -1);
+	assert_int_equal(truncate(path, 64), 0); /* zeros, as a damaged file system leaves them */
+	assert_int_equal(lost_check(&ctx, &err), -1);
+	assert_says(str_dup(err.sentence), "cannot be read");
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(symlink("not-mounted", path), 0);
+	assert_int_equal(lost_check(&ctx, &err), -1);
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(rmdir(directory), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -198,6 +222,7 @@ int main(void)
 	    cmocka_unit_test(the_new_record_counts_the_survivors_and_keeps_unreplicated_writes_bound),
 	    cmocka_unit_test(a_voter_that_only_the_record_still_names_is_missing_too),
 	    cmocka_unit_test(no_survivor_is_told_that_nothing_can_be_lost),
+	    cmocka_unit_test(a_file_lost_that_cannot_be_read_permits_no_start),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -22,6 +22,8 @@ struct guard_facts {
 	bool followed;	       /* half of the voters replicate from it now, so the others are too few for an election */
 	uint64_t suspended_ms; /* for how long its clients have been suspended; 0: they are not */
 	bool filter_failed;    /* they cannot be suspended */
+	uint64_t local_failed_ms; /* for how long the guard has failed to stop local clients and events */
+	bool lost;		  /* `systole force-quorum` has declared this node lost */
 };
 
 enum guard_action {
@@ -31,10 +33,18 @@ enum guard_action {
 	GUARD_STEP_DOWN, /* a primary's server is killed, and the virtual IP removed */
 };
 
+/* What is done about clients on the unix socket and about events, which no packet filter stops. */
+enum guard_local_action {
+	GUARD_LOCAL_SERVE = 0,
+	GUARD_LOCAL_SUSPEND, /* their commits wait */
+	GUARD_LOCAL_CLOSE,   /* and the socket is closed, because a read cannot be made to wait */
+};
+
 struct guard_verdict {
 	enum guard_action action;
 	const char *why;     /* NULL with GUARD_SERVE */
 	bool ends_pacemaker; /* kill Pacemaker, or the other nodes would wait for it for ever */
+	enum guard_local_action local;
 };
 
 /* Returns why the other nodes may be deciding without this one now, or NULL. */

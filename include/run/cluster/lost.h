@@ -9,14 +9,18 @@
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* Fails if this node is known to be declared lost. It only reads a file. */
+/* Tells whether this node has found that it was declared lost. */
+bool lost_is_known(const struct context *ctx);
+/* Fails if this node is known to be declared lost, or the file that would say so cannot be read. It asks no node. */
 int lost_check(const struct context *ctx, struct error *err);
 /* Asks the missing nodes, stores the answer, and fails as lost_check() does. */
 int lost_ask(struct context *ctx, struct error *err);
 /* Does the same before Pacemaker runs. It asks silent nodes again, until end_ms at most, because a network may come up late. */
 int lost_ask_at_boot(struct context *ctx, uint64_t end_ms, struct error *err);
-/* Has a detached process call lost_ask() now and then, while this node is a primary that lacks a replica. Fails as lost_check()
- * does for such a primary. */
+/* Has a detached process ask the nodes that are not among the peers of `present`, and store the answer. It needs no Pacemaker.
+ * *child is as for proc_later_again(). */
+void lost_watch(struct context *ctx, const struct facts *present, pid_t *child);
+/* Fails as lost_check() does for a primary that lacks a replica. Where no guard runs, it also has the other nodes asked now and then. */
 int lost_tend(struct context *ctx, const struct facts *facts, struct error *err);
 
 #endif

@@ -160,6 +160,9 @@ char *context_process(const struct context *ctx);
 /* From `binary --version`: before there is a connection. */
 int context_find_dialect(struct context *ctx, struct error *err);
 
+/* The guard appends this to the name of the server's socket while clients must stay away. The agent's connections find it there. */
+#define SOCKET_SUSPENDED ".suspended"
+
 /* Tells whether a marker names a process that lives. */
 bool detached_runs(const char *marker);
 /* Tells whether a marker names this process, and no upgrade has replaced its program. After an upgrade, the next monitor starts a new one. */

@@ -9,7 +9,7 @@
 /* Drops the clients' packets, or with `refuse` resets their connections. `peers` lists the addresses that may still reach the node's own
  * address. The virtual IPs in `silenced` stay on their interfaces, but no neighbour hears of them, which needs Linux 5.16. */
 int filter_suspend(const struct context *ctx, const char *peers, const char *silenced, bool refuse, struct error *err);
-/* Removes the filter of filter_suspend(), if there is one. */
+/* Removes the filter of filter_suspend(), if there is one, and undoes local_socket_hide(). */
 int filter_resume(const struct context *ctx, struct error *err);
 /* Leaves new connections unanswered for two seconds, except those of `peers`. It ends by itself. */
 int filter_prefer_peers(const struct context *ctx, const char *peers, struct error *err);

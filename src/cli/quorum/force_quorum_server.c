@@ -157,19 +157,25 @@ int survivor_mark(struct job *job)
 	return 0;
 }
 
+/* Fails if this node was declared lost. Without the resource's parameters no node can be asked, but a stored answer still counts. */
+static int resource_lost_check(const char *name, uint64_t end_ms, struct error *err)
+{
+	_cleanup_(overview_clear) struct overview stored = {0};
+	_cleanup_(context_close) struct context ctx = {0}, files = {0};
+	store_open(&files, name);
+	if (offline_overview(name, NULL, true, &stored, err) || parameters_open(&ctx, stored.databases->parameters, err))
+		return lost_check(&files, err);
+	ctx.deadline_ms = clock_now_ms() + WAIT_SOON_MS;
+	return lost_ask_at_boot(&ctx, end_ms, err);
+}
+
 int lost_node_check(struct job *job)
 {
 	_cleanup_free_ char *names = store_resources(STORE_LASTING);
 	char *rest = NULL;
 	uint64_t end_ms = clock_now_ms() + NETWORK_MS;
 	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
-		_cleanup_(overview_clear) struct overview stored = {0};
-		_cleanup_(context_close) struct context ctx = {0};
-		if (offline_overview(name, NULL, true, &stored, &job->err) ||
-		    parameters_open(&ctx, stored.databases->parameters, &job->err))
-			continue;
-		ctx.deadline_ms = clock_now_ms() + WAIT_SOON_MS;
-		if (lost_ask_at_boot(&ctx, end_ms, &job->err)) {
+		if (resource_lost_check(name, end_ms, &job->err)) {
 			job->failure = "Pacemaker must not start";
 			job->status = EXIT_LOST;
 			return -1;

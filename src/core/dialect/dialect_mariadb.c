@@ -120,6 +120,7 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_SET_PASSWORD_POLICY] = "SET GLOBAL strict_password_validation = {strict:raw}",
 	    EXPIRY_STATEMENTS("expire_logs_days", KEPT_DAYS),
 	    GROUP_STATEMENTS("binlog_commit_wait_usec", "binlog_commit_wait_count", "1000000"),
+	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
 	    [STATEMENT_GATE_SESSION] = "SET SESSION wait_timeout = 2",
 	    [STATEMENT_WAITS_CUT] = "SELECT variable_value AS waits FROM information_schema.global_status WHERE variable_name = "
 				    "'BINLOG_GROUP_COMMIT_TRIGGER_LOCK_WAIT' AND GET_LOCK('systole-gate', 0)",

@@ -5,6 +5,8 @@
 enum {
 	UNSURE_MS = 40000, /* a change of the membership waits up to 30 s for a quorum device */
 	FROZEN_MS = 20000,
+	LOCAL_MS = 2000, /* sessions on the socket outlive a shorter suspension, within the bound of stale reads */
+	LOCAL_FAILED_MS = 4000,
 	SUSPENDED_MS = 75000, /* longer than spanning tree takes to open a port; then clients must not hang any longer */
 };
 
@@ -21,9 +23,13 @@ static struct guard_verdict decide_in_doubt(const struct guard_facts *facts, con
 {
 	if (facts->followed || (facts->fenced && (!facts->freezes || facts->filter_failed)))
 		return (struct guard_verdict){0};
-	if (facts->filter_failed)
+	if (facts->filter_failed || facts->local_failed_ms >= LOCAL_FAILED_MS)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = why};
-	return (struct guard_verdict){.action = facts->suspended_ms < SUSPENDED_MS ? GUARD_SUSPEND : GUARD_REFUSE, .why = why};
+	struct guard_verdict verdict = {.action = facts->suspended_ms < SUSPENDED_MS ? GUARD_SUSPEND : GUARD_REFUSE, .why = why};
+	/* With fencing this node is off before another is promoted. */
+	if (!facts->fenced)
+		verdict.local = facts->suspended_ms < LOCAL_MS ? GUARD_LOCAL_SUSPEND : GUARD_LOCAL_CLOSE;
+	return verdict;
 }
 
 struct guard_verdict decide_guard(const struct guard_facts *facts)
@@ -33,6 +39,8 @@ struct guard_verdict decide_guard(const struct guard_facts *facts)
 	 * began before goes on, because the other nodes may not know of the mode. */
 	if (facts->managed == TRI_NO && !facts->suspended_ms)
 		return (struct guard_verdict){0};
+	if (facts->lost && facts->primary)
+		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = "this node was declared lost"};
 	if (facts->superseded && (!facts->fenced || facts->suspended_ms))
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = "the other nodes have held an election"};
 	bool watches_pacemaker = !facts->fenced && facts->managed != TRI_NO;

@@ -3,13 +3,21 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "io/proc.h"
 
 int proc_later(void (*work)(void *data), void *data, struct error *err)
 {
-	pid_t pid = fork();
+	return proc_later_again(&(pid_t){0}, work, data, err);
+}
+
+int proc_later_again(pid_t *child, void (*work)(void *data), void *data, struct error *err)
+{
+	if (*child > 0 && waitpid(*child, NULL, WNOHANG) == 0)
+		return 0;
+	pid_t pid = *child = fork();
 	if (pid < 0)
 		return error_set(err, OCF_ERR_GENERIC, "no process can be started: %s", strerror(errno));
 	if (pid > 0)

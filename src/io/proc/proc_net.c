@@ -10,9 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include "base/str.h"
+#include "io/files.h"
 #include "io/kernel.h"
 #include "io/proc_clients.h"
 #include "io/proc_filter.h"
@@ -297,6 +299,31 @@ unsigned int proc_close_clients(const struct proc *proc, const char *addresses, 
 	if (pidfd < 0)
 		return 0;
 	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_close_client, &closer) : 0;
+	close(pidfd);
+	return count;
+}
+
+static bool socket_close_local_client(int fd, void *path)
+{
+	struct sockaddr_un own = {0}, other;
+	struct ucred client = {0};
+	/* The socket that listens has no peer. */
+	if (getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof(own)}) || own.sun_family != AF_UNIX ||
+	    strncmp(own.sun_path, path, sizeof(own.sun_path)) != 0 ||
+	    getpeername(fd, (struct sockaddr *)&other, &(socklen_t){sizeof(other)}))
+		return false;
+	(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &client, &(socklen_t){sizeof(client)});
+	_cleanup_free_ char *program = str_printf("/proc/%d/exe", (int)client.pid);
+	return path_same(program, "/proc/self/exe") != PRESENCE_YES && socket_end(fd, NULL);
+}
+
+unsigned int proc_close_local_clients(const struct proc *proc, const char *path)
+{
+	int pidfd = kernel_pidfd_open(proc->pid);
+	if (pidfd < 0)
+		return 0;
+	unsigned int count =
+	    proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_close_local_client, (void *)path) : 0;
 	close(pidfd);
 	return count;
 }

@@ -192,7 +192,7 @@ static struct verdict promote(struct context *ctx)
 	if (stale)
 		return verdict_because(REASON_RESTART_NEEDED, OCF_ERR_GENERIC,
 				       "the server had the old value of parameter %s, and is restarted first: nothing to do", stale);
-	if (site_promotion_check(ctx, &err))
+	if (lost_check(ctx, &err) || site_promotion_check(ctx, &err))
 		return action_failed(&err);
 	ctx->reads_round = true;
 	/* The others attach in their notification after this, at the latest. */

@@ -1,6 +1,7 @@
 #include "run/cluster/lost.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "base/parse.h"
 #include "base/str.h"
@@ -32,9 +33,9 @@ struct answers {
 	size_t heard, silent;
 };
 
-static char *lost_path(const struct context *ctx)
+static char *lost_path(const char *directory)
 {
-	return str_printf("%s/lost", ctx->state_dir);
+	return str_printf("%s/lost", directory);
 }
 
 static int lost_refuse(const char *survivor, struct error *err)
@@ -43,10 +44,38 @@ static int lost_refuse(const char *survivor, struct error *err)
 	return error_remedy(err, "See \"A lost node returns\" in the guide");
 }
 
+bool lost_is_known(const struct context *ctx)
+{
+	_cleanup_free_ char *lasting = lost_path(ctx->state_dir), *until_boot = lost_path(ctx->run_dir);
+	return path_exists(until_boot) == PRESENCE_YES || path_exists(lasting) == PRESENCE_YES;
+}
+
+static int directory_check(const char *directory, struct error *err)
+{
+	_cleanup_free_ char *path = lost_path(directory), *survivor = store_read(path, 256);
+	if (survivor)
+		return lost_refuse(survivor, err);
+	/* A user who is not root may not look there, and starts nothing. */
+	if (path_exists(path) == PRESENCE_NO || (geteuid() != 0 && access(directory, X_OK)))
+		return 0;
+	error_because(err, REASON_FOREIGN_STATE, OCF_ERR_PERM, "this node may have been declared lost: %s cannot be read", path);
+	return error_remedy(err, "See \"A lost node returns\" in the guide");
+}
+
 int lost_check(const struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *path = lost_path(ctx), *survivor = store_read(path, 256);
-	return survivor ? lost_refuse(survivor, err) : 0;
+	return directory_check(ctx->run_dir, err) ? -1 : directory_check(ctx->state_dir, err);
+}
+
+/* Stores that this node was declared lost. If the disk refuses that, it is kept until the next boot. */
+static void lost_store(const struct context *ctx, const char *survivor)
+{
+	_cleanup_free_ char *lasting = lost_path(ctx->state_dir), *until_boot = lost_path(ctx->run_dir);
+	struct error err;
+	if (store_write_durably(ctx, lasting, survivor, &err) == 0)
+		return;
+	(void)store_write(ctx, until_boot, survivor, NULL);
+	log_warning("%s", err.sentence);
 }
 
 static uint64_t epoch_known(const struct local_state *local)
@@ -77,14 +106,6 @@ static enum tri server_went_on(struct context *ctx, const struct local_state *lo
 	return outcome == SQL_UNKNOWN || outcome == SQL_BUSY ? TRI_UNKNOWN : TRI_NO;
 }
 
-static bool is_member(const struct cluster_nodes *nodes, const char *name)
-{
-	for (size_t i = 0; i < nodes->count; i++)
-		if (nodes->items[i].member && str_equal(nodes->items[i].name, name))
-			return true;
-	return false;
-}
-
 /* Returns the node's name if that resolves, because certificates are made for it, else its first address. The caller frees. */
 static char *node_address(const char *corosync, const char *name, uint64_t limit_ms)
 {
@@ -94,11 +115,10 @@ static char *node_address(const char *corosync, const char *name, uint64_t limit
 	return resolved.length ? str_dup(name) : str_ndup(addresses, strcspn(addresses, " "));
 }
 
-/* Asks each node of corosync.conf that is no member among `nodes`. */
-static int nodes_ask(struct context *ctx, const struct cluster_nodes *nodes, uint64_t knock_ms, struct answers *ret, struct error *err)
+/* Asks each node of corosync.conf that is not in the list `present`. */
+static int nodes_ask(struct context *ctx, const char *present, uint64_t knock_ms, struct answers *ret, struct error *err)
 {
-	_cleanup_free_ char *corosync = store_read(COROSYNC_CONF, COROSYNC_CONF_MAX), *names = nodelist_names(corosync),
-			    *path = lost_path(ctx);
+	_cleanup_free_ char *corosync = store_read(COROSYNC_CONF, COROSYNC_CONF_MAX), *names = nodelist_names(corosync);
 	struct local_state local;
 	struct error ignored;
 	char *rest = NULL;
@@ -107,13 +127,12 @@ static int nodes_ask(struct context *ctx, const struct cluster_nodes *nodes, uin
 	if (local_read(ctx, &local, &ignored) || !epoch_known(&local) || (!local.identity.cluster && ctx->config.other_site.host))
 		return 0;
 	for (const char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest)) {
-		if (is_member(nodes, name))
+		if (str_in_list(present, name))
 			continue;
 		_cleanup_free_ char *address = node_address(corosync, name, knock_ms);
 		enum tri went_on = server_went_on(ctx, &local, address, knock_ms);
 		if (went_on == TRI_YES) {
-			if (store_write_durably(ctx, path, name, &ignored))
-				log_warning("%s", ignored.sentence);
+			lost_store(ctx, name);
 			return lost_refuse(name, err);
 		}
 		ret->heard += went_on == TRI_NO;
@@ -125,13 +144,17 @@ static int nodes_ask(struct context *ctx, const struct cluster_nodes *nodes, uin
 int lost_ask(struct context *ctx, struct error *err)
 {
 	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
+	_cleanup_strbuf_ struct strbuf members = {0};
 	struct answers answers;
 	struct error ignored;
 	if (lost_check(ctx, err))
 		return -1;
-	if (cluster_nodes_query(NULL, &nodes, clock_now_ms() + ANSWER_MS, &ignored))
-		return 0;
-	return nodes_ask(ctx, &nodes, KNOCK_MS, &answers, err);
+	/* If Pacemaker does not answer, all nodes are asked. */
+	(void)cluster_nodes_query(NULL, &nodes, clock_now_ms() + ANSWER_MS, &ignored);
+	for (size_t i = 0; i < nodes.count; i++)
+		if (nodes.items[i].member)
+			strbuf_addf(&members, "%s ", nodes.items[i].name);
+	return nodes_ask(ctx, members.text, KNOCK_MS, &answers, err);
 }
 
 int lost_ask_at_boot(struct context *ctx, uint64_t end_ms, struct error *err)
@@ -140,7 +163,7 @@ int lost_ask_at_boot(struct context *ctx, uint64_t end_ms, struct error *err)
 		return -1;
 	for (;; clock_pause_ms(BOOT_AGAIN_MS)) {
 		struct answers answers;
-		if (nodes_ask(ctx, &(struct cluster_nodes){0}, BOOT_KNOCK_MS, &answers, err))
+		if (nodes_ask(ctx, "", BOOT_KNOCK_MS, &answers, err))
 			return -1;
 		/* This node is one of those that are heard. While it is the only one, it has no quorum, and waiting costs nothing. */
 		if (answers.heard > 1 && clock_left_ms(end_ms) > BOOT_SILENT_MS)
@@ -150,13 +173,29 @@ int lost_ask_at_boot(struct context *ctx, uint64_t end_ms, struct error *err)
 	}
 }
 
-static void ask_detached(void *data)
+struct watch {
+	struct context *ctx;
+	const struct facts *present;
+};
+
+static void watch_main(void *data)
 {
-	struct context *ctx = data;
-	ctx->sql = NULL; /* the monitor's */
+	const struct watch *watch = data;
+	struct context *ctx = watch->ctx;
+	_cleanup_strbuf_ struct strbuf present = {0};
+	struct answers answers;
+	ctx->sql = NULL; /* the parent's */
 	ctx->deadline_ms = clock_now_ms() + EVERY_MS;
-	(void)lost_ask(ctx, &ctx->last);
-	cluster_close();
+	strbuf_add(&present, ctx->config.instance.node);
+	for (size_t i = 0; i < watch->present->peer_count; i++)
+		strbuf_addf(&present, " %s", watch->present->peers[i].name);
+	(void)nodes_ask(ctx, present.text, BOOT_KNOCK_MS, &answers, &ctx->last);
+}
+
+void lost_watch(struct context *ctx, const struct facts *present, pid_t *child)
+{
+	if (!lost_is_known(ctx))
+		(void)proc_later_again(child, watch_main, &(struct watch){ctx, present}, &ctx->last);
 }
 
 int lost_tend(struct context *ctx, const struct facts *facts, struct error *err)
@@ -168,10 +207,10 @@ int lost_tend(struct context *ctx, const struct facts *facts, struct error *err)
 		return 0;
 	_cleanup_free_ char *asked = str_printf("%s/lost-asked", ctx->run_dir);
 	(void)file_age_ms(asked, &age_ms);
-	/* The first monitor only notes the time, because it follows a failover, and clients need the processor. */
-	if (age_ms >= EVERY_MS && store_write(ctx, asked, "", NULL) == 0 && age_ms < 4 * EVERY_MS) {
+	if (age_ms >= EVERY_MS && !detached_runs(ctx->guard_marker)) {
+		(void)store_write(ctx, asked, "", NULL);
 		cluster_close();
-		(void)proc_later(ask_detached, ctx, err);
+		lost_watch(ctx, &(struct facts){0}, &(pid_t){0});
 	}
 	return lost_check(ctx, err);
 }

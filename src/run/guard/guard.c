@@ -16,10 +16,12 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc_clients.h"
+#include "run/cluster/lost.h"
 #include "run/cluster/peers.h"
 #include "run/cluster/publish.h"
 #include "run/guard/guard_address.h"
 #include "run/guard/guard_links.h"
+#include "run/guard/guard_local.h"
 #include "run/guard/guard_peers.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
@@ -31,6 +33,7 @@ enum {
 	ANSWER_MS = 500,
 	PEERS_MS = 1000,
 	PEERS_RARELY_MS = 3000, /* where only their addresses are needed */
+	LOST_MS = 2000,
 	ADDRESS_MS = 1000,
 	FILTER_MS = 2000, /* it is renewed, because the reload of a firewall removes it */
 	SETTLE_MS = 1500, /* a switchover takes less than this */
@@ -52,16 +55,19 @@ struct guard {
 	struct guard_peers peers;
 	struct address_watch address;
 	struct link_watch links;
+	struct guard_local local_clients;
 	struct local_state local;
 	enum guard_action filter; /* that the packet filter carries out */
 	struct totem totem;
 	uint64_t epoch;		    /* of the last promotion that the guard has seen */
 	struct proc primary_server; /* made writable by the promotion of .epoch; a server started later is read-only */
 	struct proc controller;
+	pid_t lost_child;
 	uint64_t ticks;			   /* the controller's processor time at the last check */
 	uint64_t settled_ms;		   /* when to read a changed CIB; 0: it has not changed */
 	uint64_t quorate_ms, suspended_ms; /* since when that is so; 0: it is not */
-	uint64_t peers_ms, controller_ms, totem_ms, revived_ms, address_ms, filter_ms;
+	uint64_t local_failed_ms;	   /* likewise */
+	uint64_t lost_ms, peers_ms, controller_ms, totem_ms, revived_ms, address_ms, filter_ms;
 };
 
 /* Tells whether the time *next_ms has come, and if so schedules the next one. */
@@ -201,6 +207,8 @@ static void peers_observe_due(struct guard *guard, struct facts *others)
 	guard->ctx->deadline_ms = clock_now_ms() + ANSWER_MS;
 	if (facts->quorum != TRI_YES || !is_due(&guard->peers_ms, watches ? PEERS_MS : PEERS_RARELY_MS) || peers_glance(guard->ctx, others))
 		return;
+	if (others->peer_count + 1 < guard->local.record.voters && is_due(&guard->lost_ms, LOST_MS))
+		lost_watch(guard->ctx, others, &guard->lost_child);
 	if (!facts->doubted)
 		guard_peers_store(&guard->peers, guard->ctx, others);
 	if (facts->doubted && clock_now_ms() - guard->quorate_ms >= guard->totem.token_ms + guard->totem.consensus_ms) {
@@ -230,6 +238,7 @@ static void role_observe(struct guard *guard)
 	if (!guard->facts.doubted)
 		guard_peers_remember(&guard->peers, &others);
 	guard->facts.primary = is_alive(&guard->primary_server);
+	guard->facts.lost = guard->facts.primary && lost_is_known(ctx);
 	guard->facts.superseded = guard->epoch && guard->facts.primary && (elected || facts_superseding(&others));
 }
 
@@ -270,6 +279,20 @@ static void clients_suspend(struct guard *guard, enum guard_action action, const
 		guard->suspended_ms = clock_now_ms();
 		log_warning("%s: clients are suspended, and the server runs on", why);
 	}
+}
+
+/* Stops or serves the clients on the unix socket and the events, and records for how long that has failed. */
+static void local_clients_tend(struct guard *guard, enum guard_local_action action)
+{
+	struct error err = {0};
+	uint64_t began_ms = clock_now_ms();
+	if (guard_local_apply(&guard->local_clients, guard->ctx, &guard->primary_server, &guard->local.record, action, &err) == 0) {
+		guard->local_failed_ms = 0;
+	} else if (!guard->local_failed_ms) {
+		guard->local_failed_ms = began_ms;
+		log_warning("local clients and events are not suspended yet: %s", err.sentence);
+	}
+	guard->facts.local_failed_ms = guard->local_failed_ms ? clock_now_ms() - guard->local_failed_ms : 0;
 }
 
 /* Lets clients reach the local server again, also after an earlier guard has suspended them. */
@@ -336,6 +359,7 @@ static void verdict_apply(struct guard *guard, struct guard_verdict verdict)
 		clients_resume(guard);
 	else if (verdict.action != GUARD_STEP_DOWN || guard->suspended_ms)
 		clients_suspend(guard, verdict.action, verdict.why);
+	local_clients_tend(guard, verdict.local);
 	if (verdict.ends_pacemaker)
 		pacemaker_kill();
 	/* Corosync's systemd unit does not restart it after a crash, and Pacemaker waits for Corosync. */
@@ -355,8 +379,10 @@ static void guard_sleep(struct guard *guard, uint64_t until_ms)
 {
 	uint64_t began_ms = clock_now_ms();
 	link_watch_sleep(&guard->links, guard->ctx, source_addresses(guard), until_ms);
-	if (clock_now_ms() - began_ms > POLL_MS + guard->totem.token_ms)
+	if (clock_now_ms() - began_ms > POLL_MS + guard->totem.token_ms) {
 		guard->links.resumed_ms = clock_now_ms();
+		lost_watch(guard->ctx, &(struct facts){0}, &guard->lost_child);
+	}
 }
 
 static int guard_main(void *data)
@@ -387,6 +413,7 @@ static int guard_main(void *data)
 			address_watch(&guard->address, guard->ctx, guard->places, guard->facts.primary);
 	}
 	clients_resume(guard);
+	guard_local_end(&guard->local_clients);
 	store_remove(guard->ctx->address_fault_file);
 	link_watch_end(&guard->links, guard->ctx);
 	cluster_close();
@@ -399,11 +426,11 @@ void guard_tend(struct context *ctx, bool primary)
 	struct proc running;
 	struct error err;
 	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts_lone(&ctx->config) ||
-	    path_exists(ctx->led_file) != PRESENCE_YES ||
-	    (proc_marker_read(ctx->guard_marker, &running, &err) == 0 && is_alive(&running)) || local_read(ctx, &local, &err))
+	    path_exists(ctx->led_file) == PRESENCE_NO || (proc_marker_read(ctx->guard_marker, &running, &err) == 0 && is_alive(&running)) ||
+	    local_read(ctx, &local, &err))
 		return;
 	struct guard guard = {.ctx = ctx, .needed = true, .addresses = store_read(ctx->led_file, 4096), .epoch = local.primary_epoch};
-	guard.facts.doubted = path_exists(ctx->suspended_file) == PRESENCE_YES;
+	guard.facts.doubted = path_exists(ctx->suspended_file) != PRESENCE_NO;
 	if (primary)
 		guard.primary_server = ctx->server;
 	context_disconnect(ctx); /* a connection is not shared with a child */

@@ -175,6 +175,14 @@ static enum sql_outcome session_open(const struct sql_target *target, uint64_t d
 	struct server_version version;
 	struct sql *sql = NULL;
 	enum sql_outcome outcome = sql_open(target, deadline_ms, &sql, err);
+	if (outcome == SQL_UNREACHABLE && target->socket) {
+		_cleanup_free_ char *hidden = str_printf("%s" SOCKET_SUSPENDED, target->socket);
+		struct sql_target suspended = *target;
+		suspended.socket = hidden;
+		outcome = sql_open(&suspended, deadline_ms, &sql, err);
+		if (outcome == SQL_UNREACHABLE) /* it may have got its name back meanwhile */
+			outcome = sql_open(target, deadline_ms, &sql, err);
+	}
 	const struct dialect *dialect = outcome == SQL_OK ? dialect_of(sql, &version) : NULL;
 	if (dialect)
 		outcome = sql_run(sql, dialect_statement(dialect, STATEMENT_SESSION), deadline_ms, err);

@@ -177,6 +177,7 @@ static const struct {
     {OWN(stopped_prefix), STORE_BOOT, "stopped-*", "that process has stopped its replication, in this epoch"},
     {OWN(lock_prefix), STORE_BOOT, "../.lock-*", "held by whatever works in a data directory, of any resource"},
     {NO_MEMBER, STORE_BOOT, "lost-asked", "when the missing nodes were last asked whether this one was declared lost"},
+    {NO_MEMBER, STORE_BOOT, "lost", "stands for the lasting file of this name, if that could not be written"},
     {NO_MEMBER, STORE_LASTING, "lost", "names the node that has gone on without this one. While it is there, no server starts"},
     {NO_MEMBER, STORE_LASTING, "corosync-*", "corosync.conf and its key from before `systole force-quorum`. Systole never removes them"},
     {OWN(archive_known_file), STORE_LASTING, "archive-known", "the directory that has been an archive: empty, it is taken for not mounted"},

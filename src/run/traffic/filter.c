@@ -6,6 +6,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "run/node/store.h"
+#include "run/traffic/local_socket.h"
 
 #define NFT_MS 2000
 
@@ -52,7 +53,6 @@ static void table_remove(struct strbuf *out, const char *table, const struct con
 static void peers_accept(struct strbuf *out, const char *peers)
 {
 	char ip[IP_TEXT];
-	strbuf_add(out, "ip saddr 127.0.0.1 accept\nip6 saddr ::1 accept\n");
 	for (const char *family; (family = address_next(&peers, ip));)
 		strbuf_addf(out, "%s saddr %s accept\n", family, ip);
 }
@@ -68,6 +68,18 @@ static void neighbours_drop(struct strbuf *out, const char *addresses)
 		strbuf_addf(out, EGRESS_CHAIN "%s %s drop\n}\n", count, interface.name,
 			    strchr(ip, ':') ? "meta l4proto ipv6-icmp ip6 saddr" : "arp saddr ip", ip);
 	}
+}
+
+/* Stores what `systole` says of the suspension. */
+static void suspension_store(const struct context *ctx, bool refuse)
+{
+	_cleanup_strbuf_ struct strbuf text = {0};
+	_cleanup_free_ char *hidden = str_printf("%s" SOCKET_SUSPENDED, ctx->config.socket);
+	strbuf_add(&text, refuse ? "Clients of this node are refused until it is back in the cluster."
+				 : "Clients of this node are suspended: they wait, and keep their sessions.");
+	if (path_exists(hidden) == PRESENCE_YES)
+		strbuf_addf(&text, "\nThe unix socket is closed. An administrator can use:\n    %s", hidden);
+	(void)store_write(ctx, ctx->suspended_file, text.text, NULL);
 }
 
 int filter_suspend(const struct context *ctx, const char *peers, const char *silenced, bool refuse, struct error *err)
@@ -88,10 +100,7 @@ int filter_suspend(const struct context *ctx, const char *peers, const char *sil
 	if ((path_exists(ctx->suspended_file) != PRESENCE_YES && store_write(ctx, ctx->suspended_file, "", err)) ||
 	    nft_run(out.text, false, err))
 		return -1;
-	(void)store_write(ctx, ctx->suspended_file,
-			  refuse ? "Clients of this node are refused until it is back in the cluster."
-				 : "Clients of this node are suspended: they wait, and keep their sessions.",
-			  NULL);
+	suspension_store(ctx, refuse);
 	return 0;
 }
 
@@ -102,7 +111,9 @@ int filter_resume(const struct context *ctx, struct error *err)
 		return 0;
 	table_remove(&out, CLIENTS, ctx);
 	table_remove(&out, NEIGHBOURS, ctx);
-	return nft_run(out.text, false, err) && err->code != OCF_ERR_INSTALLED ? -1 : file_remove(ctx->suspended_file, err);
+	if (nft_run(out.text, false, err) && err->code != OCF_ERR_INSTALLED)
+		return -1;
+	return local_socket_restore(ctx, err) ? -1 : file_remove(ctx->suspended_file, err);
 }
 
 int filter_prefer_peers(const struct context *ctx, const char *peers, struct error *err)
@@ -111,6 +122,7 @@ int filter_prefer_peers(const struct context *ctx, const char *peers, struct err
 	table_remove(&out, ADMISSION, ctx);
 	strbuf_addf(&out, "table " ADMISSION "-%s {\nset held { type inet_service; timeout 2s; elements = { %u }; }\n" INPUT_CHAIN,
 		    ctx->config.instance.resource, (unsigned int)ctx->config.port);
+	strbuf_add(&out, "ip saddr 127.0.0.1 accept\nip6 saddr ::1 accept\n");
 	peers_accept(&out, peers);
 	strbuf_add(&out, "tcp dport @held tcp flags & (syn | ack) == syn drop\n}\n}\n");
 	return nft_run(out.text, false, err);

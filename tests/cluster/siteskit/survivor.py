@@ -315,6 +315,33 @@ def split_brain_ends(lab):
     lab.destroy(lab.dead)
 
 
+# The primary and a replica were only paused
+
+def paused_return(lab):
+    """Together they have quorum, and they reach the survivor's server from their first moment."""
+    primary = lab.machine(choose(lab, primary_survives=False))
+    server = primary.mysqld()
+    with lab.start_writers(host=primary.address, writers=2, period_ms=100) as stranded:
+        stranded.wait_for_ack()
+        for name in lab.dead:
+            lab.fault("pause", name)
+        lab.look_at(lab.survivor)
+        wait_for_screen(lab, lab.survivor, RUNBOOK)
+        force(lab)
+        lab.look_at(lab.survivor, *lab.dead)
+        for name in lab.dead:
+            lab.fault("clear-pause", name)
+        resumed = time.monotonic()
+        lab.wait_until(lambda: primary.mysqld() != server, 4, "the lost primary to stop")
+    lab.wait_until(lambda: not any(lab.machine(name).mysqld() for name in lab.dead), 120, "both to stop their servers")
+    expect_no_server(lab, lab.dead)
+    replica = lab.machine(next(name for name in lab.dead if name != primary.name))
+    check_law(not replica.run(f"grep -i 'Result of promote operation for db on {replica.name}: ok' /var/log/pacemaker/pacemaker.log").ok, "the lost replica was promoted")
+    lab.look_at(lab.survivor)
+    expect_writes(lab)
+    return f"the lost primary acknowledged for {max([resumed, *stranded.log().times()]) - resumed:.1f} s"
+
+
 # Other sizes
 
 def two_of_five(lab):
@@ -395,6 +422,7 @@ def groups(options):
                              ("nodes that were only cut off give up their primary when the network is back", split_brain_ends),
                              ("the only node grows to two and three with durability=async", grows)],
                 kind=SiteWithoutKey, spare=1, durability="async")
+    yield group("paused", [("lost nodes that were only paused stop when they resume, and elect no other primary", paused_return)])
     yield group("five", [("two nodes of five go on with all that either has", two_of_five)], members=5)
     yield group("pair", [("the rebooted node of a pair goes on", one_of_two)], members=2, fenced=True)
     yield group("witness", [("the replica of a pair goes on without primary and witness, and loses nothing", replica_of_pair)], witness=True)

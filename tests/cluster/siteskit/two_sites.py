@@ -34,10 +34,10 @@ def certify(lab):
         node.run(["sh"], stdin=scripts + call, timeout=120, check=True)
 
 
-def up(sites, options):
+def up(sites, options, **kind):
     """Two clusters that know nothing of each other: each has its own passwords, its own CA, and the server ids 1 to 3."""
     install(["dropbear-bin", "openssh-client"])
-    sites.up(server=options.server, in_memory=True)
+    sites.up(server=options.server, in_memory=True, **kind)
     run(["sh", "-ec", f"mkdir -m 700 {sites.east.shared}/keys; cd {sites.east.shared}/keys; {ssh.KEYS}; cp -a . {sites.west.shared}/keys"])
     for lab in sites.labs:
         for node in lab.nodes:
@@ -273,13 +273,13 @@ def replica_away(lab):
     away = lab.node(others(lab, stays.name)[0])
     lab.fault("unplug", away)
     says(lab, away.name, "no quorum")
-    lab.wait_until(lambda: f"{away.name} lost" in stays.run("crm_node --list").stdout, 30, "the others to miss it")
+    lab.wait_until(lambda: away.name not in lab.state(stays).online, 30, "the others to miss it")
     yield stays
     for number in range(cib_epoch(stays) - cib_epoch(away) + 10):
         away.run(f"crm_attribute --name edited-on-{away.name} --update {number}", check=True)
     check(away.run(TICKET + "--get-attr granted").stdout.strip() == "true", "its CIB has no ticket, so this shows nothing")
     lab.fault("clear-unplug", away)
-    lab.wait_until(lambda: stays.run("cibadmin --query").stdout.count('join="member"') == len(lab.nodes), 90, "the node to join", interval=1)
+    lab.wait_until(lambda: all(len(lab.state(node).online) == len(lab.nodes) for node in (away, stays)), 90, "the node to join", interval=1)
 
 
 def wait_without_ticket(lab, load, since):
@@ -316,9 +316,9 @@ def merged_after_grant(sites):
             new.node(1).run(TICKET + "--grant --force", check=True)
             load.writes_at(new)
             switched = time.monotonic()
-            says(old, stays.name, ", healthy")
+            old.wait_until(lambda: old.rows(stays) & set(load.applications[new].log().acked), 60, "the old site to replicate")
             sites.cut()
-        check("edited-on-" in stays.run("cibadmin --query").stdout, "the old CIB has not won, so this shows nothing")
+        old.wait_until(lambda: "edited-on-" in stays.run("cibadmin --query").stdout, 20, "the old CIB to win")
         wait_without_ticket(old, load, switched)
         sites.cut(False)
         wait_standby(old)
@@ -419,12 +419,22 @@ TESTS = [("a setup of a standby site that would do harm is refused", setup_refus
          ("a switch of sites is killed at each step, and run again", killed),
          ("a switch of sites that was killed is taken back at the old site", killed_and_taken_back),
          ("a switch of sites is called off", called_off),
-         ("a returning node's CIB does not undo a switch of sites", merged_after_switch),
-         ("a returning node's CIB does not undo the move of a ticket by hand", merged_after_grant),
          ("a site that was cut off returns with its ticket, after more elections", cut_off),
          ("a site that was switched off returns, rejoins, and is made active again", destroyed)]
+# Fencing would reboot the node that is away, and it would forget the ticket.
+UNFENCED_TESTS = [("a returning node's CIB does not undo a switch of sites", merged_after_switch),
+                  ("a returning node's CIB does not undo the move of a ticket by hand", merged_after_grant)]
+
+
+def unfenced_up(sites, options):
+    up(sites, options, fenced=False)
+    ready(sites.east)
+    says(sites.west, 1, "can survive the loss of 1 node")
+    ends(sites.west, 1, 0, "Done", *standby_of(sites.west, sites.east))
 
 
 def groups(options):
     return [driver.Group(TESTS, lambda sites: up(sites, options), needed=[SET_UP], after_failure=driver.AfterFailure.STOP, name="two-sites",
+                         lab=Sites),
+            driver.Group(UNFENCED_TESTS, lambda sites: unfenced_up(sites, options), after_failure=driver.AfterFailure.STOP, name="two-sites-unfenced",
                          lab=Sites)]

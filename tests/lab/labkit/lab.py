@@ -534,6 +534,8 @@ class Lab:
 
         With check=False a Result is returned instead, as of a client program."""
         node = self.node(node)
+        if node.alive() and not os.path.exists(node.path(socket)) and os.path.exists(node.path(socket + ".suspended")):
+            socket += ".suspended"      # as an administrator of a suspended primary does
         result = ask(node, socket, CLIENT_CNF, query, timeout)
         if not check:
             return result
