@@ -105,7 +105,7 @@ groups:
         expr: max by (cluster, database, node) (systole_reason{reason="acknowledged-and-lost"})
         labels: {severity: critical}
         annotations:
-          summary: "Acknowledged commits of {{ $labels.database }} are not on the primary. {{ $labels.node }} has saved them. Run: systole why {{ $labels.node }}"
+          summary: "Acknowledged commits of {{ $labels.database }} are not on the primary, or may not be. Run: systole why {{ $labels.node }}"
           runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/lost-writes.md
       - alert: DiskNearlyFull
         expr: max by (cluster, database, node) (systole_reason{reason="disk-nearly-full"})

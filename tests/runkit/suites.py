@@ -122,9 +122,9 @@ SITES = [
     ("witness", "a pair with a witness fails over, and refuses a stale replica", "witness", 4, ("tells the truth", "primary's node dies", "has run without it")),
     ("pair", "a pair with a witness is set up, adopted and maintained", "witness-question witness-setup witness-adopt witness-outgrown", 10, ()),
     ("survivor", "the nodes that are left go on without a majority, and the dead return",
-     "survivor-primary survivor-replica survivor-rebooted survivor-five survivor-pair survivor-witness", 20, ()),
+     "survivor-primary survivor-replica survivor-rebooted survivor-paused survivor-five survivor-pair survivor-witness", 20, ()),
     ("cloud", "only a provider's API moves the address", "cloud", 10, ()),
-    ("sites", "two clusters with a long link are set up, switched and taken over", "two-sites", 15, ()),
+    ("sites", "two clusters with a long link are set up, switched and taken over", "two-sites two-sites-unfenced", 15, ()),
     ("networks", "setup names closed ports, and uses further networks", "ports ports-ipv6 replication-network replication-network-crmsh", 6, ()),
     ("report", "a report for a bug has no secret and no row", "report", 4, ())]
 
@@ -166,6 +166,12 @@ SUITES = [
     *(Suite(f"{name}-{server}", meaning, suite("cluster/sites", "--server", server, "--name", f"{name}-{server}", *(f"--part={part}" for part in parts.split())),
             minutes, short, rare=server != "mariadb" or not short)
       for name, meaning, parts, minutes, short in SITES for server in ("mariadb", "mysql80")),
+    *(Suite("amnesia-" + server, "nodes forget commits in power cuts, crash recoveries and restores",
+            suite("cluster/amnesia", "--server", server), 10, ("boot: first replica, second", "recovers its last commit"), rare=server != "mariadb")
+      for server in ("mariadb", "mysql80")),
+    *(Suite("failpoints-" + server, "a second fault at each step of the agent",
+            program("cluster/failpoints", "--server", server, "--cover", "--name", "failpoints-" + server), 60, rare=True) for server in ("mariadb", "mysql80")),
+    Suite("failpoints-judge", "the judge of those runs, on forged histories", program("cluster/failpoints", "--selftest"), 1),
     *(Suite("voters-" + server, "random faults in a pair with a witness",
             program("cluster/chaos", "--server", server, "--witness", "--without-fencing", "--name", "voters-" + server, "--seed", "1128"), 12, rare=True)
       for server in ("mariadb", "mysql80")),

@@ -132,7 +132,7 @@ def power_cut_of_the_pair(lab):
             lab.fault("powercut", node)
         lab.node(replica).power_on()
         lab.wait_until(lambda: len(lab.state().where("db", "Unpromoted")) == 2, 60, "the replica to start")
-        says(lab, replica, f"this node has rebooted, and may lack the last commits of {primary}")
+        says(lab, replica, f"only {primary} may have the last acknowledged writes")
         expect_nobody_open(lab, [replica], "although it may have lost acknowledged commits with its power")
         log = all_return(lab, application)
     pair(lab)
