@@ -13,7 +13,7 @@ ALERT = 'reason="acknowledged-and-lost"'
 def whole(lab):
     """Waits until a failover is possible, with no word of lost writes. Returns the primary, then the replicas."""
     primary = wait_whole(lab)
-    text = says(lab, primary, "The cluster can survive the loss of 1 node")
+    text = says(lab, primary, '"may_be_promoted": "yes"', "--json") if lab.witness else says(lab, primary, "can survive the loss of 1 node")
     check(ALERT not in systole(lab, primary, "metrics")[1], f"a loss is reported: {text}")
     return [primary] + [name for name in lab.database_names() if name != primary]
 
