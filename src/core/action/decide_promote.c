@@ -41,7 +41,8 @@ static struct verdict check_reports(const struct config *config, const struct fa
 		return verdict_because(REASON_TOO_FEW_NODES, OCF_ERR_GENERIC,
 				       "only %llu of the %llu nodes that an election needs have reported in epoch %llu",
 				       (unsigned long long)count, (unsigned long long)needed, (unsigned long long)facts->promised);
-	if (reach.step == STEP_NONE && proof_reported(config, facts) == PROOF_AWAITED)
+	/* The marker has settled that. The record that follows it would begin the wait anew. */
+	if (reach.step == STEP_NONE && facts->marked == TRI_UNKNOWN && proof_reported(config, facts) == PROOF_AWAITED)
 		return proof_refusal(config, facts);
 	return reach;
 }

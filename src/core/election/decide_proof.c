@@ -61,11 +61,17 @@ enum proof proof_of(const struct config *config, const struct facts *facts, cons
 	return facts->unproved_ms >= PROOF_WAIT_MS || newest->version >= VERSION_GIVEN_UP ? PROOF_NONE : PROOF_AWAITED;
 }
 
+/* Tells whether a node can report, or has done so. An empty node begins to recover as soon as it has reported. */
+static bool takes_part(const struct facts *facts, const struct peer_facts *peer)
+{
+	return votes_here(peer) || (peer->role == ROLE_RECOVERING && peer->held && peer->report_epoch == facts->promised);
+}
+
 enum proof proof_expected(const struct config *config, const struct facts *facts)
 {
 	struct vouchers vouchers = vouchers_begin(config, facts);
 	for (size_t i = 0; i < facts->peer_count; i++)
-		if (votes_here(&facts->peers[i]))
+		if (takes_part(facts, &facts->peers[i]))
 			vouchers_add(&vouchers, facts, &facts->peers[i]);
 	return proof_of(config, facts, &vouchers);
 }
@@ -73,7 +79,7 @@ enum proof proof_expected(const struct config *config, const struct facts *facts
 static bool is_missing(const struct config *config, const struct facts *facts, const char *name)
 {
 	const struct peer_facts *peer = facts_find(facts, name);
-	return !str_equal(name, config->instance.node) && !str_starts(name, WITNESS_PREFIX) && !(peer && votes_here(peer));
+	return !str_equal(name, config->instance.node) && !str_starts(name, WITNESS_PREFIX) && !(peer && takes_part(facts, peer));
 }
 
 /* Returns the name of a missing database node, the last primary first. The caller frees. */

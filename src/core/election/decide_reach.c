@@ -121,6 +121,17 @@ static bool never_reached(const struct facts *facts, const struct peer_facts *pe
 	       server->data_epoch_known == TRI_YES && peer->data_epoch_known == TRI_YES && server->data_epoch == peer->data_epoch;
 }
 
+/* Tells whether a MariaDB replica has nothing beyond the last primary's set but a write by hand, which has stopped its applier. That write
+ * cannot be fetched, because the replica's binary log lacks the position to begin from. */
+static bool has_only_errant(const struct facts *facts, const struct peer_facts *peer, const struct gtid_set *held)
+{
+	if (gtid_set_flavour(held) != GTID_FLAVOUR_MARIADB || peer->broken != TRI_YES || peer->data_epoch_known != TRI_YES ||
+	    peer->data_epoch > facts->server.data_epoch || gtid_set_compare(held, peer->applied) != GTID_DIVERGED)
+		return false;
+	_cleanup_gtid_ struct gtid_set *both = gtid_set_copy(held);
+	return gtid_set_add(both, peer->applied) && gtid_set_contains(both, peer->held);
+}
+
 enum proof proof_reported(const struct config *config, const struct facts *facts)
 {
 	struct vouchers vouchers = vouchers_begin(config, facts);
@@ -163,6 +174,8 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 			vouchers_add(&reached, facts, peer);
 			continue;
 		}
+		if (last_primary && has_only_errant(facts, peer, held))
+			relation = GTID_AHEAD;
 		bool may_lack = relation == GTID_BEHIND || (relation == GTID_DIVERGED && !last_primary);
 		if (may_leave_out && may_lack && never_reached(facts, peer, held, relation)) {
 			left_out = peer;

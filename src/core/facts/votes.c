@@ -29,6 +29,9 @@ static bool enough_vote(const struct config *config, const struct facts *facts, 
 	uint64_t count = 0;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
+		/* An election would wait for this node's report. */
+		if (peer->amnesia && !facts_primary(facts))
+			continue;
 		count += peer->role == ROLE_REPLICA && may_vote(peer) && peer->data == TRI_YES && peer->diverged != TRI_YES;
 	}
 	return count >=
