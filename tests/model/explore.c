@@ -126,7 +126,7 @@ struct replay {
 static void replay_found(struct expansion *x, const struct step *step, struct state *next, enum violation violation)
 {
 	struct replay *r = x->context;
-	uint8_t bytes[sizeof(struct state)];
+	uint8_t bytes[sizeof(struct state) + 8];
 	if (r->seen)
 		return;
 	r->told->step = *step;

@@ -51,11 +51,30 @@ struct node {
 	uint32_t began : 3;	/* the epoch it last began to follow; only kept for the trace that ranks by it */
 	uint32_t forgot : 1;	/* the witness: its disk was emptied, and it has not taken over the others' promise yet */
 	uint32_t released : 1;	/* it has gone alone under the record that it has; only kept where there is a witness */
-	uint32_t log : 10;	/* what it holds, received or executed, synced */
+	uint32_t log : 10;	/* what it holds, received or executed */
 	uint32_t best : 10;	/* as a candidate: the best set reported */
 	uint32_t best_node : 3; /* and who holds it; NOBODY: the sets have diverged */
 	uint32_t named : 2;	/* the witness that its record names; 0: none */
 	uint32_t heard : 5;	/* as a candidate: who has reported; as a primary: who has confirmed its record */
+};
+
+/* A node's amnesia (rule 18) is 0, or the epoch in which it began. AMNESIA_DATA: its binary log has gone back too. */
+enum {
+	AMNESIA_EPOCH = 7,
+	AMNESIA_DATA = 8,
+	AMNESIA_BITS = 4
+};
+
+/* What a node may lose, and has lost. Each field stays 0 within bounds that do not need it. */
+struct past {
+	uint32_t relayed : 10; /* the part of its log that may be in the relay log only */
+	uint32_t written : 10; /* the entries whose GTIDs have its server's id */
+	uint32_t amnesia : AMNESIA_BITS;
+	uint32_t led : 3;	 /* the last epoch in which it was the primary */
+	uint32_t crashed : 1;	 /* its server died as the primary, and has not been launched since */
+	uint32_t cut_number : 4; /* the highest sequence number that it has cut off */
+	uint32_t own_tail : 1;	 /* while it opens: see has_own_tail() */
+	uint32_t reports : 20;	 /* as a candidate: the amnesia of each report, see report_of() */
 };
 
 struct state {
@@ -65,6 +84,9 @@ struct state {
 	uint32_t cluster_cut : 5, replication_cut : 5; /* the nodes on one side of a partition of that network */
 	struct node nodes[NODES_MAX];
 	struct entry entries[ENTRIES_MAX];
+	/* Only with model.has_pasts. */
+	uint8_t numbers[ENTRIES_MAX + 2]; /* the sequence numbers of the entries' GTIDs */
+	struct past pasts[NODES_MAX];
 };
 
 enum violation {
@@ -73,7 +95,8 @@ enum violation {
 	DOUBLE,
 	DIVERGED,
 	STUCK,
-	STALE
+	STALE,
+	REUSED
 };
 
 /* Who does what with whom; `id` is a transaction's, `value` what the sentence needs beside them. */
@@ -127,6 +150,15 @@ enum action {
 	ACT_CUT_REPLICATION,
 	ACT_HEAL_CLUSTER,
 	ACT_HEAL_REPLICATION,
+	ACT_LOSE_POWER,
+	ACT_RESTORE,
+	ACT_TRUNCATE,
+	ACT_VOUCH_AGAIN,
+	ACT_WAIVE_PROOF,
+	ACT_READ,
+	ACT_OPENED_WAITING,
+	ACT_RECEIVE_UNHEARD,
+	ACT_REPEAT_ACK,
 	ACTIONS
 };
 
@@ -190,8 +222,30 @@ enum guard {
 	WITNESS_TAKES_PROMISE,
 	WITNESS_IS_NAMED,
 	WITNESS_PLACE_IS_STORED,
+	POWER_CUT_IS_AMNESIA,
+	TRUNCATION_IS_AMNESIA,
+	RESTORE_IS_AMNESIA,
+	CATCHES_UP_FULLY,
+	CATCHES_UP_WITH_CURRENT,
+	MARK_ENDS_NO_AMNESIA,
+	LAST_PRIMARY_PROVES,
+	LAST_PRIMARY_IS_WHOLE,
+	LAST_PRIMARY_COVERS_ITS_EPOCH,
+	ALONE_COVERS_ITS_EPOCH,
+	ALONE_NEEDS_ITS_DATA,
+	MARK_SKIPS_CUT_NUMBERS,
+	MARKS_ARE_COMPARED,
+	OWN_TAIL_IS_ALONE,
+	OWN_TAIL_IS_CONFIRMED,
+	SKIPPED_EPOCH_IS_ALONE,
+	OTHER_EPOCH_IS_ALONE,
+	REPEATED_ACK_IS_HELD,
+	REPLICA_SEES_RETURN,
+	CATCHES_UP_WITH_WAITING,
 	GUARDS
 };
+
+typedef unsigned __int128 guard_set;
 
 enum fault {
 	FAULT_NODE = 1,
@@ -200,7 +254,9 @@ enum fault {
 	FAULT_CUT_CLUSTER = 8,
 	FAULT_CUT_REPLICATION = 16,
 	FAULT_ALL = 31,
-	FAULT_WITNESS_DISK = 32
+	FAULT_WITNESS_DISK = 32,
+	FAULT_POWER = 64, /* unlike FAULT_NODE, it loses what was not synced */
+	FAULT_RESTORE = 128
 };
 
 /* SEARCHED: only for counter-examples. */
@@ -223,6 +279,12 @@ struct config {
 	uint8_t witnesses;  /* of the voters, behind two with a server; a second one is there to replace the first */
 	bool fills;	    /* who has diverged is not only cut, but also filled again */
 	bool accepts_ahead; /* as MySQL: a source serves replicas that hold what it lacks; MariaDB refuses them */
+	bool truncates;	    /* as MariaDB: a crashed primary that starts as a replica drops its prepared commits */
+	bool numbers;	    /* as MariaDB: GTIDs are numbered by the log, see gtids.c */
+	bool waives;	    /* an election may go on without proof */
+	bool reads;	    /* what a client has read on a primary must stay, like what was acknowledged */
+	bool loses_acks;    /* and the agent repeats them */
+	bool any_links;	    /* each link may fail at any time and in one direction, see propose() */
 };
 
 struct mutation {
@@ -237,7 +299,9 @@ struct mutation {
 /* What a run of the checker works with. */
 struct model {
 	const struct config *config;
-	uint64_t dropped; /* a set of guards */
+	guard_set dropped;
+	bool forgets; /* a log can go back */
+	bool has_pasts;
 	unsigned nodes, voters, k, waits, majority, sets;
 };
 extern struct model model;
@@ -255,7 +319,7 @@ extern const unsigned model_mutation_count;
 const struct config *model_config(const char *name);
 
 /* --- state.c --- */
-void model_set(const struct config *config, uint64_t dropped);
+void model_set(const struct config *config, guard_set dropped);
 void state_first(struct state *state);
 /* Forgets what cannot matter any more and puts the nodes in an order of their own; ret_place[old index] = new index. */
 void state_normalise(struct state *state, uint8_t ret_place[static NODES_MAX]);
@@ -292,6 +356,14 @@ static inline bool record_early(unsigned record)
 static inline unsigned record_primary(unsigned record)
 {
 	return record & 7;
+}
+static inline unsigned report_of(unsigned reports, unsigned node)
+{
+	return reports >> node * AMNESIA_BITS & (AMNESIA_EPOCH | AMNESIA_DATA);
+}
+static inline unsigned report_make(unsigned amnesia, unsigned node)
+{
+	return amnesia << node * AMNESIA_BITS;
 }
 static inline bool is_voter(unsigned node)
 {
@@ -358,6 +430,7 @@ void rules_alone(struct expansion *expansion);
 void rules_rejoin(struct expansion *expansion);
 void rules_witness(struct expansion *expansion);
 void rules_faults(struct expansion *expansion);
+void rules_amnesia(struct expansion *expansion);
 static inline void rules_all(struct expansion *expansion)
 {
 	rules_acknowledge(expansion);
@@ -366,6 +439,8 @@ static inline void rules_all(struct expansion *expansion)
 	rules_rejoin(expansion);
 	rules_witness(expansion);
 	rules_faults(expansion);
+	if (model.forgets)
+		rules_amnesia(expansion);
 }
 /* A node adds an entry to what it holds; SAFE, or DIVERGED if it had to add it before one that it holds already. */
 enum violation rules_add(struct state *state, unsigned node, unsigned entry);
@@ -373,6 +448,19 @@ enum violation rules_add(struct state *state, unsigned node, unsigned entry);
 int rules_append(struct state *state, unsigned node, bool mark);
 /* It is the primary or a candidate no more; the clients of its waiting commits never hear of them again. */
 void rules_step_down(struct state *state, unsigned node);
+/* Makes a node the primary of its epoch. */
+void rules_lead(struct state *state, unsigned node);
+void rules_stop_node(struct state *state, unsigned node);
+/* Tells whether the reports of these nodes prove that they hold all that was acknowledged (rule 18). `record` is their newest. */
+bool amnesia_proof(unsigned reporters, unsigned reports, unsigned record);
+
+/* --- gtids.c --- */
+void gtids_assign(struct state *state, unsigned node, unsigned entry);
+/* Notes the entries that a node cuts off, so that its next mark skips their numbers. */
+void gtids_note_cut(struct state *state, unsigned node, unsigned cut);
+bool gtids_are_reused(const struct state *state);
+/* Tells whether a node has diverged from the primary although neither the positions nor the marks show it. */
+bool gtids_hide_divergence(const struct state *state, unsigned node, unsigned primary);
 
 /* --- verify.c --- */
 /* A primary has just opened, or acknowledged: is everything that was acknowledged there? */

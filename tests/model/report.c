@@ -8,7 +8,8 @@
 #include <time.h>
 
 static const char *const violation_names[] = {
-    [SAFE] = "none", [LOST] = "lost", [DOUBLE] = "double", [DIVERGED] = "diverged", [STUCK] = "stuck", [STALE] = "stale",
+    [SAFE] = "none",   [LOST] = "lost",	  [DOUBLE] = "double", [DIVERGED] = "diverged",
+    [STUCK] = "stuck", [STALE] = "stale", [REUSED] = "reused",
 };
 
 /* {n} and {p}: the step's nodes; {t}: its transaction; {v}: its value; {N} and {P}: what these hold afterwards; {R}: n's record. */
@@ -58,6 +59,15 @@ static const char *const sentences[ACTIONS] = {
     [ACT_CUT_REPLICATION] = "the replication's network parts: {S} on one side",
     [ACT_HEAL_CLUSTER] = "the cluster's network is whole again",
     [ACT_HEAL_REPLICATION] = "the replication's network is whole again",
+    [ACT_LOSE_POWER] = "{n} loses its power, and keeps {N}",
+    [ACT_RESTORE] = "{n} is stopped and gets older data: {N}",
+    [ACT_TRUNCATE] = "{n} sees the primary {p}, starts as a replica, drops its prepared commits, and holds {N}",
+    [ACT_VOUCH_AGAIN] = "{n} holds {N}, and its amnesia ends",
+    [ACT_WAIVE_PROOF] = "{n} goes on without proof, and says that writes may be lost",
+    [ACT_READ] = "a client reads {t} on {n}",
+    [ACT_OPENED_WAITING] = "{n} is the primary of epoch {v} under the record {R}: its commits wait",
+    [ACT_RECEIVE_UNHEARD] = "{n} receives {t} from {p}, and the acknowledgement is lost",
+    [ACT_REPEAT_ACK] = "the agent of {n} acknowledges for {p}",
 };
 
 static void print_set(unsigned set, const uint8_t *name)
@@ -150,7 +160,7 @@ static void print_trace(const struct outcome *o)
 	}
 	switch (o->violation) {
 	case LOST:
-		printf("%s lacks what was acknowledged", o->nodes ? "whom they elect" : "the primary");
+		printf("%s lacks what was acknowledged or read", o->nodes ? "whom they elect" : "the primary");
 		break;
 	case DOUBLE:
 		printf("two primaries acknowledge");
@@ -163,6 +173,9 @@ static void print_trace(const struct outcome *o)
 		break;
 	case STALE:
 		printf("a primary of an earlier epoch still answers its clients");
+		break;
+	case REUSED:
+		printf("one GTID names two transactions");
 		break;
 	case SAFE:
 		break;
@@ -185,7 +198,7 @@ static double seconds(void)
 	return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
-static void check_bounds(const struct config *c, uint64_t guards, struct options *options)
+static void check_bounds(const struct config *c, guard_set guards, struct options *options)
 {
 	struct outcome o;
 	double begin = seconds();
@@ -228,20 +241,21 @@ static void check_taken(struct options *options)
 
 static const char legend[] =
     "Looked for, in every state within the bounds:\n"
-    "  lost      a primary opens without an acknowledged write, or the next election would open such a one: each state is also looked at\n"
+    "  lost      a primary opens without a write that was acknowledged or read, or the next election would: each state is also looked at\n"
     "            one election ahead, for every set of voters that is enough, the others being dead\n"
     "  double    two primaries open in one epoch, or a superseded one acknowledges what the newer one lacks\n"
     "  diverged  a node adds a transaction behind one that its source has after it\n"
     "  stuck     when the faults end, voters that are enough cannot elect and are not waiting, by rule 5 or 13, for the one that went "
     "alone;\n"
-    "            or a primary stays that too few may follow; or too few whole copies are left\n"
+    "            or a primary stays that too few may follow; or too few whole copies are left; or all nodes together have no proof\n"
+    "  reused    one GTID of MariaDB names two transactions, or a node follows a primary from which it differs unseen\n"
     "Bounds: N voters with a server, and replicas that do not count (+) or a witness (w); client writes; faults (a machine or a server "
     "dies,\n"
-    "either network or both part, the witness's disk is emptied);\n"
+    "either network or both part, the witness's disk is emptied; where the name says so, a power cut or a restore);\n"
     "elections begun after the first; versions of the record in one epoch. Free at any time: what heals, starts, is demoted, abandoned or\n"
     "fenced. ahead: whether a source serves a replica that holds what it lacks (MySQL) or refuses it (MariaDB).\n"
-    "Not modelled: a change of the voters with a server (rule 9), a server's disk that loses what was synced, what is received but not "
-    "applied, the contents of\n"
+    "Not modelled: a change of the voters with a server (rule 9), a local file that goes back, sites, a forced quorum, "
+    "the contents of\n"
     "transactions, the first start of empty nodes, time.\n\n";
 
 static void check_configs(struct options *options)
@@ -263,7 +277,7 @@ static void check_mutation(const struct mutation *m, struct options *options)
 	double begin = seconds();
 	for (unsigned i = 0; i < 3 && m->configs[i] && o.violation == SAFE; i++) {
 		where = m->configs[i];
-		model_set(model_config(where), 1ULL << m->guard);
+		model_set(model_config(where), (guard_set)1 << m->guard);
 		explore(options->states_max, &o);
 		states += o.states;
 	}
@@ -282,10 +296,10 @@ static void check_mutation(const struct mutation *m, struct options *options)
 static void check_all_unneeded(struct options *options)
 {
 	static const char *const names[] = {"s3-more", "s3-alone-soon", "s2-soon", "s5"};
-	uint64_t guards = 0;
+	guard_set guards = 0;
 	for (unsigned i = 0; i < model_mutation_count; i++)
 		if (model_mutations[i].expected == SAFE)
-			guards |= 1ULL << model_mutations[i].guard;
+			guards |= (guard_set)1 << model_mutations[i].guard;
 	printf("\nWithout all of those that are no rules:\n");
 	for (unsigned i = 0; i < sizeof(names) / sizeof(*names); i++)
 		check_bounds(model_config(names[i]), guards, options);
@@ -294,7 +308,7 @@ static void check_all_unneeded(struct options *options)
 static void check_mutations(struct options *options)
 {
 	puts("\nWithout one of their guards. NONE: not needed within the bounds, and no rule; why it is done all the same stands beside "
-	     "it.\n");
+	     "it.\nlimit: the runs above assume it, and the agent does not ensure it.\n");
 	printf("%-6s %-25s %-5s %-8s %5s %-21s %9s %5s  %s\n", "rule", "guard", "trace", "finds", "steps", "bounds", "states", "s",
 	       "left out");
 	for (unsigned i = 0; i < model_mutation_count; i++)

@@ -12,6 +12,8 @@ int rules_append(struct state *s, unsigned node, bool mark)
 	s->entries[i] = (struct entry){.mark = mark, .epoch = s->nodes[node].epoch, .status = PENDING, .author = node};
 	if (!mark)
 		s->entries[i].id = model.config->writes - s->writes + 1;
+	if (model.config->numbers)
+		gtids_assign(s, node, i);
 	s->nodes[node].log |= 1U << i;
 	return (int)i;
 }
@@ -20,7 +22,16 @@ enum violation rules_add(struct state *s, unsigned node, unsigned entry)
 {
 	bool order = !(s->nodes[node].log >> entry);
 	s->nodes[node].log |= 1U << entry;
+	if (model.config->kinds & FAULT_POWER)
+		s->pasts[node].relayed |= 1U << entry;
 	return order ? SAFE : DIVERGED;
+}
+
+void rules_lead(struct state *s, unsigned node)
+{
+	s->nodes[node].role = PRIMARY;
+	if (model.config->truncates)
+		s->pasts[node].led = s->nodes[node].epoch;
 }
 
 void rules_step_down(struct state *s, unsigned node)
@@ -44,6 +55,17 @@ static void write_one(struct expansion *x, unsigned p)
 	x->found(x, &(struct step){.action = ACT_WRITE, .node = p, .id = next.entries[entry].id}, &next, SAFE);
 }
 
+/* Tells whether the role has left a replica's source and come back to it in this epoch, unknown to the replica. */
+static bool has_missed_return(const struct state *s, const struct node *replica, unsigned epoch)
+{
+	for (unsigned n = 0; n < model.voters; n++) {
+		unsigned record = s->nodes[n].record, between = record_epoch(record);
+		if (record_primary(record) != replica->source && between >= replica->promise && between < epoch)
+			return true;
+	}
+	return false;
+}
+
 /* A receiver takes the next transaction that it lacks, from whatever its source is by now; a primary that wrote it learns of that. */
 static void receive(struct expansion *x, unsigned v)
 {
@@ -59,8 +81,16 @@ static void receive(struct expansion *x, unsigned v)
 	struct state next = *s;
 	unsigned i = (unsigned)__builtin_ctz(missing);
 	struct entry *entry = &next.entries[i];
+	/* This is a limit of rule 18, which the table of mutations shows. Without it, that one trace would hide all others. */
+	if (model.forgets && !dropped(REPLICA_SEES_RETURN) && has_missed_return(s, replica, entry->epoch))
+		return;
 	enum violation violation = rules_add(&next, v, i);
 	bool acks = entry->status == PENDING && entry->author == source && (is_voter(v) || dropped(ACK_VOTERS_ONLY));
+	if (acks && model.config->loses_acks) {
+		struct state unheard = next;
+		struct step step = {.action = ACT_RECEIVE_UNHEARD, .node = v, .peer = source, .id = entry->id, .value = entry->epoch};
+		x->found(x, &step, &unheard, violation);
+	}
 	if (acks)
 		entry->acks |= 1U << v;
 	enum action action = acks && replica->promise < entry->epoch ? ACT_RECEIVE_UNASKED : ACT_RECEIVE;
@@ -81,6 +111,38 @@ static void acknowledge(struct expansion *x, unsigned i)
 	x->found(x, &(struct step){.action = ACT_ACKNOWLEDGE, .node = p, .id = entry->id}, &next, verify_acknowledged(&next, p, i));
 }
 
+/* Acknowledges for a voter that has the primary's whole log and still receives (rule 1). */
+static void repeat_ack(struct expansion *x, unsigned v)
+{
+	const struct state *s = x->from;
+	unsigned p = s->nodes[v].source;
+	if (!model.config->loses_acks || !is_voter(v) || p == NOBODY || s->nodes[p].role != PRIMARY)
+		return;
+	if (s->nodes[p].log & ~s->nodes[v].log && !dropped(REPEATED_ACK_IS_HELD))
+		return;
+	struct state next = *s;
+	for (unsigned i = 0; i < s->count; i++)
+		if (s->entries[i].status == PENDING && s->entries[i].author == p)
+			next.entries[i].acks |= 1U << v;
+	x->found(x, &(struct step){.action = ACT_REPEAT_ACK, .node = p, .peer = v}, &next, SAFE);
+}
+
+/* Lets a client read a transaction that nobody was told of, on the latest primary. A waiting commit is not visible. */
+static void read_one(struct expansion *x, unsigned p)
+{
+	const struct state *s = x->from;
+	if (!model.config->reads || s->nodes[p].role != PRIMARY || s->nodes[p].epoch < s->opened)
+		return;
+	for (unsigned i = 0; i < s->count; i++) {
+		if (!(s->nodes[p].log >> i & 1) || s->entries[i].mark || s->entries[i].status == ACKNOWLEDGED ||
+		    s->entries[i].epoch == s->nodes[p].epoch)
+			continue;
+		struct state next = *s;
+		next.entries[i].status = ACKNOWLEDGED;
+		x->found(x, &(struct step){.action = ACT_READ, .node = p, .id = s->entries[i].id}, &next, SAFE);
+	}
+}
+
 void rules_acknowledge(struct expansion *x)
 {
 	for (unsigned i = 0; i < x->from->count; i++)
@@ -88,5 +150,7 @@ void rules_acknowledge(struct expansion *x)
 	for (unsigned n = 0; n < model.nodes; n++) {
 		receive(x, n);
 		write_one(x, n);
+		repeat_ack(x, n);
+		read_one(x, n);
 	}
 }

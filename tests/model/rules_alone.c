@@ -58,17 +58,30 @@ static void confirm(struct expansion *x, unsigned v, unsigned p)
 static void go_alone(struct expansion *x, unsigned p)
 {
 	const struct node *node = &x->from->nodes[p];
-	if (!confirming(node) || (votes(node->heard, node->named) < model.majority && !dropped(ALONE_CONFIRMED)))
+	if (!model.config->adaptive || !confirming(node) || (votes(node->heard, node->named) < model.majority && !dropped(ALONE_CONFIRMED)))
 		return;
 	struct state next = *x->from;
 	int mark = state_mark_of(&next, p);
 	if (mark >= 0)
 		next.entries[mark].status = SETTLED;
-	next.nodes[p].role = PRIMARY;
+	rules_lead(&next, p);
 	next.nodes[p].wait_none = 1;
 	next.nodes[p].released = model.config->witnesses > 0;
 	enum violation violation = node->role == OPENING ? verify_opened(&next, p) : SAFE;
 	x->found(x, &(struct step){.action = ACT_GO_ALONE, .node = p}, &next, violation);
+}
+
+/* Lets clients in under a record `alone` with durability=majority, where commits go on waiting (rule 7). */
+static void open_waiting(struct expansion *x, unsigned p)
+{
+	const struct node *node = &x->from->nodes[p];
+	if (model.config->adaptive || node->role != OPENING || !confirming(node))
+		return;
+	if (votes(node->heard, node->named) < model.majority && !dropped(OWN_TAIL_IS_CONFIRMED))
+		return;
+	struct state next = *x->from;
+	rules_lead(&next, p);
+	x->found(x, &(struct step){.action = ACT_OPENED_WAITING, .node = p, .value = node->epoch}, &next, verify_opened(&next, p));
 }
 
 /* Rule 9, without its mark: some k voters hold everything but, if `newest_too` is not set, the newest transaction. */
@@ -130,6 +143,7 @@ void rules_alone(struct expansion *x)
 	for (unsigned p = 0; p < model.voters; p++) {
 		record_going_alone(x, p);
 		go_alone(x, p);
+		open_waiting(x, p);
 		come_back(x, p);
 		for (unsigned v = 0; v < model.voters; v++) {
 			confirm(x, v, p);

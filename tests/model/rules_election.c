@@ -25,15 +25,9 @@ static bool others_clean(const struct state *s, unsigned c)
 }
 
 /* Rule 2, the candidate's own report. */
-static void propose(struct expansion *x, unsigned c)
+static void propose_in(struct expansion *x, unsigned c, unsigned epoch)
 {
 	const struct state *s = x->from;
-	const struct node *node = &s->nodes[c];
-	if (!node->server || node->role != REPLICA || !state_decides(s, c))
-		return;
-	if (model.config->fencing && !others_clean(s, c))
-		return;
-	unsigned epoch = highest_seen(s, c) + 1;
 	if (epoch > 1U + model.config->promotions)
 		return;
 	struct state next = *s;
@@ -44,7 +38,24 @@ static void propose(struct expansion *x, unsigned c)
 	candidate->heard = 1U << c;
 	candidate->best = candidate->log;
 	candidate->best_node = c;
+	next.pasts[c].reports = report_make(s->pasts[c].amnesia, c);
 	x->found(x, &(struct step){.action = ACT_PROPOSE, .node = c, .value = epoch}, &next, SAFE);
+}
+
+/* Proposes a candidate. Without fencing, a failed link only keeps steps from being taken, and no step has to be taken. Its one other
+ * effect is that a candidate overlooks epochs. So each such choice of the epoch covers every pattern of failed links. */
+static void propose(struct expansion *x, unsigned c)
+{
+	const struct state *s = x->from;
+	const struct node *node = &s->nodes[c];
+	if (!node->server || node->role != REPLICA || !state_decides(s, c))
+		return;
+	if (model.config->fencing && !others_clean(s, c))
+		return;
+	unsigned seen = highest_seen(s, c);
+	propose_in(x, c, seen + 1);
+	for (; model.config->any_links && seen > state_promised(s, c) && seen > record_epoch(node->record); seen--)
+		propose_in(x, c, seen);
 }
 
 /* A promise is for one candidate: a voter that stands at this epoch already has promised it to another, or to an earlier round. One whose
@@ -86,6 +97,7 @@ static void report(struct expansion *x, unsigned v, unsigned c)
 	candidate->best = best;
 	candidate->best_node = best_node;
 	candidate->heard |= 1U << v;
+	next.pasts[c].reports |= report_make(next.pasts[v].amnesia, v);
 	if (record_rank(voter->record) > record_rank(candidate->record) && !dropped(REPORT_RECORD))
 		record_copy(candidate, voter);
 	x->found(x, &(struct step){.action = ACT_REPORT, .node = v, .peer = c, .value = candidate->epoch}, &next, SAFE);
@@ -116,6 +128,19 @@ static bool elected(const struct state *s, unsigned c)
 	return !record_alone(candidate->record) || record_primary(candidate->record) == c || dropped(ALONE_BINDS);
 }
 
+/* Goes on without proof, and says that writes may be lost (rule 18). Only later writes are promised from here on. */
+static void waive_proof(struct expansion *x, unsigned c)
+{
+	if (!model.config->waives)
+		return;
+	struct state next = *x->from;
+	next.pasts[c].reports = 0;
+	for (unsigned i = 0; i < next.count; i++)
+		if (!next.entries[i].mark && (next.entries[i].status == ACKNOWLEDGED || next.entries[i].acks))
+			next.entries[i].status = SETTLED;
+	x->found(x, &(struct step){.action = ACT_WAIVE_PROOF, .node = c}, &next, SAFE);
+}
+
 /* Rule 4: it holds what the best holds, and no tail that the best lacks. */
 static bool reached(const struct node *candidate)
 {
@@ -131,6 +156,7 @@ static void reach(struct expansion *x, unsigned c)
 	struct state next = *x->from;
 	if (tail && !dropped(CANDIDATE_SHEDS)) {
 		next.nodes[c].log &= candidate->best;
+		gtids_note_cut(&next, c, tail);
 		x->found(x, &(struct step){.action = ACT_SHED, .node = c, .peer = from}, &next, SAFE);
 		return;
 	}
@@ -157,10 +183,23 @@ static void attach(struct expansion *x, unsigned v, unsigned c)
 	struct state next = *s;
 	if (!dropped(ATTACH_SHEDS))
 		next.nodes[v].log &= candidate->log;
+	gtids_note_cut(&next, v, voter->log & ~candidate->log);
 	next.nodes[v].source = c;
 	if (dropped(RANK_BY_MARK))
 		next.nodes[v].began = candidate->epoch;
 	x->found(x, &(struct step){.action = ACT_ATTACH, .node = v, .peer = c}, &next, SAFE);
+}
+
+/* Tells whether a later election could drop what this candidate holds, unless its mark is acknowledged. That is so if fewer than k other
+ * voters may have it, or if a third node may hold the mark of an epoch in between, which would win by rule 4. */
+static bool has_own_tail(const struct state *s, unsigned c)
+{
+	if (!model.config->reads || dropped(OWN_TAIL_IS_ALONE))
+		return false;
+	unsigned data_epoch = state_data_epoch(s, s->nodes[c].log);
+	bool skipped = model.voters - model.config->witnesses > 2 && s->nodes[c].epoch > data_epoch + 1;
+	bool unrecorded = data_epoch != record_epoch(s->nodes[c].record) && !dropped(OTHER_EPOCH_IS_ALONE);
+	return model.waits > 1 || record_primary(s->nodes[c].record) == c || unrecorded || (skipped && !dropped(SKIPPED_EPOCH_IS_ALONE));
 }
 
 /* Rule 7, its first half: the server waits for k and has written the mark; clients may not write yet. */
@@ -170,6 +209,8 @@ static void open_for_agent(struct expansion *x, unsigned c)
 	struct node *node = &next.nodes[c];
 	node->role = OPENING;
 	node->heard = 0;
+	next.pasts[c].relayed = next.pasts[c].amnesia = 0;
+	next.pasts[c].own_tail = has_own_tail(x->from, c);
 	if (dropped(RANK_BY_MARK))
 		node->began = node->epoch;
 	if (!dropped(MARK_WRITTEN) && rules_append(&next, c, true) < 0)
@@ -188,10 +229,10 @@ static void open_for_all(struct expansion *x, unsigned c)
 		return;
 	if (record_epoch(node->record) > node->epoch && !dropped(RECORD_NEVER_BACK))
 		return;
-	if (!proved && record_alone(node->record) && !dropped(MARK_BEFORE_MAJORITY))
+	if (!proved && (record_alone(node->record) || x->from->pasts[c].own_tail) && !dropped(MARK_BEFORE_MAJORITY))
 		return;
 	struct state next = *x->from;
-	next.nodes[c].role = PRIMARY;
+	rules_lead(&next, c);
 	if (!dropped(RECORD_WRITTEN))
 		next.nodes[c].record = record_make(node->epoch, version, false, c);
 	if (mark >= 0)
@@ -205,8 +246,8 @@ static void open_for_all(struct expansion *x, unsigned c)
 static void record_still_alone(struct expansion *x, unsigned c)
 {
 	const struct node *node = &x->from->nodes[c];
-	bool alone = record_alone(node->record) || model.config->witnesses;
-	if (!model.config->adaptive || node->promise != node->epoch || record_epoch(node->record) >= node->epoch)
+	bool alone = record_alone(node->record) || (model.config->witnesses && model.config->adaptive) || x->from->pasts[c].own_tail;
+	if (!(model.config->adaptive || model.config->reads) || node->promise != node->epoch || record_epoch(node->record) >= node->epoch)
 		return;
 	if (!alone && !dropped(NOT_ALONE_IN_PROMOTION))
 		return;
@@ -233,6 +274,10 @@ void rules_election(struct expansion *x)
 				report(x, v, c);
 		if (!elected(s, c))
 			continue;
+		if (model.forgets && !amnesia_proof(s->nodes[c].heard, s->pasts[c].reports, s->nodes[c].record)) {
+			waive_proof(x, c);
+			continue;
+		}
 		reach(x, c);
 		if (!reached(&s->nodes[c]))
 			continue;

@@ -5,6 +5,8 @@
 static void stop_server(struct state *s, unsigned n)
 {
 	bool replicates = s->nodes[n].source != NOBODY;
+	if (model.config->truncates && s->nodes[n].role == PRIMARY)
+		s->pasts[n].crashed = 1;
 	rules_step_down(s, n);
 	s->nodes[n].server = 0;
 	s->nodes[n].source = NOBODY;
@@ -12,7 +14,7 @@ static void stop_server(struct state *s, unsigned n)
 		s->nodes[n].log &= ~(1U << (31 - __builtin_clz(s->nodes[n].log)));
 }
 
-static void stop_node(struct state *s, unsigned n)
+void rules_stop_node(struct state *s, unsigned n)
 {
 	stop_server(s, n);
 	s->nodes[n].up = s->nodes[n].released = 0;
@@ -36,7 +38,7 @@ static void crash(struct expansion *x, unsigned n)
 		x->found(x, &(struct step){.action = ACT_CRASH_SERVER, .node = n}, &server, SAFE);
 	}
 	if (model.config->kinds & FAULT_NODE && node->up) {
-		stop_node(&next, n);
+		rules_stop_node(&next, n);
 		x->found(x, &(struct step){.action = ACT_CRASH_NODE, .node = n}, &next, SAFE);
 	}
 }
@@ -53,7 +55,7 @@ static void fence(struct expansion *x, unsigned n)
 	if (others < (model.voters == 2 ? 1 : model.voters / 2 + 1))
 		return;
 	struct state next = *s;
-	stop_node(&next, n);
+	rules_stop_node(&next, n);
 	x->found(x, &(struct step){.action = ACT_FENCE, .node = n}, &next, SAFE);
 }
 

@@ -25,14 +25,16 @@ static void follow(struct expansion *x, unsigned v, unsigned p)
 		return;
 	struct state next = *s;
 	struct node *node = &next.nodes[v];
-	if (!dropped(REJOIN_SHEDS))
+	bool hidden = model.config->numbers && gtids_hide_divergence(s, v, p);
+	if (!dropped(REJOIN_SHEDS) && !hidden)
 		node->log &= held_by_primary(s, p);
+	gtids_note_cut(&next, v, replica->log & ~node->log);
 	node->source = p;
 	if (primary->epoch > node->promise && !dropped(FOLLOWING_PROMISES))
 		node->promise = primary->epoch;
 	if (dropped(RANK_BY_MARK))
 		node->began = primary->epoch;
-	x->found(x, &(struct step){.action = ACT_FOLLOW, .node = v, .peer = p, .value = primary->epoch}, &next, SAFE);
+	x->found(x, &(struct step){.action = ACT_FOLLOW, .node = v, .peer = p, .value = primary->epoch}, &next, hidden ? REUSED : SAFE);
 }
 
 /* Rule 10, when a cut does not do: the data are given away before the copy is there. Enough others must be left that hold theirs, or the

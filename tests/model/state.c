@@ -4,7 +4,7 @@
 
 struct model model;
 
-void model_set(const struct config *config, uint64_t guards)
+void model_set(const struct config *config, guard_set guards)
 {
 	unsigned voters = config->witnesses ? 3 : config->voters, k = voters / 2, waits = k;
 	if (config->server_waits && config->server_waits < waits)
@@ -12,6 +12,8 @@ void model_set(const struct config *config, uint64_t guards)
 	model =
 	    (struct model){.config = config, .dropped = guards, .nodes = config->voters + config->others, .voters = config->voters, .k = k};
 	model.waits = dropped(ACK_WAITS) ? waits - 1 : waits;
+	model.forgets = config->truncates || config->kinds & (FAULT_POWER | FAULT_RESTORE);
+	model.has_pasts = model.forgets || config->reads;
 	model.majority = voters / 2 + 1;
 	/* Rule 3 counts with what the server really waits for; N - k alone would not let two elections of an even N meet. */
 	model.sets = voters - (dropped(COUNT_SERVERS_K) ? k : waits);
@@ -52,8 +54,8 @@ void state_first(struct state *s)
 		if (is_witness(n) && n > 2)
 			*node = (struct node){.up = 1, .joined = 1, .met = 1, .forgot = 1, .source = NOBODY, .best_node = NOBODY};
 	}
-	s->nodes[0].role = PRIMARY;
 	s->nodes[0].epoch = 1;
+	rules_lead(s, 0);
 }
 
 unsigned state_data_epoch(const struct state *s, unsigned log)
@@ -117,10 +119,25 @@ bool state_decides(const struct state *s, unsigned node)
 
 /* --- The form in which states are compared --- */
 
+static void settle_past(struct past *past, const struct node *node, bool faults_left)
+{
+	past->relayed &= faults_left ? node->log : 0;
+	if (node->role != CANDIDATE)
+		past->reports = 0;
+	if (node->role != OPENING)
+		past->own_tail = 0;
+	if (node->server)
+		past->crashed = 0;
+	if (!past->crashed && node->role != PRIMARY)
+		past->led = 0;
+}
+
 static void settle(struct state *s)
 {
 	for (unsigned n = 0; n < model.nodes; n++) {
 		struct node *node = &s->nodes[n];
+		if (model.has_pasts)
+			settle_past(&s->pasts[n], node, s->faults);
 		if (!node->server)
 			node->source = NOBODY;
 		if (node->role != CANDIDATE) {
@@ -148,14 +165,28 @@ static unsigned without_bit(unsigned set, unsigned bit)
 
 static void forget(struct state *s, unsigned entry)
 {
-	for (unsigned i = entry; i + 1 < s->count; i++)
+	for (unsigned i = entry; i + 1 < s->count; i++) {
 		s->entries[i] = s->entries[i + 1];
+		s->numbers[i] = s->numbers[i + 1];
+	}
 	s->count--;
+	s->numbers[s->count] = 0;
 	s->entries[s->count] = (struct entry){0};
 	for (unsigned n = 0; n < model.nodes; n++) {
 		s->nodes[n].log = without_bit(s->nodes[n].log, entry);
 		s->nodes[n].best = without_bit(s->nodes[n].best, entry);
+		s->pasts[n].relayed = without_bit(s->pasts[n].relayed, entry);
+		s->pasts[n].written = without_bit(s->pasts[n].written, entry);
 	}
+}
+
+/* Tells whether an entry that all nodes hold can still be lost, or be needed for its GTID. */
+static bool common_entries_matter(const struct state *s)
+{
+	bool matter = model.forgets && (s->faults || model.config->numbers || model.config->fencing);
+	for (unsigned n = 0; n < model.nodes && model.forgets; n++)
+		matter = matter || s->pasts[n].crashed;
+	return matter;
 }
 
 /* What nobody holds and nobody was promised is gone; what everybody holds stays with everybody, for a set is only ever cut down to
@@ -170,7 +201,7 @@ static void forget_entries(struct state *s)
 		if (node->role == CANDIDATE)
 			all &= node->best;
 	}
-	if (dropped(RELAY_LOG_KEPT) || dropped(FILLING_IS_SILENT))
+	if (common_entries_matter(s) || dropped(RELAY_LOG_KEPT) || dropped(FILLING_IS_SILENT))
 		all = 0;
 	for (unsigned i = 0; i < s->count; i++)
 		if (all >> i & 1 && s->entries[i].mark)
@@ -206,6 +237,8 @@ static uint64_t signature(const struct state *s, unsigned n)
 			     (record_primary(node->record) == n) << 14 | (node->best_node == NOBODY) << 15 | node->filling << 20 |
 			     bits(node->heard) << 16 | node->forgot << 21 | node->released << 22 | node->named << 23);
 	hash = mix(hash, node->log | node->best << 10);
+	if (model.has_pasts)
+		hash = mix(hash, s->pasts[n].relayed | s->pasts[n].written << 10 | s->pasts[n].amnesia << 20 | s->pasts[n].led << 24);
 	hash = mix(hash, (smaller_side(s->cluster_cut) >> n & 1) | (smaller_side(s->replication_cut) >> n & 1) << 1);
 	for (unsigned i = 0; i < s->count; i++)
 		hash = mix(hash, (s->entries[i].status == PENDING && s->entries[i].author == n) | (s->entries[i].acks >> n & 1) << 1);
@@ -254,6 +287,19 @@ static unsigned place_cut(unsigned cut, const uint8_t *place)
 	return set & 1 ? other : set;
 }
 
+static void rename_pasts(struct state *s, const uint8_t *place)
+{
+	struct past pasts[NODES_MAX];
+	memcpy(pasts, s->pasts, sizeof(pasts));
+	for (unsigned n = 0; n < model.nodes; n++) {
+		struct past *past = &s->pasts[place[n]];
+		*past = pasts[n];
+		past->reports = 0;
+		for (unsigned m = 0; m < model.nodes; m++)
+			past->reports |= report_make(report_of(pasts[n].reports, m), place[m]);
+	}
+}
+
 static void rename_nodes(struct state *s, const uint8_t *place)
 {
 	struct node nodes[NODES_MAX];
@@ -297,6 +343,8 @@ void state_normalise(struct state *s, uint8_t ret_place[static NODES_MAX])
 				ret_place[n]++;
 	}
 	rename_nodes(s, ret_place);
+	if (model.has_pasts)
+		rename_pasts(s, ret_place);
 }
 
 static unsigned head_size(void)
@@ -304,21 +352,27 @@ static unsigned head_size(void)
 	return offsetof(struct state, nodes) + model.nodes * sizeof(struct node);
 }
 
+static unsigned tail_size(void)
+{
+	size_t end = model.has_pasts ? offsetof(struct state, pasts) + model.nodes * sizeof(struct past) : offsetof(struct state, numbers);
+	return end - offsetof(struct state, entries);
+}
+
 unsigned state_size(void)
 {
-	return (head_size() + ENTRIES_MAX * (unsigned)sizeof(struct entry) + 7) & ~7U;
+	return (head_size() + tail_size() + 7) & ~7U;
 }
 
 void state_pack(const struct state *s, uint8_t *bytes)
 {
 	memset(bytes + state_size() - 8, 0, 8);
 	memcpy(bytes, s, head_size());
-	memcpy(bytes + head_size(), s->entries, ENTRIES_MAX * sizeof(struct entry));
+	memcpy(bytes + head_size(), (const uint8_t *)s + offsetof(struct state, entries), tail_size());
 }
 
 void state_unpack(struct state *s, const uint8_t *bytes)
 {
 	memset(s, 0, sizeof(*s));
 	memcpy(s, bytes, head_size());
-	memcpy(s->entries, bytes + head_size(), ENTRIES_MAX * sizeof(struct entry));
+	memcpy((uint8_t *)s + offsetof(struct state, entries), bytes + head_size(), tail_size());
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #define WITH_WITNESS .voters = 3, .witnesses = 1, .kinds = FAULT_ALL | FAULT_WITNESS_DISK
+#define PAIR .voters = 3, .witnesses = 1
 
 /* clang-format off */
 const struct config model_configs[] = {
@@ -25,6 +26,22 @@ const struct config model_configs[] = {
 	{ "witness-elections", ALWAYS, WITH_WITNESS, .writes = 1, .faults = 1, .promotions = 2, .versions = 1, .fills = true, .accepts_ahead = true },
 	{ "witness-adaptive", ALWAYS, WITH_WITNESS, .writes = 1, .faults = 1, .promotions = 1, .versions = 3, .adaptive = true, .fills = true, .accepts_ahead = true },
 	{ "witness-replaced", ALWAYS, .voters = 4, .witnesses = 2, .writes = 1, .versions = 3, .adaptive = true },
+	{ "power", ALWAYS, .voters = 3, .writes = 1, .faults = 3, .promotions = 1, .versions = 1, .kinds = FAULT_POWER, .truncates = true },
+	{ "power-again", LONG, .voters = 3, .writes = 1, .faults = 1, .promotions = 2, .versions = 1, .kinds = FAULT_POWER, .truncates = true },
+	{ "power-adaptive", LONG, .voters = 3, .writes = 1, .faults = 1, .promotions = 1, .versions = 2, .kinds = FAULT_POWER, .truncates = true, .adaptive = true },
+	{ "power-alone", ALWAYS, .voters = 3, .writes = 1, .faults = 3, .versions = 3, .kinds = FAULT_POWER, .adaptive = true },
+	{ "power-five", ALWAYS, .voters = 5, .writes = 1, .faults = 3, .versions = 1, .kinds = FAULT_POWER },
+	{ "power-witness", ALWAYS, PAIR, .writes = 1, .faults = 2, .promotions = 2, .versions = 1, .kinds = FAULT_POWER, .truncates = true },
+	{ "power-w-adaptive", ALWAYS, PAIR, .writes = 1, .faults = 1, .promotions = 1, .versions = 2, .kinds = FAULT_POWER, .truncates = true, .adaptive = true },
+	{ "power-two", ALWAYS, .voters = 2, .writes = 1, .faults = 2, .promotions = 1, .versions = 2, .kinds = FAULT_POWER, .truncates = true, .adaptive = true, .fencing = true },
+	{ "restore", ALWAYS, .voters = 3, .writes = 1, .faults = 2, .promotions = 1, .versions = 1, .kinds = FAULT_RESTORE },
+	{ "restore-alone", ALWAYS, .voters = 3, .writes = 1, .faults = 1, .promotions = 0, .versions = 3, .kinds = FAULT_RESTORE, .adaptive = true },
+	{ "gtids", ALWAYS, PAIR, .writes = 1, .faults = 1, .promotions = 2, .versions = 1, .kinds = FAULT_SERVER, .truncates = true, .numbers = true, .waives = true },
+	{ "gtids-restore", ALWAYS, PAIR, .writes = 1, .faults = 1, .promotions = 1, .versions = 1, .kinds = FAULT_RESTORE, .numbers = true, .waives = true },
+	{ "reads", ALWAYS, .voters = 3, .writes = 1, .faults = 0, .promotions = 1, .versions = 2, .reads = true },
+	{ "reads-again", ALWAYS, .voters = 3, .writes = 1, .faults = 0, .promotions = 2, .versions = 1, .reads = true },
+	{ "reads-witness", ALWAYS, PAIR, .writes = 1, .faults = 0, .promotions = 2, .versions = 2, .reads = true },
+	{ "links", ALWAYS, .voters = 3, .writes = 1, .faults = 0, .promotions = 2, .versions = 1, .any_links = true, .loses_acks = true },
 	{ "witness-replaced-more", LONG, .voters = 4, .witnesses = 2, .writes = 1, .promotions = 1, .versions = 3, .adaptive = true },
 	{ "witness-faults", LONG, WITH_WITNESS, .writes = 1, .faults = 2, .promotions = 1, .versions = 3, .adaptive = true, .fills = true, .accepts_ahead = true },
 	{ "witness-again", LONG, WITH_WITNESS, .writes = 1, .faults = 1, .promotions = 2, .versions = 2, .adaptive = true, .fills = true, .accepts_ahead = true },
@@ -121,6 +138,27 @@ const struct mutation model_mutations[] = {
 	{ WITNESS_TAKES_PROMISE, "witness-takes-promise", "17", "", "it takes over the record, but not the promise", { "sw" }, LOST },
 	{ WITNESS_IS_NAMED, "witness-is-named", "17", "", "a witness votes although the record names another", { "witness-replaced" }, LOST },
 	{ WITNESS_PLACE_IS_STORED, "witness-place-is-stored", "17", "", "a new witness is named while the replica's record names the old one", { "witness-replaced" }, LOST },
+	{ POWER_CUT_IS_AMNESIA, "power-cut-is-amnesia", "18", "", "a node vouches after a power cut", { "power" }, LOST },
+	{ TRUNCATION_IS_AMNESIA, "truncation-is-amnesia", "18", "", "a MariaDB that has dropped its prepared commits vouches", { "power-witness" }, LOST },
+	{ RESTORE_IS_AMNESIA, "restore-is-amnesia", "18", "", "a node vouches with older data", { "restore" }, LOST },
+	{ CATCHES_UP_FULLY, "catches-up-fully", "18", "", "amnesia ends as soon as the node reaches the primary", { "power" }, LOST },
+	{ CATCHES_UP_WITH_CURRENT, "catches-up-with-current", "18", "", "amnesia ends with the position of a superseded primary", { "power" }, LOST },
+	{ MARK_ENDS_NO_AMNESIA, "mark-ends-no-amnesia", "18", "", "amnesia ends with the mark of a later epoch", { "power" }, LOST },
+	{ LAST_PRIMARY_PROVES, "last-primary-proves", "18", "", "the last primary's report counts like any other", { "power" }, STUCK },
+	{ LAST_PRIMARY_IS_WHOLE, "last-primary-is-whole", "18", "", "the last primary is proof although its data have gone back", { "restore" }, LOST },
+	{ LAST_PRIMARY_COVERS_ITS_EPOCH, "primary-covers-its-epoch", "18", "", "the last primary stands in for what a node has forgotten in a later epoch", { "power" }, LOST },
+	{ ALONE_COVERS_ITS_EPOCH, "alone-covers-its-epoch", "18", "", "it does so if its record says alone", { "power-adaptive" }, LOST },
+	{ ALONE_NEEDS_ITS_DATA, "alone-needs-its-data", "18", "", "replicas vouch for a primary that went alone and has older data now", { "restore-alone" }, LOST },
+	{ MARK_SKIPS_CUT_NUMBERS, "mark-skips-cut-numbers", "19", "", "a mark takes the number of a transaction that was cut off", { "gtids" }, REUSED },
+	{ MARKS_ARE_COMPARED, "marks-are-compared", "19", "", "a node joins that lacks a mark of the primary within its own position", { "gtids-restore" }, REUSED },
+	{ OWN_TAIL_IS_ALONE, "own-tail-is-alone", "7", "", "a primary that is elected again serves its recovered commits without an acknowledged mark", { "reads-witness" }, LOST },
+	{ OTHER_EPOCH_IS_ALONE, "other-epoch-is-alone", "7", "", "it serves them although its data are not of the newest record's epoch", { "reads-witness" }, LOST },
+	{ SKIPPED_EPOCH_IS_ALONE, "skipped-epoch-is-alone", "7", "", "it serves them although a third node may hold a later mark", { "reads-again" }, LOST },
+	{ REPEATED_ACK_IS_HELD, "repeated-ack-is-held", "1", "", "the agent acknowledges for a voter that is only connected", { "links" }, LOST },
+	/* The runs above assume these, and the agent does not ensure them: see "Limits" in doc/internals/protocol-proof.md. */
+	{ OWN_TAIL_IS_CONFIRMED, "own-tail-is-confirmed", "limit", "", "clients read recovered commits before a majority has stored the record alone", { "reads" }, LOST },
+	{ REPLICA_SEES_RETURN, "replica-sees-return", "limit", "", "a replica misses two elections, goes on acknowledging, and loses its power", { "power-again" }, LOST },
+	{ CATCHES_UP_WITH_WAITING, "catches-up-with-waiting", "limit", "", "five MySQL voters: amnesia ends without a commit that waits for its second replica", { "power-five" }, LOST },
 };
 /* clang-format on */
 

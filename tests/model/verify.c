@@ -32,7 +32,7 @@ enum violation verify_acknowledged(const struct state *s, unsigned p, unsigned e
 /* The nodes of `set` are up and talk to each other, and everybody else is dead. */
 static enum violation elects(const struct state *s, unsigned set)
 {
-	unsigned best = 0, holder = NOBODY, began = 0, newest = 0;
+	unsigned best = 0, holder = NOBODY, began = 0, newest = 0, reports = 0;
 	bool first = true;
 	for (unsigned n = 0; n < model.voters; n++) {
 		const struct node *node = &s->nodes[n];
@@ -42,6 +42,7 @@ static enum violation elects(const struct state *s, unsigned set)
 			newest = node->record;
 		if (is_witness(n))
 			continue;
+		reports |= report_make(s->pasts[n].amnesia, n);
 		if (first) {
 			best = node->log;
 			holder = n;
@@ -54,6 +55,9 @@ static enum violation elects(const struct state *s, unsigned set)
 	/* Rule 5: they wait for the node that went alone, for only it has what it acknowledged. */
 	if (record_alone(newest) && !(set >> record_primary(newest) & 1) && !dropped(ALONE_BINDS))
 		return record_early(newest) ? STUCK : SAFE;
+	/* Rule 18: they wait, and then say that writes may be lost. With all nodes and all their disks, that would be a false alarm. */
+	if (model.forgets && !amnesia_proof(set, reports, newest))
+		return bits(set) == model.voters && !(model.config->kinds & FAULT_RESTORE) ? STUCK : SAFE;
 	if (holder == NOBODY)
 		return STUCK;
 	return acknowledged(s) & ~best ? LOST : SAFE;
@@ -120,6 +124,9 @@ enum violation verify_next_election(const struct state *s, unsigned *ret_nodes)
 		if (s->nodes[n].filling)
 			whole &= ~(1U << n);
 	enum violation found = SAFE;
+	/* A restored node cannot know which numbers it had given. The comparison of the marks must find those. */
+	if (model.config->numbers && !(model.config->kinds & FAULT_RESTORE) && gtids_are_reused(s))
+		return REUSED;
 	/* Too few whole copies are left: the next crash of the primary's server is the last one. */
 	if (bits(whole) < model.sets) {
 		*ret_nodes = all;
