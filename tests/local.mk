@@ -203,10 +203,13 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation.c \
 	tests/unit/simulation.h \
 	tests/unit/simulation_agent.c \
+	tests/unit/simulation_amnesia.c \
 	tests/unit/simulation_answers.c \
 	tests/unit/simulation_cluster.c \
 	tests/unit/simulation_faults.c \
+	tests/unit/simulation_guard.c \
 	tests/unit/simulation_judge.c \
+	tests/unit/simulation_mariadb.c \
 	tests/unit/simulation_server.c \
 	tests/unit/simulation_witness.c \
 	tests/unit/test_simulation.c

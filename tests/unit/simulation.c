@@ -49,6 +49,8 @@ static void machines_run(void)
 			trace("%s is fenced", node->name);
 			power_fails(node);
 		}
+		if (world.guarded)
+			guard_looks(node);
 		if (node->hung && world.now >= node->answers_at)
 			(node->hung == SERVER_KILLED ? server_die : server_answers)(node);
 	}
@@ -57,9 +59,13 @@ static void machines_run(void)
 static void clients_write(void)
 {
 	int room = world.now < world.settled ? TRANSACTIONS_MAX - 20 : TRANSACTIONS_MAX;
-	for (struct node *node = world.nodes; node < world.end; node++)
-		if (node->facts.server.writable == TRI_YES && !node->hung && chance(60) && world.written < room)
-			server_write(node, 0);
+	for (struct node *node = world.nodes; node < world.end; node++) {
+		if (node->facts.server.writable != TRI_YES || node->hung || node->suspended_at)
+			continue;
+		judge_reads(node);
+		if (chance(60) && world.written < room)
+			server_write(node, NULL);
+	}
 }
 
 void tick(void)
@@ -91,8 +97,12 @@ static void world_begin(uint64_t seed, int count, enum durability durability)
 {
 	static char names[NODES_MAX][8] = {"node1", "node2", "node3", "node4", "node5"};
 	struct error err;
-	world =
-	    (struct world){.trace = world.trace, .lie = world.lie, .count = count, .clone_max = (uint64_t)count, .durability = durability};
+	world = (struct world){.trace = world.trace,
+			       .lie = world.lie,
+			       .power_safe = true,
+			       .count = count,
+			       .clone_max = (uint64_t)count,
+			       .durability = durability};
 	world.end = world.nodes + count;
 	if (facts_parse(usual_text, GTID_FLAVOUR_MYSQL, &usual, &err))
 		violated("%s", err.sentence);
@@ -104,7 +114,7 @@ static void world_begin(uint64_t seed, int count, enum durability durability)
 	world.fault_at = 10 * SECOND;
 	world.settled = NEVER;
 	/* All have the same data, and nobody was ever promoted. */
-	world.transactions[world.written++] = (struct transaction){.author = world.nodes, .run = -1};
+	world.transactions[world.written++] = (struct transaction){.author = world.nodes, .run = -1, .sequence = 1};
 	for (struct node *node = world.nodes; node < world.end; node++) {
 		node->name = names[node - world.nodes];
 		node->facts = usual;
@@ -118,17 +128,30 @@ static void world_begin(uint64_t seed, int count, enum durability durability)
 		world.nodes[below(count)].facts.preference = world.delicate ? PREFERENCE_NEVER : PREFERENCE_AVOID;
 }
 
+/* Tells whether all kinds of faults leave the voters as they are. */
+static bool needs_no_fencing(const char *also)
+{
+	char kind[32];
+	for (int length; also && sscanf(also, "%31s%n", kind, &length) == 1; also += length)
+		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links", kind))
+			return false;
+	return true;
+}
+
 bool simulate(uint64_t seed, int count, enum durability durability, const char *also)
 {
 	world_begin(seed, count, durability);
 	world.also = also;
 	world.asked = str_in_list(also, "answers");
 	world.flavour = str_in_list(also, "mariadb") ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
+	world.power_safe = !str_in_list(also, "power");
+	world.guarded = str_in_list(also, "guard");
+	world.read = str_in_list(also, "reads");
 	/* Where two vote, or one, fencing stands for the others. */
 	if (str_in_list(also, "witness"))
 		witnesses_begin();
 	else
-		world.fencing = world.fencing || (also && !str_equal(also, "answers") && !str_equal(also, "answers mariadb"));
+		world.fencing = world.fencing || !needs_no_fencing(also);
 	while (!*world.violation && world.acknowledged_at < world.settled && world.now - 240 * SECOND < world.settled) {
 		tick();
 		if (world.asked)

@@ -53,8 +53,16 @@ struct action {
 /* Transactions are numbered as they are written, and that is their order in every log: so a log is a set of bits. */
 struct transaction {
 	const struct node *author;
-	int run;       /* of its author's server: clients of an earlier one are told nothing any more */
-	uint64_t mark; /* its epoch; 0: it is a client's */
+	int run;	   /* of its author's server: clients of an earlier one are told nothing any more */
+	uint64_t mark;	   /* its epoch; 0: it is a client's */
+	uint64_t sequence; /* in its GTID on MariaDB */
+	char reason[80];   /* of the second row of a promotion's marker; "": it is none */
+};
+
+/* What a node's disk tells its agent about transactions that it has lost. */
+struct memory {
+	enum amnesia unnoted; /* the next look at its server finds this */
+	uint64_t truncated;   /* the last sequence number before MariaDB cut its log */
 };
 
 /* Why Pacemaker runs no instance on a node. */
@@ -84,9 +92,11 @@ struct node {
 	/* the server */
 	uint64_t logged, executed; /* what is only logged, waits for acknowledgements */
 	uint64_t received;	   /* the relay log */
+	uint64_t flushed;	   /* committed in InnoDB's log on the disk; the rest is only prepared there */
+	bool acks_lost;		   /* until its next monitor as the primary */
 	struct node *source;
-	int locked_until; /* by a client, so that nothing is applied */
-	uint64_t least;	  /* received and not applied, at best in this action, and when it was that */
+	int locked_until;		 /* by a client, so that nothing is applied */
+	uint64_t least;			 /* received and not applied, at best in this action, and when it was that */
 	int least_at, drain_at, drained; /* since then, and how many transactions were applied since */
 	int run;
 	uint8_t acknowledged_by[TRANSACTIONS_MAX]; /* nodes, as bits */
@@ -94,18 +104,24 @@ struct node {
 	enum server_state hung;			   /* how it looks instead of UP; 0: it answers */
 	int answers_at;				   /* or ends, when it was killed */
 	int left_killed;			   /* when its demotion ended before the process did; 0: it did not */
-	bool mute;	/* it hands over nothing more */
-	int by_hand;	/* since then somebody has semi-sync switched off here; 0: nobody */
-	struct record released; /* under which the agent has released commits */
-	uint64_t aside; /* of its data of before */
+	bool mute;				   /* it hands over nothing more */
+	int by_hand;				   /* since then somebody has semi-sync switched off here; 0: nobody */
+	struct record released;			   /* under which the agent has released commits */
+	uint64_t aside;				   /* of its data of before */
 	struct disk disk;
 	/* the agent */
 	struct action action, worker;
 	struct peer_facts shown; /* what the others see of it */
 	int shown_at, back_failed_at, copy_failed_at, disconnected_at;
-	uint64_t round;	     /* promised for its own promotion */
-	unsigned int leaves; /* of which it knows */
+	uint64_t round;		/* promised for its own promotion */
+	unsigned int leaves;	/* of which it knows */
 	unsigned int witnesses; /* the same */
+	struct memory memory;
+	uint64_t target;	 /* a position of the primary that ends its amnesia */
+	int unproved_at;	 /* since then an election has lacked only proof, */
+	uint64_t unproved_epoch; /* under a record of this epoch */
+	int suspended_at;	 /* its clients, by the guard; 0: they are served */
+	bool settled;		 /* its last election leaves the notification after the promotion nothing to do */
 	/* what Pacemaker knows */
 	enum resource resource;
 	bool recovers, notified, gives_way, leaves_role;
@@ -118,6 +134,8 @@ struct node {
 	char unfit[512];
 	/* the machine */
 	bool up, isolated, replication_cut;
+	bool still_replicates;	/* it is isolated on the cluster's network only */
+	unsigned int unreached; /* nodes, as bits, to whose servers it cannot connect */
 	int boots_at, fenced_at;
 	int inquorate_at; /* when its guard last saw it without quorum; 0: never */
 };
@@ -139,6 +157,9 @@ struct allowed {
 extern struct world {
 	FILE *trace;					  /* NULL: none */
 	void (*lie)(enum kind kind, struct facts *facts); /* breaks a rule: it does not heed what it does not see. NULL: none */
+	bool notes_no_amnesia;				  /* set by a lie */
+	bool reuses_gtids, seems_followed;		  /* the same: no marker skips a number; a guard counts replicas that are gone */
+	bool power_safe, guarded, read;			  /* by the kinds of faults: no "power", "guard", "reads" */
 	int count;
 	enum durability durability;
 	bool fencing;
@@ -153,16 +174,16 @@ extern struct world {
 	struct transaction transactions[TRANSACTIONS_MAX];
 	int written;
 	struct record property; /* the cluster's, in the CIB */
-	unsigned int leaves; /* nodes, as bits */
+	unsigned int leaves;	/* nodes, as bits */
 	unsigned int witnesses; /* nodes with that attribute, as bits */
-	bool changed;	     /* durability */
-	bool delicate;	     /* one node is never to be promoted: with one less, only people could go on */
-	bool diverged;	     /* somebody has written by hand */
-	bool resized;
+	bool changed;		/* durability */
+	bool delicate;		/* one node is never to be promoted: with one less, only people could go on */
+	bool diverged;		/* somebody has written by hand */
+	bool resized, restored;
 	int mounted_at; /* all data disks; 0: they are */
 	enum phase phase;
 	struct node *candidate, *wanted; /* wanted: by an administrator */
-	enum gtid_flavour flavour;		 /* of the servers; MariaDB's wait for one acknowledgement */
+	enum gtid_flavour flavour;	 /* of the servers; MariaDB's wait for one acknowledgement */
 	/* where `systole` is asked */
 	bool asked, trying; /* trying: this is a copy of the world */
 	int struck_at, unserved;
@@ -171,7 +192,10 @@ extern struct world {
 	uint64_t acknowledged;	   /* transactions of which clients were told */
 	int acknowledged_at;	   /* the last one */
 	const struct node *opened; /* the last one */
-	char violation[256];	   /* "": none */
+	int opened_at;
+	bool data_gone;	     /* a disk was lost, or has got older data */
+	int unproved;	     /* elections that said that writes may be lost */
+	char violation[256]; /* "": none */
 } world;
 
 /* False: a law was broken, see world.violation. The same arguments give the same run. */
@@ -188,7 +212,8 @@ void trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* simulation_faults.c */
 void faults_come(void);
-void power_fails(struct node *node); /* what is on its disk stays */
+void fault_at_rejoin(void);	     /* a superseded primary has just been launched */
+void power_fails(struct node *node); /* without power_safe, the end of its relay log is lost */
 
 bool may_change_voters(void);
 void data_is_lost(struct node *node);
@@ -214,14 +239,35 @@ void server_launch(struct node *node);
 void server_die(struct node *node);
 void server_answers(struct node *node); /* after it hung */
 void server_is_killed(struct node *node);
-void server_write(struct node *node, uint64_t mark);
-void server_commit(struct node *node); /* what need not wait any more */
+void server_write(struct node *node, const struct transaction *marker); /* NULL: for a client */
+uint64_t server_counted(const struct node *node);			/* what its position names: on MariaDB also the commits that wait */
+void server_hears(struct node *node, const struct node *replica);	/* an acknowledgement of its whole log */
+void server_commit(struct node *node);					/* what need not wait any more */
 void server_replicate(struct node *node);
 uint64_t data_epoch(uint64_t transactions);
 char *server_uuid(const struct node *node);
 struct gtid_set *gtids(uint64_t transactions); /* as decisions compare them. Equal sets are one; gtids_free() frees them */
 void gtids_free(void);
 void gtids_forget(int first); /* those with this transaction or a later one, which will be others */
+
+/* simulation_mariadb.c */
+bool is_mariadb(void);
+uint64_t mariadb_sequence_next(const struct node *node);
+uint64_t mariadb_sequence_of_marker(const struct node *node, const struct facts *facts, bool unproved);
+struct gtid_set *mariadb_position(uint64_t transactions); /* the last GTID of each server */
+/* Looks for a replica's last GTID in the log of its source, and returns what follows it. False: it is not there. */
+bool mariadb_serves(const struct node *source, uint64_t held, uint64_t *ret_unsent);
+void mariadb_truncate(struct node *node); /* as --init-rpl-role=SLAVE does */
+
+/* simulation_amnesia.c */
+void amnesia_begins(struct node *node, enum amnesia cause, uint64_t epoch);
+void amnesia_is_observed(struct node *node, struct facts *facts);
+void proof_is_timed(struct node *node, const struct facts *facts, bool awaited);
+void marker_is_prepared(struct node *node, const struct config *config, const struct facts *facts, struct transaction *marker);
+void markers_are_compared(const struct node *node, struct peer_facts *primary, struct facts *facts);
+
+/* simulation_guard.c */
+void guard_looks(struct node *node);
 
 /* simulation_agent.c: an action, step by step */
 extern struct facts usual; /* of a node with a server that has just been launched */
@@ -250,6 +296,8 @@ void violated(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 void judge_commit(const struct node *node, int transaction);
 void judge_opening(const struct node *node);
 void judge_loss(const struct node *node, uint64_t removed); /* once they are gone */
+void judge_unproved(const struct node *node, bool waited);  /* it says that writes may be lost */
+void judge_reads(const struct node *node);		    /* it serves clients */
 void judge_end(void);
 
 #endif

@@ -1,5 +1,6 @@
 /* An action of the agent: what src/run does, done to simulated servers. The decisions are the real ones. */
 #include "core/action/decide.h"
+#include "core/action/decide_primary.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/config/instance.h"
@@ -8,6 +9,7 @@
 #include "core/election/decide_score.h"
 #include "core/election/decide_witness.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -67,6 +69,7 @@ static struct config config_of(struct node *node, const struct action *action)
 	static char path[] = "/", active[] = "node1 node2 node3 node4 node5";
 	struct config config = {.credentials = path, .datadir = path, .log = path, .socket = path, .provision = PROVISION_AUTO};
 	config.durability = action->durability;
+	config.power_safe = world.power_safe;
 	config.instance = (struct instance){.resource = path, .node = node->name, .clustered = true, .notify = true};
 	config.instance.clone_max = action->clone_max;
 	config.instance.interval_ms = action->kind == MONITOR;
@@ -115,7 +118,7 @@ static void observe_server(struct node *node, unsigned int look, struct facts *f
 	for (int t = 1; world.asked && node->source && t < world.written; t++)
 		if (world.transactions[t].run < 0 && (node->executed & ~node->source->logged) >> t & 1)
 			facts->written_here = TRI_YES;
-	server->executed = gtids(node->executed);
+	server->executed = gtids(server_counted(node));
 	server->user_data = tri_of(node->executed);
 	server->has_source = tri_of(node->source);
 	if (node->source) {
@@ -192,10 +195,13 @@ static void observe_primary(const struct node *node, struct facts *facts)
 	uint64_t lacked = node->logged & ~primary->executed, first = lacked & -lacked;
 	peer->waiting = count(primary->logged & ~primary->executed);
 	peer->committing = tri_of(peer->waiting > 0);
-	peer->position = gtids(primary->executed);
+	peer->position = gtids(server_counted(primary));
 	peer->purged = gtids(0);
 	peer->uuid = server_uuid(primary);
 	facts->tail = !lacked ? TAIL_NONE : node->logged & primary->executed & -first ? TAIL_OTHER : TAIL_CUT;
+	if (is_mariadb())
+		facts->tail = gtid_set_contains(peer->position, gtids(node->logged)) ? TAIL_NONE : TAIL_OTHER;
+	markers_are_compared(node, peer, facts);
 	facts->tail_at = first;
 	facts->tail_count = count(lacked);
 }
@@ -220,6 +226,9 @@ static struct peer_facts state_now(struct node *node, const struct facts *facts)
 	state.promised = facts->promised;
 	state.record =
 	    facts->promised && (!facts_leaf(facts) || str_equal(facts->record.primary, node->name)) ? facts->record : (struct record){0};
+	state.amnesia = facts->amnesia;
+	state.amnesia_epoch = facts->amnesia_epoch;
+	state.generation = facts->generation;
 	state.diverged = facts->diverged_before;
 	state.worker = tri_of(facts->worker == TRI_YES || facts->detached == TRI_YES);
 	state.data = !facts->server.executed ? TRI_UNKNOWN : tri_of(!gtid_set_empty(facts->server.executed));
@@ -233,7 +242,8 @@ static bool is_published(struct node *node, const struct facts *facts)
 	bool fresh = shown->name && world.now - node->shown_at < (node->clone_max > 3 ? 3 : 30) * SECOND;
 	return fresh && shown->role == now.role && shown->epoch == now.epoch && shown->promised == now.promised &&
 	       shown->data == now.data && shown->diverged == now.diverged && shown->record.epoch == now.record.epoch &&
-	       shown->record.version == now.record.version && shown->released == now.released;
+	       shown->record.version == now.record.version && shown->released == now.released && shown->amnesia == now.amnesia &&
+	       shown->amnesia_epoch == now.amnesia_epoch && shown->generation == now.generation;
 }
 
 static struct facts observe(struct node *node, const struct action *action)
@@ -261,12 +271,13 @@ static struct facts observe(struct node *node, const struct action *action)
 	observe_peers(node, action, &facts);
 	if (action->look & LOOK_PRIMARY)
 		observe_primary(node, &facts);
+	amnesia_is_observed(node, &facts);
 	if (action->look & LOOK_QUORUM)
 		facts.quorum = tri_of(has_quorum(node));
 	facts.published = tri_of(is_published(node, &facts));
 	if (facts.reported == TRI_YES)
 		facts.reported = tri_of(node->shown.report_epoch == facts.promised && node->shown.applied == facts.server.executed &&
-					node->shown.held == gtids(node->executed | node->received));
+					node->shown.held == gtids(server_counted(node) | node->received));
 	if (world.lie)
 		world.lie(action->kind, &facts);
 	return facts;
@@ -287,7 +298,7 @@ static void source_set(struct node *node, struct node *source)
 	node->source = source;
 	node->received = 0;
 	node->facts.server.receiver = node->facts.server.applier = source ? THREAD_RUNNING : THREAD_STOPPED;
-	node->facts.server.applier_error = NULL;
+	node->facts.server.applier_error = node->facts.server.receiver_error = NULL;
 	judge_loss(node, dropped);
 }
 
@@ -320,6 +331,7 @@ static void copy_begin(struct node *node, struct action *action, struct node *do
 	source_set(node, NULL);
 	log_cut(node, 1);
 	node->facts.filling = TRI_YES;
+	node->facts.generation = 0;
 	action->donor = donor;
 	action->busy = world.now + 50 + below(300);
 }
@@ -369,6 +381,7 @@ static void writes_open(struct node *node, const struct verdict *verdict)
 	if (verdict->record.epoch && record_newer(&node->facts.record, &verdict->record))
 		return;
 	node->facts.local_role = ROLE_PRIMARY;
+	node->facts.same_boot = TRI_YES;
 	node->facts.primary_epoch = verdict->number;
 	if (verdict->record.epoch)
 		node->facts.record = verdict->record;
@@ -382,15 +395,19 @@ static void writes_open(struct node *node, const struct verdict *verdict)
 	judge_opening(node);
 }
 
-static void mark_begin(struct node *node, uint64_t epoch)
+static void mark_begin(struct node *node, const struct facts *facts, const struct verdict *verdict)
 {
+	const struct config config = config_of(node, &node->action);
+	struct transaction marker = {.mark = verdict->number};
+	if (!*verdict->reason)
+		marker_is_prepared(node, &config, facts, &marker);
 	bool heard = server_replicas(node) >= node->facts.server.wait_count;
 	node->facts.server.agent_writable = TRI_YES;
 	node->facts.marked = TRI_NO;
 	node->action.unheard = node->facts.server.source_on != TRI_YES;
 	node->action.mark = world.written < TRANSACTIONS_MAX ? 1ull << world.written : 1;
 	node->action.busy = world.now + (heard ? 2 * SECOND : SECOND / 6);
-	server_write(node, epoch);
+	server_write(node, &marker);
 }
 
 static void mark_end(struct node *node, uint64_t mark)
@@ -426,7 +443,7 @@ static void promise(struct node *node, uint64_t epoch, struct node *candidate)
 static void report(struct node *node, const struct facts *facts)
 {
 	struct peer_facts *shown = &node->shown;
-	shown->held = gtids(node->executed | node->received);
+	shown->held = gtids(server_counted(node) | node->received);
 	shown->applied = facts->server.executed;
 	shown->data_epoch = facts->server.data_epoch;
 	shown->data_epoch_known = TRI_YES;
@@ -464,6 +481,10 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		break;
 	case STEP_LAUNCH:
 	case STEP_LAUNCH_BEHIND:
+		if (verdict->step == STEP_LAUNCH_BEHIND && is_mariadb())
+			mariadb_truncate(node);
+		if (facts->local_role == ROLE_PRIMARY && facts_primary(facts) && world.opened != node)
+			fault_at_rejoin();
 		server_launch(node);
 		action->busy = world.now + 50 + below(200);
 		break;
@@ -475,6 +496,7 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		if (node->hung)
 			break;
 		action->busy = world.now + 5 + below(100);
+		node->flushed = node->executed;
 		server_die(node);
 		break;
 	case STEP_KILL_SERVER:
@@ -540,7 +562,7 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		node->round = 0;
 		break;
 	case STEP_MARK:
-		mark_begin(node, verdict->number);
+		mark_begin(node, facts, verdict);
 		break;
 	case STEP_OPEN_WRITES:
 		writes_open(node, verdict);
@@ -569,6 +591,9 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		if (verdict->number > node->facts.promised)
 			node->facts.promised = verdict->number;
 		break;
+	case STEP_NEW_GENERATION:
+		node->facts.generation = GENERATION_SPOILT;
+		break;
 	case STEP_NONE:
 	case STEP_DONE:
 	case STEP_SET_ASIDE:
@@ -579,7 +604,6 @@ static void apply(struct node *node, struct action *action, const struct facts *
 	case STEP_EXPIRE_BINLOGS:
 	case STEP_PURGE_BINLOGS:
 	case STEP_CUT_OUTSIDERS:
-	case STEP_NEW_GENERATION:
 	case STEP_KEEP_ACCOUNTS:
 	case STEP_KEEP_IDENTITY:
 	case STEP_STOP_SCHEDULER:
@@ -618,12 +642,35 @@ static void score_set(struct node *node, int score, const char *reason)
 	snprintf(node->unfit, sizeof(node->unfit), "%s", reason);
 }
 
+/* As src/run/replication/acknowledgement.c does. */
+static void acknowledgements_repeat(struct node *node, const struct facts *facts)
+{
+	node->acks_lost = false;
+	for (size_t i = 0; is_mariadb() && i < facts->peer_count; i++) {
+		const struct node *peer = &world.nodes[facts->peers[i].name[4] - '1'];
+		if (!peer_may_acknowledge(facts, &facts->peers[i]) || !server_reached(node, peer) ||
+		    peer->facts.server.replica_on != TRI_YES || peer->facts.server.receiver != THREAD_RUNNING ||
+		    !gtid_set_contains(gtids(peer->executed), gtids(node->logged)))
+			continue;
+		trace("  %s acknowledges for %s", node->name, peer->name);
+		server_hears(node, peer);
+		server_commit(node);
+	}
+}
+
+/* Tells whether a voter skips the notification after the promotion, as src/run/action/notify.c does. */
+static bool is_settled(const struct config *config, const struct facts *facts)
+{
+	const struct peer_facts *candidate = facts_find(facts, config->instance.notify_promote);
+	return round_settled(config, facts) && candidate && !promotion_may_bind(config, facts, candidate->name, candidate->data_epoch);
+}
+
 /* What follows the loop in src/run/action/actions.c. */
 static void action_end(struct node *node, struct action *action, const struct config *config, const struct facts *facts, enum ocf_code code)
 {
 	enum kind kind = action->kind;
 	bool well = code == OCF_SUCCESS;
-	struct unfit unfit;
+	struct unfit unfit = {0};
 	*action = (struct action){0};
 	if (kind == STOP)
 		node->shown.report_epoch = 0;
@@ -657,6 +704,12 @@ static void action_end(struct node *node, struct action *action, const struct co
 		score_set(node, (int)decide_score(config, &now, &unfit), unfit.text);
 	else if (kind == STOP || kind == PROMOTE)
 		node->score = SCORE_NONE;
+	if (kind == ROUND)
+		node->settled = is_settled(config, facts);
+	if (kind == MONITOR)
+		proof_is_timed(node, facts, unfit.id == REASON_PROOF_AWAITED);
+	if (kind == MONITOR && (code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED))
+		acknowledgements_repeat(node, facts);
 	cluster_hears(node, kind, code);
 	if (kind == STOP || (kind == START && !well))
 		action_begin(node, LINGER, NULL);

@@ -108,7 +108,7 @@ static bool writes_go_on(unsigned int nodes, bool (*happens)(struct node *node))
 			return true;
 		struct node *open = writable();
 		if (!nodes && world.now > done_at && open && !open->hung && (!written_at || world.now > written_at + 30 * SECOND)) {
-			server_write(open, 0);
+			server_write(open, NULL);
 			written_at = world.now;
 		}
 	}

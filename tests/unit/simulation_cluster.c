@@ -57,8 +57,11 @@ static void notify(struct node *node)
 	node->notified = false;
 	if (world.settled == NEVER && chance(8))
 		trace("%s: a notification is lost", node->name);
+	else if (!round && world.read && node->settled)
+		trace("%s: nothing is left to do after the promotion", node->name);
 	else if (round || (node->facts.server.state == SERVER_UP && node->facts.local_role == ROLE_REPLICA && !node->worker.kind))
 		action_begin(node, round ? ROUND : FOLLOW, world.candidate);
+	node->settled = false;
 }
 
 /* One action at a time. Monitors run also where nobody decides. */

@@ -4,8 +4,22 @@
 #include "core/facts/record.h"
 #include "simulation.h"
 
+/* Returns a log without some of its newest transactions, of those that may be lost. */
+static uint64_t without_end(uint64_t log, uint64_t losable)
+{
+	for (losable &= log; losable && !chance(4); losable &= log)
+		log &= ~(1ull << (63 - __builtin_clzll(losable)));
+	return log;
+}
+
 void power_fails(struct node *node)
 {
+	if (!world.power_safe && node->up) {
+		node->received = without_end(node->received, ~node->logged);
+		node->facts.same_boot = TRI_NO;
+		if (!node->memory.unnoted)
+			node->memory.unnoted = AMNESIA_POWER;
+	}
 	server_die(node);
 	node->facts.synced = TRI_NO;
 	node->facts.promotions_failed = 0;
@@ -15,6 +29,8 @@ void power_fails(struct node *node)
 			      .logged = node->logged,
 			      .executed = node->executed,
 			      .received = node->received,
+			      .flushed = node->flushed,
+			      .memory = node->memory,
 			      .source = node->source,
 			      .leaves = node->leaves,
 			      .witnesses = node->witnesses,
@@ -68,6 +84,8 @@ static void disk_is_replaced(struct node *node)
 		return;
 	trace("%s has lost everything", node->name);
 	power_fails(node);
+	world.data_gone = true;
+	node->memory = (struct memory){0};
 	enum preference preference = node->facts.preference;
 	node->facts = usual;
 	node->facts.preference = preference;
@@ -76,12 +94,13 @@ static void disk_is_replaced(struct node *node)
 	election_may_be_forgotten();
 }
 
-/* Where only one node may be promoted, or is whole, people must say what is right: beside a new disk, after writes that were taken alone, and
+/* Where only one node may be promoted, or is whole, people must say what is right: beside a new disk or older data, after writes that were taken alone, and
  * before there was a first primary. */
 static bool may_diverge(const struct node *node)
 {
 	bool majority = world.durability == DURABILITY_MAJORITY && !world.changed && !world.leaves && !world.resized;
-	return majority && world.opened && !world.delicate && node->facts.server.writable == TRI_NO && !nodes_without_data();
+	return majority && world.opened && !world.delicate && node->facts.server.writable == TRI_NO && !nodes_without_data() &&
+	       !world.restored;
 }
 
 static void replica_is_written_to(struct node *node)
@@ -91,7 +110,7 @@ static void replica_is_written_to(struct node *node)
 		return;
 	trace("somebody writes to %s", node->name);
 	world.diverged = true;
-	world.transactions[world.written++] = (struct transaction){.author = node, .run = -1};
+	world.transactions[world.written++] = (struct transaction){.author = node, .run = -1, .sequence = mariadb_sequence_next(node)};
 	node->logged |= transaction;
 	node->executed |= transaction;
 }
@@ -152,6 +171,7 @@ static void applier_stops(struct node *node)
 static void node_is_isolated(struct node *node)
 {
 	node->isolated = true;
+	node->still_replicates = false;
 	node->fenced_at = world.fencing ? world.now + SECOND + below(6 * SECOND) : 0;
 }
 
@@ -166,6 +186,7 @@ static void networks_heal(struct node *node)
 	for (node = world.nodes; node < world.end; node++) {
 		node->isolated = node->isolated && world.fencing;
 		node->replication_cut = false;
+		node->unreached = 0;
 	}
 }
 
@@ -244,6 +265,8 @@ static void data_disk_is_lost(struct node *node)
 		return;
 	power_fails(node);
 	data_is_lost(node);
+	world.data_gone = true;
+	node->memory.unnoted = AMNESIA_DATA;
 }
 
 /* All boot, and nobody has mounted the disks; after a while somebody does. */
@@ -386,6 +409,68 @@ static void alone_is_given_up(struct node *node)
 		disk_is_replaced(node);
 }
 
+static void all_power_fails(struct node *node)
+{
+	for (node = world.nodes; node < world.end; node++)
+		power_fails(node);
+}
+
+/* Keeps one node off for longer than an election waits for proof. */
+static void one_stays_away(struct node *node)
+{
+	all_power_fails(node);
+	node->boots_at = world.now + 360 * SECOND;
+}
+
+/* The agent's own files stay, and show that the node had more. */
+static void data_goes_back(struct node *node)
+{
+	uint64_t older = without_end(node->logged, ~1ull);
+	if (!may_lose_disk(node) || older == node->logged)
+		return;
+	power_fails(node);
+	world.data_gone = world.restored = true;
+	node->logged = node->executed = node->flushed = older;
+	node->received = 0;
+	node->source = NULL;
+	node->memory.unnoted = AMNESIA_DATA;
+}
+
+/* Kills a primary while a commit waits that no replica has. */
+static void dies_in_commit(struct node *node)
+{
+	if (node->facts.server.writable == TRI_YES && !node->hung && world.written < TRANSACTIONS_MAX - 16)
+		server_write(node, NULL);
+	server_die(node);
+}
+
+static void acks_are_lost(struct node *node)
+{
+	node->acks_lost = node->facts.server.writable == TRI_YES;
+}
+
+static void cluster_network_is_cut(struct node *node)
+{
+	node_is_isolated(node);
+	node->still_replicates = true;
+}
+
+static void link_is_cut_one_way(struct node *node)
+{
+	node->unreached |= 1u << below(world.count);
+}
+
+void fault_at_rejoin(void)
+{
+	if (world.settled != NEVER || !str_in_list(world.also, "rejoin") || chance(2))
+		return;
+	struct node *successor = &world.nodes[world.opened - world.nodes];
+	trace("! %s: its power fails as the old primary starts", successor->name);
+	power_fails(successor);
+	if (str_in_list(world.also, "away"))
+		successor->boots_at = world.now + 360 * SECOND;
+}
+
 /* A run has the later kinds that it names: so a seed goes on meaning what it did when others are added. */
 static const struct {
 	const char *name;
@@ -424,12 +509,22 @@ static const struct {
     {"the witness is replaced", witness_is_replaced, "witness-replace"},
     {"the witness is added or removed", witness_is_added_or_removed, "witness-add"},
     {"somebody changes its attribute of a witness", witness_attribute_is_changed, "witness-attribute"},
+    {"the power of all nodes fails", all_power_fails, "power"},
+    {"the power of all nodes fails, and it stays off", one_stays_away, "away"},
+    {"it gets older data", data_goes_back, "restore"},
+    {"its server is killed in a commit", dies_in_commit, "rejoin"},
+    {"its server is killed in a commit", dies_in_commit, "reads"},
+    {"acknowledgements to it are lost", acks_are_lost, "acks"},
+    {"it is cut off from the cluster's network only", cluster_network_is_cut, "links"},
+    {"it cannot connect to one other server", link_is_cut_one_way, "links"},
 };
 
 /* "all" are those that there were when the first seeds were noted with it. */
 static bool is_among(const char *also, const char *kind)
 {
-	return !kind || (str_in_list(also, "all") && !str_in_list("give-up full", kind) && !str_starts(kind, "witness")) ||
+	return !kind ||
+	       (str_in_list(also, "all") && !str_in_list("give-up full power away restore rejoin reads acks links", kind) &&
+		!str_starts(kind, "witness")) ||
 	       str_in_list(also, kind);
 }
 
@@ -524,5 +619,8 @@ void faults_come(void)
 		networks_heal(world.nodes);
 		people_help();
 		world.settled = world.now + 40 * SECOND;
+		for (const struct node *node = world.nodes; node < world.end; node++)
+			if (node->boots_at > world.settled)
+				world.settled = node->boots_at + 40 * SECOND;
 	}
 }

@@ -53,6 +53,32 @@ void judge_opening(const struct node *node)
 	if (lost && promised())
 		violated("#%d was acknowledged, and %s takes writes without it", first(lost), node->name);
 	world.opened = node;
+	world.opened_at = world.now;
+}
+
+void judge_unproved(const struct node *node, bool waited)
+{
+	trace("%s says that writes may be lost", node->name);
+	if (!waited && !world.data_gone)
+		violated("%s says that writes may be lost, although every disk is there and it has waited for nobody", node->name);
+	world.unproved++;
+	world.acknowledged &= node->logged;
+}
+
+/* What clients read through the virtual IP must stay, like what was acknowledged. It starts when the promotion's notifications are over. */
+void judge_reads(const struct node *node)
+{
+	if (world.guarded && node != world.opened && world.now - world.opened_at > 5 * SECOND)
+		violated("%s still serves clients, 5 s after %s has begun to", node->name, world.opened->name);
+	if (!world.read || node != world.opened || world.phase != QUIET || node->resource != PROMOTED || node->recovers || !is_member(node))
+		return;
+	for (uint64_t unread = node->executed & ~world.acknowledged; unread; unread &= unread - 1) {
+		const struct transaction *t = &world.transactions[first(unread)];
+		if (t->mark || t->run < 0)
+			continue;
+		trace("a client reads #%d on %s", first(unread), node->name);
+		world.acknowledged |= 1ull << first(unread);
+	}
 }
 
 void judge_loss(const struct node *node, uint64_t removed)
@@ -66,6 +92,14 @@ void judge_loss(const struct node *node, uint64_t removed)
 
 void judge_end(void)
 {
+	for (const struct node *node = world.nodes; node < world.end; node++)
+		trace("%s ends with score %d | %s", node->name, node->score, node->unfit);
+	for (const struct node *node = world.nodes; node < world.end && world.opened; node++) {
+		uint64_t own = node->logged & ~world.opened->logged;
+		bool replicates = node->source == world.opened && node->facts.server.receiver == THREAD_RUNNING && node->counts;
+		if (own && replicates && gtid_set_contains(gtids(world.opened->logged), gtids(node->logged)))
+			violated("%s differs from its primary in #%d, and the positions do not show it", node->name, first(own));
+	}
 	if (world.acknowledged_at < world.settled)
 		violated("writes hang: all nodes are well, and none was acknowledged for %d s", (world.now - world.settled) / SECOND);
 }

@@ -10,8 +10,9 @@ bool nodes_meet(const struct node *a, const struct node *b)
 
 bool server_reached(const struct node *from, const struct node *node)
 {
-	return nodes_meet(from, node) && node->facts.server.state == SERVER_UP && !node->hung && !from->replication_cut &&
-	       !node->replication_cut;
+	bool linked = from == node || ((!from->isolated || from->still_replicates) && (!node->isolated || node->still_replicates));
+	return from->up && node->up && linked && !(from->unreached >> (node - world.nodes) & 1) && node->facts.server.state == SERVER_UP &&
+	       !node->hung && !from->replication_cut && !node->replication_cut;
 }
 
 static bool acknowledges(const struct node *replica)
@@ -33,7 +34,8 @@ uint64_t server_replicas(const struct node *node)
 void server_launch(struct node *node)
 {
 	node->facts.server = usual.server;
-	node->executed = node->logged;
+	node->executed = node->flushed = node->logged;
+	node->target = 0;
 	node->left_killed = 0;
 }
 
@@ -43,7 +45,7 @@ void server_die(struct node *node)
 	node->run++;
 	node->hung = SERVER_UNKNOWN;
 	node->by_hand = node->locked_until = 0;
-	node->mute = false;
+	node->mute = node->acks_lost = false;
 	memset(node->acknowledged_by, 0, sizeof(node->acknowledged_by));
 }
 
@@ -79,18 +81,28 @@ void server_commit(struct node *node)
 	}
 }
 
+uint64_t server_counted(const struct node *node)
+{
+	return is_mariadb() ? node->logged : node->executed;
+}
+
+void server_hears(struct node *node, const struct node *replica)
+{
+	for (int transaction = 0; transaction < world.written; transaction++)
+		node->acknowledged_by[transaction] |= (uint8_t)(1 << (replica - world.nodes));
+}
+
 /* There are no more to tell apart. This one only has whoever has received everything acknowledge it. */
 static void write_unnumbered(struct node *node)
 {
 	for (struct node *replica = world.nodes; replica < world.end; replica++)
-		if (replica->source == node && replica->facts.server.receiver == THREAD_RUNNING && acknowledges(replica) && !replica->hung &&
-		    server_reached(replica, node) && !(node->logged & ~(replica->logged | replica->received)))
-			for (int transaction = 0; transaction < TRANSACTIONS_MAX; transaction++)
-				node->acknowledged_by[transaction] |= (uint8_t)(1 << (replica - world.nodes));
+		if (replica->source == node && replica->facts.server.receiver == THREAD_RUNNING && acknowledges(replica) &&
+		    !replica->hung && server_reached(replica, node) && !(node->logged & ~(replica->logged | replica->received)))
+			server_hears(node, replica);
 	server_commit(node);
 }
 
-void server_write(struct node *node, uint64_t mark)
+void server_write(struct node *node, const struct transaction *marker)
 {
 	if (world.written == TRANSACTIONS_MAX) {
 		write_unnumbered(node);
@@ -98,8 +110,13 @@ void server_write(struct node *node, uint64_t mark)
 	}
 	if (node->logged == node->executed)
 		node->silent_since = world.now;
-	node->logged |= 1ull << world.written;
-	world.transactions[world.written++] = (struct transaction){node, node->run, mark};
+	struct transaction *t = &world.transactions[world.written];
+	*t = marker ? *marker : (struct transaction){0};
+	t->author = node;
+	t->run = node->run;
+	if (!t->sequence)
+		t->sequence = mariadb_sequence_next(node);
+	node->logged |= 1ull << world.written++;
 	server_commit(node);
 }
 
@@ -107,24 +124,44 @@ void server_write(struct node *node, uint64_t mark)
 static void receive(struct node *node)
 {
 	uint64_t missing = node->source->logged & ~(node->logged | node->received);
+	if (is_mariadb() && !mariadb_serves(node->source, node->received ? node->received : node->logged, &missing)) {
+		static char refusal[] = "error 1236: connecting slave requested to start from a GTID which is not in the master's binlog";
+		trace("%s refuses %s with error 1236", node->source->name, node->name);
+		node->facts.server.receiver = THREAD_STOPPED;
+		node->facts.server.receiver_error = refusal;
+		return;
+	}
 	if (!missing)
 		return;
 	node->received |= missing & -missing;
-	for (int transaction = acknowledges(node) ? __builtin_ctzll(missing) : -1; transaction >= 0; transaction--)
+	for (int transaction = acknowledges(node) && !node->source->acks_lost ? __builtin_ctzll(missing) : -1; transaction >= 0;
+	     transaction--)
 		node->source->acknowledged_by[transaction] |= (uint8_t)(1 << (node - world.nodes));
 	server_commit(node->source);
+}
+
+static void apply(struct node *node, int transaction)
+{
+	static char disorder[] = "error 1950: an attempt was made to binlog a GTID which would create an out-of-order sequence number";
+	if (is_mariadb() && world.transactions[transaction].sequence < mariadb_sequence_next(node)) {
+		node->facts.server.applier = THREAD_STOPPED;
+		node->facts.server.applier_error = disorder;
+		return;
+	}
+	node->logged |= 1ull << transaction;
+	node->drained++;
+	server_commit(node);
 }
 
 void server_replicate(struct node *node)
 {
 	if (node->hung)
 		return;
+	if (world.now % SECOND == 0 && node->facts.server.state == SERVER_UP)
+		node->flushed = node->executed;
 	uint64_t relayed = node->received & ~node->logged;
-	if (relayed && node->facts.server.applier == THREAD_RUNNING && world.now >= node->locked_until && chance(world.pace)) {
-		node->logged |= relayed & -relayed;
-		node->drained++;
-		server_commit(node);
-	}
+	if (relayed && node->facts.server.applier == THREAD_RUNNING && world.now >= node->locked_until && chance(world.pace))
+		apply(node, __builtin_ctzll(relayed));
 	if (node->facts.server.receiver == THREAD_RUNNING && server_reached(node, node->source) && !node->source->mute)
 		receive(node);
 }
@@ -143,7 +180,8 @@ char *server_uuid(const struct node *node)
 	static char uuids[NODES_MAX][40] = {"00000001-0000-0000-0000-000000000000", "00000002-0000-0000-0000-000000000000",
 					    "00000003-0000-0000-0000-000000000000", "00000004-0000-0000-0000-000000000000",
 					    "00000005-0000-0000-0000-000000000000"};
-	return uuids[node - world.nodes];
+	static char ids[NODES_MAX][2] = {"1", "2", "3", "4", "5"};
+	return is_mariadb() ? ids[node - world.nodes] : uuids[node - world.nodes];
 }
 
 static struct {
@@ -173,7 +211,7 @@ struct gtid_set *gtids(uint64_t transactions)
 	while (sets[slot].set && sets[slot].transactions != transactions)
 		slot = (slot + 1) % ARRAY_LENGTH(sets);
 	if (!sets[slot].set)
-		sets[slot].set = gtids_parse(transactions);
+		sets[slot].set = is_mariadb() ? mariadb_position(transactions) : gtids_parse(transactions);
 	sets[slot].transactions = transactions;
 	return sets[slot].set;
 }

@@ -1,9 +1,11 @@
 /* Whole runs of a cluster, with the agent's real decisions (simulation.h). By hand:
  *
+ *   tests/unit/test_simulation "without_*"          only the tests of such names
  *   tests/unit/test_simulation 17 2 adaptive        one seed, two voters: its trace
  *   tests/unit/test_simulation 1-100000 3 majority  as many, until a law is broken
  *   tests/unit/test_simulation 17 2 adaptive "hang leaves"   also with these kinds of faults, or "all" (simulation_faults.c)
- *   tests/unit/test_simulation 17 5 adaptive "answers mariadb"   what `systole` allows is done, too; commits wait for one replica */
+ *   tests/unit/test_simulation 17 5 adaptive "answers mariadb"   what `systole` allows is done, too; the servers are MariaDB
+ *   tests/unit/test_simulation 17 3 majority "power reads guard"   relay logs are not synced; what was read must stay; guards run */
 #include "base/parse.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -107,6 +109,28 @@ TEST(what_people_give_up_is_all_that_is_lost)
 	laws_hold(3, 300, "give-up");
 }
 
+TEST(a_power_cut_or_older_data_loses_nothing_unless_that_is_said)
+{
+	laws_hold(2, 80, "power mariadb");
+	laws_hold(3, 150, "power restore");
+	laws_hold(3, 80, "power witness");
+	laws_hold(5, 40, "power");
+	laws_hold(3, 20, "power away");
+}
+
+TEST(mariadb_may_drop_acknowledged_commits_when_it_rejoins)
+{
+	laws_hold(3, 100, "mariadb rejoin acks");
+	laws_hold(3, 100, "mariadb rejoin witness");
+	laws_hold(3, 20, "mariadb rejoin away witness");
+}
+
+TEST(what_clients_have_read_stays_and_the_guard_bounds_stale_reads)
+{
+	laws_hold(3, 100, "reads witness");
+	laws_hold(3, 100, "reads guard links");
+}
+
 /* Epochs that came twice; elections in which the same nodes took turns for ever, or for which empty nodes were never there all at once; an only
  * instance whose commits were forgotten, by one that had not been away, too; an empty database after a boot without disks; bans that left one old
  * node; a node to be avoided that was the only one fit, and had no turn; a primary of two that waited for one that was banned; a leaf
@@ -155,6 +179,10 @@ TEST(seeds_that_have_broken_a_law_before_keep_them)
 	    {1417204129, 5, DURABILITY_ADAPTIVE, NULL},
 	    {46370041, 3, DURABILITY_ADAPTIVE, "all"},
 	    {99128, 3, DURABILITY_ADAPTIVE, "witness"},
+	    {42, 3, DURABILITY_MAJORITY, "power"},			 /* an empty last primary was awaited, although it was there */
+	    {271, 3, DURABILITY_MAJORITY, "power"},			 /* so was one that had become a leaf */
+	    {65, 3, DURABILITY_MAJORITY, "mariadb rejoin away witness"}, /* a promotion's own record began the wait anew */
+	    {79, 2, DURABILITY_MAJORITY, "power mariadb"},		 /* the last primary tried to fetch a write by hand */
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(once); i++)
 		if (!simulate(once[i].seed, once[i].voters, once[i].durability, once[i].also))
@@ -228,9 +256,14 @@ static void semisync_is_on(enum kind kind, struct facts *facts)
 
 static void an_empty_server_has_all(enum kind kind, struct facts *facts)
 {
-	for (size_t i = 0; i < facts->peer_count; i++)
-		if (kind == PROMOTE && facts->peers[i].held && gtid_set_empty(facts->peers[i].held))
-			facts->peers[i].held = facts->peers[i].applied = facts->server.executed;
+	world.notes_no_amnesia = true;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		struct peer_facts *peer = &facts->peers[i];
+		if (kind != PROMOTE || !gtid_set_empty(peer->held))
+			continue;
+		peer->held = peer->applied = facts->server.executed;
+		peer->data = TRI_YES;
+	}
 }
 
 static void only_who_sees_its_server_sees_others(enum kind kind, struct facts *facts)
@@ -291,16 +324,16 @@ static const struct {
     {"a majority has stored the record before a primary goes on alone", all_have_stored_the_record, 2, DURABILITY_ADAPTIVE, NULL, 1},
     {"who took writes alone is the only one that may be promoted", nobody_was_alone, 3, DURABILITY_ADAPTIVE, NULL, 1},
     {"two nodes at least vote", everybody_named_is_a_leaf, 2, DURABILITY_ADAPTIVE, "leaves", 1},
-    {"whoever has diverged is not counted for one that has everything", nobody_has_diverged, 3, DURABILITY_MAJORITY, "optimise", 1},
+    {"whoever has diverged is not counted for one that has everything", nobody_has_diverged, 3, DURABILITY_MAJORITY, "optimise", 2400},
     {"semi-sync that was switched off is switched on again", semisync_is_on, 3, DURABILITY_MAJORITY, "semisync", 400},
-    {"an empty server has lost what it had acknowledged", an_empty_server_has_all, 3, DURABILITY_MAJORITY, "disk", 5400},
+    {"an empty server has lost what it had acknowledged", an_empty_server_has_all, 3, DURABILITY_MAJORITY, "disk", 6300},
     {"whoever cannot ask its server looks at the others all the same", only_who_sees_its_server_sees_others, 3, DURABILITY_ADAPTIVE, "all",
-     9200},
+     11400},
     {"only what the agent has released goes on alone", only_the_agent_switches_semisync_off, 2, DURABILITY_ADAPTIVE, "semisync", 54800},
     {"of two, one that has left in order counts", nobody_has_left, 2, DURABILITY_ADAPTIVE, "leave", 1},
     {"who comes in the place of a voter has not acknowledged what that one has", all_voters_are_alike, 3, DURABILITY_ADAPTIVE, "all",
-     17300},
-    {"a candidate heeds the witness's record", the_witness_hears_nothing, 3, DURABILITY_ADAPTIVE, "witness", 1},
+     30200},
+    {"a candidate heeds the witness's record", the_witness_hears_nothing, 3, DURABILITY_ADAPTIVE, "witness", 1400},
     {"a marker without semi-sync proves nothing", a_marker_needs_no_replica, 3, DURABILITY_ADAPTIVE, "witness", 1},
 };
 
@@ -316,6 +349,81 @@ TEST(without_any_one_of_these_rules_a_law_is_broken)
 			fail_msg("nothing happens without this rule: %s", broken[i].rule);
 		printf("# without \"%s\": seed %d: %s\n", broken[i].rule, (int)seed, world.violation);
 	}
+}
+
+static void nobody_has_forgotten(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	(void)facts;
+	world.notes_no_amnesia = true;
+}
+
+/* Launches every superseded MariaDB as a replica, and notes no amnesia. */
+static void truncation_is_harmless(enum kind kind, struct facts *facts)
+{
+	nobody_has_forgotten(kind, facts);
+	if (facts->tail == TAIL_NONE)
+		facts->tail = TAIL_OTHER;
+}
+
+static void a_position_is_a_history(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	world.reuses_gtids = true;
+	facts->mismatch = NULL;
+	for (size_t i = 0; i < facts->peer_count; i++)
+		facts->peers[i].unproved_epoch = 0;
+}
+
+static void another_was_the_primary(enum kind kind, struct facts *facts)
+{
+	for (size_t i = 0; i <= facts->peer_count && kind == PROMOTE && facts->marked == TRI_NO; i++) {
+		struct record *record = i < facts->peer_count ? &facts->peers[i].record : &facts->record;
+		if (record->mode == RECORD_MAJORITY)
+			snprintf(record->primary, sizeof(record->primary), "another");
+	}
+}
+
+static void replicas_still_follow(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	(void)facts;
+	world.seems_followed = true;
+}
+
+/* Finds a run of three voters that ends in this violation with the lie, and keeps all laws without it. */
+static void lie_is_found(void (*lie)(enum kind kind, struct facts *facts), const char *also, uint64_t first, const char *violation)
+{
+	for (uint64_t seed = first; seed < first + 2000; seed++) {
+		world.lie = lie;
+		simulate(seed, 3, DURABILITY_MAJORITY, also);
+		world.lie = NULL;
+		if (!strstr(world.violation, violation))
+			continue;
+		printf("# \"%s\": seed %d: %s\n", also, (int)seed, world.violation);
+		if (!simulate(seed, 3, DURABILITY_MAJORITY, also))
+			fail_msg("%s. Again: test_simulation %d 3 majority \"%s\"", world.violation, (int)seed, also);
+		return;
+	}
+	fail_msg("no run with \"%s\" ends in \"%s\"", also, violation);
+}
+
+TEST(without_amnesia_markers_or_the_guard_the_losses_of_real_clusters_come_back)
+{
+	lie_is_found(nobody_has_forgotten, "power", 1, "takes writes without it");
+	lie_is_found(nobody_has_forgotten, "restore", 1, "takes writes without it");
+	lie_is_found(truncation_is_harmless, "mariadb rejoin witness", 1, "takes writes without it");
+	lie_is_found(replicas_still_follow, "guard", 1, "still serves clients");
+	lie_is_found(a_position_is_a_history, "mariadb rejoin away witness", 1, "the positions do not show it");
+	lie_is_found(another_was_the_primary, "reads witness", 1, "takes writes without it");
+}
+
+/* Shows a loss that the agent does not prevent: see "Limits" in doc/internals/protocol-proof.md. */
+TEST(limit_a_write_by_hand_can_take_a_gtid_that_mariadb_has_cut_off)
+{
+	assert_false(simulate(800, 3, DURABILITY_MAJORITY, "mariadb rejoin away witness"));
+	assert_true(world.diverged);
+	assert_non_null(strstr(world.violation, "the positions do not show it"));
 }
 
 static int by_hand(const char *seeds, const char *voters, const char *durability, const char *also)
@@ -388,8 +496,15 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(upkeep_and_servers_that_cannot_be_asked_change_nothing_of_that),
 	    cmocka_unit_test(a_server_that_hands_over_nothing_holds_nobody_up),
 	    cmocka_unit_test(without_any_one_of_these_rules_a_law_is_broken),
+	    cmocka_unit_test(a_power_cut_or_older_data_loses_nothing_unless_that_is_said),
+	    cmocka_unit_test(mariadb_may_drop_acknowledged_commits_when_it_rejoins),
+	    cmocka_unit_test(what_clients_have_read_stays_and_the_guard_bounds_stale_reads),
+	    cmocka_unit_test(without_amnesia_markers_or_the_guard_the_losses_of_real_clusters_come_back),
+	    cmocka_unit_test(limit_a_write_by_hand_can_take_a_gtid_that_mariadb_has_cut_off),
 	    cmocka_unit_test(what_systole_allows_can_be_done),
 	    cmocka_unit_test(a_hiccup_changes_nothing_because_nodes_wait_for_each_other),
 	};
+	if (argc == 2)
+		cmocka_set_test_filter(argv[1]);
 	return argc >= 4 ? by_hand(argv[1], argv[2], argv[3], argv[4]) : cmocka_run_group_tests(tests, NULL, NULL);
 }
