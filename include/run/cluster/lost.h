@@ -20,7 +20,7 @@ int lost_ask_at_boot(struct context *ctx, uint64_t end_ms, struct error *err);
 /* Has a detached process ask the nodes that are not among the peers of `present`, and store the answer. It needs no Pacemaker.
  * *child is as for proc_later_again(). */
 void lost_watch(struct context *ctx, const struct facts *present, pid_t *child);
-/* Fails as lost_check() does for a primary that lacks a replica. Where no guard runs, it also has the other nodes asked now and then. */
+/* Fails if this node is known to be lost. Where no guard runs, a primary that lacks a replica has the other nodes asked now and then. */
 int lost_tend(struct context *ctx, const struct facts *facts, struct error *err);
 
 #endif

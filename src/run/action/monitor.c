@@ -141,7 +141,7 @@ static struct verdict monitor_loop(struct context *ctx, struct facts *facts)
 	}
 	sessions_tell(ctx);
 	if (ctx->config.instance.interval_ms && lost_tend(ctx, facts, &ctx->last))
-		return verdict_as(OCF_FAILED_PROMOTED, action_failed(&ctx->last));
+		return verdict_as(facts->local_role == ROLE_PRIMARY ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC, action_failed(&ctx->last));
 	return verdict;
 }
 

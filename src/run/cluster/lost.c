@@ -202,6 +202,8 @@ int lost_tend(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	uint64_t age_ms = UINT64_MAX;
 	uint64_t replicas = facts->server.ours > facts->server.clients ? facts->server.ours : facts->server.clients;
+	if (ctx->config.instance.clustered && lost_is_known(ctx))
+		return lost_check(ctx, err);
 	if (!ctx->config.instance.clustered || facts->local_role != ROLE_PRIMARY ||
 	    replicas + 1 + witness_count(facts) >= facts->record.voters)
 		return 0;
@@ -212,5 +214,5 @@ int lost_tend(struct context *ctx, const struct facts *facts, struct error *err)
 		cluster_close();
 		lost_watch(ctx, &(struct facts){0}, &(pid_t){0});
 	}
-	return lost_check(ctx, err);
+	return 0;
 }

@@ -74,15 +74,15 @@ def given_up(lab):
     primary, *replicas = whole(lab)
     log = power_cut(lab, replicas, synced=False)
     promoted = give_up(lab, primary, replicas)
-    lost = log.lost(lab.rows(promoted))
-    check(lost, "the replicas had everything: the test shows nothing")
+    missing = log.lost(lab.rows(promoted))
+    check(missing, "the replicas had everything: the test shows nothing")
     says(lab, promoted, '"writes_may_be_lost": true', "history", "--json")
     boot(lab, primary)
     wait_whole(lab)
     saved = lab.node(primary).run(f"mysqlbinlog --no-defaults -v $(dirname {STATE}/set-aside-*/lost)/*.0* | tr -cd '[:print:]\\n'", check=True).stdout
     check_law(not log.lost(lab.rows(promoted) | set(map(int, re.findall(r"\d+", saved)))), "not all lost writes are saved")
     loss_is_told(lab, primary, "acknowledged and lost")
-    return f"{len(lost)} lost writes are saved"
+    return f"{len(missing)} lost writes are saved"
 
 
 def relay_logs_are_synced(lab):

@@ -34,7 +34,8 @@ class Tests:
         expect(["unequal"], copies=[COPY._replace(items={"1": 1})] * 2)
 
     def a_reported_loss_is_found(self):
-        check(LOSS.search('systole_reason{node="a",reason="acknowledged-and-lost",severity="problem"} 1\n'), "not found")
+        sample = 'systole_reason{node="a",reason="acknowledged-and-lost",severity="problem"} 1\n'
+        check(LOSS.search(sample), "not found")
 
     def shapes_take_different_pairs_and_each_step_first(self):
         outcomes = {}

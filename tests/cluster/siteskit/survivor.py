@@ -333,7 +333,7 @@ def paused_return(lab):
             lab.fault("clear-pause", name)
         resumed = time.monotonic()
         lab.wait_until(lambda: primary.mysqld() != server, 4, "the lost primary to stop")
-    lab.wait_until(lambda: not any(lab.machine(name).mysqld() for name in lab.dead), 120, "both to stop their servers")
+    lab.wait_until(lambda: not any(lab.machine(name).mysqld() for name in lab.dead), 30, "both to stop their servers")
     expect_no_server(lab, lab.dead)
     replica = lab.machine(next(name for name in lab.dead if name != primary.name))
     check_law(not replica.run(f"grep -i 'Result of promote operation for db on {replica.name}: ok' /var/log/pacemaker/pacemaker.log").ok, "the lost replica was promoted")
