@@ -80,12 +80,12 @@ TEST(a_marker_names_the_next_gtid_and_a_missing_proof)
 }
 
 /* The primary had OLD:1-30 and NEW:1-5 when this node held `then`. */
-static char *gap(const char *then, const char *now, uint64_t age_ms)
+static char *gap(const char *then, const char *now, uint64_t age_ms, const char *primary)
 {
 	_cleanup_(facts_clear) struct facts facts = {0};
 	_cleanup_free_ char *line = str_printf("server.executed=%s server.received=%s server.has_source=yes server.receiver=running "
-					       "server.source_host=a node2.address=a node2.uuid=" NEW,
-					       now, now);
+					       "server.source_host=a node2.address=a node2.uuid=" NEW " node2.position=" OLD ":1-30," NEW "%s",
+					       now, now, primary);
 	_cleanup_gtid_ struct gtid_set *position = gtid_set_parse(GTID_FLAVOUR_MYSQL, OLD ":1-30," NEW ":1-5"),
 				       *held = gtid_set_parse(GTID_FLAVOUR_MYSQL, then);
 	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MYSQL, &facts, NULL), 0);
@@ -94,15 +94,17 @@ static char *gap(const char *then, const char *now, uint64_t age_ms)
 
 TEST(a_gap_is_what_later_transactions_have_overtaken_or_what_never_comes)
 {
-	assert_says(gap(OLD ":1-20", OLD ":1-20," NEW ":1-6", 5000), OLD ":21-30");
-	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", TARGET_IDLE_MS), OLD ":21-30");
+	assert_says(gap(OLD ":1-20", OLD ":1-20," NEW ":1-6", 5000, ":1-6"), OLD ":21-30");
+	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", TARGET_IDLE_MS, ":1-5"), OLD ":21-30");
 }
 
 TEST(a_slow_receiver_has_no_gap)
 {
-	assert_says(gap(OLD ":1-20", OLD ":1-20", 999999), NULL);
-	assert_says(gap(OLD ":1-20", OLD ":1-30," NEW ":1-4", 999999), NULL);
-	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-21," NEW ":1-5", 999999), NULL);
+	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", 999999, ":1-6"), NULL);
+	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-20," NEW ":1-5", 999999, ":1-5 node2.committing=yes"), NULL);
+	assert_says(gap(OLD ":1-20", OLD ":1-20", 999999, ":1-5"), NULL);
+	assert_says(gap(OLD ":1-20", OLD ":1-30," NEW ":1-4", 999999, ":1-5"), NULL);
+	assert_says(gap(OLD ":1-20," NEW ":1-5", OLD ":1-21," NEW ":1-5", 999999, ":1-5"), NULL);
 }
 
 int main(void)

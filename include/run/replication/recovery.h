@@ -12,4 +12,9 @@
  * again is left shut down. */
 int recovery_launch(struct context *ctx, const struct facts *facts, bool superseded, struct error *err);
 
+/* Tells whether a MySQL server has forgotten GTIDs that it gave under its present server_uuid. */
+bool uuid_is_spent(const struct context *ctx, const struct server_facts *server);
+/* Shuts the server down, so that it starts with a new server_uuid. */
+int uuid_renew(struct context *ctx, struct error *err);
+
 #endif

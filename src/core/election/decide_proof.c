@@ -43,6 +43,13 @@ static bool proof_is_needed(const struct config *config, const struct facts *fac
 	       !gtid_set_empty(facts->server.executed) && facts->accept_data != TRI_YES;
 }
 
+/* Tells whether the last primary is back, and its server is still in its crash recovery. One plain server would be waited for, too. */
+static bool last_primary_recovers(const struct facts *facts)
+{
+	const struct peer_facts *last = facts_find(facts, facts_record(facts)->primary);
+	return last && last->role == ROLE_RECOVERING && last->data == TRI_UNKNOWN;
+}
+
 enum proof proof_of(const struct config *config, const struct facts *facts, const struct vouchers *vouchers)
 {
 	const struct record *newest = facts_record(facts);
@@ -58,6 +65,8 @@ enum proof proof_of(const struct config *config, const struct facts *facts, cons
 	/* A person who restores the whole cluster has chosen what is lost. */
 	if (all)
 		return vouchers->replaced == vouchers->present ? PROOF_GIVEN : PROOF_NONE;
+	if (last_primary_recovers(facts) && newest->version < VERSION_GIVEN_UP)
+		return PROOF_AWAITED;
 	return facts->unproved_ms >= PROOF_WAIT_MS || newest->version >= VERSION_GIVEN_UP ? PROOF_NONE : PROOF_AWAITED;
 }
 
@@ -99,6 +108,9 @@ static char *awaited_name(const struct config *config, const struct facts *facts
 struct verdict proof_refusal(const struct config *config, const struct facts *facts)
 {
 	_cleanup_free_ char *name = awaited_name(config, facts);
+	if (last_primary_recovers(facts))
+		return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
+				       "only %.64s may have the last acknowledged writes: the cluster waits until its server has recovered", name);
 	uint64_t left_s = PROOF_WAIT_MS / 1000 - facts->unproved_ms / 1000 / COUNTDOWN_STEP_S * COUNTDOWN_STEP_S;
 	return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
 			       "only %.64s may have the last acknowledged writes: start it. In %llu s the cluster goes on without them",

@@ -113,8 +113,9 @@ char *target_gap(const struct server_facts *server, const struct peer_facts *pri
 	    server->receiver != THREAD_RUNNING || !str_equal(server->source_host, primary->address))
 		return NULL;
 	bool overtaken = target->age_ms >= OVERTAKEN_MS && server->received && !gtid_set_contains(known, server->received);
-	/* The primary's own transactions come last, unless it replicates from outside. */
-	bool idle = target->age_ms >= TARGET_IDLE_MS && gtid_set_contains(target->held, held) && !primary->channels && primary->uuid &&
-		    !strstr(missing, primary->uuid);
+	/* The primary's own transactions come last, unless it replicates from outside. One that waits is not in its position yet. */
+	_cleanup_free_ char *behind = gtid_set_missing(primary->position, held);
+	bool has_last = behind && primary->uuid && !strstr(behind, primary->uuid) && primary->committing != TRI_YES && !primary->channels;
+	bool idle = target->age_ms >= TARGET_IDLE_MS && gtid_set_contains(target->held, held) && has_last;
 	return overtaken || idle ? str_printf("it lacks %.160s, which replication has passed over", missing) : NULL;
 }

@@ -420,6 +420,9 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_RELEASE_COMMITS:
 		return release_commits(ctx, facts, err);
 	case STEP_PUBLISH:
+		/* A crash recovery has outlasted the launch. */
+		if (ctx->detached && facts->amnesia >= AMNESIA_DATA && facts->filling == TRI_NO && uuid_is_spent(ctx, &facts->server))
+			return uuid_renew(ctx, err);
 		if (facts->opened_now == TRI_YES)
 			publish_score(ctx, facts);
 		return publish_state(ctx, facts, err);

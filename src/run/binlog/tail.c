@@ -183,7 +183,9 @@ static int preceding_set_aside(const struct context *ctx, const struct end *end,
 	_cleanup_free_ char *last = gtid_set_format(cut);
 	const struct file_map parts[] = {{end->map.bytes, binlog_head(end->map.bytes, end->map.size)},
 					 {end->map.bytes + end->tail.preceding_at, end->tail.at - end->tail.preceding_at}};
-	return file_save(copy, parts, ARRAY_LENGTH(parts), err) || store_write_durably(ctx, ctx->truncated_file, last ? last : "", err) ? -1 : 0;
+	if (space_check(dir, parts[1].size, "saving the last transactions", err) || file_save(copy, parts, ARRAY_LENGTH(parts), err))
+		return -1;
+	return store_write_durably(ctx, ctx->truncated_file, last ? last : "", err);
 }
 
 /* Saves the last two binary logs whole: a commit may wait in the file before the last. */

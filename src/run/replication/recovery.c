@@ -27,16 +27,18 @@ static bool truncation_prepare(struct context *ctx, const struct facts *facts)
 	return true;
 }
 
-/* Shuts a MySQL server down without its server_uuid, if it has forgotten GTIDs that it gave under that. */
-static int uuid_renew(struct context *ctx, struct error *err)
+bool uuid_is_spent(const struct context *ctx, const struct server_facts *server)
 {
-	_cleanup_(server_facts_clear) struct server_facts server = {0};
-	if (!ctx->sql || follower_observe(ctx, &server) != SQL_OK)
-		return 0;
-	_cleanup_free_ char *forgotten = position_forgotten(ctx, server.executed), *path = str_printf("%s/auto.cnf", ctx->config.datadir);
-	if (!forgotten || str_empty(server.uuid) || !strstr(forgotten, server.uuid))
-		return 0;
-	log_warning("the data has gone back, and lacks %.300s: the server is restarted with a new server_uuid", forgotten);
+	if (!server->executed || gtid_set_flavour(server->executed) != GTID_FLAVOUR_MYSQL || str_empty(server->uuid))
+		return false;
+	_cleanup_free_ char *forgotten = position_forgotten(ctx, server->executed);
+	return forgotten && strstr(forgotten, server->uuid);
+}
+
+int uuid_renew(struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *path = str_printf("%s/auto.cnf", ctx->config.datadir);
+	log_warning("the data has gone back, and lacks GTIDs that this server gave: it is restarted with a new server_uuid");
 	if (file_remove(path, err) || server_shutdown(ctx, err))
 		return -1;
 	return proc_wait_dead(&ctx->server, ctx->deadline_ms) ? 0 : error_set(err, OCF_ERR_GENERIC, "the server does not shut down");
@@ -50,5 +52,8 @@ int recovery_launch(struct context *ctx, const struct facts *facts, bool superse
 		return server_launch(ctx, superseded && truncation_prepare(ctx, facts) ? LAUNCH_BEHIND_PRIMARY : LAUNCH_PLAIN, err);
 	/* A node that a released agent has left with a gap has never noted its position, and was not restored. */
 	bool whole = path_exists(ctx->had_file) == PRESENCE_YES || facts->accept_data == TRI_YES;
-	return server_launch(ctx, whole ? LAUNCH_WITHOUT_GAP : LAUNCH_PLAIN, err) || uuid_renew(ctx, err) ? -1 : 0;
+	if (server_launch(ctx, whole ? LAUNCH_WITHOUT_GAP : LAUNCH_PLAIN, err))
+		return -1;
+	_cleanup_(server_facts_clear) struct server_facts server = {0};
+	return ctx->sql && follower_observe(ctx, &server) == SQL_OK && uuid_is_spent(ctx, &server) ? uuid_renew(ctx, err) : 0;
 }
