@@ -2,11 +2,12 @@
 import argparse
 import enum
 import os
+import re
 import sys
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 
-from suite import FLAVOURS, Broken, Lab, LabError, Suite
+from suite import FLAVOURS, Broken, Lab, LabError, Suite, report_add
 
 Test = tuple[str, Callable]         # the title, and a function of the lab that may return a note
 
@@ -30,6 +31,7 @@ class Group:
     name: str = ""                          # selects the whole group
     report: Callable | None = None          # prints figures after the tests
     lab: Callable = Lab                     # makes, of a name, what the tests are called with; its down() cleans up
+    id: str = ""                            # by which tests/run knows it; main() gives it
 
     def titles(self) -> list[str]:
         return [title for title, _ in ([self.start] if self.start else []) + self.tests]
@@ -56,6 +58,12 @@ def for_server(options, tests) -> list[Test]:
 def methods(tests: type) -> list[Test]:
     """Returns the methods of a class whose names are sentences, as tests."""
     return [(name.replace("_", " "), method) for name, method in vars(tests).items() if "_" in name and not name.startswith("_")]
+
+
+def with_ids(groups: list[Group]) -> list[Group]:
+    """Returns the groups with their ids: the name if no other has it, and else the number."""
+    names = [re.sub(r"\W+", "-", group.name) for group in groups]
+    return [replace(group, id=name if name and names.count(name) == 1 else str(number)) for number, (group, name) in enumerate(zip(groups, names), 1)]
 
 
 def select(groups: list[Group], names: list[str], texts: list[str]) -> list[Group]:
@@ -100,7 +108,7 @@ def run_group(suite: Suite, lab, group: Group) -> bool:
 
 def run(groups: list[Group], name: str, options) -> int:
     """Runs the groups, and returns the exit status."""
-    suite = Suite(name, options.logs and os.path.join(options.logs, name))
+    suite = Suite(name, options.has_lab and os.path.join(options.logs, name), options.report)
     for group in groups:
         if group.name:
             print(f"# {group.name}", flush=True)
@@ -117,7 +125,7 @@ def run(groups: list[Group], name: str, options) -> int:
 def arguments(about: str, servers: Collection[str] = tuple(FLAVOURS), group_option: str = "", lab: bool = True) -> argparse.ArgumentParser:
     """Returns a parser of the options that all suites have; a suite adds its own."""
     parser = argparse.ArgumentParser(description=about)
-    parser.set_defaults(groups=[], name=None, keep=False, logs=None)
+    parser.set_defaults(groups=[], name=None, keep=False, has_lab=lab)
     if servers:
         parser.add_argument("--server", default="mariadb", choices=servers)
     if group_option:
@@ -125,10 +133,12 @@ def arguments(about: str, servers: Collection[str] = tuple(FLAVOURS), group_opti
     parser.add_argument("--only", action="append", default=[], metavar="TEXT",
                         help="run the tests whose title contains this text, and what they need; may be given several times")
     parser.add_argument("--list", action="store_true", help="show the titles of the selected tests, and run nothing")
+    parser.add_argument("--group", metavar="ID", help="run only this group, as tests/run names it")
+    parser.add_argument("--report", metavar="FILE", help="append a line of JSON for each test; with --list, for each group")
+    parser.add_argument("--logs", default="/tmp/systole-test-logs")
     if lab:
         parser.add_argument("--name", help="of the lab")
         parser.add_argument("--keep", action="store_true", help="leave the last lab up; a failure that ends its group ends the run")
-        parser.add_argument("--logs", default="/tmp/systole-test-logs")
     return parser
 
 
@@ -136,11 +146,19 @@ def main(parser: argparse.ArgumentParser, name: str, groups: Callable) -> None:
     """Runs a suite and exits. `name` is the lab's, with options in braces; `groups` makes the groups of the options."""
     options = parser.parse_args()
     try:
-        chosen = select(list(groups(options)), options.groups, options.only)
+        chosen = [group for group in select(with_ids(list(groups(options))), options.groups, options.only) if options.group in (None, group.id)]
+        if not chosen:
+            raise LabError(f"no selected test is in a group {options.group!r}")
+        name = options.name or name.format(**vars(options))
+        if options.has_lab:
+            Lab(name)       # refuses a name that no lab can have
         if not options.list:
-            sys.exit(run(chosen, options.name or name.format(**vars(options)), options))
+            sys.exit(run(chosen, name, options))
         for group in chosen:
-            print(*([f"# {group.name}"] if group.name else []), *group.titles(), sep="\n")
+            if options.report:
+                report_add(options.report, group=group.id, titles=group.titles())
+            else:
+                print(*([f"# {group.name}"] if group.name else []), *group.titles(), sep="\n")
     except (LabError, Broken) as problem:
         print(f"{parser.prog}: {problem}\n0 passed, 1 failed")
         sys.exit(1)

@@ -1,5 +1,6 @@
 """What every cluster test needs: a settled lab, an application that notes each acknowledgement, and the judgement afterwards."""
 import contextlib
+import json
 import os
 import sys
 import time
@@ -69,14 +70,18 @@ class Trial:
         self.at = time.monotonic()
         return self
 
-    def __exit__(self, kind, _value, _trace):
+    def __exit__(self, _kind, failure, _trace):
         try:
-            if kind is None:
+            if failure is None:
                 self.judge()
+        except Exception as error:
+            failure = error
+            raise
         finally:
-            self.sessions.close()
             self.log = self.application.stop()
-            self.application.stop()
+            self.sessions.close()
+            if isinstance(failure, Exception) and not isinstance(failure, Lawless):
+                judge_primary(self.lab, self.log, failure)
 
     def judge(self):
         if self.expect_move:
@@ -135,6 +140,16 @@ def judge_data(lab, log, nodes=None):
         judge_lived_in(lab, names)
 
 
+def judge_primary(lab, log, failure):
+    """Checks the laws after another failure, as far as a cluster that has not settled allows."""
+    check_law(not log.doubles(), f"two servers acknowledged at the same time: {log.doubles()[:3]}; after: {failure}")
+    with contextlib.suppress(LabError):
+        primary = lab.primary()
+        if primary and lab.sql(primary, "SELECT @@GLOBAL.read_only")[0][0] == "0":
+            lost = log.lost(lab.rows(primary))
+            check_law(not lost, f"{len(lost)} acknowledged writes are missing on {primary}: {lost[:5]}; after: {failure}")
+
+
 def judge_lived_in(lab, nodes=None, timeout=30, **where):
     """Checks that the lived-in site's objects and rows are whole and equal on the nodes. `socket` names another server than the node's own."""
     found = []
@@ -153,10 +168,18 @@ def judge_lived_in(lab, nodes=None, timeout=30, **where):
         raise
 
 
+def report_add(path, **fields):
+    """Appends a line of JSON for tests/run, if there is a path."""
+    if path:
+        with open(path, "a", encoding="utf-8") as file:
+            print(json.dumps(fields), file=file)
+
+
 class Suite:
     """Runs tests by name and counts them."""
 
-    def __init__(self, title, logs):
+    def __init__(self, title, logs, report=None):
+        self.report = report
         self.title, self.logs, self.passed, self.failed = title, logs, 0, []
         self.turn = locked(lock_of("suite." + title), f"another run of {title}: each would end the other's lab")
         self.turn.__enter__()       # for as long as this process lives
@@ -166,6 +189,7 @@ class Suite:
         try:
             note = test(lab)
             self.passed += 1
+            report_add(self.report, title=name, passed=True, seconds=round(time.monotonic() - started, 1))
             print(f"ok   {name} ({time.monotonic() - started:.0f} s){': ' + note if note else ''}", flush=True)
             return True
         except (Broken, LabError) as error:
@@ -173,6 +197,7 @@ class Suite:
         except Exception:                                               # a fault of the test itself is a failure too
             reason = traceback.format_exc()
         self.failed.append(name)
+        report_add(self.report, title=name, passed=False, seconds=round(time.monotonic() - started, 1))
         print(f"FAIL {name} ({time.monotonic() - started:.0f} s): {reason}", flush=True)
         if lab is not None and self.logs:
             target = os.path.join(self.logs, name.replace(" ", "-").replace("/", "-"))

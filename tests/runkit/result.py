@@ -1,19 +1,20 @@
-"""What a suite's output says: how many passed, which failed and why, and whether a law was broken."""
+"""What a job has reported: how many passed, which failed and why, and whether a law was broken."""
 import re
 from dataclasses import dataclass, field
+
+from .jobs import Job
 
 SUMMARY = re.compile(r"(\d+) passed, (\d+) failed")
 TOTALS = re.compile(r"^# (PASS|SKIP|XFAIL|FAIL|XPASS|ERROR): +(\d+)$", re.M)      # automake's
 CHAOS = re.compile(r"chaos: faults (\d+), acknowledged \d+, lost (\d+), double (\d+), diverged (\d+)")
-# What a test that failed said, until the next one's result; its title in the suites that run tests by title.
+# What a test that failed said, until the next one's result.
 COMPLAINT = re.compile(r"^(?:FAIL|not ok).*(?:\n(?!ok|not ok|FAIL|PASS|# |\d+ passed, ).*)*", re.M)
-TITLE = re.compile(r"FAIL (.+?) \(\d+ s\): ")
 LAW = "LAW BROKEN: "                # of tests/cluster/suite.py
 
 
 @dataclass
 class Result:
-    """How a suite ended. It has failed unless its program says that it passed something, and nothing else."""
+    """How a job ended. A selected test that has not reported has failed."""
     name: str
     passed: int = 0
     failed: int = 0
@@ -21,34 +22,39 @@ class Result:
     trouble: str = ""
     complaints: list[str] = field(default_factory=list)
     lawless: bool = False
+    not_passed: tuple[str, ...] = ()        # titles
 
-    def judge(self, status: int | None, text: str) -> None:
+    def judge(self, job: Job, status: int | None, text: str, reports: list[dict]) -> None:
         self.complaints = COMPLAINT.findall(text)
-        summary = summary_of(text)
+        summary = self.count(job.titles, reports) if job.titles else summary_of(text)
         self.lawless = LAW in text or bool(chaos_findings(text))
         if summary:
             self.passed, self.failed = summary
         if self.trouble:
-            self.failed += 1
+            self.fail(self.trouble)
         elif summary is None:
             self.fail(f"it ended with status {status} and did not say how many passed")
         elif status and not self.failed:
             self.fail(f"it ended with status {status}")
         elif not self.passed and not self.failed:
             self.fail("it has not tried anything")
+        if job.suite.one_test:
+            self.passed, self.failed = int(not self.failed), int(bool(self.failed))
 
     def fail(self, trouble: str) -> None:
         self.trouble = trouble
-        self.failed += 1
+        self.failed = self.failed or 1
 
-    def titles(self) -> tuple[str, ...]:
-        """Of the tests that failed, when each of them has one by which it can be run alone; else none."""
-        found = [TITLE.match(complaint) for complaint in self.complaints]
-        alone = found and all(found) and len(found) == self.failed and not self.trouble
-        return tuple(title[1] for title in found if title) if alone else ()
+    def count(self, titles: tuple[str, ...], reports: list[dict]) -> tuple[int, int]:
+        """Returns (passed, failed). A group's start counts once, however many labs it has started."""
+        said = {title: [report["passed"] for report in reports if report["title"] == title] for title in titles}
+        silent = [title for title in titles if len(said[title]) < titles.count(title)]
+        self.complaints += [f"FAIL {title}: it has not run to its end" for title in silent]
+        self.not_passed = tuple(title for title in titles if title in silent or not all(said[title]))
+        return len(titles) - len(self.not_passed), len(self.not_passed)
 
     def line(self) -> str:
-        return (f"{'FAIL' if self.failed else 'ok  '} {self.name:<17} {self.seconds:6.0f} s  {self.passed} passed, {self.failed} failed"
+        return (f"{'FAIL' if self.failed else 'ok  '} {self.name:<32} {self.seconds:6.0f} s  {self.passed} passed, {self.failed} failed"
                 + (f": {self.trouble}" if self.trouble else ""))
 
 

@@ -1,20 +1,22 @@
-"""Runs suites beside each other, judges them, and tries once more what has failed."""
+"""Runs jobs beside each other, judges them, and stores their results."""
 import concurrent.futures
+import json
+import math
 import os
 import signal
 import subprocess
 import threading
 import time
 
-from labkit import PATIENCE, LabError
-from labkit.shell import write_text
+from labkit import LabError
+from labkit.shell import read_text, write_text
 
-from .result import Result
-from .suites import Suite
+from .jobs import Job, jobs_of
+from .result import COMPLAINT, Result
+from .store import Store
 
 PRINTING = threading.Lock()
-SPARE = 15          # minutes that a suite gets beside several times its own: one that hangs is to end, and no other
-WHOLE = 10          # a whole suite takes up to so many times as long as its part
+SPARE_S, SLOWER = 30 * 60, 4        # a job may take so many times as long as before, and it may have to install and build first
 
 
 def say(text: str) -> None:
@@ -32,7 +34,9 @@ class Running:
         with self.lock:
             if self.ended:
                 raise LabError("not begun: the run has been ended")
-            process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+            # With setpriv, a suite takes its lab down when the runner is killed.
+            process = subprocess.Popen(["/usr/bin/setpriv", "--pdeathsig", "INT", *command], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                       start_new_session=True)
             self.processes.add(process)
             return process
 
@@ -63,68 +67,73 @@ def end(process) -> None:
 
 
 class Run:
-    """One run of suites. A broken law ends it: that is never tried away."""
+    """One run of jobs. A broken law ends it."""
 
-    def __init__(self, logs: str, whole: bool = False) -> None:
-        self.logs, self.whole, self.running = logs, whole, Running()
+    def __init__(self, logs: str, store: Store) -> None:
+        self.logs, self.store, self.running = logs, store, Running()
 
-    def limit(self, suite: Suite) -> int:
-        """Minutes after which it is ended."""
-        return SPARE + suite.minutes * PATIENCE * (WHOLE if self.whole else 1)
-
-    def suite(self, suite: Suite, titles: tuple[str, ...], again: bool = False) -> Result:
-        result = Result(suite.name)
-        path = f"{self.logs}/{suite.name}{'-again' if again else ''}.log"
-        started = time.monotonic()
-        say(f"...  {suite.name:<17} {'once more, by itself: ' + ('; '.join(titles) or 'all of it') if again else suite.meaning}")
-        status = None
+    def job(self, job: Job, again: bool = False) -> Result:
+        result = Result(job.name)
+        path = f"{self.logs}/{job.name.replace('/', '.')}{'-again' if again else ''}"
+        started, limit, status = time.monotonic(), SPARE_S + SLOWER * self.store.seconds(job), None
+        say(f"...  {job.name:<32} {'once more, by itself' if again else job.suite.meaning}")
+        write_text(path + ".jsonl", "")
         try:
-            with open(path, "wb") as log:
-                process = self.running.start(suite.command(self.logs, titles), log)
+            with open(path + ".log", "wb") as log:
+                process = self.running.start(job.command(self.logs, path + ".jsonl"), log)
                 try:
-                    status = process.wait(self.limit(suite) * 60)
+                    status = process.wait(limit)
                 except subprocess.TimeoutExpired:
-                    result.trouble = f"it had not ended after {self.limit(suite)} minutes"
+                    result.trouble = f"it had not ended after {limit / 60:.0f} minutes"
                     end(process)
                 self.running.finished(process)
-        except (LabError, OSError) as problem:          # what it needs cannot be had, or its program is not there
+        except (LabError, OSError) as problem:          # what it needs cannot be had
             result.trouble = str(problem)
-            write_text(path, str(problem) + "\n")
-        with open(path, errors="replace") as log:
+            write_text(path + ".log", str(problem) + "\n")
+        with open(path + ".log", errors="replace") as log:
             text = log.read()
         result.seconds = time.monotonic() - started
-        result.judge(status, text)
-        say((f"---- all that {result.name} said ({path})\n{text.rstrip()}\n----\n" if result.failed else "") + result.line())
+        result.judge(job, status, text, [json.loads(line) for line in read_text(path + ".jsonl").split("\n")[:-1]])
+        interrupted = self.running.ended and result.failed and not COMPLAINT.search(text)
+        if not again and not interrupted:
+            self.store.add(job, result)
+        say((f"---- all that {job.name} said ({path}.log)\n{text.rstrip()}\n----\n" if result.failed and not interrupted else "") + result.line())
         if result.lawless:
-            say(f"{result.name} has broken a law: nothing else is tried")
+            say(f"{job.name} has broken a law: nothing else is tried")
             self.running.end_all()
         return result
 
-    def all(self, suites: list[Suite], jobs: int) -> list[Result]:
-        """The longest first. An interruption ends those that run."""
-        pool = concurrent.futures.ThreadPoolExecutor(jobs)
-        futures = {suite.name: pool.submit(self.suite, suite, () if self.whole else suite.part)
-                   for suite in sorted(suites, key=lambda suite: -suite.minutes)}
-        try:
-            return [futures[suite.name].result() for suite in suites]
-        except KeyboardInterrupt:
-            say("interrupted: the suites that run take their labs down")
-            for future in futures.values():
-                future.cancel()
-            self.running.end_all()
-            raise
-        finally:
-            pool.shutdown()
+    def all(self, jobs: list[Job], at_once: int, seconds: float = math.inf) -> dict[Job, Result]:
+        """Runs the jobs in their order, and begins none that would end after so many seconds. An interruption ends those that run."""
+        left, futures, until = list(jobs), {}, time.monotonic() + seconds
+        with concurrent.futures.ThreadPoolExecutor(at_once) as pool:
+            try:
+                while not self.running.ended:
+                    busy = {job.suite.name: future for job, future in futures.items() if not future.done()}     # a suite has one lab
+                    job = next((job for job in left if job.suite.name not in busy and time.monotonic() + self.store.seconds(job) <= until), None)
+                    if job and len(busy) < at_once:
+                        left.remove(job)
+                        futures[job] = pool.submit(self.job, job)
+                    elif busy:
+                        concurrent.futures.wait(busy.values(), return_when=concurrent.futures.FIRST_COMPLETED)
+                    else:
+                        break
+            except KeyboardInterrupt:
+                say("interrupted: the suites that run take their labs down")
+                self.running.end_all()
+                raise
+        return {job: future.result() for job, future in futures.items()}
 
-    def again(self, suites: list[Suite], results: list[Result]) -> list[str]:
-        """What has failed is run once more, by itself. Returns what passed then: it is unsteady, and no failure of this run."""
+    def again(self, results: dict[Job, Result]) -> list[str]:
+        """Runs once more, by itself, each test that has not passed. Returns what passed then: it is unsteady, and its failure stays stored."""
         unsteady = []
-        for number, (suite, first) in enumerate(zip(suites, results)):
+        for job, first in results.items():
             if not first.failed or self.running.ended:
                 continue
-            second = self.suite(suite, first.titles() or (() if self.whole else suite.part), again=True)
+            part = next(part for part in jobs_of(job.suite, first.not_passed or job.only) if part.group == job.group)
+            second = self.job(part, again=True)
             if not second.failed:
-                unsteady += [f"{suite.name}: {complaint}" for complaint in first.complaints or [first.trouble]]
-                second.passed = first.passed + first.failed
-            results[number] = second
+                unsteady += [f"{job.name}: {complaint}" for complaint in first.complaints or [first.trouble]]
+                second.passed = len(job.titles) or second.passed
+                results[job] = second
         return unsteady

@@ -2,7 +2,7 @@
 import hashlib
 import os
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from labkit import FLAVOURS, build
 from labkit.lab import prepare
@@ -30,8 +30,17 @@ exec chroot "$0" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 "$@"
 """
 
 
-# (directory of the logs, titles of the tests to run; none: all) -> the command line
-Command = Callable[[str, tuple[str, ...]], list[str]]
+# How the paths begin that a result depends on. A changed page of the manual repeats only the suites that follow it step by step.
+CODE = ("configure.ac", "Makefile.am", "m4/", "agents/", "include/", "src/", "doc/examples/", "tests/lab/", "tests/cluster/", "tests/agent/",
+        "tests/golden/situations/")
+EVERYTHING = ("",)
+
+
+@dataclass(frozen=True)
+class Command:
+    words: tuple[str, ...]              # what tells it from others, the same in each checkout
+    line: Callable[[], list[str]]       # prepares it, and returns the command line
+    has_groups: bool = False            # its main is that of tests/cluster/driver.py
 
 
 @dataclass(frozen=True)
@@ -39,10 +48,12 @@ class Suite:
     name: str
     meaning: str
     command: Command
-    minutes: int                    # about so long with others beside it: the longest begin first, and it is ended after several times as long
+    minutes: int                    # a guess, until it has passed once
     part: tuple[str, ...] = ()      # titles, or parts of them, of what runs without --all; none: all
     rare: bool = False              # it runs with --all only, or when it is asked for by its name
     forge: bool = False             # it needs micromamba: without that, the short run leaves it out and says so
+    inputs: tuple[str, ...] = CODE
+    one_test: bool = False          # it counts as one, because it counts files or faults, or repeats the tests of another
 
 
 ALL_TESTS, QUICK_TESTS = "$(check_PROGRAMS) tests/layers tests/manual tests/deletions", "$(QUICK_TESTS)"     # of tests/local.mk
@@ -51,7 +62,7 @@ SANITIZED = ("--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1")
 
 def make_check(server: str, name: str, tests: str, *arguments: str) -> Command:
     """The command line that configures, compiles and checks a private copy of the sources, in that server's root."""
-    def command(_logs: str, _titles: tuple[str, ...]) -> list[str]:
+    def line() -> list[str]:
         base, _ = prepare(server, agent=False)
         work = f"{CACHE}/build/{name}-{hashlib.sha256(PROJECT.encode()).hexdigest()[:8]}"
         build.synchronise(build.source_files(), work)
@@ -60,18 +71,17 @@ def make_check(server: str, name: str, tests: str, *arguments: str) -> Command:
             return ["sh", "-c", CHECK, "sh", work, *configure]
         return ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--", "sh", "-c", INSIDE, base, work,
                 "sh", "-c", CHECK, "sh", "/mnt", *configure]
-    return command
+    return Command((server, tests, *arguments), line)
 
 
 def program(path: str, *arguments: str) -> Command:
     """A program that runs all its tests."""
-    return lambda _logs, _titles: [os.path.join(TESTS, path), *arguments]
+    return Command((path, *arguments), lambda: [os.path.join(TESTS, path), *arguments])
 
 
 def suite(path: str, *arguments: str) -> Command:
     """A program that runs tests by their titles, and keeps the logs of those that fail."""
-    return lambda logs, titles: [os.path.join(TESTS, path), *arguments, "--logs", logs,
-                                 *(word for title in titles for word in ("--only", title))]
+    return replace(program(path, *arguments), has_groups=True)
 
 
 # What runs of a longer suite without --all: one test of each kind. What decides is the same for both servers: MariaDB, whose servers start sooner,
@@ -125,20 +135,20 @@ SITES = [
      "survivor-primary survivor-replica survivor-rebooted survivor-paused survivor-five survivor-pair survivor-witness", 20, ()),
     ("cloud", "only a provider's API moves the address", "cloud", 10, ()),
     ("sites", "two clusters with a long link are set up, switched and taken over", "two-sites two-sites-unfenced", 15, ()),
-    ("networks", "setup names closed ports, and uses further networks", "ports ports-ipv6 replication-network replication-network-crmsh", 6, ()),
+    ("networks", "setup names closed ports, and uses further networks", "ports ports-ipv6 replication-network", 6, ()),
     ("report", "a report for a bug has no secret and no row", "report", 4, ())]
 
 BOTH = ("mariadb", "mysql")
 
 SUITES = [
-    Suite("lint", "the usual linters on new files", program("lint"), 1),
+    Suite("lint", "the usual linters on new files", program("lint"), 1, inputs=EVERYTHING, one_test=True),
     Suite("check-mysql", "compiled with warnings as errors, make check, in the root of the mysql flavour: Pacemaker 3, MySQL's client library",
-          make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 10),
+          make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 10, inputs=EVERYTHING),
     Suite("check-mariadb", "the same on this machine, with the address and undefined behaviour sanitizers, without the enumerations and the simulation",
-          make_check("mariadb", "check-mariadb", QUICK_TESTS, *SANITIZED), 15),
+          make_check("mariadb", "check-mariadb", QUICK_TESTS, *SANITIZED), 15, inputs=EVERYTHING, one_test=True),
     Suite("simulation-sanitized", "the simulation with those sanitizers",
-          make_check("mariadb", "simulation-sanitized", "tests/unit/test_simulation", *SANITIZED), 15, rare=True),
-    Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 6),
+          make_check("mariadb", "simulation-sanitized", "tests/unit/test_simulation", *SANITIZED), 15, rare=True, inputs=EVERYTHING, one_test=True),
+    Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 6, inputs=("tests/model/",)),
     *(Suite("rejoin-" + server, "nodes diverge, were away for too long, are filled again and killed at it",
             suite("cluster/rejoin", "--server", server, "--moments", "4", "--seed", "1128"), 6, REJOIN[server]) for server in BOTH),
     *(Suite("switchover-" + server, "planned moves of the primary, and who may become one",
@@ -150,7 +160,7 @@ SUITES = [
     *(Suite("command-" + server, "what the command systole says of a cluster, and does with it",
             suite("cluster/command", "--server", server, "--switchovers", "100"), 3, COMMAND, rare=server == "mysql") for server in BOTH),
     *(Suite("machines-" + debian, "README's steps on machines with a real systemd, and an administrator's first month",
-            suite("cluster/machines", "--debian", debian), 40, rare=True) for debian in ("bookworm", "trixie")),
+            suite("cluster/machines", "--debian", debian), 40, rare=True, inputs=EVERYTHING) for debian in ("bookworm", "trixie")),
     *(Suite("silent-" + server, "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
             suite("cluster/silent", "--server", server), 6, SILENT[server], rare=server == "mysql") for server in BOTH),
     *(Suite("database-" + server, "data and state of other clusters are refused and kept, and events follow the primary",
@@ -166,56 +176,58 @@ SUITES = [
     *(Suite(f"{name}-{server}", meaning, suite("cluster/sites", "--server", server, "--name", f"{name}-{server}", *(f"--part={part}" for part in parts.split())),
             minutes, short, rare=server != "mariadb" or not short)
       for name, meaning, parts, minutes, short in SITES for server in ("mariadb", "mysql80")),
+    Suite("networks-crmsh", "setup with crmsh gives each node its replication address",
+          suite("cluster/sites", "--name", "networks-crmsh", "--part", "replication-network-crmsh"), 2, rare=True),
     *(Suite("amnesia-" + server, "nodes forget commits in power cuts, crash recoveries and restores",
             suite("cluster/amnesia", "--server", server), 10, ("boot: first replica, second", "recovers its last commit"), rare=server != "mariadb")
       for server in ("mariadb", "mysql80")),
     *(Suite("failpoints-" + server, "a second fault at each step of the agent",
-            program("cluster/failpoints", "--server", server, "--cover", "--name", "failpoints-" + server), 60, rare=True) for server in ("mariadb", "mysql80")),
+            program("cluster/failpoints", "--server", server, "--cover", "--name", "steps-" + server), 60, rare=True) for server in ("mariadb", "mysql80")),
     Suite("failpoints-judge", "the judge of those runs, on forged histories", program("cluster/failpoints", "--selftest"), 1),
     *(Suite("voters-" + server, "random faults in a pair with a witness",
-            program("cluster/chaos", "--server", server, "--witness", "--without-fencing", "--name", "voters-" + server, "--seed", "1128"), 12, rare=True)
+            program("cluster/chaos", "--server", server, "--witness", "--without-fencing", "--name", "voters-" + server, "--seed", "1128"), 12, rare=True, one_test=True)
       for server in ("mariadb", "mysql80")),
     *(Suite("unfenced-" + server, "random faults without fencing",
-            program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True) for server in BOTH),
+            program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True, one_test=True) for server in BOTH),
     *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",
             suite("cluster/upkeep", "--server", server), 5, ("parameter that needs a", "die after", "begun at once", "one node is restarted"), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("adopt-" + server, "databases that run come under Systole, and go back, under writes",
             suite("cluster/adopt", "--server", server), 20, ("semi-synchronous",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
     *(Suite("restore-" + server, "the archive under faults, and restores to a point in time", suite("cluster/restore", "--server", server), 60, rare=True)
       for server in ("mariadb", "mysql80", "mysql")),
-    Suite("undo", "a backup is taken by itself, a mistake is found, and its table is put back", program("cluster/restore", "--part", "undo", "--name", "undo"), 2),
+    Suite("undo", "a backup is taken by itself, a mistake is found, and its table is put back", suite("cluster/restore", "--part", "undo", "--name", "undo"), 2),
     Suite("backup-position", "copies of a busy MariaDB replica start, and apply each transaction once",
-          program("cluster/restore", "--part", "mariadb-backup", "--name", "backup-position"), 3),
+          suite("cluster/restore", "--part", "mariadb-backup", "--name", "backup-position"), 3),
     Suite("adopt-mysql57", "the same for replicas of MySQL 5.7 without GTIDs",
-          program("cluster/adopt", "--server", "mysql57", "--only", "without GTIDs"), 3, rare=True),
+          suite("cluster/adopt", "--server", "mysql57", "--only", "without GTIDs"), 3, rare=True),
     *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
       for server in BOTH),
     *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 15,
             rare=True) for server in BOTH),
     *(Suite("saturation-" + server, "an hour of more than a cluster can do moves nothing, restarts nothing, and is not said wrongly",
-            program("cluster/saturation", "--server", server), 65, rare=True) for server in BOTH),
-    Suite("commands", "every command that the manual names is run by a test", program("commands"), 1),
-    Suite("laws", "no test that compares rows can be tried away", program("laws"), 1),
-    Suite("alert", "what the alert agent sends, and to whom", program("alert"), 1),
+            suite("cluster/saturation", "--server", server), 65, rare=True) for server in BOTH),
+    Suite("commands", "systole and pcs accept the command lines of the manual", program("commands"), 1, inputs=EVERYTHING, one_test=True),
+    Suite("laws", "no test that compares rows can be tried away", program("laws"), 1, inputs=EVERYTHING, one_test=True),
+    Suite("alert", "what the alert agent sends, and to whom", program("alert"), 1, inputs=EVERYTHING),
     *(Suite("situations-" + server, "what systole says in twelve situations, as a reviewer has read it",
             suite("cluster/situations", "--server", server), 7, rare=True) for server in BOTH),
     Suite("topology-mariadb", "maintenance, an upgrade, followers outside of the cluster, a second database, a second site",
           suite("cluster/topology", "--server", "mariadb"), 10, TOPOLOGY),
     *(Suite("isolation-" + server, "an isolated primary acknowledges nothing once another is promoted",
-            program("cluster/isolation", "--server", server, "--runs", "1"), 2) for server in BOTH),
+            suite("cluster/isolation", "--server", server, "--runs", "1"), 2) for server in BOTH),
     *(Suite(f"upgrade-{server}-{commit[:7]}", "nodes with that released agent get this one, one after the other, under load",
             suite("cluster/upgrade", "--server", server, "--from", commit, "--name", f"{server}-{commit[:7]}"), 4, ("rolling",),
             rare=(server, commit) != ("mariadb", build.released()[-1])) for server in BOTH for commit in build.released()),
-    Suite("runner", "this program's own judgement, on forged suites", program("runkit/selftest"), 1),
+    Suite("runner", "this program's own judgement, on forged suites", program("runkit/selftest"), 1, inputs=EVERYTHING),
     Suite("chaos-judge", "the judge of the fault runs, on forged histories", program("cluster/chaos", "--selftest"), 1),
     *(Suite("chaos-" + server, "random faults, always the same ones here",
-            program("cluster/chaos", "--server", server, "--faults", "4", "--seed", "1128"), 4, rare=server == "mysql") for server in BOTH),
-    Suite("address", "the agent of the address beside IPaddr2, in a network of namespaces", program("address/run"), 1),
+            program("cluster/chaos", "--server", server, "--faults", "4", "--seed", "1128"), 4, rare=server == "mysql", one_test=True) for server in BOTH),
+    Suite("address", "the agent of the address beside IPaddr2, in a network of namespaces", suite("address/run"), 1, inputs=EVERYTHING),
     *(Suite("agent-" + server, "every action of the agent, on one real server", suite("agent/run", "--server", server), 6 if server == "mysql" else 3,
             AGENT.get(server, AGENT_BASICS), rare=server != "mysql") for server in FLAVOURS if server != "mysql57"),
     Suite("agent-old-kernel", "the same on MariaDB, where system calls newer than Linux 4.18 answer ENOSYS",
           suite("agent/run", "--old-kernel", "--name", "agent-old-kernel"), 4),
-    Suite("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 2, forge=True),
+    Suite("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 2, forge=True, inputs=EVERYTHING),
     *(Suite("as-" + server, "this version as a cluster: first start, crash, switchover, rebuild, backup",
             suite("cluster/versions", "--server", server, *(["--old-kernel"] if server in ("mysql57", "mysql80") else [])), 4, VERSIONS,
             rare=server != "mysql57", forge=bool(FLAVOURS[server].forge)) for server in FLAVOURS),
@@ -223,7 +235,7 @@ SUITES = [
             1, FILES[server]) for server in BOTH),
     *(Suite("cnf-" + server, "a cluster starts and fails over with each of them", suite("cluster/files", "--server", server), 25, rare=True)
       for server in BOTH),
-    *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", program("packages/run", "--debian", debian), 8, rare=True)
+    *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", suite("packages/run", "--debian", debian), 8, rare=True, inputs=EVERYTHING)
       for debian in ("bookworm", "trixie", "sid")),
     Suite("lab", "the lab fences, partitions, measures, and leaves nothing behind", program("lab/selftest"), 1),
     *(Suite("failover-" + server, "a real cluster under load: killed, stopped, cut off, moved",

@@ -8,7 +8,7 @@ from .paths import CACHE, LOGS, NODE_FILES, PROJECT, STATE, lock_of
 from .shell import LabError, locked, read_text, run, run_logged, say, write_text
 
 CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--with-ocfdir=/usr/lib/ocf", "CFLAGS=-O2"]
-NOT_BUILT = ("tests/lab/", "tests/bench/", "tests/cluster/")
+NOT_BUILT = ("tests/lab/", "tests/bench/", "tests/cluster/", "tests/runkit/")
 KEPT = 16
 RELEASED = PROJECT + "/tests/released"
 REVISION = "src/packages/revision"
@@ -115,15 +115,19 @@ def sources_of(commit):
 
 
 def source_files(top=PROJECT):
-    """Paths below it of what may go into a build: git's files, those not yet added included."""
+    """Paths below it of what may go into a build."""
+    return [name for name in project_files(top) if not name.startswith(NOT_BUILT)]
+
+
+def project_files(top):
+    """Returns the paths of git's files, those not yet added included."""
     listed = git("ls-files", "-z", "--cached", "--others", "--exclude-standard") if top == PROJECT else None
     if listed and listed.ok:
         names = listed.stdout.split("\0")
     else:
         names = [os.path.relpath(os.path.join(directory, name), top)
                  for directory, _, found in os.walk(top) if "/.git" not in directory for name in found]
-    return sorted({name for name in names if name and not name.startswith(NOT_BUILT)
-                   and os.path.isfile(os.path.join(top, name))})
+    return sorted({name for name in names if name and os.path.isfile(os.path.join(top, name))})
 
 
 def source_hash(files, base, top=PROJECT):

@@ -1,0 +1,63 @@
+"""The units of a run: each group of a suite that has groups, and each other suite whole."""
+import concurrent.futures
+import functools
+import hashlib
+import json
+import os
+import subprocess
+from dataclasses import dataclass
+
+from labkit import LabError, build
+from labkit.paths import PROJECT
+
+from .suites import Suite
+
+
+@dataclass(frozen=True)
+class Job:
+    suite: Suite
+    group: str = ""
+    titles: tuple[str, ...] = ()        # of the tests that must report; none: the suite's last line counts them
+    only: tuple[str, ...] = ()          # the texts that select them; none: all
+    share: float = 1.0                  # of the suite's selected tests
+
+    @property
+    def name(self) -> str:
+        """The name of its results. A part of a group has its own, because it does not prove the group."""
+        return self.suite.name + (f"/{self.group}" if self.group else "") + ("/part" if self.only else "")
+
+    @property
+    def key(self) -> str:
+        """A hash of all that its result depends on."""
+        settings = sorted(item for item in os.environ.items() if item[0].startswith("SYSTOLE_"))
+        return hashlib.sha256(repr((hash_of(self.suite.inputs), self.suite.command.words, self.titles, settings)).encode()).hexdigest()[:16]
+
+    def command(self, logs: str, report: str) -> list[str]:
+        line = self.suite.command.line()
+        return [*line, *selection(self.only), "--group", self.group, "--logs", logs, "--report", report] if self.group else line
+
+
+def selection(texts: tuple[str, ...]) -> list[str]:
+    return [f"--only={text}" for text in texts]
+
+
+@functools.cache
+def hash_of(prefixes: tuple[str, ...]) -> str:
+    return build.source_hash([name for name in build.project_files(PROJECT) if name.startswith(prefixes)], "", PROJECT)
+
+
+def jobs_of(suite: Suite, only: tuple[str, ...]) -> list[Job]:
+    """Asks a suite for its groups."""
+    if not suite.command.has_groups:
+        return [Job(suite)]
+    listed = subprocess.run([*suite.command.line(), *selection(only), "--list", "--report", "/dev/stdout"], capture_output=True, text=True, check=False)
+    groups = [] if listed.returncode else [json.loads(line) for line in listed.stdout.splitlines()]
+    if not groups:
+        raise LabError(f"{suite.name} lists no tests: {listed.stdout}{listed.stderr}".strip())
+    count = sum(len(group["titles"]) for group in groups)
+    return [Job(suite, group["group"], tuple(group["titles"]), only, len(group["titles"]) / count) for group in groups]
+
+
+def all_jobs(suites: list[Suite], whole: bool) -> list[Job]:
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        return [job for jobs in pool.map(lambda suite: jobs_of(suite, () if whole else suite.part), suites) for job in jobs]
