@@ -183,6 +183,8 @@ SUITES = [
       for server in ("mariadb", "mysql80")),
     *(Suite("failpoints-" + server, "a second fault at each step of the agent",
             program("cluster/failpoints", "--server", server, "--cover", "--name", "steps-" + server), 60, rare=True) for server in ("mariadb", "mysql80")),
+    *(Suite("assumptions-" + server, "plain servers do what the model and the simulation assume", suite("cluster/assumptions", "--server", server), 3, rare=True)
+      for server in ("mariadb", "mysql80")),
     Suite("failpoints-judge", "the judge of those runs, on forged histories", program("cluster/failpoints", "--selftest"), 1),
     *(Suite("voters-" + server, "random faults in a pair with a witness",
             program("cluster/chaos", "--server", server, "--witness", "--without-fencing", "--name", "voters-" + server, "--seed", "1128"), 12, rare=True, one_test=True)
