@@ -21,7 +21,8 @@ def why_not_whole(lab):
     records = {record(lab, node) for node in lab.nodes}
     if [mode(text) for text in records] != ["majority"]:
         return f"records: {sorted(records)}"
-    return lab.unsettled(failures_ok=True)
+    refusals = re.findall(r'"may_be_promoted": "(no: .*?)"', lab.node(1).run(["systole", "--json"]).stdout)
+    return "; ".join(text for text in refusals if "witness" not in text) or lab.unsettled(failures_ok=True)
 
 
 def read_copy(lab, name):
