@@ -109,6 +109,8 @@ int cluster_node_local(char **ret_name, uint64_t *ret_id, uint64_t deadline_ms, 
  * the older one: it carries, it proves nothing. */
 int cluster_property_get(const char *name, char **ret_value, uint64_t deadline_ms, struct error *err);
 int cluster_property_set(const char *name, const char *value, uint64_t deadline_ms, struct error *err);
+/* Fails while a node joins: the configuration must not be changed then. */
+int cluster_nobody_joins(uint64_t deadline_ms, struct error *err);
 /* The whole CIB, as `cibadmin --query` prints it, without a process that loads the same libraries once more. The caller frees. */
 int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err);
 

@@ -66,7 +66,7 @@ enum amnesia {
 	AMNESIA_NONE = 0,
 	AMNESIA_POWER,	 /* it has booted without a clean stop: the end of its relay log may be gone, but not that of its binary log */
 	AMNESIA_DATA,	 /* its binary log was truncated, or it holds less than it did */
-	AMNESIA_RESTORE, /* `systole restore` has put its data there */
+	AMNESIA_RESTORE, /* `systole restore` has put its data there, while there was no primary */
 };
 
 /* What this server answers. */

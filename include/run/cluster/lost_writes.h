@@ -12,5 +12,7 @@
 int lost_writes_note(const struct context *ctx, const char *why, struct error *err);
 /* Returns the message of a note that is there, even if that cannot be read, or NULL. The caller frees. */
 char *lost_writes_text(const struct context *ctx);
+/* Keeps a permanent node attribute while there is a note, so that the alert goes on when this node is off. */
+void lost_writes_tend(const struct context *ctx);
 
 #endif

@@ -52,7 +52,9 @@ struct context {
 	char *rollback_prefix;
 	char *witness_file, *witnesses_file;
 	char *amnesia_file, *checked_file, *clean_stop_file, *holding_file, *had_file, *target_file, *unproved_file, *syncer_marker,
-	    *relay_list_file, *lost_writes_file, *lost_said_file, *mismatch_file, *gap_file, *truncated_file;
+	    *relay_list_file, *lost_writes_file, *lost_said_file, *mismatch_file, *gap_file, *truncated_file, *preceding_file,
+	    *lost_in_cib_file;
+	uint64_t seeded_epoch; /* of the primary that runs while this node is restored, so that no loss is meant; 0: there is none */
 	char *hook_file, *hook_marker, *hook_lock, *hook_done_file, *hook_failure_file, *hook_unsure_file, *hook_confirmed_file,
 	    *hook_said_file;
 	char *peers_file, *tracker_marker, *tracker_file, *tracker_said_file, *warmer_marker, *warm_permit_file, *warmth_file, *warmth_said_file;

@@ -69,6 +69,19 @@ static void lost_writes_store(struct node_view *node, const char *value)
 	str_set(&node->lost_writes, str_empty(value) ? NULL : value);
 }
 
+/* Gives a message about lost writes to each node that has left that in the CIB, and does not run now. */
+static void lost_writes_recall(const struct overview *overview, struct database *database)
+{
+	for (struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		if (node->lost_writes || (node->online && node->state))
+			continue;
+		_cleanup_free_ char *kept = overview_find(
+		    overview, "string(//nodes/node[@uname='%s']//nvpair[@name='systole-%s-lost-writes']/@value)", node->name, database->name);
+		if (!str_empty(kept))
+			node->lost_writes = str_dup("acknowledged writes may be lost: start this node to see the details");
+	}
+}
+
 static void unready_store(struct node_view *node, const char *value)
 {
 	str_set(&node->unready, value);
@@ -210,6 +223,7 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 		attributes_read(database, "systole-%:certificate", certificate_store, deadline_ms);
 		attributes_read(database, "systole-%:archive", archiver_store, deadline_ms);
 		attributes_read(database, "systole-%:since", since_store, deadline_ms);
+		lost_writes_recall(ret, database);
 		unclean_ages_set(database);
 	}
 	cluster_close();

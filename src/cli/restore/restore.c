@@ -171,6 +171,7 @@ static void next_print(const struct database *database, const struct restoring *
 static int restore_to_node(const struct job_step *step)
 {
 	struct job *job = step->job;
+	job->ctx.seeded_epoch = database_primary(job->database) ? job->database->record.epoch : 0;
 	if (restoring_fits(step->data, job->ctx.config.datadir, &job->err) ||
 	    backup_restore(&job->ctx, restoring_make, step->data, &job->err))
 		return -1;

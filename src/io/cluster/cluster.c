@@ -336,7 +336,7 @@ int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 
 /* A change of the configuration counts the CIB's smaller version number from zero, on a node that joins as well: its CIB, which knows nothing
  * of this cluster's state, may be taken for the newest of all, and replace it with the promotion scores. */
-static int nobody_joins(uint64_t deadline_ms, struct error *err)
+int cluster_nobody_joins(uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_(cluster_nodes_clear) struct cluster_nodes nodes = {0};
 
@@ -357,7 +357,7 @@ int cluster_property_set(const char *name, const char *value, uint64_t deadline_
 		return -1;
 	if (str_equal(now, value))
 		return 0;
-	return nobody_joins(deadline_ms, err) < 0 ? -1 : call(OPERATION_PROPERTY_PUT, 0, name, value, &reply, deadline_ms, err);
+	return cluster_nobody_joins(deadline_ms, err) < 0 ? -1 : call(OPERATION_PROPERTY_PUT, 0, name, value, &reply, deadline_ms, err);
 }
 
 void cluster_close(void)

@@ -28,6 +28,7 @@
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
 #include "run/cluster/lost.h"
+#include "run/cluster/lost_writes.h"
 #include "run/cluster/property.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/tell.h"
@@ -245,6 +246,7 @@ struct verdict action_monitor(struct context *ctx)
 	}
 	const struct verdict told = tell(ctx, facts.local_role, last);
 	if (ctx->config.instance.interval_ms) {
+		lost_writes_tend(ctx);
 		syncer_tend(ctx, &facts);
 		guard_tend(ctx, open);
 		tracker_tend(ctx);

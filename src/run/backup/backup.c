@@ -290,7 +290,8 @@ int backup_adopt(struct context *ctx, struct error *err)
 	if (dir_judge(ctx, err) || backup_leftovers_keep(ctx, err) || keyring_install(ctx, home, err) || old_binlogs_unlist(ctx, err) ||
 	    copy_dir_remove(ctx, err))
 		return -1;
-	if (store_write_durably(ctx, ctx->accept_file, "", err) || amnesia_note(ctx, AMNESIA_RESTORE, 0, err))
+	if (store_write_durably(ctx, ctx->accept_file, "", err) ||
+	    amnesia_note(ctx, ctx->seeded_epoch ? AMNESIA_DATA : AMNESIA_RESTORE, ctx->seeded_epoch, err))
 		return -1;
 	if (!file_claim(dir, ctx->copy_dir))
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed", dir);

@@ -215,9 +215,23 @@ int tail_save(struct context *ctx, const struct facts *facts, struct error *err)
 		return -1;
 	bool failed = end.tail.state == TAIL_CUT ? end_set_aside(&end, dir, err) || preceding_set_aside(ctx, &end, dir, err)
 						 : files_set_aside(ctx, dir, err);
-	if (failed)
+	if (failed) {
 		(void)store_remove_tree(dir, &(struct error){0});
-	return failed ? -1 : 0;
+		return -1;
+	}
+	_cleanup_free_ char *note = str_printf("%llu %s", (unsigned long long)facts_primary(facts)->epoch, dir);
+	(void)store_write(ctx, ctx->preceding_file, note, NULL);
+	return 0;
+}
+
+void preceding_drop(const struct context *ctx, uint64_t epoch)
+{
+	_cleanup_free_ char *note = store_read(ctx->preceding_file, 4096), *head = str_printf("%llu ", (unsigned long long)epoch);
+	if (note && str_starts(note, head)) {
+		_cleanup_free_ char *path = str_printf("%s/preceding", note + strlen(head));
+		(void)file_remove(path, &(struct error){0});
+	}
+	store_remove(ctx->preceding_file);
 }
 
 int tail_cut(struct context *ctx, const struct facts *facts, uint64_t at, struct error *err)

@@ -5,11 +5,15 @@
 
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "io/clock.h"
+#include "io/cluster.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/proc.h"
 #include "run/node/store.h"
 
 #define MAY_BE_LOST "acknowledged writes may be lost"
+#define CIB_MS 2000
 
 int lost_writes_note(const struct context *ctx, const char *why, struct error *err)
 {
@@ -32,4 +36,24 @@ char *lost_writes_text(const struct context *ctx)
 	_cleanup_free_ char *why = store_read(ctx->lost_writes_file, 1024);
 	return str_printf(MAY_BE_LOST ": %.300s. When you have checked that, remove %s", why ? why : "the cause cannot be read",
 			  ctx->lost_writes_file);
+}
+
+void lost_writes_tend(const struct context *ctx)
+{
+	_cleanup_free_ char *text = lost_writes_text(ctx), *output = NULL;
+	if (!ctx->config.instance.clustered || (text != NULL) == (path_exists(ctx->lost_in_cib_file) == PRESENCE_YES))
+		return;
+	_cleanup_free_ char *name = str_printf("systole-%s-lost-writes", ctx->config.instance.resource);
+	const char *const argv[] = {
+	    "/usr/bin/env", "crm_attribute", "--node", ctx->config.instance.node, "--name", name, text ? "--update=true" : "--delete", NULL};
+	uint64_t end_ms = clock_now_ms() + CIB_MS;
+	struct error ignored; /* the next monitor tries again */
+	int status = 0;
+	if (end_ms > ctx->near_ms || cluster_nobody_joins(end_ms, &ignored) ||
+	    proc_help(&(struct proc_helper){.argv = (char *const *)argv, .input = -1}, end_ms, &status, &output, NULL, &ignored) || status)
+		return;
+	if (text)
+		(void)store_write_durably(ctx, ctx->lost_in_cib_file, "", NULL);
+	else
+		store_remove(ctx->lost_in_cib_file);
 }

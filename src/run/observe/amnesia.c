@@ -13,6 +13,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/binlog/syncer.h"
+#include "run/binlog/tail.h"
 #include "run/node/store.h"
 
 struct note {
@@ -93,6 +94,7 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 	}
 	if (note.cause && amnesia_is_over(facts, caught_up)) {
 		store_remove(ctx->amnesia_file);
+		preceding_drop(ctx, caught_up ? facts_record(facts)->epoch : 0);
 		note = (struct note){0};
 		noted = true;
 	}

@@ -162,7 +162,8 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	store_remove(ctx->killed_file);
 	/* Its answer is the next look's; here only that it does not end at once. */
 	uint64_t looked_ms = clock_now_ms();
-	while (clock_now_ms() < ctx->deadline_ms) {
+	/* In a cluster, time must be left to hand a long crash recovery over to the worker. */
+	while (clock_now_ms() < (ctx->config.instance.clustered ? ctx->near_ms : ctx->deadline_ms)) {
 		struct error silent;
 		if (proc_state(&ctx->server) == PROC_DEAD && zone && !ctx->zone_missing &&
 		    log_says(ctx->config.log, "unknown default time zone")) {

@@ -76,6 +76,22 @@ def reverted_primary(lab):
     whole(lab)
 
 
+def seeded_survivor(lab):
+    """The replica is seeded from a backup, and the primary loses its disk before that node has caught up."""
+    primary, replica = whole(lab)
+    must(lab, replica, "backup", "/var/tmp/seed")
+    some_writes(lab)
+    with standby(lab, replica):
+        must(lab, replica, "restore", "--empty", "--yes")
+        must(lab, replica, "restore", "/var/tmp/seed")
+        lab.node(primary).power_off()
+        lab.node(primary).replace_disks()
+        lab.wait_until(lambda: primary not in lab.state().online, 30, f"{primary} to be missed")
+        lab.node(primary).power_on()
+    wait_whole(lab)
+    loss_is_told(lab, replica, "acknowledged writes may be lost")
+
+
 def is_taken_out(lab, name, words):
     """Checks that a node says how it has diverged, and serves neither reads nor backups. Then it is rebuilt."""
     says(lab, name, f"diverged: {words}")
@@ -120,3 +136,4 @@ TESTS = [("an old primary that is restored from a backup gets its own later comm
          ("a primary whose disk has gone back does not vouch", reverted_primary),
          ("a gap that does not close is divergence", gap_is_divergence, "mysql"),
          ("a replica with other epoch markers has diverged", other_markers)]
+OF_PAIR = [("a seeded replica that has to take over tells of the loss", seeded_survivor)]

@@ -10,10 +10,14 @@ from commandkit.ask import plain, says, systole
 from commandkit.backups import target_role
 from durabilitykit.look import wait_whole
 
-from .look import AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, whole
+from .look import ALERT, AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, whole
 
 BETWEEN_S = 20
 ROLES = ("primary", "first replica", "second replica")
+SLOW = """#!/bin/bash
+[[ $* = *--help* || $* = *--version* || $* = *--print-defaults* ]] || while [ -e /etc/slow ]; do for _ in {1..30000}; do :; done; sleep 0.3; done
+exec "$0.d/${0##*/}" "$@"
+"""
 
 
 def power_cut(lab, replicas, quiet_s=0, synced=True):
@@ -81,6 +85,12 @@ def given_up(lab):
     wait_whole(lab)
     saved = lab.node(primary).run(f"mysqlbinlog --no-defaults -v $(dirname {STATE}/set-aside-*/lost)/*.0* | tr -cd '[:print:]\\n'", check=True).stdout
     check_law(not log.lost(lab.rows(promoted) | set(map(int, re.findall(r"\d+", saved)))), "not all lost writes are saved")
+    lab.wait_until(lambda: lab.node(promoted).run(f"crm_attribute --node {primary} --name systole-db-lost-writes").ok, 30, "the CIB to tell of the loss")
+    lab.node(primary).power_off()
+    says(lab, promoted, "may be lost: start this node")
+    says(lab, promoted, f'node="{primary}",{ALERT}', "metrics")
+    boot(lab, primary)
+    wait_whole(lab)
     loss_is_told(lab, primary, "acknowledged and lost")
     return f"{len(missing)} lost writes are saved"
 
@@ -109,6 +119,21 @@ def clean_reboot(lab):
     judge_data(lab, log)
 
 
+def long_recovery(lab):
+    """A script that uses the processor before it starts the server stands for the recovery."""
+    primary, *replicas = whole(lab)
+    daemon = lab.flavour.daemon
+    lab.on_live_node(["cibadmin", "--modify", "--xml-text", '<op id="db-start-0s" timeout="30s"/>'])
+    lab.node(primary).run(f"mkdir {daemon}.d; mv {daemon} {daemon}.d; cat > {daemon}; chmod 755 {daemon}; touch /etc/slow", stdin=SLOW, check=True)
+    log = power_cut(lab, replicas, synced=False)
+    boot(lab, primary, *replicas)
+    says(lab, replicas[0], "waits until its server has recovered")
+    lab.node(primary).run("rm /etc/slow", check=True)
+    whole(lab)
+    judge_data(lab, log)
+    check(not any("start" in failure for failure in lab.state().failures), f"the recovery was killed: {lab.state().failures}")
+
+
 def wait_ends(lab):
     """The new primary runs without replicas, which must not hide the loss."""
     _, replica = whole(lab)
@@ -129,4 +154,5 @@ ORDERS = [boots_in(order) for order in itertools.permutations(ROLES)]
 TESTS = [("give-up ends the wait, and the loss is told and saved", given_up),
          ("what a replica received some seconds before a power cut stays", relay_logs_are_synced),
          ("after a clean stop and a reboot nobody waits", clean_reboot)]
+LAST = [("the replicas wait for a crash recovery that outlasts the start", long_recovery, "mariadb")]       # it leaves the script there
 LONG = [("the wait is counted down, and ends by itself", wait_ends)]

@@ -62,6 +62,20 @@ def truncated_node_waits(lab):
     check_law({str(row), str(row + 1)} <= set(saved.split()), "what MariaDB may cut off was not saved")
 
 
+def copy_is_dropped(lab):
+    primary, replica = whole(lab)
+    row = time.time_ns()
+    lab.sql(primary, insert(row))
+    lab.fault("block-replication", replica)
+    leave_waiting(lab, primary, row + 1)
+    lab.fault("kill-mysqld", primary)
+    lab.wait_until(lambda: is_writable(lab, replica), 60, "the successor to be promoted")
+    lab.fault("clear-block-replication", replica)
+    all_have(lab, row)
+    files = lab.node(primary).run(f"ls $(ls -d {STATE}/set-aside-* | tail -n 1)", check=True).stdout.split()
+    check("gtids" in files and "preceding" not in files, f"the node keeps {files}")
+
+
 def read_stays(lab):
     primary, replica = whole(lab)
     row = time.time_ns()
@@ -79,4 +93,5 @@ def read_stays(lab):
 
 TESTS = [("the successor dies while the old primary recovers its last commit", last_commit_stays),
          ("a node that has cut its binary log waits for its successor", truncated_node_waits, "mariadb"),
+         ("only the unacknowledged commits stay saved once the node has caught up", copy_is_dropped, "mariadb"),
          ("a recovered commit that a client has read stays", read_stays)]
