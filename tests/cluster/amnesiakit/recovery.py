@@ -4,6 +4,7 @@ import time
 
 from suite import check, check_law
 from durabilitykit.look import wait_acknowledging
+from labkit.shell import read_text
 
 from .look import STATE, is_writable, wait_for_verdict, whole
 
@@ -27,10 +28,15 @@ def all_have(lab, row):
     whole(lab)
 
 
+def is_launched(node):
+    """Tells whether a server runs. The agent also runs the program to ask for its version and options."""
+    lines = [read_text(f"/proc/{pid}/cmdline", "") for pid, _ in node.processes("mysqld", "mariadbd")]
+    return any("--socket" in line and "--help" not in line and "--validate" not in line for line in lines)
+
+
 def successor_dies(lab, primary, replica):
     """Switches the successor off as soon as the crashed server starts again. Returns whether that one is then elected."""
-    lab.wait_until(lambda: not lab.node(primary).mysqld(), 10, "the server to be gone", interval=0.01)
-    lab.wait_until(lambda: bool(lab.node(primary).mysqld()), 60, "the server to start again", interval=0.01)
+    lab.wait_until(lambda: is_launched(lab.node(primary)), 60, "the server to start again", interval=0.01)
     lab.node(replica).power_off()
     elected = wait_for_verdict(lab, [primary])
     lab.revive()
@@ -43,6 +49,7 @@ def last_commit_stays(lab):
     with contextlib.closing(lab.session(primary)) as session:
         session.cursor().execute(insert(row))
         lab.fault("kill-mysqld", primary)
+    lab.wait_until(lambda: not is_launched(lab.node(primary)), 10, "the server to be gone", interval=0.01)
     successor_dies(lab, primary, replica)
     all_have(lab, row)
 

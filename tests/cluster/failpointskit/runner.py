@@ -30,12 +30,16 @@ class Runner:
             raise LabError(f"{failed}; logs: {lab.collect_logs(f'{self.logs}/{self.shape}/first-start')}") from None
         self.ledger = {}
 
+    def was_never_reached(self, pair):
+        """Tells whether the pair's step was only waited for in vain. Some steps come only in a new cluster."""
+        return {outcome for (_, other), outcome in self.results.outcomes().items() if other.step_name == pair.step_name} - {"begun"} == {"not reached"}
+
     def run(self, scenario, pair=None):
         """Runs a pair. Without one, it traces the scenario."""
         title = f"{self.shape} {pair or scenario}"
         if pair:
             self.results.add(self.shape, title=title, pair=pair, outcome="begun")
-        if self.ledger is None:
+        if self.ledger is None or (pair and self.was_never_reached(pair)):
             self.new_lab()
         started = time.monotonic()
         trial = Trial(self.lab, self.shape, scenario, pair)

@@ -44,6 +44,15 @@ def switchover(trial):
     trial.wait_for(lambda: trial.opened, "a server to become writable")
 
 
+def demotion(trial):
+    """Bans the promoted role for some seconds: a switchover whose promotion comes late, so that monitors run in between."""
+    end = time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime(time.time() + STALL_S + 2))
+    ban = ('<constraints><rsc_location id="ban" rsc="db-clone"><rule id="ban-rule" role="Promoted" score="-INFINITY">'
+           f'<date_expression id="ban-end" operation="lt" end="{end}"/></rule></rsc_location></constraints>')
+    trial.start(trial.replicas[0], ["cibadmin", "--modify", "--allow-create", "--scope", "constraints", "--xml-text", ban])
+    trial.wait_for(lambda: trial.opened, "a server to become writable")
+
+
 def alone(trial):
     """Cuts all replicas off from the primary's server, which keeps its quorum. It runs alone; with durability=majority, its commits wait."""
     for node in trial.replicas:
@@ -55,4 +64,4 @@ def alone(trial):
         trial.wait_for(lambda: trial.clients.have_written(cut) and mode(record(trial.lab, trial.primary)) == "alone", "the primary to run alone")
 
 
-SCENARIOS = {scenario.__name__: scenario for scenario in (crash, outage, partition, rebuild, switchover, alone)}
+SCENARIOS = {scenario.__name__: scenario for scenario in (crash, outage, partition, rebuild, switchover, demotion, alone)}
