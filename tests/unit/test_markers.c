@@ -83,9 +83,10 @@ TEST(a_marker_names_the_next_gtid_and_a_missing_proof)
 static char *gap(const char *then, const char *now, uint64_t age_ms, const char *primary)
 {
 	_cleanup_(facts_clear) struct facts facts = {0};
-	_cleanup_free_ char *line = str_printf("server.executed=%s server.received=%s server.has_source=yes server.receiver=running "
-					       "server.source_host=a node2.address=a node2.uuid=" NEW " node2.position=" OLD ":1-30," NEW "%s",
-					       now, now, primary);
+	_cleanup_free_ char *line =
+	    str_printf("server.executed=%s server.received=%s server.has_source=yes server.receiver=running "
+		       "server.source_host=a node2.address=a node2.uuid=" NEW " node2.position=" OLD ":1-30," NEW "%s",
+		       now, now, primary);
 	_cleanup_gtid_ struct gtid_set *position = gtid_set_parse(GTID_FLAVOUR_MYSQL, OLD ":1-30," NEW ":1-5"),
 				       *held = gtid_set_parse(GTID_FLAVOUR_MYSQL, then);
 	assert_int_equal(facts_parse(line, GTID_FLAVOUR_MYSQL, &facts, NULL), 0);

@@ -110,7 +110,8 @@ struct verdict proof_refusal(const struct config *config, const struct facts *fa
 	_cleanup_free_ char *name = awaited_name(config, facts);
 	if (last_primary_recovers(facts))
 		return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
-				       "only %.64s may have the last acknowledged writes: the cluster waits until its server has recovered", name);
+				       "only %.64s may have the last acknowledged writes: the cluster waits until its server has recovered",
+				       name);
 	uint64_t left_s = PROOF_WAIT_MS / 1000 - facts->unproved_ms / 1000 / COUNTDOWN_STEP_S * COUNTDOWN_STEP_S;
 	return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
 			       "only %.64s may have the last acknowledged writes: start it. In %llu s the cluster goes on without them",

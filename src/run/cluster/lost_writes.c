@@ -44,8 +44,14 @@ void lost_writes_tend(const struct context *ctx)
 	if (!ctx->config.instance.clustered || (text != NULL) == (path_exists(ctx->lost_in_cib_file) == PRESENCE_YES))
 		return;
 	_cleanup_free_ char *name = str_printf("systole-%s-lost-writes", ctx->config.instance.resource);
-	const char *const argv[] = {
-	    "/usr/bin/env", "crm_attribute", "--node", ctx->config.instance.node, "--name", name, text ? "--update=true" : "--delete", NULL};
+	const char *const argv[] = {"/usr/bin/env",
+				    "crm_attribute",
+				    "--node",
+				    ctx->config.instance.node,
+				    "--name",
+				    name,
+				    text ? "--update=true" : "--delete",
+				    NULL};
 	uint64_t end_ms = clock_now_ms() + CIB_MS;
 	struct error ignored; /* the next monitor tries again */
 	int status = 0;
