@@ -21,8 +21,9 @@ static struct markers table(const char *letters, struct marker *room)
 
 static void assert_says(char *text, const char *wanted)
 {
-	if (wanted ? !text || !strstr(text, wanted) : text != NULL)
-		fail_msg("\"%s\" instead of \"%s\"", text ? text : "", wanted ? wanted : "");
+	const char *said = text ? text : "";
+	if (wanted ? !strstr(said, wanted) : text != NULL)
+		fail_msg("\"%s\" instead of \"%s\"", said, wanted ? wanted : "");
 	free(text);
 }
 

@@ -95,7 +95,9 @@ static char *tolerance_sentence(const struct overview *overview, const struct da
 	struct tally tally;
 	uint64_t spare = database_failures_tolerated(overview, database);
 	if (tally_count(database, &tally) && tally.alone && tally.voters > 1)
-		return str_dup("It is running without replicas: new commits exist only on that node.");
+		return str_dup(database->durability == DURABILITY_MAJORITY
+				   ? "No failover is possible: its last commits may exist only on that node."
+				   : "It is running without replicas: new commits exist only on that node.");
 	if (!failover_is_enabled(database))
 		return str_dup("No failover is possible now.");
 	if (database_unfenced_node(database))

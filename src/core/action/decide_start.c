@@ -27,13 +27,24 @@ static bool others_can_elect(const struct config *config, const struct facts *fa
 	return newest->mode != RECORD_ALONE && count >= facts_reports_needed(config, facts);
 }
 
+/* Tells whether this node's successor has crashed too, and is starting again. A recovery before its promotion would commit this node's
+ * tail. The node would need a copy then, and with durability=majority MySQL gives none while commits wait for this very node. */
+static bool successor_restarts(const struct config *config, const struct facts *facts)
+{
+	const struct record *newest = facts_record(facts);
+	const struct peer_facts *successor = facts_find(facts, newest->primary);
+	return config->durability == DURABILITY_MAJORITY && newest->epoch > facts->primary_epoch && witness_ready(config, facts) &&
+	       successor && (successor->role == ROLE_RECOVERING || successor->role == ROLE_REPLICA) && successor->data != TRI_NO;
+}
+
 /* A server that died as the primary takes seconds to recover, and Pacemaker promotes nobody before this start has ended. The others can
  * elect without it, and once they have, it is known what it may keep. But where all have lost their power, this may be the only node that had
  * synced what was acknowledged last. */
 static bool may_defer(const struct config *config, const struct facts *facts)
 {
 	return config->instance.clustered && facts->detached != TRI_YES && facts->local_role == ROLE_PRIMARY && !facts_primary(facts) &&
-	       (facts->same_boot == TRI_YES || config->power_safe) && others_can_elect(config, facts);
+	       (((facts->same_boot == TRI_YES || config->power_safe) && others_can_elect(config, facts)) ||
+		successor_restarts(config, facts));
 }
 
 /* Tells whether Pacemaker has put this start between the demotion and the promotion of a switchover, where clients wait for it. The last
@@ -129,7 +140,7 @@ static struct verdict decide_start_dead(const struct config *config, const struc
 		return verdict_step(STEP_DEFER, "the server starts in the background, so that a switchover need not wait");
 	/* The detached worker waits for their verdict, within bounds. */
 	if (facts->detached == TRI_YES && facts->local_role == ROLE_PRIMARY && !facts_primary(facts) && facts->patience_over != TRI_YES &&
-	    others_can_elect(config, facts))
+	    (others_can_elect(config, facts) || successor_restarts(config, facts)))
 		return verdict_step(STEP_WAIT, "waits for the others' election");
 	return launch(config, facts);
 }

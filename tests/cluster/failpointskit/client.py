@@ -28,6 +28,7 @@ TIMEOUT = 3.0
 
 class Client(writer.Writer):
     """The first client of a process only reads, so that it goes on while commits wait."""
+    next_id = 0         # Writer gives each client its own range
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
