@@ -48,6 +48,7 @@ def hash_of(prefixes: tuple[str, ...]) -> str:
 
 def jobs_of(suite: Suite, only: tuple[str, ...]) -> list[Job]:
     """Asks a suite for its groups."""
+    hash_of(suite.inputs)       # now, so that no result counts for an edit that came after its start
     if not suite.command.has_groups:
         return [Job(suite)]
     listed = subprocess.run([*suite.command.line(), *selection(only), "--list", "--report", "/dev/stdout"], capture_output=True, text=True, check=False)
