@@ -54,7 +54,8 @@ def last_commit_stays(lab):
     all_have(lab, row)
 
 
-def truncated_node_waits(lab):
+def crash_with_tail(lab):
+    """Kills the primary with one commit acknowledged and the next waiting. Returns it, its successor, and the first of the two rows."""
     primary, replica = whole(lab)
     row = time.time_ns()
     lab.sql(primary, insert(row))
@@ -63,6 +64,11 @@ def truncated_node_waits(lab):
     lab.fault("kill-mysqld", primary)
     lab.wait_until(lambda: is_writable(lab, replica), 60, "the successor to be promoted", interval=0.05)
     lab.fault("clear-block-replication", replica)
+    return primary, replica, row
+
+
+def truncated_node_waits(lab):
+    primary, replica, row = crash_with_tail(lab)
     check(not successor_dies(lab, primary, replica), "a node was elected that had just cut its binary log")
     all_have(lab, row)
     saved = lab.node(primary).run(f"cd {STATE}; mysqlbinlog -v set-aside-*/preceding set-aside-*/*.0* | grep -ao '[0-9]*'", check=True).stdout
@@ -70,14 +76,7 @@ def truncated_node_waits(lab):
 
 
 def copy_is_dropped(lab):
-    primary, replica = whole(lab)
-    row = time.time_ns()
-    lab.sql(primary, insert(row))
-    lab.fault("block-replication", replica)
-    leave_waiting(lab, primary, row + 1)
-    lab.fault("kill-mysqld", primary)
-    lab.wait_until(lambda: is_writable(lab, replica), 60, "the successor to be promoted")
-    lab.fault("clear-block-replication", replica)
+    primary, _, row = crash_with_tail(lab)
     all_have(lab, row)
     files = lab.node(primary).run(f"ls $(ls -d {STATE}/set-aside-* | tail -n 1)", check=True).stdout.split()
     check("gtids" in files and "preceding" not in files, f"the node keeps {files}")
