@@ -301,6 +301,8 @@ def merged_after_switch(sites):
         wait_standby(old)
         load.writes_at(new)
     check_law(load.changes() == 1, f"the writes have changed sites {load.changes()} times")
+    # Where it wins, the returning node may still happen to revoke the ticket before another is promoted.
+    check("edited-on-" not in stays.run("cibadmin --query", check=True).stdout, "the returning node's CIB has won the merge, with its ticket")
     check(servers == [node.mysqld() for node in old.nodes], "a server of the old site was restarted")
     return load.note
 
