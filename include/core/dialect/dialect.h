@@ -93,6 +93,7 @@ enum statement {
 	STATEMENT_COMMITTED,	/* one row: counted, committed: two positions; NULL where a server ends when they could differ */
 	STATEMENT_POSITION,	/* one row: position: up to where it has replicated; NULL where its set says it */
 	STATEMENT_TURN,		/* one row: taken, 1 when this session may give its node's data up: one at a time has the lock for that */
+	STATEMENT_TURN_OWN_HOLDER, /* id of another session from this host that has the turn */
 	STATEMENT_SET_POSITION, /* {set}: where replication goes on from; MariaDB */
 	STATEMENT_ROTATE_BINLOG,
 	STATEMENT_RESET_BINLOG,

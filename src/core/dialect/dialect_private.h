@@ -145,6 +145,9 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 	[STATEMENT_COPY_HOLDERS] =                                                                                      \
 	    "SELECT id AS id, user AS user FROM information_schema.processlist WHERE id = IS_USED_LOCK(" COPY_LOCK ")", \
 	[STATEMENT_COPY_ORDER] = "SELECT IS_USED_LOCK({attempt}) AS lives",                                             \
+	[STATEMENT_TURN_OWN_HOLDER] =                                                                                   \
+	    "SELECT id AS id FROM information_schema.processlist WHERE id = IS_USED_LOCK('systole-turn') AND "          \
+	    "BINARY host = CONCAT(SUBSTRING_INDEX(USER(), '@', -1), ':', SUBSTRING_INDEX(host, ':', -1))",              \
 	[STATEMENT_TURN] = "SELECT GET_LOCK('systole-turn', 0) AS taken"
 
 /* What a copy would lose: tables, by name. The server's own tables of logs are each node's, and what stands in memory or elsewhere is no part of

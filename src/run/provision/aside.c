@@ -342,6 +342,20 @@ int data_is_together(struct context *ctx, struct error *err)
 	return rc;
 }
 
+/* Kills the session in which this node had its turn when it lost its power, and returns whether the turn is now taken. The server would
+ * keep that session for hours. A node has only one worker, so no other session from its address needs the lock. */
+static bool turn_reclaim(struct context *ctx, struct sql *sql)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows holder = {0}, answer = {0};
+	struct error ignored;
+	(void)context_query(ctx, sql, STATEMENT_TURN_OWN_HOLDER, &holder, &ignored, NULL);
+	const char *id = sql_value(&holder, 0, "id");
+	if (!number_or(id, 0) || context_run(ctx, sql, STATEMENT_KILL_SESSION, &ignored, "id", id, NULL) != SQL_OK)
+		return false;
+	clock_pause_ms(200); /* the session ends after the KILL has returned */
+	return context_query(ctx, sql, STATEMENT_TURN, &answer, &ignored, NULL) == SQL_OK && str_equal(sql_value(&answer, 0, "taken"), "1");
+}
+
 /* One node after the other: two that decide at once would each rely on the other's data. The primary's server says whose turn it is, by a lock
  * that is held until the others see that this node's data is gone. */
 static int turn_take(struct context *ctx, struct sql **ret_turn, struct error *err)
@@ -357,7 +371,8 @@ static int turn_take(struct context *ctx, struct sql **ret_turn, struct error *e
 		     : error_wrap(err, "%s cannot be asked which node is rebuilt next", primary->name);
 	bool taken = rc == 0 && rows.rows && str_equal(sql_value(&rows, 0, "taken"), "1");
 	sql_rows_clear(&rows);
-	if (rc == 0 && !taken)
+	/* The other site may see several nodes under one address. */
+	if (rc == 0 && !taken && (primary == &facts.site || !turn_reclaim(ctx, *ret_turn)))
 		rc = error_set(err, OCF_ERR_GENERIC, "another node is being rebuilt: nodes are rebuilt one at a time");
 	/* What the one before has said. */
 	facts_clear(&facts);

@@ -6,6 +6,7 @@ from suite import check, judge_data
 from commandkit.ask import says, systole
 from commandkit.backups import target_role
 from durabilitykit.look import set_parameters, wait_whole
+from rejoinkit.data import diverge, wait_refilled
 
 from .look import STATE, loss_is_told, some_writes, wait_for_verdict, whole
 
@@ -92,6 +93,18 @@ def seeded_survivor(lab):
     loss_is_told(lab, replica, "acknowledged writes may be lost")
 
 
+def stale_turn(lab):
+    """An idle session stands for the one that a node leaves on the primary when it loses its power."""
+    primary, replica, _ = whole(lab)
+    lab.node(replica).run("umask 077; sed 's/^.replication.$/[client]/' /etc/systole/credentials > /run/turn.cnf; exec > /dev/null 2>&1; "
+                          f"""(echo "DO GET_LOCK('systole-turn', 0);"; sleep 600) | mysql --defaults-file=/run/turn.cnf --host={primary} &""", check=True)
+    lab.wait_until(lambda: lab.sql(primary, "SELECT IS_FREE_LOCK('systole-turn')") == [["0"]], 5, "the lock to be taken")
+    schema = diverge(lab, replica)
+    lab.wait_until(lambda: lab.sql(primary, "SELECT IS_FREE_LOCK('systole-turn')") == [["1"]], 15, "the lock to be released")
+    wait_refilled(lab, replica, schema)
+    whole(lab)
+
+
 def is_taken_out(lab, name, words):
     """Checks that a node says how it has diverged, and serves neither reads nor backups. Then it is rebuilt."""
     says(lab, name, f"diverged: {words}")
@@ -135,5 +148,6 @@ def other_markers(lab):
 TESTS = [("an old primary that is restored from a backup gets its own later commits", restored_primary),
          ("a primary whose disk has gone back does not vouch", reverted_primary),
          ("a gap that does not close is divergence", gap_is_divergence, "mysql"),
+         ("a node that died in its turn to be rebuilt gets that turn again", stale_turn),
          ("a replica with other epoch markers has diverged", other_markers)]
 OF_PAIR = [("a seeded replica that has to take over tells of the loss", seeded_survivor)]
