@@ -29,8 +29,9 @@ def data_files(lab):
 class Archived:
     """The tests of one lab: each goes on where the one before has ended."""
 
-    def __init__(self, new):
+    def __init__(self, new, commit):
         self.new = new
+        self.had_identity = build.git("cat-file", "-e", f"{commit}:src/run/contents/identity.c").ok
 
     def begin(self, lab):
         os.mkdir(look.outside(lab, look.ARCHIVE), 0o700)
@@ -44,7 +45,7 @@ class Archived:
         self.rows, self.moment, self.data = set(lab.rows(self.first)), int(time.time()) + 1, data_files(lab)
         lab.wait_until(lambda: look.histories(lab)[0]["complete_until"] > self.moment, 30, "the archive to have that moment")
         self.files = look.backups(lab)
-        check("identity" not in look.owner(lab), "the old agent has given the archive an identity: the test would show nothing")
+        check(("identity" in look.owner(lab)) == self.had_identity, f"the archive is not as that release leaves it: {look.owner(lab)}")
 
     def side_by_side(self, lab):
         with Trial(lab, expect_move=False):
