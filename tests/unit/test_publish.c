@@ -226,6 +226,24 @@ TEST(an_update_that_has_timed_out_may_have_happened_and_is_corrected)
 	context_end(&ctx, &facts);
 }
 
+TEST(a_replica_looks_for_the_next_record_soon_while_a_voter_is_not_named)
+{
+	struct context ctx = context_of("db", 3);
+	struct facts facts = {.local_role = ROLE_REPLICA, .record = {1, 2, RECORD_MAJORITY, 3, "node2", "node2,node3"}};
+	str_set(&ctx.published_file, "/tmp/systole-published-XXXXXX");
+	close(mkstemp(ctx.published_file));
+	ctx.config.instance.interval_ms = 2000;
+	for (int all_named = 0; all_named < 2; all_named++) {
+		_cleanup_free_ char *state = state_text(&ctx.config, &facts, true);
+		_cleanup_free_ char *text = str_printf("%llu\n100\n%s\n", (unsigned long long)clock_now_ms() - 5000, state);
+		assert_int_equal(file_write(ctx.published_file, text, 0600, NULL), 0);
+		assert_int_equal(published_state(&ctx, &facts), tri_of(all_named));
+		assert_true(record_name(&facts.record, "node1"));
+	}
+	unlink(ctx.published_file);
+	context_end(&ctx, &facts);
+}
+
 TEST(a_replica_says_that_its_disk_takes_no_writes)
 {
 	struct context ctx = context_of("db", 3);
@@ -317,6 +335,7 @@ int main(void)
 	    cmocka_unit_test(a_state_of_another_resource_is_no_report),
 	    cmocka_unit_test(a_report_that_was_written_over_is_published_again),
 	    cmocka_unit_test(a_state_of_another_resource_does_not_say_that_two_nodes_are_in_step),
+	    cmocka_unit_test(a_replica_looks_for_the_next_record_soon_while_a_voter_is_not_named),
 	    cmocka_unit_test(a_replica_says_that_its_disk_takes_no_writes),
 	    cmocka_unit_test(an_update_that_has_timed_out_may_have_happened_and_is_corrected),
 	    cmocka_unit_test(a_copy_counts_as_data_only_when_it_has_its_position),

@@ -26,11 +26,13 @@
 #include "run/node/store.h"
 #include "run/provision/copy.h"
 
+#define CONFIRM_MS 3000
+
 /* The cluster may forget what was published (its daemons restarted): after this time it is written again though nothing has changed, and
  * the others' are read. Where some replicas can be missed and others not, those that are well may have to confirm a record. */
 static uint64_t published_fresh_ms(const struct context *ctx)
 {
-	return ctx->config.instance.clone_max > 3 ? 3000 : 30000;
+	return ctx->config.instance.clone_max > 3 ? CONFIRM_MS : 30000;
 }
 
 char *attr_name(const struct context *ctx, const char *suffix)
@@ -111,6 +113,13 @@ void published_forget(const struct context *ctx)
 	(void)file_write(ctx->asides_file, "?", 0600, &ignored);
 }
 
+/* Tells whether a replica expects the record that names the remaining voters, as after a first start. */
+static bool awaits_voters(const struct facts *facts)
+{
+	uint64_t named = record_named_count(&facts->record);
+	return facts->local_role == ROLE_REPLICA && named && named < facts->record.voters;
+}
+
 enum tri published_state(const struct context *ctx, const struct facts *facts)
 {
 	struct published p;
@@ -118,7 +127,8 @@ enum tri published_state(const struct context *ctx, const struct facts *facts)
 		return TRI_YES;
 	_cleanup_free_ char *now = state_text(&ctx->config, facts, ctx->sources_known);
 	published_read(ctx, &p);
-	enum tri same = tri_of(str_equal(p.state, now));
+	bool due = ctx->config.instance.interval_ms && awaits_voters(facts) && clock_now_ms() - p.when_ms > CONFIRM_MS;
+	enum tri same = tri_of(!due && str_equal(p.state, now));
 	published_clear(&p);
 	return same;
 }
