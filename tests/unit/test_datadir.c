@@ -579,7 +579,7 @@ TEST(data_is_not_given_up_for_a_copy_that_waits_for_commits_that_wait_for_this_n
 	facts.copies_failed = 4;
 	assert_int_equal(provision(&ctx, &facts, "node2", &err), -1);
 	assert_int_equal(file_read(failures, 1000, &text, &err), 0);
-	assert_true(str_starts(text, "4 commits on node2 wait"));
+	assert_true(str_starts(text, "4 set durability=adaptive"));
 	/* Another one acknowledges them. */
 	primary.clients = 1;
 	assert_int_equal(provision(&ctx, &facts, "node2", &err), 0);

@@ -191,7 +191,6 @@ static int binlog_state_set(struct context *ctx, struct error *err)
 int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
 	bool mysql = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL;
-	copy_progress(ctx, 0, "copies from %s, as statements", donor->name);
 	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL))
 		return -1;
 	/* The position is set at the beginning of the load, when nothing of it is there yet. */

@@ -207,29 +207,43 @@ int provision_check(struct context *ctx, const struct peer_facts *donor, struct 
 
 #define NOT_YET 1 /* nothing was tried */
 
+static bool commits_are_blocked(const struct context *ctx, const struct facts *facts, const struct peer_facts *primary)
+{
+	return ctx->config.durability == DURABILITY_MAJORITY && primary->waiting > 0 &&
+	       primary->clients < facts_acknowledgers(&ctx->config, facts);
+}
+
+/* Says that the copy and the primary's commits wait for each other. The advice is first, because crm_mon cuts a long message. */
+static int commits_explain(const struct peer_facts *primary, struct error *err)
+{
+	error_set(err, OCF_ERR_GENERIC,
+		  "set durability=adaptive until this node is provisioned: commits on %.64s wait for a replica, and a copy waits for them",
+		  primary->name);
+	return NOT_YET;
+}
+
 /* On MySQL every way waits for them. CLONE fails after minutes, when this node's data are given up; xtrabackup begins a new binary log, which
  * waits without end. */
 static int commits_check(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *donor,
 			 struct error *err)
 {
-	if (ctx->dialect->from.flavour != GTID_FLAVOUR_MYSQL || ctx->config.durability != DURABILITY_MAJORITY || donor != primary ||
-	    primary->waiting == 0 || primary->clients >= facts_acknowledgers(&ctx->config, facts))
+	if (ctx->dialect->from.flavour != GTID_FLAVOUR_MYSQL || donor != primary || !commits_are_blocked(ctx, facts, primary))
 		return 0;
-	error_set(err, OCF_ERR_GENERIC,
-		  "commits on %.64s wait for a replica, and a copy waits for them: set durability=adaptive until this node is provisioned",
-		  primary->name);
-	return NOT_YET;
+	return commits_explain(primary, err);
 }
 
 /* The way that is wanted, or the files where only they are whole. */
-static int way_choose(struct context *ctx, const struct peer_facts *primary, const struct peer_facts *donor, enum copy_way *way,
-		      struct error *err)
+static int way_choose(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *donor,
+		      enum copy_way *way, struct error *err)
 {
 	struct error ignored;
 	if (copy_check(ctx, donor, *way, err) == 0)
 		return 0;
-	if (*way == COPY_FILES || !files_serve(ctx, primary, donor) || copy_check(ctx, donor, COPY_FILES, &ignored))
+	if (*way == COPY_FILES || !comes_as_files(ctx, donor) || copy_check(ctx, donor, COPY_FILES, &ignored))
 		return NOT_YET;
+	/* Whatever would make a dump possible is a commit, too. */
+	if (!files_serve(ctx, primary, donor))
+		return commits_are_blocked(ctx, facts, primary) ? commits_explain(primary, err) : NOT_YET;
 	log_info("provisioning: copying files, because %s", err->sentence);
 	*way = COPY_FILES;
 	return 0;
@@ -262,7 +276,7 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 	enum copy_way way = way_wanted(ctx, facts, primary, donor, bytes);
 	if (way == COPY_STATEMENTS && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL && dump_possible(ctx, err))
 		return -1;
-	if (way_choose(ctx, primary, donor, &way, err))
+	if (way_choose(ctx, facts, primary, donor, &way, err))
 		return NOT_YET;
 	/* Only under a primary of this cluster would the donor drop that transaction by itself. */
 	if (way == COPY_STATEMENTS && primary == &facts->site && donor != primary && dump_disturbs(ctx, donor))
@@ -274,7 +288,13 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 		return data_give_up(ctx, errant, err);
 	if (generation_take(ctx, facts, primary, err))
 		return -1;
-	return way == COPY_CLONE ? clone_from(ctx, donor, err) : dump_from(ctx, donor, err);
+	if (way == COPY_CLONE)
+		return clone_from(ctx, donor, err);
+	/* The first use of a MEMORY table after a restart is a commit. Nobody can see whether that is still to come. */
+	bool may_wait = donor == primary && commits_are_blocked(ctx, facts, primary) && dump_disturbs(ctx, donor);
+	copy_progress(ctx, 0, "copies from %s, as statements%s", donor->name,
+		      may_wait ? "; if that stalls at a MEMORY table, set durability=adaptive until it is done" : "");
+	return dump_from(ctx, donor, err);
 }
 
 static int fill(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, struct error *err)
