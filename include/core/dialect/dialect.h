@@ -91,6 +91,7 @@ enum statement {
 	STATEMENT_APPLIER, /* id of the applier's thread, for KILL; NULL where it can always be stopped */
 	STATEMENT_FORGET_SOURCE,
 	STATEMENT_COMMITTED,	/* one row: counted, committed: two positions; NULL where a server ends when they could differ */
+	STATEMENT_EPOCH_BEGIN,	/* found: the first GTID of the newest epoch, if its marker has it; NULL as for the one before */
 	STATEMENT_POSITION,	/* one row: position: up to where it has replicated; NULL where its set says it */
 	STATEMENT_TURN,		/* one row: taken, 1 when this session may give its node's data up: one at a time has the lock for that */
 	STATEMENT_TURN_OWN_HOLDER, /* id of another session from this host that has the turn */

@@ -6,7 +6,8 @@
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* Takes out of server->executed what a failed applier has left there and has not committed, and makes that its error. */
+/* Takes out of server->executed what a failed applier has left there and has not committed, and makes that its error. If it has
+ * skipped a transaction for an errant one, server->executed ends with the errant one. */
 void uncommitted_observe(struct context *ctx, struct server_facts *server);
 
 #endif

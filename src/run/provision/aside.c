@@ -82,6 +82,7 @@ struct search {
 	struct gtid_set *found;	     /* all of it that was found */
 	struct gtid_set *shared;     /* what the primary has, too; NULL: not collected */
 	bool harmless;		     /* none of that changes any data, and nothing else was written here but by replication */
+	bool skipped;		     /* the position has passed the number of an errant transaction */
 	bool whole;		     /* nothing of it stands in an older file, which may be gone */
 	bool here, older;	     /* in this file; there may be more in older ones */
 	size_t blind;
@@ -118,6 +119,8 @@ static void transaction_found(const struct binlog *binlog, void *data)
 	}
 	search->here = true;
 	search->harmless = search->harmless && numbered && binlog->harmless;
+	/* The primary's transaction of that number fails, but parallel appliers commit the rest of its group. */
+	search->skipped = search->skipped || (numbered && search->position && position_reaches(search->position, &binlog->gtid));
 	if (numbered)
 		(void)gtid_set_add(search->found, one);
 }
@@ -245,7 +248,9 @@ static bool is_harmless(struct context *ctx, const struct errant *errant, const 
 	bool harmless =
 	    paths && binlogs_choose(paths, &search, &ignored, err) == 0 && search.harmless && found_is_all(&search, errant->missing);
 	argv_free(paths);
-	return harmless;
+	if (harmless && search.skipped)
+		log_warning("the applier has skipped a transaction, because an errant one had taken its number: %.400s", errant->missing);
+	return harmless && !search.skipped;
 }
 
 /* Returns the position of a former MariaDB primary without its errant transactions, or NULL. Its gtid_slave_pos, `applied`, lacks what it wrote
@@ -293,18 +298,29 @@ static int binlog_restart(struct context *ctx, const struct errant *errant, bool
 	return file_remove(ctx->filling_marker, err) || dir_sync_all(ctx->config.datadir, err) || file_remove(info, err) ? -1 : 0;
 }
 
+static bool may_forget(struct context *ctx, const struct errant *errant, bool replicates, struct error *err)
+{
+	bool mariadb = gtid_set_flavour(errant->held) == GTID_FLAVOUR_MARIADB;
+	_cleanup_free_ char *position = mariadb ? position_without(ctx, errant, replicates, err) : NULL;
+	return (!mariadb || !str_empty(position)) && is_harmless(ctx, errant, position, err);
+}
+
 int errant_forget(struct context *ctx, const struct facts *facts, const struct errant *errant, bool *ret_done, struct error *err)
 {
 	bool replicates = facts->server.has_source == TRI_YES, mariadb = gtid_set_flavour(errant->held) == GTID_FLAVOUR_MARIADB;
 	*ret_done = false;
 	if (str_empty(errant->missing) || errant->received || facts->fill_asked == TRI_YES || facts_outdated(facts))
 		return 0;
-	_cleanup_free_ char *position = mariadb ? position_without(ctx, errant, replicates, err) : NULL;
-	if ((mariadb && str_empty(position)) || !is_harmless(ctx, errant, position, err))
+	if (!may_forget(ctx, errant, replicates, err))
+		return 0;
+	if (replicates && context_do(ctx, STATEMENT_STOP_APPLIER, err, NULL))
+		return -1;
+	/* Until it stopped, the applier could still skip one. */
+	if (replicates && mariadb && !may_forget(ctx, errant, replicates, err))
 		return 0;
 	*ret_done = true;
 	log_warning("errant transactions that change no data are dropped, together with this node's binary logs: %.400s", errant->missing);
-	if ((replicates && context_do(ctx, STATEMENT_STOP_APPLIER, err, NULL)) || binlog_restart(ctx, errant, replicates, err))
+	if (binlog_restart(ctx, errant, replicates, err))
 		return -1;
 	return replicates ? replication_start_applier(ctx, facts, err) : 0;
 }
