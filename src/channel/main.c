@@ -519,6 +519,16 @@ static const struct {
     {"certify", certify, 2},   {"inspect", inspect, 4}, {"watch", ports_watch, 1}, {"try", ports_try, 1},
 };
 
+#ifdef __SANITIZE_ADDRESS__
+/* Makes a sanitizer's finding a crash, which the lab sees. The agent gives this program no environment that could say so. */
+const char *__asan_default_options(void);
+const char *__ubsan_default_options(void) __attribute__((alias("__asan_default_options")));
+const char *__asan_default_options(void)
+{
+	return "abort_on_error=1";
+}
+#endif
+
 int main(int argc, char **argv)
 {
 	signal(SIGPIPE, SIG_IGN);

@@ -5,5 +5,6 @@ systole_kill_la_SOURCES = \
 	src/plugin/kill_text.c \
 	src/plugin/kill_text.h \
 	src/plugin/server.h
-systole_kill_la_CFLAGS = $(MODULE_CFLAGS)
-systole_kill_la_LDFLAGS = $(MODULE_LDFLAGS)
+# A server that was built without sanitizers cannot load a plugin that has them.
+systole_kill_la_CFLAGS = $(filter-out $(SANITIZE_CFLAGS),$(MODULE_CFLAGS))
+systole_kill_la_LDFLAGS = $(filter-out $(SANITIZE_CFLAGS),$(MODULE_LDFLAGS))
