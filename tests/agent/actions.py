@@ -361,8 +361,6 @@ def general_log(agent):
 
 def password_policy(agent):
     """The first promotion creates the accounts also where passwords are checked, and the policy stays."""
-    if agent.mysql:
-        return "MySQL checks the password itself"
     agent.clear()
     config = agent.config("plugin_load_add=simple_password_check")
     agent.expect(OK, "start", timeout=60, config=config)
@@ -432,7 +430,7 @@ TESTS = [
     ("a trace says what was decided, and no password", trace),
     ("no global setting reaches the agent's sessions", global_settings),
     ("the server's own logs hold no password", general_log),
-    ("accounts are created under a password policy", password_policy),
+    ("accounts are created under a password policy", password_policy, "mariadb"),
     ("a time-out says the step's own failure", late_start),
     ("a database whose root has a password", root_has_a_password),
     ("an anonymous account that would keep a node out is named", anonymous),

@@ -225,8 +225,6 @@ def contradictions(agent):
 
 def persisted(agent):
     """SET PERSIST beats the command line."""
-    if not agent.mysql:
-        return "MariaDB has no SET PERSIST"
     agent.started()
     agent.sql("SET PERSIST super_read_only = OFF")
     agent.sql("SET GLOBAL super_read_only = ON")
@@ -455,7 +453,7 @@ TESTS = [
     ("a data directory that is missing or another user's", data_directories),
     ("two resources on one data directory", two_resources),
     ("an option file that contradicts the laws", contradictions),
-    ("a persisted variable that would open a replica", persisted),
+    ("a persisted variable that would open a replica", persisted, "mysql"),
     ("variables that the server refuses keep their value, and are told", refused_variables),
     ("a parameter that becomes invalid stops no server", changed_to_nothing_valid),
     ("parameters with which no server starts leave the old ones in force", changed_to_what_does_not_start),

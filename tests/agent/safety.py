@@ -7,6 +7,7 @@ import time
 
 from agent import (DATADIR, DEGRADED_PROMOTED, FAILED_PROMOTED, GENERIC, LOG, NOT_RUNNING, OK, PERM, PID_FILE, PROMOTED, SOCKET, TEMPLATE, check, check_time,
                    process, read_text)
+from labkit import crashes
 
 
 def closed_from_the_first_second(agent):
@@ -88,6 +89,7 @@ def core_dumps(agent):
         return "this machine keeps its core dumps elsewhere"
     left = agent.sh(["sh", "-c", crash, "sh", *agent.command("start")], check=False).stdout.strip()
     check(not left, f"an action that crashed left {left}")
+    crashes.take(agent.lab)         # this one is meant
     agent.started()
     owner = os.stat(f"/proc/{agent.servers()[0][0]}").st_uid        # root's, when the process cannot dump core
     check(owner != 0, "the server cannot dump core")

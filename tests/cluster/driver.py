@@ -1,8 +1,11 @@
 """The `main` of every suite: it reads the options, selects tests by title, and runs each group of them in a lab of its own."""
 import argparse
 import enum
+import math
 import os
 import re
+import signal
+import string
 import sys
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
@@ -31,6 +34,7 @@ class Group:
     name: str = ""                          # selects the whole group
     report: Callable | None = None          # prints figures after the tests
     lab: Callable = Lab                     # makes, of a name, what the tests are called with; its down() cleans up
+    most: int = 0                           # more tests than this are cut into several groups, so that a kill of the run costs little
     id: str = ""                            # by which tests/run knows it; main() gives it
 
     def titles(self) -> list[str]:
@@ -82,6 +86,15 @@ def select(groups: list[Group], names: list[str], texts: list[str]) -> list[Grou
     return chosen
 
 
+def pieces(group: Group) -> list[Group]:
+    """Cuts a group that has too many tests. The ids of the pieces end in a letter."""
+    if not 0 < group.most < len(group.tests):
+        return [group]
+    size = math.ceil(len(group.tests) / math.ceil(len(group.tests) / group.most))
+    return [replace(group, id=group.id + letter, tests=group.tests[first:first + size])
+            for letter, first in zip(string.ascii_lowercase, range(0, len(group.tests), size))]
+
+
 def run_group(suite: Suite, lab, group: Group) -> bool:
     """Runs a group's tests. Returns False if a failure has ended the group; the tests that could not run count as failed."""
     def new_lab() -> bool:
@@ -106,8 +119,15 @@ def run_group(suite: Suite, lab, group: Group) -> bool:
     return usable
 
 
+def interrupted(*_) -> None:
+    """Ends the tests. A second signal must not end the removal of the lab."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    raise KeyboardInterrupt
+
+
 def run(groups: list[Group], name: str, options) -> int:
     """Runs the groups, and returns the exit status."""
+    signal.signal(signal.SIGINT, interrupted)
     suite = Suite(name, options.has_lab and os.path.join(options.logs, name), options.report)
     for group in groups:
         if group.name:
@@ -146,7 +166,8 @@ def main(parser: argparse.ArgumentParser, name: str, groups: Callable) -> None:
     """Runs a suite and exits. `name` is the lab's, with options in braces; `groups` makes the groups of the options."""
     options = parser.parse_args()
     try:
-        chosen = [group for group in select(with_ids(list(groups(options))), options.groups, options.only) if options.group in (None, group.id)]
+        chosen = [piece for group in select(with_ids(list(groups(options))), options.groups, options.only) for piece in pieces(group)
+                  if options.group in (None, piece.id)]
         if not chosen:
             raise LabError(f"no selected test is in a group {options.group!r}")
         name = options.name or name.format(**vars(options))

@@ -9,9 +9,10 @@ import traceback
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, os.path.join(os.path.dirname(HERE), "lab"))
 
-from labkit import ADDRESSES, FLAVOURS, PATIENCE, Lab, LabError, lived_in, read_log      # noqa: E402,F401
+from labkit import ADDRESSES, FLAVOURS, PATIENCE, PLAIN, Lab, LabError, crashes, lived_in, read_log      # noqa: E402,F401
 from labkit.paths import lock_of       # noqa: E402
 from labkit.shell import locked         # noqa: E402
+from incidents import Incidents         # noqa: E402
 
 RECOVERY = 120      # seconds for the whole cluster to be healthy again after a fault; the figures say how long it took
 
@@ -48,7 +49,9 @@ def check_time(seconds, limit, what):
 
 
 class Trial:
-    """One fault under load. `with Trial(lab) as trial: lab.fault(...)`; at the end of the block everything is judged."""
+    """One fault under load. `with Trial(lab) as trial: lab.fault(...)`; at the end of the block everything is judged.
+
+    A server may restart, and an action may fail, only on a node that has got a fault, or for which the block says so: see incidents.py."""
 
     def __init__(self, lab, expect_move=None, longest=None, settle=RECOVERY, nodes=None, writers=5):
         self.lab, self.expect_move, self.longest, self.settle, self.nodes = lab, expect_move, longest, settle, nodes
@@ -57,6 +60,7 @@ class Trial:
     def __enter__(self):
         self.before = self.lab.wait_settled(self.settle, nodes=self.nodes, failures_ok=True)
         wait_in_sync(self.lab, nodes=self.nodes)
+        self.incidents = Incidents(self.lab)
         self.application = self.lab.start_writers(writers=self.writers, period_ms=100)
         self.sessions = contextlib.ExitStack()
         try:
@@ -100,6 +104,8 @@ class Trial:
                      f"acknowledged {len(self.log.acked)}, lost 0")
         if self.expect_move is not None:
             check((self.before != self.after) == self.expect_move, f"the role went from {self.before} to {self.after}")
+        unexpected = self.incidents.unexpected()
+        check(not unexpected, f"{'; '.join(unexpected)}: the test did not expect that ({self.note})")
         if self.longest is not None:
             check_time(self.outage, self.longest, "the longest pause of writes")
 
@@ -168,6 +174,11 @@ def judge_lived_in(lab, nodes=None, timeout=30, **where):
         raise
 
 
+def crashes_in(subject):
+    """Returns the new crashes in what a test is called with: a lab, several, or none."""
+    return [crash for lab in getattr(subject, "labs", [subject]) if isinstance(lab, Lab) for crash in crashes.take(lab)]
+
+
 def report_add(path, **fields):
     """Appends a line of JSON for tests/run, if there is a path."""
     if path:
@@ -185,9 +196,11 @@ class Suite:
         self.turn.__enter__()       # for as long as this process lives
 
     def run(self, lab, name, test):
-        started = time.monotonic()
+        started, crashed = time.monotonic(), []
         try:
             note = test(lab)
+            crashed = crashes_in(lab)
+            check(not crashed, "the test did not expect that")
             self.passed += 1
             report_add(self.report, title=name, passed=True, seconds=round(time.monotonic() - started, 1))
             print(f"ok   {name} ({time.monotonic() - started:.0f} s){': ' + note if note else ''}", flush=True)
@@ -197,7 +210,9 @@ class Suite:
         except Exception:                                               # a fault of the test itself is a failure too
             reason = traceback.format_exc()
         self.failed.append(name)
-        report_add(self.report, title=name, passed=False, seconds=round(time.monotonic() - started, 1))
+        crashed += crashes_in(lab)
+        reason = "; ".join([*crashed, reason])
+        report_add(self.report, title=name, passed=False, reason=reason, crashes=crashed, seconds=round(time.monotonic() - started, 1))
         print(f"FAIL {name} ({time.monotonic() - started:.0f} s): {reason}", flush=True)
         if lab is not None and self.logs:
             target = os.path.join(self.logs, name.replace(" ", "-").replace("/", "-"))

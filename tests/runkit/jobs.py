@@ -5,12 +5,15 @@ import hashlib
 import json
 import os
 import subprocess
+import tempfile
 from dataclasses import dataclass
 
 from labkit import LabError, build
-from labkit.paths import PROJECT
+from labkit.paths import PROJECT, PYTHON
 
 from .suites import Suite
+
+COMPILED = tempfile.TemporaryDirectory()        # compiling the same modules is most of what listing a hundred suites costs
 
 
 @dataclass(frozen=True)
@@ -19,7 +22,7 @@ class Job:
     group: str = ""
     titles: tuple[str, ...] = ()        # of the tests that must report; none: the suite's last line counts them
     only: tuple[str, ...] = ()          # the texts that select them; none: all
-    share: float = 1.0                  # of the suite's selected tests
+    share: float = 1.0                  # of the suite's tests
 
     @property
     def name(self) -> str:
@@ -32,9 +35,20 @@ class Job:
         settings = sorted(item for item in os.environ.items() if item[0].startswith("SYSTOLE_"))
         return hashlib.sha256(repr((hash_of(self.suite.inputs), self.suite.command.words, self.titles, settings)).encode()).hexdigest()[:16]
 
+    def was_edited(self) -> bool:
+        return hash_now(self.suite.inputs) != hash_of(self.suite.inputs)
+
+    @property
+    def guess(self) -> float:
+        """How many seconds it takes about."""
+        return 60 * (1 if self.only else self.suite.minutes * self.share)
+
     def command(self, logs: str, report: str) -> list[str]:
-        line = self.suite.command.line()
-        return [*line, *selection(self.only), "--group", self.group, "--logs", logs, "--report", report] if self.group else line
+        line = [*(["env", "SYSTOLE_BUILD=" + self.suite.build] if self.suite.build else []), *self.suite.command.line()]
+        if not self.group:
+            return line
+        lab = ["--name", f"{self.suite.name.partition('-')[0][:10]}-{hashlib.sha256(self.name.encode()).hexdigest()[:5]}"] if self.suite.labs else []
+        return [*line, *selection(self.only), *lab, "--group", self.group, "--logs", logs, "--report", report]
 
 
 def selection(texts: tuple[str, ...]) -> list[str]:
@@ -43,20 +57,26 @@ def selection(texts: tuple[str, ...]) -> list[str]:
 
 @functools.cache
 def hash_of(prefixes: tuple[str, ...]) -> str:
+    """Returns the hash of these files as they were when the run began."""
+    return hash_now(prefixes)
+
+
+def hash_now(prefixes: tuple[str, ...]) -> str:
     return build.source_hash([name for name in build.project_files(PROJECT) if name.startswith(prefixes)], "", PROJECT)
 
 
-def jobs_of(suite: Suite, only: tuple[str, ...]) -> list[Job]:
+def jobs_of(suite: Suite, only: tuple[str, ...] = ()) -> list[Job]:
     """Asks a suite for its groups."""
     hash_of(suite.inputs)       # now, so that no result counts for an edit that came after its start
     if not suite.command.has_groups:
         return [Job(suite)]
-    listed = subprocess.run([*suite.command.line(), *selection(only), "--list", "--report", "/dev/stdout"], capture_output=True, text=True, check=False)
+    listed = subprocess.run([PYTHON, "-E", "-X", "pycache_prefix=" + COMPILED.name, *suite.command.line(), *selection(only), "--list", "--report", "/dev/stdout"],
+                            capture_output=True, text=True, check=False)
     groups = [] if listed.returncode else [json.loads(line) for line in listed.stdout.splitlines()]
     if not groups:
         raise LabError(f"{suite.name} lists no tests: {listed.stdout}{listed.stderr}".strip())
-    count = sum(len(group["titles"]) for group in groups)
-    return [Job(suite, group["group"], tuple(group["titles"]), only, len(group["titles"]) / count) for group in groups]
+    count = sum(len(group["titles"]) + 1 for group in groups)
+    return [Job(suite, group["group"], tuple(group["titles"]), only, (len(group["titles"]) + 1) / count) for group in groups]      # one for its lab
 
 
 def all_jobs(suites: list[Suite], whole: bool) -> list[Job]:

@@ -22,10 +22,11 @@ class Result:
     trouble: str = ""
     complaints: list[str] = field(default_factory=list)
     lawless: bool = False
-    not_passed: tuple[str, ...] = ()        # titles
+    interrupted: bool = False
+    reports: list[dict] = field(default_factory=list)
 
     def judge(self, job: Job, status: int | None, text: str, reports: list[dict]) -> None:
-        self.complaints = COMPLAINT.findall(text)
+        self.complaints, self.reports = COMPLAINT.findall(text), reports
         summary = self.count(job.titles, reports) if job.titles else summary_of(text)
         self.lawless = LAW in text or bool(chaos_findings(text))
         if summary:
@@ -50,8 +51,8 @@ class Result:
         said = {title: [report["passed"] for report in reports if report["title"] == title] for title in titles}
         silent = [title for title in titles if len(said[title]) < titles.count(title)]
         self.complaints += [f"FAIL {title}: it has not run to its end" for title in silent]
-        self.not_passed = tuple(title for title in titles if title in silent or not all(said[title]))
-        return len(titles) - len(self.not_passed), len(self.not_passed)
+        not_passed = tuple(title for title in titles if title in silent or not all(said[title]))
+        return len(titles) - len(not_passed), len(not_passed)
 
     def line(self) -> str:
         return (f"{'FAIL' if self.failed else 'ok  '} {self.name:<32} {self.seconds:6.0f} s  {self.passed} passed, {self.failed} failed"

@@ -7,11 +7,13 @@ import signal
 import subprocess
 import threading
 import time
+from collections.abc import Collection
 
 from labkit import LabError
 from labkit.shell import read_text, write_text
 
-from .jobs import Job, jobs_of
+from . import unsteady
+from .jobs import Job
 from .result import COMPLAINT, Result
 from .store import Store
 
@@ -66,17 +68,40 @@ def end(process) -> None:
             continue
 
 
+def next_job(left: list[Job], busy: Collection[Job], labs: int) -> Job | None:
+    """Returns what may begin now. Beside so many labs runs one job that needs none."""
+    used = sum(job.suite.labs for job in busy)
+    first = next((job for job in left if job.suite.labs), None)
+    if first and (not used or used + first.suite.labs <= labs):
+        return first
+    return next((job for job in left if not job.suite.labs), None) if all(job.suite.labs for job in busy) else None
+
+
 class Run:
     """One run of jobs. A broken law ends it."""
 
     def __init__(self, logs: str, store: Store) -> None:
-        self.logs, self.store, self.running = logs, store, Running()
+        self.logs, self.store, self.running, self.unsteady = logs, store, Running(), unsteady.read()
 
-    def job(self, job: Job, again: bool = False) -> Result:
+    def job(self, job: Job) -> Result:
+        """Runs a job and stores its result. It gets a second try only if tests/unsteady lists all its failures."""
+        result = self.attempt(job)
+        causes = unsteady.causes(self.unsteady, result.reports)
+        if causes and set(job.titles) == {report["title"] for report in result.reports} and not (result.lawless or result.trouble or self.running.ended):
+            result = self.attempt(job, again=True)
+            result.complaints += ["unsteady, and tried again: " + cause for cause in causes]
+        if not result.interrupted:
+            self.store.add(job, result)
+        if result.lawless:
+            say(f"{job.name} has broken a law: nothing else is tried")
+            self.running.end_all()
+        return result
+
+    def attempt(self, job: Job, again: bool = False) -> Result:
         result = Result(job.name)
         path = f"{self.logs}/{job.name.replace('/', '.')}{'-again' if again else ''}"
         started, limit, status = time.monotonic(), SPARE_S + SLOWER * self.store.seconds(job), None
-        say(f"...  {job.name:<32} {'once more, by itself' if again else job.suite.meaning}")
+        say(f"...  {job.name:<32} {'once more, as tests/unsteady allows' if again else job.suite.meaning}")
         write_text(path + ".jsonl", "")
         try:
             with open(path + ".log", "wb") as log:
@@ -94,24 +119,19 @@ class Run:
             text = log.read()
         result.seconds = time.monotonic() - started
         result.judge(job, status, text, [json.loads(line) for line in read_text(path + ".jsonl").split("\n")[:-1]])
-        interrupted = self.running.ended and result.failed and not COMPLAINT.search(text)
-        if not again and not interrupted:
-            self.store.add(job, result)
-        say((f"---- all that {job.name} said ({path}.log)\n{text.rstrip()}\n----\n" if result.failed and not interrupted else "") + result.line())
-        if result.lawless:
-            say(f"{job.name} has broken a law: nothing else is tried")
-            self.running.end_all()
+        result.interrupted = bool(self.running.ended and result.failed and not COMPLAINT.search(text))
+        say((f"---- all that {job.name} said ({path}.log)\n{text.rstrip()}\n----\n" if result.failed and not result.interrupted else "") + result.line())
         return result
 
-    def all(self, jobs: list[Job], at_once: int, seconds: float = math.inf) -> dict[Job, Result]:
-        """Runs the jobs in their order, and begins none that would end after so many seconds. An interruption ends those that run."""
+    def all(self, jobs: list[Job], labs: int, seconds: float = math.inf, required: Collection[Job] = ()) -> dict[Job, Result]:
+        """Runs the jobs in their order. It begins none that would end after so many seconds, unless that is required."""
         left, futures, until = list(jobs), {}, time.monotonic() + seconds
-        with concurrent.futures.ThreadPoolExecutor(at_once) as pool:
+        with concurrent.futures.ThreadPoolExecutor(labs + 1) as pool:
             try:
                 while not self.running.ended:
-                    busy = {job.suite.name: future for job, future in futures.items() if not future.done()}     # a suite has one lab
-                    job = next((job for job in left if job.suite.name not in busy and time.monotonic() + self.store.seconds(job) <= until), None)
-                    if job and len(busy) < at_once:
+                    busy = {job: future for job, future in futures.items() if not future.done()}
+                    left = [job for job in left if job in required or time.monotonic() + self.store.seconds(job) <= until]
+                    if job := next_job(left, busy, labs):
                         left.remove(job)
                         futures[job] = pool.submit(self.job, job)
                     elif busy:
@@ -123,17 +143,3 @@ class Run:
                 self.running.end_all()
                 raise
         return {job: future.result() for job, future in futures.items()}
-
-    def again(self, results: dict[Job, Result]) -> list[str]:
-        """Runs once more, by itself, each test that has not passed. Returns what passed then: it is unsteady, and its failure stays stored."""
-        unsteady = []
-        for job, first in results.items():
-            if not first.failed or self.running.ended:
-                continue
-            part = next(part for part in jobs_of(job.suite, first.not_passed or job.only) if part.group == job.group)
-            second = self.job(part, again=True)
-            if not second.failed:
-                unsteady += [f"{job.name}: {complaint}" for complaint in first.complaints or [first.trouble]]
-                second.passed = len(job.titles) or second.passed
-                results[job] = second
-        return unsteady

@@ -11,8 +11,6 @@ from typing import NamedTuple
 from .jobs import Job
 from .result import Result
 
-WHOLE = 4           # a whole suite takes about so many times as long as its part
-
 
 class State(enum.Enum):
     """What is known of a job, in the order in which a long run takes them."""
@@ -42,7 +40,8 @@ class Store:
             self.entries[entry.name].append(entry)
 
     def add(self, job: Job, result: Result) -> None:
-        entry = Entry(time.time(), job.name, job.key, result.passed, result.failed, round(result.seconds, 1), round(os.getloadavg()[0], 1),
+        key = "edited during the run" if job.was_edited() else job.key
+        entry = Entry(time.time(), job.name, key, result.passed, result.failed, round(result.seconds, 1), round(os.getloadavg()[0], 1),
                       [text[:500] for text in (result.trouble, *result.complaints) if text])
         os.makedirs(os.path.dirname(self.path), exist_ok=True)
         with open(self.path, "a", encoding="utf-8") as file:
@@ -69,8 +68,7 @@ class Store:
 
     def seconds(self, job: Job) -> float:
         """Returns how long the job took when it last passed, or a guess."""
-        guess = 60 * max(1, job.suite.minutes * job.share * (WHOLE if job.suite.part and not job.only else 1))
-        return [guess, *(entry.seconds for entry in self.entries[job.name] if not entry.failed)][-1]
+        return [job.guess, *(entry.seconds for entry in self.entries[job.name] if not entry.failed)][-1]
 
     def left(self, jobs: list[Job]) -> list[Job]:
         """Returns what a long run has yet to do: the failed, the never run with the longest first, and then the longest untried."""

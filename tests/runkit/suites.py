@@ -1,46 +1,33 @@
-"""Every suite of the project: its program, how long it takes about, and which part of it runs each time."""
-import hashlib
+"""Every suite of the project: its program, how long it takes about, and in which run it is."""
+import enum
 import os
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from labkit import FLAVOURS, build
-from labkit.lab import prepare
-from labkit.paths import CACHE, PROJECT
 
 TESTS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
-# $1: the work directory as the compiler sees it; $2: the tests; then configure's arguments. Not a step of its own is quiet: the log is all there is.
-CHECK = """set -e
-cd "$1/src"; tests=$2; shift 2
-if [ ! -e configure ] || [ ../again -nt configure ]; then autoreconf -fi; fi
-mkdir -p ../obj
-cd ../obj
-if [ ! -e Makefile ] || [ ../src/configure -nt config.status ]; then ../src/configure "$@"; fi
-make -j2
-make -j2 check "TESTS=$tests"
-"""
-# $0: a root of its own for that; $1: the work directory outside of it, which is its /mnt.
-INSIDE = """set -e
-mount --bind "$1" "$0/mnt"
-mount --rbind /dev "$0/dev"
-mount -t proc proc "$0/proc"
-shift
-exec chroot "$0" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 "$@"
-"""
-
-
-# How the paths begin that a result depends on. A changed page of the manual repeats only the suites that follow it step by step.
-CODE = ("configure.ac", "Makefile.am", "m4/", "agents/", "include/", "src/", "doc/examples/", "tests/lab/", "tests/cluster/", "tests/agent/",
-        "tests/golden/situations/")
+# How the paths begin that a result depends on. Of the manual, those are the pages that tests take commands from.
+CODE = (*build.PRODUCT, "tests/lab/", "tests/cluster/", "tests/agent/", "tests/golden/situations/", "tests/golden/setup/", "tests/golden/commands/",
+        "tests/bench/benchkit/", "doc/how-to/migrate.md", "doc/reference/archive.md", "doc/reference/messages.md")
 EVERYTHING = ("",)
+
+
+class Tier(enum.Enum):
+    """The option of tests/run that selects a suite. --all has the first three."""
+    SHORT = "--short"
+    CHECKS = "--checks"
+    ALL = "--all"
+    SOAK = "--soak"
 
 
 @dataclass(frozen=True)
 class Command:
-    words: tuple[str, ...]              # what tells it from others, the same in each checkout
-    line: Callable[[], list[str]]       # prepares it, and returns the command line
+    words: tuple[str, ...]              # a path below tests/, and its arguments
     has_groups: bool = False            # its main is that of tests/cluster/driver.py
+
+    def line(self) -> list[str]:
+        return [os.path.join(TESTS, self.words[0]), *self.words[1:]]
 
 
 @dataclass(frozen=True)
@@ -48,201 +35,173 @@ class Suite:
     name: str
     meaning: str
     command: Command
-    minutes: int                    # a guess, until it has passed once
-    part: tuple[str, ...] = ()      # titles, or parts of them, of what runs without --all; none: all
-    rare: bool = False              # it runs with --all only, or when it is asked for by its name
-    forge: bool = False             # it needs micromamba: without that, the short run leaves it out and says so
+    minutes: float                  # of all of it: a guess, until it has passed once
+    tier: Tier = Tier.ALL
+    part: tuple[str, ...] = ()      # titles, or parts of them, of what the short run has; none: all
+    labs: int = 1                   # how many it has at once
     inputs: tuple[str, ...] = CODE
     one_test: bool = False          # it counts as one, because it counts files or faults, or repeats the tests of another
+    build: str = ""                 # its SYSTOLE_BUILD
+
+    @property
+    def needs_micromamba(self) -> bool:
+        return any(FLAVOURS[word].forge for word in self.command.words if word in FLAVOURS)
 
 
-ALL_TESTS, QUICK_TESTS = "$(check_PROGRAMS) tests/layers tests/manual tests/deletions", "$(QUICK_TESTS)"     # of tests/local.mk
-SANITIZED = ("--enable-werror", "--with-sanitizers", "CFLAGS=-O1 -g1")
-
-
-def make_check(server: str, name: str, tests: str, *arguments: str) -> Command:
-    """The command line that configures, compiles and checks a private copy of the sources, in that server's root."""
-    def line() -> list[str]:
-        base, _ = prepare(server, agent=False)
-        work = f"{CACHE}/build/{name}-{hashlib.sha256(PROJECT.encode()).hexdigest()[:8]}"
-        build.synchronise(build.source_files(), work)
-        configure = [tests, *build.CONFIGURE, *arguments]
-        if base == "/":
-            return ["sh", "-c", CHECK, "sh", work, *configure]
-        return ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--", "sh", "-c", INSIDE, base, work,
-                "sh", "-c", CHECK, "sh", "/mnt", *configure]
-    return Command((server, tests, *arguments), line)
-
-
-def program(path: str, *arguments: str) -> Command:
+def program(*words: str) -> Command:
     """A program that runs all its tests."""
-    return Command((path, *arguments), lambda: [os.path.join(TESTS, path), *arguments])
+    return Command(words)
 
 
-def suite(path: str, *arguments: str) -> Command:
+def suite(*words: str) -> Command:
     """A program that runs tests by their titles, and keeps the logs of those that fail."""
-    return replace(program(path, *arguments), has_groups=True)
+    return Command(words, has_groups=True)
 
 
-# What runs of a longer suite without --all: one test of each kind. What decides is the same for both servers: MariaDB, whose servers start sooner,
-# stands for it; what the server does in it is tried on each.
-DURABILITY = {
-    "mysql": ("both replicas broken: alone, and back", "unacknowledged tail", "they return: stale, fresh"),
-    "mariadb": ("both replicas broken", "replication network", "majority waits", "by hand", "outside of the cluster",
-                "not yet applied", "are lost", "unacknowledged tail", "they return: stale, primary", "destroyed",
-                "stopped on the replica")}
-REJOIN = {
-    "mysql": ("CLONE is refused",),
-    "mariadb": ("beyond the binary logs", "diverged at once", "replicas are optimized",
-                "are damaged", "recipient's worker", "mounted over")}
-TOPOLOGY = ("Pacemaker and the agent", "when the resource is unmanaged", "another password", "two databases",
-            "second site", "reads have an address", "replication is broken")
-SWITCHOVER = {
-    "mysql": ("was degraded", "Pacemaker forgets"),      # its root has the newer Pacemaker
-    "mariadb": ("is open", "banned", "in the middle", "another's row", "third node is away")}
-COMMAND = ("who may be", "explains", "leaves nothing behind", "is refused", "its server is killed", "its node dies")
-GREY = ("one write to a binary log", "locks a replica")
-LOAD = {
-    "mysql": ("wait for each other", "notification is over"),
-    "mariadb": ("on every replica", "slow the primary", "want one row", "cannot make them wait", "to the slower")}
-FAILOVER = {
-    "mysql": ("kill -9", "a client waits", "standby", "both replicas' servers", "needs no restart", "large transaction"),
-    "mariadb": ("kill -9", "a client waits", "both replicas' servers", "a replica's node", "clean shutdown", "SIGSTOP", "partition", "crm_resource", "standby",
-                "maintenance mode", "transaction of its own", "one server_id")}
+def without_lab(name: str, meaning: str, command: Command, minutes: float, tier: Tier = Tier.ALL, **more) -> Suite:
+    return Suite(name, meaning, command, minutes, tier, labs=0, **{"inputs": EVERYTHING, **more})
 
-AGENT_BASICS = ("start from nothing", "whole life", "global setting", "password policy", "contradicts the laws", "agent overrules",
-                "finds wrong", "in any process", "open at the demotion", "read_only that")
-AGENT = {
-    "mariadb": (),
-    "mysql": (*AGENT_BASICS, "healthy server", "kill -9 of a primary", "source that is gone", "own logs",
-              "agent's own are refused", "changed passwords", "persisted variable", "server refuses keep", "law that is broken",
-              "ordinary account", "started by hand", "too many connections", "long locks"),
-    "mariadb11": (*AGENT_BASICS, "purges its")}
 
-FILES = {"mysql": ("Ubuntu's",), "mariadb": ("Debian's", "my-medium", "a tuning script's")}
+def on(servers: str, name: str, meaning: str, command: Command, minutes: float, **more) -> list[Suite]:
+    """Returns a suite for each server. The minutes are MariaDB's."""
+    return [Suite(f"{name}-{server}", meaning, replace(command, words=(*command.words, "--server", server)),
+                  minutes * (1.4 if FLAVOURS[server].name == "mysql" else 1), **more) for server in servers.split()]
 
-VERSIONS = ("crash", "switchover", "rebuild", "from the archive")
 
-SILENT = {"mariadb": ("no KILL", "every KILL", "RESET MASTER"), "mysql": ("no KILL", "RESET MASTER")}
+def parts(names: str, option: str = "--part") -> list[str]:
+    return [f"{option}={name}" for name in names.split()]
 
-FENCING = ("Corosync is frozen", "drill crashes the server")
 
-# The suites of tests/cluster/sites: name, meaning, parts, minutes, and what runs without --all.
-SITES = [
-    ("witness", "a pair with a witness fails over, and refuses a stale replica", "witness", 4, ("tells the truth", "primary's node dies", "has run without it")),
-    ("pair", "a pair with a witness is set up, adopted and maintained", "witness-question witness-setup witness-adopt witness-outgrown", 10, ()),
-    ("survivor", "the nodes that are left go on without a majority, and the dead return",
-     "survivor-primary survivor-replica survivor-rebooted survivor-paused survivor-five survivor-pair survivor-witness", 20, ()),
-    ("cloud", "only a provider's API moves the address", "cloud", 10, ()),
-    ("sites", "two clusters with a long link are set up, switched and taken over", "two-sites two-sites-unfenced", 15, ()),
-    ("networks", "setup names closed ports, and uses further networks", "ports ports-ipv6 replication-network", 6, ()),
-    ("report", "a report for a bug has no secret and no row", "report", 4, ())]
+def only(*texts: str) -> list[str]:
+    return [f"--only={text}" for text in texts]
 
-BOTH = ("mariadb", "mysql")
 
-SUITES = [
-    Suite("lint", "the usual linters on new files", program("lint"), 1, inputs=EVERYTHING, one_test=True),
-    Suite("check-mysql", "compiled with warnings as errors, make check, in the root of the mysql flavour: Pacemaker 3, MySQL's client library",
-          make_check("mysql", "check-mysql", ALL_TESTS, "--enable-werror"), 10, inputs=EVERYTHING),
-    Suite("check-mariadb", "the same on this machine, with the address and undefined behaviour sanitizers, without the enumerations and the simulation",
-          make_check("mariadb", "check-mariadb", QUICK_TESTS, *SANITIZED), 15, inputs=EVERYTHING, one_test=True),
-    Suite("simulation-sanitized", "the simulation with those sanitizers",
-          make_check("mariadb", "simulation-sanitized", "tests/unit/test_simulation", *SANITIZED), 15, rare=True, inputs=EVERYTHING, one_test=True),
-    Suite("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 6, inputs=("tests/model/",)),
-    *(Suite("rejoin-" + server, "nodes diverge, were away for too long, are filled again and killed at it",
-            suite("cluster/rejoin", "--server", server, "--moments", "4", "--seed", "1128"), 6, REJOIN[server]) for server in BOTH),
-    *(Suite("switchover-" + server, "planned moves of the primary, and who may become one",
-            suite("cluster/switchover", "--server", server), 4, SWITCHOVER[server]) for server in BOTH),
-    *(Suite("load-" + server, "the primary dies, or is moved, while replicas have much to apply, or are locked",
-            suite("cluster/load", "--server", server), 4, LOAD[server], rare=server == "mysql") for server in BOTH),
-    *(Suite("grey-" + server, "primaries and replicas that are half dead: their disks hang, are full or slow, or a client locks everybody out",
-            suite("cluster/grey", "--server", server), 10, GREY, rare=server == "mysql") for server in BOTH),
-    *(Suite("command-" + server, "what the command systole says of a cluster, and does with it",
-            suite("cluster/command", "--server", server, "--switchovers", "100"), 3, COMMAND, rare=server == "mysql") for server in BOTH),
-    *(Suite("machines-" + debian, "README's steps on machines with a real systemd, and an administrator's first month",
-            suite("cluster/machines", "--debian", debian), 40, rare=True, inputs=EVERYTHING) for debian in ("bookworm", "trixie")),
-    *(Suite("silent-" + server, "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
-            suite("cluster/silent", "--server", server), 6, SILENT[server], rare=server == "mysql") for server in BOTH),
-    *(Suite("database-" + server, "data and state of other clusters are refused and kept, and events follow the primary",
-            suite("cluster/database", "--server", server), 6, ("from a rehearsal", "events run through"), rare=server != "mariadb")
-      for server in ("mariadb", "mysql80")),
-    *(Suite("fencing-" + server, "without fencing, an old primary that lives keeps neither clients nor address; drills",
-            suite("cluster/fencing", "--server", server), 5, FENCING, rare=server == "mysql") for server in BOTH),
-    *(Suite("hiccups-" + server, "short outages and bad links restart nothing, and what a failover needs is there",
-            suite("cluster/hiccups", "--server", server), 6, ("one silence", "cable to the clients"), rare=server != "mariadb")
-      for server in ("mariadb", "mysql80")),
-    *(Suite("clients-" + server, "no worker of a real pool hangs after a failover or a switchover, and replicas are warm",
-            suite("cluster/applications", "--server", server), 5, ("one pool",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
-    *(Suite(f"{name}-{server}", meaning, suite("cluster/sites", "--server", server, "--name", f"{name}-{server}", *(f"--part={part}" for part in parts.split())),
-            minutes, short, rare=server != "mariadb" or not short)
-      for name, meaning, parts, minutes, short in SITES for server in ("mariadb", "mysql80")),
-    Suite("networks-crmsh", "setup with crmsh gives each node its replication address",
-          suite("cluster/sites", "--name", "networks-crmsh", "--part", "replication-network-crmsh"), 2, rare=True),
-    *(Suite("amnesia-" + server, "nodes forget commits in power cuts, crash recoveries and restores",
-            suite("cluster/amnesia", "--server", server), 10, ("boot: first replica, second", "recovers its last commit"), rare=server != "mariadb")
-      for server in ("mariadb", "mysql80")),
-    *(Suite("failpoints-" + server, "a second fault at each step of the agent",
-            program("cluster/failpoints", "--server", server, "--cover", "--name", "steps-" + server), 60, rare=True) for server in ("mariadb", "mysql80")),
-    *(Suite("assumptions-" + server, "plain servers do what the model and the simulation assume", suite("cluster/assumptions", "--server", server), 3, rare=True)
-      for server in ("mariadb", "mysql80")),
-    Suite("failpoints-judge", "the judge of those runs, on forged histories", program("cluster/failpoints", "--selftest"), 1),
-    *(Suite("voters-" + server, "random faults in a pair with a witness",
-            program("cluster/chaos", "--server", server, "--witness", "--without-fencing", "--name", "voters-" + server, "--seed", "1128"), 12, rare=True, one_test=True)
-      for server in ("mariadb", "mysql80")),
-    *(Suite("unfenced-" + server, "random faults without fencing",
-            program("cluster/chaos", "--server", server, "--without-fencing", "--name", "unfenced-" + server, "--seed", "1128"), 12, rare=True, one_test=True) for server in BOTH),
-    *(Suite("upkeep-" + server, "servers are restarted and upgraded, and passwords changed, under writes",
-            suite("cluster/upkeep", "--server", server), 5, ("parameter that needs a", "die after", "begun at once", "one node is restarted"), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
-    *(Suite("adopt-" + server, "databases that run come under Systole, and go back, under writes",
-            suite("cluster/adopt", "--server", server), 20, ("semi-synchronous",), rare=server != "mariadb") for server in ("mariadb", "mysql80")),
-    *(Suite("restore-" + server, "the archive under faults, and restores to a point in time", suite("cluster/restore", "--server", server), 60, rare=True)
-      for server in ("mariadb", "mysql80", "mysql")),
-    Suite("undo", "a backup is taken by itself, a mistake is found, and its table is put back", suite("cluster/restore", "--part", "undo", "--name", "undo"), 2),
-    Suite("backup-position", "copies of a busy MariaDB replica start, and apply each transaction once",
-          suite("cluster/restore", "--part", "mariadb-backup", "--name", "backup-position"), 3),
-    Suite("adopt-mysql57", "the same for replicas of MySQL 5.7 without GTIDs",
-          suite("cluster/adopt", "--server", "mysql57", "--only", "without GTIDs"), 3, rare=True),
-    *(Suite("mistakes-" + server, "what people get wrong at the first set-up is named", suite("cluster/mistakes", "--server", server), 8, rare=True)
-      for server in BOTH),
-    *(Suite("alerts-" + server, "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts", "--server", server), 15,
-            rare=True) for server in BOTH),
-    *(Suite("saturation-" + server, "an hour of more than a cluster can do moves nothing, restarts nothing, and is not said wrongly",
-            suite("cluster/saturation", "--server", server), 65, rare=True) for server in BOTH),
-    Suite("commands", "systole and pcs accept the command lines of the manual", program("commands"), 1, inputs=EVERYTHING, one_test=True),
-    Suite("laws", "no test that compares rows can be tried away", program("laws"), 1, inputs=EVERYTHING, one_test=True),
-    Suite("alert", "what the alert agent sends, and to whom", program("alert"), 1, inputs=EVERYTHING),
-    *(Suite("situations-" + server, "what systole says in twelve situations, as a reviewer has read it",
-            suite("cluster/situations", "--server", server), 7, rare=True) for server in BOTH),
-    Suite("topology-mariadb", "maintenance, an upgrade, followers outside of the cluster, a second database, a second site",
-          suite("cluster/topology", "--server", "mariadb"), 10, TOPOLOGY),
-    *(Suite("isolation-" + server, "an isolated primary acknowledges nothing once another is promoted",
-            suite("cluster/isolation", "--server", server, "--runs", "1"), 2) for server in BOTH),
-    *(Suite(f"upgrade-{server}-{commit[:7]}", "nodes with that released agent get this one, one after the other, under load",
-            suite("cluster/upgrade", "--server", server, "--from", commit, "--name", f"{server}-{commit[:7]}"), 4, ("rolling",),
-            rare=(server, commit) != ("mariadb", build.released()[-1])) for server in BOTH for commit in build.released()),
-    Suite("runner", "this program's own judgement, on forged suites", program("runkit/selftest"), 1, inputs=EVERYTHING),
-    Suite("chaos-judge", "the judge of the fault runs, on forged histories", program("cluster/chaos", "--selftest"), 1),
-    *(Suite("chaos-" + server, "random faults, always the same ones here",
-            program("cluster/chaos", "--server", server, "--faults", "4", "--seed", "1128"), 4, rare=server == "mysql", one_test=True) for server in BOTH),
-    Suite("address", "the agent of the address beside IPaddr2, in a network of namespaces", suite("address/run"), 1, inputs=EVERYTHING),
-    *(Suite("agent-" + server, "every action of the agent, on one real server", suite("agent/run", "--server", server), 6 if server == "mysql" else 3,
-            AGENT.get(server, AGENT_BASICS), rare=server != "mysql") for server in FLAVOURS if server != "mysql57"),
-    Suite("agent-old-kernel", "the same on MariaDB, where system calls newer than Linux 4.18 answer ENOSYS",
-          suite("agent/run", "--old-kernel", "--name", "agent-old-kernel"), 4),
-    Suite("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 2, forge=True, inputs=EVERYTHING),
-    *(Suite("as-" + server, "this version as a cluster: first start, crash, switchover, rebuild, backup",
-            suite("cluster/versions", "--server", server, *(["--old-kernel"] if server in ("mysql57", "mysql80") else [])), 4, VERSIONS,
-            rare=server != "mysql57", forge=bool(FLAVOURS[server].forge)) for server in FLAVOURS),
-    *(Suite("files-" + server, "option files as people have them: each runs, or is refused by name", suite("agent/run", "--files", "--server", server),
-            1, FILES[server]) for server in BOTH),
-    *(Suite("cnf-" + server, "a cluster starts and fails over with each of them", suite("cluster/files", "--server", server), 25, rare=True)
-      for server in BOTH),
-    *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", suite("packages/run", "--debian", debian), 8, rare=True, inputs=EVERYTHING)
-      for debian in ("bookworm", "trixie", "sid")),
-    Suite("lab", "the lab fences, partitions, measures, and leaves nothing behind", program("lab/selftest"), 1),
-    *(Suite("failover-" + server, "a real cluster under load: killed, stopped, cut off, moved",
-            suite("cluster/failover", "--server", server, "--failovers", "3", *(["--without-fencing"] if server == "mariadb" else [])), 5,
-            FAILOVER[server]) for server in BOTH),
-    *(Suite("durability-" + server, "replicas, power and whole nodes taken away: what was acknowledged stays",
-            suite("cluster/durability", "--server", server), 6, DURABILITY[server]) for server in BOTH),
+AGENT_BASICS = ("start from nothing", "whole life", "global setting", "contradicts the laws", "agent overrules", "finds wrong", "in any process",
+                "open at the demotion", "read_only that")
+# The option files that concern replication, accounts or copies. The suites files-* try every file on one server.
+CLUSTER_FILES = ("encrypted connections only", "no network", "two masters", "semi-sync of", "commits by itself", "checklist", "few errors")
+OLDEST, *_, NEWEST = RELEASES = [commit[:7] for commit in build.released()]
+SEED = str(int(build.source_hash([name for name in build.source_files() if name.startswith(build.PRODUCT)], "")[:5], 16))      # new with each change
+
+WITHOUT_LAB = [
+    without_lab("unit", "make check with warnings as errors, without the enumerations and the simulation", program("check", "$(QUICK_TESTS)"), 4, Tier.SHORT),
+    without_lab("commands", "systole accepts the command lines of the manual", program("commands"), 0.2, Tier.SHORT, one_test=True),
+    without_lab("laws", "a test that compares rows breaks a law when it fails", program("laws"), 0.2, Tier.SHORT, one_test=True),
+    without_lab("alert", "what the alert agent sends, and to whom", program("alert"), 0.3, Tier.SHORT),
+    without_lab("runner", "this program's own judgement, on forged suites", program("runkit/selftest"), 1, Tier.SHORT),
+    without_lab("chaos-judge", "the judge of the fault runs, on forged histories", program("cluster/chaos", "--selftest"), 0.1, Tier.SHORT),
+    without_lab("failpoints-judge", "the judge of the second faults, on forged histories", program("cluster/failpoints", "--selftest"), 0.1, Tier.SHORT),
+    without_lab("lint", "the usual linters on new files", program("lint"), 3, Tier.CHECKS, one_test=True),
+    without_lab("unit-sanitized", "the quick tests with the address and undefined behaviour sanitizers", program("check", "$(QUICK_TESTS)"), 8, Tier.CHECKS,
+                one_test=True, build="sanitizers"),
+    without_lab("simulation", "the real decisions among simulated servers and faults lose nothing", program("check", "tests/unit/test_simulation"), 3, Tier.CHECKS),
+    without_lab("commands-pcs", "pcs accepts its lines of the manual", program("commands", "--pcs"), 1, Tier.CHECKS, one_test=True),
+    without_lab("enumerations", "the decisions keep the laws for every combination of facts",
+                program("check", "tests/unit/test_enumerate", "tests/unit/test_enumerate_writes"), 2),
+    without_lab("unit-unstable", "the quick tests on Debian unstable: the newest compiler, Pacemaker 3, MySQL's client library",
+                program("check", "--server", "mysql", "$(QUICK_TESTS)"), 9, one_test=True),
+    without_lab("simulation-sanitized", "the simulation with the sanitizers", program("check", "tests/unit/test_simulation"), 6, one_test=True, build="sanitizers"),
+    without_lab("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 5, inputs=("tests/model/",)),
+    without_lab("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 3),
+    without_lab("address", "the agent of the address beside IPaddr2, in a network of namespaces", suite("address/run"), 1),
 ]
+
+# A second server runs what the servers do differently: binary logs, semi-sync, copies, restores and grants.
+IN_LABS = [
+    *on("mariadb", "essentials", "one fault or command of each kind", suite("cluster/essentials"), 7, tier=Tier.SHORT),
+    *on("mysql80", "essentials", "what MySQL does differently in them, with fencing", suite("cluster/essentials"), 2.5, tier=Tier.SHORT),
+    Suite("essentials-sanitized", "the same on MariaDB, with the sanitizers", suite("cluster/essentials"), 9, one_test=True, build="sanitizers"),
+    Suite("lab", "the lab fences, partitions, measures, and leaves nothing behind", program("lab/selftest"), 1, labs=2),
+    *on("mariadb", "verdicts", "a real restart, failed action or crash fails the test that has not expected it", suite("cluster/verdicts"), 1.5),
+    *on("mariadb", "agent", "every action of the agent on one real server, as on Linux 4.18", suite("agent/run", "--old-kernel"), 4, tier=Tier.SHORT, part=AGENT_BASICS),
+    *on("mysql", "agent", "every action of the agent on one real server", suite("agent/run"), 7),
+    *on("mariadb11", "agent", "its basics", suite("agent/run", *only(*AGENT_BASICS, "password policy", "purges its")), 1),
+    *on("mysql80 mysql84", "agent", "its basics", suite("agent/run", *only(*AGENT_BASICS)), 1),
+    *on("mariadb mysql", "files", "option files as people have them: each runs, or is refused by name", suite("agent/run", "--files"), 2),
+    *on("mariadb", "cnf", "a cluster starts and fails over with them", suite("cluster/files", *only(*CLUSTER_FILES, "password policy")), 4),
+    *on("mysql", "cnf", "a cluster starts and fails over with them", suite("cluster/files", *only(*CLUSTER_FILES)), 4),
+    *on("mariadb", "failover", "a real cluster under load: killed, stopped, cut off, moved", suite("cluster/failover", "--failovers", "3"), 5),
+    *on("mysql", "failover", "the same with fencing", suite("cluster/failover", "--failovers", "3", "--with-fencing"), 5),
+    *on("mariadb mysql", "durability", "replicas, power and whole nodes taken away: what was acknowledged stays", suite("cluster/durability"), 15),
+    *on("mariadb mysql", "isolation", "an isolated primary acknowledges nothing once another is promoted", suite("cluster/isolation", "--runs", "1"), 1),
+    *on("mariadb mysql", "rejoin", "nodes diverge, were away for too long, are filled again and killed at it",
+        suite("cluster/rejoin", "--moments", "4", "--seed", "1128"), 20),
+    *on("mariadb mysql", "switchover", "planned moves of the primary, and who may become one", suite("cluster/switchover", "--switchovers", "5"), 9),
+    *on("mariadb mysql", "load", "the primary dies, or is moved, while replicas have much to apply, or are locked", suite("cluster/load"), 8),
+    *on("mariadb", "grey", "servers that are half dead: their disks hang, are full or slow, or a client locks everybody out", suite("cluster/grey", "--with-fencing"), 20),
+    *on("mysql", "grey", "what MySQL does differently then",
+        suite("cluster/grey", "--with-fencing", *only("the primary's", "a replica's disk", "engine", "lock", "one write", "commit")), 13),
+    *on("mariadb", "command", "what the command systole says of a cluster, and does with it", suite("cluster/command", "--switchovers", "5"), 8),
+    *on("mysql", "command", "the same with Pacemaker 3 and crmsh", suite("cluster/command", "--switchovers", "5"), 7),
+    *on("mariadb mysql", "silent", "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
+        suite("cluster/silent", "--minutes", "1"), 14),
+    *on("mariadb mysql80", "database", "data and state of other clusters are refused and kept, and events follow the primary", suite("cluster/database"), 9),
+    *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 11),
+    *on("mysql", "fencing", "what Pacemaker 3 and MySQL do differently then", suite("cluster/fencing", *only("Corosync", "Pacemaker", "a drill crashes", "durability=")), 6),
+    *on("mariadb", "hiccups", "short outages and bad links restart nothing, and what a failover needs is there",
+        suite("cluster/hiccups", "--minutes", "1", "--times", "1", "--pairs", "5"), 25),
+    *on("mysql80", "hiccups", "what MySQL does differently then", suite("cluster/hiccups", "--times", "1", *parts("silences acknowledgements needs")), 10),
+    *on("mariadb", "clients", "no worker of a real pool hangs after a failover or a switchover, and replicas are warm", suite("cluster/applications"), 12),
+    *on("mysql80", "clients", "the same for MySQL's sessions and buffer pool", suite("cluster/applications", *parts("pools caches")), 8),
+    *on("mariadb", "witness", "a pair with a witness fails over, and refuses a stale replica", suite("cluster/sites", *parts("witness")), 3,
+        tier=Tier.SHORT, part=("tells the truth", "primary's node dies", "has run without it")),
+    *on("mysql80", "witness", "a pair with a witness fails over, and refuses a stale replica", suite("cluster/sites", *parts("witness")), 3),
+    *on("mariadb", "pair", "a pair with a witness is set up, adopted and maintained",
+        suite("cluster/sites", *parts("witness-question witness-setup witness-adopt witness-outgrown")), 6),
+    *on("mariadb", "survivor", "the nodes that are left go on without a majority, and the dead return",
+        suite("cluster/sites", *parts("survivor-primary survivor-replica survivor-rebooted survivor-paused survivor-five survivor-pair survivor-witness")), 18),
+    *on("mysql80", "survivor", "the same where relay logs decide", suite("cluster/sites", *parts("survivor-replica survivor-rebooted survivor-five")), 10),
+    *on("mariadb", "cloud", "only a provider's API moves the address", suite("cluster/sites", *parts("cloud")), 7),
+    *on("mariadb", "sites", "two clusters with a long link are set up, switched and taken over", suite("cluster/sites", *parts("two-sites two-sites-unfenced")), 16, labs=2),
+    *on("mysql80", "sites", "two clusters with a long link are set up, switched and taken over", suite("cluster/sites", *parts("two-sites")), 12, labs=2),
+    *on("mariadb", "networks", "setup names closed ports, and uses further networks",
+        suite("cluster/sites", *parts("ports ports-ipv6 replication-network replication-network-crmsh")), 6),
+    *on("mysql80", "networks", "CLONE uses the replication network", suite("cluster/sites", *parts("replication-network")), 2),
+    *on("mariadb mysql80", "report", "a report for a bug has no secret and no row", suite("cluster/sites", *parts("report")), 2),
+    *on("mariadb mysql80", "amnesia", "nodes forget commits in power cuts, crash recoveries and restores",
+        suite("cluster/amnesia", *parts("boot-orders three-nodes witness-pair")), 12),
+    *on("mariadb", "failpoints", "a second fault at steps of the agent", program("cluster/failpoints", "--shape", "witness-majority", "--pairs", "8", "--name", "steps"), 6),
+    *on("mariadb mysql80", "assumptions", "plain servers do what the model and the simulation assume", suite("cluster/assumptions"), 2),
+    *on("mariadb mysql", "chaos", "random faults, always the same ones here", program("cluster/chaos", "--with-fencing", "--faults", "4", "--seed", "1128"), 2, one_test=True),
+    *on("mariadb", "unfenced", "random faults without fencing", program("cluster/chaos", "--name", "unfenced", "--seed", "1128"), 8, one_test=True),
+    *on("mysql80", "voters", "random faults in a pair with a witness", program("cluster/chaos", "--witness", "--name", "voters", "--seed", "1128"), 8, one_test=True),
+    *on("mariadb", "upkeep", "servers are restarted and upgraded, and passwords changed, under writes", suite("cluster/upkeep"), 20),
+    *on("mysql80", "upkeep", "the same for MySQL's accounts, certificates and upgrades", suite("cluster/upkeep"), 13),
+    *on("mariadb", "adopt", "databases that run come under Systole, and go back, under writes", suite("cluster/adopt"), 25, tier=Tier.SHORT, part=("semi-synchronous",)),
+    *on("mysql80", "adopt", "databases that run come under Systole, and go back, under writes", suite("cluster/adopt"), 25),
+    *on("mysql57", "adopt", "the same for replicas without GTIDs", suite("cluster/adopt", *only("without GTIDs")), 2),
+    *on("mariadb", "restore", "the archive under faults, and restores to a point in time", suite("cluster/restore", "--outage", "60"), 35),
+    *on("mysql80", "restore", "the same for MySQL's backups and binary logs", suite("cluster/restore", *parts("story stop disaster by-hand isolation keyring obstacles undo")), 18),
+    *on("mysql", "restore", "the same for the newest binary logs", suite("cluster/restore", *parts("undo")), 2),
+    *on("mariadb", "mistakes", "what people get wrong at the first set-up is named", suite("cluster/mistakes"), 7),
+    *on("mariadb", "alerts", "each alert rule fires for its situation, and none on a healthy cluster under load", suite("cluster/alerts"), 12),
+    *on("mysql", "alerts", "the metrics of MySQL's lag", suite("cluster/alerts", *only("the lag of")), 3),
+    *on("mariadb", "situations", "what systole says in twelve situations, as a reviewer has read it", suite("cluster/situations"), 5),
+    *on("mysql", "situations", "the one screen that differs", suite("cluster/situations", *only("diverged")), 1.5),
+    *on("mariadb", "topology", "maintenance, an upgrade, followers outside of the cluster, a second database, a second site", suite("cluster/topology"), 18),
+    *(Suite(f"upgrade-{server}-{commit}", "nodes with that released agent get this one, one after the other, under load",
+            suite("cluster/upgrade", "--server", server, "--from", commit), 7)
+      for server, commits in (("mariadb", RELEASES), ("mysql", (OLDEST, NEWEST))) for commit in commits),
+    *on("mariadb mariadb11 mysql mysql84", "as", "this version as a cluster: first start, crash, switchover, rebuild, backup", suite("cluster/versions"), 4),
+    *on("mysql57 mysql80", "as", "the same as on Linux 4.18", suite("cluster/versions", "--old-kernel"), 4),
+    Suite("machines-bookworm", "README's steps on machines with a real systemd, and an administrator's first month", suite("cluster/machines"), 40, inputs=EVERYTHING),
+    Suite("machines-trixie", "the same with Pacemaker 3", suite("cluster/machines", "--debian", "trixie", *parts("readme", "--story")), 12, inputs=EVERYTHING),
+    *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", suite("packages/run", "--debian", debian), 8, labs=0,
+            inputs=EVERYTHING) for debian in ("bookworm", "trixie", "sid")),
+]
+
+SOAK = [
+    *on("mariadb mysql", "saturation", "an hour of more than a cluster can do moves nothing, restarts nothing, and is not said wrongly", suite("cluster/saturation"), 65),
+    *on("mariadb mysql80", "soak-hiccups", "many silences, long bad links, forty pairs", suite("cluster/hiccups", "--seed", SEED, *parts("silences links pairs")), 55),
+    *on("mariadb mysql80", "soak-failpoints", "a second fault at each step of the agent", program("cluster/failpoints", "--cover", "--seed", SEED), 45),
+    *on("mysql", "soak-unfenced", "random faults without fencing", program("cluster/chaos", "--seed", SEED), 8, one_test=True),
+    *on("mariadb", "soak-voters", "random faults in a pair with a witness", program("cluster/chaos", "--witness", "--seed", SEED), 8, one_test=True),
+    *on("mariadb mysql", "soak-switchover", "a hundred switchovers in a row", suite("cluster/switchover", *only("in a row", "for each request", "stay open")), 30),
+    *on("mariadb", "soak-command", "the same by the command", suite("cluster/command", "--switchovers", "100", *only("in a row")), 8),
+    *on("mariadb", "soak-asking", "no false answer in ten minutes under load", suite("cluster/silent", *only("no false no")), 11),
+    *on("mariadb", "soak-amnesia", "the wait for a lost primary ends after five minutes", suite("cluster/amnesia", *parts("five-minutes")), 6),
+    *on("mariadb mysql80", "soak-remote", "S3 is away for five minutes", suite("cluster/restore", *parts("remote")), 12),
+    *on("mariadb mysql", "soak-cnf", "a cluster starts and fails over with every option file", suite("cluster/files"), 18),
+]
+
+SUITES = [*WITHOUT_LAB, *IN_LABS, *(replace(one, tier=Tier.SOAK) for one in SOAK)]

@@ -6,6 +6,7 @@ from applicationskit import caches
 from applicationskit.workers import switch_over
 from durabilitykit.look import others
 from hiccupskit.witness import cluster_up
+from labkit import PLAIN
 from labkit.install import install
 from labkit.shell import write_text
 from upkeepkit.command import ready
@@ -53,7 +54,7 @@ def one_round(lab, first):
 
 def shares(lab, server, pool_mib, first):
     install(["sysbench"])
-    cluster_up(lab, caches.configured(pool_mib), {"warm_rate": "0"}, server=server, fenced=False, disk_mib=3072)
+    cluster_up(lab, caches.configured(pool_mib), {"warm_rate": "0"}, server=server, fenced=False, disk_mib=3072, **PLAIN)
     write_text(lab.directory + "/reads.lua", POINT_SELECTS.format(first, ROWS))
     primary = ready(lab)
     lab.sql(primary, "CREATE TABLE lab.big (id INT PRIMARY KEY, k INT, c CHAR(120), pad CHAR(64), KEY (k)) CHARSET latin1")

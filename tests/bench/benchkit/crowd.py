@@ -11,7 +11,7 @@ from labkit.paths import PYTHON
 from labkit.pools import Pools
 from labkit.resources import LAB_CNF
 from labkit.shell import read_text
-from suite import check
+from suite import PLAIN, check
 
 CONNECTIONS, TABLES, RATE = 3000, 5000, 500
 WARMING_SHARE = 0.5     # percent, at most, for two replicas: see PRIMARY_FACTOR in warmer.c
@@ -68,7 +68,7 @@ def roomy(lab):
 
 
 def pauses(lab, server):
-    cluster_up(lab, roomy, server=server, fenced=False)
+    cluster_up(lab, roomy, server=server, fenced=False, **PLAIN)
     with Pools(lab, ["SQLAlchemy"]) as pools:
         share, rate = map(median, zip(*(tracker_share(lab) for _ in range(5))))
         yield share + WARMING_SHARE < 3 and rate > 0.95 * RATE, f"at {rate:.0f} new connections a second, the tracker takes {share:.2f} % of a processor"

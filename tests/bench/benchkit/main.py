@@ -11,7 +11,7 @@ sys.path[0] = BENCH
 sys.path.insert(1, os.path.join(os.path.dirname(BENCH), "lab"))
 
 from benchkit import contestants, monitor, report, trial        # noqa: E402
-from labkit import FLAVOURS, Lab, LabError                      # noqa: E402
+from labkit import FLAVOURS, PLAIN, Lab, LabError                      # noqa: E402
 from labkit.install import install                              # noqa: E402
 from labkit.lab import require_root                             # noqa: E402
 from labkit.shell import run                                    # noqa: E402
@@ -56,7 +56,7 @@ class Run:
             raise LabError("it has not started before")
         self.failed_starts += 1
         self.lab.down()
-        self.lab.up(server=SERVER, nodes=NODES)
+        self.lab.up(server=SERVER, nodes=NODES, fenced=True, **PLAIN)
         started = time.monotonic()
         contestants.start(self.lab, self.contestant, self.options.property)
         self.failed_starts = 0

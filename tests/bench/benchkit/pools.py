@@ -4,7 +4,7 @@ from statistics import median
 
 from applicationskit import workers as real
 from hiccupskit.witness import cluster_up
-from labkit import Lab, build
+from labkit import PLAIN, Lab, build
 from labkit.install import install
 from labkit.pools import Pools
 from labkit.shell import write_text
@@ -28,7 +28,7 @@ GALERA_PROXY = """listen galera
 
 
 def workers(lab, server):
-    cluster_up(lab, real.old_syn_timing, server=server, fenced=False)
+    cluster_up(lab, real.old_syn_timing, server=server, fenced=False, **PLAIN)
     for proxied in (False, True):
         with real.clients(lab, proxied=proxied) as pools:
             for name, fault in real.FAULTS.items():
@@ -63,8 +63,8 @@ def on_galera(lab, _server):
 
 def against_release(lab, server):
     with Lab("released-" + server) as earlier:
-        cluster_up(lab, server=server, fenced=False)
-        cluster_up(earlier, server=server, fenced=False, agent=build.released()[-1])
+        cluster_up(lab, server=server, fenced=False, **PLAIN)
+        cluster_up(earlier, server=server, fenced=False, agent=build.released()[-1], **PLAIN)
         runs = [[round(loaded.run(one, loaded.Load(0, 4), "kill-node", number % 2 == 1).pause, 2) for one in (lab, earlier)] for number in ROUNDS]
     now, then = map(median, zip(*runs))
     yield now <= 0.9 * then, f"the probe's pause: {now:.2f} s against the release's {then:.2f} s, {now / then:.2f} times: {runs}"

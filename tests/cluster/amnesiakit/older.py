@@ -6,6 +6,7 @@ from suite import check, judge_data
 from commandkit.ask import says, systole
 from commandkit.backups import target_role
 from durabilitykit.look import set_parameters, wait_whole
+from labkit import lived_in
 from rejoinkit.data import diverge, wait_refilled
 
 from .look import STATE, loss_is_told, some_writes, wait_for_verdict, whole
@@ -80,6 +81,8 @@ def reverted_primary(lab):
 def seeded_survivor(lab):
     """The replica is seeded from a backup, and the primary loses its disk before that node has caught up."""
     primary, replica = whole(lab)
+    lived_in.commit_prepared(lab, primary)      # so MariaDB's copy is a dump, which waits at the MEMORY table
+    lab.wait_in_sync()
     must(lab, replica, "backup", "/var/tmp/seed")
     some_writes(lab)
     with standby(lab, replica):
@@ -89,6 +92,8 @@ def seeded_survivor(lab):
         lab.node(primary).replace_disks()
         lab.wait_until(lambda: primary not in lab.state().online, 30, f"{primary} to be missed")
         lab.node(primary).power_on()
+    says(lab, replica, "set durability=adaptive until")
+    set_parameters(lab, durability="adaptive")
     wait_whole(lab)
     loss_is_told(lab, replica, "acknowledged writes may be lost")
 

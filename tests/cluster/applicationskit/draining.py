@@ -52,6 +52,15 @@ def transactions(lab):
         check_law(lab.rows(lab.primary()) & {-1, -2} == {-1}, "the rows are not those that were acknowledged")
 
 
+def timeout_kept(lab):
+    """The demotion's own limit for draining, a quarter of its timeout, is 15 s."""
+    old = ready(lab)
+    with client(lab, lab.flavour.client, "-e", "SELECT SLEEP(60)"):
+        wait_for_session(lab, old, "state = 'User sleep'")
+        text = " ".join(switch_over(lab, old).split())
+    check(re.search(r"Draining took \d\.\d s.*Aborted while busy: 1", text), f"drain_timeout=1s has not ended the wait: {text}")
+
+
 def restless_client(lab):
     with parameters(lab, "drain_timeout=15s", "drain_timeout=1s") as old:
         writer = lab.client_popen([PYTHON, "-c", RESTLESS, lab.vip, str(lab.flavour.client_tls)], stdout=subprocess.PIPE, text=True)
@@ -82,6 +91,7 @@ def rejoining_node(lab):
     move = f'<rsc_location id="cli-prefer-db-clone" rsc="db-clone" role="Promoted" node="{new}" score="INFINITY"/>'
     change = "cibadmin --modify --allow-create --scope constraints --xml-pipe"
     with Trial(lab, expect_move=True, longest=1.5) as trial:
+        lab.expect_restart(third)
         lab.on_live_node(change, stdin=f"<constraints>{ban % '-INFINITY'}</constraints>")
         lab.wait_settled(120, nodes=[old, new], failures_ok=True)
         lab.node(third).run(": > /var/lib/systole/db/worker.log", check=True)
@@ -93,5 +103,6 @@ def rejoining_node(lab):
 
 TESTS = [("a node that rejoins does not hold a switchover up", rejoining_node),
          ("transactions get drain_timeout to end, and the rest is closed before the address leaves", transactions),
+         ("drain_timeout ends the wait for a long statement", timeout_kept),
          ("a client that never rests is not waited for, and the command says so", restless_client),
          ("a reader of the binary log is closed before the address leaves", binlog_reader)]

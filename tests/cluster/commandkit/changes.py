@@ -94,6 +94,8 @@ def told(way, cause):
         wait_whole(lab)
         since = time.time()
         with Trial(lab, expect_move=True, settle=SETTLE_S) as trial:
+            if end:
+                lab.expect_restart(trial.before)
             begin(lab, trial.before)
             lab.wait_until(lambda: lab.primary() not in (None, trial.before), SETTLE_S, "another node to be promoted")
             change = last_change(lab, trial.before)

@@ -31,6 +31,7 @@ def identity_of(lab, name):
 @contextlib.contextmanager
 def stopped(lab, *names):
     """Keeps these nodes in standby for the time of a block."""
+    lab.expect_restart(*names)
     for name in names:
         lab.on_live_node(["crm_standby", "--node", name, "--update", "on"])
     lab.wait_until(lambda: not set(names) & set(lab.state().where("db")), 90, f"{names} to stop")

@@ -1,7 +1,9 @@
 """A primary that loses its replicas: goes alone, stays the only one, comes back; or waits, as it was told."""
+import contextlib
 import time
 
 from labkit.shell import read_text
+from rejoinkit.objects import nothing_prepared
 from suite import Trial, check, check_law, check_time
 
 from .look import (DATADIR, PRIMARY_S, acknowledged_since, break_server, crm_mon, expect_nobody_open, expect_silence, marks, mend_all,
@@ -187,20 +189,20 @@ def changed(lab):
     return "writes went on " + ", ".join(f"{seconds:.1f} s after durability={value}" for value, seconds in took.items())
 
 
-def new_disks(lab):
+def new_disks(lab, prepared=False):
     """durability=majority, and both replicas come back with empty disks. A copy of MySQL waits for commits, and those wait for a copy: crm_mon
-    says that the primary must be allowed to go alone."""
+    says that the primary must be allowed to go alone. So does one of MariaDB, if a prepared XA transaction rules out a dump."""
     said = ""
     set_parameters(lab, durability="majority")
     try:
-        with Trial(lab, expect_move=False, writers=1) as trial:
+        with contextlib.nullcontext() if prepared else nothing_prepared(lab), Trial(lab, expect_move=False, writers=1) as trial:
             for name in others(lab, trial.before):
                 break_server(lab, name)
                 lab.node(name).run(f"rm -rf {DATADIR}/* {DATADIR}/.systole*", check=True)
                 mend_server(lab, name)
             emptied = time.monotonic()
             lab.cleanup()
-            if lab.flavour.name == "mysql":
+            if prepared or lab.flavour.name == "mysql":
                 said = wait_for_sentence(lab, "set durability=adaptive until", 60, "crm_mon to say why no replica is filled")
                 set_parameter(lab, "durability", "adaptive")
             took = trial.application.wait_for_ack(after=emptied + 0.5, timeout=60) - emptied
@@ -234,4 +236,5 @@ TESTS = [
     ("durability=majority waits", majority_waits),
     ("durability is changed while replicas are missing", changed),
     ("durability=majority, and all replicas have new disks", new_disks),
+    ("durability=majority, new disks, and a prepared XA transaction", lambda lab: new_disks(lab, prepared=True), "mariadb"),
 ]

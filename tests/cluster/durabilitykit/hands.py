@@ -78,7 +78,7 @@ def expect_cut(lab, name, most, copies_before):
     newest = shell(["sh", "-c", "ls -d /var/lib/systole/db/set-aside-* | tail -n 1"]).stdout.strip()
     gtids = [gtid for gtid in shell(["cat", newest + "/gtids"]).stdout.strip().split(",") if gtid]
     check(0 < len(gtids) <= most, f"{name}: {len(gtids)} transactions in {newest or 'no directory'} were set aside, {most} had no answer")
-    kept = shell(["sh", "-c", f"mysqlbinlog {newest}/binlog.*"])
+    kept = shell(["sh", "-c", f"{lab.flavour.client}binlog {newest}/binlog.*"])
     check(kept.ok and all(gtid in kept.stdout for gtid in gtids), f"{newest} is no binary log that holds what was cut off: {kept.stderr.strip()}")
     check(copies(lab, name) == copies_before, f"{name} was filled again after all")
 

@@ -196,6 +196,7 @@ def left_in_order(lab):
     primary = wait_over(lab)
     replica = lab.node(others(lab, primary)[0])
     with Trial(lab, expect_move=False) as trial:
+        lab.expect_restart(replica)
         replica.run(STOP, timeout=90, check=True)
         alone = trial.application.wait_for_ack(after=time.monotonic() + 0.5, timeout=30)
         at = time.monotonic()

@@ -43,6 +43,7 @@ def wait_for_voters(lab, names, number):
 def change(lab, before, number):
     """clone-max becomes `number` under load. Returns the nodes that have an instance then, and what was seen."""
     with Trial(lab, expect_move=False, nodes=before) as trial:
+        lab.expect_restart(others(lab, trial.before)[0])
         set_clone_max(lab, number, without=others(lab, trial.before)[0] if number < len(lab.nodes) else None)
         trial.nodes = wait_for_instances(lab, number)
         text = wait_for_voters(lab, trial.nodes, number)
@@ -109,6 +110,7 @@ def replaced(lab):
         set_clone_max(lab, 2, without=away)
         wait_for_names(lab, [primary, stays])
         with Trial(lab, expect_move=False, nodes=[primary, stays]) as trial:
+            lab.expect_restart(stays)
             lab.on_live_node(["crm_resource", "--resource", "db-clone", "--clear", "--node", away])
             lab.on_live_node(["crm_resource", "--resource", "db-clone", "--ban", "--node", stays])
             wait_for_names(lab, [primary, away])

@@ -4,7 +4,7 @@ import os
 import shutil
 import time
 
-from labkit import LabError
+from labkit import LabError, crashes
 from labkit.shell import write_text
 from suite import RECOVERY, Broken
 
@@ -21,7 +21,7 @@ class Runner:
     def new_lab(self):
         lab = self.lab
         lab.down()
-        lab.up(server=self.shape.server, witness=self.shape.nodes == "witness", fenced=False, in_memory=True, state_disk=True, failpoints=True)
+        lab.up(server=self.shape.server, witness=self.shape.nodes == "witness", in_memory=True, state_disk=True, failpoints=True)
         lab.resource(durability=self.shape.durability)
         try:
             lab.sql(lab.wait_settled(RECOVERY, failures_ok=True), client.SETUP, timeout=90)
@@ -45,6 +45,8 @@ class Runner:
         trial = Trial(self.lab, self.shape, scenario, pair)
         try:
             note = trial.run(self.ledger)
+            if crashed := crashes.take(self.lab):
+                raise Broken("; ".join(crashed))
             outcome = "not reached" if pair and not trial.reached else "passed"
         except (Broken, LabError) as error:
             outcome, note, self.ledger = "failed", str(error), None

@@ -11,6 +11,7 @@ def drilled(*options):
     def test(lab):
         says(lab, wait_whole(lab), "The cluster can survive the loss of 1 node")
         with Trial(lab, expect_move=True) as trial:
+            lab.expect_failure(trial.before)
             code, text = systole(lab, others(lab, trial.before)[0] if options else trial.before, "drill", "--yes", *options)
             check(code == 0 and re.search(r"Writes paused for [\d.]+ s.*waited for an answer got its error.*noticed.*elected.*All \d+ acknowledged.*has fully recovered", plain(text)), text)
             check("drill: " in systole(lab, trial.before, "history")[1], "the history does not call it a drill")

@@ -54,6 +54,7 @@ def hands_over(fault, cause):
         old, servers = lab.node(wait_ready(lab)), Servers(lab)
         shows(lab, old.name, f"The virtual IP {lab.vip} is on {old.name}.")
         with Trial(lab, expect_move=True, writers=2) as trial:
+            lab.expect_failure(old)
             fault(lab, old, True)
             trial.application.wait_for_ack(after=time.monotonic() + 1)
             shows(lab, old.name, cause)
@@ -67,6 +68,7 @@ def hands_over(fault, cause):
 def nowhere(lab):
     primary, servers = wait_ready(lab), Servers(lab)
     with Trial(lab, expect_move=False, writers=1) as trial:
+        lab.expect_failure(*lab.nodes)
         for name in (primary, *others(lab, primary)):
             cable(lab, lab.node(name), True)
         shows(lab, primary, "where it does not work")

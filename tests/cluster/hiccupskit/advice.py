@@ -120,6 +120,7 @@ def device_mended(lab):
     """The advice is for after the repair."""
     primary, servers = wait_whole(lab), Servers(lab)
     with Trial(lab, expect_move=False, writers=1):
+        lab.expect_failure(*lab.nodes)
         for node in lab.nodes:
             node.run("sed -i '1a exit(1)' /usr/sbin/fence_lab", check=True)
         lab.node(primary).run("crm_resource --resource fence --meta --set-parameter migration-threshold --parameter-value 1; "

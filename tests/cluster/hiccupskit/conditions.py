@@ -75,7 +75,7 @@ def certificate_refused(lab, _primary, replicas):
         lab.wait_until(lambda: lab.sql(replicas[0], f"{unlock}SET sql_log_bin = 0; ALTER USER '{user}'@'%' REQUIRE {what}", check=False).ok, 30, "the account")
     require("X509")
     yield
-    require("NONE")
+    require("SSL")
 
 
 @contextmanager

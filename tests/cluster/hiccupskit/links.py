@@ -37,6 +37,7 @@ def bad_cable(lab, minutes):
     primary = wait_whole(lab)
     servers, replica = Servers(lab), others(lab, primary)[0]
     with Trial(lab, writers=2) as trial:
+        lab.expect_failure(replica)
         lab.fault("loss", replica, "30")
         time.sleep(60 * minutes)
         shows(lab, primary, f"from {primary} to {replica} loses packets")
@@ -53,6 +54,8 @@ def one_link_cut(lab, number, which):
     primary = wait_whole(lab)
     servers, replica = Servers(lab), others(lab, primary)[which]
     with Trial(lab, writers=2) as trial:
+        if lab.fenced:
+            lab.expect_failure(replica)
         lab.fault("block-peer", primary, replica)
         time.sleep(CUT_S)
         # A node on which Corosync never completes a membership cannot read its links, and sends the reader to another node.

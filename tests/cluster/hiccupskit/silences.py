@@ -34,6 +34,7 @@ def hiccup(lab, fault, seconds):
     shows(lab, primary, SURVIVES)
     servers, before = Servers(lab), record(lab, primary)
     with Trial(lab, writers=2) as trial, Session(lab) as session:
+        lab.expect_failure(primary)     # hiccups() judges how often
         fault(lab, primary, True)
         time.sleep(seconds)
         fault(lab, primary, False)

@@ -37,6 +37,7 @@ def servers(lab):
 def rebooted(whom):
     def test(lab):
         with watched(lab) as trial:
+            lab.expect_restart(*whom(lab, trial.before))
             nodes = [lab.node(name) for name in whom(lab, trial.before)]
             reboot(lab, nodes)
         for node in nodes:
@@ -58,6 +59,7 @@ def primary_loses_power(lab):
 
 def corosync_crashes(lab):
     with watched(lab, expect_move=True) as trial:
+        lab.expect_failure(trial.before)
         typed(lab.node(trial.before), "systemctl kill --signal KILL corosync")
     return trial.note
 
@@ -116,6 +118,7 @@ def server_upgraded(lab):
         refused(node, "systemctl start mariadb", "masked")
         says(lab, trial.before, f"{node.name}: restart pending")
         check("restart pending" in typed(node, "systole check"), "`systole check` has no note")
+        lab.expect_restart(node)
         typed(node, f"pcs node standby {node.name} --wait=120; pcs node unstandby {node.name}")
     lab.wait_until(lambda: "restart pending" not in systole(lab, node, "status")[1], 30, "the note to go")
     return trial.note

@@ -133,6 +133,7 @@ def told_by_upgrade(package):
                 left = refused(node, "systole check", "plugin systole_kill", "passed, 1 problem")         # the old agent has started this server
                 check("mariadb.socket" not in left, left)
             check(lab.primary() == trial.before, "the role has moved for it")
+            lab.expect_restart(trial.before)
             reboot(lab, [lab.node(trial.before)])
         typed(lab.node(trial.before), "systole check")
         return trial.note

@@ -90,6 +90,7 @@ def rebooted(lab):
     first, before = lab.node(1), {node: node.init() for node in lab.nodes}
     line = "sudo systole restart --reboot --ssh --yes --run '! pidof mariadbd mysqld && touch /root/patched'"
     with watched(lab) as trial:
+        lab.expect_restart(*lab.nodes)
         said = first.run(as_account(f"set +e; {line} 2>&1; echo $? > status"), timeout=LONG_S).stdout
         status = read_text(f"{first.upper}/home/{ACCOUNT}/status", "none").strip()
         check(status == "0", f"its status is {status}: {said}")

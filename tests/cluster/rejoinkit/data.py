@@ -63,6 +63,7 @@ def write_on(lab, name, statements):
 def diverge(lab, name, noticed_at_once=True):
     """A replica writes a table of its own: a transaction that nobody else has. Returns the schema. A replica that replicates is compared with its
     primary twice a minute, and one that is to be connected again at once."""
+    lab.expect_failure(name)
     schema = f"errant_{time.monotonic_ns() // 1000000}"
     write_on(lab, name, f"CREATE DATABASE IF NOT EXISTS {schema}; CREATE TABLE IF NOT EXISTS {schema}.own (id INT PRIMARY KEY); "
                         f"REPLACE INTO {schema}.own VALUES (1)")

@@ -25,6 +25,7 @@ def kill_node(lab, node):
     if not node.alive():
         return False
     lab.fault("kill-node", node)
+    lab.revive()
     return True
 
 
@@ -72,6 +73,7 @@ def moment(lab, target, after):
     roles = {"recipient": recipient, "donor": donor, "primary": lab.primary()}
     lab.node(recipient).run("rm -f /var/lib/systole/db/rebuilds", check=True)       # the moments together exceed a node's limit of rebuilds
     with Trial(lab, settle=COPY_S, writers=3) as trial:
+        lab.expect_failure(roles[target.whose])
         schema = diverge(lab, recipient)
         wait_for_worker(lab, roles[target.begin[0]], target.begin[1])
         time.sleep(after)                               # the random moment

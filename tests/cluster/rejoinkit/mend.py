@@ -2,10 +2,11 @@
 import os
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import Trial, check, check_law
 from durabilitykit.hands import copies
-from durabilitykit.look import others, set_parameters, wait_acknowledging, wait_whole
+from durabilitykit.look import mode, others, record, set_parameters, wait_acknowledging, wait_whole
 
 from .data import (COPY_S, STOP_RECEIVER, asides, copied_by, data_mb, diverge, expect_everything, fill, recipient_and_donor, said,
                    schema_is_there, state_word, wait_refilled, worker_is_there, worker_log, write_on)
@@ -17,6 +18,8 @@ LITTLE_MB = 40
 RATE_MB = 10            # per second: slow enough for the monitors to see it
 ELECTION_S = 60         # with a crashed server that starts again
 STEPS = 3               # that must be seen of ten
+SKIPPED = "has skipped a transaction"
+GROUP = "SET GLOBAL binlog_commit_wait_count = {}, GLOBAL binlog_commit_wait_usec = {}"
 
 
 # What is written on the replica alone and not into its binary log, and what the primary then writes; the error that the replica meets.
@@ -28,6 +31,7 @@ CLASHES = {
 
 
 def clash(lab, name, trial, number):
+    lab.expect_failure(name)
     before = copies(lab, name)
     here, there = CLASHES[number]
     write_on(lab, name, f"SET SESSION sql_log_bin = 0; {here}")
@@ -82,19 +86,52 @@ def harmless_on_both(lab):
     with Trial(lab, settle=COPY_S) as trial:
         names = others(lab, trial.before)
         before = {name: copies(lab, name) for name in names}
+        skips = {name: worker_log(lab, name).count(SKIPPED) for name in names}
         for name in names:
             lab.sql(name, f"{'' if lab.flavour.name == 'mysql' else 'OPTIMIZE TABLE systole.mark; '}FLUSH PRIVILEGES; {STOP_RECEIVER[lab.flavour.name]}")
         started = time.monotonic()
         for name in names:
             lab.wait_until(lambda name=name: "change no data" in worker_log(lab, name) or copies(lab, name) > before[name], COPY_S,
                            f"{name} to forget the numbers of its own", interval=0.2)
+        skipped = {name for name in names if worker_log(lab, name).count(SKIPPED) > skips[name]}       # by chance: see skipped_in_group()
+        lab.expect_failure(*skipped)
         wait_acknowledging(lab)
         took = time.monotonic() - started
+        lab.wait_until(lambda: all(mode(record(lab, node)) == "majority" for node in lab.nodes), 60, "a failover to be possible again")
         trial.application.wait_for_ack(after=time.monotonic())
         lab.fault("kill-node", trial.before)
-    for name in names:
+    for name in set(names) - skipped:
         check(copies(lab, name) == before[name], f"{name} was filled again for an OPTIMIZE: {worker_log(lab, name)[-500:]}")
     return f"both acknowledged again after {took:.1f} s; {trial.note}"
+
+
+def skipped_in_group(lab):
+    """MariaDB: a statement on the replica takes the number of a transaction that waits to be applied. That one fails, the others of its
+    group commit, and the position passes them all."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    lab.sql(primary, "CREATE TABLE lab.grouped (id INT PRIMARY KEY)")
+    lab.wait_in_sync()
+    waiting = "SELECT COUNT(*) FROM information_schema.processlist WHERE state = 'Waiting for table metadata lock'"
+    applier = "SELECT id FROM information_schema.processlist WHERE command = 'Slave_SQL'"
+    before, thread = worker_log(lab, name).count(SKIPPED), lab.sql(name, applier, check=False).stdout
+    with lab.session(name) as session:
+        session.query("LOCK TABLES lab.grouped READ")
+        lab.sql(primary, GROUP.format(8, 2000000))
+        with ThreadPoolExecutor(8) as pool:
+            list(pool.map(lambda row: lab.sql(primary, f"INSERT INTO lab.grouped VALUES ({row})"), range(8)))
+        lab.sql(primary, GROUP.format("DEFAULT", "DEFAULT"))
+        lab.wait_until(lambda: int(lab.sql(name, waiting)[0][0]) >= 5, 10, "appliers to wait", interval=0.05)
+        lab.sql(name, "FLUSH PRIVILEGES; " + GROUP.format(5, 2000000))
+    lab.wait_until(lambda: lab.sql(name, applier, check=False).stdout != thread, 20, "the applier to fail")
+    lab.sql(primary, "INSERT INTO lab.grouped VALUES (8)")
+    lab.wait_until(lambda: lab.sql(name, "SELECT id FROM lab.grouped WHERE id = 8", check=False).stdout == "8\n", COPY_S, f"{name} to replicate again")
+    wait_whole(lab, COPY_S)
+    lab.wait_in_sync()
+    found = lab.sql(name, "SELECT COUNT(*) FROM lab.grouped")
+    lab.sql(primary, "DROP TABLE lab.grouped")
+    check_law(found == [["9"]], f"{name} is in sync, and has {found[0][0]} of 9 rows")
+    check(worker_log(lab, name).count(SKIPPED) > before, "the server has skipped nothing: the test shows nothing")
 
 
 def table_in_memory(lab):
@@ -180,6 +217,7 @@ def halves_beside_the_primary(lab):
     """Both replicas hold half a copy when the primary dies. They have no report, and without one nobody is elected."""
     wait_whole(lab)     # a copy of an earlier test that still ends would take the mark away
     with Trial(lab) as trial:
+        lab.expect_failure(*others(lab, trial.before))
         before = {node.name: copies(lab, node.name) for node in lab.nodes}
         word = "REPLICA" if lab.flavour.name == "mysql" else "SLAVE"
         for name in others(lab, trial.before):
@@ -278,7 +316,8 @@ def watch_percent(lab, name, primary):
 
 def tests(server):
     """MariaDB has no CLONE: there files are what comes first."""
-    return TESTS + ([("where CLONE is refused, xtrabackup copies files", without_clone)] if server == "mysql" else [])
+    return TESTS + ([("where CLONE is refused, xtrabackup copies files", without_clone)] if server == "mysql" else
+                    [("a replica that has skipped a transaction for a FLUSH is rebuilt", skipped_in_group)])
 
 
 TESTS = [

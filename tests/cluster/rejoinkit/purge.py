@@ -17,6 +17,7 @@ VARIABLE = {            # what keeps a server from purging, and its value while 
 
 
 def standby(lab, name, on):
+    lab.expect_restart(name)
     lab.on_live_node(["crm_attribute", "--node", name, "--name", "standby", *(["--update", "on"] if on else ["--delete"])])
     if on:
         lab.wait_until(lambda: not lab.node(name).mysqld(), 60, f"the server of {name} to end")
@@ -138,6 +139,11 @@ def limit_reached(lab):
         wait_for_purge(lab, primary, oldest)
         rotate(lab, [primary], 2)
         wait_for_expiry(lab, [primary], False)          # small again, and the node is still missing
+        lab.sql(primary, "CREATE TABLE lab.thirds (text LONGBLOB)")
+        for _ in range(4):                              # no file is beyond the limit by itself
+            lab.sql(primary, f"INSERT INTO lab.thirds VALUES (REPEAT(UUID(), {LIMIT // 3 // 36})); FLUSH BINARY LOGS")
+        lab.sql(primary, "DROP TABLE lab.thirds")
+        wait_for_expiry(lab, [primary], True)
     finally:
         standby(lab, name, False)
         set_parameters(lab, binlog_keep_size=None)

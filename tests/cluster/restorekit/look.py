@@ -27,7 +27,7 @@ def begin(lab, server, archived=None, lived_in=True, parameters=None, before=Non
     """Starts a new cluster. archived: a directory with what its archive holds beforehand. before: called before the resource exists."""
     install(["dropbear-bin", "openssh-client", "zstd"])
     lab.down()
-    lab.up(server=server, in_memory=in_memory, fenced=False, lived_in=lived_in, **machines)
+    lab.up(server=server, in_memory=in_memory, lived_in=lived_in, customised=lived_in, **machines)
     lab.server = server
     ssh.admit(lab)
     os.mkdir(outside(lab, ARCHIVE), 0o700)

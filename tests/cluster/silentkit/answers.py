@@ -55,12 +55,12 @@ def as_many_as_said(lab):
     check(len(failing) == {"mariadb": 1, "mysql": 2}[lab.flavour.name], f"it has allowed {len(failing)}")
 
 
-def asked_under_load(lab):
+def asked_under_load(lab, minutes):
     primary = wait_whole(lab)
     replicas, asked = others(lab, primary), 0
     says(lab, primary, "The cluster can survive the loss of 1 node")
     with Trial(lab, expect_move=False) as trial, patient_load(lab, primary, 8):
-        while time.monotonic() < trial.at + 600:
+        while time.monotonic() < trial.at + 60 * minutes:
             here = lab.nodes[asked % len(lab.nodes)]
             texts = [systole(lab, here, *words)[1] for words in ((), ("why",), *(("may-stop", name) for name in replicas))]
             check("The cluster can survive the loss of 1 node" in texts[0] and texts[1].count("ready for promotion") == 2 and all(text.startswith("Yes") for text in texts[2:]),
@@ -136,6 +136,7 @@ def no_fencing(lab):
     primary = wait_whole(lab)
     name = others(lab, primary)[0]
     with Trial(lab, expect_move=True):
+        lab.expect_failure(*lab.nodes)      # of the fencing device
         lab.on_live_node("crm_resource --resource fence --set-parameter socket --parameter-value /run/nobody")
         says(lab, name, "fencing does not work")
         says(lab, name, "fence has failed", "check")
@@ -195,7 +196,6 @@ def metrics_stopped(lab):
 
 TESTS = [("what is allowed on a healthy cluster is done", healthy),
          ("of five nodes as many fail as it allows", as_many_as_said),
-         ("no false no in ten minutes of asking under load", asked_under_load),
          ("a replica that is not connected does not count", unconnected),
          ("a start that fails is failed: whole, and no longer when it is over", start_fails),
          ("a primary that is there is not to be given up", needs_a_chown),

@@ -43,6 +43,7 @@ def keyless(lab, unnoticed=False):
         check(not lab.node(name).run("grep -qE 'not (done|shut down) in time' /var/log/pacemaker/pacemaker.log").ok, f"{name} has applied until its timeout")
         lab.node(name).run("rm -r /var/lib/mysql/*")          # a copy is quicker
         lab.fault("kill-node", name)
+        lab.revive()
         lab.wait_until(lambda: lab.sql(name, "SELECT COUNT(*) FROM lab.heap", check=False).stdout.strip() == str(ROWS // 2), 120, "a copy")
     lab.sql(wait_whole(lab), "DROP TABLE lab.heap")
     return f"writes after {took:.0f} s"

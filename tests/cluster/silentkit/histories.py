@@ -32,6 +32,7 @@ def under_writes(lab):
     primary = fails_over(lab)           # it has been a replica
     before = {name: copies(lab, name) for name in others(lab, primary)}
     with Trial(lab, expect_move=False) as trial:
+        lab.expect_failure(*others(lab, trial.before))
         reset(lab, primary)
         says(lab, primary, "RESET MASTER")
         wait_copied(lab, before)
@@ -48,6 +49,7 @@ def stale_donor(lab):
     before = {name: copies(lab, name) for name in others(lab, primary)}
     name = min(before)
     with Trial(lab, expect_move=False):
+        lab.expect_failure(*before)
         reset(lab, primary)
         lab.sql(name, STOP_RECEIVER[lab.flavour.name], check=False)
         lab.wait_until(lambda: copies(lab, name) > before[name], 120, f"{name} to be copied")
@@ -62,11 +64,13 @@ def then_crash(lab):
     wait_whole(lab)
     set_parameters(lab, provision="manual")
     with Trial(lab, expect_move=False) as trial:
+        lab.expect_failure(*others(lab, trial.before))
         reset(lab, trial.before)
         says(lab, trial.before, "replicas are rebuilt")
         check(systole(lab, trial.before, "check")[0] == 1, "systole check has no problem")
         trial.application.wait_for_ack(after=time.monotonic())
         lab.fault("kill-node", trial.before)
+        lab.revive()
         trial.application.wait_for_ack(after=time.monotonic() + 1, timeout=120)
         set_parameter(lab, "provision", None)
         wait_acknowledging(lab)
@@ -78,6 +82,7 @@ def dump_loaded(lab):
     primary = wait_whole(lab)
     before = {name: copies(lab, name) for name in others(lab, primary)}
     with Trial(lab, expect_move=False) as trial:
+        lab.expect_failure(*before)
         with lab.session(primary) as session:
             run = session.cursor().execute
             run("SET @@SESSION.SQL_LOG_BIN = 0")
@@ -99,6 +104,7 @@ def replica_reset(lab):
     says(lab, name, "The cluster can survive the loss of 1 node")
     before = {name: copies(lab, name)}
     with Trial(lab, expect_move=False):
+        lab.expect_failure(name)
         lab.sql(name, words(lab)["open"])
         reset(lab, name)
         wait_copied(lab, before)

@@ -179,6 +179,7 @@ def failing_primary(lab):
     """Makes a replica the primary while the provider refuses it. Returns its name."""
     wait_ready(lab)
     target = replica(lab)
+    lab.expect_failure(target)
     lab.provider.refused = {target}
     lab.move(target)
     lab.wait_until(lambda: lab.primary() == target, 60, f"{target} to be promoted")
@@ -328,6 +329,7 @@ def agent_takes_over(lab):
     wait_for(lab, lambda: screen(lab, "node1"), f"The virtual IP {lab.vip} is on {lab.primary()}.")
     lab.provider.next = ["fail", "fail"]
     with Trial(lab, expect_move=True) as trial:
+        lab.expect_failure(replica(lab))        # of the address's start
         switch_over(lab, "The address has followed")
         check(lab.provider.holder == lab.primary(), f"the command has ended before the address moved: {lab.provider.requests[since:]}")
     return trial.note
@@ -361,6 +363,6 @@ def groups(options):
         ("check, status and switchover know a provider's address agent", agent_takes_over),
         ("a primary on which that agent cannot start hands over", agent_cannot_start),
     ]
-    return [driver.Group(tests, driver.lab_up(options, fenced=False, routed=True), name="cloud", lab=CloudLab,
+    return [driver.Group(tests, driver.lab_up(options, routed=True), name="cloud", lab=CloudLab,
                          start=("setup makes a cluster of nodes in three subnets", begin), needs={tests[-1][0]: {tests[-2][0]}},
                          after_failure=driver.AfterFailure.STOP)]

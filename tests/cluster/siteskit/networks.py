@@ -62,7 +62,7 @@ def has(text, *wanted, without=()):
 
 def machines_up(lab, options, **kind):
     install(["dropbear-bin", "openssh-client"])
-    lab.up(server=options.server, in_memory=True, fenced=False, **kind)
+    lab.up(server=options.server, in_memory=True, **kind)
     ssh.admit(lab)
     for node in lab.nodes:
         node.run(f"ip address add {second_address(node)}/24 dev eth0" + ("" if lab.facts["in_cluster"] else "; rm /etc/corosync/corosync.conf"), check=True)

@@ -158,5 +158,5 @@ TESTS = [("a report has versions, status, configuration and logs, and no planted
 def groups(options):
     def up(lab):
         install(["dropbear-bin", "openssh-client"])
-        lab.up(server=options.server, in_memory=True, lived_in=True)
+        lab.up(server=options.server, in_memory=True, fenced=True, customised=True)
     return [driver.Group(TESTS, up, ("start of the lived-in site, with secrets", start), name="report")]

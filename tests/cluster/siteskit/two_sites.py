@@ -10,7 +10,6 @@ from commandkit.ask import plain, says, systole
 from durabilitykit.look import BEFORE_CLUSTER, others
 from labkit import LabError, Log
 from labkit.install import install
-from labkit.paths import PROJECT
 from labkit.resources import CREDENTIALS
 from labkit.shell import read_text, run, write_text
 from labkit.sites import Sites
@@ -22,16 +21,6 @@ SWITCH = ("site", "--switchover", "--ssh", "--yes")
 TAKE_OVER = ("site", "--take-over", "--yes")
 REJOIN = ("site", "--rejoin", "--yes")
 TICKET = "crm_ticket --ticket db-primary "
-CHANNEL = "$(find /usr/lib /usr/libexec -maxdepth 3 -path '*/systole/channel')"
-
-
-def certify(lab):
-    """Gives the site a CA of its own, as `systole setup` does."""
-    scripts = "".join(read_text(f"{PROJECT}/src/cli/job/scripts/{name}.sh") for name in ("common", "certificates"))
-    authority = lab.node(1).run(f"{CHANNEL} authority", timeout=120, check=True).stdout
-    for node in lab.nodes:
-        call = f"certificate_make {CHANNEL} /etc/systole-tls '{node.name} {lab.vip}' mysql '{authority}' ''\n"
-        node.run(["sh"], stdin=scripts + call, timeout=120, check=True)
 
 
 def up(sites, options, **kind):
@@ -43,11 +32,10 @@ def up(sites, options, **kind):
         for node in lab.nodes:
             write_text(node.path(BEFORE_CLUSTER), sites.route(lab) + ssh.SERVE)
             node.run(f"sed -i '/^.site.$/,$d' {CREDENTIALS}; {ssh.SERVE}", check=True)
-        certify(lab)
-        lab.resource(tls="verify")
+        lab.resource()
     for lab in sites.labs:
         lab.wait_settled(240, failures_ok=True)
-    sites.east.set_up_application()
+    sites.east.set_up_application(without=["xa"] if sites.east.flavour.name == "mariadb" else [])      # its standby site is filled by a dump
 
 
 def reads(lab):
@@ -429,14 +417,14 @@ UNFENCED_TESTS = [("a returning node's CIB does not undo a switch of sites", mer
 
 
 def unfenced_up(sites, options):
-    up(sites, options, fenced=False)
+    up(sites, options)
     ready(sites.east)
     says(sites.west, 1, "can survive the loss of 1 node")
     ends(sites.west, 1, 0, "Done", *standby_of(sites.west, sites.east))
 
 
 def groups(options):
-    return [driver.Group(TESTS, lambda sites: up(sites, options), needed=[SET_UP], after_failure=driver.AfterFailure.STOP, name="two-sites",
+    return [driver.Group(TESTS, lambda sites: up(sites, options, fenced=True), needed=[SET_UP], after_failure=driver.AfterFailure.STOP, name="two-sites",
                          lab=Sites),
             driver.Group(UNFENCED_TESTS, lambda sites: unfenced_up(sites, options), after_failure=driver.AfterFailure.STOP, name="two-sites-unfenced",
                          lab=Sites)]

@@ -170,5 +170,5 @@ def groups(options):
              ("after a power cut the replica waits for the primary", power_cut_of_the_pair),
              ("the one replica is rebuilt", replica_is_rebuilt),
              ("a node with data ignores the attribute of a witness", attribute_by_mistake)]
-    return [driver.Group(tests, driver.lab_up(options, witness=True, fenced=False), start=("a pair starts with a witness", first_start),
+    return [driver.Group(tests, driver.lab_up(options, witness=True), start=("a pair starts with a witness", first_start),
                          after_failure=driver.AfterFailure.NEW_LAB, name="witness")]

@@ -16,7 +16,7 @@ from .witness import fails_over, pair
 def up(options):
     def lab_up(lab):
         install(["dropbear-bin", "openssh-client", "keepalived"])
-        lab.up(server=options.server, in_memory=True, fenced=False, witness=True, lived_in=True, names=["node1", "node2", "node3"])
+        lab.up(server=options.server, in_memory=True, witness=True, customised=True, names=["node1", "node2", "node3"])
         ssh.admit(lab)
     return lab_up
 
@@ -52,6 +52,7 @@ def asked(lab):
 def restarted(lab):
     pair(lab)
     with Trial(lab, expect_move=True) as trial:
+        lab.expect_restart(*lab.nodes)
         text = ends(lab, 1, 0, "Stop the witness node3", "restart", "--ssh", "--yes", "--run", "touch /run/patched")
     check(all(node.run("test -e /run/patched").ok for node in lab.nodes), "the command has not run everywhere")
     pair(lab)

@@ -112,6 +112,7 @@ def killed(fault, whose):
         with away(lab), Trial(lab, expect_move=victim == primary) as trial:
             lab.fault(fault, victim)
             if victim == primary:
+                lab.expect_failure(BETWEEN, *LEAVES)        # they are rebuilt if they have an unacknowledged commit
                 lab.wait_until(lambda: lab.primary() not in (None, primary), 60, "another node to be promoted")
                 survivor = lab.primary()
                 check(survivor in VOTERS, f"{survivor} was promoted, and does not vote")
@@ -145,6 +146,7 @@ def ahead(lab):
     def written(name):
         return int(lab.sql(name, "SELECT COUNT(*) FROM lab.writes")[0][0])
     with Trial(lab, expect_move=True) as trial:
+        lab.expect_failure(BETWEEN, *LEAVES)        # they are rebuilt
         hands_off(lab, True)            # no monitor starts the receivers again
         try:
             for name in replicas:

@@ -62,6 +62,7 @@ def unattended(lab):
     primary = lab.wait_settled(120, failures_ok=True)
     replica = next(node for node in lab.nodes if node.name != primary)
     with Trial(lab, expect_move=False) as trial:
+        lab.expect_failure(replica)
         hands_off(lab, True)
         process.send(replica.mysqld(), 9)
         time.sleep(6)
@@ -145,6 +146,7 @@ NEWER = "11.3.1-MariaDB"      # what a MariaDB server can be told to say of itse
 
 def upgrade(lab, name):
     """As the guide has it: standby, another server, unstandby, mariadb-upgrade."""
+    lab.expect_restart(name)
     node = lab.node(name)
     lab.on_live_node(["crm_attribute", "--node", name, "--name", "standby", "--update", "on"])
     lab.wait_until(lambda: node.mysqld() is None, 60, f"the server of {name} to stop")

@@ -39,6 +39,7 @@ class Package:
 
 
 def set_standby(lab, name, wanted):
+    lab.expect_restart(name)
     lab.on_live_node(["crm_attribute", "--node", name, "--name", "standby", "--update", "on" if wanted else "off"])
 
 

@@ -84,6 +84,7 @@ def moved(lab):
     """It is killed once, when some nodes have the CA and others do not."""
     ready(lab)
     with Trial(lab) as trial:
+        lab.expect_restart(*lab.nodes)
         killed_at(lab, 1, "Make a certificate on node2", " ".join(RENEW))
         text = ends(lab, 2, 0, "Done", *RENEW)
     check(moves(trial.log) == 2, f"the role has moved {moves(trial.log)} times")
@@ -113,6 +114,8 @@ def renewed(lab):
         text = ends(lab, primary, 0, "Writes do not pause", *RENEW)
     check(servers(lab) == before, "a server was restarted")
     check(all(presented(lab, node) not in shown for node in lab.nodes), "a server still has its old certificate")
+    logged = [node.name for node in lab.nodes if node.run(f"grep -qE 'FLUSH SSL|RELOAD TLS' {lab.datadir}/binlog.*").ok]
+    check(not logged, f"loading the certificate is a transaction on {logged}")
     return f"{trial.note}\n{text}"
 
 

@@ -20,6 +20,7 @@ def at_once(lab):
     def begin(node, line, at):
         return node.run(f"until [ $(date +%s%N) -ge {at} ]; do :; done; exec systole {line} --ssh --yes 2>&1", timeout=600)
     with Trial(lab) as trial, concurrent.futures.ThreadPoolExecutor() as pool:
+        lab.expect_failure(*lab.nodes)      # by drills and restarts
         for pair in PAIRS:
             ready(lab)
             done = list(pool.map(begin, lab.nodes, pair, [time.time_ns() + 10**9] * 2))
@@ -89,6 +90,7 @@ def needed_for_election(lab):
     primary = ready(lab)
     name, other = others(lab, primary)
     with Trial(lab, expect_move=True) as trial:
+        lab.expect_restart(name)
         ends(lab, other, 1, "stays down", "restart", name, "--ssh", "--yes", "--run", "false")
         lab.fault("kill-node", primary)
         says(lab, other, f"systole restart {name}")

@@ -16,6 +16,7 @@ def servers(lab):
 def one_node(lab):
     primary, before = ready(lab), servers(lab)
     with Trial(lab, expect_move=True):
+        lab.expect_restart(primary)
         ends(lab, 1, 0, "no server was restarted", "restart", "--yes", "--set", "max_lag=77s provision_rate=900")
         check(servers(lab) == before and lab.primary() == primary, "a parameter that needs no restart has cost one")
         text = ends(lab, 1, 0, f"{primary} was restarted", "restart", primary.partition(".")[0], "--yes")
@@ -67,6 +68,7 @@ def forced(lab):
         ends(lab, primary, 1, "nothing has changed: lab.old", "rebuild", name, "--force", "--ssh", "--yes")
         lab.sql(primary, "DROP TABLE lab.old")
     with Trial(lab, expect_move=False):
+        lab.expect_failure(name)
         text = ends(lab, primary, 0, f"{name} is in sync", "rebuild", name, "--force", "--ssh", "--yes")
     check(not lab.sql(name, "SHOW DATABASES LIKE 'unlogged'"), "it still has its own data")
     check_law(lab.node(name).run(f"test -d {lab.datadir}/.systole-damaged/*/unlogged").ok, "its old data was not saved")

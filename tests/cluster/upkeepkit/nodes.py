@@ -79,6 +79,7 @@ def shrunk(lab):
     wait_whole(lab)
     last, fourth = lab.node(5), lab.node(4)
     with Trial(lab, expect_move=True) as trial:
+        lab.expect_restart("node5")
         text = ends(lab, 1, 0, "4 nodes run the database", "remove", "node5", "--yes")
         lab.look_at(4)
     check(moves(trial.log) == 1, f"the role has moved {moves(trial.log)} times")

@@ -27,6 +27,7 @@ def restarted(lab, *options):
     ready(lab)
     before = starts(lab)
     with Trial(lab, expect_move=True) as trial:
+        lab.expect_restart(*lab.nodes)
         text = ends(lab, 1, 0, "Done", "restart", "--yes", *options)
     check(starts(lab) == [count + 1 for count in before] and moves(trial.log) == 1, f"starts: {before}, then {starts(lab)}; moves: {moves(trial.log)}")
     check("systole-restart" not in lab.on_live_node("cibadmin --query --scope configuration").stdout, "it has left something in the CIB")
@@ -75,6 +76,7 @@ def stopped(lab):
     first, second = others(lab, primary)
     servers = [lab.node(name).mysqld() for name in (primary, second)]
     with Trial(lab, expect_move=True) as trial:
+        lab.expect_restart(*lab.nodes)
         ends(lab, primary, 1, f"{first} stays down", "restart", "--yes", "--ssh", "--run", "false")
         says(lab, second, f"it keeps the server of {first} down")
         text = ends(lab, second, 1, "no_such_option", "restart", "--yes", "--ssh", "--run", "true", "--set", "additional_parameters=--no_such_option")

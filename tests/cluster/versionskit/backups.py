@@ -9,7 +9,6 @@ from suite import check, check_law
 from commandkit.ask import plain, systole
 from commandkit.backups import BACKUP, DATADIR, target_role
 from durabilitykit.look import others, set_parameter, wait_whole
-from labkit.install import install
 from labkit.resources import CREDENTIALS
 from restorekit.look import ARCHIVE, expect_rows, rows_at
 from upkeepkit.command import ends
@@ -111,7 +110,6 @@ def not_as_root(lab):
 
 
 def tests(flavour):
-    install(["bindfs"])
     mysql = [("a backup that is killed leaves no copy", killed), ("a backup names a table with a DATA DIRECTORY", table_elsewhere)]
     return [*(mysql if flavour.name == "mysql" else [("without [administration] the backup program is not root", not_as_root)]),
             *([("a backup to where root is squashed", squashed)] if flavour.base == "host" else []),        # the other roots have no bindfs

@@ -11,6 +11,7 @@ from durabilitykit.look import others, set_parameter, set_parameters, wait_whole
 from labkit.node import BINLOGS
 from labkit.resources import LAB_CNF
 from rejoinkit.data import diverge, schema_is_there, wait_refilled
+from rejoinkit.objects import nothing_prepared
 
 OBJECTS = """CREATE TABLE lab.texts (id INT PRIMARY KEY, text VARCHAR(9) CHARACTER SET utf8mb4, bytes BLOB) ENGINE=InnoDB;
 INSERT INTO lab.texts VALUES (1, '\U0001f493', x'00ff0d0a');
@@ -175,7 +176,8 @@ def encrypted(lab):
     set_parameters(lab, tls="true")
     lab.sql(wait_whole(lab), "ALTER USER 'systole_repl'@'%' REQUIRE SSL")
     switchover(lab)
-    return rebuilt(lab)
+    with nothing_prepared(lab):     # so the copy is a dump, whose client has to take the certificate
+        return rebuilt(lab)
 
 
 def tests(server, old_kernel):

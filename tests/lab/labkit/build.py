@@ -1,37 +1,82 @@
-"""Builds the project for one flavour, out of its tree, and keeps the installed result by a hash of the sources."""
+"""Builds the project for one root, out of its tree, and keeps the installed result by a hash of the sources."""
 import glob
 import hashlib
 import os
 import shutil
 
-from .paths import CACHE, LOGS, NODE_FILES, PROJECT, STATE, lock_of
+from .install import install
+from .paths import CACHE, COVERAGE, LOGS, NODE_FILES, PROJECT, STATE, lock_of
 from .shell import LabError, locked, read_text, run, run_logged, say, write_text
 
-CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--with-ocfdir=/usr/lib/ocf", "CFLAGS=-O2"]
+CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--with-ocfdir=/usr/lib/ocf"]
+# What SYSTOLE_BUILD chooses. Clang keeps its counters in a mapped file, so that a process counts which the lab kills.
+KINDS = {"ordinary": ["CFLAGS=-O2"],
+         "sanitizers": ["--with-sanitizers", "CFLAGS=-O1 -g1"],
+         "coverage": ["CC=clang", f"CFLAGS=-O0 -fprofile-instr-generate={COVERAGE}/%c%m.profraw",
+                      "CPPFLAGS=-fcoverage-mapping -mllvm -runtime-counter-relocation"]}
+PRODUCT = ("configure.ac", "Makefile.am", "m4/", "agents/", "include/", "src/", "doc/local.mk", "doc/examples/")      # a page or a commit makes no new build
 NOT_BUILT = ("tests/lab/", "tests/bench/", "tests/cluster/", "tests/runkit/")
 KEPT = 16
 RELEASED = PROJECT + "/tests/released"
 REVISION = "src/packages/revision"
 
-# $1: the work directory as the compiler sees it; $2: where to install; then configure's arguments.
+# $1: the work directory as the compiler sees it; then configure's arguments.
 RECIPE = """set -e
-work=$1 destination=$2; shift 2
+work=$1 destination=$1/install; shift
 cd "$work/src"
 if [ ! -e configure ] || [ "$work/again" -nt configure ]; then autoreconf -fi; fi
 mkdir -p "$work/obj"
 cd "$work/obj"
 if [ ! -e Makefile ] || [ ../src/configure -nt config.status ]; then ../src/configure "$@"; fi
 make -j2
-make install DESTDIR="$destination"
 """
+INSTALL = 'make install DESTDIR="$destination"\n'
 
-# Follows RECIPE: links the agent again, with failpoint.c. It is moved away, so that no later build installs it.
+# Follows INSTALL: links the agent again, with failpoint.c. It is moved away, so that no later build installs it.
 FAILPOINT = NODE_FILES + "/failpoint.c"
 RELINK = """gcc -O2 -Wall -Wextra -Werror -fPIE -I. -I../src/include -I../src/src -c ../failpoint.c
 rm -f agents/mysql
 make agents/mysql LDFLAGS="failpoint.o -Wl,--wrap=apply,--wrap=log_open"
 mv agents/mysql "$destination/usr/lib/ocf/resource.d/systole/mysql"
 """
+
+
+class Tree:
+    """The private copy in which a checkout is built for one root. Labs and unit tests share it."""
+
+    def __init__(self, base: str, top: str = PROJECT, werror: bool = False) -> None:
+        self.base, self.kind = base, os.environ.get("SYSTOLE_BUILD", "ordinary")
+        if self.kind not in KINDS:
+            raise LabError(f"SYSTOLE_BUILD is one of {', '.join(KINDS)}, not {self.kind!r}")
+        if self.kind == "coverage":
+            prepare_coverage(base)
+        # A new warning of Debian unstable's compiler must not stop a lab.
+        werror = werror or (base == "/" and top == PROJECT and self.kind != "coverage")
+        self.arguments = [*CONFIGURE, *KINDS[self.kind], *(["--enable-werror"] if werror else [])]
+        self.work = f"{CACHE}/build/{self.kind}-{hashlib.sha256(repr((top, base, self.arguments)).encode()).hexdigest()[:8]}"
+
+    def lock(self):
+        return locked(lock_of("build." + os.path.basename(self.work)), "another build of the same sources")
+
+    def command(self, then: str) -> list[str]:
+        """Returns the command line that builds, and then runs this script among the objects."""
+        script = ["sh", "-c", RECIPE + then, "sh"]
+        if self.base == "/":
+            # All private copies look alike to a compiler's cache: what another checkout has compiled already is there.
+            cached = ["CC=ccache gcc", "CCACHE_NOHASHDIR=1"] if shutil.which("ccache") and "CC" not in os.environ else []
+            return ["env", *cached, *script, self.work, *self.arguments]
+        enter = 'mount --bind "$1" "$0/mnt" && mount --rbind /dev "$0/dev" && mount -t proc proc "$0/proc" && shift && exec chroot "$0" "$@"'
+        return ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--", "sh", "-c", enter, self.base, self.work,
+                "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8", *script, "/mnt", *self.arguments]
+
+
+def prepare_coverage(base: str) -> None:
+    """Installs clang, and makes the directory in which root's processes and the server's share their counters."""
+    if base != "/":
+        raise LabError("coverage is measured with the servers of this machine's own root: mariadb, mysql57, mysql80 and mysql84")
+    install(["acl", "clang", "libclang-rt-dev", "llvm"])
+    os.makedirs(COVERAGE, exist_ok=True)
+    run(["setfacl", "--modify", "user:mysql:rwx,default:user:mysql:rw,default:other::rw", COVERAGE])
 
 
 def ensure(flavour, base, commit=None, failpoints=False):
@@ -42,37 +87,35 @@ def ensure(flavour, base, commit=None, failpoints=False):
     if "configure.ac" not in files:
         raise LabError(f"there is nothing to build yet: {top} has no configure.ac (`--no-agent` goes without)")
     variant = RELINK + read_text(FAILPOINT) if failpoints else ""
-    installed = f"{CACHE}/agent/{flavour.name}-{source_hash(files, base + revision(top) + variant, top)}"
+    tree = Tree(base, top)
+
+    def place():
+        return f"{CACHE}/agent/{tree.kind}-{source_hash([name for name in files if name.startswith(PRODUCT)], f'{base}{tree.arguments}{variant}', top)}"
+    installed = place()
     if os.path.isdir(installed):
         os.utime(installed)
         return installed
-    work = f"{CACHE}/build/{flavour.base}-{hashlib.sha256(top.encode()).hexdigest()[:8]}"
-    with locked(lock_of("build." + os.path.basename(work)), "another build of the same sources"):
-        if not os.path.isdir(installed):
-            synchronise(files, work, top)
+    # Two locks: a lab that has waited for another's build need not wait for the unit tests that follow it.
+    with locked(lock_of("agent." + os.path.basename(tree.work)), "another lab that builds the agent"):
+        if os.path.isdir(installed):
+            return installed
+        with tree.lock():
+            synchronise(files, tree.work, top)
+            installed = place()         # a source may have been edited during the wait
             if failpoints:
-                shutil.copy(FAILPOINT, work)
-            build(flavour, base, work, installed, RECIPE + RELINK if failpoints else RECIPE)
+                shutil.copy(FAILPOINT, tree.work)
+            build(flavour, tree, installed, INSTALL + RELINK if failpoints else INSTALL)
             prune(installed)
     return installed
 
 
-def build(flavour, base, work, installed, recipe):
+def build(flavour, tree, installed, recipe):
+    work = tree.work
     log = f"{LOGS}/build-{os.path.basename(work)}.log"
     write_text(log, "")
     say(f"building the agent for {flavour.name} ({flavour.base}; progress in {log})")
     shutil.rmtree(work + "/install", ignore_errors=True)
-    what = f"building the agent for {flavour.name} ({flavour.base})"
-    if base == "/":
-        # All private copies look alike to a compiler's cache: what another checkout has compiled already is there.
-        cached = {"CC": "ccache gcc", "CCACHE_NOHASHDIR": "1"} if shutil.which("ccache") else {}
-        run_logged(["sh", "-c", recipe, "sh", work, work + "/install", *CONFIGURE], log, what=what, env={**cached, **os.environ})
-    else:
-        script = ('mount --bind "$2" "$1/mnt" && mount --rbind /dev "$1/dev" && mount -t proc proc "$1/proc" && '
-                  'shift 2 && exec chroot "$0" "$@"')
-        run_logged(["unshare", "--mount", "--pid", "--fork", "--kill-child", "--", "sh", "-c", script, base, base, work,
-                    "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8",
-                    "sh", "-c", recipe, "sh", "/mnt", "/mnt/install", *CONFIGURE], log, what=what)
+    run_logged(tree.command(recipe), log, what=f"building the agent for {flavour.name} ({flavour.base})")
     if not os.path.isdir(work + "/install"):
         raise LabError(f"the project builds, but its `make install` installed nothing (see {log})")
     os.makedirs(os.path.dirname(installed), exist_ok=True)

@@ -6,7 +6,7 @@ import time
 
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
-from labkit import FLAVOURS, Lab, LabError                              # noqa: E402
+from labkit import FLAVOURS, PLAIN, Lab, LabError                       # noqa: E402
 from labkit import power                                                # noqa: E402
 from labkit.faults import FAULTS                                        # noqa: E402
 from labkit.lab import SETTINGS, all_labs, prepare, require_root        # noqa: E402
@@ -36,9 +36,10 @@ def do_build(options):
 
 def do_up(options):
     started = time.monotonic()
-    lab = Lab(options.name).up(server=options.server, nodes=options.nodes, timing=options.timing, fenced=not options.without_fencing,
+    lab = Lab(options.name).up(server=options.server, nodes=options.nodes, timing=options.timing, fenced=options.with_fencing,
                                agent=not options.no_agent, disk_mib=options.disk_size, in_memory=options.in_memory,
-                               in_cluster=not options.no_cluster, qdevice=options.qdevice, lived_in=options.lived_in, witness=options.witness)
+                               in_cluster=not options.no_cluster, qdevice=options.qdevice, customised=options.customised, witness=options.witness,
+                               **(PLAIN if options.plain else {}))
     say(f"{len(lab.nodes)} nodes with {options.server} are up after {time.monotonic() - started:.1f} s; "
         f"the virtual IP will be {lab.vip}; next: `lab resource`, `lab enter node1 crm_mon`, `lab down`")
 
@@ -155,10 +156,11 @@ def parser():
     up.add_argument("--qdevice", action="store_true", help="a quorum device votes too (corosync-qnetd beside the client)")
     up.add_argument("--witness", action="store_true", help="the last node is a witness, without a database server")
     up.add_argument("--timing", choices=TIMINGS, default="default", help="as `systole setup` has it")
-    up.add_argument("--without-fencing", action="store_true")
+    up.add_argument("--with-fencing", action="store_true")
+    up.add_argument("--plain", action="store_true", help="no TLS, and `lab populate` makes only the writers' table")
     up.add_argument("--disk-size", type=int, default=2048, metavar="MIB", help="size of a node's data disk in MiB (2048)")
     up.add_argument("--in-memory", action="store_true", help="the data disks are in memory: the nodes do not wait for each other's flushes")
-    up.add_argument("--lived-in", action="store_true", help="long node names, data in /srv/mysql, a tuned option file, a password policy")
+    up.add_argument("--customised", action="store_true", help="long node names, data in /srv/mysql, a tuned option file, a password policy")
     up.add_argument("--no-agent", action="store_true", help="do not build the project; only other agents are there")
     up.add_argument("--no-cluster", action="store_true", help="start neither Corosync nor Pacemaker")
     resource = verb("resource", do_resource, "create fencing, the database and the virtual IP")

@@ -310,6 +310,7 @@ FAULTS = {
     "disk-read-only": Fault(disk_read_only, None, "", "the data disk is read-only, for an error, until the node's next power-on"),
     "disk-error": Fault(disk_error, None, "", "the data disk gives I/O errors until the node's next power-on"),
 }
+NO_RESTART = ("block-replication", "slow-replication", "loss", "delay", "silence", "disk-scarce")      # these excuse no restart and no failed action
 OTHER_NAMES = {"cont-mysqld": "clear-stop-mysqld", "thaw": "clear-freeze", "plug": "clear-unplug"}
 
 
@@ -323,6 +324,8 @@ def inject(lab, name, node, *arguments):
     function = fault.clear if clearing else fault.apply
     if function is None:
         raise LabError(f"{full.removeprefix('clear-')} is over at once: there is nothing to clear")
+    if not clearing and full not in NO_RESTART:
+        lab.expect_failure(node)
     try:
         function(lab, node, *arguments)
     except TypeError as failed:

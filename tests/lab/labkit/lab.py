@@ -13,7 +13,7 @@ import stat
 import subprocess
 import time
 
-from . import application, build, cluster, faults, forge, install, lived_in as site, otherroot, power, process, quorum, resources
+from . import application, build, certificates, cluster, faults, forge, initial_data, install, lived_in as site, otherroot, power, process, quorum, resources
 from .flavours import FLAVOURS, FORGE
 from .network import Network, free_subnet
 from .node import BINLOGS, Node, loop_devices
@@ -46,6 +46,7 @@ performance_schema_events_waits_history_long_size = 10
 
 
 CLIENT_CNF = "/etc/systole/client.cnf"
+PLAIN = {"tls": False, "lived_in": False}       # for Lab.up(): as the benchmarks and the first releases need it
 
 
 class Lab:
@@ -60,6 +61,7 @@ class Lab:
         self.directory = f"{STATE}/{name}"
         self.shared = self.directory + "/shared"
         self.address = "heartbeat"          # whose agent moves the virtual IP: of resources.ADDRESSES
+        self.may_restart, self.may_fail = set(), set()      # names of nodes; see tests/cluster/incidents.py
         self._facts = None
         self._nodes = None
 
@@ -99,8 +101,12 @@ class Lab:
         return self.facts.get("lived_in", False)
 
     @property
+    def customised(self):
+        return self.facts.get("customised", False)
+
+    @property
     def datadir(self):
-        return site.DATADIR if self.lived_in else resources.DATADIR
+        return site.DATADIR if self.customised else resources.DATADIR
 
     @property
     def lower(self):
@@ -184,8 +190,8 @@ class Lab:
     # Up
 
     def up(self, server="mariadb", nodes=3, timing="default", agent=True, disk_mib=2048, in_memory=False, in_cluster=True,
-           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=True,
-           lived_in=False, witness=False, routed=False, state_disk=False, failpoints=False):
+           wait=True, qdevice=False, names=(), ipv6=False, outside=0, binlog_disk=False, old_kernel=False, fenced=False,
+           tls=True, lived_in=True, customised=False, initialised=True, witness=False, routed=False, state_disk=False, failpoints=False):
         """Makes the lab and, unless told otherwise, waits until all nodes are online with a DC (and a quorum device votes). Returns the Lab.
 
         in_memory: the data disks are files in memory, for tests that measure: three nodes that flush to one disk wait for each other,
@@ -193,9 +199,12 @@ class Lab:
         agent: False for none, or the commit that it is built from, where it is not this one.
         names: of the nodes, where they are not node1 and so on; ipv6: by which they know each other; outside: so many of them, the last ones, run
         no Corosync; binlog_disk: the binary logs have a disk of their own, which the faults of disks are about then.
-        timing: of resources.TIMINGS, as `systole setup` gives it to a new cluster; fenced: False for its `--fencing none`.
+        timing: of resources.TIMINGS, as `systole setup` gives it to a new cluster; fenced: there is a fencing device.
         old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS.
-        lived_in: the nodes have the names, the data directory and the option file of lived_in.py, and set_up_application() adds its schema.
+        tls: resource() makes certificates and sets tls=verify, as `systole setup` does.
+        lived_in: set_up_application() adds the schema of lived_in.py.
+        customised: the nodes have the names, the data directory and the option file of lived_in.py.
+        initialised: resource() takes new data directories from a cache; False where the first start is the test.
         witness: the last node with Corosync has no server program, data directory or credentials, and configure() gives it the attribute.
         routed: each node and the client have a subnet of their own; see routed.py.
         state_disk: /var/lib/systole is a disk on every node, so a power cut drops what the agent has not synced.
@@ -208,14 +217,14 @@ class Lab:
             raise LabError("a lab has 1 to 9 nodes")
         if qdevice and nodes % 2:
             raise LabError("a quorum device is for an even number of nodes: its algorithm ffsplit breaks the tie of two halves")
-        if lived_in and not names:
+        if customised and not names:
             names = [f"node{number}.{site.DOMAIN}" for number in range(1, nodes + 1)]
         base, installed = prepare(server, agent, failpoints)
         with locked(lock_of("boot"), "another lab that boots"):         # nine servers that begin at once are too much for a small machine
             self.boot(server=server, nodes=nodes, timing=timing, fenced=fenced, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
                       outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in, witness=witness, routed=routed,
-                      state_disk=state_disk)
+                      state_disk=state_disk, tls=tls, customised=customised, initialised=initialised and agent is True)
             if wait and in_cluster:
                 self.wait_online()
         return self
@@ -265,10 +274,14 @@ class Lab:
                 done.result()
         self.write_facts(complete=True)
 
+    def option_file(self):
+        return (LAB_CNF + (MYSQL_CNF if self.flavour.name == "mysql" else "") + self.flavour.options +
+                (site.options(self.flavour) if self.customised else "") + (f"log_bin = {BINLOGS}/binlog\n" if self.facts["binlog_disk"] else ""))
+
     def write_files(self):
         """Writes what the nodes have of their own into their layers, before they boot."""
         names = [(node.number, node.name, node.ring_address) for node in self.nodes]
-        hosts = "127.0.0.1 localhost\n" + "".join(f"{node.ring_address} {node.name}{' ' + node.hostname if self.lived_in else ''}\n"
+        hosts = "127.0.0.1 localhost\n" + "".join(f"{node.ring_address} {node.name}{' ' + node.hostname if self.customised else ''}\n"
                                                   for node in self.nodes)
         hosts += f"{self.network.vip} vip\n{self.network.client_address} client\n"
         write_text(self.network.hosts, hosts)
@@ -281,9 +294,7 @@ class Lab:
         files = {"/etc/hosts": hosts,
                  "/etc/corosync/corosync.conf": cluster.corosync_conf(self.name, names[:len(self.members)], totem, device),
                  "/etc/systole-lab/cib.xml": cluster.seed_cib(base, resources.settings("timing-property") if totem else {}),
-                 "/etc/mysql/lab.cnf": LAB_CNF + (MYSQL_CNF if self.flavour.name == "mysql" else "") +
-                 self.flavour.options + (site.options(self.flavour) if self.lived_in else "") +
-                 (f"log_bin = {BINLOGS}/binlog\n" if self.facts["binlog_disk"] else "")}
+                 "/etc/mysql/lab.cnf": self.option_file()}
         if not self.facts["in_cluster"]:
             files["/etc/systole-lab/no-cluster"] = ""
         if device:
@@ -446,6 +457,11 @@ class Lab:
     def resource(self, stateful=False, properties=None, stickiness=resources.STICKINESS, **params):
         """The recommended configuration: ocf:systole:mysql with more parameters, or ocf:pacemaker:Stateful."""
         spec = resources.STATEFUL if stateful else resources.systole(self.flavour, datadir=self.datadir)
+        if not stateful and self.facts.get("tls"):
+            certificates.make(self)
+            spec = spec.with_params(tls="verify")
+        if not stateful and self.facts.get("initialised"):
+            initial_data.place(self)
         self.configure(spec.with_params(**params), properties, stickiness)
 
     def on_live_node(self, command, timeout=30.0, stdin=None):
@@ -500,7 +516,8 @@ class Lab:
         """Waits for one Promoted, the rest (of `nodes`) Unpromoted, the VIP with it, nothing failed, nothing to do.
 
         Pacemaker remembers a failed action until `cleanup`: after a fault that it notices, say failures_ok.
-        Returns the primary's name."""
+        Without fencing it first switches on those that are off. Returns the primary's name."""
+        self.revive(nodes)
         self.wait_until(lambda: self.unsettled(resource, nodes, failures_ok) or True, timeout, "the cluster to settle")
         return self.primary(resource)
 
@@ -569,9 +586,17 @@ class Lab:
         """Injects a fault (see faults.FAULTS), or ends one: fault('clear-NAME', node)."""
         faults.inject(self, name, self.node(node), *arguments)
 
-    def revive(self):
+    def expect_restart(self, *nodes):
+        """Allows the servers of these nodes to stop during the present Trial."""
+        self.may_restart.update(self.node(node).name for node in nodes)
+
+    def expect_failure(self, *nodes):
+        """Allows that, and failed actions on them. A fault and a power cut do so by themselves."""
+        self.may_fail.update(self.node(node).name for node in nodes)
+
+    def revive(self, nodes=None):
         """What somebody does where no fencing boots a node: once the others have missed it, he switches it on."""
-        for node in [] if self.fenced else self.nodes:
+        for node in [] if self.fenced else map(self.node, nodes or self.nodes):
             if not node.alive():
                 self.wait_until(lambda node=node: node.name not in self.state().online, 60, f"{node.name} to be missed")
                 node.power_on()
@@ -601,8 +626,9 @@ class Lab:
         A lived-in lab gets its schema too, without those of lived_in.PARTS."""
         primary = self.primary()
         self.sql(primary, application.SETUP, timeout=timeout)
-        if self.lived_in:
+        if self.lived_in and not self.sql(primary, "SHOW DATABASES LIKE 'site'"):
             site.populate(self, primary, without)
+            site.sync(self)
 
     def start_writers(self, at="client", host=None, writers=5, period_ms=50, log=None, program=None, port=3306):
         """Starts an application that writes through the VIP (or to `host`) from the client or from a node.

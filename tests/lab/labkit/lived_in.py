@@ -30,7 +30,7 @@ PASSWORD_POLICY = {"mariadb": "simple_password_check.so", "mysql": "validate_pas
 XID = "payment-1"
 PREPARE = f"XA START '{XID}'; INSERT INTO site.payments VALUES (2, 250); XA END '{XID}'; XA PREPARE '{XID}'"
 
-SCHEMA = """CREATE DATABASE site; USE site;
+SCHEMA = """SET sql_mode = NO_ENGINE_SUBSTITUTION; CREATE DATABASE site; USE site;
 CREATE TABLE customers (id INT PRIMARY KEY, name VARCHAR(40) NOT NULL, town VARCHAR(40) CHARACTER SET latin1, photo BLOB,
     since TIMESTAMP NULL, initial CHAR(1) AS (LEFT(name, 1)) VIRTUAL);
 INSERT INTO customers (id, name, town, photo, since)
@@ -102,6 +102,14 @@ def populate(lab, node, without=(), myisam=None):
     for statements in (SCHEMA, *(PARTS[part].format(to="TO" if mysql else "FOR") for part in parts)):
         lab.sql(node, statements, timeout=90)
     record(lab, node, parts)
+
+
+def sync(lab):
+    """Writes the new schema to each node's disk, as years would have. MariaDB itself does not sync a partitioned table's .par file."""
+    names = lab.database_names(lab.state().where("db"))
+    lab.wait_in_sync(120, names)
+    for name in names:
+        lab.node(name).run(["sync", "--file-system", lab.datadir], check=True)
 
 
 def recorded(lab):

@@ -11,7 +11,7 @@ import time
 
 from . import process
 from .cgroup import Cgroup
-from .paths import NODE_FILES
+from .paths import COVERAGE, NODE_FILES
 from .shell import LabError, PATIENCE, Result, last_words, locked, read_text, run, write_text
 
 EXT4_IOC_SHUTDOWN = 0x8004587D
@@ -22,6 +22,8 @@ NO_LOG_FLUSH = 2            # drops what was not synced, as a power cut does
 BINLOGS = "/var/lib/mysql-binlogs"
 STATE_DIR = "/var/lib/systole"
 INSIDE = ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LANG=C.UTF-8"]
+# Leaks are left to the unit tests: that check needs ptrace, which the agent forbids.
+SANITIZERS = [f"{name}_OPTIONS=abort_on_error=1:detect_leaks=0:log_path=/run/systole-lab/crashes/sanitizer" for name in ("ASAN", "UBSAN")]
 
 
 class Node:
@@ -30,7 +32,7 @@ class Node:
         self.number = number
         self.port = f"node{number}"             # in the switch
         self.name = (lab.facts.get("names") or {}).get(str(number), self.port)
-        self.hostname = self.name.partition(".")[0] if lab.lived_in else self.name
+        self.hostname = self.name.partition(".")[0] if lab.customised else self.name
         self.directory = f"{lab.directory}/nodes/{self.name}"
         self.upper = self.directory + "/upper"
         self.cgroup = Cgroup(lab.name, self.name)
@@ -105,7 +107,7 @@ class Node:
                    self.lab.name, self.hostname, self.directory, self.lab.lower,
                    " ".join(f"{image}:{mount}" for mount, image in self.disks.items()),
                    f"{self.address}/24 {self.lab.network.address6(self.number)}/64",
-                   self.lab.shared, *self.cgroup.create()]
+                   self.lab.shared, COVERAGE, " ".join(SANITIZERS), *self.cgroup.create()]
         with open(self.directory + "/boot.log", "w") as log:
             launcher = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/",
                                         start_new_session=True, env={**os.environ, process.MARK: self.lab.name})
@@ -122,6 +124,7 @@ class Node:
 
     def power_off(self, powercut=False):
         """Switches the node off at once: first its cable goes dead, then everything in it dies."""
+        self.lab.expect_failure(self)
         with locked(self.directory + "/power.lock"):
             write_text(self.directory + "/wanted", "off")
             self.cut_power(powercut)
@@ -199,7 +202,7 @@ class Node:
         if init is None:
             raise LabError(f"{self.name} is off")
         return [*self.lab.kernel, "nsenter", "-t", str(init[0]), "-p", "-m", "-u", "-i", "-n", "-r", "-w", "--",
-                *INSIDE, *environment, *command]
+                *INSIDE, *SANITIZERS, *environment, *command]
 
     def run(self, command, timeout=30.0, stdin=None, check=False):
         """Runs a program (a list, or a text for sh) in the node; status 124: stopped at the timeout, 75: node off."""

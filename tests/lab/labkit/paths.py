@@ -5,6 +5,7 @@ STATE = "/run/systole-lab"
 CACHE = "/var/cache/systole-lab"
 DISKS = CACHE + "/disks"
 LOGS = CACHE + "/log"
+COVERAGE = CACHE + "/coverage"
 LOCK = CACHE + "/lock"
 
 HERE = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
