@@ -10,6 +10,7 @@
 #include "core/archive/piece.h"
 #include "core/backup/backup.h"
 #include "core/binlog/binlog_bytes.h"
+#include "io/clock.h"
 #include "io/files.h"
 #include "run/archive/append.h"
 #include "run/archive/archive.h"
@@ -501,6 +502,17 @@ TEST(retention_removes_nothing_that_a_kept_backup_needs)
 	assert_string_equal(planned(0, NULL), "0-1-70 0-1-72 2");
 }
 
+TEST(retention_by_age_needs_no_number_of_backups)
+{
+	uint64_t removed, now = clock_wall_s() - NOON;
+	pieces_make(3);
+	back_up(12, now - 4 * DAY);
+	back_up(25, now - 3 * DAY);
+	back_up(35, now - DAY);
+	assert_int_equal(retention_apply(&archive, 0, 2 * DAY, &removed, &err), 0);
+	assert_int_equal(removed, 1);
+}
+
 TEST(a_backup_with_an_errant_transaction_hides_none_of_the_history)
 {
 	write_by(1, 11, 12, 0);
@@ -855,6 +867,7 @@ int main(void)
 	    IN_ARCHIVE(a_day_that_cannot_be_read_is_an_error_and_no_span),
 	    IN_ARCHIVE(pieces_of_two_archivers_are_applied_once),
 	    IN_ARCHIVE(retention_removes_nothing_that_a_kept_backup_needs),
+	    IN_ARCHIVE(retention_by_age_needs_no_number_of_backups),
 	    IN_ARCHIVE(a_backup_with_an_errant_transaction_hides_none_of_the_history),
 	    IN_ARCHIVE(nightly_backups_expire_by_their_number),
 	    IN_ARCHIVE(extra_backups_cost_no_day_and_do_not_pile_up),

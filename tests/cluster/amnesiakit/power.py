@@ -92,6 +92,7 @@ def given_up(lab):
     boot(lab, primary)
     wait_whole(lab)
     loss_is_told(lab, primary, "acknowledged and lost")
+    lab.wait_until(lambda: "systole-db-lost-writes" not in lab.on_live_node("cibadmin --query --scope nodes").stdout, 30, "the CIB to forget the loss")
     return f"{len(missing)} lost writes are saved"
 
 

@@ -120,6 +120,21 @@ def prepared_as_dump_begins(lab):
     judge_lived_in(lab)
 
 
+def aria_elsewhere(lab):
+    """Neither the files nor a dump would have its rows. It has another option before DATA DIRECTORY."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    for node in lab.nodes:
+        node.run("install -d -o mysql /srv/tables", check=True)
+    lab.sql(primary, "CREATE TABLE lab.apart (id INT PRIMARY KEY) ENGINE=Aria MAX_ROWS=9 DATA DIRECTORY='/srv/tables'")
+    lab.wait_in_sync()
+    schema = diverge(lab, name)
+    wait_until_said(lab, name, "lab.apart (Aria with a DATA DIRECTORY)")
+    check(schema_is_there(lab, name, schema), f"{name} has given its data away")
+    lab.sql(primary, "DROP TABLE lab.apart")
+    wait_refilled(lab, name, schema)
+
+
 def invalid_view(lab):
     primary = wait_whole(lab)
     name = others(lab, primary)[0]
@@ -211,7 +226,8 @@ def tests(server):
     dumps = [("a dump waits for a prepared XA transaction, and then carries the whole site", dump_waits),
              ("an XA transaction that is prepared as a dump begins is not lost", prepared_as_dump_begins),
              ("a restarted donor with a MEMORY table gives a good dump", restarted_donor_of_dump),
-             ("a view that cannot be dumped is named, and comes with the files", invalid_view)]
+             ("a view that cannot be dumped is named, and comes with the files", invalid_view),
+             ("an Aria table outside the data directory is named before any copy", aria_elsewhere)]
     return [("a temporary table costs the old primary no restart and no rebuild", temporary_table),
             ("a prepared XA transaction is committed on a rebuilt node", prepared_is_copied),
             ("a copy under a stream of XA transactions has them all", prepared_all_the_time),
