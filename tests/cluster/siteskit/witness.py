@@ -152,6 +152,17 @@ def replica_is_rebuilt(lab):
     return trial.note
 
 
+def link_of_pair_is_cut(lab):
+    """Corosync may leave out either node, and may form many memberships first."""
+    primary, replica = pair(lab)
+    with Trial(lab, writers=2) as trial:
+        lab.expect_failure(replica)
+        lab.fault("block-peer", primary, replica)
+        time.sleep(20)
+        lab.fault("clear-block-peer", primary, replica)
+    return trial.note
+
+
 def attribute_by_mistake(lab):
     primary, replica = pair(lab)
     with Trial(lab, expect_move=True) as trial:
@@ -173,6 +184,7 @@ def groups(options):
              ("the replica is refused after the primary has run without it", refused_after_running_alone),
              ("an emptied witness does not elect that replica either", emptied_witness_is_silent),
              ("after a power cut the replica waits for the primary", power_cut_of_the_pair),
+             ("nothing is lost when only the link between the database nodes is cut", link_of_pair_is_cut),
              ("the one replica is rebuilt", replica_is_rebuilt),
              ("a node with data ignores the attribute of a witness", attribute_by_mistake)]
     return [driver.Group(tests, driver.lab_up(options, witness=True), start=("a pair starts with a witness", first_start),
