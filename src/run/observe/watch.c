@@ -12,6 +12,7 @@ enum {
 	CONNECTIONS_MIN = 1000,
 	RECOUNT_MS = 15000, /* an empty note says that they were fewer */
 	TOOK_MIN_MS = 2, /* no server lists so many sooner */
+	TOOK_LONG_MS = 6, /* then they are still many */
 	KEPT_MS = 3000,	 /* with STALL_MS, a stall is still named within ten seconds */
 };
 
@@ -44,15 +45,21 @@ bool watch_recall(const struct context *ctx, struct facts *facts)
 	return true;
 }
 
-void watch_remember(struct context *ctx, const struct facts *facts, uint64_t took_ms)
+static bool has_many_connections(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	(void)context_query(ctx, ctx->sql, STATEMENT_CACHE_STATUS, &rows, &(struct error){0}, "name", "Threads_connected", NULL);
+	return number_or(sql_value(&rows, 0, "Value"), 0) >= CONNECTIONS_MIN;
+}
+
+void watch_remember(struct context *ctx, const struct facts *facts, uint64_t took_ms)
+{
 	if (took_ms < TOOK_MIN_MS || facts->server.lasting || facts->server.foreign || !is_calm(ctx, facts))
 		return;
-	_cleanup_free_ char *before = note_get(ctx, NOTE_WATCHED);
-	if (str_equal(before, "") && note_age_ms(ctx, NOTE_WATCHED) < RECOUNT_MS)
+	_cleanup_free_ char *before = note_age_ms(ctx, NOTE_WATCHED) < RECOUNT_MS ? note_get(ctx, NOTE_WATCHED) : NULL;
+	if (str_equal(before, ""))
 		return;
-	(void)context_query(ctx, ctx->sql, STATEMENT_CACHE_STATUS, &rows, &(struct error){0}, "name", "Threads_connected", NULL);
+	bool many = (before && took_ms >= TOOK_LONG_MS) || has_many_connections(ctx);
 	_cleanup_free_ char *heading = heading_make(facts), *text = str_printf("%s%llu", heading, (unsigned long long)facts->server.ours);
-	(void)note_set(ctx, NOTE_WATCHED, number_or(sql_value(&rows, 0, "Value"), 0) >= CONNECTIONS_MIN ? text : "", NULL);
+	(void)note_set(ctx, NOTE_WATCHED, many ? text : "", NULL);
 }

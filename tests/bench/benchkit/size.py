@@ -88,10 +88,14 @@ def statement_costs(lab, primary):
         others = sum(now - threads.get(path, 0) for path, now in thread_seconds(pid).items() if now)
         used, seconds = process_seconds(pid) - used - others, time.monotonic() - began
         with timed_statements(lab, primary) as found:
-            usual_work(node, 30)
-    dearest = sorted(found.items(), key=lambda item: -sum(item[1]))[:4]
+            began = time.monotonic()
+            usual_work(node, 60)
+            timed = time.monotonic() - began
+    share = sum(map(sum, found.values())) / timed
+    dearest = sorted(found.items(), key=lambda item: -sum(item[1]))[:8]
     profile = "".join(f"\n{len(times):16} times {median(times) * 1000:.1f} ms: {text}" for text, times in dearest)
-    yield used / seconds < 0.02, f"Systole's statements and logins take {100 * used / seconds:.2f} % of a processor{profile}"
+    yield share < 0.02, (f"Systole's statements run for {100 * share:.2f} % of the time. "
+                         f"With logins and their TLS, they take {100 * used / seconds:.2f} % of a processor{profile}")
     yield longest(found, "meanwhile")
 
 
