@@ -20,6 +20,7 @@ struct client_socket {
 enum closing {
 	CLOSE_NOT,
 	CLOSE_TO_REQUESTS, /* the server can still answer, and the connection must be closed later */
+	CLOSE_TO_CLIENT,   /* the server learns of it only when the client closes, too */
 	CLOSE_NOW,
 };
 

@@ -289,7 +289,17 @@ static bool socket_close_client(int fd, void *with)
 	struct client_socket client = {.port = ntohs(other.v4.sin_port), .answered = info.tcpi_last_data_sent < info.tcpi_last_data_recv};
 	client.silent_ms = client.answered ? info.tcpi_last_data_sent : info.tcpi_last_data_recv;
 	enum closing closing = closer->decide ? closer->decide(&client, closer->data) : CLOSE_NOW;
-	return closing != CLOSE_NOT && (closing == CLOSE_NOW ? socket_end(fd, NULL) : socket_refuse_requests(fd));
+	switch (closing) {
+	case CLOSE_NOT:
+		return false;
+	case CLOSE_TO_REQUESTS:
+		return socket_refuse_requests(fd);
+	case CLOSE_TO_CLIENT:
+		return shutdown(fd, socket_refuse_requests(fd) ? SHUT_WR : SHUT_RDWR) == 0;
+	case CLOSE_NOW:
+		break;
+	}
+	return socket_end(fd, NULL);
 }
 
 unsigned int proc_close_clients(const struct proc *proc, const char *addresses, unsigned int port, client_decide *decide, void *data)

@@ -16,6 +16,7 @@ enum {
 	ANSWER_MS = 1000,
 	NOTEWORTHY_MS = 1000,
 	RESTLESS_MS = 1000, /* after this, only transactions from before the draining are waited for */
+	MANY_SESSIONS = 1000, /* a server needs tenths of a second to end so many, which a later monitor has it do */
 };
 
 /* Sessions are known by their clients' ports, since the server may show names for addresses. Of two with one port, the later state counts. */
@@ -33,6 +34,7 @@ struct draining {
 	uint64_t seen_ms; /* the states are no older */
 	uint64_t idle_ms; /* for which a connection must have been silent */
 	unsigned int left;
+	enum closing of_idle;
 };
 
 static bool sessions_read(struct context *ctx, struct draining *draining)
@@ -45,6 +47,7 @@ static bool sessions_read(struct context *ctx, struct draining *draining)
 		return false;
 	}
 	draining->seen_ms = asked_ms;
+	draining->of_idle = rows.rows < MANY_SESSIONS ? CLOSE_NOW : CLOSE_TO_CLIENT;
 	memset(draining->states, 0, sizeof(draining->states));
 	for (size_t i = 0; i < rows.rows; i++) {
 		enum session_state state = str_equal(sql_value(&rows, i, "busy"), "0") ? SESSION_IDLE : SESSION_BUSY;
@@ -64,7 +67,7 @@ static enum closing close_if_idle(const struct client_socket *client, void *data
 	struct draining *draining = data;
 	enum session_state state = draining->states[client->port];
 	if (state == SESSION_IDLE && client->silent_ms > clock_now_ms() - draining->seen_ms && client->silent_ms >= draining->idle_ms)
-		return CLOSE_NOW;
+		return draining->of_idle;
 	draining->left += state == SESSION_BUSY || (state != SESSION_BINLOG_READER && draining->seen_ms - draining->began_ms < RESTLESS_MS);
 	return CLOSE_NOT;
 }

@@ -21,6 +21,25 @@ try:
 except pymysql.MySQLError as failed:
     print(row + 1, failed.args[0])
 """
+# Opens more connections than a demotion lets the server end. After a line of input, prints how many are closed, and how many still write.
+IDLE = """
+import resource, select, sys, MySQLdb
+resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
+held, poll, written = [MySQLdb.connect(sys.argv[1], "app", "App-password-1", autocommit=True) for _ in range(1100)], select.poll(), 0
+held[0].query("CREATE TEMPORARY TABLE lab.scratch (id INT)")
+print("connected", flush=True)
+input()
+for connection in held:
+    poll.register(connection.fileno(), select.POLLRDHUP)
+closed = len(poll.poll(0))
+for row, connection in enumerate(held if closed == len(held) else []):
+    try:
+        connection.query(f"INSERT INTO lab.writes VALUES ({-1000000 - row}, 0, 'idle')")
+        written += 1
+    except MySQLdb.OperationalError:
+        pass
+print(closed, written)
+"""
 
 
 @contextlib.contextmanager
@@ -72,6 +91,17 @@ def restless_client(lab):
         check(re.search(r"Draining took \d\.\d s.*Aborted while busy: 1", text), f"it has waited for the timeout, or does not tell: {text}")
 
 
+def many_idle_clients(lab):
+    with parameters(lab, "reset_connections=false", "reset_connections=true") as old, Trial(lab, expect_move=True, writers=1):
+        lab.sql(old, "SET GLOBAL max_connections = 1300")
+        with lab.client_popen([PYTHON, "-c", IDLE, lab.vip], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as clients:
+            check(clients.stdout.readline(), "the clients have no connections")
+            switch_over(lab, old)
+            lab.wait_until(lambda: not lab.sql(old, "SELECT id FROM information_schema.processlist WHERE user = 'app'"), 30, "the sessions to end")
+            counts = clients.communicate("\n", timeout=90)[0].split()
+        check(counts == ["1100", "0"], f"closed, and still writing: {counts}")
+
+
 def binlog_reader(lab):
     mariadb = lab.flavour.name == "mariadb"
     with parameters(lab, "reset_connections=false", "reset_connections=true") as old:
@@ -105,4 +135,5 @@ TESTS = [("a node that rejoins does not hold a switchover up", rejoining_node),
          ("transactions get drain_timeout to end, and the rest is closed before the address leaves", transactions),
          ("drain_timeout ends the wait for a long statement", timeout_kept),
          ("a client that never rests is not waited for, and the command says so", restless_client),
+         ("a thousand idle clients learn of it before the address leaves, and their sessions end afterwards", many_idle_clients),
          ("a reader of the binary log is closed before the address leaves", binlog_reader)]
