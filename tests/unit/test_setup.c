@@ -472,7 +472,7 @@ TEST(a_witness_is_a_member_that_is_marked_before_the_database_exists)
 			    *unfenced = with_witness("a b", "fence_ipmilan ip=10.0.0.{1,2}", &bare),
 			    *lone = with_witness("a w", "none", &bare);
 	assert_string_equal(made, listed);
-	has(made, "pcs cluster setup systole a b w totem");
+	has(made, "pcs cluster setup systole w a b totem");
 	has(made, "crm_attribute --node w --name systole-db-witness --update true\npcs cluster cib f\n");
 	has(by_crm, "systole-db-witness --update true\ncrm configure");
 	has(made, "systole-adopt-db-on-b");

@@ -258,7 +258,10 @@ static void cluster_make(const struct setup *setup, struct command_lines *out)
 	words_copy(line_new(out, "pcs host auth -u hacluster"), &members, 0);
 	out->items[out->count - 1].by_hand = true;
 	struct words *words = line_new(out, "pcs cluster setup systole");
-	for (size_t i = 0; i < members.count; i++) {
+	/* The witness gets the lowest node id. Then Corosync settles much sooner when only the link between the other two is cut. */
+	size_t first = setup->witness ? members.count - 1 : 0;
+	for (size_t nth = 0; nth < members.count; nth++) {
+		size_t i = (first + nth) % members.count;
 		words_add_one(words, members.items[i]);
 		_cleanup_free_ char *links =
 		    setup->second_link.count ? str_printf("addr=%s addr=%s", members.items[i], setup->second_link.items[i]) : str_dup("");

@@ -45,7 +45,7 @@ def asked(lab):
     """A person who names two nodes is asked for a witness. Nothing is applied."""
     line = "rm /etc/corosync/corosync.conf; script -qec 'systole setup' /dev/null"
     done = lab.node(1).run(line, stdin="node1 node2\nnode2\nnode3\nnone\nnone\n", timeout=120)
-    for wanted in ("Witness: a small third machine", "must be a third machine", "pcs cluster setup systole node1 node2 node3", "--node node3 --name systole-db-witness"):
+    for wanted in ("Witness: a small third machine", "must be a third machine", "pcs cluster setup systole node3 node1 node2", "--node node3 --name systole-db-witness"):
         check(done.ok and wanted in done.stdout, f"it was to say {wanted!r}: {done.stdout}")
 
 
