@@ -52,4 +52,14 @@ void net_announce_on(const char *interface, const struct ip *ip, int *fd);
  * own, on another interface, is no answer. */
 bool net_seek_other(const struct net_link *link, const struct ip *ip, unsigned int times, uint64_t wait_ms, struct hardware *ret);
 
+struct sock_filter;
+/* Adds or replaces a tc filter for what a link sends. `handle` is not 0. The link gets the qdisc clsact, and keeps it: others may use it. */
+int net_egress_set(unsigned int link, uint32_t handle, const struct sock_filter *code, size_t count, struct error *err);
+/* Removes that filter, if it is there. */
+int net_egress_remove(unsigned int link, uint32_t handle, struct error *err);
+/* Drops ARP and ICMPv6 from these addresses, in place of those of the last call with this handle. "" ends it. */
+int net_silence(const char *addresses, uint32_t handle, struct error *err);
+/* Tells whether the kernel has what net_silence() needs. It tries that in an empty network namespace. */
+bool net_can_silence(void);
+
 #endif

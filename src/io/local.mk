@@ -44,6 +44,7 @@ libio_a_SOURCES = \
 	src/io/net/net.c \
 	src/io/net/net_neighbours.c \
 	src/io/net/net_packets.c \
+	src/io/net/net_silence.c \
 	src/io/net/proc_filter.c \
 	src/io/proc/proc.c \
 	src/io/proc/proc_child.c \

@@ -104,6 +104,7 @@ WITHOUT_LAB = [
     without_lab("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 5, inputs=("tests/model/",)),
     without_lab("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 3),
     without_lab("address", "the agent of the address beside IPaddr2, in a network of namespaces", suite("address/run"), 1),
+    without_lab("filter", "the guard's packet filter, on this kernel and on Linux 5.10", suite("filter/run"), 3),
 ]
 
 # A second server runs what the servers do differently: binary logs, semi-sync, copies, restores and grants.
@@ -124,6 +125,7 @@ IN_LABS = [
     *on("mysql", "failover", "the same with fencing", suite("cluster/failover", "--failovers", "3", "--with-fencing"), 5),
     *on("mariadb mysql", "durability", "replicas, power and whole nodes taken away: what was acknowledged stays", suite("cluster/durability"), 15),
     *on("mariadb mysql", "isolation", "an isolated primary acknowledges nothing once another is promoted", suite("cluster/isolation", "--runs", "1"), 1),
+    *on("mariadb", "isolation-old", "the same as on Linux 4.18", suite("cluster/isolation", "--runs", "1", "--old-kernel"), 1),
     *on("mariadb mysql", "rejoin", "nodes diverge, were away for too long, are filled again and killed at it",
         suite("cluster/rejoin", "--moments", "4", "--seed", "1128"), 20),
     *on("mariadb mysql", "switchover", "planned moves of the primary, and who may become one", suite("cluster/switchover", "--switchovers", "5"), 9),
@@ -141,7 +143,7 @@ IN_LABS = [
     *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 11),
     *on("mysql", "fencing", "what Pacemaker 3 and MySQL do differently then", suite("cluster/fencing", *only("Corosync", "Pacemaker", "a drill crashes", "durability=")), 6),
     *on("mariadb", "hiccups", "short outages and bad links restart nothing, and what a failover needs is there",
-        suite("cluster/hiccups", "--minutes", "1", "--times", "1", "--pairs", "5"), 25),
+        suite("cluster/hiccups", "--minutes", "1", "--times", "1", "--pairs", "5"), 28),
     *on("mysql80", "hiccups", "what MySQL does differently then", suite("cluster/hiccups", "--times", "1", *parts("silences acknowledgements needs")), 10),
     *on("mariadb", "clients", "no worker of a real pool hangs after a failover or a switchover, and replicas are warm", suite("cluster/applications"), 12),
     *on("mysql80", "clients", "the same for MySQL's sessions and buffer pool", suite("cluster/applications", *parts("pools caches")), 8),

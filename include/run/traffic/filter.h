@@ -1,5 +1,5 @@
 /* filter.h - packet filters that keep clients away from a server that runs on. They are tables of Systole's own in nftables,
- * and touch no other. */
+ * and a tc filter, and touch no other. */
 #ifndef SYSTOLE_RUN_TRAFFIC_FILTER_H
 #define SYSTOLE_RUN_TRAFFIC_FILTER_H
 
@@ -7,7 +7,7 @@
 #include "run/node/context.h"
 
 /* Drops the clients' packets, or with `refuse` resets their connections. `peers` lists the addresses that may still reach the node's own
- * address. The virtual IPs in `silenced` stay on their interfaces, but no neighbour hears of them, which needs Linux 5.16. */
+ * address. The virtual IPs in `silenced` stay on their interfaces, but no neighbour hears of them. */
 int filter_suspend(const struct context *ctx, const char *peers, const char *silenced, bool refuse, struct error *err);
 /* Removes the filter of filter_suspend(), if there is one, and undoes local_socket_hide(). */
 int filter_resume(const struct context *ctx, struct error *err);

@@ -508,7 +508,8 @@ static void forecast_print(const struct report *report, const struct overview *o
 	if (database_primary(database) && !database_failures_tolerated(overview, database))
 		puts("But the cluster cannot survive the loss of a node now. `systole` says why.");
 	if (overview->cib && database->count && database->nodes[0].fencing == FENCING_OFF && filter_check(true, &(struct error){0}))
-		puts("A primary that loses quorum is killed here. With nftables and Linux 5.16 it\nwould only suspend its clients.");
+		puts("A primary that loses quorum is killed here. With nftables and the kernel's\n"
+		     "modules sch_ingress and cls_bpf it would only suspend its clients.");
 }
 
 static int report_end(const struct report *report)

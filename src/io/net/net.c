@@ -5,7 +5,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libmnl/libmnl.h>
+#include <linux/filter.h>
+#include <linux/if_ether.h>
 #include <linux/if_link.h>
+#include <linux/pkt_cls.h>
+#include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <sched.h>
@@ -351,4 +355,48 @@ int net_find_interface(const char *address, const char *nic, struct interface *r
 	    .up = found.up, .carrier = found.running, .holds = holds, .routed = !found.index && !*nic && may_be_routed(address)};
 	memcpy(ret->name, found.name, sizeof(ret->name));
 	return rc;
+}
+
+static struct nlmsghdr *tc_request(char *buffer, uint16_t type, const char *kind, struct tcmsg what)
+{
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
+	request->nlmsg_type = type;
+	request->nlmsg_flags = type == RTM_DELTFILTER ? NLM_F_ACK : NLM_F_ACK | NLM_F_CREATE;
+	memcpy(mnl_nlmsg_put_extra_header(request, sizeof(what)), &what, sizeof(what));
+	mnl_attr_put_strz(request, TCA_KIND, kind);
+	return request;
+}
+
+/* Names a filter for all that a link sends. It has the first priority, because an earlier filter could let a packet pass. */
+static struct tcmsg egress_filter(unsigned int link, uint32_t handle)
+{
+	return (struct tcmsg){.tcm_ifindex = (int)link,
+			      .tcm_handle = handle,
+			      .tcm_parent = TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_EGRESS),
+			      .tcm_info = TC_H_MAKE(1u << 16, htons(ETH_P_ALL))};
+}
+
+int net_egress_set(unsigned int link, uint32_t handle, const struct sock_filter *code, size_t count, struct error *err)
+{
+	_cleanup_free_ char *buffer = mem_alloc(256 + count * sizeof(*code));
+	const struct tcmsg qdisc = {.tcm_ifindex = (int)link, .tcm_handle = TC_H_MAJ(TC_H_CLSACT), .tcm_parent = TC_H_CLSACT};
+	/* The kernel accepts this where clsact exists, and refuses it where the qdisc "ingress" has its place. */
+	if (ask(tc_request(buffer, RTM_NEWQDISC, "clsact", qdisc), NULL, NULL))
+		return failed(err, "the kernel refuses the qdisc clsact");
+	struct nlmsghdr *request = tc_request(buffer, RTM_NEWTFILTER, "bpf", egress_filter(link, handle));
+	struct nlattr *options = mnl_attr_nest_start(request, TCA_OPTIONS);
+	mnl_attr_put_u16(request, TCA_BPF_OPS_LEN, (uint16_t)count);
+	mnl_attr_put(request, TCA_BPF_OPS, count * sizeof(*code), code);
+	mnl_attr_put_u32(request, TCA_BPF_FLAGS, TCA_BPF_FLAG_ACT_DIRECT);
+	mnl_attr_nest_end(request, options);
+	return ask(request, NULL, NULL) ? failed(err, "the kernel refuses a tc filter of the kind bpf") : 0;
+}
+
+int net_egress_remove(unsigned int link, uint32_t handle, struct error *err)
+{
+	_Alignas(struct nlmsghdr) char buffer[256];
+	if (ask(tc_request(buffer, RTM_DELTFILTER, "bpf", egress_filter(link, handle)), NULL, NULL) == 0)
+		return 0;
+	bool absent = errno == ENOENT || errno == EINVAL || errno == ENODEV || errno == EOPNOTSUPP;
+	return absent ? 0 : failed(err, "the kernel does not remove the tc filter");
 }

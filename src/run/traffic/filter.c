@@ -1,6 +1,7 @@
 #include "run/traffic/filter.h"
 
 #include <string.h>
+#include <zlib.h>
 
 #include "core/address/address.h"
 #include "io/files.h"
@@ -56,7 +57,14 @@ static void peers_accept(struct strbuf *out, const char *peers)
 		strbuf_addf(out, "%s saddr %s accept\n", family, ip);
 }
 
-/* Appends chains that drop ARP and neighbour discovery from the virtual IPs. Only the egress hook sees what their monitors announce. */
+/* Returns the handle of a resource's tc filters. A later release must find them by it. */
+static uint32_t silence_handle(const struct context *ctx)
+{
+	const char *name = ctx->config.instance.resource;
+	return (uint32_t)crc32(0, (const unsigned char *)name, (unsigned int)strlen(name)) >> 1 | 1;
+}
+
+/* Appends chains that do what net_silence() does, for interfaces that refuse its filter. They need Linux 5.16. */
 static void neighbours_drop(struct strbuf *out, const char *addresses)
 {
 	struct interface interface;
@@ -93,11 +101,18 @@ int filter_suspend(const struct context *ctx, const char *peers, const char *sil
 	for (const char *at = silenced, *family; (family = address_next(&at, ip));)
 		strbuf_addf(&out, "%s daddr %s %s", family, ip, rule);
 	peers_accept(&out, peers);
-	strbuf_addf(&out, "%s}\n}\ntable " NEIGHBOURS "-%s {\n", rule, ctx->config.instance.resource);
-	neighbours_drop(&out, silenced);
-	strbuf_add(&out, "}\n");
-	if ((note_exists(ctx, NOTE_SUSPENDED) != PRESENCE_YES && note_set(ctx, NOTE_SUSPENDED, "", err)) || nft_run(out.text, false, err))
+	strbuf_addf(&out, "%s}\n}\n", rule);
+	if (note_exists(ctx, NOTE_SUSPENDED) != PRESENCE_YES && note_set(ctx, NOTE_SUSPENDED, "", err))
 		return -1;
+	struct error refusal;
+	bool silent = net_silence(silenced, silence_handle(ctx), &refusal) == 0;
+	if (!silent) {
+		strbuf_addf(&out, "table " NEIGHBOURS "-%s {\n", ctx->config.instance.resource);
+		neighbours_drop(&out, silenced);
+		strbuf_add(&out, "}\n");
+	}
+	if (nft_run(out.text, false, err))
+		return silent ? -1 : error_wrap(err, "%s", refusal.sentence);
 	suspension_store(ctx, refuse);
 	return 0;
 }
@@ -109,7 +124,10 @@ int filter_resume(const struct context *ctx, struct error *err)
 		return 0;
 	table_remove(&out, CLIENTS, ctx);
 	table_remove(&out, NEIGHBOURS, ctx);
+	int rc = net_silence("", silence_handle(ctx), err);
 	if (nft_run(out.text, false, err) && err->code != OCF_ERR_INSTALLED)
+		return -1;
+	if (rc)
 		return -1;
 	return local_socket_restore(ctx, err) ? -1 : file_remove(note_path(ctx, NOTE_SUSPENDED), err);
 }
@@ -142,7 +160,7 @@ int filter_check(bool silences, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf out = {0};
 	strbuf_add(&out, "table " CLIENTS " {\n" INPUT_CHAIN "tcp dport 0 reject with tcp reset\n}\n}\n");
-	if (silences)
+	if (silences && !net_can_silence())
 		strbuf_addf(&out, "table " NEIGHBOURS " {\n" EGRESS_CHAIN "}\n}\n", 0u, "lo");
 	return nft_run(out.text, true, err);
 }

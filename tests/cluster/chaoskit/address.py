@@ -1,5 +1,6 @@
 """For how long two machines answer for the virtual IP."""
 import contextlib
+import ipaddress
 import threading
 import time
 
@@ -16,7 +17,10 @@ def holders(lab):
 
 def is_silenced(lab, node):
     init = node.init()
-    return not init or f"arp saddr ip {lab.vip} drop" in run(["nsenter", "-t", str(init[0]), "-n", "nft", "list ruleset netdev"], check=False).stdout
+    if not init:
+        return True
+    filters = run(["nsenter", "-t", str(init[0]), "-n", "sh", "-c", "tc filter show dev eth0 egress; nft list ruleset netdev"], check=False).stdout
+    return f" {int(ipaddress.ip_address(lab.vip))}," in filters or f"arp saddr ip {lab.vip} drop" in filters
 
 
 class AddressWatch(threading.Thread):

@@ -78,7 +78,7 @@ def address_silenced(lab):
         check(any("reply" in line for line in heard), f"nobody answers for the address: {heard}")
         check_law(not any(hardware in line for line in heard), f"the old primary still claims the address: {heard}")
         servers.check_kept()
-    check(not old.run("nft list tables | grep systole-").ok, "the packet filter was left behind")
+    check(not old.run("nft list tables | grep systole- || tc filter show dev eth0 egress | grep bpf").ok, "the packet filter was left behind")
     return trial.note
 
 
@@ -92,6 +92,10 @@ def guard_killed(lab):
         lab.network.silence(False)
     servers.check_kept()
     return trial.note
+
+
+OLD_KERNEL_TESTS = [("five silences of 3 s restart nothing on an old kernel", hiccups(silent, [3], 5)),
+                    ("no neighbour hears of a suspended primary on an old kernel", address_silenced)]
 
 
 def tests(options):

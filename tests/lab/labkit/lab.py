@@ -200,7 +200,7 @@ class Lab:
         names: of the nodes, where they are not node1 and so on; ipv6: by which they know each other; outside: so many of them, the last ones, run
         no Corosync; binlog_disk: the binary logs have a disk of their own, which the faults of disks are about then.
         timing: of resources.TIMINGS, as `systole setup` gives it to a new cluster; fenced: there is a fencing device.
-        old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS.
+        old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS, and nft has no egress hook.
         tls: resource() makes certificates and sets tls=verify, as `systole setup` does.
         lived_in: set_up_application() adds the schema of lived_in.py.
         customised: the nodes have the names, the data directory and the option file of lived_in.py.
@@ -314,6 +314,9 @@ class Lab:
             install_file("fence_lab", node.upper + "/usr/sbin/fence_lab")
             install_file("init", node.upper + "/usr/lib/systole-lab/init")
             install_file("../writer.py", node.upper + "/usr/lib/systole-lab/writer.py")
+            if self.kernel:
+                shutil.copy(os.path.join(base, "usr/sbin/nft"), node.upper + "/usr/lib/systole-lab/nft")
+                install_file("old-nft", node.upper + "/usr/sbin/nft")
             if node.is_witness:
                 self.remove_server(node)
             else:
