@@ -10,14 +10,18 @@
 #include "run/node/store.h"
 #include "run/traffic/local_socket.h"
 
+#define NFT "/usr/sbin/nft"
 #define NFT_MS 2000
 
-/* Has nft apply a script as one transaction, or only check it. */
+/* Has nft apply a script as one transaction, or only check it. The script is an argument, because SELinux's policy does not let nft
+ * open the agent's files. */
 static int nft_run(const char *script, bool check, struct error *err)
 {
 	_cleanup_free_ char *errors = NULL;
-	const struct program nft = {
-	    .argv = WORDS("/usr/sbin/nft", check ? "-cf" : "-f", "@SECRET@"), .secret = script, .limit_ms = NFT_MS, .ret_errors = &errors};
+	const struct program nft = {.argv = check ? WORDS(NFT, "-c", script) : WORDS(NFT, script),
+				    .limit_ms = NFT_MS,
+				    .ret_errors = &errors,
+				    .unlogged = true};
 	int rc = program_run(&nft, err);
 	const char *cause = errors && strstr(errors, "Error") ? strstr(errors, "Error") : "it has failed";
 	return rc && errors ? error_set(err, OCF_ERR_GENERIC, "nft: %.*s", (int)strcspn(cause, "\n"), cause) : rc;
