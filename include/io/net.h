@@ -61,5 +61,7 @@ int net_egress_remove(unsigned int link, uint32_t handle, struct error *err);
 int net_silence(const char *addresses, uint32_t handle, struct error *err);
 /* Tells whether the kernel has what net_silence() needs. It tries that in an empty network namespace. */
 bool net_can_silence(void);
+/* Tells whether the kernel says that nftables has no such table in the family inet. */
+bool net_table_is_missing(const char *name);
 
 #endif

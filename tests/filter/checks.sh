@@ -43,6 +43,7 @@ expect "peers are served" "filter db suspend $PEER '$V4 $V6' && connection serve
 expect "refused clients get a reset" "filter db refuse '' '$V4 $V6' && connection refused $OWN"
 expect "another resource has its own filter" "filter two suspend '' $OTHER && ! answers $OTHER && filter two resume && answers $OTHER && ! answers $V4"
 expect "they stay silent when the ruleset is flushed" "nft flush ruleset && silent"
+expect "the flush is noticed" "filter db missing && filter db suspend && ! filter db missing"
 expect "resuming removes all, also an earlier release's table" \
 	"filter db suspend '' '$V4 $V6' && nft add table netdev systole-db && filter db resume && clean && heard && connection served $OWN"
 tc filter add dev eth0 egress pref 2 bpf da bytecode '1,6 0 0 0'

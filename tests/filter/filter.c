@@ -18,6 +18,8 @@ static int call(const struct context *ctx, const char *verb, const char *peers, 
 		return filter_mute_client(ctx, 999, err);
 	if (str_equal(verb, "check"))
 		return filter_check(true, err);
+	if (str_equal(verb, "missing"))
+		return filter_is_missing(ctx) ? 0 : -1;
 	return error_set(err, OCF_ERR_ARGS, "no such verb");
 }
 

@@ -9,6 +9,8 @@
 /* Drops the clients' packets, or with `refuse` resets their connections. `peers` lists the addresses that may still reach the node's own
  * address. The virtual IPs in `silenced` stay on their interfaces, but no neighbour hears of them. */
 int filter_suspend(const struct context *ctx, const char *peers, const char *silenced, bool refuse, struct error *err);
+/* Tells whether the table of filter_suspend() is gone, as after `nft flush ruleset`. It runs no program. */
+bool filter_is_missing(const struct context *ctx);
 /* Removes the filter of filter_suspend(), if there is one, and undoes local_socket_hide(). */
 int filter_resume(const struct context *ctx, struct error *err);
 /* Leaves new connections unanswered for two seconds, except those of `peers`. It ends by itself. */

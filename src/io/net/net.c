@@ -8,6 +8,9 @@
 #include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_link.h>
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
 #include <linux/pkt_cls.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
@@ -44,9 +47,9 @@ static void netlink_close(struct mnl_socket **netlink)
 }
 
 /* 0, or -1 with errno; each(message, data) for every answer. Each request has its own socket, because callers fork. */
-static int ask(struct nlmsghdr *request, mnl_cb_t each, void *data)
+static int ask_on(int bus, struct nlmsghdr *request, mnl_cb_t each, void *data)
 {
-	_cleanup_(netlink_close) struct mnl_socket *netlink = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
+	_cleanup_(netlink_close) struct mnl_socket *netlink = mnl_socket_open2(bus, SOCK_CLOEXEC);
 	_Alignas(struct nlmsghdr) char buffer[BUFFER];
 	int more = MNL_CB_OK;
 	if (!netlink)
@@ -67,6 +70,11 @@ static int ask(struct nlmsghdr *request, mnl_cb_t each, void *data)
 			break;
 	}
 	return more < 0 ? -1 : 0;
+}
+
+static int ask(struct nlmsghdr *request, mnl_cb_t each, void *data)
+{
+	return ask_on(NETLINK_ROUTE, request, each, data);
 }
 
 /* A list that was changed while it was read is read again. */
@@ -399,4 +407,15 @@ int net_egress_remove(unsigned int link, uint32_t handle, struct error *err)
 		return 0;
 	bool absent = errno == ENOENT || errno == EINVAL || errno == ENODEV || errno == EOPNOTSUPP;
 	return absent ? 0 : failed(err, "the kernel does not remove the tc filter");
+}
+
+bool net_table_is_missing(const char *name)
+{
+	_cleanup_free_ char *buffer = mem_alloc(256 + strlen(name));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
+	struct nfgenmsg *info = mnl_nlmsg_put_extra_header(request, sizeof(*info));
+	request->nlmsg_type = NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETTABLE;
+	info->nfgen_family = NFPROTO_INET;
+	mnl_attr_put_strz(request, NFTA_TABLE_NAME, name);
+	return ask_on(NETLINK_NETFILTER, request, NULL, NULL) && errno == ENOENT;
 }

@@ -36,7 +36,7 @@ enum {
 	PEERS_RARELY_MS = 3000, /* where only their addresses are needed */
 	LOST_MS = 2000,
 	ADDRESS_MS = 1000,
-	FILTER_MS = 2000, /* it is renewed, because the reload of a firewall removes it */
+	FILTER_MS = 2000, /* it is renewed, because others may have changed it */
 	SETTLE_MS = 1500, /* a switchover takes less than this */
 	CONTROLLER_MS = 5000,
 	TOTEM_MS = 60000,
@@ -267,7 +267,7 @@ static void clients_suspend(struct guard *guard, enum guard_action action, const
 {
 	struct error err;
 	bool changed = action != guard->filter;
-	if (!is_due(&guard->filter_ms, FILTER_MS) && !changed)
+	if (!is_due(&guard->filter_ms, FILTER_MS) && !changed && !filter_is_missing(guard->ctx))
 		return;
 	if (filter_suspend(guard->ctx, guard->peers.addresses, guard->facts.fenced ? "" : guard->addresses, action != GUARD_SUSPEND,
 			   &err)) {

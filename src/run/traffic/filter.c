@@ -121,6 +121,12 @@ int filter_suspend(const struct context *ctx, const char *peers, const char *sil
 	return 0;
 }
 
+bool filter_is_missing(const struct context *ctx)
+{
+	_cleanup_free_ char *name = str_printf("systole-%s", ctx->config.instance.resource);
+	return net_table_is_missing(name);
+}
+
 int filter_resume(const struct context *ctx, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf out = {0};

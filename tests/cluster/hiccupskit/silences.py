@@ -94,6 +94,21 @@ def guard_killed(lab):
     return trial.note
 
 
+def ruleset_flushed(lab):
+    primary = lab.node(wait_whole(lab))
+    servers, loaded = Servers(lab), "until nft list tables | grep -q systole-; do sleep 0.05; done"
+    with Trial(lab, expect_move=False, writers=1):
+        lab.network.silence(True)
+        primary.run(loaded, check=True)
+        began = time.monotonic()
+        primary.run(f"nft flush ruleset; {loaded}; " * 5, check=True)
+        mean = (time.monotonic() - began) / 5
+        lab.network.silence(False)
+    servers.check_kept()
+    check_time(mean, 1, "restoring the filter")
+    return f"restored after {mean:.2f} s"
+
+
 OLD_KERNEL_TESTS = [("five silences of 3 s restart nothing on an old kernel", hiccups(silent, [3], 5)),
                     ("no neighbour hears of a suspended primary on an old kernel", address_silenced)]
 
@@ -104,4 +119,5 @@ def tests(options):
             ("the primary is paused for 1.5 s", hiccups(primary_paused, [1.5], options.times)),
             ("all links are silent, for up to a minute", hiccups(silent, SILENCES_S, options.times)),
             ("a guard that dies leaves no clients suspended", guard_killed),
+            ("the filter returns after a flush of the ruleset", ruleset_flushed),
             *([] if options.with_fencing else [("a primary that is cut off lives on, and no neighbour hears of its address", address_silenced)])]
