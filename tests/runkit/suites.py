@@ -143,7 +143,7 @@ IN_LABS = [
     *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 11),
     *on("mysql", "fencing", "what Pacemaker 3 and MySQL do differently then", suite("cluster/fencing", *only("Corosync", "Pacemaker", "a drill crashes", "durability=")), 6),
     *on("mariadb", "hiccups", "short outages and bad links restart nothing, and what a failover needs is there",
-        suite("cluster/hiccups", "--minutes", "1", "--times", "1", "--pairs", "5"), 28),
+        suite("cluster/hiccups", "--minutes", "1", "--times", "1", "--pairs", "5"), 31),
     *on("mysql80", "hiccups", "what MySQL does differently then", suite("cluster/hiccups", "--times", "1", *parts("silences acknowledgements needs")), 10),
     *on("mariadb", "clients", "no worker of a real pool hangs after a failover or a switchover, and replicas are warm", suite("cluster/applications"), 12),
     *on("mysql80", "clients", "the same for MySQL's sessions and buffer pool", suite("cluster/applications", *parts("pools caches")), 8),
