@@ -20,6 +20,9 @@ int path_link(const char *path, const char *second);
 const char *path_strerror(int number);
 /* Changes the owner of a directory. */
 int dir_give(const char *path, uid_t uid, gid_t gid, struct error *err);
+/* Gives a directory the SELinux label of `model`, if that has one. What is made in it afterwards inherits the label. A failure is only
+ * logged, because the policy may not be enforced. */
+void dir_label_copy(const char *path, const char *model);
 /* Creates a file that only this user can read, in place of any old one, and opens it for writing and reading; NULL on error. */
 FILE *file_create_for(const char *path, uid_t uid, gid_t gid, struct error *err);
 /* Closes such a file, unless *file is NULL, and fails if any write has failed. */

@@ -70,7 +70,10 @@ static int directory_judge(const struct restoring *restoring, const struct scrat
 static int scratch_make(struct restoring *restoring, const struct scratch_server *scratch, struct error *err)
 {
 	_cleanup_free_ char *name = restore_name(restoring->job);
-	if (directory_judge(restoring, scratch, err) || workplace_claim(scratch->dir, name, scratch->uid, scratch->gid, err))
+	if (directory_judge(restoring, scratch, err))
+		return -1;
+	dir_label_copy(scratch->dir, restoring->ctx->config.datadir);
+	if (workplace_claim(scratch->dir, name, scratch->uid, scratch->gid, err))
 		return -1;
 	if (restoring_make(restoring, scratch->data, err) == 0)
 		return scratch_server_launch(scratch, err) ? -1 : workplace_release(scratch->dir, err);

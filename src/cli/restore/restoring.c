@@ -13,6 +13,7 @@
 #include "core/archive/event_summary.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
+#include "io/files_links.h"
 #include "io/proc_program.h"
 #include "run/backup/backup_place.h"
 #include "run/node/room.h"
@@ -306,6 +307,7 @@ static int temporary_claim(const struct restoring *restoring, const char *dir, s
 	enum workplace found = lstat(dir, &st) == 0 && S_ISDIR(st.st_mode) ? workplace_find(dir, "temporary") : WORKPLACE_FOREIGN;
 	if (found != WORKPLACE_OWN && (found != WORKPLACE_UNUSED || st.st_uid != geteuid()))
 		return error_set(err, OCF_ERR_ARGS, "%s is in the way. Remove it, or set TMPDIR to another directory", dir);
+	dir_label_copy(dir, restoring->ctx->config.datadir);
 	return workplace_claim(dir, "temporary", restoring->uid, restoring->gid, err);
 }
 

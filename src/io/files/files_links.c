@@ -3,9 +3,12 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 
 #include "files_private.h"
+#include "io/log.h"
 
+#define LABEL "security.selinux"
 #define PLACE (O_PATH | O_NOFOLLOW | O_CLOEXEC)
 #define LINKS_MAX 40 /* as in the kernel */
 
@@ -88,6 +91,19 @@ int dir_give(const char *path, uid_t uid, gid_t gid, struct error *err)
 {
 	_cleanup_close_ int dir = directory_resolve(AT_FDCWD, path);
 	return dir < 0 || fchownat(dir, "", uid, gid, AT_EMPTY_PATH) ? fail_errno(err, "change the owner of", path) : 0;
+}
+
+void dir_label_copy(const char *path, const char *model)
+{
+	char label[4096];
+	ssize_t size = getxattr(model, LABEL, label, sizeof(label));
+	if (size <= 0)
+		return;
+	_cleanup_close_ int place = directory_resolve(AT_FDCWD, path);
+	_cleanup_close_ int dir = place < 0 ? -1 : openat(place, ".", O_RDONLY | O_CLOEXEC);
+	int rc = dir < 0 ? -1 : fsetxattr(dir, LABEL, label, (size_t)size, 0);
+	if (rc && errno != ENOTSUP)
+		log_warning("cannot give %s the SELinux label of %s: %s", path, model, path_strerror(errno));
 }
 
 FILE *file_create_for(const char *path, uid_t uid, gid_t gid, struct error *err)

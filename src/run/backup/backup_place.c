@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/files_links.h"
 #include "io/kernel.h"
 #include "io/log.h"
 #include "io/proc.h"
@@ -90,8 +91,10 @@ char *backup_place_make(const struct context *ctx, const char *place, uid_t uid,
 	if (store_write_durably(ctx, note_path(ctx, NOTE_BACKUP_PLACE), above, err) || copy_remove(ctx, err) ||
 	    proc_of_pid(getpid(), &sweeper.backup, err) || proc_later(sweep, &sweeper, err))
 		return NULL;
-	if (dir_make(dir, 0700, uid, gid, err) == 0)
+	if (dir_make(dir, 0700, uid, gid, err) == 0) {
+		dir_label_copy(dir, ctx->config.datadir);
 		return str_dup(dir);
+	}
 	error_wrap(
 	    err,
 	    "the server needs a directory of its own beside the file, which NFS with root_squash does not give. From a local directory "

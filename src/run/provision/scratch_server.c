@@ -11,6 +11,7 @@
 #include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/files_links.h"
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/proc_isolation.h"
@@ -165,8 +166,10 @@ static int launch_prepare(const struct scratch_server *scratch, const char *cons
 	temporary_paths_add(launch, &options);
 	if (launch->keyring.option)
 		path_option_add(launch, launch->keyring.option, home, "/" KEYRING_COPY);
-	if (engine_paths_add(scratch->ctx, &options, &launch->argv, err) || isolation_plan(scratch, home, launch, err) ||
-	    dir_make(launch->tmpdir, 0700, scratch->uid, scratch->gid, err))
+	if (engine_paths_add(scratch->ctx, &options, &launch->argv, err) || isolation_plan(scratch, home, launch, err))
+		return -1;
+	dir_label_copy(launch->socket_dir, scratch->ctx->config.datadir);
+	if (dir_make(launch->tmpdir, 0700, scratch->uid, scratch->gid, err))
 		return -1;
 	return keyring_copy(&launch->keyring, home, scratch->uid, scratch->gid, err);
 }

@@ -2,6 +2,7 @@
 import contextlib
 import os
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import check, check_law
 from durabilitykit.look import others, set_parameter, wait_whole
@@ -46,6 +47,29 @@ def other_files(lab):
             node.run(["touch", place + "/still writable"], check=True)
     finally:
         node.run(["cp", "/root/options", LAB_CNF])
+
+
+def labels(lab):
+    """No policy is loaded, so a label is only an attribute, and nothing inherits it."""
+    node, label = lab.node(wait_whole(lab)), b"system_u:object_r:mysqld_db_t:s0\0"
+    unlabelled = {"/var/tmp/.systole-backup-db", "/run/systole/db/restore-server", BESIDE}
+
+    def look():
+        for place in list(unlabelled):
+            with contextlib.suppress(OSError):
+                if os.getxattr(node.path(place), "security.selinux") == label:
+                    unlabelled.remove(place)
+    os.setxattr(node.path(lab.datadir), "security.selinux", label)
+    back_up(lab, node)
+    with ThreadPoolExecutor() as pool:
+        verification = pool.submit(ends, lab, node, 0, "Verified", "backup", "--verify")
+        while not verification.done():
+            look()
+            time.sleep(0.05)
+        verification.result()
+    with beside(lab, node, "--latest"):
+        look()
+    check(not unlabelled, f"without the label: {sorted(unlabelled)}")
 
 
 def hidden_files(lab):
@@ -139,6 +163,7 @@ def keyrings(lab):
 
 TESTS = [("a second server leaves production's temporary tables alone", temporary_tables),
          ("a second server can write only to its own directory", other_files),
+         ("scratch directories get the data directory's SELinux label", labels),
          ("a directory with only hidden files is not empty", hidden_files),
          ("the removal of a copy enters no mount", mount_in_the_way),
          ("a restore keeps the backup that it came from", second_try)]
