@@ -45,6 +45,9 @@ AC_SUBST([CLIENT_CFLAGS])
 AC_SUBST([CLIENT_LIBS])
 AM_CONDITIONAL([HAVE_MYSQLCLIENT], [test $have_mysqlclient = yes])
 AM_CONDITIONAL([HAVE_LIBMARIADB], [test $have_libmariadb = yes])
+AC_ARG_ENABLE([bundled-client],
+	[AS_HELP_STRING([--enable-bundled-client], [for packagers: fall back to a copy of libmariadb and its plugins in LIBDIR/systole/client])])
+AM_CONDITIONAL([BUNDLED_CLIENT], [test "x$enable_bundled_client" = xyes])
 
 AC_CHECK_HEADER([zlib.h], [], [AC_MSG_ERROR([no zlib: install zlib1g-dev (the client library needs it, too)])])
 AC_CHECK_LIB([z], [crc32], [ZLIB_LIBS=-lz], [AC_MSG_ERROR([no zlib: install zlib1g-dev])])

@@ -125,6 +125,14 @@ sql_mariadb_la_CFLAGS = $(MODULE_CFLAGS)
 sql_mariadb_la_LDFLAGS = $(MODULE_LDFLAGS)
 sql_mariadb_la_LIBADD = $(LIBMARIADB_LIBS)
 endif
+if BUNDLED_CLIENT
+module_LTLIBRARIES += sql-bundled.la
+sql_bundled_la_SOURCES = $(SQL_MODULE_SOURCES)
+sql_bundled_la_CPPFLAGS = $(AM_CPPFLAGS) $(LIBMARIADB_CFLAGS) -DBUNDLED_CLIENT='"$(moduledir)/client"'
+sql_bundled_la_CFLAGS = $(MODULE_CFLAGS)
+sql_bundled_la_LDFLAGS = $(MODULE_LDFLAGS) -Wl,-rpath,$(moduledir)/client
+sql_bundled_la_LIBADD = $(LIBMARIADB_LIBS)
+endif
 if HAVE_MYSQLCLIENT
 module_LTLIBRARIES += sql-mysql.la
 sql_mysql_la_SOURCES = $(SQL_MODULE_SOURCES)

@@ -30,7 +30,11 @@ struct budget {
  * reads: a deadline can only be kept from outside. Each function: false when the deadline passed first. --- */
 
 #ifdef MARIADB_BASE_VERSION
+#ifdef BUNDLED_CLIENT
+#define LIBRARY "bundled MariaDB Connector/C"
+#else
 #define LIBRARY "MariaDB Connector/C"
+#endif
 
 /* What the library waits for, as it says itself; at the deadline it is told so and fails with an error of its own. */
 static int await(MYSQL *mysql, int wanted, const struct budget *budget, bool *late)
@@ -107,6 +111,10 @@ static void set_driver_options(MYSQL *mysql, bool tls, bool verify)
 	mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, verify ? &on : &off);
 	if (tls)
 		mysql_options(mysql, MYSQL_OPT_SSL_ENFORCE, &on);
+#ifdef BUNDLED_CLIENT
+	/* MySQL's caching_sha2_password is a plugin of this library. */
+	mysql_options(mysql, MYSQL_PLUGIN_DIR, BUNDLED_CLIENT);
+#endif
 }
 
 #else

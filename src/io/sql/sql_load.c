@@ -7,8 +7,9 @@
 #include "io/sql_module.h"
 
 /* One for each client library. A machine may have one of the two, and a build may have made one only. Each knows its own server's ways to log in best:
- * MySQL's no longer has the one that is MariaDB's default. */
-static const char *const modules[] = {"sql-mysql", "sql-mariadb"};
+ * MySQL's no longer has the one that is MariaDB's default. The copy that a package brings is last, because the system's updates do not reach it. */
+static const char *const beside_mysql[] = {"sql-mysql", "sql-mariadb", "sql-bundled", NULL};
+static const char *const beside_mariadb[] = {"sql-mariadb", "sql-mysql", "sql-bundled", NULL};
 #define MARIADB "/usr/sbin/mariadbd"
 
 /* ret_there: there is one, whatever is wrong with it. */
@@ -16,10 +17,10 @@ static const struct sql_module *any_load(bool *ret_there, struct error *err)
 {
 	static const struct module_head wanted = {SQL_MODULE_VERSION, sizeof(struct sql_module)};
 	const struct sql_module *module = NULL;
-	const size_t count = ARRAY_LENGTH(modules), first = access(MARIADB, F_OK) == 0;
+	const char *const *modules = access(MARIADB, F_OK) == 0 ? beside_mariadb : beside_mysql;
 
-	for (size_t i = 0; i < count && !module; i++) {
-		const char *name = modules[(first + i) % count];
+	for (size_t i = 0; modules[i] && !module; i++) {
+		const char *name = modules[i];
 		_cleanup_free_ char *path = str_printf(SYSTOLE_MODULEDIR "/%s.so", name);
 
 		if (access(path, F_OK) < 0)
