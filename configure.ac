@@ -39,8 +39,7 @@ AS_CASE([$with_client], [*libmariadb*], [PKG_CHECK_MODULES([LIBMARIADB], [libmar
 AS_CASE([$MYSQLCLIENT_LIBS], [*-lmariadb*], [have_mysqlclient=no])
 AS_CASE([$have_mysqlclient,$have_libmariadb],
 	[yes,*], [CLIENT_CFLAGS=$MYSQLCLIENT_CFLAGS CLIENT_LIBS=$MYSQLCLIENT_LIBS],
-	[no,yes], [CLIENT_CFLAGS=$LIBMARIADB_CFLAGS CLIENT_LIBS=$LIBMARIADB_LIBS],
-	[AC_MSG_ERROR([no MySQL client library ($with_client): install libmysqlclient-dev or libmariadb-dev])])
+	[no,yes], [CLIENT_CFLAGS=$LIBMARIADB_CFLAGS CLIENT_LIBS=$LIBMARIADB_LIBS])
 AC_SUBST([CLIENT_CFLAGS])
 AC_SUBST([CLIENT_LIBS])
 AM_CONDITIONAL([HAVE_MYSQLCLIENT], [test $have_mysqlclient = yes])
@@ -154,3 +153,5 @@ AC_CONFIG_FILES([Makefile])
 AC_OUTPUT
 AC_MSG_NOTICE([libmysqlclient $have_mysqlclient, MariaDB Connector/C $have_libmariadb, agent in $ocfdir/resource.d/systole, sanitizers $with_sanitizers])
 AS_IF([test $have_smartcols = no], [AC_MSG_WARN([the command systole is left out, for there is no libsmartcols: install libsmartcols-dev to have it])])
+AS_IF([test $have_mysqlclient,$have_libmariadb = no,no],
+	[AC_MSG_WARN([no MySQL client library ($with_client): "make deb" downloads one, but "make" needs libmysqlclient-dev or libmariadb-dev])])

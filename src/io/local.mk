@@ -140,6 +140,11 @@ sql_mysql_la_CPPFLAGS = $(AM_CPPFLAGS) $(MYSQLCLIENT_CFLAGS)
 sql_mysql_la_CFLAGS = $(MODULE_CFLAGS)
 sql_mysql_la_LDFLAGS = $(MODULE_LDFLAGS)
 sql_mysql_la_LIBADD = $(MYSQLCLIENT_LIBS)
+else
+if !HAVE_LIBMARIADB
+all-local:
+	@echo "no MySQL client library: install libmysqlclient-dev or libmariadb-dev, and run configure again" >&2; exit 1
+endif
 endif
 # The agent loads them by their full names; libtool's description of them is of no use on a node.
 install-data-hook:
