@@ -20,12 +20,12 @@ def commands(page, after, top=PROJECT):
 
 def installation(debian, server, top=PROJECT, devices=True):
     """Step 2, with what README and doc/how-to/install.md say of other systems."""
-    line = commands("README", "2. Install it", top)
+    line = commands("README", "2. Install it" if server == "mariadb" else "For MySQL, add", top)
     if devices and "fence-agents" not in line:
         line = f"{line.rstrip()} {commands('doc/how-to/fencing-and-quorum.md', '## A device').partition('recommends ')[2]}"
     if debian != "bookworm":
         line = line.replace("fence-agents", "fence-agents-ipmilan")
-    return line if server == "mariadb" else line.replace("mariadb-server mariadb-client mariadb-backup", "mysql-server mysql-client")
+    return line
 
 
 def package(debian, commit=None):
