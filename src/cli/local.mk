@@ -25,6 +25,8 @@ libsystole_a_SOURCES = \
 	src/cli/check/check_nodes.h \
 	src/cli/check/check_site.c \
 	src/cli/check/check_site.h \
+	src/cli/check/check_upgrade.c \
+	src/cli/check/check_upgrade.h \
 	src/cli/commands.h \
 	src/cli/commands/accounts.c \
 	src/cli/commands/backup.c \
@@ -199,6 +201,8 @@ libsystole_a_SOURCES = \
 	src/cli/upkeep/server_steps.c \
 	src/cli/upkeep/server_steps.h \
 	src/cli/upkeep/setup_command.c \
+	src/cli/upkeep/tls_steps.c \
+	src/cli/upkeep/tls_steps.h \
 	src/cli/upkeep/witness.c \
 	src/cli/upkeep/witness.h \
 	src/cli/view/fencing.c \
@@ -236,6 +240,7 @@ CLI_SHELL = \
 	src/cli/job/scripts/quorum.sh \
 	src/cli/job/scripts/restore.sh \
 	src/cli/job/scripts/site.sh \
+	src/cli/job/scripts/units.sh \
 	src/cli/job/scripts/upkeep.sh
 EXTRA_DIST += $(CLI_SHELL)
 nodist_libsystole_a_SOURCES = src/cli/scripts_text.c

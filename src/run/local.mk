@@ -25,6 +25,7 @@ librun_a_SOURCES = \
 	include/run/archive/spans.h \
 	include/run/backup/backup.h \
 	include/run/backup/backup_clone.h \
+	include/run/backup/backup_needs.h \
 	include/run/backup/backup_place.h \
 	include/run/backup/backup_size.h \
 	include/run/binlog/binlogs.h \
@@ -53,6 +54,7 @@ librun_a_SOURCES = \
 	include/run/cluster/trouble.h \
 	include/run/contents/events.h \
 	include/run/contents/identity.h \
+	include/run/contents/system_tables.h \
 	include/run/guard/guard.h \
 	include/run/guard/guard_address.h \
 	include/run/guard/guard_links.h \
@@ -174,6 +176,7 @@ librun_a_SOURCES = \
 	src/run/archive/spans.c \
 	src/run/backup/backup.c \
 	src/run/backup/backup_clone.c \
+	src/run/backup/backup_needs.c \
 	src/run/backup/backup_place.c \
 	src/run/backup/backup_size.c \
 	src/run/binlog/binlogs.c \
@@ -202,6 +205,7 @@ librun_a_SOURCES = \
 	src/run/cluster/trouble.c \
 	src/run/contents/events.c \
 	src/run/contents/identity.c \
+	src/run/contents/system_tables.c \
 	src/run/guard/guard.c \
 	src/run/guard/guard_address.c \
 	src/run/guard/guard_links.c \

@@ -191,6 +191,10 @@ enum statement {
 	STATEMENT_ADOPT_LOCAL,	   /* {user}; one row: found, the accounts of applications that log in only on the server's machine */
 	STATEMENT_SITE_VARIABLES,  /* rows: Variable_name, Value; all global ones */
 	STATEMENT_SITE_MEMORY,	   /* one row: found, the MEMORY tables */
+	STATEMENT_SITE_ROUTINE_GRANTS, /* one row: found, how many grants on procedures and functions there are */
+	STATEMENT_SITE_FORMAT, /* one row: found, the binlog_format unless it is ROW */
+	STATEMENT_ACCOUNT_IS_PLAIN, /* {value}: a user in hexadecimal; one row: 1 if it may log in from anywhere without TLS */
+	STATEMENT_ACCOUNT_REQUIRE_TLS, /* {user}: in backquotes */
 	STATEMENT_SITE_EVENTS,	   /* one row: found, the events that the user has not disabled; enabled, NULL if none is */
 	STATEMENT_ADOPT_CLONE,	   /* installs the plugin */
 	STATEMENT_ADOPT_ACCOUNT,   /* {user} {password}: the replica keeps them; NULL where STATEMENT_SET_SOURCE sees to that */

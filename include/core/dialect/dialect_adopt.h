@@ -33,6 +33,10 @@
 	    "SELECT GROUP_CONCAT(QUOTE(User), '@', QUOTE(Host) SEPARATOR ', ') AS found FROM mysql.user WHERE Host IN " LOCAL_HOSTS \
 	    " AND User NOT IN ('', 'root', 'mysql', 'mariadb.sys', 'debian-sys-maint', {user}) AND User NOT LIKE 'mysql.%'",        \
 	[STATEMENT_SITE_VARIABLES] = "SHOW GLOBAL VARIABLES",                                                                       \
+	[STATEMENT_SITE_ROUTINE_GRANTS] = "SELECT COUNT(*) AS found FROM mysql.procs_priv",                                         \
+	[STATEMENT_SITE_FORMAT] = "SELECT NULLIF(@@GLOBAL.binlog_format, 'ROW') AS found",                                          \
+	[STATEMENT_ACCOUNT_IS_PLAIN] = "SELECT ssl_type = '' FROM mysql.user WHERE HEX(User) = '{value:raw}' AND Host = '%'",       \
+	[STATEMENT_ACCOUNT_REQUIRE_TLS] = "ALTER USER {user:raw}@'%' REQUIRE SSL",                                                  \
 	[STATEMENT_SITE_MEMORY] =                                                                                                   \
 	    "SELECT GROUP_CONCAT(table_schema, '.', table_name SEPARATOR ', ') AS found " SITE_TABLES "engine = 'MEMORY'"
 

@@ -20,6 +20,8 @@
 #include "io/sql.h"
 #include "run/backup/backup.h"
 #include "run/backup/backup_size.h"
+#include "run/node/parameters.h"
+#include "run/node/store.h"
 #include "run/storage/rclone.h"
 
 struct output {
@@ -114,10 +116,18 @@ static void age_print(const struct node_view *primary, const char *position)
 
 bool nodes_read_compressed(const struct database *database)
 {
+	_cleanup_(context_close) struct context ctx = {0};
 	uint64_t able = 0;
-	for (size_t i = 0; i < database->count; i++)
-		able += database->nodes[i].version != NULL;
-	return able >= database->instances;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		if (!node->version && node->published.role != ROLE_UNKNOWN)
+			return false;
+		able += node->version != NULL;
+	}
+	if (able >= database->instances)
+		return true;
+	if (parameters_open(&ctx, database->parameters, &(struct error){0}))
+		return false;
+	return note_exists(&ctx, NOTE_ALL_DECOMPRESS) == PRESENCE_YES;
 }
 
 uint64_t donor_number(struct job *job, enum statement statement, const char *column)
@@ -190,7 +200,7 @@ int backup_take(struct job *job, const char *file, const char *scratch, bool com
 	fprintf(stderr, "%s as of %s, from %s.\n", job->database->name, *position, node->name);
 	age_print(database_primary(job->database), *position);
 	if (!compressed)
-		fputs("It is not compressed, because a node is down, or has an earlier release.\n", stderr);
+		fputs("It is not compressed, because a node may have a release before 0.4.0.\n", stderr);
 	if (str_equal(strchr(about.keys, ':'), ":key-server"))
 		fputs("Encrypted tables cannot be restored without their keys. Keep those on the key server.\n", stderr);
 	else if (*about.keys)

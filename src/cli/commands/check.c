@@ -10,6 +10,7 @@
 #include "cli/check/check_network.h"
 #include "cli/check/check_nodes.h"
 #include "cli/check/check_site.h"
+#include "cli/check/check_upgrade.h"
 #include "cli/commands/history.h"
 #include "cli/job/local_node.h"
 #include "cli/job/lock.h"
@@ -423,6 +424,7 @@ static void node_check(struct report *report, const struct database *database)
 			error_report(report, database, "provisioning", &err);
 		if (path_exists(ctx.config.datadir) == PRESENCE_YES)
 			servers_check(report, database, &ctx);
+		node_advise(&(struct adviser){database, advice_report, report}, &ctx);
 		context_close(&ctx);
 	}
 	argv_free(env);
@@ -488,6 +490,7 @@ static void databases_check(struct report *report, const struct overview *chosen
 			positions_gather(&chosen->databases[i]);
 		safety_check(chosen, &chosen->databases[i], problem_report, report);
 		network_check(&chosen->databases[i], problem_report, report);
+		cluster_advise(&(struct adviser){&chosen->databases[i], advice_report, report}, chosen);
 		_cleanup_free_ char *unrouted = why_not_routed_here(chosen, &chosen->databases[i]);
 		if (unrouted)
 			note_report(report, &chosen->databases[i], "virtual IP", unrouted);

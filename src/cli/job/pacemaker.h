@@ -47,6 +47,10 @@ int ticket_set(const char *host, const char *ticket, bool granted, struct error 
 int ticket_move(const char *host, const char *ticket, bool granted, struct error *err);
 /* Replaces the element of the CIB that the XPath finds, and fails if it finds none. Pacemaker tests and writes in one step. */
 int cib_replace(struct job *job, const char *xpath, const char *xml);
+/* The command with which an administrator adds stalls to an alert. It takes the alert's id twice, and then the resource twice. */
+#define ALERT_SELECT_STALL                                                                                                            \
+	"cibadmin --modify --xml-text '<alert id=\"%s\"><select><select_attributes><attribute id=\"%s-%s-stall\" name=\"%s-stall\"/>" \
+	"</select_attributes></select></alert>'"
 /* Merges XML into the element of the same name and id among the resources. */
 int resources_modify(struct job *job, const char *xml);
 /* Deletes the element that has the name and id of this XML. A missing one is no error. */

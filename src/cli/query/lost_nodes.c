@@ -129,6 +129,13 @@ static bool only_witness_is_online(const struct overview *overview, const struct
 	return false;
 }
 
+#define NTH_LOST "(//crm_config//nvpair[substring-after(@name, '.lost.systole-') = '%s'])[%zu]"
+
+char *lost_node_name(const struct overview *overview, const struct database *database, size_t nth)
+{
+	return overview_find(overview, "substring-before(" NTH_LOST "/@name, '.lost.systole-')", database->name, nth);
+}
+
 void lost_nodes_print(const struct overview *overview, const struct database *database)
 {
 	uint64_t port = number_or(env_get(database->parameters, "OCF_RESKEY_port"), 3306);
@@ -139,10 +146,8 @@ void lost_nodes_print(const struct overview *overview, const struct database *da
 	else if (!overview->quorum)
 		minority_print(overview, database);
 	for (size_t nth = 1;; nth++) {
-		_cleanup_free_ char *pair = str_printf("(//crm_config//nvpair[substring-after(@name, '.lost.systole-') = '%s'])[%zu]",
-						       database->name, nth),
-				    *name = overview_find(overview, "substring-before(%s/@name, '.lost.systole-')", pair),
-				    *addresses = overview_find(overview, "string(%s/@value)", pair);
+		_cleanup_free_ char *name = lost_node_name(overview, database, nth),
+				    *addresses = overview_find(overview, "string(" NTH_LOST "/@value)", database->name, nth);
 		if (!name)
 			return;
 		_cleanup_free_ char *unused = addresses_unused(addresses ? addresses : ""),

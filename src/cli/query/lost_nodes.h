@@ -14,6 +14,8 @@
 char *node_addresses(const char *corosync, const char *name);
 /* Returns the first address of the list at which a machine answers on this port within limit_ms, or NULL. The caller frees. */
 char *address_answering(const char *addresses, uint64_t port, uint64_t limit_ms);
+/* Returns the name of a node that is declared lost, counted from 1, or NULL. The caller frees. */
+char *lost_node_name(const struct overview *overview, const struct database *database, size_t nth);
 /* Prints where to read on without quorum, and each lost node at whose address a machine answers. */
 void lost_nodes_print(const struct overview *overview, const struct database *database);
 /* Returns the command that prints the transactions of a lost node beyond that position. The caller frees. */

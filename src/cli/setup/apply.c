@@ -147,6 +147,7 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 						   : "Mark the witness");
 	if (!way.crmsh)
 		job_add(job, configuration_prepare, &prepare, NULL, "Prepare Pacemaker's configuration");
+	job_add(job, units_prepare, setup, NULL, "Enable the metrics timer, and have Pacemaker wait for the data's disk");
 	if (!adopts) {
 		job_leaves(job, "The nodes' own servers may be stopped, and the cluster has no database yet. " JOB_AGAIN);
 		job_add(job, units_mask, setup, NULL, "Stop and mask the nodes' own database services");

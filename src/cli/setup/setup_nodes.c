@@ -163,3 +163,18 @@ int units_mask(const struct job_step *step)
 			printf("On %s, unless it was done there: %s --apply\n", *node, command);
 	return machines_run(&setup->nodes, SIZE_MAX, WORDS("eval", command, "--apply >&2"), &step->job->err);
 }
+
+int units_prepare(const struct job_step *step)
+{
+	const struct setup *setup = step->data;
+	const char *word = words_find(&setup->parameters, "datadir="), *datadir = word ? strchr(word, '=') + 1 : "/var/lib/mysql";
+	_cleanup_free_ char *units = NULL;
+	struct error err = {0};
+	if (machines_run(&setup->nodes, SIZE_MAX, WORDS("mount_require", datadir), &err))
+		job_say("Pacemaker may not wait for the disk of %s: %s", datadir, err.sentence);
+	int rc = step->node ? remote_run(step->node, WORDS("units_pack"), &units, &err) : 0;
+	if (rc == 0)
+		rc = machines_run(&setup->nodes, SIZE_MAX,
+				  units ? WORDS("units_unpack", units) : WORDS("units_enable", "systole-metrics.timer"), &err);
+	return rc ? job_say("Not all units are enabled: %s", err.sentence) : 0;
+}

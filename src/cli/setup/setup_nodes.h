@@ -21,5 +21,8 @@ int credentials_distribute(const struct job_step *step);
 int pcs_prepare(const struct job_step *step);
 /* Stops the machines' own servers and masks their systemd units. Without --ssh it prints what to type on the other nodes. */
 int units_mask(const struct job_step *step);
+/* Has Pacemaker wait for the data directory's disk, and enables the metrics timer, or else the units that step->node has. The database needs
+ * neither to run, so a failure is only printed. */
+int units_prepare(const struct job_step *step);
 
 #endif

@@ -6,6 +6,7 @@
 #include "cli/network/networks.h"
 #include "cli/query/other_site.h"
 #include "cli/upkeep/restart.h"
+#include "cli/upkeep/tls_steps.h"
 #include "cli/view/judge.h"
 #include "core/address/address_agents.h"
 #include "core/config/certificates.h"
@@ -63,6 +64,7 @@ void certificate_add(struct job *job, const char *node, struct authority *author
 {
 	_cleanup_free_ char *own = certificate_names(job, node, authority), *names = certificate_names_join(own, authority->config);
 	job_add(job, certificate_renew, authority, node, "Make a certificate on %s, for: %s", node, names);
+	ssl_ca_step_add(job, node, authority);
 }
 
 static char *why_not_loaded(const struct job *job, const struct node_view *node)
@@ -156,6 +158,7 @@ int certificates_command(struct job *job)
 	verify.primary = present.successor;
 	if (!verifies && restart_add(job, &verify))
 		return -1;
+	require_tls_step_add(job, &config);
 	job_say("%s, in %s. %s",
 		authority_is_foreign(&authority) ? "The certificates of your CA are valid on all nodes"
 		: authority.secret		 ? "Each node gets a new certificate of the cluster's CA"

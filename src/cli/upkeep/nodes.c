@@ -90,6 +90,8 @@ static int machine_steps_add(struct job *job, struct membership_change *change)
 		certificate_add(job, name, &change->authority);
 	site_options_add(job, &change->site);
 	job_add(job, units_mask, &change->setup, NULL, "Stop and mask the database service of %s", name);
+	job_add(job, units_prepare, &change->setup, job_source(job)->name, "Enable the timers and sockets that %s has",
+		job_source(job)->name);
 	if (leftovers_add(job, name, &change->config))
 		return -1;
 	if (change->newcomer.replication)

@@ -9,6 +9,7 @@
 #include "cli/job/secret.h"
 #include "cli/job/wait.h"
 #include "cli/query/gather.h"
+#include "cli/query/lost_nodes.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
 #include "cli/view/judge.h"
@@ -161,6 +162,11 @@ int passwords_command(struct job *job)
 		return -1;
 	job_say("The accounts of [administration] and [replication] get %s%s. Writes do not pause.",
 		resumes ? "the passwords of " : "random new passwords", resumes ? renewal.next : "");
+	_cleanup_free_ char *lost = lost_node_name(&job->overview, job->database, 1);
+	if (lost)
+		job_say("WARNING: %s was declared lost. Lost nodes learn that by logging in with the old passwords. After this change they "
+			"cannot, and may elect a second primary if they start. Make sure that they never do: " MAJORITY_LOST ".",
+			lost);
 	job_leaves(job, "The nodes try both the old and the new passwords, so the cluster works. " JOB_AGAIN);
 	job_add(job, next_file_put, &renewal, NULL, "Give the nodes the new passwords, beside the old ones");
 	job_add(job, accounts_change, NULL, database_primary(job->database)->name, "Change the passwords on the primary");

@@ -20,6 +20,7 @@ const struct worker_row worker_rows[] = {
     [WORKER_REHOOK] = {"rehook", "starts systole-hook again if that is killed", .marker = NULL},
     [WORKER_SITE] = {"site", "asks whether the other site has taken over", .marker = "site-watch"},
     [WORKER_DRILL] = {"drill", "carries out a drill", .marker = "drill"},
+    [WORKER_UPGRADE] = {"upgrade", "runs mariadb-upgrade", .marker = "upgrade", .no_passwords = true},
     [WORKER_RECOVERY] = {"worker", "recovers or rebuilds the server, or votes for a witness", .marker = "worker"},
     [WORKER_DONOR] = {"donor", "sends a copy of the data to another node", .marker = NULL, .expendable = true},
     [WORKER_REMOVER] = {"remove", "removes data that a copy has replaced", .marker = NULL, .no_passwords = true},

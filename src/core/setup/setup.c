@@ -21,10 +21,12 @@ enum kind {
 	KIND_OPERATION, /* beside those of the agent's metadata */
 	KIND_META,	/* of the clone */
 	KIND_ADDRESS_OPERATION,
+	KIND_ADDRESS_META,
 };
 static const char *const kind_names[] = {
-    [KIND_PROPERTY] = "property",   [KIND_DEFAULT] = "default", [KIND_PARAMETER] = "parameter",
-    [KIND_OPERATION] = "operation", [KIND_META] = "meta",	[KIND_ADDRESS_OPERATION] = "address-operation",
+    [KIND_PROPERTY] = "property",	  [KIND_DEFAULT] = "default", [KIND_PARAMETER] = "parameter",
+    [KIND_OPERATION] = "operation",	  [KIND_META] = "meta",	      [KIND_ADDRESS_OPERATION] = "address-operation",
+    [KIND_ADDRESS_META] = "address-meta",
 };
 static const struct {
 	enum kind kind;
@@ -48,6 +50,7 @@ static const struct {
     {KIND_META, "migration-threshold=25"},
     {KIND_META, "failure-timeout=60s"},
     {KIND_ADDRESS_OPERATION, "monitor interval=5s timeout=20s"},
+    {KIND_ADDRESS_META, "failure-timeout=60s"},
 };
 
 /* Without fencing a stop that fails would block every promotion; and clients may have learnt the address from a primary that was cut off. */
@@ -406,6 +409,7 @@ static void pcs_commands(const struct setup *setup, const struct setup_way *way,
 	if (setup->ip) {
 		struct words *address = pcs_new(out, file, "resource create vip ocf:heartbeat:IPaddr2");
 		address_add(address, setup);
+		recommended_add(address, KIND_ADDRESS_META, "meta", NULL);
 		recommended_add(address, KIND_ADDRESS_OPERATION, "op", NULL);
 		pcs_new(out, file, "constraint colocation add vip with Promoted db-clone");
 		pcs_new(out, file, "constraint order promote db-clone then start vip symmetrical=false");
@@ -446,6 +450,7 @@ static void crm_commands(const struct setup *setup, const struct setup_way *way,
 	if (setup->ip) {
 		struct words *address = line_new(&lines, "primitive vip ocf:heartbeat:IPaddr2 params");
 		address_add(address, setup);
+		recommended_add(address, KIND_ADDRESS_META, "meta", NULL);
 		recommended_add(address, KIND_ADDRESS_OPERATION, "op", NULL);
 		line_new(&lines, "colocation vip-with-primary inf: vip db-clone:Promoted");
 		line_new(&lines, "order vip-after-promotion Mandatory: db-clone:promote vip:start symmetrical=false");

@@ -25,6 +25,7 @@
 #include "run/action/warnings.h"
 #include "run/action/worker.h"
 #include "run/archive/archiver.h"
+#include "run/backup/backup_needs.h"
 #include "run/binlog/syncer.h"
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
@@ -36,6 +37,7 @@
 #include "run/cluster/trouble.h"
 #include "run/contents/events.h"
 #include "run/contents/identity.h"
+#include "run/contents/system_tables.h"
 #include "run/guard/guard.h"
 #include "run/hook/hook.h"
 #include "run/node/context.h"
@@ -194,6 +196,8 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		server_edits_note(ctx);
 		certificates_tend(ctx);
 	}
+	if (facts->published != TRI_YES && ctx->config.instance.interval_ms)
+		backup_needs_tend(ctx, facts);
 	if (facts->published != TRI_YES && facts->local_role == ROLE_PRIMARY)
 		hook_confirm(ctx);
 	if (ctx->config.instance.interval_ms) {
@@ -251,6 +255,8 @@ static void workers_tend(struct context *ctx, const struct facts *facts, bool op
 		archiver_end(ctx);
 	else
 		archiver_tend(ctx, facts, open);
+	if (facts->published != TRI_YES && ownership_admits(facts))
+		system_tables_tend(ctx, facts);
 	drill_tend(ctx, facts);
 	site_watch_tend(ctx, facts);
 	guard_tend(ctx, open);

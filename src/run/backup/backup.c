@@ -20,6 +20,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/backup/backup_clone.h"
+#include "run/backup/backup_needs.h"
 #include "run/node/context.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
@@ -136,15 +137,9 @@ static enum backup_form form_choose(const struct context *ctx)
 /* Notes where the keys of encrypted tables are. CLONE encrypts its copy with those of this node. */
 static void keys_note(struct context *ctx, struct backup *about)
 {
-	_cleanup_(user_options_clear) struct user_options options = {0};
-	_cleanup_(keyring_clear) struct keyring keyring = {0};
-	struct error ignored;
-	if (server_options(ctx, &options, &ignored) || keyring_find(ctx, &options, &keyring, &ignored))
-		return;
-	const char *file = keyring.file ? keyring.file : user_options_get(&options, "file_key_management_filename");
-	const char *node = about->form == BACKUP_TREE ? ctx->config.instance.node : about->node;
-	if (file || keyring.remote)
-		backup_keys_set(about, node, file ? file : "key-server");
+	_cleanup_free_ char *place = keys_place(ctx);
+	if (place)
+		backup_keys_set(about, about->form == BACKUP_TREE ? ctx->config.instance.node : about->node, place);
 }
 
 int backup_make(struct context *ctx, const struct backup_order *order, struct backup *about, char **ret_position, struct error *err)

@@ -11,6 +11,7 @@
 #include "core/facts/reason.h"
 #include "core/facts/verdict.h"
 #include "io/files.h"
+#include "io/proc_program.h"
 #include "run/cluster/publish.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -81,6 +82,19 @@ static bool is_told_later(const struct context *ctx)
 #define TOLD_ONCE '-'
 #define WHOSE 9
 
+#define OVER_MS 60000
+
+/* Deletes this node's last degraded result from the CIB, or crm_mon would show it for ever. A real failure stays. Unlike a cleanup, this
+ * causes no probe. Destructive. */
+static void degraded_result_delete(const struct context *ctx)
+{
+	_cleanup_free_ char *xpath =
+	    str_printf("//node_state[@uname='%s']//lrm_rsc_op[@id='%s_last_failure_0'][@rc-code=%d or @rc-code=%d]",
+		       ctx->config.instance.node, ctx->config.instance.resource, OCF_DEGRADED, OCF_DEGRADED_PROMOTED);
+	store_remove(ctx->said_file);
+	(void)program_run(&(struct program){.argv = WORDS("cibadmin", "--delete", "--xpath", xpath), .limit_ms = 1000}, &(struct error){0});
+}
+
 struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 {
 	struct error ignored;
@@ -112,6 +126,8 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 		said = str_printf("%c%s", told ? TOLD_LAST : TOLD_ONCE, told || same ? now : before + 1);
 	if (!str_equal(text ? text : "", said ? said : ""))
 		(void)store_write(ctx, ctx->said_file, said ? said : "", &ignored);
+	else if (str_equal(text, "") && note_age_ms(ctx, NOTE_SAID) >= OVER_MS)
+		degraded_result_delete(ctx);
 	return told ? verdict : well;
 }
 

@@ -63,6 +63,11 @@ static void promotion_say(struct context *ctx, const struct facts *facts, bool r
 		attribute_publish(ctx, ATTRIBUTE_SINCE, str_starts(before, epoch) ? before : now, true);
 }
 
+static const char *behind_number(const char *text)
+{
+	return text ? text + strspn(text, "0123456789 ") : NULL;
+}
+
 /* A primary has said that as its trouble; a replica is none the worse for it. */
 static void notes_say(struct context *ctx, const struct facts *facts, bool renew)
 {
@@ -71,14 +76,17 @@ static void notes_say(struct context *ctx, const struct facts *facts, bool renew
 	bool archives = archiver_status_read(ctx, &status);
 	bool fails = archives && archiver_status_check(&ctx->config, &status, clock_wall_s(), &why) && why.reason == REASON_ARCHIVE_LATE;
 	_cleanup_free_ char *delay = failover_delay_text(facts);
-	const char *pending = delay ? delay : restart_pending(ctx);
 	_cleanup_free_ char *state = archives ? str_printf("%s %llu", fails ? "failing" : "ok", (unsigned long long)status.backup_s)
 					      : str_dup(""),
 			    *before = attribute_published(ctx, ATTRIBUTE_ARCHIVE);
 	_cleanup_free_ char *failure = archives ? note_get(ctx, NOTE_BACKUP_FAILURE) : NULL;
-	const char *backup_note = failure ? failure + strspn(failure, "0123456789 ") : "";
+	_cleanup_free_ char *upgrade = note_get(ctx, NOTE_UPGRADE_FAILURE), *keys = note_get(ctx, NOTE_KEYS);
+	const char *late = fails && !status.primary ? why.sentence : NULL, *first = "";
+	const char *const notes[] = {delay, restart_pending(ctx), upgrade, late, behind_number(failure), behind_number(keys)};
+	for (size_t i = 0; i < ARRAY_LENGTH(notes) && !*first; i++)
+		first = notes[i] ? notes[i] : "";
 	promotion_say(ctx, facts, renew);
-	attribute_publish(ctx, ATTRIBUTE_NOTE, *pending ? pending : fails && !status.primary ? why.sentence : backup_note, renew);
+	attribute_publish(ctx, ATTRIBUTE_NOTE, first, renew);
 	if ((renew && archives) || !str_equal(state, before))
 		attribute_publish(ctx, ATTRIBUTE_ARCHIVE, state, true);
 }

@@ -40,7 +40,9 @@ def interface(_lab, node, broken):
 
 def start(lab, node, broken):
     node.run(f"sed -i '2i [ $1 != start ] || exit 1' {IPADDR2}; ip address flush to {lab.vip}" if broken else
-             f"sed -i 2d {IPADDR2}; crm_resource --cleanup --resource vip", check=True)
+             f"sed -i 2d {IPADDR2}", check=True)
+    if not broken:
+        lab.wait_until(lambda: "cannot run" not in screen(lab, node.name), 80, "the failure to expire", interval=3)
 
 
 def wait_ready(lab):

@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from suite import check, check_law
 from durabilitykit.look import others, set_parameter, wait_whole
+from hiccupskit.witness import shows
 from labkit.resources import LAB_CNF
 from rejoinkit.purge import standby
 from upkeepkit.command import ends
@@ -139,6 +140,8 @@ def key_file(lab):
     lab.sql(lab.primary(), "INSERT INTO lab.secret VALUES (2)")
     with beside(lab, 3, "--latest"):
         check_law(len(beside_sql(lab, 3, "SELECT id FROM lab.secret")) == 2, "the encrypted table lacks rows")
+    lab.node(2).run(f"echo '2;{64 * 'b'}' >> {KEYRING}", check=True)
+    shows(lab, 1, f"Renew your copy of {KEYRING}", timeout=60)
     lab.node(3).run(["rm", KEYRING], check=True)
     ends(lab, 3, 1, "need the keys of", "restore", "--latest", "--to", BESIDE)
 

@@ -404,6 +404,7 @@ def replica_of_pair(lab):
 
 def witness_returns(lab):
     name = lab.dead[1]
+    ends(lab, lab.survivor, 0, "may elect a second primary", "passwords", "--dry-run")
     lab.boot_as_systemd(name)
     wait_for_screen(lab, lab.survivor, f"The witness {name} was declared lost", 20)
     wait_for_screen(lab, name, "pcs cluster destroy")

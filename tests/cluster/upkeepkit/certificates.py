@@ -88,14 +88,18 @@ def refused(lab):
 
 
 def moved(lab):
-    """It is killed once, when some nodes have the CA and others do not."""
+    """It is killed once, when some nodes have the CA and others do not. One node has a CA for its clients' certificates."""
     ready(lab)
+    issue(lab.node(3), "clients", to="/var/tmp")
+    lab.node(3).run(f"cp {THEIRS}/clients.pem /etc/mysql; printf '[mysqld]\\nssl-ca = /etc/mysql/clients.pem\\n' >> {LAB_CNF}", check=True)
     with Trial(lab) as trial:
         lab.expect_restart(*lab.nodes)
         killed_at(lab, 1, "Make a certificate on node2", " ".join(RENEW))
         text = ends(lab, 2, 0, "Done", *RENEW)
     check(moves(trial.log) == 2, f"the role has moved {moves(trial.log)} times")
     expect_verified(lab)
+    lab.node(3).run(f"openssl verify -CAfile /etc/mysql/clients.pem {DIRECTORY}/cert.pem /var/tmp/cert.pem", check=True)
+    check(lab.sql(1, "SELECT ssl_type FROM mysql.user WHERE User = 'systole_repl'") == [["ANY"]], f"the account needs no TLS: {text}")
     check(len({presented(lab, node) for node in lab.nodes}) == len(lab.nodes), "two nodes have one certificate")
     for node in lab.nodes:
         node.run("systole check | grep -i 'tls\\|ssl\\|certif'; test $? = 1", check=True)

@@ -63,6 +63,9 @@ def refused(lab):
 
 def grown(lab):
     """The second time the command is killed in the middle."""
+    site.everywhere(lab, "systemctl is-active systole-metrics.timer; mkdir /etc/systemd/system/systole-health.socket.d; printf "
+                         "'[Socket]\\nBacklog=77\\n' > /etc/systemd/system/systole-health.socket.d/own.conf; systemctl enable --now systole-health.socket")
+    site.typed(lab.node_class(lab, 5), "systemctl stop mariadb; mv /var/lib/mysql /srv/mysql; ln -s /srv/mysql /var/lib/mysql")
     with Trial(lab, expect_move=False) as trial:
         text = ends(lab, 1, 0, "Done", "add", "node4", "--ssh", "--yes")
         killed_at(lab, 1, "Start node5", "add node5 --ssh --yes")
@@ -70,6 +73,8 @@ def grown(lab):
         lab.look_at(5)
     expect_voters(lab)
     site.everywhere(lab, "systole check")
+    site.typed(lab.node(5), "systemctl is-active systole-metrics.timer; systemctl is-active systole-health.socket; systemctl show systole-health.socket | "
+                            "grep -x Backlog=77; systemctl show resource-agents-deps.target | grep -x RequiresMountsFor=/srv/mysql")
     return f"{trial.note}\n{text}"
 
 

@@ -110,6 +110,7 @@ def clone(spec, fenced=True):
 def virtual_ip(address, name="vip", provider="heartbeat", fenced=True):
     element = ElementTree.Element("primitive", agent_attributes(name, "ocf", provider, ADDRESSES[provider]))
     nvpairs(element, "instance_attributes", name + "-params", {"ip": address, "cidr_netmask": "24", **({} if fenced else settings("unfenced-address"))})
+    nvpairs(element, "meta_attributes", name + "-meta", settings("address-meta"))
     operations(element, name, (("start", "0s", "20s"), ("stop", "0s", "20s"), *recommended_operations("address-operation")))
     return element
 

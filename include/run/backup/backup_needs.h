@@ -1,0 +1,13 @@
+/* backup_needs.h - watches what restoring a backup needs: the encryption keys, and a release that decompresses. */
+#ifndef SYSTOLE_RUN_BACKUP_BACKUP_NEEDS_H
+#define SYSTOLE_RUN_BACKUP_BACKUP_NEEDS_H
+
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Returns the file with this node's encryption keys, "key-server", or NULL. It runs the server's program. The caller frees. */
+char *keys_place(struct context *ctx);
+/* Keeps NOTE_KEYS and NOTE_ALL_DECOMPRESS up to date. */
+void backup_needs_tend(struct context *ctx, const struct facts *facts);
+
+#endif

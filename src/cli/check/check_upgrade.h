@@ -1,0 +1,20 @@
+/* check_upgrade.h - the part of `systole check` that finds what a cluster of an earlier release lacks. All of it is advice. */
+#ifndef SYSTOLE_CLI_CHECK_CHECK_UPGRADE_H
+#define SYSTOLE_CLI_CHECK_CHECK_UPGRADE_H
+
+#include "cli/view/finding.h"
+#include "cli/view/overview.h"
+#include "run/node/context.h"
+
+struct adviser {
+	const struct database *database;
+	void (*tell)(void *data, const struct finding *finding);
+	void *data;
+};
+
+/* Advises on the CIB. */
+void cluster_advise(const struct adviser *adviser, const struct overview *overview);
+/* Advises on this node's files, and on its server if ctx has a session. */
+void node_advise(const struct adviser *adviser, struct context *ctx);
+
+#endif

@@ -1,0 +1,86 @@
+#include "cli/upkeep/tls_steps.h"
+
+#include "cli/job/remote.h"
+#include "cli/query/gather.h"
+#include "cli/view/judge.h"
+#include "core/config/certificates.h"
+#include "core/dialect/dialect_text.h"
+#include "io/proc_program.h"
+#include "run/provision/copy.h"
+
+/* Returns the file that the node's ssl_ca names, or nothing. The caller frees. */
+static char *ssl_ca_find(const char *node, const struct config *config)
+{
+	char *file = NULL;
+	(void)remote_run(
+	    node, WORDS("authority_option", config->binary, config->config, OR_EMPTY(config->additional_parameters), config->datadir),
+	    &file, &(struct error){0});
+	return file;
+}
+
+static int ssl_ca_append(const struct job_step *step)
+{
+	const struct authority *authority = step->data;
+	const struct config *config = authority->config;
+	_cleanup_free_ char *file = ssl_ca_find(step->node, config),
+			    *ours = str_printf("%s/" CERTIFICATE_CA, certificates_directory(config));
+	struct error err = {0};
+	if (str_empty(file) || remote_run(step->node, WORDS("authority_append", file, ours, config->user), NULL, &err) == 0)
+		return 0;
+	return job_say("Not done: %s. Let ssl_ca name a file that also has %s, or MySQL cannot load a renewed certificate, and MariaDB's "
+		       "clients from 11.4 on cannot connect.",
+		       err.sentence, ours);
+}
+
+void ssl_ca_step_add(struct job *job, const char *node, struct authority *authority)
+{
+	_cleanup_free_ char *file = ssl_ca_find(node, authority->config);
+	if (!str_empty(file))
+		job_add(job, ssl_ca_append, authority, node, "Add the cluster's CA to the ssl_ca of %s, %s", node, file);
+}
+
+/* Runs a statement about the replication account as root on the primary. The caller frees *ret_answer, which may be NULL. */
+static int account_statement_run(struct job *job, enum statement statement, char **ret_answer)
+{
+	const struct context *ctx = &job->ctx;
+	_cleanup_strbuf_ struct strbuf hex = {0};
+	for (const char *at = ctx->credentials.replication.user; *at; at++)
+		strbuf_addf(&hex, "%02X", (unsigned char)*at);
+	_cleanup_free_ char *user = name_quoted(ctx->credentials.replication.user);
+	const struct statement_arg args[] = {{"user", user}, {"value", hex.text}};
+	_cleanup_free_ char *text = statement_render(dialect_statement(ctx->dialect, statement), args, ARRAY_LENGTH(args), NULL, NULL),
+			    *client = program_path(ctx, ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "mariadb" : "mysql");
+	return remote_run(database_primary(job->database)->name,
+			  WORDS("statement_run", text, client, "--host=localhost", "--protocol=socket", "--socket", ctx->config.socket,
+				"--batch", "--skip-column-names", "--init-command", dialect_statement(ctx->dialect, STATEMENT_ON_PRIMARY)),
+			  ret_answer, &job->err);
+}
+
+static int account_require_tls(struct job *job)
+{
+	_cleanup_free_ char *plain = NULL;
+	if (!job_refresh(job) || !database_primary(job->database))
+		return job_fail(job, "there is no primary");
+	if (job_context(job, true))
+		return -1;
+	struct sql *sql = server_open(&job->ctx, database_primary(job->database)); /* for its dialect */
+	if (!sql)
+		return job_fail(job, "the primary does not answer");
+	sql_close(sql);
+	if (account_statement_run(job, STATEMENT_ACCOUNT_IS_PLAIN, &plain))
+		return -1;
+	return str_starts(plain, "1") ? account_statement_run(job, STATEMENT_ACCOUNT_REQUIRE_TLS, NULL) : 0;
+}
+
+static int tls_require(const struct job_step *step)
+{
+	if (account_require_tls(step->job) == 0)
+		return 0;
+	return job_say("Not done: %s. The account may still log in without TLS. " JOB_AGAIN, step->job->err.sentence);
+}
+
+void require_tls_step_add(struct job *job, const struct config *config)
+{
+	if (!config->other_site.host && !config->followers.count && !config->old_primary.host)
+		job_add(job, tls_require, NULL, NULL, "Give the replication account REQUIRE SSL, if it lacks that");
+}

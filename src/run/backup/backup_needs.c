@@ -1,0 +1,81 @@
+#include "run/backup/backup_needs.h"
+
+#include "base/parse.h"
+#include "core/facts/members.h"
+#include "core/health/decide_grey.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/node/store.h"
+#include "run/provision/keyring.h"
+#include "run/server/server_options.h"
+
+#define SAID_MS (3 * 86400000ull) /* longer than a weekend */
+
+char *keys_place(struct context *ctx)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_(keyring_clear) struct keyring keyring = {0};
+	struct error ignored;
+	if (server_options(ctx, &options, &ignored) || keyring_find(ctx, &options, &keyring, &ignored))
+		return NULL;
+	const char *file = keyring.file ? keyring.file : user_options_get(&options, "file_key_management_filename");
+	return str_dup(!file && keyring.remote ? "key-server" : file);
+}
+
+/* Returns keys_place(), which is asked once after each start of the server. The caller frees. */
+static char *key_file(struct context *ctx)
+{
+	if (note_age_ms(ctx, NOTE_KEY_FILE) >= note_age_ms(ctx, NOTE_LAUNCHED)) {
+		_cleanup_free_ char *place = keys_place(ctx);
+		(void)note_set(ctx, NOTE_KEY_FILE, place ? place : "", NULL);
+	}
+	return note_get(ctx, NOTE_KEY_FILE);
+}
+
+/* Notes the size of the key file, and after a change a message behind it. A rotation adds a key, so the keys need not be read. */
+static void keys_watch(struct context *ctx)
+{
+	_cleanup_free_ char *file = key_file(ctx), *before = note_get(ctx, NOTE_KEYS);
+	uint64_t bytes;
+	if (!str_starts(file, "/") || !file_size(file, &bytes)) {
+		if (note_age_ms(ctx, NOTE_KEYS) > SAID_MS)
+			note_remove(ctx, NOTE_KEYS);
+		return;
+	}
+	_cleanup_free_ char *size = str_printf("%llu ", (unsigned long long)bytes);
+	if (before && !str_starts(before, size)) {
+		_cleanup_free_ char *text =
+		    str_printf("%sits encryption keys have changed, and no backup has them. Renew your copy of %.300s", size, file);
+		str_plain(text, '?');
+		log_warning("%s", text + strlen(size));
+		(void)note_set(ctx, NOTE_KEYS, text, NULL);
+	} else if (note_age_ms(ctx, NOTE_KEYS) > SAID_MS) {
+		(void)note_set(ctx, NOTE_KEYS, size, NULL);
+	}
+}
+
+/* Notes that all nodes read compressed backups. Identities and witnesses came with the same release. */
+static void releases_watch(const struct context *ctx, const struct facts *facts)
+{
+	uint64_t able = 1, unable = 0;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer->identity.cluster || peer_is_witness(peer))
+			able++;
+		else
+			unable += peer->role != ROLE_UNKNOWN;
+	}
+	if (unable)
+		note_remove(ctx, NOTE_ALL_DECOMPRESS);
+	else if (able >= ctx->config.instance.clone_max && note_exists(ctx, NOTE_ALL_DECOMPRESS) == PRESENCE_NO)
+		(void)note_set(ctx, NOTE_ALL_DECOMPRESS, "", NULL);
+}
+
+void backup_needs_tend(struct context *ctx, const struct facts *facts)
+{
+	if (facts->server.state != SERVER_UP || facts_disk_ill(facts))
+		return;
+	keys_watch(ctx);
+	if (facts->peers_known == TRI_YES)
+		releases_watch(ctx, facts);
+}
