@@ -93,7 +93,7 @@ def restless_client(lab):
 
 def many_idle_clients(lab):
     with parameters(lab, "reset_connections=false", "reset_connections=true") as old, Trial(lab, expect_move=True, writers=1):
-        lab.sql(old, "SET GLOBAL max_connections = 1300")
+        lab.sql(old, "SET GLOBAL max_connections = 1300; GRANT CREATE TEMPORARY TABLES ON lab.* TO app")
         with lab.client_popen([PYTHON, "-c", IDLE, lab.vip], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as clients:
             check(clients.stdout.readline(), "the clients have no connections")
             switch_over(lab, old)
