@@ -30,8 +30,7 @@ certificate_option() { { "$1" --defaults-file="$2" --print-defaults; printf %s "
 
 # Prints the path in the option ssl_ca, with the same arguments. A relative one lies in the data directory $4.
 authority_option() {
-	options=$("$1" --defaults-file="$2" --print-defaults) arguments=$3
-	file=$(option 'ssl[-_]ca')
+	file=$(options=$("$1" --defaults-file="$2" --print-defaults) arguments=$3 option 'ssl[-_]ca')
 	case $file in '' | /*) printf %s "$file" ;; *) printf %s "$4/$file" ;; esac
 }
 
