@@ -568,6 +568,9 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 		argv_add(&argv, str_dup("--binlog-format=MIXED"));
 	if (!format && config->prefer_row_format && dialect->from.flavour == GTID_FLAVOUR_MARIADB)
 		argv_add(&argv, str_dup("--binlog-format=ROW"));
+	/* Sessions beyond that number would be neither seen nor killed. */
+	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && user_options_get(options, "performance_schema_max_thread_instances"))
+		argv_add(&argv, str_dup("--performance-schema-max-thread-instances=-1"));
 	/* CLONE refuses less, and sample files of long ago have 1M. */
 	const char *packet = user_options_get(options, "max_allowed_packet");
 	uint64_t bytes;
