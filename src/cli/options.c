@@ -4,9 +4,27 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define ROWS_MAX (2 * COMMAND_OPTIONS)
 #define FIRST_ROW 256 /* getopt's value for it, beyond the letters */
+
+/* Scripts of 0.3.0 may give any of its options to any of these commands. A command ignores those that it lacks, unless it would then
+ * change something else than the line asks for. */
+#define LENIENT_READERS "status why may-stop check history explain metrics backups find"
+#define LENIENT_WRITERS "backup adopt switchover drill restart add remove rebuild give-up restore accounts passwords certificates"
+#define LAST_COUNTS "--database --to --rate --user --until --before --around --history --from --nodes --address --timing --adopt"
+#define NOWHERE SIZE_MAX /* the offset of an option that is ignored */
+/* clang-format off */
+#define IGNORED(...) {.offset = NOWHERE, .typed = __VA_ARGS__}
+static const struct command_option ignored_by_all[] = {
+    IGNORED("--json", .letter = 'j'), IGNORED("--watch", .letter = 'w'), IGNORED("--node"), IGNORED("--latest"), IGNORED("--rate MB"), {0}};
+static const struct command_option ignored_by_readers[] = {
+    IGNORED("--to NODE", .letter = 't'), IGNORED("--user NAME"), IGNORED("--finish"), IGNORED("--back"), IGNORED("--lost"),
+    IGNORED("--run COMMAND"), IGNORED("--set LIST"), IGNORED("--until TIME"), IGNORED("--before GTID"), IGNORED("--around TIME"),
+    IGNORED("--history N"), IGNORED("--from ARCHIVE"), IGNORED("--cluster"), IGNORED("--empty"), IGNORED("--verify"),
+    IGNORED("--scheduled"), {0}};
+/* clang-format on */
 
 struct parser {
 	const struct command *command;
@@ -15,6 +33,7 @@ struct parser {
 	char names[ROWS_MAX][24]; /* "--to" */
 	struct option known[ROWS_MAX + 1];
 	char letters[2 * ROWS_MAX];
+	bool seen[ROWS_MAX];
 	size_t count;
 };
 
@@ -51,6 +70,10 @@ static void parser_make(struct parser *parser, const struct command *command, st
 	*parser = (struct parser){.command = command, .request = request, .letters = "-:"};
 	rows_add(parser, command->options);
 	rows_add(parser, common_options);
+	if (str_in_list(LENIENT_READERS " " LENIENT_WRITERS, command->name))
+		rows_add(parser, ignored_by_all);
+	if (str_in_list(LENIENT_READERS, command->name))
+		rows_add(parser, ignored_by_readers);
 	optind = 0;
 }
 
@@ -84,6 +107,8 @@ static void *field_of(const struct parser *parser, const struct command_option *
 
 static bool is_given(const struct parser *parser, const struct command_option *row)
 {
+	if (row->offset == NOWHERE)
+		return false;
 	return has_value(row) ? *(const char **)field_of(parser, row) != NULL : *(bool *)field_of(parser, row);
 }
 
@@ -96,8 +121,6 @@ static int value_store(struct parser *parser, const struct command_option *row, 
 	const char **field = field_of(parser, row);
 	if (*field && !str_equal(*field, value))
 		return error_set(err, OCF_ERR_ARGS, "%s is given twice. Put a value with blanks in quotes", row->typed);
-	if (row_find(parser, value) < parser->count)
-		return error_set(err, OCF_ERR_ARGS, "%s needs a value before %s", row->typed, value);
 	if (row->choices && !str_in_list(row->choices, value))
 		return error_set(err, OCF_ERR_ARGS, "%s is one of: %s", row->typed, row->choices);
 	*field = row->secret ? str_dup(value) : value;
@@ -106,10 +129,37 @@ static int value_store(struct parser *parser, const struct command_option *row, 
 	return 0;
 }
 
+/* Tells a person, but no script, that a word has no effect. Returns 0. */
+static int word_ignore(const struct parser *parser, const char *word)
+{
+	if (isatty(STDERR_FILENO))
+		fprintf(stderr, "Note: systole %s ignores '%.60s'.\n", parser->command->name, word);
+	return 0;
+}
+
+static int option_store(struct parser *parser, size_t index, char *value, struct error *err)
+{
+	const struct command_option *row = parser->rows[index];
+	if (has_value(row) && row_find(parser, value) < parser->count)
+		return error_set(err, OCF_ERR_ARGS, "%s needs a value before %s", row->typed, value);
+	if (row->offset == NOWHERE)
+		return word_ignore(parser, parser->names[index]);
+	if (parser->seen[index] && str_in_list(LAST_COUNTS, parser->names[index])) {
+		const char **field = field_of(parser, row);
+		if (!str_equal(*field, value))
+			word_ignore(parser, *field);
+		*field = NULL;
+	}
+	parser->seen[index] = true;
+	return value_store(parser, row, value, err);
+}
+
 /* Stores a word that is no option: first the command's name, then its operand. Refuses an unknown command and a surplus word. */
 static int operand_store(struct parser *parser, char *word, struct error *err)
 {
 	const struct command *command = parser->command;
+	if (row_find(parser, word) < parser->count)
+		return error_set(err, OCF_ERR_ARGS, "put %s before --", word);
 	if (parser->request->command && command->operand.typed && strstr(command->operand.typed, "...")) {
 		static char *list; /* of such an operand, with blanks between its words */
 		const char **field = field_of(parser, &command->operand);
@@ -120,6 +170,8 @@ static int operand_store(struct parser *parser, char *word, struct error *err)
 	}
 	if (parser->request->command && command->operand.typed)
 		return value_store(parser, &command->operand, word, err);
+	if (parser->request->command && str_in_list(LENIENT_READERS, command->name))
+		return word_ignore(parser, word);
 	if (parser->request->command || !str_equal(word, command->name))
 		return error_set(err, OCF_ERR_ARGS, parser->request->command ? "it takes no word '%.60s'" : "there is no command '%.60s'",
 				 word);
@@ -145,7 +197,7 @@ static int word_store(struct parser *parser, int found, const char *word, struct
 		return operand_store(parser, optarg, err);
 	for (size_t i = 0; i < parser->count && (own || !is_whole_option(name)); i++)
 		if (found == FIRST_ROW + (int)i || found == parser->rows[i]->letter)
-			return value_store(parser, parser->rows[i], optarg, err);
+			return option_store(parser, i, optarg, err);
 	return error_set(err, OCF_ERR_ARGS, found == ':' ? "%s needs a value" : own ? "%s takes no value" : "it has no option %s", name);
 }
 

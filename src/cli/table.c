@@ -48,8 +48,8 @@ const struct command commands[] = {
     {"status", "[--json] [--watch]", "show the primary, the replicas and any problems", .show = status_command,
 	.more = "This is the default command. Each problem comes with the command that helps. BEHIND is the replication lag in transactions.",
 	.options = {OPTION_JSON, {"--watch", AT(watch), "Refresh every two seconds.", .letter = 'w'}},
-	.exits = "0: every database has a primary that takes writes, or is a healthy standby site. 1: one is neither, a running replica "
-		 "does not catch up, or there is no database.",
+	.exits = "0: every database has a primary that takes writes, or is a healthy standby site that systole site has set up. "
+		 "1: one is neither, a running replica does not catch up, or there is no database.",
 	.example = "systole status --watch", .page = "reference/states.md"},
     {"why", "[NODE]", "explain why a node is not the primary, and whether it could be", .show = why_command, OPERAND("NODE", node),
 	.more = "Without NODE, it explains all nodes.",
@@ -91,7 +91,7 @@ const struct command commands[] = {
 	.options = {{"--rate MB", AT(rate), "Copy at most this many megabytes a second."},
 		    {"--scheduled", AT(scheduled), "For a timer on all nodes: back up each database that has an archive, if this node is the best source.", .excludes = "FILE --verify"},
 		    {"--if-due", AT(if_due), .excludes = "FILE --verify --scheduled --take-over"}, /* Only if an automatic backup is due, and it is this node's turn. The nodes run this by themselves. */
-		    {"--verify", AT(verify), "Take no backup. Restore FILE, or the newest backup and the archive, in TMPDIR or backup_tmpdir, and check all tables.", .excludes = "--rate"},
+		    {"--verify", AT(verify), "Take no backup. Restore FILE, or the newest backup and the archive, in TMPDIR or backup_tmpdir, and check all tables."},
 		    {"--take-over", AT(take_over), "First make this cluster the owner of the archive, after the cluster that wrote it was destroyed.", .excludes = "FILE --verify --scheduled"},
 		    OPTION_FROM(.needs = "--verify"), OPTION_HISTORY(.needs = "--verify"), OPTION_BACKUP(.needs = "--verify"), OPTION_KEYRING(.needs = "--verify"),
 		    OPTION_PARAMETERS(.needs = "--verify"), OPTION_YES, OPTION_DRY_RUN},
@@ -103,10 +103,11 @@ const struct command commands[] = {
 	.example = "systole backups", .page = "how-to/point-in-time-restore.md"},
     {"find", "[TABLE] [--around TIME | --since TIME]", "find what has destroyed or changed most, with its GTID", .show = find_command, OPERAND("TABLE", table),
 	.more = "It lists each DROP, TRUNCATE and RENAME, and the largest DELETE and UPDATE, of TABLE or of any table. Write TABLE with or without "
-		"its schema, or name a schema. Without a time it searches the last day, and further back until it finds something large.",
+		"its schema, or name a schema. Without a time it searches the last day. If its output is not a terminal, it goes back to the last "
+		"DROP or TRUNCATE instead, and prints that first.",
 	.options = {{"--around TIME", AT(around), "Search 20 minutes before and after this time. Without TABLE, also show the transactions next to it.", .excludes = "--since --until"},
 		    {"--since TIME", AT(since), "Search from this time on."}, {"--until TIME", AT(until), "Search up to this time."}, OPTION_HISTORY(), OPTION_FROM()},
-	.exits = "0: found. 1: nothing was found, or the archive cannot be read.",
+	.exits = "0: found. 1: nothing was found, or the archive cannot be read. Without a terminal and a time, only a DROP or TRUNCATE counts.",
 	.example = "systole find shop.orders", .page = "runbooks/dropped-table.md"},
 
     {"setup", "[--apply [--ssh]] [OPTION]...", "create the cluster, or print the commands that would", .job = setup_command,
@@ -176,7 +177,7 @@ const struct command commands[] = {
 	.example = "systole drill --node", .page = "how-to/failover-time.md"},
     {"restart", "[NODE] [--set LIST] [--run COMMAND] [--reboot]", "restart the servers or their machines, one at a time", .job = restart_command, OPERAND("NODE", node),
 	.more = "With NODE, only that node is restarted. Before the primary's turn, writes pause for a switchover.",
-	.options = {{"--set LIST", AT(set), "Set these parameters, as NAME=VALUE, separated by blanks. If none needs a restart, there is none.", .excludes = "NODE"},
+	.options = {{"--set LIST", AT(set), "Set these parameters, as NAME=VALUE, separated by blanks. If nothing needs a restart, there is none.", .excludes = "NODE"},
 		    {"--run COMMAND", AT(run), "Run COMMAND on each node while its server is down. Needs --ssh."},
 		    {"--reboot", AT(reboot), "Reboot each machine while its server is down, and this one last. Needs --ssh."}, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,

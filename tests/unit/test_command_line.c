@@ -61,6 +61,19 @@ static void assert_accepted(const struct command *command, const char *words, bo
 
 #define INNER_OPTIONS "backup--if-due adopt--node site--prepare=copy site--revoke site--describe force-quorum--check"
 
+#define READERS "status why may-stop check history explain metrics backups find"
+
+/* Tells whether 0.3.0 ignored an option of a command without harm. */
+static bool was_ignored(const char *command, const char *typed)
+{
+	if (str_in_list("--json --watch --node --latest --rate=copy", typed))
+		return !str_in_list("setup report site force-quorum", command);
+	return str_in_list(READERS, command) &&
+	       str_in_list("--finish --back --lost --cluster --empty --verify --scheduled --to=copy --user=copy --run=copy --set=copy "
+			   "--until=copy --before=copy --around=copy --history=copy --from=copy",
+			   typed);
+}
+
 extern const char remote_scripts[];
 
 /* Returns the command's help, followed by the general one. The caller frees. */
@@ -117,10 +130,11 @@ TEST(each_command_refuses_each_option_and_word_that_its_help_lacks)
 				_cleanup_free_ char *whole = str_printf("%s%s", command->name, typed);
 				bool inner = str_in_list(INNER_OPTIONS, whole);
 				assert_false(inner && strstr(help, listed));
-				assert_accepted(command, typed, inner || strstr(help, listed));
+				assert_accepted(command, typed, inner || strstr(help, listed) || was_ignored(command->name, typed));
 			}
-		assert_accepted(command, "word", command->operand.typed && strstr(command->arguments, command->operand.typed));
-		assert_accepted(command, "two words", command->operand.typed && strstr(command->operand.typed, "..."));
+		bool ignores = !command->operand.typed && str_in_list(READERS, command->name);
+		assert_accepted(command, "word", ignores || (command->operand.typed && strstr(command->arguments, command->operand.typed)));
+		assert_accepted(command, "two words", ignores || (command->operand.typed && strstr(command->operand.typed, "...")));
 		assert_accepted(command, "--yes --ssh", true);
 		if (command->job)
 			assert_accepted(command, "--dry-run --verbose", true);
@@ -130,17 +144,17 @@ TEST(each_command_refuses_each_option_and_word_that_its_help_lacks)
 TEST(what_would_be_dropped_is_refused_by_name)
 {
 	static const char *const rows[][2] = {
-	    {"switchover --node node3", "it has no option --node"},
+	    {"switchover --from node3", "it has no option --from"},
 	    {"switchover node2 --to node3", "--to NODE is given twice"},
 	    {"backup --to /var/tmp/b1", "it has no option --to"},
-	    {"backup --verify --rate 5", "--verify and --rate do not go together"},
+	    {"restore --latest --verify", "it has no option --verify"},
 	    {"backup --from /srv", "--from needs --verify"},
 	    {"restart --set a=1 --set b=2", "--set LIST is given twice"},
 	    {"restart node3 --set a=1", "--set and NODE do not go together"},
 	    {"restart --run", "--run needs a value"},
 	    {"restart --run --dry-run", "--run COMMAND needs a value before --dry-run"},
 	    {"restart --yes=no", "--yes takes no value"},
-	    {"may-stop node3 --json", "it has no option --json"},
+	    {"restart --rate --dry-run", "--rate MB needs a value before --dry-run"},
 	    {"restore --until 2026-12-28 14:32", "--until and FILE do not go together"},
 	    {"restore --cluster", "it needs one of: FILE --until"},
 	    {"add", "it needs a NODE"},
@@ -176,8 +190,8 @@ TEST(each_command_line_of_the_released_manuals_keeps_its_meaning)
 
 TEST(no_word_of_a_random_command_line_is_dropped)
 {
-	static const char *const pool[] = {"restore", "switchover", "why", "backup", "restart", "--to", "--run", "--latest", "--yes",
-					   "-d",      "-jt",	    "--",  "-",	     "--=",	"''",	"--r",	 "-\xff",    "--from="};
+	static const char *const pool[] = {"restore", "switchover", "add", "backup", "restart", "--to", "--run", "--latest", "--yes",
+					   "-d",      "-jt",	    "--",  "-",	     "--=",	"''",	"--ru",	 "-\xff",    "--from="};
 	unsigned int seed = 67, accepted = 0;
 	for (int round = 0; round < 5000; round++) {
 		_cleanup_strbuf_ struct strbuf line = {0};
@@ -187,7 +201,9 @@ TEST(no_word_of_a_random_command_line_is_dropped)
 			strbuf_addf(&line, " %s", i == marked ? "MARK" : pool[(size_t)rand_r(&seed) % ARRAY_LENGTH(pool)]);
 		_cleanup_free_ char *meaning = parsed(line.text);
 		accepted += !str_starts(meaning, "refused");
-		if (!str_starts(meaning, "refused") && !strstr(meaning, "<MARK>"))
+		const char *rest = strstr(line.text, "MARK");
+		bool overridden = strstr(rest, " -d ") || strstr(rest, " --to ") || strstr(rest, " -jt ");
+		if (!str_starts(meaning, "refused") && !str_starts(meaning, "status") && !overridden && !strstr(meaning, "<MARK>"))
 			fail_msg("%s: %s", line.text, meaning);
 	}
 	assert_true(accepted > 100);
