@@ -770,13 +770,23 @@ TEST(each_attempt_has_another_backup_of_the_same_history)
 
 TEST(a_weekly_schedule_of_an_earlier_release_is_remembered)
 {
+	assert_int_equal(archive_create(dir, "db", &err), 0); /* without an owner, as that release has left it */
 	back_up(10, 0);
 	back_up(10, DAY);
 	assert_false(archive.own_schedule);
 	back_up(10, 8 * DAY);
+	assert_int_equal(owner_claim(&archive, &own, &err), 0);
+	reopen();
 	assert_int_equal(archive_compress_from_now(&archive, &err), 0);
 	reopen();
 	assert_true(archive.own_schedule && archive.compresses);
+}
+
+TEST(missed_backups_of_an_archive_with_an_owner_are_no_schedule)
+{
+	back_up(10, 0);
+	back_up(10, 8 * DAY);
+	assert_false(archive.own_schedule || archive.compresses);
 }
 
 static void bytes_change(char *bytes, size_t size, unsigned int *seed)
@@ -963,6 +973,7 @@ int main(void)
 	    IN_ARCHIVE(a_time_after_the_archiving_is_not_believed),
 	    IN_ARCHIVE(each_attempt_has_another_backup_of_the_same_history),
 	    IN_ARCHIVE(a_weekly_schedule_of_an_earlier_release_is_remembered),
+	    IN_ARCHIVE(missed_backups_of_an_archive_with_an_owner_are_no_schedule),
 	    IN_ARCHIVE(random_changes_are_read_or_refused),
 	    IN_ARCHIVE(a_retention_of_less_than_a_day_removes_nothing),
 	    IN_ARCHIVE(retention_keeps_all_that_two_archivers_have_written_since_the_backup),

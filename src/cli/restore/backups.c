@@ -159,6 +159,14 @@ static int others_check(struct job *job)
 		   : close(lock);
 }
 
+static bool archive_has_backup(const struct archive *archive)
+{
+	for (size_t i = 0; i < archive->count; i++)
+		if (archive->histories[i].backup_count)
+			return true;
+	return false;
+}
+
 int backup_into_archive(const struct job_step *step)
 {
 	struct job *job = step->job;
@@ -166,7 +174,8 @@ int backup_into_archive(const struct job_step *step)
 	automatic_await(job);
 	if (history_find(job->database, &archive, &job->err) || others_check(job))
 		return -1;
-	if (!archive.compresses && archive.owner.cluster && nodes_read_compressed(job->database)) {
+	/* The site's own scripts may read or copy the files of an archive in use, so that keeps its format. */
+	if (!archive.compresses && !archive_has_backup(&archive) && archive.owner.cluster && nodes_read_compressed(job->database)) {
 		if (archive_compress_from_now(&archive, &job->err))
 			return -1;
 		archive.compresses = true;
@@ -251,7 +260,7 @@ static int backups_scheduled(const struct request *request)
 
 int backup_command(const struct request *request)
 {
-	if (!request->rate || parse_u64(request->rate, 1, RATE_MAX, &(uint64_t){0}))
+	if (!request->rate || request->verify || parse_u64(request->rate, 1, RATE_MAX, &(uint64_t){0}))
 		return request->scheduled ? backups_scheduled(request) : job_main(request, backup_job);
 	fputs("--rate takes megabytes per second, a number from 1 on.\n", stderr);
 	return 2;

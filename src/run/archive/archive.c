@@ -142,7 +142,7 @@ int archive_open(const char *dir, const char *database, struct archive *ret, str
 			return -1;
 		}
 	}
-	archive.own_schedule |= !archive.compresses && backups_are_rare(archive_newest(&archive));
+	archive.own_schedule |= !archive.compresses && !archive.owner.cluster && backups_are_rare(archive_newest(&archive));
 	*ret = archive;
 	return 0;
 }
