@@ -30,6 +30,8 @@
 
 /* --- Into a scratch server --- */
 
+#define FAILED "failed" /* claims the directory of a restore that has failed, which any other restore may take */
+
 static void scratch_print(const struct restoring *restoring, const struct scratch_server *scratch)
 {
 	bool mariadb = restoring->ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
@@ -77,6 +79,7 @@ static int scratch_make(struct restoring *restoring, const struct scratch_server
 		return -1;
 	if (restoring_make(restoring, scratch->data, err) == 0)
 		return scratch_server_launch(scratch, err) ? -1 : workplace_release(scratch->dir, err);
+	(void)workplace_claim(scratch->dir, FAILED, scratch->uid, scratch->gid, &(struct error){0});
 	_cleanup_free_ char *dir = word_quoted(scratch->dir);
 	restoring->job->failure = "The restore is incomplete";
 	if (restoring->replay.result.postponed)
@@ -90,13 +93,13 @@ static int scratch_make(struct restoring *restoring, const struct scratch_server
 	return -1;
 }
 
-/* Refuses a directory of --to that is neither empty nor this restore's, because it is given to the server's user, and people are told to
- * remove it. */
+/* Refuses a directory of --to that is not empty, this restore's or a failed one's, because it is given to the server's user, and people
+ * are told to remove it. */
 static int owner_judge(struct job *job, const char *dir)
 {
 	_cleanup_free_ char *name = restore_name(job);
 	enum workplace found = workplace_find(dir, name);
-	if (found == WORKPLACE_OTHER)
+	if (found == WORKPLACE_OTHER && workplace_find(dir, FAILED) != WORKPLACE_OWN)
 		return job_fail(job, "%s has an unfinished restore of another source or moment: remove it, or choose a new directory", dir);
 	return found == WORKPLACE_FOREIGN ? job_fail(job, "%s is no empty directory: choose a new one", dir) : 0;
 }

@@ -224,8 +224,7 @@ static void ways_advise(const struct restoring *restoring)
 		job_advise(job, "To restore everything but that table, add:\n    --without %s%s%s", OR_EMPTY(job->request->without),
 			   job->request->without ? "," : "", table);
 	if (*result->obstacle.gtid)
-		job_advise(job, "To end just before that transaction, %suse:\n    --before %s",
-			   job->request->directory ? "remove the directory, and " : "", result->obstacle.gtid);
+		job_advise(job, "To end just before that transaction, use:\n    --before %s", result->obstacle.gtid);
 	if (*result->inexact.sentence)
 		job_advise(job, "To take the data as it comes, add --force.");
 	if (restoring->plan.history && restoring->plan.history->backup_count > restoring->attempts.count)
