@@ -139,6 +139,18 @@ size_t ranking_list(struct ranking *ranking, const struct table_change *ret[stat
 	return count;
 }
 
+const struct table_change *ranking_last_drop(struct ranking *ranking, uint64_t from_s, uint64_t to_s)
+{
+	list_sort(&ranking->whole, newest_first, WHOLE_MAX);
+	for (size_t i = 0; i < ranking->whole.count; i++) {
+		const struct table_change *change = &ranking->whole.items[i];
+		bool drops = change->effect.kind >= EFFECT_TRUNCATE && change->effect.kind <= EFFECT_REPLACE_TABLE;
+		if (drops && change->time_s >= from_s && change->time_s <= to_s && !drops_nothing(&ranking->whole, i))
+			return change;
+	}
+	return NULL;
+}
+
 void ranking_clear(struct ranking *ranking)
 {
 	table_changes_clear(&ranking->whole);

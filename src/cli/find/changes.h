@@ -36,6 +36,8 @@ size_t ranking_list(struct ranking *ranking, const struct table_change *ret[stat
 /* Tells whether the first of that list is likely to be the mistake: it stands out by its size, or it has hit a whole table and was
  * followed neither by a large change nor by one of what it had dropped. */
 bool ranking_singles_out(const struct ranking *ranking, const struct table_change *first);
+/* Returns the newest DROP, TRUNCATE or replacement of a table or schema between these times, or NULL. It lasts until ranking_add(). */
+const struct table_change *ranking_last_drop(struct ranking *ranking, uint64_t from_s, uint64_t to_s);
 void ranking_clear(struct ranking *ranking);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/find/search.h"
 #include "cli/job/local_node.h"
@@ -16,12 +17,19 @@
 
 enum {
 	AROUND_S = 1200,
+	NEAR_S = 300,
 	DAY_S = 86400,
 };
 
 struct time_span {
 	uint64_t from_s, to_s; /* from_s 0: from the beginning */
 };
+
+/* Tells whether the caller may be a script of 0.3.0, which takes the first GTID and the printed command for the last DROP or TRUNCATE. */
+static bool wants_drop(const struct request *request)
+{
+	return !isatty(STDOUT_FILENO) && !request->since && !request->until;
+}
 
 static int request_read(const struct request *request, struct search *search, struct time_span *span, struct error *err)
 {
@@ -34,7 +42,7 @@ static int request_read(const struct request *request, struct search *search, st
 	if (request->around)
 		*span = (struct time_span){around_s > AROUND_S ? around_s - AROUND_S : 1, around_s + AROUND_S};
 	search->table = request->table;
-	search->around_s = request->table ? 0 : around_s;
+	search->around_s = request->table && !wants_drop(request) ? 0 : around_s;
 	return span->from_s < span->to_s ? 0 : error_set(err, OCF_ERR_ARGS, "--since is not before --until");
 }
 
@@ -50,6 +58,26 @@ static int archive_search(const struct archive *archive, struct search *search, 
 	if (!span->from_s && end_s && end_s > archive->histories[0].began_s + DAY_S)
 		span->from_s = end_s - DAY_S;
 	return search_span(search, archive, span->from_s, span->to_s, err);
+}
+
+/* Searches back from the span's beginning, in ever longer steps, until there is a DROP or TRUNCATE. */
+static int search_extend(const struct archive *archive, struct search *search, struct time_span *span, struct error *err)
+{
+	for (uint64_t step_s = DAY_S; span->from_s && !ranking_last_drop(&search->ranking, 0, UINT64_MAX); step_s *= 2) {
+		uint64_t to_s = span->from_s;
+		span->from_s = to_s > archive->histories[0].began_s + step_s ? to_s - step_s : 0;
+		if (search_span(search, archive, span->from_s, to_s, err))
+			return -1;
+	}
+	return 0;
+}
+
+/* Returns the last DROP or TRUNCATE that was found, with --around the last that is near that time, or NULL. */
+static const struct table_change *drop_find(struct search *search)
+{
+	if (search->around_s > NEAR_S)
+		return ranking_last_drop(&search->ranking, search->around_s - NEAR_S, search->around_s + NEAR_S);
+	return ranking_last_drop(&search->ranking, 0, UINT64_MAX);
 }
 
 static char *name_printable(const struct table *table)
@@ -129,19 +157,29 @@ int find_command(const struct request *request, struct overview *overview)
 	const struct table_change *shown[2 * CHANGES_SHOWN];
 	struct time_span span;
 	struct error err = {0};
-	bool behind;
+	bool behind, needs_drop = wants_drop(request) && !request->around;
 	if (!database)
 		return 2;
 	if (request_read(request, &search, &span, &err))
 		return failure_print(stderr, "Refused", &err) + 1;
-	if (source_open(request, database, span.to_s, &archive, &behind, &err) || archive_search(&archive, &search, &span, &err))
+	if (source_open(request, database, span.to_s, &archive, &behind, &err) || archive_search(&archive, &search, &span, &err) ||
+	    (needs_drop && search_extend(&archive, &search, &span, &err)))
 		return failure_print(stderr, "The archive cannot be searched", &err);
 	size_t count = ranking_list(&search.ranking, shown), neighbours = search.before.count + search.after.count;
-	bool open = count > 1 && !ranking_singles_out(&search.ranking, shown[0]);
+	const struct table_change *drop = wants_drop(request) ? drop_find(&search) : NULL;
+	if (needs_drop && !drop && count) {
+		job_say("The archive has no DROP or TRUNCATE%s%s. To list its other changes, add --since TIME, or use a terminal.",
+			request->table ? " of " : "", OR_EMPTY(request->table));
+		return 1;
+	}
+	bool open = !drop && count > 1 && !ranking_singles_out(&search.ranking, shown[0]);
 	const struct table_change blank = open ? changes_blank(shown, count) : (struct table_change){0};
 	const char *searched = span.from_s ? "That part of the archive" : "The archive";
+	if (drop)
+		change_print(drop, false);
 	for (size_t i = 0; i < count; i++)
-		change_print(shown[i], open && !blank.history);
+		if (shown[i] != drop)
+			change_print(shown[i], open && !blank.history);
 	if (!count)
 		job_say("%s has no DELETE or UPDATE, and no DROP or TRUNCATE%s%s.", searched, request->table ? " of " : "",
 			OR_EMPTY(request->table));
@@ -157,7 +195,8 @@ int find_command(const struct request *request, struct overview *overview)
 		puts("\nNo line stands out. Choose the mistake, and put in its GTID.");
 		commands_print(request, database, &archive, &blank, " it");
 	} else if (count) {
-		commands_print(request, database, &archive, shown[0], count + neighbours > 1 ? " the first line" : "");
+		const struct table_change *first = drop ? drop : shown[0];
+		commands_print(request, database, &archive, first, count + neighbours > 1 ? " the first line" : "");
 	}
 	return count || neighbours ? 0 : 1;
 }

@@ -54,7 +54,7 @@ def cost_of(lab, status: int, said: str, *words: str) -> Cost:
     """Runs a command. Of a backup, only the runs of rclone after its renaming count."""
     lab.node(1).run(f"rm -f {RUNS}", check=True)
     lab.store.requests.clear()
-    ends(lab, 1, status, said, *words)
+    ends(lab, 1, status, said, *words, terminal=words[0] == "find")
     runs = re.findall(r"^([\d.]+) ([\d.]+) ", lab.node(1).run(f"cat {RUNS}", check=True).stdout.split(" moveto ")[-1], re.M)
     return Cost(len(runs), sum(float(user) + float(system) for user, system in runs), list(lab.store.requests))
 
@@ -167,14 +167,14 @@ def listing(lab) -> str:
 def mistyped_table(lab) -> None:
     cost = cost_of(lab, 1, "To go further back, use --since", "find", "shop.odrers", "--from", lab.month)
     check(cost.pieces_fetched() <= 48, f"it has fetched {cost.pieces_fetched()} pieces")
-    ends(lab, 1, 0, "DELETE shop.orders", "find", "shop.orders", "--from", lab.month)
+    ends(lab, 1, 0, "DELETE shop.orders", "find", "shop.orders", "--from", lab.month, terminal=True)
 
 
 def no_line_stands_out(lab) -> None:
     lab.sql(lab.primary(), "SET binlog_format = ROW; DROP DATABASE IF EXISTS staff; CREATE DATABASE staff; USE staff; "
                            "CREATE TABLE pay (id INT PRIMARY KEY, due INT); INSERT INTO pay SELECT seq, 0 FROM seq_1_to_2000; "
                            "UPDATE pay SET due = 1 WHERE id <= 200; DELETE FROM pay WHERE id <= 984")
-    said = ends(lab, 1, 0, "984 rows", "find", "staff.pay")
+    said = ends(lab, 1, 0, "984 rows", "find", "staff.pay", terminal=True)
     check(re.findall(r"--before (\S+)", said) == ["GTID", "GTID"] and "--table staff.pay" in said, said)
 
 

@@ -24,7 +24,7 @@ COMPRESSED = {"mariadb": "SET GLOBAL log_bin_compress = ON, log_bin_compress_min
 
 def found(lab, node, first, *words):
     """Runs `systole find`, checks its first line, and returns the commands that it prints."""
-    said = ends(lab, node, 0, first, "find", *words)
+    said = ends(lab, node, 0, first, "find", *words, terminal=True)
     check(first in said.splitlines()[0], said)
     return [shlex.split(line) for line in re.findall(r"^    systole (restore .*)", said, re.M)]
 

@@ -1,4 +1,6 @@
 """A command that takes long, and is run to its end or killed in the middle."""
+import shlex
+
 from suite import check
 from commandkit.ask import plain, says
 from durabilitykit.look import wait_whole
@@ -10,8 +12,11 @@ def ready(lab):
     return primary
 
 
-def ends(lab, node, code, said, *words):
-    done = lab.node(node).run(["systole", *words], timeout=1200)
+def ends(lab, node, code, said, *words, terminal=False):
+    line = ["systole", *words]
+    if terminal:        # only for standard output
+        line = ["script", "-qec", f"{shlex.join(line)} 2> /run/errors; code=$?; cat /run/errors; exit $code", "/dev/null"]
+    done = lab.node(node).run(line, timeout=1200)
     text = done.stdout + done.stderr
     check(done.returncode == code and said in plain(text), f"`systole {' '.join(words)}` was to say {said!r}, and ended with {done.returncode}: {text}")
     return text
