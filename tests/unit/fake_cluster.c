@@ -110,7 +110,7 @@ static void resources_add(struct strbuf *xml)
 	pair_add(xml, true, "notify", "true");
 	pair_add(xml, true, "promotable", "true");
 	pair_add(xml, is("unmanaged"), "is-managed", "No");
-	pair_add(xml, has_other_site(), "systole-other-site-nodes", "far1 far2");
+	pair_add(xml, has_other_site() && !is("by-hand"), "systole-other-site-nodes", "far1 far2");
 	strbuf_add(xml, "</meta_attributes></clone>");
 	if (is("fenced"))
 		strbuf_addf(xml,
@@ -135,7 +135,8 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 			    "<nvpair name='systole-db-witness' value='%d'/></instance_attributes></node>",
 			    node, node, node == 3 && is("standby"), is_witness(node));
 	strbuf_add(&xml, "</nodes><resources>");
-	resources_add(&xml);
+	if (!is("no-resource"))
+		resources_add(&xml);
 	strbuf_add(&xml, "</resources><constraints>");
 	if (has_other_site())
 		strbuf_add(&xml, "<rsc_ticket id='db-ticket' rsc='db-clone' ticket='db-primary' loss-policy='demote'/>");
@@ -167,6 +168,10 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_t deadline_ms, struct error *err)
 {
 	*ret = (struct attr_values){.items = mem_alloc((size_t)node_count * sizeof(*ret->items))};
+	if (is("cold") && now_ms < 3000000 && str_equal(name, "systole-db:warmth")) /* one percent in half a minute */
+		ret->items[ret->count++] = (struct attr_value){str_dup("node1"), str_printf("cold %d", (int)(now_ms / 30000))};
+	if (is("edited") && str_equal(name, "systole-db:note"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("restart pending: its option file has changed")};
 	for (int node = 1; str_equal(name, "systole-db") && node <= node_count; node++)
 		if (is_online(node) && node != down)
 			ret->items[ret->count++] = (struct attr_value){

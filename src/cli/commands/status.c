@@ -208,11 +208,23 @@ static void summary_print(const struct overview *overview, const struct database
 	puts("");
 }
 
+/* Tells whether a database allows exit status 0. A standby site that was set up by hand does not, because its scripts may be of 0.3.0,
+ * where 0 means a primary. */
+static bool database_is_well(const struct overview *overview, const struct database *database)
+{
+	_cleanup_free_ char *site_state = site_state_text(overview, database), *stall = why_not_catching_up(database),
+			    *other_nodes = other_site_nodes(overview, database);
+	return !stall && (database_is_served(overview, database) || (other_nodes && str_equal(site_state, "ok")));
+}
+
 int status_command(const struct request *request, struct overview *overview)
 {
 	int64_t now = time(NULL);
 	bool served = overview->count > 0;
-	if (!served)
+	_cleanup_free_ char *holder = served ? NULL : lock_holder();
+	if (holder)
+		fprintf(stderr, "This cluster has no database yet.\n%s.\n", holder);
+	else if (!served)
 		fputs(NO_RESOURCE, stderr);
 	overview_confirm(overview);
 	struct libscols_table *table = request->json ? table_new(true) : NULL;
@@ -223,8 +235,7 @@ int status_command(const struct request *request, struct overview *overview)
 		positions_gather(database);
 		if (database_primary(database))
 			other_site_gather(database);
-		_cleanup_free_ char *site_state = site_state_text(overview, database), *stall = why_not_catching_up(database);
-		served = served && !stall && (database_is_served(overview, database) || str_equal(site_state, "ok"));
+		served = served && database_is_well(overview, database);
 		struct libscols_table *own = table ? table : table_new(false);
 		for (size_t n = 0; n < database->count; n++)
 			row_add(own, request->json, overview, database, &database->nodes[n], now);
@@ -236,7 +247,7 @@ int status_command(const struct request *request, struct overview *overview)
 		scols_unref_table(own);
 		notes_print(database, NULL, false);
 	}
-	if (!table)
+	if (!table && !holder)
 		configuration_show(overview, "\n");
 	if (table) {
 		scols_print_table(table);

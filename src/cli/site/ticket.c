@@ -60,8 +60,7 @@ int ticket_require(struct job *job)
 struct words other_nodes(const struct job *job)
 {
 	_cleanup_(words_clear) struct words stored = {0};
-	_cleanup_free_ char *text = overview_find(
-	    &job->overview, "string(//*[@id='%s']/meta_attributes/nvpair[@name='" OTHER_NODES "']/@value)", job->database->clone);
+	_cleanup_free_ char *text = other_site_nodes(&job->overview, job->database);
 	struct words nodes = {0};
 	words_add(&stored, OR_EMPTY(text));
 	for (size_t i = 0; i < stored.count; i++)

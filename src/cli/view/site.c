@@ -76,6 +76,12 @@ char *why_not_standby_healthy(const struct overview *overview, const struct data
 			 : str_dup("no node replicates from the other site and can be promoted");
 }
 
+char *other_site_nodes(const struct overview *overview, const struct database *database)
+{
+	return overview_find(overview, "string(//*[@id='%s']/meta_attributes/nvpair[@name='" OTHER_NODES "']/@value)",
+			     database->clone ? database->clone : "");
+}
+
 uint64_t site_lag(const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);

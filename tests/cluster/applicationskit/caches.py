@@ -103,7 +103,7 @@ def yields(lab):
 def restart_waits(lab):
     filled(lab)
     with parameters(lab, "warm_rate=1", "warm_rate=16") as primary:
-        text = ends(lab, primary, 0, "is cold", "restart", "--yes")
+        text = ends(lab, primary, 0, "is cold", "restart", "--yes", terminal=True)
         missed = pages_missed(lab, lab.primary())
         check(missed < 250, f"the new primary misses {missed} pages: {text}")
     return text
