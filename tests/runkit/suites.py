@@ -183,6 +183,7 @@ IN_LABS = [
     *on("mariadb", "situations", "what systole says in twelve situations, as a reviewer has read it", suite("cluster/situations"), 5),
     *on("mysql", "situations", "the one screen that differs", suite("cluster/situations", *only("diverged")), 1.5),
     *on("mariadb", "topology", "maintenance, an upgrade, followers outside of the cluster, a second database, a second site", suite("cluster/topology"), 18),
+    Suite("scripts", "the command lines of all releases give what those releases give", suite("cluster/scripts"), 7, inputs=(*CODE, "doc/how-to/monitoring.md")),
     *(Suite(f"upgrade-{server}-{commit}", "nodes with that released agent get this one, one after the other, under load",
             suite("cluster/upgrade", "--server", server, "--from", commit), 7)
       for server, commits in (("mariadb", RELEASES), ("mysql", (OLDEST, NEWEST))) for commit in commits),

@@ -1,0 +1,106 @@
+"""What scripts rely on beyond one line's status on a healthy cluster."""
+import pathlib
+import re
+import types
+
+from suite import check
+from labkit.paths import PROJECT
+from labkit.resources import LAB_CNF
+from labkit.shell import read_text
+from restorekit import forged, look
+from topologykit import site
+
+from .lines import BACKUP
+from .pacemaker import POLICY
+from .releases import V2, V3, V4, expect_same, run
+
+
+def expect_same_gtid(lab, line: str) -> None:
+    outputs = expect_same(lab, V3, line)
+    for pattern in [r"--before \S+"] if "--around" in line else [r"--before \S+", r" 0-\d+-\d+ "]:
+        old, new = (re.findall(pattern, text)[:1] for text in outputs)
+        check(old and old == new, f"`{line}` led to {old}, and now to {new}")
+
+
+def last_drop(lab) -> None:
+    for words in ("", "shop.orders", f"--around {lab.mistake[1]}"):
+        expect_same_gtid(lab, "systole find " + words)
+    expect_same(lab, V3, "systole find shop.visits", 1)
+    expect_same(lab, V4, "systole find shop.visits --since '1 hour ago'")
+    expect_same(lab, V4, "script -qec 'systole find shop.visits' /dev/null")
+
+
+def old_drop(lab) -> None:
+    def put(name: str, data: bytes) -> None:
+        path = pathlib.Path(lab.shared, name)
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(data)
+    forged.history(types.SimpleNamespace(put=put), "week", "systole-archive=1 database=db\n", 7, 4, truncation=6)
+    expect_same_gtid(lab, "systole find shop.orders --from /run/systole-lab/week")
+
+
+def restore_repeated(lab) -> None:
+    """The first backup is cut short. The script tries it again when it is whole, or goes on to the archive."""
+    to = f"--to {look.BESIDE}"
+    for second in ("-", "--latest"):
+        expect_same(lab, V3, f"trap 'kill -9 $(cat {look.BESIDE}/pid); rm -rf {look.BESIDE}' EXIT; head -c -100000 {BACKUP} > file; "
+                             f"! systole restore - {to} < file && cp {BACKUP} file && systole restore {second} {to} < file")
+
+
+def edited_options(lab) -> None:
+    line = (f"cp {LAB_CNF} before; trap 'cp before {LAB_CNF}' EXIT; echo back_log=77 >> {LAB_CNF}; "
+            "systole restart --set max_lag=9s --dry-run | grep -i 'switch.*over'")
+    expect_same(lab, V3, line)
+
+
+def policy_of_its_time(lab) -> None:
+    for release in (V2, V3):
+        expect_same(lab, release, f"trap '{POLICY} --update freeze' EXIT; {POLICY} --delete; systole check")
+
+
+def takes_writes(lab, database: str) -> bool:
+    line = re.search(r"^    (systole metrics .*systole_primary.*)", read_text(PROJECT + "/doc/how-to/monitoring.md"), re.M)[1]
+    return run(lab, None, line.replace("metrics", f"metrics --database {database}")).ok
+
+
+def writes_beside_status(lab) -> None:
+    """The exit status is 1 in both situations."""
+    def wait_status(status: int) -> None:
+        lab.wait_until(lambda: (done := run(lab, None, "systole")).returncode == status or done.stdout, 30, f"status {status}")
+    with lab.session("node3") as session, session.cursor() as cursor:
+        cursor.execute("LOCK TABLES shop.visits READ")
+        lab.sql("node1", "INSERT INTO shop.visits VALUES (2)")
+        wait_status(1)
+        check(takes_writes(lab, "db"), "a stalled replica counts as no writes")
+    wait_status(0)
+    lab.on_live_node("pcs resource disable vip")
+    try:
+        wait_status(1)
+        check(not takes_writes(lab, "db"), "a primary without its virtual IP counts as writes")
+    finally:
+        lab.on_live_node("pcs resource enable vip")
+    wait_status(0)
+
+
+def standby_site(lab) -> None:
+    """db2 is the standby of db, on the same nodes. It then gets the meta attribute that `systole site` writes."""
+    line = "systole status --json --database db2"
+    site.create(lab)
+    lab.wait_until(lambda: site.said(lab).count("replica of the other site") == 3 and site.replicates(lab, "db2"), 180, "a standby site", interval=2)
+    lab.wait_until(lambda: run(lab, V4, line).ok, 60, "it to be healthy")
+    for release in (V2, V3):
+        expect_same(lab, release, "systole --database db2", 1)
+        expect_same(lab, release, "systole --database db")
+    check(takes_writes(lab, "db") and not takes_writes(lab, "db2"), "the manual's test is wrong for sites that were set up by hand")
+    for clone in ("db-clone", "db2-clone"):
+        lab.on_live_node(f"crm_resource --resource {clone} --meta --set-parameter systole-other-site-nodes --parameter-value node1")
+    expect_same(lab, V4, line)
+    check(takes_writes(lab, "db") and not takes_writes(lab, "db2"), "the manual's test is wrong for sites of `systole site`")
+
+
+TESTS = [("find leads to the last DROP or TRUNCATE", last_drop),
+         ("find reaches a TRUNCATE of last week", old_drop),
+         ("a failed restore --to can be repeated", restore_repeated),
+         ("check passes a cluster with the quorum policy of 0.3.0", policy_of_its_time),
+         ("restart --set loads an edited option file", edited_options),
+         ("the manual's test for writes, with a stalled replica and without the virtual IP", writes_beside_status)]
