@@ -130,8 +130,8 @@ static void advice_report(void *data, const struct finding *finding)
 static void problem_report(void *data, const struct finding *finding)
 {
 	struct report *report = data;
-	report->problems++;
-	finding_print(report, "problem", finding);
+	report->problems += !finding->advice;
+	finding_print(report, finding->advice ? "note" : "problem", finding);
 }
 
 /* Reports an error's sentence as a problem of that check. */

@@ -161,6 +161,7 @@ static size_t rules_apply(struct rule_check *check, void (*tell)(void *data, con
 						.right = rules[i].right,
 						.why = rules[i].why,
 						.command = command,
+						.advice = rules[i].why_not == why_not_frozen_without_quorum,
 						.now = str_in_list(URGENT_RULES, rules[i].what)};
 		if (present)
 			tell(data, &finding);

@@ -13,6 +13,7 @@ struct finding {
 	const char *right, *why; /* the recommended value, and the reason; NULL if `present` is a sentence */
 	const char *command;	 /* the fix; NULL if `present` names it */
 	bool now;		 /* it impairs failover now, so `systole status` shows it too */
+	bool advice;		 /* it leaves the exit status alone, because a released setup has configured it so */
 	enum reason reason;	 /* the id, if the message is the agent's */
 };
 #define FINDING_FENCING_DEVICE "fencing device"
