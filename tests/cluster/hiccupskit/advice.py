@@ -57,7 +57,8 @@ PAIR_MISTAKES = [("fencing delay", "true"), prop("stonith-enabled", "false"), ("
 # Rules that are not in those lists, and why.
 OTHERS = {"fencing-enabled": "stonith-enabled by its name in Pacemaker 3", "fencing": "see device_mended()",
           "clone": "no writes without it", "promotable": "no writes without it",
-          "restart": "tests/cluster/upkeep runs it under writes"}
+          "restart": "tests/cluster/upkeep runs it under writes",
+          "force-quorum": "tests/cluster/sites kills it at each step, and runs it again"}
 
 
 def findings(lab, node, name):
