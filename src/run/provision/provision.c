@@ -291,8 +291,9 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 		return -1;
 	if (way_choose(ctx, facts, primary, donor, &way, err))
 		return NOT_YET;
-	/* Only under a primary of this cluster would the donor drop that transaction by itself. */
-	if (way == COPY_STATEMENTS && primary == &facts->site && donor != primary && dump_disturbs(ctx, donor))
+	/* The donor drops that transaction by itself only under a primary of this cluster, and for certain only while no commit arrives. */
+	if (way == COPY_STATEMENTS && donor != primary && (primary == &facts->site || !commits_are_blocked(ctx, facts, primary)) &&
+	    dump_disturbs(ctx, donor))
 		donor = primary;
 	if (way == COPY_FILES)
 		return files_from(ctx, donor, bytes, errant, err) ? -1 : generation_take(ctx, facts, primary, err);

@@ -173,9 +173,13 @@ def restarted_donor(lab):
 
 
 def restarted_donor_of_dump(lab):
-    wait_whole(lab)
+    """Under writes, a replica may need a rebuild for what a dump has left there."""
+    primary = wait_whole(lab)
     with nothing_prepared(lab):
-        return restarted_donor(lab)
+        note = restarted_donor(lab)
+    source = worker_log(lab, others(lab, primary)[0]).rpartition("provisioning: copies from ")[2].partition("\n")[0]
+    check(source.startswith(primary) or "as statements" not in source, f"a dump has opened the MEMORY table of {source}")
+    return f"{note}; from {source}"
 
 
 @contextlib.contextmanager
