@@ -78,7 +78,9 @@ libsystole_a_SOURCES = \
 	src/cli/network/ports.h \
 	src/cli/options.c \
 	src/cli/options.h \
+	src/cli/query/engines.c \
 	src/cli/query/gather.c \
+	src/cli/query/engines.h \
 	src/cli/query/gather.h \
 	src/cli/query/lost_nodes.c \
 	src/cli/query/lost_nodes.h \

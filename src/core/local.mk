@@ -97,6 +97,7 @@ libcore_a_SOURCES = \
 	include/core/setup/setup_braces.h \
 	include/core/setup/setup_fencing.h \
 	include/core/setup/setup_networks.h \
+	include/core/setup/setup_options.h \
 	include/core/setup/setup_words.h \
 	include/core/setup/timing.h \
 	src/core/action/decide_demote.c \
@@ -199,5 +200,6 @@ libcore_a_SOURCES = \
 	src/core/setup/setup_braces.c \
 	src/core/setup/setup_fencing.c \
 	src/core/setup/setup_networks.c \
+	src/core/setup/setup_options.c \
 	src/core/setup/setup_words.c \
 	src/core/setup/timing.c

@@ -109,6 +109,7 @@ librun_a_SOURCES = \
 	include/run/replication/site_grant.h \
 	include/run/replication/site_resume.h \
 	include/run/replication/site_watch.h \
+	include/run/replication/trust.h \
 	include/run/restore/applier.h \
 	include/run/restore/batches.h \
 	include/run/restore/checkpoint.h \
@@ -262,6 +263,7 @@ librun_a_SOURCES = \
 	src/run/replication/site_grant.c \
 	src/run/replication/site_resume.c \
 	src/run/replication/site_watch.c \
+	src/run/replication/trust.c \
 	src/run/restore/applier.c \
 	src/run/restore/batches.c \
 	src/run/restore/checkpoint.c \

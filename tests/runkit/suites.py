@@ -9,7 +9,7 @@ TESTS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
 # How the paths begin that a result depends on. Of the manual, those are the pages that tests take commands from.
 CODE = (*build.PRODUCT, "tests/lab/", "tests/cluster/", "tests/agent/", "tests/golden/situations/", "tests/golden/setup/", "tests/golden/commands/",
-        "tests/bench/benchkit/", "doc/how-to/migrate.md", "doc/reference/archive.md", "doc/reference/messages.md")
+        "tests/bench/benchkit/", "doc/how-to/migrate.md", "doc/reference/archive.md", "doc/reference/messages.md", "doc/runbooks/dropped-table.md")
 EVERYTHING = ("",)
 
 
@@ -147,6 +147,8 @@ IN_LABS = [
     *on("mysql80", "hiccups", "what MySQL does differently then", suite("cluster/hiccups", "--times", "1", *parts("silences acknowledgements needs")), 10),
     *on("mariadb", "clients", "no worker of a real pool hangs after a failover or a switchover, and replicas are warm", suite("cluster/applications"), 12),
     *on("mysql80", "clients", "the same for MySQL's sessions and buffer pool", suite("cluster/applications", *parts("pools caches")), 8),
+    *on("mariadb mysql84", "web", "MediaWiki, WordPress and Zabbix's schema are installed, and lose no edit", suite("cluster/web"), 6),
+    *on("mysql57", "web", "a dump with a function is loaded", suite("cluster/web", *only("is rebuilt")), 1.5),
     *on("mariadb", "witness", "a pair with a witness fails over, and refuses a stale replica", suite("cluster/sites", *parts("witness")), 3,
         tier=Tier.SHORT, part=("tells the truth", "primary's node dies", "has run without it")),
     *on("mysql80", "witness", "a pair with a witness fails over, and refuses a stale replica", suite("cluster/sites", *parts("witness")), 3),

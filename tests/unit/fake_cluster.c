@@ -30,7 +30,8 @@
 	"true systole_require file_print files_require path_print options_check reboot_check copy_fits check_run cluster_joinable " \
 	"schemas_served ports_watch ports_try ports_collect address_find network_of address_locate "                                \
 	"witness_fits quorum_device_require restore_fits site_describe address_unused certificate_inspect "                         \
-	"credentials_compare certificate_option authority_option installation_configured installations_running user_command_wait"
+	"credentials_compare certificate_option authority_option server_version conversions_print installation_configured "         \
+	"installations_running user_command_wait"
 
 extern const char remote_scripts[];
 

@@ -192,6 +192,9 @@ TEST(tables_without_transactions_are_in_the_way_only_of_a_copy)
 	says(ADOPT_FOLLOW, "memory? engines local-accounts?");
 	runs(empty, false);
 	says(ADOPT_FOLLOW, "memory? local-accounts?");
+	for (size_t i = 0; i < seen.count; i++)
+		old[i].version = old[i].machine.version = (struct server_version){GTID_FLAVOUR_MYSQL, 8, 4, 2};
+	says(ADOPT_FOLLOW, "memory? engines? local-accounts?");
 	seen.preview = true;
 	says(ADOPT_FOLLOW, "memory? engines local-accounts?");
 }

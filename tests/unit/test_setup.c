@@ -4,6 +4,7 @@
 #include "core/setup/setup.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_networks.h"
+#include "core/setup/setup_options.h"
 #include "core/setup/setup_words.h"
 #include "unit.h"
 
@@ -485,6 +486,30 @@ TEST(a_witness_is_a_member_that_is_marked_before_the_database_exists)
 	has(lone, "must be a third machine");
 }
 
+TEST(a_new_cluster_makes_up_for_its_binary_log_where_the_options_say_nothing)
+{
+	const struct server_version mariadb = {GTID_FLAVOUR_MARIADB, 10, 11, 6};
+	const struct {
+		struct server_version version;
+		const char *options;
+		bool has_data;
+		const char *added;
+	} rows[] = {
+	    {mariadb, "", true, " " SETUP_TRUST " " SETUP_EXPIRY},
+	    {mariadb, "--expire_logs_days=0", false, " " SETUP_TRUST},
+	    {mariadb, "--binlog-expire-logs-seconds=60 --log-bin-trust-function-creators=0", false, ""},
+	    {mariadb, "--log-bin", false, " " SETUP_EXPIRY},
+	    {mariadb, "--log-bin", true, ""},
+	    {{GTID_FLAVOUR_MYSQL, 5, 7, 44}, "", false, " " SETUP_TRUST " " SETUP_EXPIRY},
+	    {{GTID_FLAVOUR_MYSQL, 8, 0, 11}, "", false, ""},
+	    {{GTID_FLAVOUR_MYSQL, 8, 4, 2}, "", false, ""},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *added = setup_options(dialect_for(&rows[i].version), rows[i].options, rows[i].has_data);
+		assert_string_equal(added ? added : "", rows[i].added);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -513,6 +538,7 @@ int main(void)
 	    cmocka_unit_test(a_node_of_corosync_is_found_by_its_name_or_first_address),
 	    cmocka_unit_test(random_addresses_give_a_plain_word_for_each_machine_or_a_sentence),
 	    cmocka_unit_test(a_witness_is_a_member_that_is_marked_before_the_database_exists),
+	    cmocka_unit_test(a_new_cluster_makes_up_for_its_binary_log_where_the_options_say_nothing),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

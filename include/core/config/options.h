@@ -18,6 +18,8 @@ bool option_is_owned(const char *name);
 
 /* A variable that contradicts what is needed in this text of mysqld-auto.cnf (SET PERSIST wins over the command line there), or NULL. */
 const char *option_persisted(const char *auto_cnf);
+/* Returns a variable's value in that text, or NULL. The caller frees. */
+char *persisted_value(const char *auto_cnf, const char *name);
 
 /* The options of the user's file, as `mysqld --defaults-file=F --print-defaults` prints them. */
 struct user_options {

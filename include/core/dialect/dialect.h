@@ -91,6 +91,7 @@ enum statement {
 	STATEMENT_START_RECEIVER,     /* {user} {password} */
 	STATEMENT_STOP_RECEIVER,
 	STATEMENT_START_APPLIER,
+	STATEMENT_TRUST_OFF,  /* one row: found, if TRUST_VARIABLE is off */
 	STATEMENT_CLOSE_GAPS, /* parallel appliers that were killed go on until none has left anything out, and stop */
 	STATEMENT_STOP_APPLIER,
 	STATEMENT_RELAY_LIST,	  /* one row: list, directory; NULL where the server knows after a restart what it had received */
@@ -222,6 +223,7 @@ enum statement {
 	STATEMENT_REPLAY_FLUSH,	      /* {name}: TABLES or ENGINE LOGS */
 	STATEMENT_TEMPORARY_TABLES,   /* rows: Value, how many the applier has open */
 	STATEMENT_TABLE_EXISTS,	      /* {schema} {name}: one row: found, 1 or 0, and engine */
+	STATEMENT_TABLE_TRIGGERS,     /* {schema} {name}: one row: found, the number of its triggers that a write fires, and their names */
 	STATEMENT_TABLE_ROWS,	      /* {table} {name}: one row: found, its rows and the sums of these clauses */
 	STATEMENT_TABLE_SUMS,	      /* {schema} {name}: rows: name, and clause, of a checksum of each stored column */
 	STATEMENT_TABLE_UNLINKING,    /* {schema} {name}: rows: clause, that drops a constraint whose name is unique in the schema */
@@ -245,6 +247,9 @@ enum statement {
 	STATEMENT_COUNT
 };
 
+/* Why MySQL should have none of the tables of STATEMENT_ADOPT_LOSES. */
+#define WHY_INNODB "a transaction that writes both kinds fails with error 1785, and only xtrabackup can back up or rebuild a node with them"
+#define TRUST_VARIABLE "log_bin_trust_function_creators"
 /* Of STATEMENT_OBSERVE: the bind_address of a server with skip_networking. */
 #define NO_NETWORK "-"
 /* Of STATEMENT_HOLDERS, where the server does not say who has that row: it may be another applier. */

@@ -33,6 +33,9 @@
 	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                                  \
 	[STATEMENT_TABLE_EXISTS] =                                                                                                     \
 	    "SELECT COUNT(*) AS found, MAX(engine) AS engine FROM information_schema.tables WHERE table_type <> 'VIEW' AND " OF_TABLE, \
+	[STATEMENT_TABLE_TRIGGERS] =                                                                                                   \
+	    "SELECT CONCAT_WS(' ', COUNT(*), GROUP_CONCAT(trigger_name SEPARATOR ', ')) AS found FROM information_schema.triggers "    \
+	    "WHERE event_object_schema = {schema} AND event_object_table = {name} AND event_manipulation <> 'DELETE'",                 \
 	[STATEMENT_TABLE_ROWS] = "SELECT CONCAT_WS(' ', COUNT(*){name:raw}) AS found FROM {table:raw}",                                \
 	[STATEMENT_TABLE_SUMS] =                                                                                                       \
 	    "SELECT column_name AS name, REPLACE(IF(data_type = 'json', ', IFNULL(SUM(" COLUMN_SUM " + " JSON_IS_TYPED "), 0)', "      \

@@ -47,6 +47,7 @@ int compare_variables(struct survey *survey)
 			continue;
 		if (variables_read(survey->links[i], survey->links[i]->sql, &own, err))
 			return error_wrap(err, "%s", servers[i].name);
+		settings_remove(&own, TRUST_VARIABLE); /* a replica may have switched it on */
 		servers[i].client_variables = variables_differing(old->name, &its, servers[i].name, &own, true);
 		servers[i].other_variables = variables_differing(old->name, &its, servers[i].name, &own, false);
 	}

@@ -11,6 +11,7 @@
 #include "cli/job/local_node.h"
 #include "cli/job/pacemaker.h"
 #include "cli/job/remote.h"
+#include "cli/query/engines.h"
 #include "cli/view/judge.h"
 #include "core/dialect/dialect_text.h"
 #include "core/setup/adopt_constraints.h"
@@ -115,30 +116,13 @@ static char *account_taken(struct context *link, const struct adopt_server *old)
 	return outcome == SQL_DENIED ? str_dup(user) : NULL;
 }
 
-static int engines_look(struct context *link, struct adopt_server *old, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	struct strbuf names = {0}, statements = {0};
-	if (context_query(link, link->sql, STATEMENT_ADOPT_LOSES, &rows, err, NULL) != SQL_OK)
-		return -1;
-	for (size_t i = 0; i < rows.rows; i++) {
-		strbuf_addf(&names, "%s%s (%s)", i ? ", " : "", sql_value(&rows, i, "name"), sql_value(&rows, i, "engine"));
-		strbuf_add(&statements, "    ");
-		for (const char *c = sql_value(&rows, i, "remedy"); c && *c; c++)
-			strbuf_addn(&statements, (unsigned char)*c < ' ' ? "?" : c, 1);
-		strbuf_add(&statements, "\n");
-	}
-	old->unsafe_tables = names.text;
-	old->conversions = statements.text;
-	return 0;
-}
-
 static int tables_look(struct context *link, struct adopt_server *old, struct error *err)
 {
 	const enum statement by_copy = old->version.flavour == GTID_FLAVOUR_MARIADB ? STATEMENT_DUMP_LOSES : STATEMENT_FILES_LOSE;
 	_cleanup_free_ char *bytes = NULL, *prepared = NULL;
 	link->answer_ms = TABLES_MS;
-	bool failed = engines_look(link, old, err) || outside_ask(link, STATEMENT_SITE_MEMORY, "found", &old->memory_tables, err) ||
+	bool failed = engines_read(link, link->sql, &old->unsafe_tables, &old->conversions, err) ||
+		      outside_ask(link, STATEMENT_SITE_MEMORY, "found", &old->memory_tables, err) ||
 		      (!link->dialect->has_clone && outside_ask(link, by_copy, "lost", &old->lost, err)) ||
 		      (!link->dialect->has_clone && (outside_ask(link, STATEMENT_DUMP_UNREADABLE, "lost", &old->invalid_views, err) ||
 						     outside_ask(link, STATEMENT_XA_PREPARED, "formatID", &prepared, err))) ||

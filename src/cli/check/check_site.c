@@ -1,9 +1,16 @@
 #include "cli/check/check_site.h"
 
+#include <string.h>
+
+#include "cli/query/engines.h"
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
 #include "cli/view/judge.h"
+#include "core/setup/setup_options.h"
+#include "run/provision/copy.h"
+#include "run/replication/trust.h"
+#include "run/server/server_options.h"
 
 #define VARIABLES "variables that differ between nodes"
 
@@ -47,6 +54,8 @@ static void variables_compare(const struct site_check *check, const struct setti
 			tell(check, SITE_UNSEEN, (struct finding){.what = VARIABLES, .present = err.sentence});
 		return;
 	}
+	if (node != database_primary(check->database))
+		settings_remove(&its, TRUST_VARIABLE); /* only that node knows what it would have as the primary */
 	_cleanup_free_ char *affecting = variables_differing(check->here->name, own, node->name, &its, true),
 			    *others = variables_differing(check->here->name, own, node->name, &its, false);
 	tell(check, node->non_voting || check->here->non_voting ? SITE_NOTE : SITE_PROBLEM,
@@ -68,6 +77,8 @@ static void variables_check(const struct site_check *check)
 		tell(check, SITE_UNSEEN, (struct finding){.what = VARIABLES, .present = err.sentence});
 		return;
 	}
+	if (trust_is_temporary(check->ctx))
+		settings_add_variable(&own, TRUST_VARIABLE, "OFF");
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (node != check->here && node->online && !node->stopped && !node_is_witness(node))
 			variables_compare(check, &own, node);
@@ -104,8 +115,29 @@ static void objects_check(const struct site_check *check, struct sql *sql, enum 
 	tell(check, result, finding);
 }
 
-/* Reports MEMORY tables as a note. It uses the replication account, because the administration account sees no application's table. */
-static void memory_check(const struct site_check *check)
+/* Reports MySQL's tables without transactions, with the statements that convert them. They are a problem if nothing here can copy them. */
+static void engines_check(const struct site_check *check, struct sql *sql)
+{
+	_cleanup_free_ char *names = NULL, *statements = NULL;
+	struct finding finding = {
+	    .what = "tables without transactions", .right = "InnoDB", .why = "because " WHY_INNODB ". On the primary:"};
+	struct error err;
+	if (engines_read(check->ctx, sql, &names, &statements, &err)) {
+		error_wrap(&err, "not checked");
+		tell(check, SITE_NOTE, (struct finding){.what = finding.what, .present = err.sentence});
+		return;
+	}
+	if (names) {
+		str_plain(names, '?');
+		statements[strlen(statements) - 1] = '\0';
+		finding.present = names;
+		finding.command = statements + strspn(statements, " ");
+	}
+	tell(check, copy_programs_find(GTID_FLAVOUR_MYSQL, &err) ? SITE_NOTE : SITE_PROBLEM, finding);
+}
+
+/* Reports tables by their engines. It uses the replication account, because the administration account sees no application's table. */
+static void tables_check(const struct site_check *check)
 {
 	struct sql *sql = peer_open(check->ctx, check->here);
 	if (!sql)
@@ -117,6 +149,8 @@ static void memory_check(const struct site_check *check)
 		.right = "InnoDB",
 		.why = "because a restart or a rebuild empties them on that node, and a change of a missing row stops its replication",
 		.command = "ALTER TABLE NAME ENGINE=InnoDB"});
+	if (check->ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
+		engines_check(check, sql);
 	sql_close(sql);
 }
 
@@ -147,13 +181,38 @@ static void events_check(const struct site_check *check)
 	objects_check(check, ctx->sql, STATEMENT_SITE_EVENTS, chosen ? SITE_NOTE : SITE_PROBLEM, finding);
 }
 
+/* Reports as notes that binary logs never expire, and that an option of setup overrides the option file. */
+static void options_check(const struct site_check *check)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	struct context *ctx = check->ctx;
+	struct error reported_elsewhere;
+	if (server_options(ctx, &options, &reported_elsewhere))
+		return;
+	_cleanup_free_ char *expiry = binlog_expiry(ctx->dialect, &options);
+	_cleanup_free_ char *why = str_printf("or they fill the disks of all nodes alike. Set %s in the option files, then:",
+					      ctx->dialect->expiry_default_s ? "binlog_expire_logs_seconds" : "expire_logs_days");
+	tell(check, SITE_NOTE,
+	     (struct finding){.what = "expiry of binary logs",
+			      .present = expiry ? NULL : "none",
+			      .right = "some days",
+			      .why = why,
+			      .command = "systole restart"});
+	tell(check, SITE_NOTE,
+	     (struct finding){.what = "additional_parameters",
+			      .present = setup_option_overriding(&options, ctx->config.additional_parameters),
+			      .right = "no such option",
+			      .why = "because it overrides the option file. Set the parameter without it, by `systole restart --set`"});
+}
+
 void site_check(struct context *ctx, const struct database *database, site_report *report, void *data)
 {
 	const struct site_check check = {ctx, database, database_node(database, ctx->config.instance.node), report, data};
+	options_check(&check);
 	if (!check.here || database->count < 2 || !ctx->credentials.replication.user)
 		return;
 	variables_check(&check);
 	server_id_check(&check);
-	memory_check(&check);
+	tables_check(&check);
 	events_check(&check);
 }

@@ -248,6 +248,23 @@ static int draft_publish(const struct job_step *step)
 	return primary_run(copy, STATEMENT_TABLE_RENAME, draft, target, NULL);
 }
 
+/* Names the triggers of the present table, which would change the rows that are copied back into it. */
+static void triggers_warn(const struct table_copy *copy)
+{
+	_cleanup_free_ char *answer = NULL, *table = table_shown(&copy->source);
+	if (primary_run(copy, STATEMENT_TABLE_TRIGGERS, copy->source.schema, copy->source.name, &answer)) {
+		job_say("Before you copy rows back, check whether %s has triggers: %s", table, copy->job->err.sentence);
+		return;
+	}
+	answer[strcspn(answer, "\n")] = '\0';
+	str_plain(answer, '?');
+	const char *names = strchr(answer, ' ');
+	if (names)
+		job_say("%s has triggers that would fire for rows that you copy back, and may change them:%s. See \"A dropped table\" in "
+			"the guide.",
+			table, names);
+}
+
 static int names_take(struct table_copy *copy)
 {
 	const struct request *request = copy->job->request;
@@ -297,6 +314,7 @@ int restore_table(struct job *job)
 	restoring_end_print(&restoring);
 	job_say("%s is on the primary, with %llu rows. It has no triggers and no foreign keys%s.", target, (unsigned long long)copy.rows,
 		is_mariadb(&job->ctx) ? "" : " or CHECK constraints");
+	triggers_warn(&copy);
 	if (copy.altered.text)
 		error_set(&restoring.replay.result.inexact, OCF_ERR_GENERIC,
 			  "a dump has altered values in these columns: %.300s. A restore with --to has them exactly", copy.altered.text);

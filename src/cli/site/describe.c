@@ -11,6 +11,7 @@
 #include "cli/view/refusals.h"
 #include "cli/view/site.h"
 #include "core/address/address.h"
+#include "core/setup/setup_options.h"
 #include "core/setup/setup_words.h"
 #include "io/proc_program.h"
 
@@ -22,9 +23,10 @@
 static const struct {
 	const char *name;
 	size_t offset;
-} keys[] = {KEY(other_site), KEY(ticket),   KEY(granted),     KEY(obstacle),	 KEY(holder), KEY(primary), KEY(standby),    KEY(following),
-	    KEY(unsettled),  KEY(position), KEY(identity),    KEY(flavour),	 KEY(series), KEY(nodes),   KEY(server_ids), KEY(reads),
-	    KEY(port),	     KEY(tls),	    KEY(credentials), KEY(certificates), KEY(binary), KEY(config),  KEY(datadir),    KEY(single)};
+} keys[] = {KEY(other_site), KEY(ticket),    KEY(granted),  KEY(obstacle), KEY(holder),	     KEY(primary),	KEY(standby),
+	    KEY(following),  KEY(unsettled), KEY(position), KEY(identity), KEY(flavour),     KEY(series),	KEY(nodes),
+	    KEY(server_ids), KEY(reads),     KEY(port),	    KEY(tls),	   KEY(credentials), KEY(certificates), KEY(binary),
+	    KEY(config),     KEY(datadir),   KEY(single),   KEY(trusts)};
 _Static_assert(ARRAY_LENGTH(keys) == sizeof(struct site_description) / sizeof(char *), "every member has a key");
 
 static char **member(struct site_description *description, size_t key)
@@ -133,6 +135,7 @@ static void parameters_describe(const struct database *database, struct site_des
 	site->binary = str_dup(config.binary);
 	site->config = str_dup(config.config);
 	site->datadir = str_dup(config.datadir);
+	site->trusts = str_dup(str_in_list(config.additional_parameters, SETUP_TRUST) ? "yes" : NULL);
 }
 
 char *site_describe(const struct job *job)

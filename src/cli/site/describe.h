@@ -18,6 +18,7 @@ struct site_description {
 	char *identity, *flavour, *series;
 	char *nodes, *server_ids; /* lists */
 	char *reads;		  /* its address for reads */
+	char *trusts;		  /* its additional_parameters have SETUP_TRUST */
 	char *port, *tls, *credentials, *certificates, *binary, *config, *datadir;
 };
 

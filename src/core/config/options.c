@@ -154,7 +154,7 @@ static bool value_allowed(const struct option_row *row, const char *value)
 }
 
 /* {"NAME": {"Value": "VALUE", ...}}; NULL: it is not there. */
-static char *persisted_value(const char *auto_cnf, const char *name)
+char *persisted_value(const char *auto_cnf, const char *name)
 {
 	_cleanup_free_ char *quoted = str_printf("\"%s\"", name);
 	const char *at = strstr(auto_cnf, quoted), *key = at ? strstr(at, "\"Value\"") : NULL, *colon = key ? strchr(key, ':') : NULL,

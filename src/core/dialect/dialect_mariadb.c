@@ -126,6 +126,7 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(FILE_SIZE) AS bytes FROM information_schema.innodb_sys_tablespaces",
 	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_binlog_state = {set}",
+	    [STATEMENT_TRUST_OFF] = "SELECT NULLIF(@@GLOBAL." TRUST_VARIABLE ", 1) AS found",
 	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
 	    [STATEMENT_FILES_LOSE] = MARIADB_FILES_LOSE AND_NOT_IN_MEMORY,
 	    [STATEMENT_DUMP_LOSES] = MARIADB_DUMP_LOSES AND_NOT_IN_MEMORY,

@@ -145,6 +145,7 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_NOTE_POSITION] =
 		"SELECT CONCAT('-\\t0\\t', REPLACE(@@GLOBAL.gtid_executed, '\\n', ''), '\\n') INTO DUMPFILE {file};\nSHUTDOWN;\n",
 	    [STATEMENT_SECURE_ROOT] = "ALTER USER 'root'@'localhost' IDENTIFIED WITH auth_socket",
+	    [STATEMENT_TRUST_OFF] = "SELECT NULLIF(@@GLOBAL." TRUST_VARIABLE ", 1) AS found",
 	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",
 	    /* MySQL 9.7 waits ten seconds for connected replicas when it shuts down, and they come back within one when they are cut. */
 	    [STATEMENT_TURN_AWAY] = "SET GLOBAL offline_mode = ON",

@@ -271,6 +271,14 @@ static void copy_judge(struct judge *judge)
 		    old->name);
 }
 
+static void engines_advise(struct judge *judge)
+{
+	say(judge, "engines", false,
+	    "These tables should be InnoDB, because " WHY_INNODB ": %.300s\nConvert them on %s:", judge->old->unsafe_tables,
+	    judge->old->name);
+	judge->found.items[judge->found.count - 1].statements = judge->old->conversions;
+}
+
 /* Of what begins with the first change. */
 static void old_begin_judge(struct judge *judge)
 {
@@ -294,6 +302,8 @@ static void old_begin_judge(struct judge *judge)
 		    old->memory_tables, old->name);
 	if (has_empty_node(judge->adoption))
 		copy_judge(judge);
+	else if (old->unsafe_tables && old->version.flavour == GTID_FLAVOUR_MYSQL)
+		engines_advise(judge);
 	if (old->anonymous)
 		say(judge, "anonymous", true, "An anonymous account would lock a node out.\nOn %s: DROP USER ''@'%.64s'", old->name,
 		    old->anonymous);

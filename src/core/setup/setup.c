@@ -9,6 +9,7 @@
 #include "core/setup/adopt_constraints.h"
 #include "core/setup/setup_fencing.h"
 #include "core/setup/setup_networks.h"
+#include "core/setup/setup_options.h"
 #include "core/setup/setup_words.h"
 #include "core/setup/timing.h"
 
@@ -37,7 +38,7 @@ static const struct {
     {KIND_PROPERTY, "start-failure-is-fatal=false"},
     {KIND_DEFAULT, "resource-stickiness=1"},
     {KIND_PARAMETER, "credentials=/etc/systole/credentials"},
-    {KIND_PARAMETER, "additional_parameters=--bind-address=*"},
+    {KIND_PARAMETER, "additional_parameters=" SETUP_BIND},
     {KIND_PARAMETER, "sandbox=true"},
     {KIND_PARAMETER, "manage_events=true"},
     {KIND_PARAMETER, "prefer_row_format=true"},

@@ -44,6 +44,7 @@
 #include "run/replication/recovery.h"
 #include "run/replication/replication.h"
 #include "run/replication/rewrite.h"
+#include "run/replication/trust.h"
 #include "run/server/accounts.h"
 #include "run/server/datadir.h"
 #include "run/server/hang_report.h"
@@ -107,7 +108,7 @@ static int record_tell(const struct context *ctx, const struct record *record, s
 /* The one place where a server becomes writable for clients. Destructive in the sense that what was decided cannot be taken back. */
 static int open_writes(struct context *ctx, uint64_t epoch, const struct record *record, struct error *err)
 {
-	if (record_tell(ctx, record, err) || local_take_role(ctx, epoch, record, err))
+	if (trust_restore(ctx, err) || record_tell(ctx, record, err) || local_take_role(ctx, epoch, record, err))
 		return -1;
 	store_remove(ctx->resumed_file);
 	if (record->mode == RECORD_MAJORITY)

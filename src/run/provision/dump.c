@@ -19,6 +19,7 @@
 #include "run/node/store.h"
 #include "run/provision/copy.h"
 #include "run/provision/dump_mysql.h"
+#include "run/replication/trust.h"
 #include "run/server/datadir.h"
 
 /* The client programs of MariaDB stand in one directory. */
@@ -193,10 +194,11 @@ int dump_from(struct context *ctx, const struct peer_facts *donor, struct error 
 	bool mysql = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL;
 	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL))
 		return -1;
+	trust_raise(ctx);
 	/* The position is set at the beginning of the load, when nothing of it is there yet. */
 	if (store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err) ||
 	    (mysql ? dump_mysql_load(ctx, donor, err) : dump_load(ctx, donor, err) || binlog_state_set(ctx, err)) ||
-	    dir_sync_all(ctx->config.datadir, err))
+	    trust_restore(ctx, err) || dir_sync_all(ctx->config.datadir, err))
 		return -1;
 	/* If it came back, all this would be removed. */
 	return file_remove(ctx->filling_marker, err) || dir_sync_all(ctx->config.datadir, err) ? -1 : 0;

@@ -24,6 +24,7 @@
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/observe/observe_server.h"
+#include "run/replication/trust.h"
 
 struct impatience {
 	const struct proc *server;
@@ -102,6 +103,8 @@ int replication_stop_receiver(struct context *ctx, const struct facts *facts, st
 int replication_start_applier(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	bool drops = dialect_statement(ctx->dialect, STATEMENT_RELAY_POSITION) && facts->server.receiver == THREAD_STOPPED;
+	if (facts->server.applier_error && str_starts(facts->server.applier_error, TRUST_ERROR))
+		trust_raise(ctx);
 	if (drops && relay_apply(ctx, facts->server.executed, err))
 		return -1;
 	return context_do(ctx, STATEMENT_START_APPLIER, err, NULL);

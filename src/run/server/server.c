@@ -10,6 +10,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
+#include "core/setup/setup_options.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -128,6 +129,10 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	binlogs_note(ctx, &options);
 	(void)scheduler_remember(ctx, &options);
 	store_remove(ctx->guarded_file);
+	note_remove(ctx, NOTE_TRUST);
+	const char *overriding = setup_option_overriding(&options, ctx->config.additional_parameters);
+	if (overriding)
+		log_warning("parameter additional_parameters: %s overrides the option file: remove one of the two", overriding);
 	char **argv = server_argv(&ctx->config, ctx->dialect, &options, as);
 	_cleanup_free_ char *zone = zone_of(&options), *scope = str_printf("systole-%s", ctx->config.instance.resource);
 	const struct sandbox sandbox = sandbox_plan(&ctx->config, &options);

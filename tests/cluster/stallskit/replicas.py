@@ -12,16 +12,16 @@ from upkeepkit.command import ends
 
 from .look import changed, holding, named, wait_well
 
-TRUST = "SET GLOBAL log_bin_trust_function_creators = {}"
+ROW_FORMAT = "SET GLOBAL innodb_default_row_format = {}"
 
 
 def break_all(lab, primary):
-    """Stops every applier with error 1418, which is on no list of the agent's."""
+    """Stops every applier with error 1709 or 1071, which is on no list of the agent's: the key is too long for their row format."""
     for node in lab.nodes:
-        lab.sql(node, TRUST.format(int(node.name == primary)))
-    lab.sql(primary, "DROP FUNCTION IF EXISTS lab.gross; CREATE FUNCTION lab.gross(net INT) RETURNS INT RETURN net * 2")
+        lab.sql(node, ROW_FORMAT.format("DYNAMIC" if node.name == primary else "COMPACT"))
+    lab.sql(primary, "DROP TABLE IF EXISTS lab.wide; CREATE TABLE lab.wide (name VARBINARY(1000) PRIMARY KEY)")
     for name in others(lab, primary):
-        says(lab, name, "1418", "why", name)
+        says(lab, name, "1709" if lab.flavour.name == "mariadb" else "1071", "why", name)
 
 
 def unknown_error(lab):
@@ -44,7 +44,7 @@ def primary_rebooted(lab):
         lab.revive()
         trial.application.wait_for_ack(after=time.monotonic(), timeout=40)
         for name in others(lab, trial.before):
-            lab.sql(name, TRUST.format(1))
+            lab.sql(name, ROW_FORMAT.format("DYNAMIC"))
     return trial.note
 
 
@@ -55,7 +55,7 @@ def primary_dead(lab):
         for name in others(lab, trial.before):
             says(lab, name, "no primary")
             says(lab, name, "Fix the cause on this node")
-            lab.sql(name, TRUST.format(1))
+            lab.sql(name, ROW_FORMAT.format("DYNAMIC"))
     return trial.note
 
 

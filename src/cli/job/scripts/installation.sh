@@ -7,6 +7,15 @@ schemas_print() {
 	echo "$found" | grep -vx 'mysql\|sys\|performance_schema\|lost+found\|[#.].*' | sort | head -n 10 | paste -s -d ' ' | tr -d '\n'
 }
 
+# Prints the statements that convert the tables without transactions in the data directory $1. Names come from files, where @ begins a code.
+conversions_print() {
+	find -L "$1" -mindepth 2 -maxdepth 2 -regex '.*[.]\(MYD\|CSV\|ARZ\)' -printf '%P\n' | grep -v '^mysql/\|^[#.]\|/#' |
+		sed "s/[#.].*//; s/@002d/-/g; s/@0020/ /g; s/@002e/./g; s/@0024/$/g; s|\(.*\)/\(.*\)|    ALTER TABLE \`\1\`.\`\2\` ENGINE=InnoDB;|" |
+		sed '/@/s/$/ -- as SHOW TABLES spells it/' | tr -cd '[:print:]\n' | sort -u
+}
+
+server_version() { "$1" --no-defaults --version; }
+
 # Prints the schemas of the running servers whose systemd units the command $1 would mask.
 schemas_served() {
 	units=$(eval "$1") || exit

@@ -1,0 +1,135 @@
+"""Real applications on a cluster that `systole setup` has made."""
+import gzip
+import os
+import re
+import time
+
+from suite import Trial, check, check_law
+from commandkit.ask import plain
+from labkit import initial_data
+from labkit.install import install
+from labkit.resources import LAB_CNF, SOCKET
+from restorekit import look
+from upkeepkit import restarts, ssh
+from upkeepkit.command import ends, ready
+from versionskit import life
+
+from .older import FUNCTION, TRUST
+from .sites import MediaWiki, WordPress, account, as_account, editing, packages
+
+
+def nodes_up(lab, server):
+    packages()
+    install(["dropbear-bin", "openssh-client", "zstd"])
+    lab.up(server=server, in_memory=True, lived_in=False)
+    ssh.admit(lab)
+    os.mkdir(look.outside(lab, look.ARCHIVE), 0o700)
+
+
+def setup_words(lab, parameters):
+    return ["setup", "--nodes", "node1,node2,node3", "--without-fencing", "--address", f"{lab.vip}/24",
+            "--parameters", f"binary={lab.flavour.daemon} config={LAB_CNF} socket={SOCKET} {parameters}"]
+
+
+def setup_names_myisam(lab):
+    lab.node(1).run("mkdir -p /tmp/old/mysql /tmp/old/my@002dwiki; cd /tmp/old; touch mysql/slow_log.CSV my@002dwiki/searchindex.MYD", check=True)
+    said = ends(lab, 1, 0, "error 1785", *setup_words(lab, "datadir=/tmp/old"))
+    check(re.findall("ALTER .*", said) == ["ALTER TABLE `my-wiki`.`searchindex` ENGINE=InnoDB;"], said)
+
+
+def set_up(lab):
+    initial_data.place(lab)
+    ends(lab, 1, 0, "", *setup_words(lab, "backup_at=off"), "--archive", look.ARCHIVE, "--apply", "--ssh", "--yes")
+    lab.wait_settled(180, failures_ok=True)
+    lab.set_up_application()
+    for name in ("wiki", "blog", "zabbix"):
+        lab.sql(lab.primary(), account(name))
+
+
+def installed(lab):
+    lab.sites = [MediaWiki(lab), WordPress(lab)]
+    for site in lab.sites:
+        site.install()
+
+
+def myisam_converted(lab):
+    lab.wait_in_sync()
+    lab.sql(lab.primary(), "".join(re.findall("^    (ALTER .*)", ends(lab, 1, 1, "wiki.searchindex (MyISAM)", "check"), re.M)))
+    lab.wait_in_sync()
+    check("searchindex" not in lab.node(1).run("systole check", timeout=120).stdout, "the table is still named")
+
+
+def zabbix(lab):
+    """A plain MySQL 8 has a binary log, so there Zabbix's manual demands the variable. The backup comes first, so that a restore replays all this."""
+    look.back_up(lab)
+    if lab.flavour.name == "mysql":
+        lab.sql(lab.primary(), f"SET GLOBAL {TRUST} = ON")
+    with gzip.open(packages() + "/zabbix-server-mysql/schema.sql.gz", "rt") as schema:
+        loaded = as_account(lab, "zabbix", schema.read() + FUNCTION)
+    check(loaded.ok, loaded.stderr)
+    lab.wait_in_sync()
+    for node in lab.nodes:
+        check(lab.sql(node, "SHOW TRIGGERS IN zabbix"), f"{node.name} has no triggers")
+
+
+def logs_expire(lab):
+    lab.wait_until(lambda: "0" not in restarts.values(lab, "binlog_expire_logs_seconds"), 90, "binary logs to expire")
+
+
+def edit_overridden(lab):
+    said = lab.node(1).run(f"cp -p {LAB_CNF} /tmp/cnf; echo expire_logs_days=30 >> {LAB_CNF}; systole check; cp -p /tmp/cnf {LAB_CNF}", timeout=120).stdout
+    check("overrides the option file" in plain(said), said)
+
+
+def failover(lab):
+    with Trial(lab, expect_move=True) as trial:
+        lab.fault("kill-node", trial.before)
+    lab.second = int(time.time())
+
+
+def data_files(lab):
+    """Returns what tells each node's file of a table from a copy."""
+    return [node.run(["stat", "--format=%i %w", lab.datadir + "/wiki/page.ibd"], check=True).stdout for node in lab.nodes]
+
+
+def edited_through(event):
+    def test(lab):
+        ready(lab)
+        before = data_files(lab)
+        with editing(lab.sites):
+            event(lab)
+        for site in lab.sites:
+            lost = site.confirmed.keys() - site.words()
+            check_law(not lost, f"{site.name} has lost {lost}")
+        lab.wait_in_sync()
+        sums = [lab.sql(node, "CHECKSUM TABLE wiki.text, wiki.revision, blog.wp_posts") for node in lab.nodes]
+        check_law(all(one == sums[0] for one in sums), f"the nodes differ: {sums}")
+        check(data_files(lab) == before, "a node was rebuilt")
+        return ", ".join(f"{site.name} has confirmed {len(site.confirmed)} of {len(site.begun)}" for site in lab.sites)
+    return test
+
+
+def restored(lab):
+    """Only an edit that was under way in that second may be there or not."""
+    with look.beside(lab, 1, "--until", f"@{lab.second}"):
+        check_law(look.beside_sql(lab, 1, "SELECT zabbix.gross(2)") == [["4"]], "the function differs")
+        for site in lab.sites:
+            site.use_socket(lab.node(1).path(look.BESIDE + "/socket"))
+            earlier = {word for word, at in site.confirmed.items() if at < lab.second}
+            later = {word for word, at in site.begun.items() if at >= lab.second + 1}
+            shown = site.words()
+            check(earlier and later, "the second is not between edits")
+            check_law(earlier <= shown and not later & shown, f"{site.name} lacks {earlier - shown}, and has the later {later & shown}")
+
+
+TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
+         ("setup makes the cluster", set_up),
+         ("MediaWiki and WordPress are installed", installed),
+         ("check names MediaWiki's MyISAM table, and its statement converts it", myisam_converted, "mysql"),
+         ("an ordinary account loads Zabbix's schema and a function", zabbix),
+         ("binary logs expire", logs_expire),
+         ("check says that setup's expiry overrides a new line", edit_overridden, "mariadb"),
+         ("pages are edited through a failover", edited_through(failover)),
+         ("pages are edited through a switchover", edited_through(life.switchover)),
+         ("pages are edited through a rolling restart", edited_through(restarts.restarted)),
+         ("a restore serves the pages of its second", restored)]
