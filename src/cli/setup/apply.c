@@ -90,7 +90,8 @@ static bool tls_choose(struct job *job, struct setup *setup, struct authority *a
 			"adoption, see \"TLS\" in the guide.");
 	else if (!job->request->ssh)
 		job_say("Replication will not be encrypted without --ssh. See \"TLS\" in the guide.");
-	else if (authority_find(&setup->nodes, authority, &job->err) || own_authority_check(&setup->nodes, authority, &job->err))
+	else if (tls_library_check(&setup->nodes, authority->config, &job->err) || authority_find(&setup->nodes, authority, &job->err) ||
+		 own_authority_check(&setup->nodes, authority, &job->err))
 		job_say("Replication will not be encrypted: %s. See \"TLS\" in the guide.", job->err.sentence);
 	else
 		words_add(&setup->parameters, "tls=verify");

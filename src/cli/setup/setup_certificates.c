@@ -71,6 +71,20 @@ int own_authority_check(const struct words *nodes, struct authority *authority, 
 	return 0;
 }
 
+int tls_library_check(const struct words *nodes, const struct config *config, struct error *err)
+{
+	for (size_t i = 0; i < nodes->count; i++) {
+		_cleanup_free_ char *found = NULL;
+		if (remote_run(nodes->items[i], WORDS("yassl_server_print", config->binary), &found, err))
+			return -1;
+		if (*found)
+			return error_set(err, OCF_ERR_INSTALLED,
+					 "the server of %s has yaSSL, whose TLS is too old. MySQL has OpenSSL from 5.7.28 on",
+					 nodes->items[i]);
+	}
+	return 0;
+}
+
 char *certificate_names_join(const char *names, const struct config *config)
 {
 	struct strbuf out = {0};

@@ -21,6 +21,8 @@ bool authority_is_foreign(const struct authority *authority);
 int authority_find(const struct words *nodes, struct authority *authority, struct error *err);
 /* Fails if Systole must not use a CA of its own: somebody relies on another CA's certificates, or would need one of ours. */
 int own_authority_check(const struct words *nodes, struct authority *authority, struct error *err);
+/* Fails if a node's server has yaSSL, whose TLS 1.1 today's client libraries refuse. */
+int tls_library_check(const struct words *nodes, const struct config *config, struct error *err);
 /* Gives the node the CA, which is made if there is none, and a new certificate for these names. */
 int certificate_make(const char *node, const char *names, struct authority *authority, struct error *err);
 /* Checks that the other nodes would accept the node's certificate for that address, and stores its expiry in inspected_until_s. */

@@ -145,6 +145,8 @@ int certificates_command(struct job *job)
 		words_add_one(&nodes, node->name);
 		reloads = reloads && (!node->published.series || node->published.series >= SERIES_RELOADS);
 	}
+	if (!config.tls && tls_library_check(&nodes, &config, &job->err))
+		return -1;
 	if (authority_check(job, &nodes, &authority) || (job->request->names && names_add_step(job, &authority, &config)))
 		return -1;
 	certificates_add(job, &nodes, &authority, reloads);

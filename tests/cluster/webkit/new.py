@@ -46,6 +46,11 @@ def set_up(lab):
         lab.sql(lab.primary(), account(name))
 
 
+def yassl_refused(lab):
+    ready(lab)
+    ends(lab, 1, 1, "has yaSSL", "certificates", "--ssh", "--yes")
+
+
 def installed(lab):
     lab.sites = [MediaWiki(lab), WordPress(lab)]
     for site in lab.sites:
@@ -124,6 +129,7 @@ def restored(lab):
 
 TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
          ("setup makes the cluster", set_up),
+         ("certificates refuses a server with yaSSL", yassl_refused, "mysql57"),
          ("MediaWiki and WordPress are installed", installed),
          ("check names MediaWiki's MyISAM table, and its statement converts it", myisam_converted, "mysql"),
          ("an ordinary account loads Zabbix's schema and a function", zabbix),

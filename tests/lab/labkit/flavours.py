@@ -22,6 +22,7 @@ class Flavour:
     outside: tuple          # packages that this machine needs
     inside: tuple = ()      # packages that a root of its own needs
     client_tls: bool = False
+    yassl: bool = False     # setup gives such a server no TLS
     forge: tuple = ()       # packages of conda-forge, in the directory of that name in FORGE
     options: str = ""       # lines that its option file needs
 
@@ -30,10 +31,10 @@ FORGE = CACHE + "/forge"
 ON_HOST = (*OUTSIDE, *CLUSTER, *BUILD, "mariadb-server", "mariadb-client", "mariadb-backup", "libmariadb-dev")
 
 
-def forged(name, *packages, client_tls=True):
+def forged(name, *packages, yassl=False):
     """A MySQL that Debian does not have, on this machine's Debian: the agent uses MariaDB's client library there."""
     return Flavour(name="mysql", daemon=f"{FORGE}/{name}/bin/mysqld", client=f"{FORGE}/{name}/bin/mysql", base="host", outside=ON_HOST,
-                   client_tls=client_tls, forge=packages,
+                   client_tls=not yassl, yassl=yassl, forge=packages,
                    options=f"basedir = {FORGE}/{name}\nplugin_dir = {FORGE}/{name}/lib/plugin\nlc_messages_dir = {FORGE}/{name}/share/mysql\n")
 
 
@@ -50,7 +51,7 @@ FLAVOURS = {
         name="mariadb", daemon="/usr/sbin/mariadbd", client="mariadb", base="trixie",
         outside=tuple(OUTSIDE),
         inside=(*CLUSTER, *BUILD, "mariadb-server", "mariadb-client", "mariadb-backup", "libmariadb-dev")),
-    "mysql57": forged("mysql57", "mysql=5.7.20", client_tls=False),
+    "mysql57": forged("mysql57", "mysql=5.7.20", yassl=True),
     "mysql80": forged("mysql80", "mysql-server=8.0.33", "mysql-client=8.0.33"),
     "mysql84": forged("mysql84", "mysql-server=8.4.2", "mysql-client=8.4.2"),
 }

@@ -224,7 +224,7 @@ class Lab:
             self.boot(server=server, nodes=nodes, timing=timing, fenced=fenced, agent=installed, disk_mib=disk_mib, in_memory=in_memory, base=base,
                       in_cluster=in_cluster, qdevice=qdevice, names={str(number): name for number, name in enumerate(names, 1)}, ipv6=ipv6,
                       outside=outside, binlog_disk=binlog_disk, old_kernel=old_kernel, lived_in=lived_in, witness=witness, routed=routed,
-                      state_disk=state_disk, tls=tls, customised=customised, initialised=initialised and agent is True)
+                      state_disk=state_disk, tls=tls and not FLAVOURS[server].yassl, customised=customised, initialised=initialised and agent is True)
             if wait and in_cluster:
                 self.wait_online()
         return self

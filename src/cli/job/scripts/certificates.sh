@@ -28,6 +28,9 @@ certificate_inspect() { setpriv --reuid "$4" --regid "$5" --init-groups "$1" ins
 # Prints the option ssl_cert that the server $1 gets from the option file $2 or the arguments $3.
 certificate_option() { { "$1" --defaults-file="$2" --print-defaults; printf %s "$3"; } | grep -o 'ssl[-_]cert=[^ ]*' || :; }
 
+# Prints the path of the server $1 if it was built with yaSSL.
+yassl_server_print() { grep -ls _ZN5yaSSL "$(command -v "$1")" || :; }
+
 # Prints the path in the option ssl_ca, with the same arguments. A relative one lies in the data directory $4.
 authority_option() {
 	file=$(options=$("$1" --defaults-file="$2" --print-defaults) arguments=$3 option 'ssl[-_]ca')
