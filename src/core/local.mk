@@ -32,6 +32,7 @@ libcore_a_SOURCES = \
 	include/core/cache/warmth.h \
 	include/core/clients/connection.h \
 	include/core/clients/packet.h \
+	include/core/config/binlog_options.h \
 	include/core/config/certificates.h \
 	include/core/config/config.h \
 	include/core/config/config_retention.h \
@@ -39,10 +40,10 @@ libcore_a_SOURCES = \
 	include/core/config/events.h \
 	include/core/config/instance.h \
 	include/core/config/metadata.h \
+	include/core/config/option_arguments.h \
 	include/core/config/options.h \
 	include/core/config/options_check.h \
 	include/core/config/param.h \
-	include/core/config/totem.h \
 	include/core/dialect/dialect.h \
 	include/core/dialect/dialect_adopt.h \
 	include/core/dialect/dialect_archive.h \
@@ -76,6 +77,7 @@ libcore_a_SOURCES = \
 	include/core/health/links.h \
 	include/core/health/sessions.h \
 	include/core/health/throttle.h \
+	include/core/health/totem.h \
 	include/core/replica/decide_binlogs.h \
 	include/core/replica/decide_follow.h \
 	include/core/replica/decide_follower.h \
@@ -107,6 +109,7 @@ libcore_a_SOURCES = \
 	src/core/action/decide_start.c \
 	src/core/action/decide_warning.c \
 	src/core/action/decision.c \
+	src/core/action/server_argv.c \
 	src/core/address/address.c \
 	src/core/address/address_config.c \
 	src/core/address/neighbour.c \
@@ -137,6 +140,7 @@ libcore_a_SOURCES = \
 	src/core/clients/connection.c \
 	src/core/clients/packet.c \
 	src/core/config/about_mysql.c \
+	src/core/config/binlog_options.c \
 	src/core/config/certificates.c \
 	src/core/config/config.c \
 	src/core/config/config_table.c \
@@ -146,7 +150,6 @@ libcore_a_SOURCES = \
 	src/core/config/options.c \
 	src/core/config/options_check.c \
 	src/core/config/param.c \
-	src/core/config/totem.c \
 	src/core/dialect/dialect.c \
 	src/core/dialect/dialect_grants.c \
 	src/core/dialect/dialect_mariadb.c \
@@ -179,6 +182,7 @@ libcore_a_SOURCES = \
 	src/core/health/links.c \
 	src/core/health/sessions.c \
 	src/core/health/throttle.c \
+	src/core/health/totem.c \
 	src/core/replica/decide_binlogs.c \
 	src/core/replica/decide_follow.c \
 	src/core/replica/decide_follower.c \

@@ -1,4 +1,5 @@
 #include "core/binlog/gtid.h"
+#include "core/config/binlog_options.h"
 #include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/config/options.h"

@@ -1,8 +1,8 @@
 /* What is read of links, votes, names and statements, to say whether a failover would work. */
 #include "cli/check/check_network.h"
-#include "core/config/totem.h"
 #include "core/health/decide_drain.h"
 #include "core/health/links.h"
+#include "core/health/totem.h"
 #include "unit.h"
 
 #define NODELIST "nodelist.node.0.name (str) = b\nnodelist.node.0.nodeid (u32) = 7\n"

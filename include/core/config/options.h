@@ -49,17 +49,8 @@ char *option_contradiction(const char *name, const char *value);
 /* server_id from the user's file, else the cluster's node number, else 1. */
 unsigned long server_id_choose(const struct config *config, const struct user_options *options);
 
-/* The file that lists the binary logs, as the server will call it; the caller frees. */
-char *binlog_index(const struct config *config, const struct user_options *options);
-/* The same for the file in which MariaDB keeps, from a shutdown on, what they hold: it counts without them, too. */
-char *binlog_state(const struct config *config, const struct user_options *options);
-
 /* The option by which a part of the data stands outside of the data directory, where nothing replaces it; NULL: none. */
 const struct user_option *option_elsewhere(const struct config *config, const struct user_options *options);
-
-/* The value of the dialect's expiry while no member is missing: the user's, or the server's default. NULL: the server never purges by
- * itself then, or what the options say is not understood. The caller frees. */
-char *binlog_expiry(const struct dialect *dialect, const struct user_options *options);
 
 /* Our own directories in the data directory. MariaDB would take them for schemas. */
 #define OWN_COPY ".systole-copy"	  /* a copy that comes in */

@@ -2,7 +2,7 @@
 #ifndef SYSTOLE_CORE_SETUP_NODELIST_H
 #define SYSTOLE_CORE_SETUP_NODELIST_H
 
-#include "core/config/totem.h"
+#include "core/health/totem.h"
 
 #define COROSYNC_LINKS 8
 

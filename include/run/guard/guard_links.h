@@ -2,9 +2,9 @@
 #ifndef SYSTOLE_RUN_GUARD_GUARD_LINKS_H
 #define SYSTOLE_RUN_GUARD_GUARD_LINKS_H
 
-#include "core/config/totem.h"
 #include "core/facts/facts.h"
 #include "core/health/links.h"
+#include "core/health/totem.h"
 #include "run/node/context.h"
 
 struct link_watch {

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "core/config/totem.h"
+#include "core/health/totem.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 #define COROSYNC_CONF_MAX (1 << 20)

@@ -7,6 +7,7 @@
 #include "cli/query/settings.h"
 #include "cli/query/variables.h"
 #include "cli/view/judge.h"
+#include "core/config/binlog_options.h"
 #include "core/setup/setup_options.h"
 #include "run/provision/copy.h"
 #include "run/replication/trust.h"

@@ -4,7 +4,7 @@
 
 #include "cli/rules/rules.h"
 #include "cli/view/overview.h"
-#include "core/config/totem.h"
+#include "core/health/totem.h"
 
 enum forecast_kind {
 	FORECAST_TOKEN,

@@ -10,10 +10,10 @@
 
 #include "base/error.h"
 #include "core/config/config.h"
-#include "core/config/totem.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
+#include "core/health/totem.h"
 
 enum fencing {
 	FENCING_MISSING = 0, /* fencing is enabled, but no device covers the node */

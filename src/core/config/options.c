@@ -8,9 +8,8 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
-#include "core/config/certificates.h"
 #include "core/config/config.h"
-#include "core/config/events.h"
+#include "core/config/option_arguments.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/reason.h"
 
@@ -350,33 +349,6 @@ unsigned long server_id_choose(const struct config *config, const struct user_op
 	return id >= 1 && id <= UINT32_MAX ? (unsigned long)id : 1;
 }
 
-/* The servers put their own ending in the place of the name's. */
-static char *binlog_file(const struct config *config, const char *base, const char *ending)
-{
-	const char *name = strrchr(base, '/'), *dot = strrchr(name ? name : base, '.');
-	size_t length = dot ? (size_t)(dot - base) : strlen(base);
-	return *base == '/' ? str_printf("%.*s%s", (int)length, base, ending)
-			    : str_printf("%s/%.*s%s", config->datadir, (int)length, base, ending);
-}
-
-/* ON is a name like any other. The one that a server makes when --log-bin stands alone only the server knows. */
-static const char *binlog_base(const struct user_options *options)
-{
-	const char *base = user_options_get(options, "log_bin");
-	return str_empty(base) ? "binlog" : base;
-}
-
-char *binlog_index(const struct config *config, const struct user_options *options)
-{
-	const char *index = user_options_get(options, "log_bin_index");
-	return binlog_file(config, str_empty(index) ? binlog_base(options) : index, ".index");
-}
-
-char *binlog_state(const struct config *config, const struct user_options *options)
-{
-	return binlog_file(config, binlog_base(options), ".state");
-}
-
 const struct user_option *option_elsewhere(const struct config *config, const struct user_options *options)
 {
 	static const char *const names[] = {"innodb_log_group_home_dir", "innodb_data_home_dir", "innodb_undo_directory",
@@ -391,65 +363,6 @@ const struct user_option *option_elsewhere(const struct config *config, const st
 				return option;
 	}
 	return NULL;
-}
-
-/* MariaDB counts parts of a day. */
-static bool days_parse(const char *text, uint64_t *ret_s)
-{
-	uint64_t days, part, scale = 1;
-	if (!parse_digits(&text, &days) || days > UINT32_MAX / 86400)
-		return false;
-	*ret_s = days * 86400;
-	if (*text != '.')
-		return !*text;
-	for (const char *c = ++text; *c && scale < 1000000000; c++)
-		scale *= 10;
-	if (!parse_digits(&text, &part) || *text || part >= scale)
-		return false;
-	*ret_s += part * 86400 / scale;
-	return true;
-}
-
-/* After how many seconds binary logs expire as the user has it. False: that cannot be told. */
-static bool expiry_read(const struct dialect *dialect, const struct user_options *options, uint64_t *ret_s)
-{
-	bool valid = true, by_seconds = false;
-	*ret_s = dialect->expiry_default_s;
-	for (size_t i = 0; i < options->count; i++) {
-		const struct user_option *option = &options->items[i];
-		bool seconds = strcmp(option->name, "binlog_expire_logs_seconds") == 0;
-		/* On MySQL seconds win over days, on MariaDB the last word counts. */
-		bool days = strcmp(option->name, "expire_logs_days") == 0 && !(by_seconds && dialect->from.flavour == GTID_FLAVOUR_MYSQL);
-		if (seconds)
-			valid = parse_u64(option->value, 0, UINT32_MAX, ret_s);
-		else if (days)
-			valid = days_parse(option->value, ret_s);
-		by_seconds = by_seconds || seconds;
-	}
-	return valid;
-}
-
-char *binlog_expiry(const struct dialect *dialect, const struct user_options *options)
-{
-	uint64_t s;
-	bool on;
-	const char *purge = user_options_get(options, "binlog_expire_logs_auto_purge");
-	uint64_t unit_s = dialect->expiry_unit_s ? dialect->expiry_unit_s : 1;
-	if (!expiry_read(dialect, options, &s) || s < unit_s || (purge && (!parse_bool(purge, &on) || !on)))
-		return NULL;
-	return str_printf("%llu", dialect->expiry_unit_s ? (unsigned long long)(s / unit_s) : 1ull);
-}
-
-struct argv {
-	char **items;
-	size_t count;
-};
-
-static void argv_add(struct argv *argv, char *item)
-{
-	argv->items = mem_grow(argv->items, argv->count + 2, sizeof(*argv->items));
-	argv->items[argv->count++] = item;
-	argv->items[argv->count] = NULL;
 }
 
 static const char *row_spelling(const struct option_row *row, const struct dialect *dialect)
@@ -469,8 +382,9 @@ static bool appliers_chosen(const struct user_options *options)
 	return false;
 }
 
-static void argv_add_rows(struct argv *argv, const struct dialect *dialect, const struct user_options *options)
+char *option_arguments(const struct dialect *dialect, const struct user_options *options)
 {
+	struct strbuf words = {0};
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
 		const struct option_row *row = &rows[i];
 		const struct user_option *user = row_user_option(row, options);
@@ -480,126 +394,9 @@ static void argv_add_rows(struct argv *argv, const struct dialect *dialect, cons
 		/* The semi-sync variables exist only once the plugin is loaded, and some of the appliers' only in some versions. */
 		bool loose =
 		    dialect->from.flavour == GTID_FLAVOUR_MYSQL && (str_starts(row->name, "rpl_semi_sync") || row->kind == OPTION_APPLIERS);
-		argv_add(argv, str_printf("--%s%s=%s", loose ? "loose-" : "", row_spelling(row, dialect), row->value));
+		strbuf_addf(&words, " --%s%s=%s", loose ? "loose-" : "", row_spelling(row, dialect), row->value);
 	}
-}
-
-static void argv_add_words(struct argv *argv, const char *text)
-{
-	for (const char *at = text ? text : ""; *at;) {
-		size_t n = strcspn(at, " ");
-		if (n)
-			argv_add(argv, str_ndup(at, n));
-		at += n + (at[n] == ' ');
-	}
-}
-
-/* One option for each: of a list, the server leaves out what follows a plugin that is there already, by the user's file. */
-static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
-{
-	static const char *const older[] = {"semisync_master.so", "semisync_slave.so", "auth_socket.so", NULL};
-	static const char *const newer[] = {"semisync_source.so", "semisync_replica.so", "mysql_clone.so", "auth_socket.so", NULL};
-	static const char *const mariadb[] = {"systole_kill.so", NULL};
-	const char *const *plugin = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? mariadb : dialect->says_source ? newer : older;
-	for (; *plugin; plugin++)
-		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
-}
-
-/* Semi-sync under its first names, from INSTALL PLUGIN or from the file, would keep ours from loading. It is there for its variables only. */
-static void argv_add_rivals(struct argv *argv, const struct user_options *options)
-{
-	argv_add_words(argv, "--loose-rpl_semi_sync_master=OFF --loose-rpl_semi_sync_slave=OFF");
-	if (user_options_begin(options, "rpl_semi_sync_master_") || user_options_begin(options, "rpl_semi_sync_slave_"))
-		argv_add_words(argv, "--plugin-load-add=semisync_master.so --plugin-load-add=semisync_slave.so");
-}
-
-static void argv_add_certificates(struct argv *argv, const struct config *config, const struct dialect *dialect,
-				  const struct user_options *options)
-{
-	if (!config->certificates)
-		return;
-	argv_add(argv, str_printf("--ssl-cert=%s/" CERTIFICATE_FILE, config->certificates));
-	argv_add(argv, str_printf("--ssl-key=%s/" CERTIFICATE_KEY, config->certificates));
-	/* MySQL 9 loads no renewed certificate that its own ssl_ca does not vouch for, and MariaDB's clients from 11.4 on take a CA that they do
-	 * not know only when the server sends it along. The user's may be for clients' certificates. */
-	if (!user_options_get(options, "ssl_ca"))
-		argv_add(argv, str_printf("--ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
-	/* CLONE checks the CA and no name: the agent's own session to the donor, just before, has done that. */
-	if (config->tls == TLS_VERIFY && dialect_statement(dialect, STATEMENT_CLONE))
-		argv_add(argv, str_printf("--loose-clone-ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
-}
-
-char **server_argv(const struct config *config, const struct dialect *dialect, const struct user_options *options, enum launch_as as)
-{
-	struct argv argv = {0};
-	argv_add(&argv, str_dup(config->binary));
-	argv_add(&argv, str_printf("--defaults-file=%s", config->config));
-	argv_add(&argv, str_printf("--user=%s", config->user));
-	argv_add(&argv, str_printf("--datadir=%s", config->datadir));
-	argv_add(&argv, str_printf("--socket=%s", config->socket));
-	argv_add(&argv, str_printf("--pid-file=%s", config->pid));
-	argv_add(&argv, str_printf("--port=%llu", (unsigned long long)config->port));
-	argv_add(&argv, str_printf("--log-error=%s", config->log));
-	/* The user's own options come before ours: where both say something, ours count. */
-	argv_add_words(&argv, config->additional_parameters);
-	argv_add_plugins(&argv, dialect);
-	if (dialect->says_source)
-		argv_add_rivals(&argv, options);
-	argv_add(&argv, str_printf("--server-id=%lu", server_id_choose(config, options)));
-	argv_add_rows(&argv, dialect, options);
-	argv_add_certificates(&argv, config, dialect, options);
-	if (config->manage_events && scheduler_configured(config, dialect, options) == SCHEDULER_ON)
-		argv_add(&argv, str_dup("--event-scheduler=OFF"));
-	if (config->power_safe)
-		argv_add(&argv, str_dup("--sync-relay-log=1"));
-	/* Without these files MariaDB throws its relay log away, which may be the second copy of what it has acknowledged. MySQL keeps them in
-	 * tables; 5.7 only when it is told to. */
-	if (config->power_safe && dialect->from.flavour == GTID_FLAVOUR_MARIADB) {
-		argv_add(&argv, str_dup("--sync-master-info=1"));
-		argv_add(&argv, str_dup("--sync-relay-log-info=1"));
-	}
-	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && !dialect->says_source) {
-		argv_add(&argv, str_dup("--master-info-repository=TABLE"));
-		argv_add(&argv, str_dup("--relay-log-info-repository=TABLE"));
-	}
-	/* From statements alone replicas work out rows of their own, which may differ from the acknowledged ones. 1 is the server's number for it. */
-	const char *format = user_options_get(options, "binlog_format");
-	if (format && (strcasecmp(format, "STATEMENT") == 0 || strcmp(format, "1") == 0))
-		argv_add(&argv, str_dup("--binlog-format=MIXED"));
-	if (!format && config->prefer_row_format && dialect->from.flavour == GTID_FLAVOUR_MARIADB)
-		argv_add(&argv, str_dup("--binlog-format=ROW"));
-	/* Sessions beyond that number would be neither seen nor killed. */
-	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && user_options_get(options, "performance_schema_max_thread_instances"))
-		argv_add(&argv, str_dup("--performance-schema-max-thread-instances=-1"));
-	/* CLONE refuses less, and sample files of long ago have 1M. */
-	const char *packet = user_options_get(options, "max_allowed_packet");
-	uint64_t bytes;
-	if (dialect->says_source && packet && parse_size(packet, &bytes) && bytes < 2 << 20)
-		argv_add(&argv, str_dup("--max-allowed-packet=2M"));
-	/* The server's default is 1: a replica, to which none is connected, would never purge its binary logs. */
-	if (dialect->purges_for_replicas && !user_options_get(options, "slave_connections_needed_for_purge"))
-		argv_add(&argv, str_dup("--slave-connections-needed-for-purge=0"));
-	/* It would purge while it starts, before anybody has seen who is missing. */
-	_cleanup_free_ char *expiry = config_keeps_binlogs(config) ? binlog_expiry(dialect, options) : NULL;
-	if (expiry)
-		argv_add(&argv, str_printf("--%s=0", dialect->expiry));
-	/* MySQL before 8.0.29: days that stand in the file would count where seconds are 0. */
-	if (expiry && dialect->expiry_unit_s == 1 && user_options_get(options, "expire_logs_days"))
-		argv_add(&argv, str_dup("--expire_logs_days=0"));
-	if (config->instance.node)
-		argv_add(&argv, str_printf("--report-host=%s", config_address(config)));
-	/* To MySQL 8.0 and later a directory is no schema. */
-	static const char *const own[] = {OWN_COPY, OWN_REPLACED, OWN_DAMAGED, OWN_UNFINISHED, OWN_INITIALISED};
-	const char *ignore = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "dirs" : dialect->from.major == 5 ? "dir" : NULL;
-	for (size_t i = 0; ignore && i < ARRAY_LENGTH(own); i++)
-		argv_add(&argv, str_printf("--ignore-db-%s=%s", ignore, own[i]));
-	/* Otherwise a node with older data passes over what it once wrote itself. MySQL 5.7 refuses this option beside log_slave_updates. */
-	if (as == LAUNCH_WITHOUT_GAP && dialect->says_source)
-		argv_add(&argv, str_dup("--replicate-same-server-id=ON"));
-	/* Before 10.6.19, 10.11.9, 11.1.6, 11.2.5 and 11.4.3 ON lets a crashed server drop its tail, too. It is set once the server is up. */
-	if (dialect->from.flavour == GTID_FLAVOUR_MARIADB)
-		argv_add(&argv, str_dup(as == LAUNCH_BEHIND_PRIMARY ? "--init-rpl-role=SLAVE" : "--rpl_semi_sync_slave_enabled=OFF"));
-	return argv.items;
+	return strbuf_take(&words);
 }
 
 void argv_free(char **argv)

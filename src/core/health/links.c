@@ -2,8 +2,8 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "core/config/totem.h"
 #include "core/facts/facts.h"
+#include "core/health/totem.h"
 
 #define LOSSY 3 /* samples: a node that reboots spoils two */
 

@@ -8,6 +8,7 @@
 #include "base/str.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/tail.h"
+#include "core/config/binlog_options.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"

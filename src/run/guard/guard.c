@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "core/config/totem.h"
 #include "core/facts/ownership.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
 #include "core/health/decide_guard.h"
+#include "core/health/totem.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"

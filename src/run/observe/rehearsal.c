@@ -2,8 +2,8 @@
 
 #include <sys/statvfs.h>
 
-#include "core/config/totem.h"
 #include "core/facts/topology.h"
+#include "core/health/totem.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "run/binlog/binlogs.h"

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/config/binlog_options.h"
 #include "core/config/options.h"
 #include "io/files.h"
 #include "io/log.h"

@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/config/binlog_options.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/setup/setup_options.h"

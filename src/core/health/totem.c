@@ -1,4 +1,4 @@
-#include "core/config/totem.h"
+#include "core/health/totem.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* totem.h - reads timeouts and votes from what Corosync's tools print. Pure. */
-#ifndef SYSTOLE_CORE_CONFIG_TOTEM_H
-#define SYSTOLE_CORE_CONFIG_TOTEM_H
+#ifndef SYSTOLE_CORE_HEALTH_TOTEM_H
+#define SYSTOLE_CORE_HEALTH_TOTEM_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,0 +1,141 @@
+/* server_argv.c - builds the command line with which a server is started. Pure. */
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/config/binlog_options.h"
+#include "core/config/certificates.h"
+#include "core/config/events.h"
+#include "core/config/option_arguments.h"
+#include "core/config/options.h"
+
+struct argv {
+	char **items;
+	size_t count;
+};
+
+static void argv_add(struct argv *argv, char *item)
+{
+	argv->items = mem_grow(argv->items, argv->count + 2, sizeof(*argv->items));
+	argv->items[argv->count++] = item;
+	argv->items[argv->count] = NULL;
+}
+
+static void argv_add_words(struct argv *argv, const char *text)
+{
+	for (const char *at = text ? text : ""; *at;) {
+		size_t n = strcspn(at, " ");
+		if (n)
+			argv_add(argv, str_ndup(at, n));
+		at += n + (at[n] == ' ');
+	}
+}
+
+/* One option for each: of a list, the server leaves out what follows a plugin that is there already, by the user's file. */
+static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
+{
+	static const char *const older[] = {"semisync_master.so", "semisync_slave.so", "auth_socket.so", NULL};
+	static const char *const newer[] = {"semisync_source.so", "semisync_replica.so", "mysql_clone.so", "auth_socket.so", NULL};
+	static const char *const mariadb[] = {"systole_kill.so", NULL};
+	const char *const *plugin = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? mariadb : dialect->says_source ? newer : older;
+	for (; *plugin; plugin++)
+		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
+}
+
+/* Semi-sync under its first names, from INSTALL PLUGIN or from the file, would keep ours from loading. It is there for its variables only. */
+static void argv_add_rivals(struct argv *argv, const struct user_options *options)
+{
+	argv_add_words(argv, "--loose-rpl_semi_sync_master=OFF --loose-rpl_semi_sync_slave=OFF");
+	if (user_options_begin(options, "rpl_semi_sync_master_") || user_options_begin(options, "rpl_semi_sync_slave_"))
+		argv_add_words(argv, "--plugin-load-add=semisync_master.so --plugin-load-add=semisync_slave.so");
+}
+
+static void argv_add_certificates(struct argv *argv, const struct config *config, const struct dialect *dialect,
+				  const struct user_options *options)
+{
+	if (!config->certificates)
+		return;
+	argv_add(argv, str_printf("--ssl-cert=%s/" CERTIFICATE_FILE, config->certificates));
+	argv_add(argv, str_printf("--ssl-key=%s/" CERTIFICATE_KEY, config->certificates));
+	/* MySQL 9 loads no renewed certificate that its own ssl_ca does not vouch for, and MariaDB's clients from 11.4 on take a CA that they do
+	 * not know only when the server sends it along. The user's may be for clients' certificates. */
+	if (!user_options_get(options, "ssl_ca"))
+		argv_add(argv, str_printf("--ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
+	/* CLONE checks the CA and no name: the agent's own session to the donor, just before, has done that. */
+	if (config->tls == TLS_VERIFY && dialect_statement(dialect, STATEMENT_CLONE))
+		argv_add(argv, str_printf("--loose-clone-ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
+}
+
+char **server_argv(const struct config *config, const struct dialect *dialect, const struct user_options *options, enum launch_as as)
+{
+	struct argv argv = {0};
+	argv_add(&argv, str_dup(config->binary));
+	argv_add(&argv, str_printf("--defaults-file=%s", config->config));
+	argv_add(&argv, str_printf("--user=%s", config->user));
+	argv_add(&argv, str_printf("--datadir=%s", config->datadir));
+	argv_add(&argv, str_printf("--socket=%s", config->socket));
+	argv_add(&argv, str_printf("--pid-file=%s", config->pid));
+	argv_add(&argv, str_printf("--port=%llu", (unsigned long long)config->port));
+	argv_add(&argv, str_printf("--log-error=%s", config->log));
+	/* The user's own options come before ours: where both say something, ours count. */
+	argv_add_words(&argv, config->additional_parameters);
+	argv_add_plugins(&argv, dialect);
+	if (dialect->says_source)
+		argv_add_rivals(&argv, options);
+	argv_add(&argv, str_printf("--server-id=%lu", server_id_choose(config, options)));
+	_cleanup_free_ char *by_table = option_arguments(dialect, options);
+	argv_add_words(&argv, by_table);
+	argv_add_certificates(&argv, config, dialect, options);
+	if (config->manage_events && scheduler_configured(config, dialect, options) == SCHEDULER_ON)
+		argv_add(&argv, str_dup("--event-scheduler=OFF"));
+	if (config->power_safe)
+		argv_add(&argv, str_dup("--sync-relay-log=1"));
+	/* Without these files MariaDB throws its relay log away, which may be the second copy of what it has acknowledged. MySQL keeps them in
+	 * tables; 5.7 only when it is told to. */
+	if (config->power_safe && dialect->from.flavour == GTID_FLAVOUR_MARIADB) {
+		argv_add(&argv, str_dup("--sync-master-info=1"));
+		argv_add(&argv, str_dup("--sync-relay-log-info=1"));
+	}
+	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && !dialect->says_source) {
+		argv_add(&argv, str_dup("--master-info-repository=TABLE"));
+		argv_add(&argv, str_dup("--relay-log-info-repository=TABLE"));
+	}
+	/* From statements alone replicas work out rows of their own, which may differ from the acknowledged ones. 1 is the server's number for it. */
+	const char *format = user_options_get(options, "binlog_format");
+	if (format && (strcasecmp(format, "STATEMENT") == 0 || strcmp(format, "1") == 0))
+		argv_add(&argv, str_dup("--binlog-format=MIXED"));
+	if (!format && config->prefer_row_format && dialect->from.flavour == GTID_FLAVOUR_MARIADB)
+		argv_add(&argv, str_dup("--binlog-format=ROW"));
+	/* Sessions beyond that number would be neither seen nor killed. */
+	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && user_options_get(options, "performance_schema_max_thread_instances"))
+		argv_add(&argv, str_dup("--performance-schema-max-thread-instances=-1"));
+	/* CLONE refuses less, and sample files of long ago have 1M. */
+	const char *packet = user_options_get(options, "max_allowed_packet");
+	uint64_t bytes;
+	if (dialect->says_source && packet && parse_size(packet, &bytes) && bytes < 2 << 20)
+		argv_add(&argv, str_dup("--max-allowed-packet=2M"));
+	/* The server's default is 1: a replica, to which none is connected, would never purge its binary logs. */
+	if (dialect->purges_for_replicas && !user_options_get(options, "slave_connections_needed_for_purge"))
+		argv_add(&argv, str_dup("--slave-connections-needed-for-purge=0"));
+	/* It would purge while it starts, before anybody has seen who is missing. */
+	_cleanup_free_ char *expiry = config_keeps_binlogs(config) ? binlog_expiry(dialect, options) : NULL;
+	if (expiry)
+		argv_add(&argv, str_printf("--%s=0", dialect->expiry));
+	/* MySQL before 8.0.29: days that stand in the file would count where seconds are 0. */
+	if (expiry && dialect->expiry_unit_s == 1 && user_options_get(options, "expire_logs_days"))
+		argv_add(&argv, str_dup("--expire_logs_days=0"));
+	if (config->instance.node)
+		argv_add(&argv, str_printf("--report-host=%s", config_address(config)));
+	/* To MySQL 8.0 and later a directory is no schema. */
+	static const char *const own[] = {OWN_COPY, OWN_REPLACED, OWN_DAMAGED, OWN_UNFINISHED, OWN_INITIALISED};
+	const char *ignore = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "dirs" : dialect->from.major == 5 ? "dir" : NULL;
+	for (size_t i = 0; ignore && i < ARRAY_LENGTH(own); i++)
+		argv_add(&argv, str_printf("--ignore-db-%s=%s", ignore, own[i]));
+	/* Otherwise a node with older data passes over what it once wrote itself. MySQL 5.7 refuses this option beside log_slave_updates. */
+	if (as == LAUNCH_WITHOUT_GAP && dialect->says_source)
+		argv_add(&argv, str_dup("--replicate-same-server-id=ON"));
+	/* Before 10.6.19, 10.11.9, 11.1.6, 11.2.5 and 11.4.3 ON lets a crashed server drop its tail, too. It is set once the server is up. */
+	if (dialect->from.flavour == GTID_FLAVOUR_MARIADB)
+		argv_add(&argv, str_dup(as == LAUNCH_BEHIND_PRIMARY ? "--init-rpl-role=SLAVE" : "--rpl_semi_sync_slave_enabled=OFF"));
+	return argv.items;
+}

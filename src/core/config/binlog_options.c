@@ -1,0 +1,80 @@
+#include "core/config/binlog_options.h"
+
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+
+/* The servers put their own ending in the place of the name's. */
+static char *binlog_file(const struct config *config, const char *base, const char *ending)
+{
+	const char *name = strrchr(base, '/'), *dot = strrchr(name ? name : base, '.');
+	size_t length = dot ? (size_t)(dot - base) : strlen(base);
+	return *base == '/' ? str_printf("%.*s%s", (int)length, base, ending)
+			    : str_printf("%s/%.*s%s", config->datadir, (int)length, base, ending);
+}
+
+/* ON is a name like any other. The one that a server makes when --log-bin stands alone only the server knows. */
+static const char *binlog_base(const struct user_options *options)
+{
+	const char *base = user_options_get(options, "log_bin");
+	return str_empty(base) ? "binlog" : base;
+}
+
+char *binlog_index(const struct config *config, const struct user_options *options)
+{
+	const char *index = user_options_get(options, "log_bin_index");
+	return binlog_file(config, str_empty(index) ? binlog_base(options) : index, ".index");
+}
+
+char *binlog_state(const struct config *config, const struct user_options *options)
+{
+	return binlog_file(config, binlog_base(options), ".state");
+}
+
+/* MariaDB counts parts of a day. */
+static bool days_parse(const char *text, uint64_t *ret_s)
+{
+	uint64_t days, part, scale = 1;
+	if (!parse_digits(&text, &days) || days > UINT32_MAX / 86400)
+		return false;
+	*ret_s = days * 86400;
+	if (*text != '.')
+		return !*text;
+	for (const char *c = ++text; *c && scale < 1000000000; c++)
+		scale *= 10;
+	if (!parse_digits(&text, &part) || *text || part >= scale)
+		return false;
+	*ret_s += part * 86400 / scale;
+	return true;
+}
+
+/* After how many seconds binary logs expire as the user has it. False: that cannot be told. */
+static bool expiry_read(const struct dialect *dialect, const struct user_options *options, uint64_t *ret_s)
+{
+	bool valid = true, by_seconds = false;
+	*ret_s = dialect->expiry_default_s;
+	for (size_t i = 0; i < options->count; i++) {
+		const struct user_option *option = &options->items[i];
+		bool seconds = strcmp(option->name, "binlog_expire_logs_seconds") == 0;
+		/* On MySQL seconds win over days, on MariaDB the last word counts. */
+		bool days = strcmp(option->name, "expire_logs_days") == 0 && !(by_seconds && dialect->from.flavour == GTID_FLAVOUR_MYSQL);
+		if (seconds)
+			valid = parse_u64(option->value, 0, UINT32_MAX, ret_s);
+		else if (days)
+			valid = days_parse(option->value, ret_s);
+		by_seconds = by_seconds || seconds;
+	}
+	return valid;
+}
+
+char *binlog_expiry(const struct dialect *dialect, const struct user_options *options)
+{
+	uint64_t s;
+	bool on;
+	const char *purge = user_options_get(options, "binlog_expire_logs_auto_purge");
+	uint64_t unit_s = dialect->expiry_unit_s ? dialect->expiry_unit_s : 1;
+	if (!expiry_read(dialect, options, &s) || s < unit_s || (purge && (!parse_bool(purge, &on) || !on)))
+		return NULL;
+	return str_printf("%llu", dialect->expiry_unit_s ? (unsigned long long)(s / unit_s) : 1ull);
+}
