@@ -56,7 +56,7 @@ def lab_up(options, **kind) -> Callable:
 
 def for_server(options, tests) -> list[Test]:
     """Returns the tests without those whose third item names another server."""
-    return [(title, test) for title, test, *only in tests if only in ([], [FLAVOURS[options.server].name])]
+    return [(title, test) for title, test, *only in tests if only in ([], [options.server], [FLAVOURS[options.server].name])]
 
 
 def methods(tests: type) -> list[Test]:

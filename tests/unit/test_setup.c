@@ -510,10 +510,22 @@ TEST(a_new_cluster_makes_up_for_its_binary_log_where_the_options_say_nothing)
 	}
 }
 
+static void a_standby_site_trusts_as_the_active_one(void **state)
+{
+	(void)state;
+	_cleanup_free_ char *without = setup_trust_set(SETUP_BIND " " SETUP_TRUST " " SETUP_EXPIRY, false);
+	_cleanup_free_ char *with = setup_trust_set(NULL, true);
+	assert_string_equal(without, SETUP_BIND " " SETUP_EXPIRY);
+	assert_string_equal(with, SETUP_TRUST);
+	assert_null(setup_trust_set(without, false));
+	assert_null(setup_trust_set(with, true));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_commands_are_those_of_the_guide),
+	    cmocka_unit_test(a_standby_site_trusts_as_the_active_one),
 	    cmocka_unit_test(programs_read_the_same),
 	    cmocka_unit_test(nodes_are_taken_as_people_type_them),
 	    cmocka_unit_test(bad_answers_are_refused_with_the_cause),

@@ -1,6 +1,7 @@
 """Triggers, functions and binary logs on a cluster without the server options that setup adds."""
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import Trial, check, check_law
 from commandkit.ask import plain
@@ -69,9 +70,9 @@ def function_before_crash(lab):
     lab.sql(ready(lab), account("tax"))
     lab.wait_in_sync()
     check(values(lab, TRUST) == {"0"}, "a replica differs from the primary without need")
-    with Trial(lab, expect_move=True) as trial:
+    with Trial(lab, expect_move=True) as trial, ThreadPoolExecutor() as pool:
         for name in others(lab, trial.before):
-            lab.node(name).popen([lab.flavour.client, f"--socket={SOCKET}", "-e", "LOCK TABLES lab.writes READ; DO SLEEP(5)"])
+            pool.submit(lab.sql, name, "LOCK TABLES lab.writes READ; DO SLEEP(600)", check=False, timeout=20)
         trial.application.wait_for_ack(after=time.monotonic() + 1)
         create_function(lab, trial.before)
         lab.fault("kill-node", trial.before)
