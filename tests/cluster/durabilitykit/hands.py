@@ -73,12 +73,12 @@ def copies(lab, name):
 
 
 def expect_cut(lab, name, most, copies_before):
-    """MySQL: what nobody had received was cut off and kept, and no copy of all data was needed."""
+    """What nobody had received was cut off and kept, and no copy of all data was needed."""
     shell = lab.node(name).run
     newest = shell(["sh", "-c", "ls -d /var/lib/systole/db/set-aside-* | tail -n 1"]).stdout.strip()
     gtids = [gtid for gtid in shell(["cat", newest + "/gtids"]).stdout.strip().split(",") if gtid]
     check(0 < len(gtids) <= most, f"{name}: {len(gtids)} transactions in {newest or 'no directory'} were set aside, {most} had no answer")
-    kept = shell(["sh", "-c", f"{lab.flavour.client}binlog {newest}/binlog.*"])
+    kept = shell(["sh", "-c", f"{lab.flavour.client.replace('mariadb', 'mysql')}binlog {newest}/binlog.*"])
     check(kept.ok and all(gtid in kept.stdout for gtid in gtids), f"{newest} is no binary log that holds what was cut off: {kept.stderr.strip()}")
     check(copies(lab, name) == copies_before, f"{name} was filled again after all")
 

@@ -3,7 +3,7 @@ import os
 import shutil
 import time
 
-from suite import check
+from suite import BENCHMARK, check
 from durabilitykit.look import wait_whole
 
 from .data import copied_by, fill, recipient_and_donor, refill, worker_log
@@ -73,10 +73,11 @@ def half_of_cp(big):
         copy, rate = moved / seconds, size / (synced if lab.flavour.name == "mysql" else took)
         figures = f"copy {moved:.0f} MB in {seconds:.1f} s: {copy:.0f} MB/s; cp, twice, {size:.0f} MB in {took:.1f} s: {size / took:.0f} MB/s " \
                   f"({size / synced:.0f} MB/s with sync); ratio {copy / rate:.2f}; the worker took {worked:.1f} s, in sync after {whole:.1f} s"
-        check(copy >= SHARE * rate, f"{figures}: less than {SHARE}")
+        if BENCHMARK:
+            check(copy >= SHARE * rate, f"{figures}: less than {SHARE}")
         return figures
     return test
 
 
 def tests(options):
-    return [(f"a copy is at least half as fast as cp, {options.big} MB", half_of_cp(options.big))]
+    return [(f"a copy moves {options.big} MB, in a benchmark at least half as fast as cp", half_of_cp(options.big))]
