@@ -22,6 +22,7 @@
 
 enum {
 	MOVE_MS = 180000,   /* a refusal comes long before */
+	FAILOVER_MS = 60000,
 	LOOK_MS = 500,	    /* between two looks at the cluster */
 	WATCH_MS = 10,	    /* and at the servers */
 	HISTORY_MS = 12000, /* the new primary writes its history some four seconds after a client's first write */
@@ -120,19 +121,40 @@ static int move_wait(struct switchover *move)
 	return job_fail(move->job, "the switchover to %s %s", move->to->name, signals_cancelled() ? "was cancelled" : "has timed out");
 }
 
-/* Prints the write downtime from the history, for which it waits up to 12 s; else as the servers showed it, if they did. */
-static void pause_print(const struct switchover *move)
+/* Prints the write downtime from the history, for which it waits up to 12 s; else as the servers showed it, if they did.
+ * Fails if the target loses the role meanwhile. */
+static int pause_print(const struct switchover *move)
 {
 	_cleanup_free_ char *text = NULL;
 	for (struct wait wait = {HISTORY_MS, LOOK_MS, .since_ms = clock_now_ms()};
-	     !text && !witness_is_here(move->job->database) && wait_more(&wait);)
+	     !text && !witness_is_here(move->job->database) && wait_more(&wait);) {
 		text = history_pause(move->job->database, (move->instead ? move->instead : move->to)->name);
+		if (!move->instead && new_primary_check(move->job, move->to->name))
+			return -1;
+	}
 	if (text)
 		job_say("%s", text);
 	else if (move->instead && move->closed_ms)
 		job_say("Nobody could write for at most %.1f s.", (double)(move->opened_ms - move->closed_ms) / 1000);
 	else if (move->opened_ms && move->closed_ms)
 		job_say("No server took writes for %.2f s.", (double)(move->opened_ms - move->closed_ms) / 1000);
+	return 0;
+}
+
+/* Waits for the failover from a target that has lost the role, and prints the downtime of both changes together. */
+static void failover_print(const struct switchover *move, uint64_t began_ms)
+{
+	for (struct wait wait = {.limit_ms = FAILOVER_MS, .every_ms = LOOK_MS}; wait_more(&wait);) {
+		_cleanup_(overview_clear) struct overview overview = {0};
+		const struct database *now = database_gather_again(move->job->database, &overview);
+		const struct node_view *primary = now ? database_primary(now) : NULL;
+		_cleanup_free_ char *unaddressed = primary ? why_not_addressed(&overview, now, primary) : NULL;
+		if (!primary || unaddressed)
+			continue;
+		job_say("%s has taken over. Nobody could write for at most %.1f s.", primary->name,
+			(double)(clock_now_ms() - began_ms) / 1000);
+		return;
+	}
 }
 
 /* Prints what the old primary says of its draining. The write downtime leaves that out, because some clients still wrote. */
@@ -151,6 +173,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 	const char *clone = job->database->clone ? job->database->clone : job->database->name;
 	struct switchover move = {.job = job, .from = database_primary(job->database), .to = target};
 	int rc = -1;
+	bool lost = false;
 	reload_wait(job);
 	if (job_context(job, true) == 0) {
 		job->ctx.answer_ms = 1000;
@@ -167,13 +190,17 @@ static int switchover_run(struct job *job, const struct node_view *target)
 		rc = clients_arrival_wait(job, target->name);
 		draining_print(&move);
 		if (rc == 0)
-			pause_print(&move);
+			rc = pause_print(&move);
+		if (rc)
+			lost = new_primary_check(job, target->name);
 	}
 	/* Clearing makes Pacemaker calculate anew, so it waits until clients write. Without --node it would lift an administrator's bans, too. */
 	if (resource_call(job, clone, WORDS("--clear", "--node", target->name)))
 		job_say("A location constraint still pins the primary to %s: %s", target->name, job->err.sentence);
 	if (move.instead)
-		pause_print(&move);
+		(void)pause_print(&move);
+	if (lost)
+		failover_print(&move, began_ms);
 	sql_close(move.old_server);
 	sql_close(move.new_server);
 	signals_set(SIGNALS_END, NULL);

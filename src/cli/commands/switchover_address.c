@@ -3,6 +3,7 @@
 #include "cli/job/wait.h"
 #include "cli/query/gather.h"
 #include "cli/view/hook.h"
+#include "cli/view/judge.h"
 #include "cli/view/virtual_ip.h"
 #include "io/clock.h"
 
@@ -23,6 +24,15 @@ static char *why_not_reached(const struct job *job, const char *name)
 	return why ? why : why_not_announced(now, node);
 }
 
+int new_primary_check(struct job *job, const char *primary)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	const struct database *now = database_gather_again(job->database, &overview);
+	if (!now || database_primary(now) == database_node(now, primary))
+		return 0;
+	return job_fail(job, "%s has lost the role just after its promotion: systole why %s", primary, primary);
+}
+
 int clients_arrival_wait(struct job *job, const char *primary)
 {
 	_cleanup_free_ char *why = NULL, *shown = NULL;
@@ -31,6 +41,8 @@ int clients_arrival_wait(struct job *job, const char *primary)
 	if (!program && !virtual_ip_has_provider(&job->overview, job->database))
 		return 0;
 	for (struct wait wait = {.limit_ms = ARRIVAL_MS, .every_ms = LOOK_MS}; wait_more(&wait);) {
+		if (new_primary_check(job, primary))
+			return -1;
 		str_set(&why, NULL);
 		if (!(why = why_not_reached(job, primary)))
 			return job_say("%s %.1f s later.", program ? "on_role_change has succeeded there" : "The address has followed",

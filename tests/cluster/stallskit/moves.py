@@ -48,6 +48,19 @@ def target_stalls(lab, fault):
     return f"{text}; {trial.note}"
 
 
+def target_dies(lab):
+    """The new primary's server dies while the command waits for the history."""
+    target = target_of(lab, ready(lab))
+    with Trial(lab) as trial, concurrent.futures.ThreadPoolExecutor() as pool:
+        command = pool.submit(systole, lab, trial.before, "switchover", "--to", target)
+        until_read_only(lab, trial.before)
+        trial.application.wait_for_ack(after=time.monotonic() + 0.5)
+        lab.fault("kill-mysqld", target)
+        status, text = command.result()
+        check(status == 1 and "could write for" in plain(text), f"status {status}: {text}")
+    return f"{plain(text)}; {trial.note}"
+
+
 def marker_stalls(lab):
     primary = ready(lab)
     target = target_of(lab, primary)
@@ -90,4 +103,5 @@ TESTS = [("a replica reconnects to an idle primary after a long silence", replic
          ("the target's marker stalls", marker_stalls, "mariadb"),
          ("the target's disk fills up in a switchover", lambda lab: target_stalls(lab, "disk-full")),
          ("the target's server freezes in a switchover", lambda lab: target_stalls(lab, "stop-mysqld")),
+         ("the target dies just after its promotion", target_dies),
          ("a privileged job writes through a switchover", privileged_job, "mariadb")]
