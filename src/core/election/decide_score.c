@@ -78,9 +78,11 @@ static uint64_t reporters_needed(const struct config *config, const struct facts
 
 bool round_in_vain(const struct config *config, const struct facts *facts)
 {
+	/* Its promotion would fail, and the restart would hide the error until the next election. The monitor tries the applier again. */
+	bool broken = facts->server.applier_error && server_drained(&facts->server) == TRI_NO;
 	return str_equal(config->instance.notify_promote, config->instance.node) && facts->local_role == ROLE_REPLICA &&
 	       facts->peers_known == TRI_YES && facts->server.executed &&
-	       (reporters(config, facts) < reporters_needed(config, facts) || proof_expected(config, facts) == PROOF_AWAITED);
+	       (broken || reporters(config, facts) < reporters_needed(config, facts) || proof_expected(config, facts) == PROOF_AWAITED);
 }
 
 /* Nobody is the primary: is there a point in promoting this one? */

@@ -15,11 +15,15 @@ from .look import changed, holding, named, wait_well
 ROW_FORMAT = "SET GLOBAL innodb_default_row_format = {}"
 
 
-def break_all(lab, primary):
+def write_unappliable(lab, primary):
     """Stops every applier with error 1709 or 1071, which is on no list of the agent's: the key is too long for their row format."""
     for node in lab.nodes:
         lab.sql(node, ROW_FORMAT.format("DYNAMIC" if node.name == primary else "COMPACT"))
     lab.sql(primary, "DROP TABLE IF EXISTS lab.wide; CREATE TABLE lab.wide (name VARBINARY(1000) PRIMARY KEY)")
+
+
+def break_all(lab, primary):
+    write_unappliable(lab, primary)
     for name in others(lab, primary):
         says(lab, name, "1709" if lab.flavour.name == "mariadb" else "1071", "why", name)
 
@@ -48,14 +52,38 @@ def primary_rebooted(lab):
     return trial.note
 
 
+def crash_before_applied(trial, write):
+    """Kills the primary after a write that the appliers meet only in the election, because a lock holds them until then."""
+    lab = trial.lab
+    with contextlib.ExitStack() as locks:
+        for name in others(lab, trial.before):
+            locks.enter_context(holding(lab, name, "LOCK TABLES lab.writes READ", last="DO SLEEP(600)"))
+        trial.application.wait_for_ack()
+        write(lab, trial.before)
+        lab.fault("kill-node", trial.before)
+        lab.wait_until(lambda: any("SLEEP(600)" not in str(lab.sql(name, "SHOW PROCESSLIST")) for name in others(lab, trial.before)), 30,
+                       "the election to end a lock")
+
+
+def cause_fixed(trial):
+    for name in others(trial.lab, trial.before):
+        says(trial.lab, name, "no primary")
+        says(trial.lab, name, "Fix the cause on this node")
+        trial.lab.sql(name, ROW_FORMAT.format("DYNAMIC"))
+
+
 def primary_dead(lab):
     with Trial(lab, expect_move=True, settle=40) as trial:
         break_all(lab, trial.before)
         lab.fault("kill-node", trial.before)
-        for name in others(lab, trial.before):
-            says(lab, name, "no primary")
-            says(lab, name, "Fix the cause on this node")
-            lab.sql(name, ROW_FORMAT.format("DYNAMIC"))
+        cause_fixed(trial)
+    return trial.note
+
+
+def broken_in_election(lab):
+    with Trial(lab, expect_move=True, settle=40) as trial:
+        crash_before_applied(trial, write_unappliable)
+        cause_fixed(trial)
     return trial.note
 
 
@@ -176,4 +204,5 @@ ERRORS = [("both replicas stop at an incident, and are rebuilt", incident, "mari
           ("a replica that has applied a part of a transaction is rebuilt", partly_applied),
           ("both replicas have an unlisted error, and the printed command cures it", unknown_error),
           ("both replicas are broken, and the primary reboots", primary_rebooted),
-          ("both replicas are broken, and the primary dies", primary_dead)]
+          ("both replicas are broken, and the primary dies", primary_dead),
+          ("both replicas break in the election, and are not restarted", broken_in_election)]

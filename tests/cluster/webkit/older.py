@@ -1,7 +1,5 @@
 """Triggers, functions and binary logs on a cluster without the server options that setup adds."""
 import re
-import time
-from concurrent.futures import ThreadPoolExecutor
 
 from suite import Trial, check, check_law
 from commandkit.ask import plain
@@ -10,6 +8,7 @@ from labkit.paths import PROJECT
 from labkit.resources import LAB_CNF, SOCKET
 from labkit.shell import read_text
 from restorekit import look
+from stallskit.replicas import crash_before_applied
 from upkeepkit.command import ends, ready
 from upkeepkit.restarts import values
 
@@ -66,16 +65,11 @@ def create_function(lab, primary):
 
 
 def function_before_crash(lab):
-    """The appliers meet the function only in the election, because a lock holds them until then."""
     lab.sql(ready(lab), account("tax"))
     lab.wait_in_sync()
     check(values(lab, TRUST) == {"0"}, "a replica differs from the primary without need")
-    with Trial(lab, expect_move=True) as trial, ThreadPoolExecutor() as pool:
-        for name in others(lab, trial.before):
-            pool.submit(lab.sql, name, "LOCK TABLES lab.writes READ; DO SLEEP(600)", check=False, timeout=20)
-        trial.application.wait_for_ack(after=time.monotonic() + 1)
-        create_function(lab, trial.before)
-        lab.fault("kill-node", trial.before)
+    with Trial(lab, expect_move=True) as trial:
+        crash_before_applied(trial, create_function)
     check_law(lab.sql(trial.after, "SELECT tax.gross(2)") == [["4"]], "the function is lost")
     expect_refused(lab)
     return trial.note
