@@ -148,7 +148,7 @@ IN_LABS = [
     *on("mariadb", "clients", "no worker of a real pool hangs after a failover or a switchover, and replicas are warm", suite("cluster/applications"), 12),
     *on("mysql80", "clients", "the same for MySQL's sessions and buffer pool", suite("cluster/applications", *parts("pools caches")), 8),
     *on("mariadb mysql84", "web", "MediaWiki, WordPress and Zabbix's schema are installed, and lose no edit", suite("cluster/web"), 6),
-    *on("mysql57", "web", "setup meets yaSSL, and a dump with a function is loaded", suite("cluster/web", *only("setup makes", "yaSSL", "is rebuilt")), 3),
+    *on("mysql57", "web", "setup meets yaSSL, and a dump with a function is loaded", suite("cluster/web", *only("yaSSL", "is rebuilt")), 6),
     *on("mariadb", "witness", "a pair with a witness fails over, and refuses a stale replica", suite("cluster/sites", *parts("witness")), 3,
         tier=Tier.SHORT, part=("tells the truth", "primary's node dies", "has run without it")),
     *on("mysql80", "witness", "a pair with a witness fails over, and refuses a stale replica", suite("cluster/sites", *parts("witness")), 3),

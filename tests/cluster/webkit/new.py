@@ -78,7 +78,8 @@ def zabbix(lab):
 
 
 def logs_expire(lab):
-    lab.wait_until(lambda: "0" not in restarts.values(lab, "binlog_expire_logs_seconds"), 90, "binary logs to expire")
+    variable = "expire_logs_days" if lab.sql(1, "SELECT VERSION()")[0][0].startswith("5.") else "binlog_expire_logs_seconds"
+    lab.wait_until(lambda: "0" not in restarts.values(lab, variable), 90, "binary logs to expire")
 
 
 def edit_overridden(lab):
