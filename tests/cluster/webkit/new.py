@@ -37,6 +37,12 @@ def setup_names_myisam(lab):
     check(re.findall("ALTER .*", said) == ["ALTER TABLE `my-wiki`.`searchindex` ENGINE=InnoDB;"], said)
 
 
+def former_cluster_kept(lab):
+    lab.node(1).run("mkdir /tmp/former; cd /tmp/former; mkdir mysql systole $(seq -f app%g 10)", check=True)
+    said = ends(lab, 1, 0, "", *setup_words(lab, "datadir=/tmp/former"))
+    check("trust-function" not in said and "expire-logs" not in said, said)
+
+
 def set_up(lab):
     initial_data.place(lab)
     ends(lab, 1, 0, "", *setup_words(lab, "backup_at=off"), "--archive", look.ARCHIVE, "--apply", "--ssh", "--yes")
@@ -129,6 +135,7 @@ def restored(lab):
 
 
 TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
+         ("setup adds no options for a former cluster with many schemas", former_cluster_kept, "mariadb"),
          ("setup makes the cluster", set_up),
          ("certificates refuses a server with yaSSL", yassl_refused, "mysql57"),
          ("MediaWiki and WordPress are installed", installed),

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
 # Reads how a database server is installed, and adds to its option files. A server's working directory is its data directory.
 
-# Prints the first schemas of applications in the data directory $1, in one line.
+# Prints the first schemas of applications in the data directory $1, and Systole's, in one line.
 schemas_print() {
 	found=$(find -L "$1" -mindepth 1 -maxdepth 1 -type d ! '(' -name test -empty ')' -printf '%f\n') || return
-	echo "$found" | grep -vx 'mysql\|sys\|performance_schema\|lost+found\|[#.].*' | sort | head -n 10 | paste -s -d ' ' | tr -d '\n'
+	echo "$found" | grep -vx 'mysql\|sys\|performance_schema\|lost+found\|[#.].*' | sort | awk 'NR <= 10 || /^systole$/' | paste -s -d ' ' | tr -d '\n'
 }
 
 # Prints the statements that convert the tables without transactions in the data directory $1. Names come from files, where @ begins a code.
