@@ -32,6 +32,14 @@ int compare_options(struct survey *survey, struct site_options *site)
 	return 0;
 }
 
+static bool trusts_creators(const struct settings *variables)
+{
+	for (size_t i = 0; i < variables->count; i++)
+		if (str_equal(variables->items[i].name, TRUST_VARIABLE))
+			return setting_values_equal(variables->items[i].value, "ON");
+	return false;
+}
+
 int compare_variables(struct survey *survey)
 {
 	_cleanup_(settings_clear) struct settings its = {0};
@@ -47,7 +55,8 @@ int compare_variables(struct survey *survey)
 			continue;
 		if (variables_read(survey->links[i], survey->links[i]->sql, &own, err))
 			return error_wrap(err, "%s", servers[i].name);
-		settings_remove(&own, TRUST_VARIABLE); /* a replica may have switched it on */
+		if (trusts_creators(&own))
+			settings_remove(&own, TRUST_VARIABLE); /* a replica may have switched it on */
 		servers[i].client_variables = variables_differing(old->name, &its, servers[i].name, &own, true);
 		servers[i].other_variables = variables_differing(old->name, &its, servers[i].name, &own, false);
 	}
