@@ -140,6 +140,8 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 		job_add(job, pcs_prepare, setup, NULL, "Prepare the nodes for pcs");
 	if (verifies)
 		job_add(job, certificates_make, &certificates, NULL, "Make TLS certificates in " CERTIFICATES_DIRECTORY "%s", all);
+	for (size_t i = 0; verifies && i < setup->nodes.count; i++)
+		ssl_ca_step_add(job, setup->nodes.items[i], &authority);
 	if (lines.creating)
 		job_add(job, lines_run, &create, NULL, "%s",
 			!way.cib		   ? "Create the cluster, and start it"

@@ -3,6 +3,7 @@
 #define SYSTOLE_CLI_SETUP_SETUP_CERTIFICATES_H
 
 #include "base/error.h"
+#include "cli/job/job.h"
 #include "core/config/config.h"
 #include "core/setup/setup.h"
 
@@ -27,6 +28,8 @@ int tls_library_check(const struct words *nodes, const struct config *config, st
 int certificate_make(const char *node, const char *names, struct authority *authority, struct error *err);
 /* Checks that the other nodes would accept the node's certificate for that address, and stores its expiry in inspected_until_s. */
 int certificate_inspect(const char *node, const char *address, struct authority *authority, struct error *err);
+/* Adds a step that appends the cluster's CA to the node's ssl_ca, if its option files set one. */
+void ssl_ca_step_add(struct job *job, const char *node, struct authority *authority);
 
 /* Returns a list of names, followed by those of the parameter certificate_names. The caller frees. */
 char *certificate_names_join(const char *names, const struct config *config);

@@ -3,41 +3,9 @@
 #include "cli/job/remote.h"
 #include "cli/query/gather.h"
 #include "cli/view/judge.h"
-#include "core/config/certificates.h"
 #include "core/dialect/dialect_text.h"
 #include "io/proc_program.h"
 #include "run/provision/copy.h"
-
-/* Returns the file that the node's ssl_ca names, or nothing. The caller frees. */
-static char *ssl_ca_find(const char *node, const struct config *config)
-{
-	char *file = NULL;
-	(void)remote_run(
-	    node, WORDS("authority_option", config->binary, config->config, OR_EMPTY(config->additional_parameters), config->datadir),
-	    &file, &(struct error){0});
-	return file;
-}
-
-static int ssl_ca_append(const struct job_step *step)
-{
-	const struct authority *authority = step->data;
-	const struct config *config = authority->config;
-	_cleanup_free_ char *file = ssl_ca_find(step->node, config),
-			    *ours = str_printf("%s/" CERTIFICATE_CA, certificates_directory(config));
-	struct error err = {0};
-	if (str_empty(file) || remote_run(step->node, WORDS("authority_append", file, ours, config->user), NULL, &err) == 0)
-		return 0;
-	return job_say("Not done: %s. Let ssl_ca name a file that also has %s, or MySQL cannot load a renewed certificate, and MariaDB's "
-		       "clients from 11.4 on cannot connect.",
-		       err.sentence, ours);
-}
-
-void ssl_ca_step_add(struct job *job, const char *node, struct authority *authority)
-{
-	_cleanup_free_ char *file = ssl_ca_find(node, authority->config);
-	if (!str_empty(file))
-		job_add(job, ssl_ca_append, authority, node, "Add the cluster's CA to the ssl_ca of %s, %s", node, file);
-}
 
 /* Runs a statement about the replication account as root on the primary. The caller frees *ret_answer, which may be NULL. */
 static int account_statement_run(struct job *job, enum statement statement, char **ret_answer)

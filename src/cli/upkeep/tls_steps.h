@@ -1,13 +1,11 @@
-/* tls_steps.h - what `systole certificates` changes beside certificates and parameters. Replication is verified without either step, so
- * one that fails only says what is left to do. */
+/* tls_steps.h - what `systole certificates` changes beside certificates and parameters. Replication is verified without it, so
+ * a step that fails only says what is left to do. */
 #ifndef SYSTOLE_CLI_UPKEEP_TLS_STEPS_H
 #define SYSTOLE_CLI_UPKEEP_TLS_STEPS_H
 
 #include "cli/job/job.h"
-#include "cli/setup/setup_certificates.h"
+#include "core/config/config.h"
 
-/* Adds a step that appends the cluster's CA to the node's ssl_ca, if its option files set one. */
-void ssl_ca_step_add(struct job *job, const char *node, struct authority *authority);
 /* Adds a step that gives the replication account REQUIRE SSL, unless servers outside of the cluster use that account. */
 void require_tls_step_add(struct job *job, const struct config *config);
 
