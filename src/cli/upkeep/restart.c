@@ -145,8 +145,10 @@ static int tables_upgrade(const struct job_step *step)
 	if (job_context(step->job, false))
 		return -1;
 	const char *socket = step->job->ctx.config.socket;
-	return remote_run_long(step->node, WORDS("mariadb-upgrade", "--silent", "--skip-write-binlog", "--socket", socket),
-			       &step->job->err);
+	return remote_run_long(
+	    step->node,
+	    WORDS("mariadb-upgrade", "--silent", "--skip-write-binlog", "--host=localhost", "--protocol=socket", "--socket", socket),
+	    &step->job->err);
 }
 
 static int parameters_store(const struct job_step *step)

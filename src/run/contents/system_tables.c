@@ -52,7 +52,8 @@ static uint64_t series_of_tables(const struct context *ctx)
 static int upgrade_run(void *data)
 {
 	const struct context *ctx = data;
-	const struct program upgrade = {.argv = WORDS("mariadb-upgrade", "--silent", "--skip-write-binlog", "--socket", ctx->config.socket),
+	const struct program upgrade = {.argv = WORDS("mariadb-upgrade", "--silent", "--skip-write-binlog", "--host=localhost",
+						      "--protocol=socket", "--socket", ctx->config.socket),
 					.limit_ms = LIMIT_MS};
 	struct error err = {0};
 	log_info("runs mariadb-upgrade, because the server is of a newer series than its system tables");

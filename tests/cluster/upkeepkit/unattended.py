@@ -13,17 +13,19 @@ OLD_ALERT = """cibadmin --modify --allow-create --scope configuration --xml-text
 
 
 def system_tables(lab):
-    """On one replica the program cannot run."""
+    """On one replica the program cannot run. On the other, root's clients go to the virtual IP."""
     able, unable = (lab.node(name) for name in others(lab, ready(lab)))
 
     def upgraded(node):
         return bool(lab.sql(node, "SHOW TABLES FROM mysql LIKE 'table_stats'")) and node.run(f"grep -av ^10.6 {lab.datadir}/mysql_upgrade_info").ok
     with Trial(lab, expect_move=False, writers=1):
         unable.run(f"chmod -x {UPGRADE}", check=True)
+        able.run(f"printf '[client]\\nhost={lab.vip}\\n' > /root/.my.cnf", check=True)
         for node in (able, unable):
             lab.sql(node, "SET sql_log_bin = 0; DROP TABLE mysql.table_stats")
             node.run(f"printf '10.6.1-MariaDB\\0' > {lab.datadir}/mysql_upgrade_info", check=True)
         lab.wait_until(lambda: upgraded(able), 90, "mariadb-upgrade")
+        able.run("rm /root/.my.cnf", check=True)
         shows(lab, able.name, "Run mariadb-upgrade there", timeout=60)
         said = able.run("systole").stdout
         unable.run(f"chmod +x {UPGRADE}; mariadb-upgrade", timeout=300, check=True)
