@@ -64,6 +64,9 @@ static int directory_judge(const struct restoring *restoring, const struct scrat
 	_cleanup_free_ char *datadir = realpath(restoring->ctx->config.datadir, NULL), *within = str_printf("%s/", datadir ? datadir : "-");
 	if (str_equal(scratch->dir, datadir) || str_starts(scratch->dir, within))
 		return error_set(err, OCF_ERR_ARGS, "%s is in the data directory: choose another one", scratch->dir);
+	_cleanup_free_ char *below = str_printf("%s/", scratch->dir);
+	if (str_starts(within, below))
+		return error_set(err, OCF_ERR_ARGS, "%s contains the data directory: choose another one", scratch->dir);
 	if (strlen(scratch->socket) >= sizeof(((struct sockaddr_un *)NULL)->sun_path))
 		return error_set(err, OCF_ERR_ARGS, "the path %.200s is too long for a socket: choose a shorter one", scratch->dir);
 	return reach_check(scratch->dir, scratch->uid, scratch->gid, err) ? -1 : restoring_fits(restoring, scratch->dir, scratch->dir, err);
