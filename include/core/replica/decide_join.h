@@ -48,5 +48,9 @@ struct verdict decide_unsent(const struct config *config, const struct facts *fa
 			     const struct gtid_set *held);
 /* Tells whether a replica lacks a change that its source could not log, or has applied only a part of one. No GTID shows that. */
 bool server_met_incident(const struct server_facts *server);
+/* Tells whether the applier has stopped at a function, for want of log_bin_trust_function_creators. Its next start switches that on. */
+bool server_lacks_trust(const struct server_facts *server);
+/* Tells whether an election should start such an applier again before it calls the node broken. */
+bool applier_retry_is_due(const struct facts *facts);
 
 #endif

@@ -9,8 +9,6 @@
 #include "base/error.h"
 #include "run/node/context.h"
 
-#define TRUST_ERROR "error 1418:" /* how an applier's error begins */
-
 /* Switches the variable on if it is off. A failure is only logged, because the function's own error follows. */
 void trust_raise(struct context *ctx);
 /* Returns whether the variable is on only because of trust_raise(). */

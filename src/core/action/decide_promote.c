@@ -22,6 +22,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
+#include "core/replica/decide_join.h"
 
 /* doc/internals/protocol.md, rules 3 and 4: enough sets, and all of them within what this node holds. STEP_NONE: it may be promoted. */
 static struct verdict check_reports(const struct config *config, const struct facts *facts)
@@ -348,6 +349,8 @@ static struct verdict decide_promote_up(const struct config *config, const struc
 		return verdict_because(REASON_PROVISIONING, OCF_ERR_GENERIC, "provisioning is not complete");
 	if (facts->worker != TRI_NO)
 		return verdict_because(REASON_RECOVERING, OCF_ERR_GENERIC, "the server is recovering in the background");
+	if (applier_retry_is_due(facts))
+		return verdict_step(STEP_START_APPLIER, "%.300s", server->applier_error);
 	if (!server->executed)
 		return verdict_step(STEP_WAIT, "its own position is not known");
 	if (!ownership_admits(facts))

@@ -17,6 +17,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
+#include "core/replica/decide_join.h"
 #include "core/replica/decide_site.h"
 
 /* It has promised for this candidate, and its report is to come. */
@@ -431,6 +432,8 @@ struct verdict decide_round(const struct config *config, const struct facts *fac
 		return verdict_done(OCF_SUCCESS, "has no report: its data is not known to be this cluster's");
 	if (facts->local_role != ROLE_REPLICA)
 		return verdict_done(OCF_SUCCESS, "has no report: its state file cannot be read");
+	if (applier_retry_is_due(facts))
+		return verdict_step(STEP_START_APPLIER, "%.300s", facts->server.applier_error);
 	/* The others' promotion waits for this notification. */
 	if (facts->peers_known != TRI_YES)
 		return facts->patience_over == TRI_YES ? verdict_done(OCF_SUCCESS, "has no report: %s", ATTRIBUTES_UNREADABLE)

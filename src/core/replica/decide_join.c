@@ -330,6 +330,16 @@ static struct verdict give_up_broken(const struct config *config, const struct f
 	return give_up(config, facts, primary, what);
 }
 
+bool server_lacks_trust(const struct server_facts *server)
+{
+	return error_number(server->applier_error) == 1418;
+}
+
+bool applier_retry_is_due(const struct facts *facts)
+{
+	return server_lacks_trust(&facts->server) && facts->server.applier == THREAD_STOPPED && facts->applier_tried == TRI_NO;
+}
+
 struct verdict decide_broken(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;

@@ -13,6 +13,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
+#include "core/replica/decide_join.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -103,7 +104,7 @@ int replication_stop_receiver(struct context *ctx, const struct facts *facts, st
 int replication_start_applier(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	bool drops = dialect_statement(ctx->dialect, STATEMENT_RELAY_POSITION) && facts->server.receiver == THREAD_STOPPED;
-	if (facts->server.applier_error && str_starts(facts->server.applier_error, TRUST_ERROR))
+	if (server_lacks_trust(&facts->server))
 		trust_raise(ctx);
 	if (drops && relay_apply(ctx, facts->server.executed, err))
 		return -1;
