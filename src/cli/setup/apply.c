@@ -124,7 +124,8 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 	way.file = PREPARED;
 	way.hide = true;
 	if (setup_commands(setup, &way, &lines, &job->err) || devices_check(setup, &job->err) || credentials_compare(setup, &job->err) ||
-	    setup_ports_check(job, setup, &way, config.port) || address_foresee(setup, &job->err) || outage_announce(job, setup))
+	    root_logins_check(setup, &config, &job->err) || setup_ports_check(job, setup, &way, config.port) ||
+	    address_foresee(setup, &job->err) || outage_announce(job, setup))
 		return -1;
 	const struct command_line *last = lines.items + lines.count - 1;
 	struct line_range create = {setup, lines.items, lines.items + lines.creating}, prepare = {setup, create.end, last},

@@ -91,6 +91,24 @@ int credentials_compare(const struct setup *setup, struct error *err)
 		   : machines_run(&setup->nodes, SIZE_MAX, WORDS("credentials_compare", path, text), err);
 }
 
+int root_logins_check(const struct setup *setup, const struct config *config, struct error *err)
+{
+	for (char **node = setup->nodes.items; *node && !setup_old_primary(setup); node++) {
+		_cleanup_free_ char *denial = NULL;
+		if (!remote_is_allowed(*node))
+			continue;
+		if (remote_run(*node, WORDS("root_denial_print", config->socket, config->datadir, credentials_path(setup)), &denial, err))
+			return -1;
+		if (!str_empty(denial))
+			return error_set(
+			    err, OCF_ERR_PERM,
+			    "the server of %s wants a password of root, so Systole could not create its accounts. See \"Root has a "
+			    "password\" in the guide",
+			    *node);
+	}
+	return 0;
+}
+
 /* Prints the commands that copy the credentials file to the other nodes, and waits for Enter. Neither Pacemaker nor pcs carries such files. */
 static int copies_ask(struct job *job, const struct setup *setup, const char *path)
 {

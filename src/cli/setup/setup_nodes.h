@@ -14,6 +14,8 @@ int devices_check(const struct setup *setup, struct error *err);
 int running_servers_print(const struct setup *setup, bool *ret_found, struct error *err);
 /* Checks that no node has a credentials file with other passwords than this node's. Without --ssh the others are not checked. */
 int credentials_compare(const struct setup *setup, struct error *err);
+/* Fails if a running server would let the agent in neither as root nor by the credentials file. Does nothing in an adoption. */
+int root_logins_check(const struct setup *setup, const struct config *config, struct error *err);
 /* Checks this node's credentials file, makes missing passwords unless the database exists, and copies it to the machines; one with other
  * passwords is refused. Without --ssh, it waits until the user has copied new passwords. */
 int credentials_distribute(const struct job_step *step);

@@ -5,7 +5,7 @@ from labkit.lab import CLIENT_CNF, LAB_CNF, MYSQL_CNF
 from . import adopt, standin
 from .manual import commands
 from .setup import SETUP
-from .site import answers, everywhere, first_writes, typed
+from .site import answers, everywhere, first_writes, refused, typed
 
 OPTIONS = "/etc/mysql/mysql.conf.d/shop.cnf"
 ROOT_PASSWORD = "Root-password-1"
@@ -36,6 +36,15 @@ def adopted(lab) -> str:
     typed(lab.node(adopt.OLD), "mysql", f"ALTER USER root@localhost IDENTIFIED WITH caching_sha2_password BY '{ROOT_PASSWORD}'")
     everywhere(lab, f"printf '[client]\\nuser=root\\npassword={ROOT_PASSWORD}\\n' > {CLIENT_CNF}")
     return adopt.under_writes(lab, f"mysql --defaults-extra-file={CLIENT_CNF}", OPTIONS)
+
+
+def password_refused(lab) -> str:
+    """Root has a password on one node, as after an answer to the package's question. The manual's statements take it away."""
+    node = lab.node(2)
+    typed(node, "mysql", f"ALTER USER root@localhost IDENTIFIED WITH caching_sha2_password BY '{ROOT_PASSWORD}'; UNINSTALL PLUGIN auth_socket")
+    said = refused(lab.node(1), SETUP, "nothing has changed", node.name, "Root has a password", answers=answers(lab, "none"))
+    typed(node, f"mysql -p{ROOT_PASSWORD}", commands("doc/how-to/migrate.md", "On new nodes of MySQL"))
+    return said.rpartition("> ")[2]
 
 
 def by_readme(lab) -> str:

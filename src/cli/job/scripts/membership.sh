@@ -56,6 +56,13 @@ credentials_compare() {
 		refuse "its $1 has other passwords: bring that one here, or remove it there"
 }
 
+# Prints the error if the server on the socket $1 denies root, while its data $2 exists and the credentials file $3 has no passwords yet.
+root_denial_print() {
+	[ -d "$2/mysql" ] && ! grep -qs '^password *= *[^ ]' "$3" || return 0
+	MYSQL_TEST_LOGIN_FILE=/nonexistent timeout 10 "$(command -v mariadb || echo mysql)" --no-defaults --user=root --socket="$1" -e 'DO 0' 2>&1 |
+		grep -o 'ERROR 1045' || :
+}
+
 # Destroys the package's one-node cluster, and starts pcsd with the password $1. Newer packages make hacluster as expired, which pcsd refuses.
 pcsd_prepare() {
 	cluster_joinable ''
