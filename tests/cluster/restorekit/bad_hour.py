@@ -148,8 +148,11 @@ def bad_hour(lab, seconds):
     lab.store.requests.clear()
     with beside(lab, 1, *FROM, says="Going on where") as said:
         expect_exact(lab)
-    check("Beginning again" not in earlier + said and len(downloads(lab, ".zst")) < PIECES, earlier + said)
-    return f"killed behind the pieces {first} and {second}"
+    check("Beginning again" not in earlier + said, earlier + said)
+    # The archiver's rounds cut pieces too, so their number varies. The plan reads those at its two ends.
+    fetched, pieces = len(downloads(lab, ".zst")), sum(key.endswith(".zst") for key in lab.store.objects)
+    check(fetched <= pieces - second + 2, f"{fetched} downloads behind piece {second} of {pieces}")
+    return f"killed behind the pieces {first} and {second} of {pieces}, then {fetched} downloads"
 
 
 def table_killed(lab):
