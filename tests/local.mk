@@ -78,6 +78,7 @@ UNIT_TESTS = \
 	tests/unit/test_setup \
 	tests/unit/test_simulation \
 	tests/unit/test_sql \
+	tests/unit/test_sql_tls \
 	tests/unit/test_system \
 	tests/unit/test_tell
 
@@ -247,6 +248,9 @@ tests_unit_test_quorum_CPPFLAGS = $(AM_CPPFLAGS) $(CLUSTER_CFLAGS)
 tests_unit_test_sql_SOURCES = $(SQL_SOURCES) tests/unit/test_sql.c
 tests_unit_test_sql_CPPFLAGS = $(AM_CPPFLAGS) $(CLIENT_CFLAGS)
 tests_unit_test_sql_LDADD = $(LDADD) $(CLIENT_LIBS)
+tests_unit_test_sql_tls_SOURCES = $(SQL_SOURCES) tests/unit/test_sql_tls.c
+tests_unit_test_sql_tls_CPPFLAGS = $(tests_unit_test_sql_CPPFLAGS) $(GNUTLS_CFLAGS)
+tests_unit_test_sql_tls_LDADD = $(tests_unit_test_sql_LDADD) $(GNUTLS_LIBS)
 tests_unit_test_quorum_LDADD = libbase.a $(CLUSTER_LIBS) $(CMOCKA_LIBS)
 
 LDADD = librun.a libio.a libcore.a libbase.a $(MNL_LIBS) $(ZLIB_LIBS) $(ZSTD_LIBS) $(CMOCKA_LIBS)

@@ -36,6 +36,34 @@ struct budget {
 #define LIBRARY "MariaDB Connector/C"
 #endif
 
+/* The call that is under way. The library passes no data of ours to tls_wait(). */
+static _Thread_local struct call {
+	uint64_t deadline_ms;
+	bool late;
+} call;
+
+/* Waits for the socket where the library's TLS code does not return to us. Returns 0 at the deadline of the current call. */
+static int tls_wait(my_socket fd, my_bool reads, int library_timeout)
+{
+	struct pollfd poll_fd = {.fd = fd, .events = reads ? POLLIN : POLLOUT};
+
+	(void)library_timeout;
+	for (uint64_t left = clock_left_ms(call.deadline_ms); left; left = clock_left_ms(call.deadline_ms))
+		if (poll(&poll_fd, 1, left > 3600000 ? 3600000 : (int)left) > 0)
+			return 1;
+	call.late = true;
+	return 0;
+}
+
+/* Keeps TLS from blocking in read() or write(). O_NONBLOCK would not do, because the library clears it just before the handshake. */
+static void socket_timeouts_set(MYSQL *mysql)
+{
+	const struct timeval least = {.tv_usec = 1};
+
+	(void)setsockopt(mysql_get_socket(mysql), SOL_SOCKET, SO_RCVTIMEO, &least, sizeof(least));
+	(void)setsockopt(mysql_get_socket(mysql), SOL_SOCKET, SO_SNDTIMEO, &least, sizeof(least));
+}
+
 /* What the library waits for, as it says itself; at the deadline it is told so and fails with an error of its own. */
 static int await(MYSQL *mysql, int wanted, const struct budget *budget, bool *late)
 {
@@ -60,6 +88,8 @@ static int await(MYSQL *mysql, int wanted, const struct budget *budget, bool *la
 	}
 	if (clock_left_ms(budget->deadline_ms) > 0)
 		return 0;
+	if (*late) /* its TLS code ignores the timeout, and asks again */
+		shutdown(poll_fd.fd, SHUT_RDWR);
 	*late = true;
 	return MYSQL_WAIT_TIMEOUT;
 }
@@ -67,35 +97,39 @@ static int await(MYSQL *mysql, int wanted, const struct budget *budget, bool *la
 static bool drive_connect(MYSQL *mysql, const struct sql_target *to, const char *host, bool *ret_connected, const struct budget *budget)
 {
 	MYSQL *connected = NULL;
-	bool late = false;
+	call = (struct call){.deadline_ms = budget->deadline_ms};
 	int wanted =
 	    mysql_real_connect_start(&connected, mysql, host, to->user, to->password ? to->password : "", NULL, to->port, to->socket, 0);
 
-	while (wanted)
-		wanted = mysql_real_connect_cont(&connected, mysql, await(mysql, wanted, budget, &late));
+	while (wanted) {
+		socket_timeouts_set(mysql);
+		wanted = mysql_real_connect_cont(&connected, mysql, await(mysql, wanted, budget, &call.late));
+	}
+	if (connected)
+		socket_timeouts_set(mysql);
 	*ret_connected = connected;
-	return connected || !late;
+	return connected || !call.late;
 }
 
 static bool drive_query(MYSQL *mysql, const char *statement, bool *ret_accepted, const struct budget *budget)
 {
-	bool late = false;
+	call = (struct call){.deadline_ms = budget->deadline_ms};
 	int failed = 1, wanted = mysql_real_query_start(&failed, mysql, statement, strlen(statement));
 
 	while (wanted)
-		wanted = mysql_real_query_cont(&failed, mysql, await(mysql, wanted, budget, &late));
+		wanted = mysql_real_query_cont(&failed, mysql, await(mysql, wanted, budget, &call.late));
 	*ret_accepted = failed == 0;
-	return failed == 0 || !late;
+	return failed == 0 || !call.late;
 }
 
 static bool drive_fetch(MYSQL *mysql, MYSQL_RES *result, MYSQL_ROW *ret_row, const struct budget *budget)
 {
-	bool late = false;
+	call = (struct call){.deadline_ms = budget->deadline_ms};
 	int wanted = mysql_fetch_row_start(ret_row, result);
 
 	while (wanted)
-		wanted = mysql_fetch_row_cont(ret_row, result, await(mysql, wanted, budget, &late));
-	return *ret_row || !late;
+		wanted = mysql_fetch_row_cont(ret_row, result, await(mysql, wanted, budget, &call.late));
+	return *ret_row || !call.late;
 }
 
 static int socket_of(MYSQL *mysql)
@@ -108,6 +142,7 @@ static void set_driver_options(MYSQL *mysql, bool tls, bool verify)
 	my_bool on = 1, off = 0;
 
 	mysql_options(mysql, MYSQL_OPT_NONBLOCK, 0);
+	mysql_optionsv(mysql, MARIADB_OPT_IO_WAIT, tls_wait);
 	mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, verify ? &on : &off);
 	if (tls)
 		mysql_options(mysql, MYSQL_OPT_SSL_ENFORCE, &on);
