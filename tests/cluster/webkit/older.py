@@ -67,7 +67,7 @@ def create_function(lab, primary):
 def function_before_crash(lab):
     lab.sql(ready(lab), account("tax"))
     lab.wait_in_sync()
-    check(values(lab, TRUST) == {"0"}, "a replica differs from the primary without need")
+    check(values(lab, TRUST) == {"0"}, "a replica has switched the setting on without need")
     with Trial(lab, expect_move=True) as trial:
         crash_before_applied(trial, create_function)
     check_law(lab.sql(trial.after, "SELECT tax.gross(2)") == [["4"]], "the function is lost")
