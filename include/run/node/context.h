@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/config/credentials.h"
@@ -76,6 +77,7 @@ struct context {
 	bool disk_asked;  /* this monitor has had the disk tried */
 	bool holders_cut; /* those that have something under way */
 	unsigned int sessions_cut;
+	struct strbuf cut_ids; /* of those sessions */
 	bool zone_missing; /* the server does not know the time zone that its option file names */
 	unsigned int starts_failed; /* the server, or its initialisation, has ended by itself this often */
 	uint64_t diverged_since_ms;

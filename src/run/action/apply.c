@@ -213,8 +213,7 @@ static int kill_sessions(struct context *ctx, uint64_t number, struct error *err
 		if (!id || !parse_u64(id, 0, UINT64_MAX, &session) || !(number ? session <= number : session_is_due(ctx, &rows, i, left)))
 			continue;
 		/* Refused, with 1094: it has left by itself. */
-		outcome = context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", id, NULL);
-		ctx->sessions_cut += outcome == SQL_OK;
+		outcome = session_kill(ctx, id, err);
 	}
 	sql_rows_clear(&rows);
 	if (outcome == SQL_UNKNOWN)

@@ -149,6 +149,7 @@ void context_close(struct context *ctx)
 	context_disconnect(ctx);
 	gtid_set_free(ctx->relay_received);
 	gtid_set_free(ctx->drain.first);
+	strbuf_clear(&ctx->cut_ids);
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		str_set(owned[i], NULL);
 	store_close(ctx);

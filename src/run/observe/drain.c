@@ -89,6 +89,17 @@ static bool is_busy(const struct sql_rows *rows, size_t row)
 	return !str_equal(sql_value(rows, row, "busy"), "0");
 }
 
+enum sql_outcome session_kill(struct context *ctx, const char *id, struct error *err)
+{
+	_cleanup_free_ char *word = str_printf("(%s)", id);
+	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, err, "id", id, NULL);
+	if (outcome == SQL_OK && !(ctx->cut_ids.text && strstr(ctx->cut_ids.text, word))) {
+		strbuf_addf(&ctx->cut_ids, "%s", word);
+		ctx->sessions_cut++;
+	}
+	return outcome;
+}
+
 void session_cut(struct context *ctx, const struct sql_rows *rows, size_t row)
 {
 	const char *id = sql_value(rows, row, "id"), *user = sql_value(rows, row, "user"), *host = sql_value(rows, row, "host"),
@@ -100,7 +111,7 @@ void session_cut(struct context *ctx, const struct sql_rows *rows, size_t row)
 	str_plain(who, '?');
 	log_warning("kills connection %s of %s, %s for %.16s s", id, who, is_busy(rows, row) ? "busy" : "idle", seconds ? seconds : "?");
 	/* It may have left by itself. */
-	ctx->sessions_cut += context_run(ctx, ctx->sql, STATEMENT_KILL_SESSION, &ignored, "id", id, NULL) == SQL_OK;
+	(void)session_kill(ctx, id, &ignored);
 }
 
 int holders_cut(struct context *ctx, const char *reason, struct error *err)
