@@ -50,6 +50,8 @@ def up(lab, server):
     lab.sql(1, SCHEMA)
     back_up(lab)
     lab.sql(1, "".join(f"CREATE EVENT busy.{name} ON SCHEDULE EVERY 1 DAY DO DO 1;" for name in EVENTS))
+    # A monitor now creates a table. No run goes on from a kill within DDL, which is the subject of half_done().
+    lab.wait_until(lambda: lab.sql(1, "SELECT 1 FROM systole.event", check=False).ok, 30, "the events to be noted")
     for _ in range(PIECES):
         lab.sql(1, "CALL busy.work(); FLUSH LOCAL BINARY LOGS", timeout=120)
     upload(lab)
@@ -149,10 +151,11 @@ def bad_hour(lab, seconds):
     with beside(lab, 1, *FROM, says="Going on where") as said:
         expect_exact(lab)
     check("Beginning again" not in earlier + said, earlier + said)
-    # The archiver's rounds cut pieces too, so their number varies. The plan reads those at its two ends.
-    fetched, pieces = len(downloads(lab, ".zst")), sum(key.endswith(".zst") for key in lab.store.objects)
-    check(fetched <= pieces - second + 2, f"{fetched} downloads behind piece {second} of {pieces}")
-    return f"killed behind the pieces {first} and {second} of {pieces}, then {fetched} downloads"
+    # The plan also reads the pieces at its two ends.
+    left = {key for key in lab.store.objects if key.endswith(".zst") and int(os.path.basename(key).partition("_")[0]) >= second}
+    fetched = len(downloads(lab, ".zst"))
+    check(fetched <= len(left) + 2, f"{fetched} downloads for the {len(left)} pieces from number {second} on")
+    return f"killed in the pieces {first} and {second}, then {fetched} downloads for {len(left)} pieces"
 
 
 def table_killed(lab):
