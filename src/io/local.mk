@@ -89,6 +89,8 @@ endif
 cluster_la_SOURCES = \
 	src/io/cluster/cluster_cib.c \
 	src/io/cluster/cluster_cib.h \
+	src/io/cluster/cluster_cmap.c \
+	src/io/cluster/cluster_cmap.h \
 	src/io/cluster/cluster_instances.c \
 	src/io/cluster/cluster_instances.h \
 	src/io/cluster/cluster_pacemaker.c \

@@ -14,8 +14,6 @@
 struct totem corosync_totem(void);
 /* Returns what `corosync-quorumtool -s` prints, or "". The caller frees. */
 char *corosync_quorum_status(void);
-/* Returns what corosync-cmapctl prints of the keys with a prefix, or "". The caller frees. */
-char *corosync_keys(const char *prefix);
 /* Returns how long ago Corosync formed its last membership; UINT64_MAX: not known. */
 uint64_t corosync_membership_age_ms(void);
 /* Seconds since 1970, when a node last came or went; 0: not known. */

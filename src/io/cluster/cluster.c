@@ -46,6 +46,7 @@ static const struct {
     [OPERATION_PROPERTY_GET] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the property"},
     [OPERATION_PROPERTY_PUT] = {"Pacemaker's CIB manager (pacemaker-based)", "setting the property"},
     [OPERATION_CIB] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the CIB"},
+    [OPERATION_KEYS] = {"Corosync", "reading the keys"},
     [OPERATION_QUORUM] = {"Corosync", "asking for quorum"},
 };
 _Static_assert(ARRAY_LENGTH(operations) == OPERATION_COUNT, "one row an operation");
@@ -332,6 +333,11 @@ int cluster_property_get(const char *name, char **ret_value, uint64_t deadline_m
 int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 {
 	return text_ask(OPERATION_CIB, NULL, ret_text, deadline_ms, err);
+}
+
+int cluster_keys(const char *pattern, char **ret_text, uint64_t deadline_ms, struct error *err)
+{
+	return text_ask(OPERATION_KEYS, pattern, ret_text, deadline_ms, err);
 }
 
 /* A change of the configuration counts the CIB's smaller version number from zero, on a node that joins as well: its CIB, which knows nothing

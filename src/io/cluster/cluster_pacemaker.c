@@ -18,6 +18,7 @@
 #include "base/str.h"
 #include "cluster_attrd.h"
 #include "cluster_cib.h"
+#include "cluster_cmap.h"
 #include "cluster_instances.h"
 
 static cib_t *cib; /* NULL: not connected */
@@ -350,6 +351,7 @@ static void pacemaker_close(void)
 	attrd_close();
 	cib_close();
 	corosync_close();
+	cmap_maps_close();
 }
 
 __attribute__((visibility("default"))) const struct cluster_module systole_cluster_module = {
@@ -368,6 +370,7 @@ __attribute__((visibility("default"))) const struct cluster_module systole_clust
     .property_get = pacemaker_property_get,
     .property_put = pacemaker_property_put,
     .cib = pacemaker_cib,
+    .keys = cmap_keys_print,
     .quorum = corosync_quorum,
     .close = pacemaker_close,
 };

@@ -141,6 +141,11 @@ static int answer(const struct cluster_module *module, struct message *request, 
 			return -1;
 		message_put(reply, text);
 		return 0;
+	case OPERATION_KEYS:
+		if (module->keys(name, &text, err) < 0)
+			return -1;
+		message_put(reply, text);
+		return 0;
 	case OPERATION_QUORUM:
 		reply->header.detail = (int32_t)module->quorum();
 		return 0;

@@ -14,6 +14,7 @@ enum {
 	SAME_MS = 100,	  /* two readings of one membership's time differ by less */
 	HELD_MS = 600000, /* nobody would replace a primary outside of the cluster that hangs, so elections are not held back for ever */
 	ANSWER_MS = 200,
+	KEYS_MS = 1000,
 	NEXT_MEMBERSHIP = 4, /* times token + consensus, within which it comes if a link is cut */
 	ELECTION_MS = 1000,  /* after a membership, within which Pacemaker begins one */
 	GLANCE_MS = 40,
@@ -35,7 +36,11 @@ static size_t memberships_count(struct link_watch *watch)
 
 static void links_publish(struct link_watch *watch, struct context *ctx, bool flaps)
 {
-	_cleanup_free_ char *nodelist = corosync_keys("nodelist."), *statistics = corosync_keys("stats.knet.node");
+	_cleanup_free_ char *nodelist = NULL, *statistics = NULL;
+	const uint64_t deadline_ms = clock_now_ms() + KEYS_MS;
+	if (cluster_keys("nodelist.node.*.n*", &nodelist, deadline_ms, &ctx->last) ||
+	    cluster_keys("stats.knet.node*_p[io]ng_packets", &statistics, deadline_ms, &ctx->last))
+		return;
 	if (str_empty(nodelist) || str_empty(statistics))
 		return;
 	_cleanup_free_ char *message = links_judge(&watch->links, nodelist, statistics, ctx->config.instance.node, flaps);

@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/error.h"
 #include "base/str.h"
@@ -343,7 +344,9 @@ char *store_read(const char *path, size_t max)
 
 void store_remove(const char *path)
 {
-	(void)file_remove(path, NULL);
+	/* Monitors remove many notes that are not there. One question is cheaper than the walk along a path. */
+	if (lstat(path, &(struct stat){0}) == 0)
+		(void)file_remove(path, NULL);
 }
 
 int store_remove_tree(const char *path, struct error *err)

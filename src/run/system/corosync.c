@@ -21,11 +21,6 @@ static char *tool_output(const char *path, const char *first, const char *second
 	return output;
 }
 
-char *corosync_keys(const char *prefix)
-{
-	return tool_output(CMAPCTL, str_starts(prefix, "stats.") ? "-mstats" : "-micmap", prefix);
-}
-
 char *corosync_quorum_status(void)
 {
 	return tool_output("/usr/sbin/corosync-quorumtool", "-s", NULL);
@@ -33,7 +28,7 @@ char *corosync_quorum_status(void)
 
 struct totem corosync_totem(void)
 {
-	_cleanup_free_ char *running = corosync_keys("runtime.config.totem"), *file = NULL;
+	_cleanup_free_ char *running = tool_output(CMAPCTL, "runtime.config.totem", NULL), *file = NULL;
 	struct totem totem;
 	if (totem_of_cmap(running, &totem))
 		return totem;
