@@ -87,6 +87,12 @@ def standby_rebooted(lab, nodes):
     return all_reboot(lab, nodes[0], nodes)
 
 
+def host_key_unknown(lab):
+    said = machine(lab, 2).run("cd /root/.ssh; mv known_hosts kept; grep -v '^node1 ' kept > known_hosts; "
+                               "systole site --switchover --ssh --dry-run 2>&1; mv kept known_hosts", timeout=120).stdout
+    check("Host key verification failed" in " ".join(said.split()) and "--take-over" not in said, said)
+
+
 def command(line):
     return lambda lab, nodes: typed(nodes[0], f"systole {line} --ssh --yes")
 
@@ -126,7 +132,8 @@ def switched(lab):
 PAIR_CREATES = ("two new machines and a former witness become a pair with a witness", pair_set_up)
 PAIR_TESTS = [("restart reboots every machine of a pair with a witness", pair_rebooted)]
 SITE_CREATES = ("three machines become the standby site of a fourth", sites_set_up)
-SITE_TESTS = [("restart reboots every machine of a standby site", at_standby(3, standby_rebooted)),
+SITE_TESTS = [("no take-over is offered for a site whose ssh has answered", host_key_unknown),
+              ("restart reboots every machine of a standby site", at_standby(3, standby_rebooted)),
               ("a standby site gets new certificates", at_standby(3, command("certificates"))),
               ("a node of a standby site is rebuilt", at_standby(3, command("rebuild node3 --force"))),
               ("a standby site gets a fourth node, which then leaves", grown),
