@@ -154,6 +154,11 @@ class Agent:
         return subprocess.Popen(self.node.command(["timeout", str(timeout), *self.client_command(query)]), stdin=subprocess.DEVNULL,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
+    def session(self):
+        """Returns a connection of an ordinary account. On MariaDB, a demotion kills root's at once, because root passes read_only."""
+        import pymysql              # the lab installs it
+        return pymysql.connect(unix_socket=self.node.path(SOCKET), user="app", password=APPLICATION[1], autocommit=True, read_timeout=120)
+
     def client_command(self, query):
         return [self.lab.flavour.client, "--defaults-file=/etc/mysql/app.cnf", "--batch", "--skip-column-names", "-e", query]
 

@@ -311,7 +311,7 @@ def answers(session):
 def idle_sessions(agent):
     """Who waits for nothing is not cut by the demotion, but by a monitor a moment later: then the address has moved."""
     agent.promoted()
-    idle, begun = (agent.lab.session(agent.node) for _ in range(2))
+    idle, begun = (agent.session() for _ in range(2))
     begun.begin()
     with begun.cursor() as cursor:
         cursor.execute("INSERT INTO app.t (note) VALUES ('begun')")
@@ -322,7 +322,7 @@ def idle_sessions(agent):
     check(agent.rows() == 0, "the row is there")
     agent.expect(OK, "monitor", interval=2)
     check(answers(idle), "an idle session was cut at once")
-    later = agent.lab.session(agent.node)
+    later = agent.session()
     time.sleep(1.1)
     monitored = agent.expect(OK, "monitor", interval=2)
     check("1 client connections were killed" in monitored.stderr, f"the monitor did not say that it cut a session: {monitored.stderr}")
@@ -331,7 +331,7 @@ def idle_sessions(agent):
     check(not agent.expect(OK, "monitor", interval=2).stderr, "the next monitor has something to say, too")
     # No monitor has run in between: the next demotion cuts those of the one before.
     agent.expect(OK, "promote")
-    idle = agent.lab.session(agent.node)
+    idle = agent.session()
     agent.expect(OK, "demote")
     check(answers(idle), "an idle session was cut at once, the second time")
     agent.expect(OK, "promote")
@@ -340,9 +340,9 @@ def idle_sessions(agent):
     check(not answers(idle), "idle sessions pile up when a server is promoted and demoted again and again")
     # The address has moved meanwhile: the promotion cuts them, for nobody does while it is the primary.
     agent.expect(OK, "promote")
-    idle = agent.lab.session(agent.node)
+    idle = agent.session()
     agent.expect(OK, "demote")
-    later = agent.lab.session(agent.node)
+    later = agent.session()
     time.sleep(1.1)
     promoted = agent.expect(OK, "promote")
     check("1 client connections were killed" in promoted.stderr, f"the promotion did not say that it cut a session: {promoted.stderr}")
@@ -354,7 +354,7 @@ def idle_sessions(agent):
     agent.expect(OK, "demote")
     agent.expect(OK, "stop")
     agent.expect(OK, "start")
-    first = agent.lab.session(agent.node)
+    first = agent.session()
     time.sleep(1.1)
     agent.expect(OK, "monitor", interval=2)
     check(answers(first), "a session of another server was cut")
