@@ -258,7 +258,11 @@ const struct dialect dialect_mysql_80 = {
 	    [STATEMENT_DUMPS] = MYSQL_DUMPS("") MYSQL_IS_DUMP,
 	    [STATEMENT_WATCH] = MYSQL_DUMPS(", IF(" MYSQL_IS_DUMP ", NULL, IF(" MYSQL_AWAITS ", t.processlist_state, '')) AS awaited, "
 					    "t.processlist_time AS seconds")
-		MYSQL_IS_DUMP " OR " MYSQL_AWAITS " OR " LASTS("t.processlist_command", "t.processlist_time", "t.processlist_state"),
+		"t.processlist_command <> 'Sleep' AND (" /* one comparison dismisses most sessions */
+		MYSQL_IS_DUMP " OR " MYSQL_AWAITS " OR " LASTS("t.processlist_command", "t.processlist_time", "t.processlist_state") ")",
+	    /* SHOW STATUS would first copy all rows into a temporary table, and takes no time limit. Every account may read this table. */
+	    [STATEMENT_SEMISYNC_STATUS] = "SELECT variable_name AS Variable_name, variable_value AS Value FROM "
+					  "performance_schema.session_status WHERE variable_name LIKE 'Rpl\\_semi\\_sync\\_%'",
 	    [STATEMENT_SEMISYNC_REPLICA] = "SET GLOBAL rpl_semi_sync_replica_enabled = {on:raw}",
 	    [STATEMENT_SEMISYNC_WAIT] = "SET GLOBAL rpl_semi_sync_source_timeout = {timeout:raw}",
 	    [STATEMENT_SEMISYNC_COUNT] = "SET GLOBAL rpl_semi_sync_source_wait_for_replica_count = {k:raw}",
