@@ -78,8 +78,19 @@ def usual_work(node, seconds):
         time.sleep(15)
 
 
+def counted_seconds(lab, node):
+    """Returns the processor time of Systole's statements since the first call, or None if the server does not count that."""
+    if not lab.sql(node, "SELECT 1 FROM performance_schema.setup_consumers WHERE name = 'events_statements_cpu'"):
+        return None
+    lab.sql(node, "UPDATE performance_schema.setup_consumers SET enabled = 'YES' WHERE name = 'events_statements_cpu'")
+    return float(lab.sql(node, "SELECT SUM(sum_cpu_time) / 1e12 FROM performance_schema.events_statements_summary_by_user_by_event_name "
+                               "WHERE user LIKE 'systole%'")[0][0])
+
+
 def statement_costs(lab, primary):
-    """Measures under writes, and then times each statement. Without a thread cache, Systole's sessions are the threads that end."""
+    """Measures under writes, and then times each statement. Without a thread cache, Systole's sessions are the threads that end.
+
+    Where the server counts no processor time for statements, their duration is judged, which includes their waits for a processor."""
     node, pid = lab.node(primary), lab.node(primary).mysqld_pid()
     with lab.start_writers(writers=1) as writers:
         writers.wait_for_ack()
@@ -88,14 +99,16 @@ def statement_costs(lab, primary):
         others = sum(now - threads.get(path, 0) for path, now in thread_seconds(pid).items() if now)
         used, seconds = process_seconds(pid) - used - others, time.monotonic() - began
         with timed_statements(lab, primary) as found:
+            counted_seconds(lab, primary)
             began = time.monotonic()
             usual_work(node, 60)
-            timed = time.monotonic() - began
+            timed, counted = time.monotonic() - began, counted_seconds(lab, primary)
     share = sum(map(sum, found.values())) / timed
     dearest = sorted(found.items(), key=lambda item: -sum(item[1]))[:8]
     profile = "".join(f"\n{len(times):16} times {median(times) * 1000:.1f} ms: {text}" for text, times in dearest)
-    yield share < 0.02, (f"Systole's statements run for {100 * share:.2f} % of the time. "
-                         f"With logins and their TLS, they take {100 * used / seconds:.2f} % of a processor{profile}")
+    judged = counted / timed if counted else share
+    yield judged < 0.02, (f"Systole's statements take {'' if counted else 'at most '}{100 * judged:.2f} % of a processor, and run for "
+                          f"{100 * share:.2f} % of the time. With logins and their TLS, they take {100 * used / seconds:.2f} %{profile}")
     yield longest(found, "meanwhile")
 
 
