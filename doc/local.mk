@@ -18,42 +18,25 @@ EXTRA_DIST += \
 	doc/how-to/applications.md \
 	doc/how-to/backup-restore.md \
 	doc/how-to/bug-report.md \
-	doc/how-to/change-data-capture.md \
-	doc/how-to/changes.md \
-	doc/how-to/clouds.md \
 	doc/how-to/configure-cluster.md \
 	doc/how-to/dumps.md \
-	doc/how-to/external-replicas.md \
 	doc/how-to/failover-time.md \
 	doc/how-to/fencing-and-quorum.md \
-	doc/how-to/foreign-data.md \
 	doc/how-to/install.md \
 	doc/how-to/load-balancers.md \
 	doc/how-to/maintenance.md \
 	doc/how-to/migrate.md \
 	doc/how-to/monitoring.md \
-	doc/how-to/networks.md \
 	doc/how-to/non-voting-replicas.md \
 	doc/how-to/passwords.md \
-	doc/how-to/patching.md \
 	doc/how-to/point-in-time-restore.md \
 	doc/how-to/production.md \
-	doc/how-to/rebuild-replica.md \
-	doc/how-to/remote-archive.md \
-	doc/how-to/restarts.md \
 	doc/how-to/second-site.md \
-	doc/how-to/several-databases.md \
-	doc/how-to/ssh.md \
 	doc/how-to/switchover.md \
 	doc/how-to/systems.md \
 	doc/how-to/tls.md \
 	doc/how-to/uninstall.md \
-	doc/how-to/upgrades.md \
-	doc/how-to/without-fencing.md \
-	doc/how-to/witness.md \
 	doc/index.md \
-	doc/internals/commands.md \
-	doc/internals/deletions.md \
 	doc/internals/design.md \
 	doc/internals/protocol-changes.md \
 	doc/internals/protocol-proof.md \
@@ -70,23 +53,19 @@ EXTRA_DIST += \
 	doc/reference/performance.md \
 	doc/reference/server-options.md \
 	doc/reference/states.md \
-	doc/runbooks/after-failover.md \
 	doc/runbooks/all-data-lost.md \
 	doc/runbooks/archive-late.md \
-	doc/runbooks/certificate-expires.md \
 	doc/runbooks/disk-full.md \
 	doc/runbooks/dropped-table.md \
 	doc/runbooks/index.md \
 	doc/runbooks/lost-writes.md \
 	doc/runbooks/majority-lost.md \
-	doc/runbooks/no-metrics.md \
 	doc/runbooks/no-primary.md \
 	doc/runbooks/node-down.md \
 	doc/runbooks/other-problems.md \
 	doc/runbooks/primary-destroyed.md \
 	doc/runbooks/replica-broken.md \
 	doc/runbooks/replication-lag.md \
-	doc/runbooks/standby-site.md \
 	doc/runbooks/writes-hang.md \
 	doc/screens.awk \
 	doc/tutorial.md

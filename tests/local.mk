@@ -1,6 +1,7 @@
 EXTRA_DIST += \
 	tests/README.md \
 	tests/deletions \
+	tests/deletions.md \
 	tests/statements \
 	tests/fuzz/fuzz.h \
 	tests/fuzz/seeds \

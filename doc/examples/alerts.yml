@@ -75,7 +75,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The TLS certificate of {{ $labels.node }} expires within 30 days. Run on any node: systole certificates --ssh"
-          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/certificate-expires.md
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/other-problems.md
       - alert: ArchiveIsLate
         expr: max by (cluster, database, node) (systole_archive_failing == 1 or systole_reason{reason="archive-late"})
         for: 5m
@@ -105,7 +105,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The Systole metrics of {{ $labels.instance }} are stale. Run there: systemctl status systole-metrics"
-          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/no-metrics.md
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/other-problems.md
       - alert: CommitsWaitForReplicas
         expr: max by (cluster, database, node) (systole_reason{reason="commits-wait"})
         for: 1m
@@ -146,13 +146,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The standby site {{ $labels.cluster }} does not replicate {{ $labels.database }}, or is more than 5 minutes behind. Run on any of its nodes: systole"
-          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/standby-site.md
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/other-problems.md
       - alert: FailoverHappened
         expr: max by (cluster, database) (systole_failovers_total) > min by (cluster, database) (min_over_time(systole_failovers_total[30m]))
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.database }} of {{ $labels.cluster }} has had a failover. Run on any of its nodes: systole history"
-          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/after-failover.md
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/other-problems.md
       - alert: ClusterIsMisconfigured
         expr: max by (cluster, database) (systole_configuration_problems) > 0
         for: 30m

@@ -8,7 +8,7 @@
 
 #define ANY_EXIT "Every command exits with status 2 if its arguments are wrong, or if it cannot query the cluster."
 
-static const char *const groups[] = {[false] = "Commands that change nothing in the cluster", [true] = "Commands that make changes"};
+static const char *const groups[] = {[false] = "Commands that leave the running cluster as it is", [true] = "Commands that make changes"};
 
 static int name_length(const struct command_option *option)
 {
@@ -139,26 +139,71 @@ static void completion(FILE *out)
 
 /* --- doc/reference/commands.md --- */
 
+#define OPTIONS_HEAD "\n| Option | Meaning |\n|---|---|\n"
+
+/* Counts the commands in front of `end` that have this option with the same meaning. NULL counts all. */
+static size_t option_users(const struct command_option *option, const struct command *end)
+{
+	size_t count = 0;
+	for (const struct command *command = commands; command->name && command != end; command++)
+		for (const struct command_option *other = command->options; other->typed; other++)
+			count += str_equal(other->typed, option->typed) && str_equal(other->does, option->does);
+	return count;
+}
+
+static void page_option(const struct command_option *option, FILE *out)
+{
+	fprintf(out, "| `%s` | %s |\n", option->typed, option->does);
+}
+
+/* Prints a command's own options as a table, and names those that it shares with others. */
 static void page_options(const struct command_option *options, FILE *out)
 {
-	fputs(options->typed ? "\n| Option | Meaning |\n|---|---|\n" : "", out);
-	for (; options->typed; options++)
-		if (options->does)
-			fprintf(out, "| `%s` | %s |\n", options->typed, options->does);
+	_cleanup_strbuf_ struct strbuf shared = {0};
+	for (const char *head = OPTIONS_HEAD; options->typed; options++) {
+		if (options->does && option_users(options, NULL) > 1) {
+			strbuf_addf(&shared, "%s`%.*s`", shared.length ? ", " : "", name_length(options), options->typed);
+		} else if (options->does) {
+			fputs(head, out);
+			head = "";
+			page_option(options, out);
+		}
+	}
+	if (shared.length)
+		fprintf(out, "\n[Shared options](#shared-options): %s.\n", shared.text);
+}
+
+static void page_shared_options(FILE *out)
+{
+	fputs("\n## Shared options\n" OPTIONS_HEAD, out);
+	for (const struct command *command = commands; command->name; command++)
+		for (const struct command_option *option = command->options; option->typed; option++)
+			if (option->does && option_users(option, command) == 1)
+				page_option(option, out);
+}
+
+static void page_ssh(FILE *out)
+{
+	fputs("\n## What commands do over ssh\n\n| Command | As root on other nodes |\n|---|---|\n", out);
+	for (const struct command *command = commands; command->name; command++)
+		if (command->over_ssh)
+			fprintf(out, "| %s | %s |\n", command->name, command->over_ssh);
 }
 
 static void page(FILE *out)
 {
 	for (size_t group = 0; group < ARRAY_LENGTH(groups); group++) {
-		fprintf(out, "| %s | |\n|---|---|\n", groups[group]);
+		fprintf(out, "%s:\n", groups[group]);
 		for (size_t i = 0; commands[i].name; i++)
 			if ((commands[i].job != NULL) == group)
-				fprintf(out, "| [%s](#systole-%s) | %s |\n", commands[i].name, commands[i].name, commands[i].does);
+				fprintf(out, "[`%s`](#systole-%s)\n", commands[i].name, commands[i].name);
 		fputs("\n", out);
 	}
 	fputs("## Common options\n", out);
 	page_options(common_options, out);
 	fputs("\n" ANY_EXIT "\n", out);
+	page_shared_options(out);
+	page_ssh(out);
 	for (const struct command *command = commands; command->name; command++) {
 		_cleanup_free_ char *text = description(command);
 		fprintf(out, "\n## systole %s\n\n`systole %s %s`\n\n%s\n", command->name, command->name, command->arguments, text);

@@ -66,6 +66,7 @@ const struct command commands[] = {
 		    {"--options", AT(options_only), "Only check that this node's server accepts its option files.", .excludes = "FILE --json --ssh"},
 		    {"--set LIST", AT(set), "With --options: as it would with these parameters.", .needs = "--options"}},
 	.exits = "0: no problems. 1: something must be fixed. 2: something could not be checked.",
+	.over_ssh = "Runs the checks on each node, and changes nothing",
 	.example = "systole check", .page = "how-to/configure-cluster.md"},
     {"history", "[--json]", "list every failover and switchover, with its write downtime", .show = history_command,
 	.options = {OPTION_JSON},
@@ -84,6 +85,7 @@ const struct command commands[] = {
 		"while Pacemaker or the server is down. Without FILE, it makes a new file in the current directory. With -, it writes to standard output.",
 	.options = {{"--ssh", AT(ssh), "Add the reports of all other nodes."}, OPTION_SSH_USER},
 	.exits = "0: written, even if parts are missing. 1: FILE exists, or could not be written.",
+	.over_ssh = "Fetches each node's report, and changes nothing",
 	.example = "systole report --ssh", .page = "how-to/bug-report.md"},
     {"backup", "[FILE] [--rate MB] [--scheduled | --verify | --take-over]", "take a backup while clients write, or verify one", .run = backup_command, OPERAND("FILE", file),
 	.more = "The data comes from a replica that is in sync, if there is one. If FILE is -, it goes to standard output. Without FILE, "
@@ -100,7 +102,7 @@ const struct command commands[] = {
     {"backups", "[--json]", "list the backups, and the times that can be restored", .show = backups_command,
 	.options = {OPTION_JSON, OPTION_FROM()},
 	.exits = "0: listed. 1: the archive has no usable backup, or cannot be read.",
-	.example = "systole backups", .page = "how-to/point-in-time-restore.md"},
+	.example = "systole backups", .page = "how-to/backup-restore.md"},
     {"find", "[TABLE] [--around TIME | --since TIME]", "find what has destroyed or changed most, with its GTID", .show = find_command, OPERAND("TABLE", table),
 	.more = "It lists each DROP, TRUNCATE and RENAME, and the largest DELETE and UPDATE, of TABLE or of any table. Write TABLE with or without "
 		"its schema, or name a schema. Without a time it searches the last day. If its output is not a terminal, it goes back to the last "
@@ -132,6 +134,8 @@ const struct command commands[] = {
 		    OPTION_SETTINGS, OPTION_SKIP_PORTS, OPTION_SSH_USER, OPTIONS_STEPS,
 		    {"--yes", AT(yes), "Stop running servers that have data without asking."}},
 	.exits = "0: done, or printed. 1: refused or failed. 2: an answer is invalid.",
+	.over_ssh = "Copies the credentials file, installs certificates, stops and masks the system's database service, and prepares "
+		    "pcs, which gives hacluster a random password",
 	.example = "systole setup --apply --ssh --nodes \"node1 node2 node3\" --fencing none --address 10.0.0.50/24",
 	.page = "how-to/install.md"},
     {"adopt", "[HOST] --user NAME [--finish [--lost] | --back]", "migrate a running database into the cluster", .job = adopt_command, OPERAND("HOST", host),
@@ -144,6 +148,7 @@ const struct command commands[] = {
 		    {"--node", AT(describe_node), .excludes = "HOST --user --finish --back"}, /* Only describe this node's server. The command runs this on each node. */
 		    OPTION_SETTINGS, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
+	.over_ssh = "Stops the old servers and Keepalived, and removes the old address",
 	.example = "systole adopt --user adopt --ssh --finish", .page = "how-to/migrate.md"},
     {"switchover", "[NODE]", "make another node the primary", .job = switchover_command, OPERAND("NODE", node),
 	.more = "Without NODE, it chooses the replica with the best promotion score, and of equal ones that with the least lag. "
@@ -169,6 +174,8 @@ const struct command commands[] = {
 		    {"--describe", AT(describe_site), .excludes = SITE_ROLES " HOST --prepare --revoke"}, /* Only describe this site. The command runs this at the other site. */
 		    OPTION_SETTINGS, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = "0: done. 1: refused, declined, called off or failed.",
+	.over_ssh = "**Copies the passwords and the CA's key** from the active site, **moves the new standby's data aside**, and "
+		    "changes the other site's configuration and ticket",
 	.example = "systole site --switchover --ssh", .page = "how-to/second-site.md"},
     {"drill", "[--node] [--yes]", "crash the primary on purpose, and measure the failover", .job = drill_command,
 	.more = "This is a real failover: clients lose their connections.",
@@ -181,7 +188,8 @@ const struct command commands[] = {
 		    {"--run COMMAND", AT(run), "Run COMMAND on each node while its server is down. Needs --ssh."},
 		    {"--reboot", AT(reboot), "Reboot each machine while its server is down, and this one last. Needs --ssh."}, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
-	.example = "systole restart --set sandbox=true", .page = "how-to/restarts.md"},
+	.over_ssh = "Checks the option files, runs the command of --run, and reboots with --reboot",
+	.example = "systole restart --set sandbox=true", .page = "how-to/maintenance.md"},
     {"add", "NODE --ssh", "add a node, or replace a destroyed one of that name", .job = add_command, NEEDS_NODE,
 	.more = "The node is always provisioned. Data and state that the machine has from earlier use are saved first. "
 		"It gets an address in each network that the other nodes use.",
@@ -189,6 +197,7 @@ const struct command commands[] = {
 		    {"--replication-network ADDRESS", AT(answers[SETUP_REPLICATION]), "Its address for replication, if that is not in the other nodes' network."},
 		    OPTION_SETTINGS, OPTION_SKIP_PORTS, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
+	.over_ssh = "Prepares the new node as setup does, and **moves its data aside**",
 	.example = "systole add node4 --ssh", .page = "how-to/add-remove-nodes.md"},
     {"remove", "NODE", "remove a node from the cluster", .job = remove_command, NEEDS_NODE,
 	.more = "The node keeps its data.",
@@ -199,7 +208,8 @@ const struct command commands[] = {
 	.more = "The node's errant transactions are saved first.",
 	.options = {{"--force", AT(force), "Also rebuild a replica that looks well. All its data is saved. Needs --ssh, unless it is this node."}, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = "0: the node is in sync. 1: refused, declined or failed.",
-	.example = "systole rebuild node3", .page = "how-to/rebuild-replica.md"},
+	.over_ssh = "With --force, **moves the node's data aside**",
+	.example = "systole rebuild node3", .page = "runbooks/replica-broken.md"},
     {"give-up", "NODE [--yes]", "accept the loss of a dead primary's unreplicated writes", .job = give_up_command, NEEDS_NODE,
 	.more = "A replica can then be promoted. This also ends the wait for a missing node after a power cut. The command first shows what would be lost.",
 	.options = {OPTIONS_PLAN},
@@ -211,6 +221,7 @@ const struct command commands[] = {
 	.options = {{"--check", AT(check), .excludes = "NODE..."}, /* Only ask the other nodes whether this one was declared lost. Pacemaker's unit runs this before it starts. */
 		    OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = "0: this node is the primary. 1: refused, declined or failed.",
+	.over_ssh = "**Replaces Corosync's key** and configuration on the nodes that are left",
 	.example = "systole force-quorum node2 node3", .page = "runbooks/majority-lost.md"},
     {"restore", "FILE | --until TIME | --before GTID | --latest [--to DIRECTORY | --table TABLE | --cluster]", "restore a backup, or go back to a point in time",
 	.job = restore_command, OPERAND("FILE", file), .needs = "FILE --until --before --latest --empty",
@@ -230,6 +241,8 @@ const struct command commands[] = {
 		    {"--empty", AT(empty), "Restore nothing. Move this node's data aside, where it is kept.", .excludes = "FILE --until --before --latest --to --cluster"},
 		    OPTION_HISTORY(), OPTION_FROM(), OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = "0: restored. 1: refused, declined or failed. 3: restored, but a table may be wrong, as the message says.",
+	.over_ssh = "With --cluster, **moves every node's data aside**, and may send the restored data. With --table, loads the table"
+		    " on the primary",
 	.example = "systole restore --until '10 minutes ago' --to /var/tmp/restored", .page = "how-to/point-in-time-restore.md"},
     {"accounts", "[--yes]", "repair Systole's database accounts", .job = accounts_command,
 	.more = "Run it on the primary. It creates missing accounts, restores their grants, and sets the passwords of the credentials file.",
@@ -239,10 +252,12 @@ const struct command commands[] = {
     {"passwords", "--ssh", "give Systole's accounts new passwords on all nodes", .job = passwords_command,
 	.options = {OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
+	.over_ssh = "Installs the new credentials file",
 	.example = "systole passwords --ssh", .page = "how-to/passwords.md"},
     {"certificates", "--ssh [--names LIST]", "make or renew TLS certificates, and switch verification on", .job = certificates_command,
 	.options = {{"--names LIST", AT(names), "The DNS names that clients connect to, separated by commas. They are kept for later renewals."}, OPTIONS_SSH, OPTIONS_PLAN},
 	.exits = EXITS_ACTION,
+	.over_ssh = "Installs the new certificates and keys",
 	.example = "systole certificates --ssh", .page = "how-to/tls.md"},
     {0},
 };

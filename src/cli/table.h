@@ -27,6 +27,7 @@ struct command {
 	struct command_option operand, options[COMMAND_OPTIONS];
 	const char *needs; /* a list of options and the operand, of which one must be given, or else an option that is not shown */
 	const char *exits, *example;
+	const char *over_ssh; /* what it does on other nodes, if it has the option --ssh */
 	const char *page; /* below doc/ */
 };
 

@@ -417,7 +417,7 @@ int adopt_finish(struct survey *survey)
 		return -1;
 	if (lost)
 		return job_say("Done. When %s is back, run this again without --lost.", old->name);
-	job_say("Done: Systole manages the database, and %s is %s. Run `systole check` on each node.", old->name,
+	job_say("Done: Systole manages the database, and %s is %s. Run `systole check --ssh`.", old->name,
 		old->is_node ? "a replica in the cluster" : "an external replica");
 	job_say("Drop the account %s on the primary when you no longer need the way back, if you created it for the adoption.",
 		survey->login.user);

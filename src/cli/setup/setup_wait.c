@@ -62,6 +62,6 @@ int first_start_wait(const struct job_step *step)
 			    *holder = primary && setup->ip ? resource_wait(step->job, "vip", "Started", "does not start") : NULL;
 	if (!primary || (setup->ip && !holder))
 		return -1;
-	return job_say("Done: %s is the primary%s%s. `systole` shows the replicas; run `systole check` on each node.", primary,
+	return job_say("Done: %s is the primary%s%s. `systole` shows the replicas; run `systole check --ssh`.", primary,
 		       setup->ip ? ", at " : "", OR_EMPTY(setup->ip));
 }

@@ -25,7 +25,7 @@ const struct param param_table[] = {
      .offset = FIELD(datadir),
      .unique = true,
      .shortdesc = "Data directory",
-     .longdesc = "The data directory. An empty one is initialised, and provisioned from the primary when there is one."},
+     .longdesc = "The data directory. An empty one is initialised, and provisioned once there is a primary."},
     {.name = "user",
      .type = PARAM_STRING,
      .fallback = "mysql",
@@ -216,7 +216,7 @@ const struct param param_table[] = {
      .reloadable = true,
      .shortdesc = "Rebuilding a diverged node",
      .longdesc =
-	 "auto: a node whose data has diverged from the primary's is rebuilt from the primary, after its errant transactions have been "
+	 "auto: a node whose data has diverged from the primary's is rebuilt, after its errant transactions have been "
 	 "saved. manual: the node stays up, read-only and unpromoted, and reports what differs. An empty node is always provisioned."},
     {.name = "keep_old_data",
      .type = PARAM_BOOL,

@@ -194,7 +194,7 @@ static const char *default_text(const struct param *param)
 		return "/usr/sbin/mysqld";
 	if (strcmp(param->fallback, SYSTOLE_DEFAULT_CONFIG) == 0)
 		return "/etc/mysql/my.cnf or /etc/my.cnf";
-	return *param->fallback ? param->fallback : "none";
+	return *param->fallback ? param->fallback : "unset";
 }
 
 char *metadata_table(const struct agent_about *about)
@@ -204,7 +204,7 @@ char *metadata_table(const struct agent_about *about)
 	for (size_t i = 0; i < *about->param_count; i++) {
 		const struct param *param = &about->params[i];
 		strbuf_addf(&out, "| %s | %s | %s | %s |\n", param->name, default_text(param),
-			    param->reloadable ? "at once" : "by a restart", param->longdesc);
+			    param->reloadable && !param->at_start ? "at once" : "by a restart", param->longdesc);
 	}
 	return strbuf_take(&out);
 }

@@ -53,14 +53,14 @@ static const struct {
 	"\"the virtual IP ADDRESS cannot run on this node: ...\"",
 	"Its interface is down or has no carrier, or its resource does not start. A primary hands over to a replica where the address can "
 	"run. If there is none, nothing moves. Repair the interface, or run the command in the message. An address outside of the node's "
-	"subnets needs [the name of an interface](../how-to/clouds.md)."},
+	"subnets needs [the name of an interface](../how-to/load-balancers.md#clouds-and-routed-networks)."},
     [REASON_REHEARSAL_FAILED] = {"rehearsal-failed", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"a failover would fail: ...\"",
 	"Replication works, but this replica lacks something that [a failover needs](../explanation/rehearsal.md). Fix what the message "
 	"names. It disappears within ten seconds."},
     [REASON_ROLE_CHANGE_FAILED] = {"on-role-change-failed", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"on_role_change (ROLE) failed: ...\", \"on_role_change (primary) waits: ...\"",
-	"The database works, but clients may not reach the primary. The message ends with what [your program](../how-to/clouds.md#when-it-fails) "
+	"The database works, but clients may not reach the primary. The message ends with what [your program](../how-to/load-balancers.md#when-it-fails) "
 	"printed last, or with why it is not run. Fix that. The next attempt follows within half a minute, and its success ends the message."},
     [REASON_PROCESS_NOT_RUNNING] = {"process-not-running", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_CLUSTER,
 	"\"systole-guard cannot start: ...\", \"... has crashed or was killed 3 times\", \"... hangs\"",
@@ -88,7 +88,7 @@ static const struct {
 	"Nothing to do."},
     [REASON_PARAMETER_INVALID] = {"parameter-invalid", SEVERITY_WARNING, CONDITION_NONE, TOPIC_PARAMETERS,
 	"\"parameter NAME: \"VALUE\" is not valid: ...\", \"parameter binlog_keep: 7 is read as seconds: ...\"",
-	"Correct the parameter with `pcs resource update`. A resource that has run before keeps the previous value. A new "
+	"Correct the parameter with `systole restart --set`, or with pcs. A resource that has run before keeps the previous value. A new "
 	"resource does not start."},
     [REASON_VARIABLE_REFUSED] = {"variable-refused", SEVERITY_WARNING, CONDITION_NONE, TOPIC_PARAMETERS,
 	"\"parameter promoted_sysvars: NAME=VALUE is refused by the server: ...\"",
@@ -201,7 +201,7 @@ static const struct {
 	"\"an external replica acknowledges commits: HOST (account USER) ...\"",
 	"An external replica has semi-sync on, and Systole kills its connection each time. On that replica run `SET GLOBAL "
 	"rpl_semi_sync_replica_enabled=OFF` (MariaDB: rpl_semi_sync_slave_enabled), set the same in its option file, and "
-	"restart its receiver (I/O thread). Asynchronous replicas are fine: [External replicas](../how-to/external-replicas.md)."},
+	"restart its receiver (I/O thread). Asynchronous replicas are fine: [External replicas](../how-to/non-voting-replicas.md#external-replicas)."},
     [REASON_PRIMARY_READ_ONLY] = {"primary-read-only", SEVERITY_WARNING, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the primary is read-only: somebody has set read_only\"",
 	"Systole restarts the server in the right state. To stop writes on a node, use a switchover or maintenance mode "
@@ -392,11 +392,11 @@ static const struct {
 	"\"foreign data: this node has database ID, and the cluster has database ID\", \"... has data without an identity\", "
 	"\"... was written by cluster ID\"",
 	"The data directory holds another database, so the node does not replicate, vote or get promoted. Nothing is deleted. See "
-	"[Foreign data](../how-to/foreign-data.md)."},
+	"[Foreign data](../runbooks/replica-broken.md#foreign-data)."},
     [REASON_FOREIGN_STATE] = {"foreign-state", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_PROVISIONING,
 	"\"foreign state: DIRECTORY is of cluster ID, and the CIB is of cluster ID\"; \"this node was declared lost, and NODE has "
 	"gone on without it\"",
-	"The machine, or the CIB, comes from another cluster. See [Foreign state](../how-to/foreign-data.md#foreign-state). Or `systole "
+	"The machine, or the CIB, comes from another cluster. See [Foreign state](../runbooks/replica-broken.md#foreign-state). Or `systole "
 	"force-quorum` has removed the machine from this one: see [A lost node returns](../runbooks/majority-lost.md#a-lost-node-returns)."},
     [REASON_COPY_FAILED] = {"copy-failed", SEVERITY_WARNING, CONDITION_NOT_FILLED, TOPIC_PROVISIONING,
 	"\"provisioning attempt N of 5 failed, retrying soon: ...\"",

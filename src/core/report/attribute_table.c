@@ -12,7 +12,7 @@ const struct attribute_row attribute_rows[] = {
     [ATTRIBUTE_SLOWED] = {"%-slowed", .in_cib = true, .meaning =
 	"Set on the primary while [writes are throttled](../explanation/replication-lag.md#write-throttling)"},
     [ATTRIBUTE_HOOK_FAILURE] = {"%-hook", .in_cib = true, .meaning =
-	"Set while the node's [on_role_change](../how-to/clouds.md#when-it-fails) fails: why"},
+	"Set while the node's [on_role_change](../how-to/load-balancers.md#when-it-fails) fails: why"},
     [ATTRIBUTE_CHANGE] = {"%-change", .in_cib = true, .meaning =
 	"The last change of the primary, for [notifications](../how-to/monitoring.md#notification-of-failovers)"},
     [ATTRIBUTE_STALL_ALERT] = {"%-stall", .in_cib = true, .meaning =

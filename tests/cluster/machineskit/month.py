@@ -135,7 +135,7 @@ def agent_upgraded(lab):
     with watched(lab, expect_move=True) as trial:
         before = servers(lab)
         for node in lab.nodes:
-            said = typed(node, NEXT + "\n" + commands("doc/how-to/upgrades.md", "## The agent"))
+            said = typed(node, NEXT + "\n" + commands("doc/how-to/maintenance.md", "## The agent"))
             check("systemctl mask" not in said, said)
             trial.application.wait_for_ack()
         check(servers(lab) == before and lab.primary() == trial.before, "a server was restarted, or the role has moved")

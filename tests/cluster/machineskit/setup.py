@@ -125,7 +125,7 @@ def told_by_upgrade(package):
         bring(lab, package)
         with watched(lab, expect_move=True) as trial:
             for node in lab.nodes:
-                said = typed(node, commands("doc/how-to/upgrades.md", "## The agent"))
+                said = typed(node, commands("doc/how-to/maintenance.md", "## The agent"))
                 advice = re.search(r"systemctl mask .*mariadb\.socket.*", said)
                 check(advice, f"the upgrade does not name the socket: {said}")
                 refused(node, "systole check", advice[0].strip())

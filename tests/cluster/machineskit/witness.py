@@ -15,7 +15,7 @@ from .adopt import OPTIONS, PAGE as MIGRATION, PASSWORD
 from .manual import commands
 from .site import everywhere, refused, typed
 
-MACHINES, PAGE, QUORUM = 4, "doc/how-to/witness.md", "doc/how-to/fencing-and-quorum.md"
+MACHINES, PAGE, QUORUM = 4, "doc/how-to/fencing-and-quorum.md", "doc/how-to/fencing-and-quorum.md"
 PAIR = ["node1", "node2"]
 SERVER = "[mysqld]\nbind-address = 0.0.0.0\nlog_bin = mysql-bin\nlog_slave_updates\nserver_id = {}\n"
 REPLICATES = "CHANGE MASTER TO MASTER_HOST = '{}', MASTER_USER = 'repl', MASTER_PASSWORD = 'repl', MASTER_USE_GTID = current_pos; START SLAVE"
