@@ -30,6 +30,7 @@ librun_a_SOURCES = \
 	include/run/backup/backup_size.h \
 	include/run/binlog/binlogs.h \
 	include/run/binlog/relay.h \
+	include/run/binlog/relay_end.h \
 	include/run/binlog/syncer.h \
 	include/run/binlog/tail.h \
 	include/run/binlog/uncommitted.h \
@@ -182,6 +183,7 @@ librun_a_SOURCES = \
 	src/run/backup/backup_size.c \
 	src/run/binlog/binlogs.c \
 	src/run/binlog/relay.c \
+	src/run/binlog/relay_end.c \
 	src/run/binlog/syncer.c \
 	src/run/binlog/tail.c \
 	src/run/binlog/uncommitted.c \

@@ -15,7 +15,7 @@ TABLE = {
     "src/run/address/ src/core/address/": "address",
     "src/run/archive/ src/core/archive/": "restore-mariadb/story restore-mariadb/automatic restore-mariadb/store restore-mariadb/owners restore-mariadb",
     "src/run/backup/ src/core/backup/": "restore-mariadb/mariadb-backup restore-mariadb/obstacles as-mariadb as-mysql80 as-mysql57",
-    "src/run/binlog/ src/core/binlog/": "amnesia-mariadb/three-nodes rejoin-mariadb/1 as-mysql80 durability-mariadb/1",
+    "src/run/binlog/ src/core/binlog/": "amnesia-mariadb/torn amnesia-mariadb/three-nodes rejoin-mariadb/1 as-mysql80 durability-mariadb/1",
     "src/run/cache/ src/core/cache/": "clients-mariadb/caches clients-mysql80/caches",
     "src/run/clients/ src/core/clients/ src/io/net/": "clients-mariadb/resets clients-mariadb/pools address filter hiccups-mariadb/silences",
     "src/run/cluster/ src/core/election/ src/core/facts/": "enumerations amnesia-mariadb witness-mariadb durability-mariadb survivor-mariadb",

@@ -91,6 +91,29 @@ TEST(zeros_are_no_events)
 	free(last.bytes);
 }
 
+TEST(only_what_a_crash_has_interrupted_is_cut_off)
+{
+	struct file file = seed("last");
+	assert_int_equal(binlog_written(NULL, 0, true), 0);
+	assert_int_equal(binlog_written(file.bytes, 100, true), 100);
+	assert_int_equal(binlog_written(file.bytes, file.size, true), file.size);
+	for (size_t size = 692; size < file.size; size++)
+		assert_int_equal(binlog_written(file.bytes, size, false), size == 733 || size == 828 ? size : 691);
+	assert_int_equal(binlog_written(file.bytes, 5000, true), file.size);
+	assert_int_equal(binlog_written(file.bytes, 5000, false), 5000);
+	file.bytes[800] ^= 1;
+	assert_int_equal(binlog_written(file.bytes, 5000, true), 5000);
+	file.bytes[800] ^= 1;
+	file.bytes[4096] = 1; /* a later page has reached the disk */
+	for (size_t at = file.size - 1; at >= 691; at--) {
+		file.bytes[at] = 0;
+		assert_int_equal(binlog_written(file.bytes, file.size, true), 691);
+		assert_int_equal(binlog_written(file.bytes, 4097, true), 691);
+		assert_int_equal(binlog_written(file.bytes, 4097, false), 4097);
+	}
+	free(file.bytes);
+}
+
 TEST(a_transaction_may_begin_in_one_file_and_end_in_the_next)
 {
 	struct file last = seed("last");
@@ -386,6 +409,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(every_transaction_of_a_relay_log_is_found_where_it_begins),
+	    cmocka_unit_test(only_what_a_crash_has_interrupted_is_cut_off),
 	    cmocka_unit_test(a_transaction_whose_commit_is_torn_off_is_not_there),
 	    cmocka_unit_test(nothing_behind_a_damaged_byte_is_believed),
 	    cmocka_unit_test(zeros_are_no_events),

@@ -6,6 +6,8 @@
 
 /* The file that lists the binary logs, as the server will call it; the caller frees. */
 char *binlog_index(const struct config *config, const struct user_options *options);
+/* The same for the relay log. */
+char *relay_index(const struct config *config, const struct user_options *options);
 /* The same for the file in which MariaDB keeps, from a shutdown on, what they hold: it counts without them, too. */
 char *binlog_state(const struct config *config, const struct user_options *options);
 

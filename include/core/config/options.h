@@ -12,6 +12,7 @@
 
 /* Milliseconds. It must never fall back to asynchronous; MySQL 9.7 and MariaDB 10.11 take this value. */
 #define SEMISYNC_FOR_EVER "1000000000000"
+#define RELAY_LOG_NAME "relay-bin" /* unless the user has another */
 
 /* A variable that only the agent sets: read_only, semi-sync, what the laws fix. Name with underscores. */
 bool option_is_owned(const char *name);

@@ -210,7 +210,9 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	struct unfit unfit;
 	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts->peers_known == TRI_YES &&
 	    decide_score(config, facts, &unfit) == SCORE_NONE)
-		return verdict_because(REASON_NOT_PROMOTABLE, OCF_DEGRADED, "not to be promoted: %s", unfit.text);
+		return unfit.id == REASON_REPLICATION_STOPPED
+			   ? decide_broken(config, facts)
+			   : verdict_because(REASON_NOT_PROMOTABLE, OCF_DEGRADED, "not to be promoted: %s", unfit.text);
 	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts_on_site(facts))
 		return verdict_because(REASON_SITE_UNREACHABLE, OCF_DEGRADED, "not connected to %s: %.400s", facts_site_words(facts),
 				       server->receiver_error ? server->receiver_error : "connecting");

@@ -341,6 +341,35 @@ enum binlog_end binlog_read(struct binlog *binlog, const uint8_t *bytes, size_t 
 	return end;
 }
 
+/* Tells whether zeros begin among the bytes from `at` to `end` that reach the end of the file, or of one of its pages. */
+static bool has_unwritten_page(const uint8_t *bytes, size_t size, size_t at, size_t end)
+{
+	enum { PAGE_BYTES = 4096 };
+	for (size_t zeros = 0; at < size && (at < end || zeros); at++) {
+		zeros = bytes[at] ? 0 : zeros + 1;
+		if (zeros && (at + 1 == size || (at + 1) % PAGE_BYTES == 0))
+			return true;
+	}
+	return false;
+}
+
+size_t binlog_written(const uint8_t *bytes, size_t size, bool power_cut)
+{
+	struct binlog binlog = {0};
+	struct binlog_event event;
+	enum binlog_end end = BINLOG_WHOLE;
+	size_t at = 0;
+	while (at < size && end == BINLOG_WHOLE)
+		end = binlog_next(&binlog, bytes, size, &at, &event);
+	if (end != BINLOG_TORN || at == 0)
+		return size;
+	size_t length = size - at < HEADER_BYTES ? 0 : (size_t)number(bytes + at + 9, 4);
+	length = length < HEADER_BYTES ? HEADER_BYTES : length;
+	if (length <= size - at && !(power_cut && has_unwritten_page(bytes, size, at, at + length)))
+		return size;
+	return binlog.open ? (size_t)binlog.begins_at : at;
+}
+
 bool binlog_statement(const struct binlog_event *event, const char **ret_text, size_t *ret_length, const char **ret_schema)
 {
 	if (event->type != EVENT_QUERY)

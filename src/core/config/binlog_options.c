@@ -27,6 +27,12 @@ char *binlog_index(const struct config *config, const struct user_options *optio
 	return binlog_file(config, str_empty(index) ? binlog_base(options) : index, ".index");
 }
 
+char *relay_index(const struct config *config, const struct user_options *options)
+{
+	const char *index = user_options_get(options, "relay_log_index"), *base = user_options_get(options, "relay_log");
+	return binlog_file(config, !str_empty(index) ? index : !str_empty(base) ? base : RELAY_LOG_NAME, ".index");
+}
+
 char *binlog_state(const struct config *config, const struct user_options *options)
 {
 	return binlog_file(config, binlog_base(options), ".state");

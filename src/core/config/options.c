@@ -90,7 +90,7 @@ static const struct option_row rows[] = {
     /* Sessions, and replicas that acknowledge, are seen there. */
     {"performance_schema", NULL, "ON", GTID_FLAVOUR_MYSQL, OPTION_OURS, NULL},
     {"server_id", NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
-    {"relay_log", NULL, "relay-bin", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
+    {"relay_log", NULL, RELAY_LOG_NAME, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
     /* Several heartbeats: where a firewall has come up between two nodes, neither is told. */
     {"replica_net_timeout", "slave_net_timeout", "6", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
     {"ignore_db_dirs", NULL, "lost+found", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},

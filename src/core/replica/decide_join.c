@@ -361,6 +361,9 @@ struct verdict decide_broken(const struct config *config, const struct facts *fa
 	/* A replica of an old primary or of another site is rebuilt from there, when a person says so. */
 	bool outside = !facts_primary(facts) && facts_on_site(facts) && copies;
 	const struct peer_facts *primary = outside ? &facts->site : facts_primary(facts);
+	if (!primary && !copies && !facts->site.name)
+		return verdict_remedy(verdict_because(broken.id, broken.code, "%.*s", (int)strcspn(broken.reason, "."), broken.reason),
+				      "Start the last primary, or else see \"The relay log cannot be applied\" in the guide");
 	if (!primary || !(outside || facts_others_have_all(config, facts, primary) || (copies && is_next(config, facts, primary))))
 		return broken;
 	if (copies)

@@ -9,6 +9,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc.h"
+#include "run/binlog/relay_end.h"
 #include "run/binlog/tail.h"
 #include "run/node/store.h"
 #include "run/observe/amnesia.h"
@@ -49,6 +50,9 @@ int recovery_launch(struct context *ctx, const struct facts *facts, bool superse
 {
 	if (!ctx->dialect && context_find_dialect(ctx, err))
 		return -1;
+	struct error why;
+	if (relay_end_cut(ctx, &why))
+		log_warning("the end of the relay log was not checked: %s", why.sentence);
 	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB)
 		return server_launch(ctx, superseded && truncation_prepare(ctx, facts) ? LAUNCH_BEHIND_PRIMARY : LAUNCH_PLAIN, err);
 	/* A node that a released agent has left with a gap has never noted its position, and was not restored. */

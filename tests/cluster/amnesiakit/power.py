@@ -20,9 +20,9 @@ exec "$0.d/${0##*/}" "$@"
 """
 
 
-def power_cut(lab, replicas, quiet_s=0, synced=True):
+def power_cut(lab, replicas, quiet_s=0, synced=True, then=""):
     """Cuts the power of all nodes while a reader's lock holds the appliers. Returns the application's log. quiet_s: the writes end so long
-    before. Without `synced`, the relay logs' last sync is seconds ago."""
+    before. Without `synced`, the relay logs' last sync is seconds ago. `then` runs on each replica just before the cut."""
     with contextlib.ExitStack() as sessions, lab.start_writers(writers=10) as application:
         application.wait_for_ack()
         for name in replicas:
@@ -33,6 +33,8 @@ def power_cut(lab, replicas, quiet_s=0, synced=True):
         if quiet_s:
             application.stop()
             time.sleep(quiet_s)
+        for name in replicas if then else ():
+            lab.node(name).run(then, check=True)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda node: node.power_off(True), lab.nodes))
         return application.stop()
@@ -105,6 +107,18 @@ def relay_logs_are_synced(lab):
     judge_data(lab, log)
 
 
+def torn_by(ending):
+    """Returns a test in which the output of this command is the end of each relay log, behind transactions that are not applied."""
+    def test(lab):
+        primary, *replicas = whole(lab)
+        log = power_cut(lab, replicas, quiet_s=3, then=f"cd {lab.datadir}; last=$(tail -n 1 relay-bin.index); {ending} >> $last; sync $last")
+        judge_data(lab, log, [give_up(lab, primary, replicas)])
+        boot(lab, primary)
+        wait_whole(lab)
+        judge_data(lab, log)
+    return test
+
+
 def clean_reboot(lab):
     primary, *replicas = whole(lab)
     log = some_writes(lab)
@@ -155,5 +169,7 @@ ORDERS = [boots_in(order) for order in itertools.permutations(ROLES)]
 TESTS = [("give-up ends the wait, and the loss is told and saved", given_up),
          ("what a replica received some seconds before a power cut stays", relay_logs_are_synced),
          ("after a clean stop and a reboot nobody waits", clean_reboot)]
+TORN = [("relay logs that end in zeros are applied without the primary", torn_by("head -c 3000 /dev/zero")),
+        ("relay logs that end within an event are applied without the primary", torn_by("head -c 50 $last | tail -c 46"))]
 LAST = [("the replicas wait for a crash recovery that outlasts the start", long_recovery, "mariadb")]       # it leaves the script there
 LONG = [("the wait is counted down, and ends by itself", wait_ends)]

@@ -1,0 +1,55 @@
+#include "run/binlog/relay_end.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/str.h"
+#include "core/binlog/binlog.h"
+#include "core/config/binlog_options.h"
+#include "io/files.h"
+#include "io/log.h"
+#include "run/binlog/tail.h"
+#include "run/node/store.h"
+#include "run/server/datadir.h"
+#include "run/server/server_options.h"
+
+static int unwritten_cut(const struct context *ctx, const char *path, struct error *err)
+{
+	struct file_map map = {0};
+	uid_t uid;
+	gid_t gid;
+	int fd = -1;
+	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || file_open_of(path, uid, &fd, err))
+		return -1;
+	bool power_cut = note_exists(ctx, NOTE_CHECKED) == PRESENCE_NO && note_exists(ctx, NOTE_CLEAN_STOP) == PRESENCE_NO;
+	int rc = file_map_open(fd, path, &map, err);
+	size_t size = map.size, written = binlog_written(map.bytes, size, power_cut);
+	file_unmap(&map);
+	if (rc == 0 && written < size) {
+		log_warning("%s ends with an incomplete transaction, and is truncated from %zu to %zu bytes", path, size, written);
+		rc = file_cut(fd, path, written, err);
+	}
+	close(fd);
+	return rc;
+}
+
+int relay_end_cut(struct context *ctx, struct error *err)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	int lock = -1;
+	if (server_options(ctx, &options, err))
+		return -1;
+	_cleanup_free_ char *index = relay_index(&ctx->config, &options);
+	if (path_exists(index) == PRESENCE_NO)
+		return 0;
+	if (datadir_lock(ctx, &lock, err))
+		return -1;
+	/* The server has synced the files before it. */
+	char **last = binlogs_in_list(ctx, index, 1, err);
+	int rc = last ? 0 : -1;
+	if (last && last[0] && path_exists(last[0]) != PRESENCE_NO)
+		rc = unwritten_cut(ctx, last[0], err);
+	argv_free(last);
+	close(lock);
+	return rc;
+}
