@@ -7,6 +7,7 @@ from suite import Lab
 from durabilitykit.look import BEFORE_CLUSTER, wait_whole
 from labkit.install import install
 from labkit.lab import hide_lower
+from labkit.node import SANITIZERS
 from labkit.shell import read_text, write_text
 from upkeepkit import ssh
 
@@ -25,13 +26,13 @@ for unit in $units; do
     case "$verb $unit" in
     'start pcsd') [ -e /run/pcsd-started ] || {
         : > /run/pcsd-started; mkdir -p /var/log/pcsd; set -a; . /etc/default/pcsd; detach /usr/share/pcsd/pcsd; detach /usr/sbin/pcsd; } ;;
-    'start corosync') pidof corosync > /dev/null || { rm -f /etc/systole-lab/no-cluster; detach /usr/lib/systole-lab/init; } ;;
+    'start corosync') pidof corosync > /dev/null || { rm -f /etc/systole-lab/no-cluster; detach env SANITIZERS /usr/lib/systole-lab/init; } ;;
     'stop pacemaker' | 'stop corosync')
         for pid in $(pidof "${unit}d" "$unit"); do kill "$pid"; while [ -e "/proc/$pid/exe" ]; do sleep 0.2; done; done ;;
     'is-active '* | 'is-enabled '* | 'is-failed '* | 'status '*) pidof "$unit" > /dev/null || exit 3 ;;
     esac
 done
-"""
+""".replace("SANITIZERS", " ".join(SANITIZERS))
 # What systemd does with the package's drop-in: Pacemaker starts only if the condition holds.
 CONDITION = """condition=$(sed -n 's/\\$\\$/$/; s/^ExecCondition=//p' /usr/lib/systemd/system/pacemaker.service.d/systole.conf)
 eval "$condition" > /run/condition.log 2>&1 || exec sleep infinity
