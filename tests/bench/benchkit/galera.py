@@ -7,12 +7,13 @@ from labkit.node import Node
 
 TUNED = ("evs.suspect_timeout=PT1S;evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.2S;evs.inactive_timeout=PT3S;"
          "evs.install_timeout=PT3S")
-OPTIONS = """user = mysql
+SERVER = f"""user = mysql
 datadir = /var/lib/mysql/data
-socket = {socket}
+socket = {resources.SOCKET}
 log_error = /var/log/mysql/error.log
 binlog_format = ROW
-innodb_autoinc_lock_mode = 2
+"""
+OPTIONS = SERVER + """innodb_autoinc_lock_mode = 2
 wsrep_on = ON
 wsrep_provider = /usr/lib/galera/libgalera_smm.so
 wsrep_provider_options = "gcache.size=16M;{tuning}"
@@ -24,11 +25,10 @@ mariadb-install-db --no-defaults --user=mysql --datadir=/var/lib/mysql/data --sk
 PATIENCE_S = 120
 
 
-def launch(lab: Lab, node: Node, option: str = "") -> None:
+def launch(lab: Lab, node: Node, option: str = "", until: str = "SHOW STATUS LIKE 'wsrep_local_state_comment'") -> None:
     lab.wait_until(lambda: node.processes("sleep"), 10, f"{node.name} to have booted")
     node.run(f"setsid mariadbd --defaults-file={resources.LAB_CNF} {option} > /dev/null 2>&1 < /dev/null &", check=True)
-    lab.wait_until(lambda: "Synced" in lab.sql(node, "SHOW STATUS LIKE 'wsrep_local_state_comment'", check=False).stdout, PATIENCE_S,
-                   f"{node.name} to be in the cluster")
+    lab.wait_until(lambda: "Synced" in lab.sql(node, until, check=False).stdout, PATIENCE_S, f"{node.name} to be ready")
 
 
 def pause(lab: Lab) -> float:
@@ -46,12 +46,12 @@ def pause(lab: Lab) -> float:
     return took
 
 
-def start(lab: Lab, tuning: str) -> None:
+def start(lab: Lab, tuning: str, options: str = "", in_memory: bool = True) -> None:
     install(["galera-4", "rsync", "lsof"])
-    lab.up(server="mariadb", agent=False, in_cluster=False, in_memory=True)
+    lab.up(server="mariadb", agent=False, in_cluster=False, in_memory=in_memory)
     members = ",".join(node.address for node in lab.nodes)
     for node in lab.nodes:
-        node.run(INSTALL, stdin=OPTIONS.format(node=node, socket=resources.SOCKET, members=members, tuning=tuning), timeout=PATIENCE_S, check=True)
+        node.run(INSTALL, stdin=OPTIONS.format(node=node, members=members, tuning=tuning) + options, timeout=PATIENCE_S, check=True)
         launch(lab, node, "--wsrep-new-cluster" if node.number == 1 else "")
     lab.sql(1, application.SETUP)
 

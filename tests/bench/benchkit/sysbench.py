@@ -1,4 +1,5 @@
 """sysbench, writing through the virtual IP of a lab, and how many transactions a server has."""
+import re
 import signal
 import subprocess
 
@@ -43,6 +44,12 @@ class Sysbench:
         said, _ = done.communicate(timeout=120)
         if done.returncode:
             raise LabError(f"sysbench cannot prepare its tables: {said.strip()[-300:]}")
+
+    def run(self, seconds: int) -> tuple[int, float]:
+        """Writes for so long. Returns the number of commits, and their rate."""
+        said = self.lab.client([*self.command, f"--time={seconds}", "run"], timeout=seconds + 60, check=True).stdout
+        count, rate = re.search(r"transactions: +(\d+) +\((\S+)", said).groups()
+        return int(count), float(rate)
 
     def start(self) -> None:
         self.log_in()

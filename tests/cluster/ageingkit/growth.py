@@ -1,6 +1,7 @@
 """Measures what could grow for ever."""
 import contextlib
 import glob
+import math
 import os
 import re
 import time
@@ -23,7 +24,8 @@ COUNTS = {"files in /run": ("find /run -xdev -path /run/systole-lab -prune -o -p
           "processes of Systole": ("pgrep -c ^systole", 3),
           "lines of the CIB's configuration": ("cibadmin --query --scope configuration | wc -l", 2),
           "lines of the CIB": ("cibadmin --query | wc -l", 20)}
-MARGINS = {name: margin for name, (_, margin) in COUNTS.items()} | {"kB of one process": 2048, "descriptors of one process": 4}
+LEAK_KB = math.inf if os.environ.get("SYSTOLE_BUILD") == "sanitizers" else 128      # they hold freed memory back
+MARGINS = {name: margin for name, (_, margin) in COUNTS.items()} | {"kB of one process": 16 * LEAK_KB, "descriptors of one process": 4}
 QUIET_S = 90
 
 
@@ -91,7 +93,7 @@ def quiet(lab):
     judge_data(lab, log)
     lab.acked |= log.acked
     check(before and before.keys() == after.keys(), f"processes have come or gone: {before}, then {after}")
-    grown = {who: (used, after[who]) for who, used in before.items() if after[who][0] > used[0] + 128 or after[who][1] > used[1]}
+    grown = {who: (used, after[who]) for who, used in before.items() if after[who][0] > used[0] + LEAK_KB or after[who][1] > used[1]}
     check(not grown, f"kB and descriptors: {grown}")
     check(records(lab) == kept, f"{kept}, then {records(lab)}")
     return f"{len(before)} processes, {sum(used[0] for used in before.values())} and {sum(used[0] for used in after.values())} kB"
