@@ -190,6 +190,9 @@ int units_prepare(const struct job_step *step)
 	struct error err = {0};
 	if (machines_run(&setup->nodes, SIZE_MAX, WORDS("mount_require", datadir), &err))
 		job_say("Pacemaker may not wait for the disk of %s: %s", datadir, err.sentence);
+	for (char **node = setup->nodes.items; *node; node++)
+		if (!remote_is_allowed(*node))
+			printf("On %s, afterwards: systemctl enable --now systole-metrics.timer; systole check\n", *node);
 	int rc = step->node ? remote_run(step->node, WORDS("units_pack"), &units, &err) : 0;
 	if (rc == 0)
 		rc = machines_run(&setup->nodes, SIZE_MAX,

@@ -56,6 +56,7 @@ def begin(lab):
     began = time.monotonic()
     code, text = systole(lab, "node1", "setup", "--apply", *given)
     check(code == 0, text)
+    check("On node2, afterwards: systemctl enable" in text, text)
     primary = lab.wait_settled(180, failures_ok=True)
     lab.set_up_application()
     with lab.start_writers() as application:
