@@ -194,6 +194,7 @@ enum statement {
 	STATEMENT_SITE_MEMORY,	   /* one row: found, the MEMORY tables */
 	STATEMENT_SITE_ROUTINE_GRANTS, /* one row: found, how many grants on procedures and functions there are */
 	STATEMENT_SITE_FORMAT, /* one row: found, the binlog_format unless it is ROW */
+	STATEMENT_OWN_ACCOUNT,	    /* one value: the statement that would create the session's account */
 	STATEMENT_ACCOUNT_IS_PLAIN, /* {value}: a user in hexadecimal; one row: 1 if it may log in from anywhere without TLS */
 	STATEMENT_ACCOUNT_REQUIRE_TLS, /* {user}: in backquotes */
 	STATEMENT_SITE_EVENTS,	   /* one row: found, the events that the user has not disabled; enabled, NULL if none is */

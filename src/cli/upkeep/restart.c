@@ -10,6 +10,7 @@
 #include "cli/job/wait.h"
 #include "cli/upkeep/reboot.h"
 #include "cli/upkeep/server_steps.h"
+#include "cli/upkeep/tls_steps.h"
 #include "cli/view/judge.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
@@ -225,7 +226,7 @@ static int parameters_parse(struct job *job, struct words *ret)
 	if (ret->count && !str_empty(env_get(ret->items, "replication_address")))
 		return job_fail(job, "--set is for all nodes, and each needs its own replication_address");
 	_cleanup_(words_clear) struct words env = parameters_over(job->database->parameters, ret);
-	if (config_load(env.items, &config, &job->err))
+	if (config_load(env.items, &config, &job->err) || (!config.tls && words_find(ret, "tls=") && plain_replication_check(job)))
 		return -1;
 	_cleanup_free_ char *tables = str_printf("%s/" DATADIR_HEART, config.datadir), *schema = str_printf("%s/systole", config.datadir);
 	if (!words_find(ret, "datadir=") || job->request->run || path_exists(tables) == PRESENCE_NO || path_exists(schema) == PRESENCE_YES)

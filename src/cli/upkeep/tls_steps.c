@@ -1,5 +1,7 @@
 #include "cli/upkeep/tls_steps.h"
 
+#include <string.h>
+
 #include "cli/job/remote.h"
 #include "cli/query/gather.h"
 #include "cli/view/judge.h"
@@ -51,4 +53,20 @@ void require_tls_step_add(struct job *job, const struct config *config)
 {
 	if (!config->other_site.host && !config->followers.count && !config->old_primary.host)
 		job_add(job, tls_require, NULL, NULL, "Give the replication account REQUIRE SSL, if it lacks that");
+}
+
+int plain_replication_check(struct job *job)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (job_context(job, true))
+		return -1;
+	struct sql *sql = job->ctx.config.tls ? server_open(&job->ctx, job_source(job)) : NULL;
+	if (sql)
+		(void)context_query(&job->ctx, sql, STATEMENT_OWN_ACCOUNT, &rows, &job->ctx.last, NULL);
+	sql_close(sql);
+	if (!rows.rows || !strstr(OR_EMPTY(rows.values[0]), " REQUIRE SSL"))
+		return 0;
+	_cleanup_free_ char *user = name_quoted(job->ctx.credentials.replication.user);
+	job_advise(job, "First run this on the primary:\n    ALTER USER %s@'%%' REQUIRE NONE;", user);
+	return job_fail(job, "the replication account has REQUIRE SSL, so no replica could log in without TLS");
 }

@@ -8,5 +8,7 @@
 
 /* Adds a step that gives the replication account REQUIRE SSL, unless servers outside of the cluster use that account. */
 void require_tls_step_add(struct job *job, const struct config *config);
+/* Refuses the way back to tls=false while that account has REQUIRE SSL. The job has a source. */
+int plain_replication_check(struct job *job);
 
 #endif

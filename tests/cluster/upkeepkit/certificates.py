@@ -100,6 +100,7 @@ def moved(lab):
     expect_verified(lab)
     lab.node(3).run(f"openssl verify -CAfile /etc/mysql/clients.pem {DIRECTORY}/cert.pem /var/tmp/cert.pem", check=True)
     check(lab.sql(1, "SELECT ssl_type FROM mysql.user WHERE User = 'systole_repl'") == [["ANY"]], f"the account needs no TLS: {text}")
+    ends(lab, 1, 1, "ALTER USER `systole_repl`@'%' REQUIRE NONE;", "restart", "--yes", "--set", "tls=false")
     check(len({presented(lab, node) for node in lab.nodes}) == len(lab.nodes), "two nodes have one certificate")
     for node in lab.nodes:
         node.run("systole check | grep -i 'tls\\|ssl\\|certif'; test $? = 1", check=True)
