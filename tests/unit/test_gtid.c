@@ -593,6 +593,13 @@ TEST(mysql_sets_behave_as_sets_of_single_transactions)
 		assert_text(gtid_set_format(both), sum_text);
 		again = set(MYSQL, sum_text);
 		assert_int_equal(gtid_set_compare(both, again), GTID_EQUAL);
+
+		uint32_t origin = random_below(ORIGINS), number = 1 + random_below(NUMBERS);
+		m.held[origin] |= UINT32_C(1) << number;
+		_cleanup_free_ char *one_text = str_printf("%s:%u", model_origins[origin], number), *longer = model_text(&m);
+		_cleanup_gtid_ struct gtid_set *one = set(MYSQL, one_text);
+		assert_true(gtid_set_add(a, one));
+		assert_text(gtid_set_format(a), longer);
 	}
 }
 

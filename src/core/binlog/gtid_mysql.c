@@ -166,16 +166,6 @@ static bool mysql_parse(struct gtid_set *set, const char *text)
 	return true;
 }
 
-static void mysql_add(struct gtid_set *set, const struct gtid_set *other)
-{
-	size_t room = set->count;
-
-	runs_reserve(set, other->count, &room);
-	memcpy(set->runs + set->count, other->runs, other->count * sizeof(*other->runs));
-	set->count += other->count;
-	runs_normalise(set);
-}
-
 /* Where run stands in the order of origins and numbers relative to other: -1 wholly before, 1 wholly behind, 0 they overlap. */
 static int run_side(const struct gtid_run *run, const struct gtid_run *other)
 {
@@ -186,6 +176,43 @@ static int run_side(const struct gtid_run *run, const struct gtid_run *other)
 	if (run->last < other->first)
 		return -1;
 	return run->first > other->last;
+}
+
+static int run_side_of(const void *run, const void *other)
+{
+	return run_side(run, other);
+}
+
+/* Returns the run that has this number of an origin, or NULL. */
+static struct gtid_run *run_find(const struct gtid_set *set, const struct gtid_origin *origin, uint64_t number)
+{
+	const struct gtid_run one = {.origin = *origin, .first = number, .last = number};
+
+	return set->count ? bsearch(&one, set->runs, set->count, sizeof(one), run_side_of) : NULL;
+}
+
+/* Adds a single transaction without sorting, if it only makes a run longer. An old cluster has hundreds of runs, and the archiver adds
+ * every transaction. */
+static bool run_extend(struct gtid_set *set, const struct gtid_run *next)
+{
+	struct gtid_run *run = next->first == next->last ? run_find(set, &next->origin, next->first - 1) : NULL;
+
+	if (!run || run_find(set, &next->origin, next->first + 1))
+		return false;
+	run->last = next->last;
+	return true;
+}
+
+static void mysql_add(struct gtid_set *set, const struct gtid_set *other)
+{
+	size_t room = set->count;
+
+	if (other->count == 1 && run_extend(set, other->runs))
+		return;
+	runs_reserve(set, other->count, &room);
+	memcpy(set->runs + set->count, other->runs, other->count * sizeof(*other->runs));
+	set->count += other->count;
+	runs_normalise(set);
 }
 
 /* The first piece of *rest that b lacks, cut off from the front of *rest. *next is where in b to look. False when b has all of *rest. */
