@@ -17,6 +17,7 @@
 #define HAPROXY "/etc/haproxy/haproxy.cfg"
 #define ALERT_RULES "/etc/prometheus/{,*/}*.{yml,rules}"
 #define TEXT_MAX (4 << 20)
+#define SAVED_MUCH (1 << 30)
 
 static void advise(const struct adviser *adviser, const char *what, const char *sentence, const char *command)
 {
@@ -85,6 +86,23 @@ static void mount_advise(const struct adviser *adviser, const struct config *con
 	advise(adviser, "disk of the data directory", "Pacemaker may start before it is mounted, and the node then looks empty", command);
 }
 
+static void saved_advise(const struct adviser *adviser, const struct context *ctx)
+{
+	_cleanup_free_ char *pattern = str_printf("%s*/*", ctx->aside_prefix);
+	unsigned long long bytes = 0;
+	glob_t found = {0};
+	struct stat file;
+	(void)glob(pattern, 0, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		bytes += lstat(found.gl_pathv[i], &file) ? 0 : (unsigned long long)file.st_size;
+	globfree(&found);
+	if (bytes < SAVED_MUCH)
+		return;
+	_cleanup_free_ char *sentence =
+	    str_printf("%s* take %llu MB, and Systole never removes them. Move them to another disk", ctx->aside_prefix, bytes >> 20);
+	advise(adviser, "saved transactions", sentence, NULL);
+}
+
 static void format_advise(const struct adviser *adviser, struct context *ctx)
 {
 	_cleanup_free_ char *format = context_found(ctx, ctx->sql, STATEMENT_SITE_FORMAT);
@@ -117,6 +135,7 @@ static void routine_grants_advise(const struct adviser *adviser, struct context 
 void node_advise(const struct adviser *adviser, struct context *ctx)
 {
 	mount_advise(adviser, &ctx->config);
+	saved_advise(adviser, ctx);
 	if (any_file(HAPROXY, " /primary") && !any_file(HAPROXY, "srvtcpka"))
 		advise(adviser, "haproxy.cfg", "clients may hang after a failover. Add the srvtcpka lines of Systole's example", NULL);
 	if (any_file(ALERT_RULES, "systole_primary") && !any_file(ALERT_RULES, "AcknowledgedWritesLost"))

@@ -1,4 +1,4 @@
-/* check_upgrade.h - the part of `systole check` that finds what a cluster of an earlier release lacks. All of it is advice. */
+/* check_upgrade.h - the part of `systole check` that finds what an older cluster lacks, or has piled up. All of it is advice. */
 #ifndef SYSTOLE_CLI_CHECK_CHECK_UPGRADE_H
 #define SYSTOLE_CLI_CHECK_CHECK_UPGRADE_H
 

@@ -70,6 +70,8 @@ def advised(lab):
               "echo 'option srvtcpka' >> /etc/haproxy/haproxy.cfg"),
              ("alert rules", "mkdir -p /etc/prometheus; echo systole_primary > /etc/prometheus/own.yml",
               "echo AcknowledgedWritesLost > /etc/prometheus/alerts.yml"),
+             ("saved transactions", "cd /var/lib/systole/db; mkdir set-aside-old; truncate -s 2G set-aside-old/binlog.000001",
+              "rm -r /var/lib/systole/db/set-aside-old"),
              ("binlog_format", "mariadb -e 'SET GLOBAL binlog_format = MIXED'", "mariadb -e 'SET GLOBAL binlog_format = ROW'"),
              ("grants on routines", f'mariadb -e "{grant}"',
               """mariadb -e "SET sql_log_bin = 0; DELETE FROM mysql.procs_priv WHERE User = 'caller'" """)]
