@@ -3,11 +3,14 @@ import datetime
 import glob
 import os
 import time
+import uuid
 
-from suite import BENCHMARK, check, check_law
+from suite import BENCHMARK, PACE, check, check_law, check_time
 from restorekit.look import ARCHIVE, expect_complete, histories, outside, rows_at, wall
 from restorekit.story import STAMP
 from upkeepkit.command import ends, ready
+
+from .events import changes
 
 KEPT = 7        # the default of backups_kept
 SLOWER = 1.1
@@ -50,16 +53,23 @@ def restores(lab):
     return expect_complete(lab)
 
 
+def many_servers(lab):
+    """Each crash of MySQL can leave a server_uuid in the GTID set, which elections carry in node attributes."""
+    lab.sql(ready(lab), "".join(f"SET gtid_next = '{uuid.uuid4()}:1'; BEGIN; COMMIT; " for _ in range(1000)) + "SET gtid_next = AUTOMATIC", timeout=300)
+    return f"{changes(lab, 'kill-node')}; {expect_complete(lab)}"
+
+
 def as_fast(lab):
     """The first and the last failovers are of the same kinds."""
     count = 10 if len(lab.pauses) >= 20 else 5
     first, last = sum(lab.pauses[:count]), sum(lab.pauses[-count:])
     note = f"the first {count} took {first:.1f} s, the last {last:.1f} s: {last / first:.2f}"
-    check(last <= SLOWER * first, note)
+    check_time(last, SLOWER * first / PACE, f"the last {count} failovers")      # a ratio gets no allowance for a slow machine
     return note
 
 
 TESTS = [("the nodes are equal, and have every write of the year", equal),
          ("systole check finds no problem", healthy),
          ("the oldest moment that is offered restores, and so does the newest", restores),
-         *([("the last failovers are as fast as the first", as_fast)] if BENCHMARK else [])]
+         *([("the last failovers are as fast as the first", as_fast)] if BENCHMARK else []),
+         ("the GTIDs of a thousand former servers hinder nothing", many_servers, "mysql")]

@@ -127,13 +127,18 @@ def upkeep_due(week, weeks):
     return [event for first, (event, times) in enumerate(UPKEEP.items(), 1) if week in due(first, math.ceil(times * weeks / YEAR))]
 
 
+def changes(lab, fault):
+    planned = under_writes(lab, switchover_before(fault), moves=True)
+    lab.pauses.append(under_writes(lab, failover_by(fault), moves=True))
+    return f"switchover {planned:.2f} s, {fault} {lab.pauses[-1]:.2f} s"
+
+
 def week_of(week, weeks):
     def test(lab):
-        fault, upkeep = FAULTS[(week - 1) % len(FAULTS)], upkeep_due(week, weeks)
+        upkeep = upkeep_due(week, weeks)
         for event in upkeep:
             under_writes(lab, event)
-        planned = under_writes(lab, switchover_before(fault), moves=True)
-        lab.pauses.append(under_writes(lab, failover_by(fault), moves=True))
+        note = changes(lab, FAULTS[(week - 1) % len(FAULTS)])
         lab.sizes.append(growth.sizes(lab))
-        return ", ".join([*(event.__name__ for event in upkeep), f"switchover {planned:.2f} s", f"{fault} {lab.pauses[-1]:.2f} s"])
+        return ", ".join([*(event.__name__ for event in upkeep), note])
     return test

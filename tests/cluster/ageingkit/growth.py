@@ -32,7 +32,7 @@ QUIET_S = 90
 def processes(node):
     """Returns the private memory in kB and the descriptors of Systole's lasting processes, by name and identity."""
     found = {}
-    for name in ("systole-guard", "systole-tracker", "systole-syncer", "systole-archive"):
+    for name in ("systole-guard", "systole-cluster", "systole-tracker", "systole-syncer", "systole-archive"):
         for who in node.processes(name):
             with contextlib.suppress(OSError, TypeError):       # it has ended
                 found[name, who] = int(re.search(r"RssAnon:\s*(\d+)", read_text(f"/proc/{who[0]}/status", ""))[1]), len(os.listdir(f"/proc/{who[0]}/fd"))
