@@ -48,7 +48,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct binlog binlog = {0};
 	struct seen seen = {.size = size};
 	cut(data, size);
-	size_t written = binlog_written(data, size, true);
+	size_t written = binlog_written(data, size);
 	MUST(written == size || binlog_read(&(struct binlog){0}, data, written, found, &(struct seen){.size = size}) == BINLOG_WHOLE);
 	if (binlog_read(&binlog, data, size, found, &seen) != BINLOG_WHOLE)
 		return 0;

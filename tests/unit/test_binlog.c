@@ -94,22 +94,23 @@ TEST(zeros_are_no_events)
 TEST(only_what_a_crash_has_interrupted_is_cut_off)
 {
 	struct file file = seed("last");
-	assert_int_equal(binlog_written(NULL, 0, true), 0);
-	assert_int_equal(binlog_written(file.bytes, 100, true), 100);
-	assert_int_equal(binlog_written(file.bytes, file.size, true), file.size);
+	assert_int_equal(binlog_written(NULL, 0), 0);
+	assert_int_equal(binlog_written(file.bytes, 100), 100);
+	assert_int_equal(binlog_written(file.bytes, file.size), file.size);
+	assert_int_equal(binlog_written(file.bytes, 5000), file.size);
 	for (size_t size = 692; size < file.size; size++)
-		assert_int_equal(binlog_written(file.bytes, size, false), size == 733 || size == 828 ? size : 691);
-	assert_int_equal(binlog_written(file.bytes, 5000, true), file.size);
-	assert_int_equal(binlog_written(file.bytes, 5000, false), 5000);
-	file.bytes[800] ^= 1;
-	assert_int_equal(binlog_written(file.bytes, 5000, true), 5000);
-	file.bytes[800] ^= 1;
+		assert_int_equal(binlog_written(file.bytes, size), size == 733 || size == 828 ? size : 691);
+	for (size_t at = 0; at < 828; at++) {
+		file.bytes[at] ^= 0x10;
+		assert_int_equal(binlog_written(file.bytes, file.size), file.size);
+		file.bytes[at] ^= 0x10;
+	}
 	file.bytes[4096] = 1; /* a later page has reached the disk */
 	for (size_t at = file.size - 1; at >= 691; at--) {
 		file.bytes[at] = 0;
-		assert_int_equal(binlog_written(file.bytes, file.size, true), 691);
-		assert_int_equal(binlog_written(file.bytes, 4097, true), 691);
-		assert_int_equal(binlog_written(file.bytes, 4097, false), 4097);
+		assert_int_equal(binlog_written(file.bytes, file.size), 691);
+		assert_int_equal(binlog_written(file.bytes, 4096), 691);
+		assert_int_equal(binlog_written(file.bytes, 4097), 4097);
 	}
 	free(file.bytes);
 }

@@ -53,9 +53,9 @@ typedef void binlog_found(const struct binlog *binlog, void *data);
 
 /* Reads one file, all of it. The caller goes on with the next only after BINLOG_WHOLE. */
 enum binlog_end binlog_read(struct binlog *binlog, const uint8_t *bytes, size_t size, binlog_found *found, void *data);
-/* Returns the length of a file without the transaction whose writing a crash has interrupted: one of its events is short or, after a power
- * cut, runs into zeros. Any other damage may hide acknowledged transactions, so for that it returns `size`. */
-size_t binlog_written(const uint8_t *bytes, size_t size, bool power_cut);
+/* Returns the length of a file without the transaction whose writing a crash has interrupted: the file ends within one of its events, or has
+ * only zeros from there on. Any other damage may hide acknowledged transactions, so for that it returns `size`. */
+size_t binlog_written(const uint8_t *bytes, size_t size);
 
 /* The same event by event, for those who need more than the transactions. */
 struct binlog_event {

@@ -341,19 +341,19 @@ enum binlog_end binlog_read(struct binlog *binlog, const uint8_t *bytes, size_t 
 	return end;
 }
 
-/* Tells whether zeros begin among the bytes from `at` to `end` that reach the end of the file, or of one of its pages. */
-static bool has_unwritten_page(const uint8_t *bytes, size_t size, size_t at, size_t end)
+/* Tells whether a transaction begins or ends anywhere in these bytes. */
+static bool has_transaction(const struct binlog *binlog, const uint8_t *bytes, size_t size)
 {
-	enum { PAGE_BYTES = 4096 };
-	for (size_t zeros = 0; at < size && (at < end || zeros); at++) {
-		zeros = bytes[at] ? 0 : zeros + 1;
-		if (zeros && (at + 1 == size || (at + 1) % PAGE_BYTES == 0))
+	enum { LENGTH_MAX = 256 };
+	struct event event;
+	for (; size >= HEADER_BYTES; bytes++, size--)
+		if ((bytes[4] == EVENT_XID || bytes[4] == EVENT_GTID || bytes[4] == EVENT_MYSQL_GTID) &&
+		    event_read(binlog, bytes, size < LENGTH_MAX ? size : LENGTH_MAX, &event))
 			return true;
-	}
 	return false;
 }
 
-size_t binlog_written(const uint8_t *bytes, size_t size, bool power_cut)
+size_t binlog_written(const uint8_t *bytes, size_t size)
 {
 	struct binlog binlog = {0};
 	struct binlog_event event;
@@ -363,9 +363,10 @@ size_t binlog_written(const uint8_t *bytes, size_t size, bool power_cut)
 		end = binlog_next(&binlog, bytes, size, &at, &event);
 	if (end != BINLOG_TORN || at == 0)
 		return size;
-	size_t length = size - at < HEADER_BYTES ? 0 : (size_t)number(bytes + at + 9, 4);
-	length = length < HEADER_BYTES ? HEADER_BYTES : length;
-	if (length <= size - at && !(power_cut && has_unwritten_page(bytes, size, at, at + length)))
+	size_t rest = size - at;
+	while (rest && !bytes[at + rest - 1])
+		rest--;
+	if (rest >= HEADER_BYTES && (number(bytes + at + 9, 4) <= rest || has_transaction(&binlog, bytes + at, size - at)))
 		return size;
 	return binlog.open ? (size_t)binlog.begins_at : at;
 }

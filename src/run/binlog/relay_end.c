@@ -9,7 +9,6 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "run/binlog/tail.h"
-#include "run/node/store.h"
 #include "run/server/datadir.h"
 #include "run/server/server_options.h"
 
@@ -21,9 +20,8 @@ static int unwritten_cut(const struct context *ctx, const char *path, struct err
 	int fd = -1;
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || file_open_of(path, uid, &fd, err))
 		return -1;
-	bool power_cut = note_exists(ctx, NOTE_CHECKED) == PRESENCE_NO && note_exists(ctx, NOTE_CLEAN_STOP) == PRESENCE_NO;
 	int rc = file_map_open(fd, path, &map, err);
-	size_t size = map.size, written = binlog_written(map.bytes, size, power_cut);
+	size_t size = map.size, written = binlog_written(map.bytes, size);
 	file_unmap(&map);
 	if (rc == 0 && written < size) {
 		log_warning("%s ends with an incomplete transaction, and is truncated from %zu to %zu bytes", path, size, written);
