@@ -115,6 +115,17 @@ TEST(only_what_a_crash_has_interrupted_is_cut_off)
 	free(file.bytes);
 }
 
+TEST(a_description_without_checksums_may_have_a_stale_one)
+{
+	struct file file = seed("last");
+	size_t head = binlog_head(file.bytes, file.size);
+	file.bytes[4 + 19 + 52] ^= 1; /* the time of its creation */
+	assert_read(&(struct binlog){0}, file.bytes, head, BINLOG_TORN, "");
+	file.bytes[head - 5] = 0;
+	assert_read(&(struct binlog){0}, file.bytes, head, BINLOG_WHOLE, "");
+	free(file.bytes);
+}
+
 TEST(a_transaction_may_begin_in_one_file_and_end_in_the_next)
 {
 	struct file last = seed("last");
@@ -411,6 +422,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(every_transaction_of_a_relay_log_is_found_where_it_begins),
 	    cmocka_unit_test(only_what_a_crash_has_interrupted_is_cut_off),
+	    cmocka_unit_test(a_description_without_checksums_may_have_a_stale_one),
 	    cmocka_unit_test(a_transaction_whose_commit_is_torn_off_is_not_there),
 	    cmocka_unit_test(nothing_behind_a_damaged_byte_is_believed),
 	    cmocka_unit_test(zeros_are_no_events),

@@ -43,7 +43,9 @@ static bool event_read(const struct binlog *binlog, const uint8_t *bytes, size_t
 	if (event->length < HEADER_BYTES + (summed ? CHECKSUM_BYTES : 0) || event->length > size)
 		return false;
 	event->body_length = event->length - HEADER_BYTES - (summed ? CHECKSUM_BYTES : 0);
-	return !summed || checksum_holds(event);
+	/* With binlog_checksum=NONE, a source changes the description that it sends, and leaves its checksum as it was. */
+	bool stale = event->type == EVENT_DESCRIPTION && event->body_length && event->body[event->body_length - 1] == 0;
+	return !summed || stale || checksum_holds(event);
 }
 
 static bool description_read(struct binlog *binlog, const struct event *event)
