@@ -67,6 +67,16 @@ static void loss_print(const struct database *database, const char *name)
 			name);
 }
 
+/* Returns the set of cluster properties for a record_told_format(). A witness votes only if the voters' names are there. The caller frees. */
+static char *property_set_xml(const char *name, const char *told, const char *identity)
+{
+	size_t length = strcspn(told, " ");
+	return str_printf("<cluster_property_set id='%s'><nvpair id='%s-value' name='%s' value='%.*s'/>"
+			  "<nvpair id='voters.%s' name='voters.%s' value='%s'/>"
+			  "<nvpair id='identity.%s' name='identity.%s' value='%s'/></cluster_property_set>",
+			  name, name, name, (int)length, told, name, name, told + length + (told[length] != '\0'), name, name, identity);
+}
+
 /* Replaces the record in the cluster property by one that binds nobody. It replaces only the record that was shown, and only while the lost
  * node is no member or has no data, so nobody can have been promoted meanwhile. */
 static int record_replace(const struct job_step *step)
@@ -79,20 +89,21 @@ static int record_replace(const struct job_step *step)
 	if (give_up_check(job))
 		return -1;
 	*record = database_given_up(job->database);
-	_cleanup_free_ char *before = record_format(&job->database->record), *after = record_format(record),
-			    *name = str_printf("systole-%s", job->database->name);
-	if (strpbrk(after, "'<&"))
-		return job_fail(job, "the name of %s cannot be written into the CIB", record->primary);
+	_cleanup_free_ char *before = record_format(&job->database->record), *after = record_told_format(record),
+			    *name = str_printf("systole-%s", job->database->name),
+			    *identity = overview_find(&job->overview, "string(//crm_config//nvpair[@name='identity.%s']/@value)", name);
+	if (strpbrk(after, "'<&") || (identity && strpbrk(identity, "'<&")))
+		return job_fail(job, "the record %s cannot be written into the CIB", after);
 	if (!before)
 		return cluster_property_set(name, after, clock_now_ms() + WAIT_ANSWER_MS, &job->err);
 	const struct node_view *lost = database_node(job->database, record->primary);
 	_cleanup_free_ char *away = lost && lost->online
 					? str_dup("")
 					: str_printf(" and not(/cib/status/node_state[@uname='%s' and @join='member'])", record->primary),
-			    *xpath = str_printf("//crm_config/cluster_property_set[@id='%s']/nvpair[@name='%s' and @value='%s'%s]", name,
+			    *xpath = str_printf("//crm_config/cluster_property_set[@id='%s'][nvpair[@name='%s' and @value='%s'%s]]", name,
 						name, before, away),
-			    *pair = str_printf("<nvpair id='%s-value' name='%s' value='%s'/>", name, name, after);
-	return cib_replace(job, xpath, pair);
+			    *set = property_set_xml(name, after, identity ? identity : "");
+	return cib_replace(job, xpath, set);
 }
 
 static char *why_not_elected(const struct job *job, const struct node_view *node)

@@ -9,6 +9,8 @@ from suite import check, check_law, judge_data
 from commandkit.ask import plain, says, systole
 from commandkit.backups import target_role
 from durabilitykit.look import wait_whole
+from siteskit.witness import run_alone
+from upkeepkit.command import ends
 
 from .look import ALERT, AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, whole
 
@@ -64,10 +66,10 @@ def boots_in(order):
 
 
 def give_up(lab, primary, replicas):
-    boot(lab, *replicas)
+    boot(lab, *(node for node in lab.nodes if node.name != primary))
     check(not wait_for_verdict(lab, replicas), "the replicas have not waited for the primary")
     says(lab, replicas[0], f"systole give-up {primary}")
-    code, text = systole(lab, replicas[0], "give-up", replicas[1], "--yes")
+    code, text = systole(lab, replicas[0], "give-up", replicas[-1], "--yes")
     check(code == 1 and f"waits for is {primary}" in plain(text), text)
     code, text = systole(lab, replicas[0], "give-up", primary, "--yes")
     check(code == 0, text)
@@ -117,6 +119,22 @@ def torn_by(ending):
         wait_whole(lab)
         judge_data(lab, log)
     return test
+
+
+def alone_given_up(lab):
+    primary, replica = whole(lab)
+    log = some_writes(lab)
+    with lab.start_writers() as application:
+        run_alone(lab, application, replica)
+    lab.fault("kill-node", primary)
+    boot(lab, replica)
+    says(lab, replica, f"systole give-up {primary}")
+    ends(lab, replica, 1, f"stonith_admin --confirm {primary}", "give-up", primary, "--yes")
+    lab.node(replica).run(["stonith_admin", "--confirm", primary], check=True)
+    lab.wait_until(lambda: (said := systole(lab, replica, "give-up", primary, "--yes"))[0] == 0 or said[1], 20, "give-up to succeed")
+    some_writes(lab)
+    wait_whole(lab)
+    judge_data(lab, log)
 
 
 def clean_reboot(lab):
@@ -171,5 +189,7 @@ TESTS = [("give-up ends the wait, and the loss is told and saved", given_up),
          ("after a clean stop and a reboot nobody waits", clean_reboot)]
 TORN = [("relay logs that end in zeros are applied without the primary", torn_by("head -c 3000 /dev/zero")),
         ("relay logs that end within an event are applied without the primary", torn_by("head -c 50 $last | tail -c 46"))]
+OF_PAIR = [("give-up ends the wait of a pair with a witness", TORN[0][1]),
+           ("give-up lets a pair go on without unreplicated writes", alone_given_up)]
 LAST = [("the replicas wait for a crash recovery that outlasts the start", long_recovery, "mariadb")]       # it leaves the script there
 LONG = [("the wait is counted down, and ends by itself", wait_ends)]
