@@ -25,9 +25,14 @@ static bool probe_connect(struct probe *probe)
 	struct peer_facts to = probe->address
 				   ? (struct peer_facts){.address = probe->address, .port = database_primary(database)->published.port}
 				   : database->nodes[probe->tries++ % database->count].published;
+	return to.address && context_connect_peer(probe->ctx, &to, clock_now_ms() + CONNECT_MS, &probe->sql, &probe->err) == SQL_OK;
+}
+
+/* Reads the primary's epoch. Before the session's first commit, its marker may still wait for a replica, unseen. */
+static bool epoch_read(struct probe *probe)
+{
 	struct sql_rows rows = {0};
-	if (!to.address || context_connect_peer(probe->ctx, &to, clock_now_ms() + CONNECT_MS, &probe->sql, &probe->err) != SQL_OK ||
-	    context_query(probe->ctx, probe->sql, STATEMENT_DATA_EPOCH, &rows, &probe->err, NULL) != SQL_OK)
+	if (context_query(probe->ctx, probe->sql, STATEMENT_DATA_EPOCH, &rows, &probe->err, NULL) != SQL_OK)
 		return false;
 	probe->epoch = number_or(sql_value(&rows, 0, "epoch"), 0);
 	sql_rows_clear(&rows);
@@ -48,16 +53,17 @@ bool probe_write(struct probe *probe)
 {
 	probe->ctx->answer_ms = COMMIT_MS;
 	probe->ctx->deadline_ms = clock_now_ms() + VERIFY_MS;
-	if ((!probe->sql && !probe_connect(probe)) || !row_send(probe)) {
-		sql_close(probe->sql);
-		probe->sql = NULL;
-		return false;
-	}
+	bool is_new = !probe->sql, written = (!is_new || probe_connect(probe)) && row_send(probe);
 	uint64_t now_ms = clock_now_ms();
-	if (probe->count++ && now_ms - probe->last_ms > probe->pause_ms)
+	if (written && probe->count++ && now_ms - probe->last_ms > probe->pause_ms)
 		probe->pause_ms = now_ms - probe->last_ms;
-	probe->last_ms = now_ms;
-	return true;
+	if (written)
+		probe->last_ms = now_ms;
+	if (written && (!is_new || epoch_read(probe)))
+		return true;
+	sql_close(probe->sql);
+	probe->sql = NULL;
+	return false;
 }
 
 int probe_verify(struct probe *probe, size_t *ret_lost, struct error *err)
