@@ -21,6 +21,7 @@
 #include "cli/upkeep/witness.h"
 #include "cli/view/judge.h"
 #include "cli/view/refusals.h"
+#include "core/facts/witness.h"
 #include "core/setup/nodelist.h"
 #include "core/setup/setup_words.h"
 #include "io/proc_program.h"
@@ -195,7 +196,8 @@ static int remove_check(struct job *job, const struct membership_change *change)
 				voters < 2 ? "one node would be left" : "two voters would be left, and they need a fencing device");
 	/* The next election would count it as a missing voter. */
 	const struct record *record = database_record(job->database);
-	if (job_is_at_standby(job) && record->epoch && (!*record->named || record_names(record, change->name)))
+	bool has_voted = !*record->named || record_names(record, change->name) || record_names_witness(record, change->name);
+	if (job_is_at_standby(job) && record->epoch && has_voted)
 		return job_fail(
 		    job, "%s has voted for this site's last primary, and only a primary can record that it leaves. " JOB_ACTIVATE_SITE,
 		    change->name);
