@@ -18,6 +18,8 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 /* Epochs count in terms of this length, and each change of the active site begins a new term. So the site that has taken over has the higher
  * epoch, however many elections the other site holds while it is cut off. */
 #define SITE_TERM_EPOCHS 1000000
+/* Returns the epoch with which the next term begins. */
+uint64_t site_term_after(uint64_t epoch);
 
 /* Returns the epoch after which an election counts: `before`, or the start of the next term if the other site wrote the last epoch marker. */
 uint64_t site_epoch_before(const struct facts *facts, uint64_t before);

@@ -18,6 +18,7 @@
 #include "cli/view/judge.h"
 #include "cli/view/refusals.h"
 #include "cli/view/virtual_ip.h"
+#include "core/replica/decide_site.h"
 #include "core/setup/nodelist.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
@@ -308,13 +309,24 @@ static int servers_wait(const struct job_step *step)
 	return str_empty(text) ? 0 : lost_property_put(job, name, text);
 }
 
+/* Raises force->promised to a new term if the data comes from the other site, which then gives way when it returns. */
+static int term_begin(struct job *job, struct force *force)
+{
+	uint64_t epoch;
+	if (survivor_data_epoch(job, &epoch))
+		return -1;
+	if ((!force->record.epoch || site_term_is_later(epoch, force->record.epoch)) && site_term_after(epoch) > force->promised)
+		force->promised = site_term_after(epoch);
+	return 0;
+}
+
 /* Stores the record of the survivors. The count of instances comes after it, because a single instance goes by no other node. */
 static int record_store(const struct job_step *step)
 {
 	struct job *job = step->job;
 	struct force *force = step->data;
 	size_t instances = 0;
-	if (job_context(job, true) || epochs_read(job, force))
+	if (job_context(job, true) || epochs_read(job, force) || (job->database->site.address && term_begin(job, force)))
 		return -1;
 	const struct record record = record_forced(job->database, force->self, &force->record, force->promised);
 	if (local_keep_record(&job->ctx, &record, &job->err) || property_set(&job->ctx, &record, &job->err))

@@ -124,6 +124,14 @@ int survivor_apply_relay_log(struct job *job, struct gtid_set **ret_position)
 	return job_fail(job, "the server does not say what it has received: systole why");
 }
 
+int survivor_data_epoch(struct job *job, uint64_t *ret_epoch)
+{
+	_cleanup_(facts_clear) struct facts facts = {0};
+	server_look(job, LOOK_MARK, &facts);
+	*ret_epoch = facts.server.data_epoch;
+	return facts.server.data_epoch_known == TRI_YES ? 0 : job_fail(job, "the epoch markers cannot be read: systole why");
+}
+
 int survivor_await_instances(struct job *job, uint64_t instances)
 {
 	const struct facts facts = {0};

@@ -9,6 +9,8 @@ int survivors_print(struct job *job, const char *self);
 /* Has the server apply all that it has received, and returns its position then, which the caller frees. It waits without a limit, because a
  * promotion that had to would time out. */
 int survivor_apply_relay_log(struct job *job, struct gtid_set **ret_position);
+/* Reads the newest epoch of which this node's data has a marker. */
+int survivor_data_epoch(struct job *job, uint64_t *ret_epoch);
 /* Waits until this node's agent counts that many instances. */
 int survivor_await_instances(struct job *job, uint64_t instances);
 /* Writes the row of systole.mark that lost_ask() looks for. This node must be the primary. */

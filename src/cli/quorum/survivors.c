@@ -54,6 +54,9 @@ static bool are_enough(const struct overview *overview, const struct database *d
 	uint64_t voters = voters_count(database), all = record->voters ? record->voters : database->instances;
 	if (!overview->quorum)
 		return false;
+	/* Only a primary gives a witness its vote. */
+	for (size_t i = 0; i < database->count && !record->epoch; i++)
+		voters -= voters && node_survives(&database->nodes[i]) && node_is_witness(&database->nodes[i]);
 	if (primary)
 		return voters > all / 2 || record->mode == RECORD_ALONE || database->durability == DURABILITY_ASYNC;
 	return voters > all / 2 && voters >= config_reports_needed(&config, all, database_flavour(database) != GTID_FLAVOUR_MYSQL);
@@ -69,7 +72,7 @@ char *why_not_force(const struct overview *overview, const struct database *data
 		return str_dup("the cluster has quorum, and enough nodes to go on. To see what it needs: systole why");
 	if (own->why_not_allowed)
 		return str_printf("%s cannot be promoted: %s", self, own->why_not_allowed);
-	if (!record->epoch || (database->site.ticket && !database->site.granted))
+	if (database->site.ticket ? !database->site.granted : !record->epoch)
 		return str_dup(record->epoch
 				   ? "this site does not hold the ticket, so no node may be promoted: see \"A site without its majority\" "
 				     "in the guide"
@@ -105,6 +108,8 @@ bool force_has_promoted(const struct overview *overview, const struct database *
 
 char *loss_text(const struct database *database, const struct record *record, uint64_t promised)
 {
+	if (!record->epoch)
+		return str_dup("What the other site had not sent here is LOST, although clients saw it committed.");
 	bool has_primary = node_survives(database_node(database, record->primary));
 	if (has_primary && promised <= record->epoch)
 		return str_printf(

@@ -88,6 +88,7 @@ static int candidate_require(struct job *job)
 		if (!why)
 			why = str_printf("%s: %s", node->name, unfit);
 	}
+	job_advise(job, SITE_MINORITY);
 	return job_fail(job, "no node of this site can be promoted. %s", OR_EMPTY(why));
 }
 

@@ -54,7 +54,10 @@ int ticket_require(struct job *job)
 		return job_fail(job, "this cluster has no other site. See \"A second site\" in the guide");
 	if (!site->ticket)
 		return job_fail(job, "no ticket decides whether this site has a primary. See \"Setting it up by hand\" in the guide");
-	return job->overview.quorum ? 0 : job_fail(job, "this part of the cluster has no quorum: run this on a node in the other part");
+	if (job->overview.quorum)
+		return 0;
+	job_advise(job, SITE_MINORITY);
+	return job_fail(job, "this part of the cluster has no quorum: run this on a node in the other part");
 }
 
 struct words other_nodes(const struct job *job)

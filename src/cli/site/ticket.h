@@ -6,6 +6,8 @@
 #include "cli/job/wait.h"
 #include "core/replica/decide_site.h"
 
+#define SITE_MINORITY "If nodes of this site are gone for good, see \"A site without its majority\" in the guide."
+
 /* A step that revokes this site's ticket, and waits until the CIB says so. */
 int ticket_revoke(const struct job_step *step);
 /* Grants this site's ticket, and waits until clients can write here. */

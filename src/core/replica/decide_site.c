@@ -65,11 +65,16 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 	return decide_join(config, facts, site, site);
 }
 
+uint64_t site_term_after(uint64_t epoch)
+{
+	return (epoch / SITE_TERM_EPOCHS + 1) * SITE_TERM_EPOCHS;
+}
+
 uint64_t site_epoch_before(const struct facts *facts, uint64_t before)
 {
 	/* The record alone would not tell: a primary may die between its marker and its record. */
 	bool foreign = facts_on_site(facts) && !facts_adopts(facts) && facts->server.data_epoch > facts_record(facts)->epoch;
-	uint64_t next = (facts->server.data_epoch / SITE_TERM_EPOCHS + 1) * SITE_TERM_EPOCHS;
+	uint64_t next = site_term_after(facts->server.data_epoch);
 	return foreign && next > before ? next : before;
 }
 

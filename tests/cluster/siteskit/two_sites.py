@@ -442,6 +442,32 @@ def power_cut(sites):
     return load.note
 
 
+def last_node(sites):
+    """The standby is a pair with a witness, and was never active. The other site is only cut off, so it must give way afterwards."""
+    east, west = sites.labs
+    with writers(east) as application:
+        application.wait_for_ack()
+    log = application.log()
+    west.wait_until(lambda: not log.lost(west.rows(1)), 30, "the rows to arrive")
+    sites.cut()
+    west.node(2).power_off()
+    says(west, 1, "Start the other database node")
+    ends(west, 1, 1, "A site without its majority", *TAKE_OVER)
+    ends(west, 1, 1, "A site without its majority", "force-quorum", "west2", "--yes")
+    west.node(1).run(TICKET + "--grant --force", check=True)
+    ends(west, 1, 1, "switch it off and name it, too", "force-quorum", "west2", "--yes")
+    west.witness.power_off()
+    west.wait_until(lambda: not west.state(1).quorum, 30, "the loss of quorum")
+    text = ends(west, 1, 0, "west1 is the primary", "force-quorum", "west2", "west3", "--yes")
+    with writers(west) as application:
+        application.wait_for_ack()
+    check_law(not log.lost(west.rows(1)), "rows of the other site are lost")
+    sites.cut(False)
+    east.wait_until(lambda: not is_granted(east) and not east.primary(), 60, "the old site to give way")
+    east.wait_until(lambda: not application.log().lost(east.rows(1)), 60, "the old site to replicate")
+    return f"\n{text}{systole(west, 1)[1]}"
+
+
 SET_UP = "a standby site is set up by the command, which is killed once, without an outage"
 TESTS = [("a setup of a standby site that would do harm is refused", setup_refused),
          (SET_UP, set_up),
@@ -458,8 +484,8 @@ UNFENCED_TESTS = [("the active site comes back from a power cut, once the other 
                   ("a returning node's CIB does not undo the move of a ticket by hand", merged_after_grant)]
 
 
-def unfenced_up(sites, options):
-    up(sites, options)
+def unfenced_up(sites, options, **kind):
+    up(sites, options, **kind)
     ready(sites.east)
     says(sites.west, 1, "can survive the loss of 1 node")
     ends(sites.west, 1, 0, "Done", *standby_of(sites.west, sites.east))
@@ -469,4 +495,6 @@ def groups(options):
     return [driver.Group(TESTS, lambda sites: up(sites, options, fenced=True), needed=[SET_UP], after_failure=driver.AfterFailure.STOP, name="two-sites",
                          lab=Sites),
             driver.Group(UNFENCED_TESTS, lambda sites: unfenced_up(sites, options), after_failure=driver.AfterFailure.STOP, name="two-sites-unfenced",
-                         lab=Sites)]
+                         lab=Sites),
+            driver.Group([("the last node of a standby site takes over", last_node)], lambda sites: unfenced_up(sites, options, witness=True),
+                         name="two-sites-last-node", lab=Sites)]
