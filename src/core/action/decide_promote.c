@@ -53,7 +53,10 @@ static struct verdict check_epoch_is_new(const struct config *config, const stru
 {
 	for (size_t i = 0; i <= facts->peer_count; i++) {
 		const struct record *record = i < facts->peer_count ? &facts->peers[i].record : &facts->record;
-		bool own = record->version == 1 && str_equal(record->primary, config->instance.node);
+		/* After its marker, this promotion may replace "unmarked" by "alone". */
+		bool stored_now = facts->marked != TRI_UNKNOWN && record->version == 2 && record->mode == RECORD_ALONE &&
+				  !record_newer(record, &facts->record);
+		bool own = (record->version == 1 || stored_now) && str_equal(record->primary, config->instance.node);
 		if (record->epoch > facts->promised || (record->epoch && record->epoch == facts->promised && !own))
 			return verdict_because(REASON_SUPERSEDED, OCF_ERR_GENERIC, "%.256s was promoted in epoch %llu already",
 					       record->primary, (unsigned long long)record->epoch);
