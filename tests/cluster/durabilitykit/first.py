@@ -92,7 +92,7 @@ def called_off(lab):
 
     def change():
         number = 0
-        while not ended.wait(0.03):
+        while not ended.wait(0.28):     # just after transition-delay: each earlier change would restart that, and no plan would begin
             number += 1
             lab.nodes[0].run(["attrd_updater", "--name", "weather", "--update", str(number)])
     changes = threading.Thread(target=change)
