@@ -108,6 +108,7 @@ int context_open_bare(struct context *ctx, char *const *env, struct error *err);
 /* By hand, Pacemaker has to be asked which node this is, and of how many. */
 int context_join(struct context *ctx, char *const *env, struct error *err);
 void context_close(struct context *ctx);
+/* Reads the credentials file, and wipes what was read before. Not for a copy of a context, which shares the accounts. */
 int context_read_credentials(struct context *ctx, struct error *err);
 /* Clients wait for this action: the connection to the cluster is begun before it is needed. quorum: that to Corosync, too. */
 void context_hurry(struct context *ctx, bool quorum);

@@ -24,7 +24,6 @@ static int accounts_repair(const struct job_step *step)
 	if (follower_observe(ctx, &server) != SQL_OK || server.writable != TRI_YES)
 		return job_fail(job, "this node is no longer the primary");
 	/* Whichever password has let it in, it sets those of `systole passwords` when that is under way. */
-	credentials_clear(&ctx->credentials);
 	if (context_read_credentials(ctx, &job->err))
 		return -1;
 	account_swap(&ctx->credentials.administration);

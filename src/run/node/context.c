@@ -67,17 +67,21 @@ int context_read_credentials(struct context *ctx, struct error *err)
 		return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
 				     "credentials %s does not exist on this node: create it, readable for root only",
 				     ctx->config.credentials);
-	int rc = credentials_parse(ctx->config.credentials, text, &ctx->credentials, err);
+	struct credentials parsed;
+	int rc = credentials_parse(ctx->config.credentials, text, &parsed, err);
 	explicit_bzero(text, strlen(text));
-	if (rc == 0)
-		next_credentials_read(ctx);
+	if (rc)
+		return -1;
+	credentials_clear(&ctx->credentials);
+	ctx->credentials = parsed;
+	next_credentials_read(ctx);
 	const char *missing = NULL;
-	if (rc == 0 && ctx->config.instance.clone_max > 1 && !ctx->credentials.replication.user)
+	if (ctx->config.instance.clone_max > 1 && !ctx->credentials.replication.user)
 		missing = "[replication] section: user= and password= of the replication account";
-	else if (rc == 0 && ctx->config.other_site.host && !ctx->credentials.site.user)
+	else if (ctx->config.other_site.host && !ctx->credentials.site.user)
 		missing = "[site] section: user= and password= of the account for the parameter other_site";
 	if (!missing)
-		return rc;
+		return 0;
 	credentials_clear(&ctx->credentials);
 	return error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "credentials %s has no %s are needed", ctx->config.credentials,
 			     missing);

@@ -64,6 +64,8 @@ def night(lab):
     age_backups(lab, 24)
     lab.wait_until(lambda: not any(node.processes("systole-backup") for node in lab.nodes) and histories(lab)[-1]["backups"][-1]["time"] >= began
                    and not any(node.processes("systole-backup") for node in lab.nodes), 120, "the nightly backup", interval=2)
+    failures = [read_text(node.path("/run/systole/db/backup-failure"), "") for node in lab.nodes]
+    check(not any(failures), f"a backup has failed: {failures}")
 
 
 def switchover_before(fault):
