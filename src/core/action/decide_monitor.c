@@ -281,7 +281,7 @@ static struct verdict decide_monitor_state(const struct config *config, const st
 		if (facts->worker == TRI_YES || !config->instance.interval_ms)
 			return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is starting or recovering");
 		return verdict_because(REASON_SOCKET_MISSING, primary ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC,
-				       "the server runs but does not listen on %s", config->socket);
+				       "the server runs but does not listen on %s: it shuts down, or the file was removed", config->socket);
 	case SERVER_BUSY:
 		return verdict_because(REASON_SERVER_BUSY, running, "busy: the server is working, but does not answer in time");
 	case SERVER_FROZEN:

@@ -247,7 +247,7 @@ static const struct {
 	"The server crashed, or was shut down without Pacemaker. Pacemaker restarts it. LOG says why it exited."},
     [REASON_SOCKET_MISSING] = {"socket-missing", SEVERITY_WARNING, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the server runs but does not listen on SOCKET\"",
-	"The socket file was removed. Pacemaker restarts the server; find what cleans that directory."},
+	"Pacemaker restarts the server. If nobody shut it down, find what removed the socket file."},
     [REASON_SERVER_FROZEN] = {"server-frozen", SEVERITY_WARNING, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the server hangs: it does not answer, and uses neither CPU nor disk\"",
 	"The server is killed, and another node is promoted. See [Servers that do not "

@@ -68,7 +68,7 @@ def pacemaker_started(lab, node):
 # What is done to the primary: (title, (how it begins, how it ends; None: by itself), what the history's cause is to match)
 CHANGES = [
     ("its server is killed", fault("kill-mysqld"), "the server process has exited"),
-    ("its server is shut down behind the cluster's back", fault("shutdown-mysqld"), "the server process has exited|as during a shutdown"),
+    ("its server is shut down behind the cluster's back", fault("shutdown-mysqld"), "the server process has exited|as during a shutdown|it shuts down"),
     ("its server stands still", fault("stop-mysqld"), "does not answer"),
     ("its disk hangs", fault("hang-disk"), "the disk of /var/lib/mysql does not answer"),
     ("its node dies", fault("kill-node"), "failed and was fenced"),
