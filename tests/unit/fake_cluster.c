@@ -80,6 +80,12 @@ static const char *record_text(void)
 	return primary || is("was-active") ? text : "";
 }
 
+/* Tells whether the node's agent dies at the end of each start, once the command has changed something. */
+static bool starts_fail(int node)
+{
+	return node == 3 && is("starts-fail") && changes && node != down;
+}
+
 static const char *node_state_word(int node)
 {
 	if (is("standby-site") && node != down && !is_witness(node))
@@ -87,6 +93,7 @@ static const char *node_state_word(int node)
 	return node == down		     ? ""
 	       : node == primary	     ? "primary"
 	       : is_witness(node)	     ? "witness"
+	       : starts_fail(node)	     ? "recovering"
 	       : node == 3 && is("diverged") ? "diverged"
 					     : "replica";
 }
@@ -159,8 +166,9 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 				    "<nvpair name='db-state' value='%s'/><nvpair name='master-db' "
 				    "value='%d'/></instance_attributes></transient_attributes>"
 				    "<lrm><lrm_resources><lrm_resource id='db'><lrm_rsc_op call-id='1' operation='%s' "
-				    "rc-code='0'/></lrm_resource></lrm_resources></lrm></node_state>",
-				    node, node_state_word(node), node == 1 && is("scores") ? 10 : 100, node == down ? "stop" : "start");
+				    "rc-code='%d' last-rc-change='%d'/></lrm_resource></lrm_resources></lrm></node_state>",
+				    node, node_state_word(node), node == 1 && is("scores") ? 10 : 100, node == down ? "stop" : "start",
+				    starts_fail(node), starts_fail(node) ? 1 + (int)(now_ms / 6000) : 0);
 	strbuf_add(&xml, "</status></cib>");
 	*ret_text = xml.text;
 	return 0;

@@ -10,6 +10,7 @@
 #include "io/clock.h"
 
 #define QUIET_MS 15000 /* a longer wait shows its reason also without --verbose */
+#define FAILED_STARTS_MAX 5
 
 bool wait_more(struct wait *wait)
 {
@@ -23,9 +24,27 @@ bool wait_more(struct wait *wait)
 	return true;
 }
 
+struct failed_starts {
+	unsigned int count;
+	int64_t last_at;
+};
+
+/* Counts the failed starts for which the agent gives no reason, and fails after too many. Each looks like a recovery while it lasts. */
+static int starts_check(struct job *job, const struct node_view *node, struct failed_starts *starts)
+{
+	if (node->failure || node->start_failed_at <= starts->last_at)
+		return 0;
+	starts->last_at = node->start_failed_at;
+	if (++starts->count < FAILED_STARTS_MAX)
+		return 0;
+	return job_fail(job, "%s: its start has failed %u times: %s", node->name, starts->count,
+			node->result_at == starts->last_at ? node->result : "see Pacemaker's log there");
+}
+
 int job_wait(struct job *job, const char *name, job_why_not *why_not, uint64_t limit_ms)
 {
 	_cleanup_free_ char *shown = NULL;
+	struct failed_starts starts = {0};
 	uint64_t quiet_ms = job->request->verbose ? 0 : clock_now_ms() + QUIET_MS;
 	for (struct wait wait = {.limit_ms = limit_ms}; wait_more(&wait);) {
 		bool answers = job_refresh(job);
@@ -33,6 +52,8 @@ int job_wait(struct job *job, const char *name, job_why_not *why_not, uint64_t l
 		_cleanup_free_ char *why = node || (answers && !name) ? why_not(job, node) : str_dup("Pacemaker reports nothing about it");
 		if (!why)
 			return 0;
+		if (node && starts_check(job, node, &starts))
+			return -1;
 		job_fail(job, "%s%s%s", name ? name : "", name ? ": " : "", why);
 		if (!str_equal(why, shown) && !clock_left_ms(quiet_ms)) {
 			job_say("Waiting: %s", job->err.sentence);

@@ -59,6 +59,8 @@ static void action_result_read(xmlXPathContext *xpath, xmlNode *action, void *da
 		return;
 	if (node->online && str_equal(code, "0") && str_in_list("start promote demote", what) && (int64_t)at > node->since)
 		node->since = (int64_t)at;
+	if (str_equal(what, "start") && !str_in_list("0 193", code) && (int64_t)at > node->start_failed_at) /* 193: pending */
+		node->start_failed_at = (int64_t)at;
 	if (reason && !str_in_list("0 7 8", code) && (int64_t)at > node->result_at) {
 		str_set(&node->result, reason);
 		node->result_at = (int64_t)at;

@@ -66,6 +66,7 @@ struct node_view {
 	char *saved_at;			  /* the time stamps of the saved data on the node; NULL: none, or unknown */
 	char *result;			  /* the exit reason of its last failed action, which may be past */
 	int64_t result_at, since;	  /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */
+	int64_t start_failed_at;	  /* by Pacemaker, which also knows of an agent that crashed or timed out; 0: never */
 	uint64_t certified_until;	  /* when its TLS certificate expires, in seconds since 1970 */
 	enum tri archiver_ok;		  /* NO: its archiver fails; UNKNOWN: it has none */
 	uint64_t backup_at;		  /* the time of the newest backup that its archiver has seen; 0: none */
