@@ -86,6 +86,21 @@ def new_history(lab):
     check(histories(lab)[-1]["history"] == 2, histories(lab))
 
 
+def long_position(lab):
+    """A stand-in for the command fails after it has printed a position as long as that of an old MySQL cluster."""
+    command = lab.node(1).run("command -v systole").stdout.strip()
+    script = (f'#!/bin/sh\n[ "$2" = --if-due ] || exec {command}.real "$@"\n'
+              f'printf "db as of {"0-1-1," * 200}, from node1.\\nThe disk is full.\\n" >&2; exit 1\n')
+    try:
+        for node in lab.nodes:
+            node.run(f"mv {command} {command}.real; cat > {command}; chmod +x {command}", stdin=script, check=True)
+        age_backups(lab, 25)
+        wait_for_words(lab, "has failed here. The disk is full", 60)
+    finally:
+        for node in lab.nodes:
+            node.run(f"mv {command}.real {command}; rm -f /run/systole/db/backup-failure")
+
+
 def by_setup(lab):
     """Only the first node has rclone's configuration. Its remote leads to the shared directory."""
     install(["dropbear-bin", "openssh-client", "rclone"])
@@ -103,4 +118,5 @@ TESTS = [("a replica takes the first backup, and verifies it", first),
          ("when one node fails at the nightly backup, another steps in", steps_in),
          ("a backup by hand waits for the automatic one", by_hand_meanwhile),
          ("a failed verification is named, and the last good backup stays", failed_verification),
-         ("a new history gets its backup", new_history)]
+         ("a new history gets its backup", new_history),
+         ("a long position does not hide why a backup has failed", long_position)]
