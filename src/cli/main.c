@@ -39,6 +39,15 @@ static int version_print(void)
 	return library ? 0 : 1;
 }
 
+#ifdef __SANITIZE_ADDRESS__
+/* Keeps the leak check from crashing on the client library's thread-local data. An automatic backup has no environment that could say so. */
+const char *__asan_default_options(void);
+const char *__asan_default_options(void)
+{
+	return "intercept_tls_get_addr=0";
+}
+#endif
+
 int main(int argc, char **argv)
 {
 	static struct request request;

@@ -178,6 +178,8 @@ int peer_ask(struct context *ctx, struct sql *sql, unsigned int look, struct pee
 	str_set(&peer->uuid, rows.rows ? sql_value(&rows, 0, "server_uuid") : NULL);
 	if (!peer->server_id && rows.rows && sql_value(&rows, 0, "server_id"))
 		(void)parse_u64(sql_value(&rows, 0, "server_id"), 0, UINT32_MAX, &peer->server_id);
+	gtid_set_free(peer->position);
+	gtid_set_free(peer->purged);
 	peer->position = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : NULL);
 	peer->purged = gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "purged") : NULL);
 	sql_rows_clear(&rows);

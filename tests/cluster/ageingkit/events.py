@@ -40,6 +40,11 @@ def nodes_up(lab, server):
     os.mkdir(outside(lab, ARCHIVE), 0o700)
 
 
+def expect_no_failed_backup(lab):
+    failures = [read_text(node.path("/run/systole/db/backup-failure"), "") for node in lab.nodes]
+    check(not any(failures), f"a backup has failed: {failures}")
+
+
 def set_up(lab):
     initial_data.place(lab)
     ends(lab, 1, 0, "is the primary", "setup", "--apply", "--ssh", "--yes", "--nodes", "node1,node2,node3", "--fencing", "none", "--address", f"{lab.vip}/24",
@@ -47,6 +52,7 @@ def set_up(lab):
     lab.wait_settled(180, failures_ok=True)
     lab.set_up_application()
     wait_for_backup(lab)
+    expect_no_failed_backup(lab)
 
 
 def under_writes(lab, event, moves=None):
@@ -64,8 +70,7 @@ def night(lab):
     age_backups(lab, 24)
     lab.wait_until(lambda: not any(node.processes("systole-backup") for node in lab.nodes) and histories(lab)[-1]["backups"][-1]["time"] >= began
                    and not any(node.processes("systole-backup") for node in lab.nodes), 120, "the nightly backup", interval=2)
-    failures = [read_text(node.path("/run/systole/db/backup-failure"), "") for node in lab.nodes]
-    check(not any(failures), f"a backup has failed: {failures}")
+    expect_no_failed_backup(lab)
 
 
 def switchover_before(fault):
