@@ -102,6 +102,10 @@ static int snapshot_await(void *data, const struct proc *dump, struct error *err
 	return snapshot_release(snapshot, err);
 }
 
+/* Runs the client on a dump that it can load. A stored program that was made within a query of several statements keeps its semicolon.
+ * mysqldump closes its version comment behind that, where the server expects another statement. An empty one leaves the body as it was. */
+#define LOAD_SCRIPT "set -o pipefail; sed -E 's|; ([*]/ ?)?;;$|; DO 0;;|' | \"$0\" \"$@\""
+
 static int statements_pipe(struct snapshot *snapshot, const struct peer_facts *donor, struct error *err)
 {
 	const struct context *ctx = snapshot->ctx;
@@ -140,7 +144,10 @@ static int statements_pipe(struct snapshot *snapshot, const struct peer_facts *d
 						      : NULL,
 				    trusted,
 				    NULL};
-	const char *const to[] = {client,
+	const char *const to[] = {"/bin/bash",
+				  "-c",
+				  LOAD_SCRIPT,
+				  client,
 				  "--no-defaults",
 				  "--user=root",
 				  socket,
