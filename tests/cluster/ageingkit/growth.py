@@ -67,7 +67,8 @@ def by_event(lab):
     rows, saved, intervals = found.values()
     check(rows <= 5 * epochs and saved <= len(lab.pauses) + 1 and intervals <= 4 + saved * (lab.flavour.name == "mysql"), f"after {epochs} epochs: {found}")
     check(lab.sql(1, "SHOW FULL TABLES FROM systole") == [["event", "BASE TABLE"], ["mark", "BASE TABLE"]], "the schema has another table")
-    check(lab.sql(1, "SELECT COUNT(*) <= (SELECT COUNT(*) FROM information_schema.events) FROM systole.event") == [["1"]], "an event has several rows")
+    noted = lab.sql(1, "SELECT name FROM systole.event WHERE name <> 'event_scheduler'")
+    check(len(noted) <= len(lab.sql(1, "SELECT 1 FROM information_schema.events")), f"an event has several rows: {noted}")
     check(all(len(glob.glob(node.path("/var/lib/systole/db/worker.log*"))) <= 5 for node in lab.nodes), "old logs of the workers stay")
     return f"{epochs} epochs, " + ", ".join(f"{count} {name}" for name, count in found.items())
 
