@@ -392,7 +392,8 @@ def tried(agent, file):
     config = agent.write("/etc/mysql/test.cnf", file.text)
     agent.restore()
     answer = foreseen = agent.call("validate-all", env={"OCF_CHECK_LEVEL": "10"}, config=config)
-    check(refused or foreseen.code == OK or ": set the parameter" in foreseen.reason, f"refused: {foreseen}")
+    overridden = "but the data is in" if "\ndatadir" in file.text else ": set the parameter"
+    check(refused or foreseen.code == OK or overridden in foreseen.reason, f"refused: {foreseen}")
     if not refused or foreseen.code == OK:      # some things only a server that starts can tell
         answer = agent.call("start", timeout=40, config=config)
     if refused:
