@@ -138,8 +138,10 @@ static enum backup_form form_choose(const struct context *ctx)
 static void keys_note(struct context *ctx, struct backup *about)
 {
 	_cleanup_free_ char *place = keys_place(ctx);
-	if (place)
-		backup_keys_set(about, about->form == BACKUP_TREE ? ctx->config.instance.node : about->node, place);
+	if (!place)
+		return;
+	keys_watch(ctx); /* no monitor may have seen them yet, and a change from now on outdates the copy */
+	backup_keys_set(about, about->form == BACKUP_TREE ? ctx->config.instance.node : about->node, place);
 }
 
 int backup_make(struct context *ctx, const struct backup_order *order, struct backup *about, char **ret_position, struct error *err)

@@ -32,8 +32,7 @@ static char *key_file(struct context *ctx)
 	return note_get(ctx, NOTE_KEY_FILE);
 }
 
-/* Notes the size of the key file, and after a change a message behind it. A rotation adds a key, so the keys need not be read. */
-static void keys_watch(struct context *ctx)
+void keys_watch(struct context *ctx)
 {
 	_cleanup_free_ char *file = key_file(ctx), *before = note_get(ctx, NOTE_KEYS);
 	uint64_t bytes;
