@@ -9,8 +9,6 @@
 #include "base/error.h"
 #include "core/config/config.h"
 
-#define ARCHIVER_STATUS_MAX 1024 /* bytes */
-
 /* The result of the archiver's last round. Times are seconds since 1970; 0 means never, or unknown. */
 struct archiver_status {
 	bool primary;	   /* the archiver works as the primary's */

@@ -14,8 +14,6 @@
 #include "run/node/local.h"
 #include "run/node/store.h"
 
-#define PARAMETERS_MAX 262144
-
 static void local_state_print(const struct context *ctx, const char *name)
 {
 	struct local_state local;
