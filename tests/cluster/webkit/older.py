@@ -85,7 +85,8 @@ def function_replicated(lab):
         create_function(lab, primary)
         lab.wait_in_sync(60)
         for name in (primary, replica):
-            check(TRUST not in plain(lab.node(name).run("systole check", timeout=120).stdout), "check reports the replicas' value")
+            said = plain(lab.node(name).run("systole check", timeout=120).stdout)
+            check(TRUST not in said, f"check on {name} reports the replicas' value: {said}")
         switch_to(lab, replica)
     expect_refused(lab)
 
