@@ -62,7 +62,9 @@ bool trust_is_temporary(struct context *ctx)
 int trust_restore(struct context *ctx, struct error *err)
 {
 	int rc = trust_is_temporary(ctx) ? context_do(ctx, STATEMENT_SET_VARIABLE, err, "name", TRUST_VARIABLE, "value", "OFF", NULL) : 0;
-	if (rc == 0)
-		note_remove(ctx, NOTE_TRUST);
-	return rc;
+	if (rc)
+		return rc;
+	note_remove(ctx, NOTE_TRUST);
+	note_remove(ctx, NOTE_APPLIER); /* the next function is a new error, whose retry does not wait */
+	return 0;
 }
