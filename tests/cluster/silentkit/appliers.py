@@ -12,11 +12,12 @@ ON_FAIL = """cibadmin --query --xpath '//op[@role="Promoted"]' | grep -o ' id="[
 
 
 def all_databases(lab):
-    """It drops mysql.gtid_slave_pos, which the appliers write to."""
+    """It drops mysql.gtid_slave_pos, which the appliers write to. A replica that meets that is rebuilt."""
     primary = lab.node(wait_whole(lab))
     primary.run(f"mariadb-dump -S {SOCKET} --all-databases --single-transaction --ignore-database=lab --ignore-database=systole > /root/all.sql", check=True)
     for _ in range(10):
         with Trial(lab, expect_move=False, settle=60), lab.start_writers(writers=8, period_ms=10):
+            lab.expect_restart(*others(lab, primary.name))
             primary.run(f"mariadb -S {SOCKET} < /root/all.sql", timeout=180, check=True)
         wait_acknowledging(lab)
 
