@@ -56,6 +56,7 @@ enum statement {
 	STATEMENT_SESSION_LIST,	   /* all of them, for people */
 	STATEMENT_ENGINE,	   /* one row: Status, for people */
 	STATEMENT_CONNECTIONS,	   /* one row: most, taken */
+	STATEMENT_ARRIVALS,	   /* one row: Value, the connections since the start */
 	STATEMENT_OBSTACLE,	   /* one row: obstacle, when there is something that a switchover would hold up, or lose */
 	STATEMENT_DUMPS, /* id, user, host of every replica's session; acknowledges: more than 0 when it does, missing where that is not seen */
 	STATEMENT_CLIENT_STATES, /* rows: port, the client's; busy, in a statement or transaction, for seconds; reader, of the binary log */

@@ -10,5 +10,7 @@
 void connections_tend(struct context *ctx, const struct facts *facts);
 /* Makes room for the other nodes and the agent at the start of an election, if clients have taken nearly all connections. */
 void connections_reserve(struct context *ctx, const struct facts *facts);
+/* Makes room on a switchover's target for the clients that will be held, if they would take over half of max_connections. */
+void connections_expect(struct context *ctx, const struct peer_facts *primary);
 
 #endif

@@ -90,6 +90,7 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 				  "info IS NOT NULL ORDER BY state LIKE 'Waiting%', time DESC LIMIT 1",                                    \
 	[STATEMENT_CONNECTIONS] = "SELECT @@GLOBAL.max_connections AS most, COUNT(*) AS taken FROM information_schema.processlist "        \
 				  "WHERE user NOT IN ('system user', 'event_scheduler')",                                                  \
+	[STATEMENT_ARRIVALS] = "SHOW GLOBAL STATUS LIKE 'Connections'",                                                                    \
 	[STATEMENT_OBSTACLE] =                                                                                                             \
 	    "SELECT CONCAT('session ', id, what, ', for ', seconds, ' s') AS obstacle FROM (SELECT trx_mysql_thread_id AS id, "            \
 	    "TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS seconds, 5 AS enough, "                                                          \

@@ -37,6 +37,7 @@
 #include "run/replication/replication.h"
 #include "run/server/disk.h"
 #include "run/system/corosync.h"
+#include "run/traffic/connections.h"
 #include "run/traffic/throttle.h"
 
 /* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */
@@ -263,6 +264,8 @@ static struct verdict notify_switchover(struct context *ctx)
 		    verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "it cannot begin a new binary log: %.300s", err.sentence);
 	if (verdict.code != OCF_SUCCESS)
 		switchover_refuse(ctx, &facts, verdict.reason);
+	else if (planned)
+		connections_expect(ctx, primary);
 	if (primary && primary->ill == TRI_YES)
 		history_ill(ctx, primary->name);
 	else if (primary && primary->asked == TRI_YES)

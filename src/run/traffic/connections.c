@@ -5,6 +5,7 @@
 #include "base/str.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "io/clock.h"
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/cluster/peers.h"
@@ -17,6 +18,11 @@ enum {
 	SPARE = 20,    /* always free: replicas and their agents come within a second or two */
 	KEPT_MS = 5000, /* an election is over by then */
 	TIMES_MAX = 3, /* as many as are configured; each costs the server memory */
+	SAMPLE_MS = 200, /* for so long the primary's new connections are counted */
+	PAUSE_MS = 3000, /* a slow switchover holds the connections of so long a time */
+	ARRIVED_MS = 20000, /* held clients have been served by then */
+	ANSWER_MS = 500,
+	SERVER_MAX = 100000, /* the server lowers a larger max_connections to this */
 };
 
 /* Tells whether a replica that is up has yet to connect to this primary. */
@@ -28,17 +34,24 @@ static bool expects_replicas(const struct facts *facts)
 	return facts->local_role == ROLE_PRIMARY && facts->server.clients < up;
 }
 
-static int connections_set(struct context *ctx, uint64_t most, struct error *err)
+/* Sets max_connections, after noting the value to return to. */
+static bool connections_set(struct context *ctx, uint64_t configured, uint64_t most)
 {
-	_cleanup_free_ char *value = str_printf("%llu", (unsigned long long)most);
-	return context_do(ctx, STATEMENT_SET_VARIABLE, err, "name", "max_connections", "value", value, NULL);
+	_cleanup_free_ char *value = str_printf("%llu", (unsigned long long)most),
+			    *text = str_printf("%llu %s", (unsigned long long)configured, value);
+	struct error err = {0};
+	if (!note_set(ctx, NOTE_CONNECTIONS, text, &err) &&
+	    !context_do(ctx, STATEMENT_SET_VARIABLE, &err, "name", "max_connections", "value", value, NULL))
+		return true;
+	log_warning("max_connections: %s", err.sentence);
+	return false;
 }
 
 static uint64_t number_at(const struct sql_rows *rows, const char *column)
 {
 	uint64_t number = 0;
 	const char *text = rows->rows ? sql_value(rows, 0, column) : NULL;
-	return text && parse_u64(text, 0, UINT32_MAX, &number) ? number : 0;
+	return text && parse_u64(text, 0, UINT64_MAX, &number) ? number : 0;
 }
 
 /* The file: what was configured, what this agent has set. Another value is somebody else's, or of a server that was started since. */
@@ -73,10 +86,7 @@ static void connections_adjust(struct context *ctx, const struct facts *facts, b
 		log_info("clients have taken %llu connections: max_connections is %llu until replicas have come", (unsigned long long)taken,
 			 (unsigned long long)wanted);
 	}
-	_cleanup_free_ char *text = str_printf("%llu %llu", (unsigned long long)configured, (unsigned long long)wanted);
-	if (wanted != most && (note_set(ctx, NOTE_CONNECTIONS, text, &err) || connections_set(ctx, wanted, &err)))
-		log_warning("max_connections: %s", err.sentence);
-	else if (wanted == configured)
+	if ((wanted == most || connections_set(ctx, configured, wanted)) && wanted == configured)
 		note_remove(ctx, NOTE_CONNECTIONS);
 }
 
@@ -87,12 +97,54 @@ void connections_reserve(struct context *ctx, const struct facts *facts)
 	connections_adjust(ctx, facts, true, configured, set);
 }
 
+/* Reads how many connections a server has had, or 0 if it does not answer. */
+static uint64_t arrivals_count(struct context *ctx, struct sql *sql)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	return context_query(ctx, sql, STATEMENT_ARRIVALS, &rows, &(struct error){0}, NULL) == SQL_OK ? number_at(&rows, "Value") : 0;
+}
+
+/* Estimates how many connections a switchover will hold, from the rate at which the primary gets them. */
+static uint64_t arrivals_estimate(struct context *ctx, const struct peer_facts *primary)
+{
+	struct sql *sql = NULL;
+	if (context_connect_peer(ctx, primary, clock_now_ms() + ANSWER_MS, &sql, &(struct error){0}) != SQL_OK)
+		return 0;
+	uint64_t answer_ms = ctx->answer_ms;
+	ctx->answer_ms = ANSWER_MS;
+	uint64_t first = arrivals_count(ctx, sql);
+	clock_pause_ms(SAMPLE_MS);
+	uint64_t last = first ? arrivals_count(ctx, sql) : 0;
+	ctx->answer_ms = answer_ms;
+	sql_close(sql);
+	return last > first ? (last - first) * (PAUSE_MS / SAMPLE_MS) : 0;
+}
+
+void connections_expect(struct context *ctx, const struct peer_facts *primary)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	uint64_t configured = 0, set = 0, held = ctx->config.hold_connections ? arrivals_estimate(ctx, primary) : 0;
+	if (!held || !ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CONNECTIONS, &rows, &(struct error){0}, NULL) != SQL_OK)
+		return;
+	connections_tell(ctx, &configured, &set);
+	uint64_t most = number_at(&rows, "most");
+	if (most != set)
+		configured = most;
+	/* It stays below the bound, so that replicas can still be given room. */
+	uint64_t wanted = configured + held < TIMES_MAX * configured ? configured + held : TIMES_MAX * configured - 1;
+	if (!configured || held <= configured / 2 || wanted > SERVER_MAX || note_set(ctx, NOTE_ARRIVALS, "", NULL))
+		return;
+	if (wanted > most && connections_set(ctx, configured, wanted))
+		log_info("max_connections is %llu for the clients that wait during this switchover", (unsigned long long)wanted);
+}
+
 void connections_tend(struct context *ctx, const struct facts *facts)
 {
 	bool expected = expects_replicas(facts);
 	uint64_t configured = 0, set = 0;
 	connections_tell(ctx, &configured, &set);
-	bool raised = set && (note_age_ms(ctx, NOTE_CONNECTIONS) >= KEPT_MS);
+	bool raised = set && note_age_ms(ctx, NOTE_CONNECTIONS) >= KEPT_MS &&
+		      note_age_ms(ctx, NOTE_ARRIVALS) >= ARRIVED_MS + ctx->config.drain_timeout_ms;
 	if ((expected || raised) && managed_now(ctx) == TRI_YES)
 		connections_adjust(ctx, facts, expected, configured, set);
 }

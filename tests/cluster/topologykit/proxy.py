@@ -112,6 +112,7 @@ def proxied(lab):
 RATE = 200              # new connections a second
 LONGEST_S = 2.0         # that one of them waits behind HAProxy
 UNAIDED_S = 7.0         # the same without it: the kernel tries after 1, 3 and 7 s
+LIMIT = "SELECT @@max_connections"
 
 
 class Visits:
@@ -153,6 +154,7 @@ def switched(count, behind, slow=0.0, pool=0):
     """Whoever connects for each request waits for a moment while the primary changes, and has no error. A connection that stays open has one."""
     def test(lab):
         lab.sql(lab.wait_settled(120, failures_ok=True), "CREATE TABLE IF NOT EXISTS lab.visits (id BIGINT PRIMARY KEY) ENGINE=InnoDB")
+        configured = lab.sql(lab.primary(), LIMIT)
         with haproxy(lab, health=False) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
             visits = Visits(lab, "127.0.0.1", WRITES, slow, pool) if behind else Visits(lab, lab.vip, 3306, slow, pool)
             try:
@@ -171,6 +173,7 @@ def switched(count, behind, slow=0.0, pool=0):
                 visits.end()
         check(len(visits.errors) <= pool * count, visits.note())
         check_law(not visits.lost(), f"lost: {len(visits.lost())} requests that were answered")
+        lab.wait_until(lambda: all(lab.sql(node, LIMIT) == configured for node in lab.nodes), 90, "max_connections to be as configured", interval=2)
         check_time(max(visits.times), (LONGEST_S if behind else UNAIDED_S) + 2 * slow, f"{visits.note()}: the longest request")
         return f"{visits.note()}; {trial.note}"
     return test
