@@ -97,6 +97,9 @@ int proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int *ret_s
 /* from | to, both bounded helpers. Success only when both exit 0 (the sentence says which did not, with the last line of its stderr). When `to`
  * has failed, `from` has nothing to do any more, and is killed soon. */
 int proc_help_pipe(const struct proc_helper *from, const struct proc_helper *to, uint64_t deadline_ms, struct error *err);
+/* Runs two or three helpers in a row, like proc_help_pipe(). */
+#define PROC_PIPELINE_MAX 3
+int proc_help_pipeline(const struct proc_helper *helpers, size_t count, uint64_t deadline_ms, struct error *err);
 
 /* A lock for root only, made when it is missing. Whoever has the descriptor open holds it: what inherits it, through any crash of ours. -1 with
  * OCF_ERR_GENERIC when another process does. Never on a file or directory that others can open, for whoever can may lock it. */

@@ -249,7 +249,7 @@ static int runs_wait(struct run *runs, size_t count, uint64_t deadline_ms)
 	bool orphan = false;
 
 	for (;;) {
-		struct pollfd fds[6];
+		struct pollfd fds[3 * PROC_PIPELINE_MAX];
 		nfds_t n = 0;
 		uint64_t left = clock_left_ms(deadline_ms);
 
@@ -264,7 +264,7 @@ static int runs_wait(struct run *runs, size_t count, uint64_t deadline_ms)
 			return 0;
 		if (left == 0)
 			return -1;
-		if (!orphan && count > 1 && runs[1].ended && run_failed(&runs[1])) {
+		if (!orphan && count > 1 && runs[count - 1].ended && run_failed(&runs[count - 1])) {
 			orphan = true;
 			deadline_ms = left > ORPHAN_MS ? clock_now_ms() + ORPHAN_MS : deadline_ms;
 			continue;
@@ -402,47 +402,66 @@ int proc_help(const struct proc_helper *helper, uint64_t deadline_ms, int *ret_s
 	return 0;
 }
 
-static void runs_clear(struct run (*runs)[2])
+static void runs_clear(struct run (*runs)[PROC_PIPELINE_MAX])
 {
-	run_clear(&(*runs)[0]);
-	run_clear(&(*runs)[1]);
+	for (size_t i = 0; i < PROC_PIPELINE_MAX; i++)
+		run_clear(&(*runs)[i]);
 }
 
-static int start_both(struct run runs[2], const struct proc_helper *from, const struct proc_helper *to, uint64_t deadline_ms,
-		      struct error *err)
+/* Starts the helpers from the last to the first, each with a pipe from the one before it. */
+static int runs_start(struct run *runs, const struct proc_helper *helpers, size_t count, uint64_t deadline_ms, struct error *err)
 {
-	_cleanup_close_ int reader = -1;
 	_cleanup_close_ int writer = -1;
-	int fds[2];
+	int output = helpers[count - 1].output > 0 ? helpers[count - 1].output : -1;
 
-	/* Both ends block: they are the helpers'. */
-	if (pipe2(fds, O_CLOEXEC) < 0)
-		return error_set(err, OCF_ERR_GENERIC, "no pipe between %s and %s: %s", from->argv[0], to->argv[0], strerror(errno));
-	reader = fds[0];
-	writer = fds[1];
-	if (run_start(&runs[1], to, reader, to->output > 0 ? to->output : -1, deadline_ms, err) < 0)
+	for (size_t i = count - 1; i > 0; i--) {
+		int fds[2];
+
+		/* Both ends block: they are the helpers'. */
+		if (pipe2(fds, O_CLOEXEC) < 0)
+			return error_set(err, OCF_ERR_GENERIC, "no pipe between %s and %s: %s", helpers[i - 1].argv[0], helpers[i].argv[0],
+					 strerror(errno));
+		int rc = run_start(&runs[i], &helpers[i], fds[0], output, deadline_ms, err);
+		close(fds[0]);
+		fd_closep(&writer);
+		writer = fds[1];
+		output = writer;
+		if (rc < 0)
+			return -1;
+	}
+	return run_start(&runs[0], &helpers[0], helpers[0].input, output, deadline_ms, err);
+}
+
+/* Tells whether a sender has failed only because its receiver is gone. The dump programs ignore SIGPIPE, and print the error's number. */
+static bool run_lost_receiver(const struct run *run)
+{
+	return (WIFSIGNALED(run->status) && WTERMSIG(run->status) == SIGPIPE) ||
+	       (run->err.text.text && strstr(run->err.text.text, "errno 32 on write"));
+}
+
+int proc_help_pipeline(const struct proc_helper *helpers, size_t count, uint64_t deadline_ms, struct error *err)
+{
+	_cleanup_(runs_clear) struct run runs[PROC_PIPELINE_MAX];
+	const struct run *last = &runs[count - 1], *cause = NULL;
+	uint64_t started_ms = clock_now_ms();
+
+	for (size_t i = 0; i < PROC_PIPELINE_MAX; i++)
+		runs[i] = (struct run){.pidfd = -1, .out = {.fd = -1}, .err = {.fd = -1}};
+	if (runs_start(runs, helpers, count, deadline_ms, err) < 0)
 		return -1;
-	return run_start(&runs[0], from, from->input, writer, deadline_ms, err);
+	if (runs_wait(runs, count, deadline_ms) < 0 && !(last->ended && run_failed(last)))
+		return fail_deadline(runs[0].ended ? last : &runs[0], started_ms, err);
+	for (const struct run *run = runs; run <= last; run++)
+		if (run_failed(run) && (!cause || run_lost_receiver(cause)))
+			cause = run;
+	return cause ? fail_status(cause, err) : 0;
 }
 
 int proc_help_pipe(const struct proc_helper *from, const struct proc_helper *to, uint64_t deadline_ms, struct error *err)
 {
-	_cleanup_(runs_clear) struct run runs[2] = {
-	    {.pidfd = -1, .out = {.fd = -1}, .err = {.fd = -1}},
-	    {.pidfd = -1, .out = {.fd = -1}, .err = {.fd = -1}},
-	};
-	uint64_t started_ms = clock_now_ms();
-	bool sigpipe;
+	const struct proc_helper both[] = {*from, *to};
 
-	if (start_both(runs, from, to, deadline_ms, err) < 0)
-		return -1;
-	if (runs_wait(runs, 2, deadline_ms) < 0 && !(runs[1].ended && run_failed(&runs[1])))
-		return fail_deadline(runs[0].ended ? &runs[1] : &runs[0], started_ms, err);
-	/* A sender that died of SIGPIPE only followed its receiver: the receiver knows why. */
-	sigpipe = WIFSIGNALED(runs[0].status) && WTERMSIG(runs[0].status) == SIGPIPE;
-	if (run_failed(&runs[0]) && !(sigpipe && run_failed(&runs[1])))
-		return fail_status(&runs[0], err);
-	return run_failed(&runs[1]) ? fail_status(&runs[1], err) : 0;
+	return proc_help_pipeline(both, 2, deadline_ms, err);
 }
 
 /* The last 64 KiB; NULL: there is no such file. The caller frees. The log's directory may belong to the server's user, who could have us show
