@@ -130,6 +130,7 @@ enum statement {
 	STATEMENT_FILES_LOSE,
 	STATEMENT_DUMP_LOSES,	    /* {history}: 1 when the program dumps it */
 	STATEMENT_DUMP_UNREADABLE,  /* likewise: views at which a dump by this account would fail */
+	STATEMENT_DUMP_HANGS,	    /* likewise: events at which mysqldump loops for ever */
 	STATEMENT_XA_PREPARED,	    /* a row for each prepared XA transaction: data */
 	STATEMENT_XA_ENDED,	    /* two rows, Value: how often XA COMMIT and XA ROLLBACK were begun, also by appliers */
 	STATEMENT_DUMP_LOCK,	    /* nothing commits until the next one */

@@ -19,6 +19,8 @@ struct backup_order {
 	uint64_t bytes;			/* of the data, roughly */
 	int output;			/* a descriptor */
 };
+/* Returns whether a backup could leave an errant transaction on the donor. The context has been connected before. */
+bool backup_disturbs(struct context *ctx, const struct peer_facts *donor);
 /* about: names what it is; the rest is filled in. Only a whole one has its last line. *ret_position: where it was taken; the caller frees. */
 int backup_make(struct context *ctx, const struct backup_order *order, struct backup *about, char **ret_position, struct error *err);
 

@@ -18,5 +18,7 @@ enum copy_way {
 int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err);
 /* *ret_lost: the sentence that names the tables which CLONE has left empty here, NULL for none. The caller frees. */
 int clone_check(const struct context *ctx, char **ret_lost, struct error *err);
+/* Returns whether a dump could leave an errant transaction on the donor. A server logs the first opening of a MEMORY table after a restart. */
+bool dump_disturbs(struct context *ctx, const struct peer_facts *donor);
 
 #endif

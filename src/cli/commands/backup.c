@@ -183,6 +183,9 @@ int backup_take(struct job *job, const char *file, const char *scratch, bool com
 	if (job_context(job, true) ||
 	    backup_size_estimate(job->ctx.config.datadir, donor_number(job, STATEMENT_DATA_SIZE, "bytes"), &bytes, &job->err))
 		return -1;
+	const struct node_view *primary = database_primary(job->database);
+	if (primary && node != primary && backup_disturbs(&job->ctx, &node->published))
+		node = primary;
 	const struct backup_order order = {.donor = &node->published,
 					   .place = scratch,
 					   .rate = number_or(job->request->rate, 0),

@@ -139,6 +139,8 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_sys_tablespaces",
 	    [STATEMENT_FILES_LOSE] = MYSQL_FILES_LOSE,
 	    [STATEMENT_DUMP_LOSES] = MYSQL_CLONE_LOSES " AND table_schema NOT IN ('mysql', 'information_schema')",
+	    [STATEMENT_DUMP_HANGS] = "SELECT GROUP_CONCAT(event_schema, '.', event_name SEPARATOR ', ') AS lost "
+				     "FROM information_schema.events WHERE CONCAT(event_definition, ' ', event_comment) LIKE '%;;%'",
 	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
 	    [STATEMENT_DUMP_UNLOCK] = "UNLOCK TABLES",
 	    DUMP_STATEMENTS,

@@ -134,6 +134,11 @@ static enum backup_form form_choose(const struct context *ctx)
 	return ctx->dialect->has_clone || dumps ? BACKUP_TREE : BACKUP_STREAM;
 }
 
+bool backup_disturbs(struct context *ctx, const struct peer_facts *donor)
+{
+	return ctx->dialect && !ctx->dialect->has_clone && form_choose(ctx) == BACKUP_TREE && dump_disturbs(ctx, donor);
+}
+
 /* Notes where the keys of encrypted tables are. CLONE encrypts its copy with those of this node. */
 static void keys_note(struct context *ctx, struct backup *about)
 {

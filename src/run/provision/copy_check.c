@@ -39,6 +39,8 @@ static const struct loss {
      "has a DATA DIRECTORY, which a dump cannot replace: recreate it without one (CREATE TABLE ... LIKE)"},
     {COPY_STATEMENTS, GTID_FLAVOUR_UNKNOWN, STATEMENT_DUMP_UNREADABLE,
      "cannot be dumped: fix or drop a view that is invalid. For one that calls a function, run `systole accounts` on the primary"},
+    {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_DUMP_HANGS,
+     "is an event that contains ;; at which mysqldump hangs: change it, or install xtrabackup on all nodes"},
     {COPY_BESIDE, GTID_FLAVOUR_MYSQL, STATEMENT_FILES_LOSE,
      "has a DATA DIRECTORY, where the backup's copy would collide with it: recreate it without one (CREATE TABLE ... LIKE)"},
 };
@@ -132,4 +134,15 @@ int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_wa
 		    loss_check(ctx, donor, loss, err))
 			return -1;
 	return way == COPY_STATEMENTS ? prepared_check(ctx, donor, err) : 0;
+}
+
+bool dump_disturbs(struct context *ctx, const struct peer_facts *donor)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct sql *sql = NULL;
+	struct error ignored;
+	bool known = context_connect_peer(ctx, donor, clock_now_ms() + 3000, &sql, &ignored) == SQL_OK &&
+		     context_query(ctx, sql, STATEMENT_SITE_MEMORY, &rows, &ignored, NULL) == SQL_OK;
+	sql_close(sql);
+	return !known || sql_value(&rows, 0, "found");
 }

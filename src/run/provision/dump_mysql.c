@@ -18,6 +18,8 @@
 #include "run/node/context.h"
 #include "run/provision/copy.h"
 
+#define SED "/bin/sed"
+
 enum {
 	CONNECT_MS = 10000,
 	LOCK_TRIES = 10,
@@ -48,7 +50,7 @@ int dump_mysql_possible(const struct context *ctx, struct error *err)
 				 "and not from another site");
 	if (path_exists(dump) != PRESENCE_YES || path_exists(client) != PRESENCE_YES)
 		return error_set(err, OCF_ERR_INSTALLED, "MySQL 5.7 is provisioned by mysqldump and mysql, or by xtrabackup: install them");
-	return 0;
+	return path_exists(SED) == PRESENCE_YES ? 0 : error_set(err, OCF_ERR_INSTALLED, "a dump of MySQL 5.7 needs " SED ": install it");
 }
 
 /* NULL: not known. The caller frees. */
@@ -102,9 +104,14 @@ static int snapshot_await(void *data, const struct proc *dump, struct error *err
 	return snapshot_release(snapshot, err);
 }
 
-/* Runs the client on a dump that it can load. A stored program that was made within a query of several statements keeps its semicolon.
- * mysqldump closes its version comment behind that, where the server expects another statement. An empty one leaves the body as it was. */
-#define LOAD_SCRIPT "set -o pipefail; sed -E 's|; ([*]/ ?)?;;$|; DO 0;;|' | \"$0\" \"$@\""
+/* Mends the last line of each stored program, which is known by the line that mysqldump prints after it. A body that was made within a query
+ * of several statements keeps its semicolon, after which the server expects another statement: an empty one leaves the body as it was, and its
+ * comments end those that the client takes for open. Any other body may end in a line comment, so the delimiter gets a line of its own. */
+static const char mending[] = "/;;$/{N;"
+			      "\\# ([*]/)?;;\\nDELIMITER ;$| [*]/ ;;\\n/[*]!50003 SET time_zone += @#{"
+			      "s#; ([*]/ ?)?;;\\n#; DO /* */ 0 /* */;;\\n#;t;"
+			      "s# ([*]/)?;;\\nD| [*]/ ;;\\n/#\\n&#;b};"
+			      "P;D}";
 
 static int statements_pipe(struct snapshot *snapshot, const struct peer_facts *donor, struct error *err)
 {
@@ -144,10 +151,8 @@ static int statements_pipe(struct snapshot *snapshot, const struct peer_facts *d
 						      : NULL,
 				    trusted,
 				    NULL};
-	const char *const to[] = {"/bin/bash",
-				  "-c",
-				  LOAD_SCRIPT,
-				  client,
+	const char *const filter[] = {SED, "-E", mending, NULL};
+	const char *const to[] = {client,
 				  "--no-defaults",
 				  "--user=root",
 				  socket,
@@ -163,8 +168,8 @@ static int statements_pipe(struct snapshot *snapshot, const struct peer_facts *d
 					   .remote_port = (unsigned int)donor->port,
 					   .watch = snapshot_await,
 					   .data = snapshot};
-	const struct proc_helper writer = {.argv = (char *const *)to, .input = -1};
-	int rc = proc_help_pipe(&reader, &writer, clock_now_ms() + COPY_DEADLINE_MS, err);
+	const struct proc_helper helpers[] = {reader, {.argv = (char *const *)filter}, {.argv = (char *const *)to}};
+	int rc = proc_help_pipeline(helpers, ARRAY_LENGTH(helpers), clock_now_ms() + COPY_DEADLINE_MS, err);
 	explicit_bzero(secret, strlen(secret));
 	return rc;
 }

@@ -104,18 +104,6 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 	return primary;
 }
 
-/* Returns whether a dump could leave an errant transaction on the donor. A server logs the first opening of a MEMORY table after a restart. */
-static bool dump_disturbs(struct context *ctx, const struct peer_facts *donor)
-{
-	struct sql *sql = NULL;
-	struct error ignored;
-	if (context_connect_peer(ctx, donor, clock_now_ms() + 3000, &sql, &ignored) != SQL_OK)
-		return false;
-	_cleanup_free_ char *tables = context_found(ctx, sql, STATEMENT_SITE_MEMORY);
-	sql_close(sql);
-	return tables != NULL;
-}
-
 static int clone_limit(struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *rate = str_printf("%llu", (unsigned long long)ctx->config.provision_rate);
