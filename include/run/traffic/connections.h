@@ -12,5 +12,7 @@ void connections_tend(struct context *ctx, const struct facts *facts);
 void connections_reserve(struct context *ctx, const struct facts *facts);
 /* Makes room on a switchover's target for the clients that will be held, if they would take over half of max_connections. */
 void connections_expect(struct context *ctx, const struct peer_facts *primary);
+/* Tells whether that could give the limit `most`. */
+bool connections_could_be_raised(uint64_t configured, uint64_t most);
 
 #endif

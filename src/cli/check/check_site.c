@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/parse.h"
 #include "cli/query/engines.h"
 #include "cli/query/gather.h"
 #include "cli/query/settings.h"
@@ -9,11 +10,14 @@
 #include "cli/view/judge.h"
 #include "core/config/binlog_options.h"
 #include "core/setup/setup_options.h"
+#include "io/clock.h"
 #include "run/provision/copy.h"
 #include "run/replication/trust.h"
 #include "run/server/server_options.h"
+#include "run/traffic/connections.h"
 
 #define VARIABLES "variables that differ between nodes"
+#define RAISED_S 40
 
 struct site_check {
 	struct context *ctx;
@@ -39,6 +43,22 @@ static struct sql *peer_open(struct context *ctx, const struct node_view *node)
 	return sql;
 }
 
+static uint64_t connections_limit(const struct settings *variables)
+{
+	for (size_t i = 0; i < variables->count; i++)
+		if (str_equal(variables->items[i].name, "max_connections"))
+			return number_or(variables->items[i].value, 0);
+	return 0;
+}
+
+/* Tells whether a node's max_connections looks like the room that a switchover has just made on it. */
+static bool limit_is_raised(const struct site_check *check, const struct node_view *node, const struct settings *its,
+			    const struct settings *others)
+{
+	return node == database_primary(check->database) && (int64_t)clock_wall_s() - node->since < RAISED_S &&
+	       connections_could_be_raised(connections_limit(others), connections_limit(its));
+}
+
 /* Reports the variables that differ on another node, if it answers. Only those that affect clients, between voters, are a problem. */
 static void variables_compare(const struct site_check *check, const struct settings *own, const struct node_view *node)
 {
@@ -57,6 +77,8 @@ static void variables_compare(const struct site_check *check, const struct setti
 	}
 	if (node != database_primary(check->database))
 		settings_remove(&its, TRUST_VARIABLE); /* only that node knows what it would have as the primary */
+	if (limit_is_raised(check, node, &its, own) || limit_is_raised(check, check->here, own, &its))
+		settings_remove(&its, "max_connections");
 	_cleanup_free_ char *affecting = variables_differing(check->here->name, own, node->name, &its, true),
 			    *others = variables_differing(check->here->name, own, node->name, &its, false);
 	tell(check, node->non_voting || check->here->non_voting ? SITE_NOTE : SITE_PROBLEM,

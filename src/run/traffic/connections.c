@@ -120,6 +120,11 @@ static uint64_t arrivals_estimate(struct context *ctx, const struct peer_facts *
 	return last > first ? (last - first) * (PAUSE_MS / SAMPLE_MS) : 0;
 }
 
+bool connections_could_be_raised(uint64_t configured, uint64_t most)
+{
+	return most > configured + configured / 2 && most < TIMES_MAX * configured && most <= SERVER_MAX;
+}
+
 void connections_expect(struct context *ctx, const struct peer_facts *primary)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -132,7 +137,7 @@ void connections_expect(struct context *ctx, const struct peer_facts *primary)
 		configured = most;
 	/* It stays below the bound, so that replicas can still be given room. */
 	uint64_t wanted = configured + held < TIMES_MAX * configured ? configured + held : TIMES_MAX * configured - 1;
-	if (!configured || held <= configured / 2 || wanted > SERVER_MAX || note_set(ctx, NOTE_ARRIVALS, "", NULL))
+	if (!connections_could_be_raised(configured, wanted) || note_set(ctx, NOTE_ARRIVALS, "", NULL))
 		return;
 	if (wanted > most && connections_set(ctx, configured, wanted))
 		log_info("max_connections is %llu for the clients that wait during this switchover", (unsigned long long)wanted);

@@ -173,6 +173,9 @@ def switched(count, behind, slow=0.0, pool=0):
                 visits.end()
         check(len(visits.errors) <= pool * count, visits.note())
         check_law(not visits.lost(), f"lost: {len(visits.lost())} requests that were answered")
+        for node in lab.nodes:
+            said = node.run(["systole", "check"], timeout=120).stdout
+            check(said and "max_connections:" not in said, f"check on {node.name}: {said}")
         lab.wait_until(lambda: all(lab.sql(node, LIMIT) == configured for node in lab.nodes), 90, "max_connections to be as configured", interval=2)
         check_time(max(visits.times), (LONGEST_S if behind else UNAIDED_S) + 2 * slow, f"{visits.note()}: the longest request")
         return f"{visits.note()}; {trial.note}"
