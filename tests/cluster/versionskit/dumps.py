@@ -40,6 +40,7 @@ def memory(lab):
     name = others(lab, primary)[0]
     lab.sql(primary, "CREATE TABLE lab.cached (id INT PRIMARY KEY) ENGINE=MEMORY")
     lab.wait_in_sync()
+    lab.wait_until(lambda: systole(lab, name, "may-stop", name)[0] == 0, 60, f"{name} to be allowed to stop")
     code, text = systole(lab, name, "restart", name, "--yes")
     check(code == 0, text)
     own = "SELECT @@server_uuid, GTID_SUBTRACT(@@gtid_executed, '{}')"
