@@ -1,5 +1,6 @@
 """What a cluster that has grown looks like: names in mixed case and with dots, IPv6 between the nodes, one that the database is banned from, one
 with Pacemaker Remote, and a second database beside the first."""
+import contextlib
 import os
 import time
 import xml.etree.ElementTree as ElementTree
@@ -66,14 +67,22 @@ def start(lab):
     return f"{primary} is the primary of db, {lab.primary('db2')} of db2"
 
 
+@contextlib.contextmanager
+def grown_trial(lab, **options):
+    """Allows failed starts on the remote node. No constraint keeps the databases away from it, so the agent refuses there."""
+    with Trial(lab, nodes=NODES, **options) as trial:
+        lab.expect_failure(REMOTE)
+        yield trial
+
+
 def dies(lab):
-    with Trial(lab, expect_move=True, nodes=NODES) as trial:
+    with grown_trial(lab, expect_move=True) as trial:
         lab.fault("kill-node", trial.before)
     return trial.note
 
 
 def switched(lab):
-    with Trial(lab, expect_move=True, nodes=NODES) as trial:
+    with grown_trial(lab, expect_move=True) as trial:
         code, text = systole(lab, BANNED, "switchover", "--database", "db")
         check(code == 0, text)
     return trial.note
@@ -84,7 +93,7 @@ def filled(lab):
     primary = lab.wait_settled(120, nodes=NODES, failures_ok=True)
     name = next(name for name in NODES if name != primary)
     lab.set("reboot-after", "never")
-    with Trial(lab, expect_move=False, nodes=NODES, settle=FILLED_S) as trial:
+    with grown_trial(lab, expect_move=False, settle=FILLED_S) as trial:
         node = lab.node(name)
         node.power_off()
         lab.wait_until(lambda: name not in lab.state().online and name not in lab.state().unclean, 60, f"{name} to be fenced")
