@@ -191,6 +191,7 @@ def metrics(lab):
 
 def metrics_follow_no_link(lab):
     node, as_user = lab.node(2), "setpriv --reuid nobody"
+    typed(node, f"systemctl stop systole-metrics.timer systole-metrics.service; rm -f {METRICS}/*")      # setup has enabled it
     typed(node, f"""mkdir -p {METRICS} /srv/roots; chown -R nobody /var/lib/prometheus; echo mine > /srv/roots/file
         for name in systole.prom systole.prom.new; do {as_user} ln -s /srv/roots/file {METRICS}/$name; done
         systemctl start systole-metrics.service; grep -qx mine /srv/roots/file; grep -q systole_primary {METRICS}/systole.prom
