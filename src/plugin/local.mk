@@ -7,4 +7,5 @@ systole_kill_la_SOURCES = \
 	src/plugin/server.h
 # A server that was built without sanitizers cannot load a plugin that has them.
 systole_kill_la_CFLAGS = $(filter-out $(SANITIZE_CFLAGS),$(MODULE_CFLAGS))
-systole_kill_la_LDFLAGS = $(filter-out $(SANITIZE_CFLAGS),$(MODULE_LDFLAGS))
+# automake does not see the -module inside a function.
+systole_kill_la_LDFLAGS = -module $(filter-out $(SANITIZE_CFLAGS),$(MODULE_LDFLAGS))
