@@ -112,12 +112,12 @@ static uint64_t arrivals_estimate(struct context *ctx, const struct peer_facts *
 		return 0;
 	uint64_t answer_ms = ctx->answer_ms;
 	ctx->answer_ms = ANSWER_MS;
-	uint64_t first = arrivals_count(ctx, sql);
+	uint64_t first = arrivals_count(ctx, sql), began_ms = clock_now_ms();
 	clock_pause_ms(SAMPLE_MS);
-	uint64_t last = first ? arrivals_count(ctx, sql) : 0;
+	uint64_t last = first ? arrivals_count(ctx, sql) : 0, took_ms = clock_now_ms() - began_ms;
 	ctx->answer_ms = answer_ms;
 	sql_close(sql);
-	return last > first ? (last - first) * (PAUSE_MS / SAMPLE_MS) : 0;
+	return last > first && took_ms ? (last - first) * PAUSE_MS / took_ms : 0;
 }
 
 bool connections_could_be_raised(uint64_t configured, uint64_t most)
