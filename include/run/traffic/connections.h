@@ -14,5 +14,7 @@ void connections_reserve(struct context *ctx, const struct facts *facts);
 void connections_expect(struct context *ctx, const struct peer_facts *primary);
 /* Tells whether that could give the limit `most`. */
 bool connections_could_be_raised(uint64_t configured, uint64_t most);
+/* Returns this node's max_connections without a raise by the agent, given its present value. */
+uint64_t connections_configured(struct context *ctx, uint64_t most);
 
 #endif

@@ -51,12 +51,13 @@ static uint64_t connections_limit(const struct settings *variables)
 	return 0;
 }
 
-/* Tells whether a node's max_connections looks like the room that a switchover has just made on it. */
-static bool limit_is_raised(const struct site_check *check, const struct node_view *node, const struct settings *its,
-			    const struct settings *others)
+/* Tells whether max_connections differs only by the room that switchovers have just made, here or on the other node. */
+static bool limit_is_raised(const struct site_check *check, const struct settings *own, const struct settings *its)
 {
-	return node == database_primary(check->database) && (int64_t)clock_wall_s() - node->since < RAISED_S &&
-	       connections_could_be_raised(connections_limit(others), connections_limit(its));
+	const struct node_view *primary = database_primary(check->database);
+	uint64_t configured = connections_configured(check->ctx, connections_limit(own)), most = connections_limit(its);
+	return primary && (int64_t)clock_wall_s() - primary->since < RAISED_S &&
+	       (most == configured || connections_could_be_raised(configured, most));
 }
 
 /* Reports the variables that differ on another node, if it answers. Only those that affect clients, between voters, are a problem. */
@@ -77,7 +78,7 @@ static void variables_compare(const struct site_check *check, const struct setti
 	}
 	if (node != database_primary(check->database))
 		settings_remove(&its, TRUST_VARIABLE); /* only that node knows what it would have as the primary */
-	if (limit_is_raised(check, node, &its, own) || limit_is_raised(check, check->here, own, &its))
+	if (limit_is_raised(check, own, &its))
 		settings_remove(&its, "max_connections");
 	_cleanup_free_ char *affecting = variables_differing(check->here->name, own, node->name, &its, true),
 			    *others = variables_differing(check->here->name, own, node->name, &its, false);

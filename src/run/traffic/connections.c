@@ -120,6 +120,13 @@ static uint64_t arrivals_estimate(struct context *ctx, const struct peer_facts *
 	return last > first && took_ms ? (last - first) * PAUSE_MS / took_ms : 0;
 }
 
+uint64_t connections_configured(struct context *ctx, uint64_t most)
+{
+	uint64_t configured = 0, set = 0;
+	connections_tell(ctx, &configured, &set);
+	return most == set ? configured : most;
+}
+
 bool connections_could_be_raised(uint64_t configured, uint64_t most)
 {
 	return most > configured + configured / 2 && most < TIMES_MAX * configured && most <= SERVER_MAX;
@@ -128,13 +135,10 @@ bool connections_could_be_raised(uint64_t configured, uint64_t most)
 void connections_expect(struct context *ctx, const struct peer_facts *primary)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	uint64_t configured = 0, set = 0, held = ctx->config.hold_connections ? arrivals_estimate(ctx, primary) : 0;
+	uint64_t held = ctx->config.hold_connections ? arrivals_estimate(ctx, primary) : 0;
 	if (!held || !ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CONNECTIONS, &rows, &(struct error){0}, NULL) != SQL_OK)
 		return;
-	connections_tell(ctx, &configured, &set);
-	uint64_t most = number_at(&rows, "most");
-	if (most != set)
-		configured = most;
+	uint64_t most = number_at(&rows, "most"), configured = connections_configured(ctx, most);
 	/* It stays below the bound, so that replicas can still be given room. */
 	uint64_t wanted = configured + held < TIMES_MAX * configured ? configured + held : TIMES_MAX * configured - 1;
 	if (!connections_could_be_raised(configured, wanted) || note_set(ctx, NOTE_ARRIVALS, "", NULL))

@@ -154,7 +154,7 @@ def switched(count, behind, slow=0.0, pool=0):
     """Whoever connects for each request waits for a moment while the primary changes, and has no error. A connection that stays open has one."""
     def test(lab):
         lab.sql(lab.wait_settled(120, failures_ok=True), "CREATE TABLE IF NOT EXISTS lab.visits (id BIGINT PRIMARY KEY) ENGINE=InnoDB")
-        configured = lab.sql(lab.primary(), LIMIT)
+        configured = min((lab.sql(node, LIMIT) for node in lab.nodes), key=lambda rows: int(rows[0][0]))
         with haproxy(lab, health=False) if behind else contextlib.nullcontext(), Trial(lab, writers=1, settle=180) as trial:
             visits = Visits(lab, "127.0.0.1", WRITES, slow, pool) if behind else Visits(lab, lab.vip, 3306, slow, pool)
             try:
