@@ -111,6 +111,8 @@ static const struct option_row rows[] = {
     {"userstat", NULL, "ON", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
     /* Whoever only looks whether the port is open counts as an error, and soon the whole node is locked out, for ever. */
     {"max_connect_errors", NULL, "4294967295", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
+    /* After a promotion all clients arrive together. One that overflows the listen queue may wait for the greeting for ever. */
+    {"back_log", NULL, "65535", GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
 };
 
 static bool is_given(const struct option_row *row)

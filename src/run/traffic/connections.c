@@ -104,12 +104,13 @@ static uint64_t arrivals_count(struct context *ctx, struct sql *sql)
 	return context_query(ctx, sql, STATEMENT_ARRIVALS, &rows, &(struct error){0}, NULL) == SQL_OK ? number_at(&rows, "Value") : 0;
 }
 
-/* Estimates how many connections a switchover will hold, from the rate at which the primary gets them. */
+/* Estimates how many connections a switchover will hold, from the rate at which the primary gets them. One that is too
+ * busy to answer in time is taken to get many. */
 static uint64_t arrivals_estimate(struct context *ctx, const struct peer_facts *primary)
 {
 	struct sql *sql = NULL;
 	if (context_connect_peer(ctx, primary, clock_now_ms() + ANSWER_MS, &sql, &(struct error){0}) != SQL_OK)
-		return 0;
+		return SERVER_MAX;
 	uint64_t answer_ms = ctx->answer_ms;
 	ctx->answer_ms = ANSWER_MS;
 	uint64_t first = arrivals_count(ctx, sql), began_ms = clock_now_ms();
@@ -117,7 +118,7 @@ static uint64_t arrivals_estimate(struct context *ctx, const struct peer_facts *
 	uint64_t last = first ? arrivals_count(ctx, sql) : 0, took_ms = clock_now_ms() - began_ms;
 	ctx->answer_ms = answer_ms;
 	sql_close(sql);
-	return last > first && took_ms ? (last - first) * PAUSE_MS / took_ms : 0;
+	return last && last >= first && took_ms ? (last - first) * PAUSE_MS / took_ms : SERVER_MAX;
 }
 
 uint64_t connections_configured(struct context *ctx, uint64_t most)
@@ -139,9 +140,9 @@ void connections_expect(struct context *ctx, const struct peer_facts *primary)
 	if (!held || !ctx->sql || context_query(ctx, ctx->sql, STATEMENT_CONNECTIONS, &rows, &(struct error){0}, NULL) != SQL_OK)
 		return;
 	uint64_t most = number_at(&rows, "most"), configured = connections_configured(ctx, most);
-	/* It stays below the bound, so that replicas can still be given room. */
-	uint64_t wanted = configured + held < TIMES_MAX * configured ? configured + held : TIMES_MAX * configured - 1;
-	if (!connections_could_be_raised(configured, wanted) || note_set(ctx, NOTE_ARRIVALS, "", NULL))
+	/* The estimate is too rough to size the room. It stays below the bound, so that replicas can still be given theirs. */
+	uint64_t wanted = TIMES_MAX * configured - 1;
+	if (held <= configured / 2 || !connections_could_be_raised(configured, wanted) || note_set(ctx, NOTE_ARRIVALS, "", NULL))
 		return;
 	if (wanted > most && connections_set(ctx, configured, wanted))
 		log_info("max_connections is %llu for the clients that wait during this switchover", (unsigned long long)wanted);

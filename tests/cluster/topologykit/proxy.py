@@ -145,7 +145,7 @@ class Visits:
         return self.written - {int(row[0]) for row in self.lab.sql(self.lab.primary(), "SELECT id FROM lab.visits", timeout=60.0)}
 
     def note(self):
-        often = collections.Counter(self.errors).most_common(2)
+        often = collections.Counter(self.errors).most_common(5)
         return (f"{len(self.times)} requests, {len(self.errors)} errors{': ' + str(often) if often else ''}, "
                 f"longest wait {max(self.times):.2f} s, median {1000 * statistics.median(self.times):.0f} ms")
 
@@ -180,6 +180,48 @@ def switched(count, behind, slow=0.0, pool=0):
         check_time(max(visits.times), (LONGEST_S if behind else UNAIDED_S) + 2 * slow, f"{visits.note()}: the longest request")
         return f"{visits.note()}; {trial.note}"
     return test
+
+
+def slow_logins(lab):
+    """A primary that is too busy to tell its rate of connections has the most clients to hand over."""
+    primary = lab.wait_settled(120, failures_ok=True)
+    target = others(lab, primary)[0]
+    configured = int(lab.sql(target, LIMIT)[0][0])
+    with Trial(lab, writers=1, expect_move=True) as trial:
+        lab.sql(primary, "SET GLOBAL init_connect = 'DO IF(USER() LIKE \"systole_repl@%\", SLEEP(0.7), 0)'")
+        try:
+            lab.move(target)
+            lab.wait_until(lambda: lab.primary() == target, 60, f"{target} to be promoted")
+            raised = int(lab.sql(target, LIMIT)[0][0])
+        finally:
+            lab.sql(primary, "SET GLOBAL init_connect = ''")
+            lab.clear()
+    check(raised > 2 * configured, f"max_connections was {raised} after the promotion, and {configured} before")
+    lab.wait_until(lambda: int(lab.sql(target, LIMIT)[0][0]) == configured, 90, "max_connections to be as configured", interval=2)
+    return trial.note
+
+
+# $1: the server's process, which stands still while the clients arrive. Prints how many of them the kernel has queued.
+BURST = """
+import os, select, signal, socket, sys
+clients = [socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK) for _ in range(600)]
+os.kill(int(sys.argv[1]), signal.SIGSTOP)
+try:
+    for client in clients:
+        client.connect_ex(("127.0.0.1", 3306))
+    select.select([], clients[-1:], [], 0.5)
+    print(len(select.select([], clients, [], 0)[1]))
+finally:
+    os.kill(int(sys.argv[1]), signal.SIGCONT)
+"""
+
+
+def burst(lab):
+    """A client that overflows the listen queue may be left with a connection that only it knows, and wait for the greeting for ever."""
+    node = lab.node(others(lab, lab.wait_settled(120, failures_ok=True))[0])
+    server = node.run(["cat", lab.sql(node, "SELECT @@pid_file")[0][0]], check=True).stdout.strip()
+    queued = node.run(["python3", "-c", BURST, server], check=True).stdout.strip()
+    check(queued == "600", f"{queued} of 600 clients were queued")
 
 
 TESTS = [("HAProxy sends reads where they may be served", proxied)]
