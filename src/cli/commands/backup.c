@@ -184,8 +184,12 @@ int backup_take(struct job *job, const char *file, const char *scratch, bool com
 	    backup_size_estimate(job->ctx.config.datadir, donor_number(job, STATEMENT_DATA_SIZE, "bytes"), &bytes, &job->err))
 		return -1;
 	const struct node_view *primary = database_primary(job->database);
-	if (primary && node != primary && backup_disturbs(&job->ctx, &node->published))
-		node = primary;
+	if (node != primary && backup_disturbs(&job->ctx, &node->published)) {
+		if (primary)
+			node = primary;
+		else
+			fprintf(stderr, "A dump of MEMORY tables can make %s need a rebuild. XtraBackup avoids that.\n", node->name);
+	}
 	const struct backup_order order = {.donor = &node->published,
 					   .place = scratch,
 					   .rate = number_or(job->request->rate, 0),
