@@ -28,6 +28,7 @@ class Incidents:
 
     def __init__(self, lab) -> None:
         self.lab = lab
+        self.reasons: set[str] = set()          # of failures that the test expects on any node
         self.offsets = {node: os.path.getsize(node.upper + LOG) if os.path.exists(node.upper + LOG) else 0 for node in lab.nodes}
         self.servers = {node.name: min(servers, key=lambda who: who[1]) for node in lab.nodes if (servers := node.processes("mysqld", "mariadbd"))}
         self.failed_before = {re.match(r"\S+ on (\S+):", failure)[1] for failure in lab.state().failures}
@@ -37,7 +38,8 @@ class Incidents:
     def unexpected(self) -> list[str]:
         logs = {node.name: log_since(node, offset) for node, offset in self.offsets.items()}
         failures = [f"{found['action']} of {found['resource']} has failed on {found['node']}: {found['text']}"
-                    for log in logs.values() for found in failed_actions(log) if found["node"] not in self.lab.may_fail]
+                    for log in logs.values() for found in failed_actions(log)
+                    if found["node"] not in self.lab.may_fail and not any(reason in found["text"] for reason in self.reasons)]
         # Pacemaker restarts a node that it demotes while an earlier test's failure is still on record there.
         recovered = {name for name in self.failed_before if "Result of demote" in logs.get(name, "")}
         return list(dict.fromkeys(failures)) + [f"the server of {name} was restarted" for name, server in self.servers.items()

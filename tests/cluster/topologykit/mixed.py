@@ -71,7 +71,7 @@ def start(lab):
 def grown_trial(lab, **options):
     """Allows failed starts on the remote node. No constraint keeps the databases away from it, so the agent refuses there."""
     with Trial(lab, nodes=NODES, **options) as trial:
-        lab.expect_failure(REMOTE)
+        trial.incidents.reasons.add("a node without Corosync cannot run the database")
         yield trial
 
 
