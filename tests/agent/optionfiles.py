@@ -384,6 +384,10 @@ max_conections = 300
     File("an include that is gone", RUNS, RUNS, """[mysqld]
 !include /etc/mysql/nowhere.cnf
 """),
+    File("old names of semi-sync, loose", RUNS, RUNS, """[mysqld]
+loose-rpl_semi_sync_master_enabled = ON
+loose-rpl_semi_sync_slave_enabled = ON
+"""),
 ]
 
 

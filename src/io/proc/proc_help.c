@@ -339,15 +339,25 @@ static char *unmarked_cause(const char *line)
 	return colon && !memchr(line, ' ', (size_t)(colon - line)) ? str_dup(colon + strlen("mysqld: ")) : NULL;
 }
 
+/* Tells whether a server starts in spite of that error: without our plugin, without those that MySQL 9 has dropped, and on a copy without
+ * its donor's relay log. */
+static bool error_is_harmless(const char *line)
+{
+	static const char *const signs[] = {"systole_kill", "semisync_master.so", "semisync_slave.so", "[MY-010544]",
+					    "[MY-011059]",  "[MY-010426]",	  "[MY-010529]"};
+	for (size_t i = 0; i < ARRAY_LENGTH(signs); i++)
+		if (strstr(line, signs[i]))
+			return true;
+	return false;
+}
+
 /* "Aborting" says nothing, but the line before it may. */
 static char *first_error(const char *text)
 {
 	for (const char *before = text; *text; before = text, text = next_line(text)) {
 		_cleanup_free_ char *line = line_of(text);
 
-		/* A server starts without our plugin, too, and on a copy without its donor's relay log. */
-		if (!strstr(line, "[ERROR]") || strstr(line, "systole_kill") || strstr(line, "[MY-010544]") || strstr(line, "[MY-011059]") ||
-		    strstr(line, "[MY-010426]") || strstr(line, "[MY-010529]"))
+		if (!strstr(line, "[ERROR]") || error_is_harmless(line))
 			continue;
 		if (strstr(line, "Aborting")) {
 			_cleanup_free_ char *last = line_of(before);
