@@ -374,6 +374,15 @@ TEST(what_a_killed_archiver_has_left_goes_with_the_next_piece_and_nothing_else_d
 	assert_true(!archive_has(day, ".77-1f.unfinished") && archive_has(day, ".notes.unfinished"));
 }
 
+TEST(a_draft_that_cannot_be_renamed_is_deleted)
+{
+	_cleanup_free_ char *place = str_printf("%s/place", dir), *taken = str_printf("%s/taken", place);
+	assert_int_equal(mkdir(place, 0700) || mkdir(taken, 0700), 0);
+	assert_int_equal(archive_put_text(place, "taken", "text", &err), -1);
+	assert_has(err.sentence, "Is a directory");
+	assert_int_equal(rmdir(taken) || rmdir(place), 0);
+}
+
 TEST(the_newest_backup_before_the_moment_is_chosen)
 {
 	pieces_make(5);
@@ -979,6 +988,7 @@ int main(void)
 	    IN_ARCHIVE(retention_keeps_all_that_two_archivers_have_written_since_the_backup),
 	    IN_ARCHIVE(the_size_of_a_backup_counts_all_engines_and_is_never_nothing),
 	    IN_ARCHIVE(an_index_of_many_binary_logs_is_read),
+	    IN_ARCHIVE(a_draft_that_cannot_be_renamed_is_deleted),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,17 +1,21 @@
 """Backups are taken and verified without a command or a timer."""
 import json
+import os
 import pathlib
 import re
+import signal
 import time
 
 from suite import check, check_law
+from commandkit.ask import plain
 from commandkit.setup import answers
 from durabilitykit.look import others, set_parameter, wait_whole
+from labkit import process
 from labkit.install import install
 from upkeepkit import ssh
 from upkeepkit.command import ends
 
-from .look import ARCHIVE, backups, flip, histories, outside, wait_for_words
+from .look import ARCHIVE, backups, beside, flip, histories, outside, wait_for_words
 from .s3 import CONFIG
 from .story import age_backups
 
@@ -86,6 +90,22 @@ def new_history(lab):
     check(histories(lab)[-1]["history"] == 2, histories(lab))
 
 
+def restore_meanwhile(lab):
+    """The verification's server is stopped, so that it lasts as with a large database."""
+    def verifying():
+        return [(node, max(servers, key=lambda who: who[1])) for node in lab.nodes
+                if len(servers := node.processes("mysqld", "mariadbd")) > 1 and not node.run("flock -n /run/systole/db/restore-lock true").ok]
+    servers = [node.mysqld() for node in lab.nodes]
+    age_backups(lab, 8 * 24)
+    (node, scratch), = lab.wait_until(verifying, 120, "a verification", interval=0.02)
+    os.kill(scratch[0], signal.SIGSTOP)
+    with beside(lab, node.name, "--latest") as said:
+        check("is ended, and will be repeated" in plain(said), said)
+    check(not process.is_alive(scratch), "the verification's server is left behind")
+    check(all(map(process.is_alive, servers)), "a node's own server was ended")
+    wait_for_backup(lab)
+
+
 def long_position(lab):
     """A stand-in for the command fails after it has printed a position as long as that of an old MySQL cluster."""
     command = lab.node(1).run("command -v systole").stdout.strip()
@@ -119,4 +139,5 @@ TESTS = [("a replica takes the first backup, and verifies it", first),
          ("a backup by hand waits for the automatic one", by_hand_meanwhile),
          ("a failed verification is named, and the last good backup stays", failed_verification),
          ("a new history gets its backup", new_history),
+         ("a restore ends an automatic verification, which is repeated", restore_meanwhile),
          ("a long position does not hide why a backup has failed", long_position)]
