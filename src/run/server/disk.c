@@ -100,7 +100,8 @@ static bool work_since(const struct trial *trial, uint64_t *ret_requests, uint64
 	uint64_t requests, bytes, delayed_ms;
 	if (!trial->counted || !disk_work(&trial->disk, &requests, &bytes) || !proc_delayed_ms(&trial->proc, &delayed_ms))
 		return false;
-	*ret_requests = requests - trial->requests;
+	/* Requests that move no data are no work: a frozen file system still passes on the flushes of the syncer. */
+	*ret_requests = bytes == trial->bytes ? 0 : requests - trial->requests;
 	*ret_bytes = bytes - trial->bytes;
 	*ret_delayed_ms = delayed_ms > trial->delayed_ms ? delayed_ms - trial->delayed_ms : 0;
 	return true;
@@ -221,15 +222,15 @@ static enum disk_state state_of(const struct trial *trial)
  * its work does not answer, however much that was. */
 static void standstill_observe(const struct context *ctx, const struct trial *trial, uint64_t now, struct disk_facts *ret)
 {
-	uint64_t began_ms = 0, requests = 0, since_ms = 0;
+	uint64_t began_ms = 0, bytes = 0, since_ms = 0;
 	_cleanup_free_ char *text = note_get(ctx, NOTE_STANDSTILL);
 	struct error ignored;
 	const char *at = text;
-	bool same = at && parse_digits(&at, &began_ms) && *at++ == ' ' && parse_digits(&at, &requests) && *at++ == ' ' &&
-		    parse_digits(&at, &since_ms) && began_ms == trial->began_ms && requests == ret->requests && since_ms <= now;
+	bool same = at && parse_digits(&at, &began_ms) && *at++ == ' ' && parse_digits(&at, &bytes) && *at++ == ' ' &&
+		    parse_digits(&at, &since_ms) && began_ms == trial->began_ms && bytes == ret->bytes && since_ms <= now;
 	if (!same) {
 		_cleanup_free_ char *next = str_printf("%llu %llu %llu", (unsigned long long)trial->began_ms,
-						       (unsigned long long)ret->requests, (unsigned long long)now);
+						       (unsigned long long)ret->bytes, (unsigned long long)now);
 		(void)note_set(ctx, NOTE_STANDSTILL, next, &ignored);
 	} else if (now - since_ms >= STANDSTILL_MS) {
 		ret->requests = ret->bytes = 0;
