@@ -1,4 +1,5 @@
 """Backups are taken and verified without a command or a timer."""
+import contextlib
 import json
 import os
 import pathlib
@@ -92,13 +93,17 @@ def new_history(lab):
 
 def restore_meanwhile(lab):
     """The verification's server is stopped, so that it lasts as with a large database."""
-    def verifying():
-        return [(node, max(servers, key=lambda who: who[1])) for node in lab.nodes
-                if len(servers := node.processes("mysqld", "mariadbd")) > 1 and not node.run("flock -n /run/systole/db/restore-lock true").ok]
+    def stopped():
+        for node in lab.nodes:
+            found = [who for who in node.processes("mysqld", "mariadbd") if who not in servers]
+            if found and not node.run("flock -n /run/systole/db/restore-lock true").ok:
+                with contextlib.suppress(ProcessLookupError):       # one that only prints its options
+                    os.kill(found[0][0], signal.SIGSTOP)
+                    return node, found[0]
+        return None
     servers = [node.mysqld() for node in lab.nodes]
     age_backups(lab, 8 * 24)
-    (node, scratch), = lab.wait_until(verifying, 120, "a verification", interval=0.02)
-    os.kill(scratch[0], signal.SIGSTOP)
+    node, scratch = lab.wait_until(stopped, 120, "a verification", interval=0.02)
     with beside(lab, node.name, "--latest") as said:
         check("is ended, and will be repeated" in plain(said), said)
     check(not process.is_alive(scratch), "the verification's server is left behind")
