@@ -33,6 +33,8 @@ TEST(the_head_of_a_queue_is_no_session_that_waits_itself)
 		    "9 (app@web, a dump, probably)");
 	assert_head(SESSIONS(writer, pooled, reader, CLIENT(9, TABLE, "ALTER TABLE t", 7)), "4 (app@web, probably)");
 	assert_head(SESSIONS(pooled, reader, report, CLIENT(9, "Waiting for table flush", "FLUSH TABLES", 7)), "3 (app@web, probably)");
+	assert_head(SESSIONS(CLIENT(7, "", "", 2, .transaction_s = 3), CLIENT(8, "", "", 2), CLIENT(9, TABLE, "ALTER TABLE t", 2)),
+		    "7 (app@web, probably)");
 	assert_head(SESSIONS(row, pooled, reader), "");
 	assert_head(SESSIONS(row, reader, CLIENT(9, "", "", 1, .blocking = BLOCKING_EXCLUSIVE)), "9 (app@web)");
 	struct sessions prepared = SESSIONS(row, pooled);

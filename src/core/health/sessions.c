@@ -92,15 +92,23 @@ struct queue {
 static struct queue queue_of(const struct sessions *sessions, uint64_t seconds)
 {
 	struct queue queue = {.seconds = seconds};
+	uint64_t oldest_s = 0, exclusive_s = 0;
 	for (size_t i = 0; i < sessions->count; i++) {
 		const struct session *session = &sessions->items[i];
 		if (!awaits_lock(session) || session->awaits_row)
 			continue;
 		bool exclusive = begins_with(session, LOCKING);
 		queue.tables = true;
+		if (session->seconds > oldest_s)
+			oldest_s = session->seconds;
+		if (exclusive && session->seconds > exclusive_s)
+			exclusive_s = session->seconds;
 		queue.statements = queue.statements || exclusive || awaits_statement(session->state);
 		queue.transactions = queue.transactions || (exclusive && strstr(session->state, "metadata"));
 	}
+	/* A queue that such a statement leads is no older than it, even if it has followed another stall without a pause. */
+	if (queue.transactions && exclusive_s == oldest_s && oldest_s < seconds)
+		queue.seconds = oldest_s ? oldest_s : 1;
 	return queue;
 }
 
