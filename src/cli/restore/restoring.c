@@ -80,7 +80,7 @@ static int local_lock_take(struct job *job, const char *path, int *ret_fd)
 	ctx->deadline_ms = clock_now_ms() + WAIT_ANSWER_MS;
 	if (job->request->if_due || !worker_runs(ctx, WORKER_BACKUP) || worker_abort(ctx, WORKER_BACKUP, &job->err))
 		return -1;
-	job_say("The automatic backup or verification on this node is ended, and will be repeated.");
+	job_say("The automatic backup or verification on this node is ended. The next automatic backup makes up for it.");
 	for (struct wait wait = {.limit_ms = WAIT_SOON_MS}; wait_more(&wait);)
 		if (proc_lock(path, ret_fd, &job->err) == 0)
 			return 0;

@@ -105,9 +105,10 @@ def restore_meanwhile(lab):
     age_backups(lab, 8 * 24)
     node, scratch = lab.wait_until(stopped, 120, "a verification", interval=0.02)
     with beside(lab, node.name, "--latest") as said:
-        check("is ended, and will be repeated" in plain(said), said)
+        check("is ended. The next automatic backup makes up for it" in plain(said), said)
     check(not process.is_alive(scratch), "the verification's server is left behind")
     check(all(map(process.is_alive, servers)), "a node's own server was ended")
+    age_backups(lab, 25)
     wait_for_backup(lab)
 
 
