@@ -106,7 +106,9 @@ def data_files(lab):
 
 def edited_through(event):
     def test(lab):
-        ready(lab)
+        primary = ready(lab)
+        # MySQL 5.7 cannot roll back what a dead primary has not sent.
+        excused = {primary} if event is failover and lab.sql(primary, "SELECT VERSION()")[0][0].startswith("5.") else set()
         before = data_files(lab)
         with editing(lab.sites):
             event(lab)
@@ -116,7 +118,8 @@ def edited_through(event):
         lab.wait_in_sync()
         sums = [lab.sql(node, "CHECKSUM TABLE wiki.text, wiki.revision, blog.wp_posts") for node in lab.nodes]
         check_law(all(one == sums[0] for one in sums), f"the nodes differ: {sums}")
-        check(data_files(lab) == before, "a node was rebuilt")
+        rebuilt = {node.name for node, old, new in zip(lab.nodes, before, data_files(lab), strict=True) if old != new}
+        check(rebuilt <= excused, f"rebuilt: {sorted(rebuilt)}")
         return ", ".join(f"{site.name} has confirmed {len(site.confirmed)} of {len(site.begun)}" for site in lab.sites)
     return test
 
