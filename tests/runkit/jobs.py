@@ -13,6 +13,7 @@ from labkit.paths import PROJECT, PYTHON
 
 from .suites import Suite
 
+SHARED_RESULTS = "tests/runkit/results/"       # committed, so that a long run outlives its machine
 COMPILED = tempfile.TemporaryDirectory()        # compiling the same modules is most of what listing a hundred suites costs
 
 
@@ -62,7 +63,7 @@ def hash_of(prefixes: tuple[str, ...]) -> str:
 
 
 def hash_now(prefixes: tuple[str, ...]) -> str:
-    return build.source_hash([name for name in build.project_files(PROJECT) if name.startswith(prefixes)], "", PROJECT)
+    return build.source_hash([name for name in build.project_files(PROJECT) if name.startswith(prefixes) and not name.startswith(SHARED_RESULTS)], "", PROJECT)
 
 
 def jobs_of(suite: Suite, only: tuple[str, ...] = ()) -> list[Job]:

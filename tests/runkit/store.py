@@ -33,10 +33,11 @@ class Entry(NamedTuple):
 
 
 class Store:
-    def __init__(self, directory: str) -> None:
+    def __init__(self, directory: str, *also_read: str) -> None:
         self.path = f"{directory}/{time.strftime('%Y%m%d-%H%M%S')}-{secrets.token_hex(4)}.jsonl"
         self.entries: dict[str, list[Entry]] = collections.defaultdict(list)
-        for entry in sorted(entry for path in glob.glob(glob.escape(directory) + "/*.jsonl") for entry in entries_in(path)):
+        paths = [path for place in (directory, *also_read) for path in glob.glob(glob.escape(place) + "/*.jsonl")]
+        for entry in sorted(entry for path in paths for entry in entries_in(path)):
             self.entries[entry.name].append(entry)
 
     def add(self, job: Job, result: Result) -> None:
