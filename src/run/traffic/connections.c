@@ -141,7 +141,7 @@ void connections_expect(struct context *ctx, const struct peer_facts *primary)
 		return;
 	uint64_t most = number_at(&rows, "most"), configured = connections_configured(ctx, most);
 	/* The estimate is too rough to size the room. It stays below the bound, so that replicas can still be given theirs. */
-	uint64_t wanted = TIMES_MAX * configured - 1;
+	uint64_t wanted = TIMES_MAX * configured > SERVER_MAX ? SERVER_MAX : TIMES_MAX * configured - 1;
 	if (held <= configured / 2 || !connections_could_be_raised(configured, wanted) || note_set(ctx, NOTE_ARRIVALS, "", NULL))
 		return;
 	if (wanted > most && connections_set(ctx, configured, wanted))
