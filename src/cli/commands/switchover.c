@@ -29,13 +29,15 @@ enum {
 };
 
 /* Returns a node's rank as the next primary, by its promotion score. With --reboot the local node loses a tie, as it reboots last. A
- * node whose on_role_change fails comes last. */
+ * node whose on_role_change fails, or whose promotion would begin with a restart, comes last. */
 static uint64_t node_rank(const struct job *job, const struct node_view *node)
 {
 	_cleanup_free_ char *score = overview_find(&job->overview, "string(//node_state[@uname='%s']//nvpair[@name='master-%s']/@value)",
 						   node->name, job->database->name);
 	_cleanup_free_ char *failure = hook_failure_text(job->database, node);
-	return failure ? 0 : 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
+	if (failure || node->trouble_id == REASON_RESTART_NEEDED)
+		return 0;
+	return 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
 }
 
 const struct node_view *switchover_target(const struct job *job)
@@ -310,6 +312,9 @@ int switchover_command(struct job *job)
 		return job_say("%s is the primary already", name);
 	if (job_require(job, JOB_NEEDS_REPLICA) || job_refuse(job, why_not_switch(job->database, target)))
 		return -1;
+	if (target->trouble_id == REASON_RESTART_NEEDED)
+		return job_fail(job, "%s has the old value of a parameter, and writes would wait for its restart. First: systole restart %s",
+				target->name, target->name);
 	job_leaves(job, "Pacemaker finishes what it has begun. `systole` shows which node is the primary.");
 	job_add(job, switchover_step, NULL, target->name, "Switch over from %s to %s", primary->name, target->name);
 	return job_run(job);
