@@ -39,6 +39,7 @@ static void fake_close(struct sql *sql);
 static char dir[64];
 static const char *self = "node1"; /* on which this process is */
 static bool elder, breaks;	   /* how the donor is */
+static unsigned int ends_lost;	   /* so often its last answer does not get through */
 
 static char *in_dir(const char *name)
 {
@@ -52,6 +53,10 @@ static int fake_attr_set(const char *name, const char *value, enum attr_kind kin
 	_cleanup_free_ char *path = str_printf("%s/%s@%s", dir, name, self);
 	(void)deadline_ms;
 	assert_int_equal(kind, ATTR_PRIVATE);
+	if (ends_lost && value && strstr(value, "state=") && !strstr(value, "state=ready")) {
+		ends_lost--;
+		return error_set(err, OCF_ERR_GENERIC, "the attribute manager did not answer in time");
+	}
 	/* A released agent ends with the reason of nothing. */
 	const char *position = value && elder && str_equal(self, "node2") ? strstr(value, " position=") : NULL;
 	_cleanup_free_ char *said = position ? str_printf("%.*s reason=", (int)(position - value), value) : str_dup(value);
@@ -221,6 +226,17 @@ TEST(when_the_backup_program_has_failed_there_is_no_copy)
 	breaks = false;
 }
 
+TEST(the_donor_repeats_how_the_copy_has_ended)
+{
+	ends_lost = 2;
+	_cleanup_free_ char *position = fetched(&(struct error){0});
+	breaks = true;
+	assert_fails("the donor node2 says: ");
+	breaks = false;
+	ends_lost = 0;
+	assert_true(str_equal(position, POSITION));
+}
+
 static int setup(void **state)
 {
 	static char bytes[BYTES];
@@ -246,6 +262,7 @@ int main(void)
 	    cmocka_unit_test(the_files_of_another_node_come_with_their_position),
 	    cmocka_unit_test(an_older_agent_that_does_not_say_the_position_is_named),
 	    cmocka_unit_test(when_the_backup_program_has_failed_there_is_no_copy),
+	    cmocka_unit_test(the_donor_repeats_how_the_copy_has_ended),
 	};
 	return cmocka_run_group_tests_name("fetch", tests, setup, teardown);
 }

@@ -132,6 +132,34 @@ static int send_files(struct context *ctx, const struct fields *order, const cha
 	return set ? 0 : -1;
 }
 
+static bool is_ordered(struct context *ctx, const char *node, const char *attempt)
+{
+	struct attr_values values = {0};
+	struct error ignored;
+	_cleanup_free_ char *name = copy_attr_name(ctx, COPY_SIDE_RECIPIENT);
+	if (cluster_attr_query(name, &values, clock_now_ms() + 2000, &ignored))
+		return true;
+	const char *text = attr_values_get(&values, node);
+	bool there = text && strstr(text, attempt);
+	attr_values_clear(&values);
+	return there;
+}
+
+/* Says how the copy has ended until the other has read it, and so has withdrawn its order. One lost update would waste the whole copy. */
+static void answer_last(struct context *ctx, const char *node, const char *attempt, const char *state, const char *key, const char *said)
+{
+	_cleanup_free_ char *name = copy_attr_name(ctx, COPY_SIDE_DONOR);
+	uint64_t deadline_ms = clock_now_ms() + LINGER_MS;
+	struct error err;
+	do {
+		if (answer(ctx, attempt, state, key, said, &err))
+			log_warning("node attribute %s: %s", name, err.sentence);
+		clock_pause_ms(500);
+	} while (is_ordered(ctx, node, attempt) && clock_left_ms(deadline_ms) > 0);
+	if (cluster_attr_set(name, NULL, ATTR_PRIVATE, clock_now_ms() + 5000, &err))
+		log_warning("node attribute %s: %s", name, err.sentence);
+}
+
 static void serve(struct context *ctx, const char *node, const struct fields *order)
 {
 	struct error err = {0};
@@ -148,35 +176,10 @@ static void serve(struct context *ctx, const char *node, const struct fields *or
 		log_warning("the copy for %s has failed: %s", node, err.sentence);
 	else
 		log_info("the copy for %s was sent", node);
-	(void)answer(ctx, attempt, rc ? "failed" : "done", fingerprint, rc ? err.sentence : position ? position : "", &err);
 	explicit_bzero(identity, strlen(identity));
 	free(identity);
+	answer_last(ctx, node, attempt, rc ? "failed" : "done", fingerprint, rc ? err.sentence : position ? position : "");
 	free(fingerprint);
-}
-
-static bool is_ordered(struct context *ctx, const char *node, const char *attempt)
-{
-	struct attr_values values = {0};
-	struct error ignored;
-	_cleanup_free_ char *name = copy_attr_name(ctx, COPY_SIDE_RECIPIENT);
-	if (cluster_attr_query(name, &values, clock_now_ms() + 2000, &ignored))
-		return true;
-	const char *text = attr_values_get(&values, node);
-	bool there = text && strstr(text, attempt);
-	attr_values_clear(&values);
-	return there;
-}
-
-/* Once the other has read it, and so has withdrawn its order. */
-static void answer_withdraw(struct context *ctx, const char *node, const char *attempt)
-{
-	_cleanup_free_ char *name = copy_attr_name(ctx, COPY_SIDE_DONOR);
-	uint64_t deadline_ms = clock_now_ms() + LINGER_MS;
-	struct error err;
-	while (is_ordered(ctx, node, attempt) && clock_left_ms(deadline_ms) > 0)
-		clock_pause_ms(500);
-	if (cluster_attr_set(name, NULL, ATTR_PRIVATE, clock_now_ms() + 5000, &err))
-		log_warning("node attribute %s: %s", name, err.sentence);
 }
 
 /* Anybody who has an account can take the lock, and copies would wait for them. Those who are to have it come with the replication account. */
@@ -218,7 +221,6 @@ static int donor_main(void *data)
 		clock_pause_ms(200);
 	if (node) {
 		serve(ctx, node, &order);
-		answer_withdraw(ctx, node, fields_get(&order, "attempt"));
 		fields_clear(&order);
 	}
 	close(lock);

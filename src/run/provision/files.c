@@ -172,8 +172,12 @@ static int answer_wait(struct context *ctx, struct order *order, const char *don
 	for (; !donor_says(ctx, order, donor, state); clock_pause_ms(100)) {
 		if (donor_has_failed(ctx, order, donor, err) || lock_check(ctx, order, err))
 			return -1;
-		if (clock_left_ms(deadline_ms) == 0)
+		if (clock_left_ms(deadline_ms) > 0)
+			continue;
+		if (!order->donor_key)
 			return error_set(err, OCF_ERR_GENERIC, "%s does not answer: no monitor has run there", donor);
+		return error_set(err, OCF_ERR_GENERIC, "%s %s that the copy is complete: see %s there", donor,
+				 donor_says(ctx, order, donor, "ready") ? "has not confirmed" : "has left without confirming", ctx->worker_log);
 	}
 	return 0;
 }
