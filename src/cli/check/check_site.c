@@ -56,7 +56,7 @@ static bool limit_is_raised(const struct site_check *check, const struct setting
 {
 	const struct node_view *primary = database_primary(check->database);
 	uint64_t configured = connections_configured(check->ctx, connections_limit(own)), most = connections_limit(its);
-	return primary && (int64_t)clock_wall_s() - primary->since < RAISED_S &&
+	return primary && (int64_t)clock_wall_s() - primary->since < RAISED_S + (int64_t)(check->ctx->config.drain_timeout_ms / 1000) &&
 	       (most == configured || connections_could_be_raised(configured, most));
 }
 
