@@ -219,6 +219,9 @@ static char *why_not_switch(const struct database *database, const struct node_v
 	_cleanup_free_ char *failure = hook_failure_text(database, target);
 	if (failure)
 		return str_printf("clients might not reach %s as the primary, because its %s", target->name, failure);
+	if (target->trouble_id == REASON_RESTART_NEEDED)
+		return str_printf("%s has the old value of a parameter, and writes would wait for its restart. First: systole restart %s",
+				  target->name, target->name);
 	if (!primary->published.channels)
 		return NULL;
 	return str_printf("a switchover would end the replication of %s from outside of the cluster, by %s. Stop that replication first, "
@@ -312,9 +315,6 @@ int switchover_command(struct job *job)
 		return job_say("%s is the primary already", name);
 	if (job_require(job, JOB_NEEDS_REPLICA) || job_refuse(job, why_not_switch(job->database, target)))
 		return -1;
-	if (target->trouble_id == REASON_RESTART_NEEDED)
-		return job_fail(job, "%s has the old value of a parameter, and writes would wait for its restart. First: systole restart %s",
-				target->name, target->name);
 	job_leaves(job, "Pacemaker finishes what it has begun. `systole` shows which node is the primary.");
 	job_add(job, switchover_step, NULL, target->name, "Switch over from %s to %s", primary->name, target->name);
 	return job_run(job);
