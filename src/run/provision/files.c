@@ -176,8 +176,8 @@ static int answer_wait(struct context *ctx, struct order *order, const char *don
 			continue;
 		if (!order->donor_key)
 			return error_set(err, OCF_ERR_GENERIC, "%s does not answer: no monitor has run there", donor);
-		return error_set(err, OCF_ERR_GENERIC, "%s %s that the copy is complete: see %s there", donor,
-				 donor_says(ctx, order, donor, "ready") ? "has not confirmed" : "has left without confirming", ctx->worker_log);
+		return error_set(err, OCF_ERR_GENERIC, "%s has not confirmed that the copy is complete%s: see %s there", donor,
+				 donor_says(ctx, order, donor, "ready") ? "" : ", or Pacemaker has not passed that on", ctx->worker_log);
 	}
 	return 0;
 }
