@@ -49,6 +49,29 @@ static void written_text_is_read_back(void **state)
 	assert_int_equal(dir_is_empty(dir), PRESENCE_YES);
 }
 
+static void a_file_is_replaced_by_its_spare_again_and_again(void **state)
+{
+	static const char *const texts[] = {"short\n", "longer than before\n", "x\n"};
+	_cleanup_free_ char *path = str_dup(in_dir("a")), *spare = str_dup(in_dir("spare"));
+	struct stat before, after;
+
+	(void)state;
+	assert_int_equal(file_write(path, "the first text\n", 0600, NULL), 0);
+	assert_int_equal(file_write_by_spare(path, spare, "no spare\n", NULL), -1);
+	assert_int_equal(file_write(spare, "the first text\n", 0600, NULL), 0);
+	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
+		_cleanup_free_ char *text = NULL;
+
+		assert_int_equal(stat(spare, &before), 0);
+		assert_int_equal(file_write_by_spare(path, spare, texts[i], NULL), 0);
+		assert_int_equal(file_read(path, 100, &text, NULL), 0);
+		assert_string_equal(text, texts[i]);
+		assert_int_equal(stat(path, &after), 0);
+		assert_int_equal(after.st_ino, before.st_ino);
+	}
+	assert_int_equal(unlink(path) | unlink(spare), 0);
+}
+
 static void nothing_is_left_when_the_target_cannot_be_replaced(void **state)
 {
 	struct error err = {0};
@@ -379,6 +402,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(written_text_is_read_back),
+	    cmocka_unit_test(a_file_is_replaced_by_its_spare_again_and_again),
 	    cmocka_unit_test(nothing_is_left_when_the_target_cannot_be_replaced),
 	    cmocka_unit_test(a_file_that_is_not_there_is_no_error),
 	    cmocka_unit_test(what_is_no_small_text_file_is_refused),

@@ -143,6 +143,20 @@ def compared(lab):
     check(found == ["shop", "b"], f"it names {found}")
 
 
+def positions_locked(lab):
+    """A dump of the schema mysql can make an applier wait for the table of positions for ever. Here a client has the lock that it waits for."""
+    primary = wait_whole(lab)
+    name, killed = others(lab, primary)[0], "grep -c 'applier threads are killed' /var/log/pacemaker/pacemaker.log"
+    before = lab.node(name).run(killed).stdout
+    with Trial(lab, expect_move=False) as trial, lab.session(name) as session, session.cursor() as cursor:
+        cursor.execute("BEGIN")
+        cursor.execute("SELECT * FROM mysql.gtid_slave_pos")
+        lab.sql(primary, "ALTER TABLE mysql.gtid_slave_pos COMMENT 'altered'")
+        lab.wait_until(lambda: lab.node(name).run(killed).stdout != before, 60, f"the applier of {name} to be killed")
+    check("altered" in str(lab.sql(name, "SHOW CREATE TABLE mysql.gtid_slave_pos")), f"{name} has skipped the statement")
+    return trial.note
+
+
 TESTS = [("RESET MASTER under writes: each replica is copied once, and a failover loses nothing", under_writes),
          ("after a reset no replica with the old history is a donor", stale_donor),
          ("after a reset the primary's node dies, and is waited for", then_crash),
@@ -150,4 +164,5 @@ TESTS = [("RESET MASTER under writes: each replica is copied once, and a failove
          ("a replica that was reset is copied", replica_reset, "mysql"),
          ("purging the binary logs is no such thing", purged),
          ("a row written on a replica ends its reads", errant),
+         ("an applier that waits for the table of positions is killed, and starts again", positions_locked, "mariadb"),
          ("pt-table-checksum finds what no GTID shows", compared, "mariadb")]
