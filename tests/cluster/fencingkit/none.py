@@ -149,8 +149,9 @@ def given_up(lab):
     primary = wait_whole(lab)
     asked = others(lab, primary)[0]
     lab.fault("block-replication", primary)
-    with lab.start_writers():
+    with lab.start_writers() as application:
         says(lab, asked, "exist only on that node")
+        application.wait_for_ack(after=time.monotonic())
     lab.fault("kill-node", primary)
     says(lab, asked, "systole give-up")
     code, text = systole(lab, asked, "give-up", primary, "--yes")
@@ -160,6 +161,9 @@ def given_up(lab):
     lab.wait_until(lambda: lab.primary() not in (None, primary), 60, "another primary")
     lab.revive()
     wait_whole(lab)
+    says(lab, asked, "acknowledged and lost")
+    lab.node(primary).run("rm /var/lib/systole/db/set-aside-*/lost", check=True)
+    says(lab, asked, " 0 problems", "check")
 
 
 def no_problem(lab):
