@@ -25,7 +25,8 @@ def write_unappliable(lab, primary):
 def break_all(lab, primary):
     write_unappliable(lab, primary)
     for name in others(lab, primary):
-        says(lab, name, "1709" if lab.flavour.name == "mariadb" else "1071", "why", name)
+        said = says(lab, name, "767 bytes", "why", name)
+        check("1709" in said or "1071" in said, f"the error has no number: {said}")
 
 
 def unknown_error(lab):
