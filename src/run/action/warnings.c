@@ -155,7 +155,7 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 	if (facts->server.unguarded == TRI_YES)
 		warnings->of[WARNING_PLUGIN] =
 		    str_printf("the plugin systole_kill is not loaded, so a client's KILL can release a commit that no "
-			       "replica has. Fix the cause in %s, then: systole restart",
+			       "replica has. If %s names a cause, fix it. Then: systole restart",
 			       ctx->config.log);
 	if (facts->server.channels)
 		warnings->of[WARNING_CHANNELS] = str_printf(
