@@ -230,7 +230,7 @@ TEST(every_server_has_every_statement_that_a_decision_may_need)
 		const char *const columns[] = {
 		    d->receiver_running, d->applier_running, d->receiver_errno, d->receiver_error, d->applier_errno,
 		    d->applier_error,	 d->source_host,     d->source_port,	d->received,	   d->lag,
-		    d->auto_position,	 d->expiry};
+		    d->auto_position,	 d->source_user,     d->expiry};
 
 		for (size_t s = 0; s < ARRAY_LENGTH(needed); s++) {
 			if (!dialect_statement(d, needed[s]))

@@ -98,6 +98,7 @@ struct server_facts {
 	enum tri receiver_denied; /* its source refuses the account */
 	char *applier_error;
 	char *filter;	  /* what a replication filter says; NULL: none, or it has no source, and so nothing goes through one */
+	enum tri drops;	  /* that filter drops rows, and the source is the cluster's own */
 	char *channels;	  /* running replication connections that are not the cluster's, with commas between them; NULL: none */
 	uint64_t lag_s;	  /* behind its source, as the server says */
 	uint64_t delay_s; /* it applies nothing that is younger */
@@ -280,7 +281,7 @@ struct facts {
 	enum amnesia amnesia;	  /* until it has caught up */
 	uint64_t amnesia_epoch;	  /* the last epoch of which it may have forgotten commits */
 	char *mismatch;		  /* how its epoch markers differ from the primary's; NULL: no difference was seen */
-	char *gap;		  /* says which GTIDs replication has passed over; NULL: none were seen */
+	char *gap;		  /* says which GTIDs or rows replication has passed over; NULL: none were seen */
 	/* the host */
 	enum tri datadir_empty;
 	char *stranger;	       /* a server that this resource has not started works there: what ends it; NULL: none */

@@ -39,7 +39,7 @@
 	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                \
 	.source_host = "Master_Host", .source_port = "Master_Port", .received = "Gtid_IO_Pos", .lag = "Seconds_Behind_Master",  \
 	.delay = "SQL_Delay", .auto_position = "Using_Gtid", .relay_file = "Relay_Log_File", .relay_position = "Relay_Log_Pos", \
-	.channel = "Connection_name", .waits_for_one = true
+	.channel = "Connection_name", .source_user = "Master_User", .waits_for_one = true
 
 /* MariaDB 10.5 to 11.x. Semi-sync is built in; its wait point is AFTER_COMMIT unless set. */
 const struct dialect dialect_mariadb_105 = {

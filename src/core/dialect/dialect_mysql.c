@@ -64,13 +64,14 @@
 	.receiver_running = "Slave_IO_Running", .applier_running = "Slave_SQL_Running", .receiver_errno = "Last_IO_Errno",            \
 	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                      \
 	.source_host = "Master_Host", .source_port = "Master_Port", .received = "Retrieved_Gtid_Set", .lag = "Seconds_Behind_Master", \
-	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name"
+	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name", .source_user = "Master_User"
 
 #define MYSQL_80_COLUMNS                                                                                                              \
 	.receiver_running = "Replica_IO_Running", .applier_running = "Replica_SQL_Running", .receiver_errno = "Last_IO_Errno",        \
 	.receiver_error = "Last_IO_Error", .applier_errno = "Last_SQL_Errno", .applier_error = "Last_SQL_Error",                      \
 	.source_host = "Source_Host", .source_port = "Source_Port", .received = "Retrieved_Gtid_Set", .lag = "Seconds_Behind_Source", \
-	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name", .has_clone = true, .says_source = true
+	.delay = "SQL_Delay", .auto_position = "Auto_Position", .channel = "Channel_Name", .has_clone = true, .says_source = true,    \
+	.source_user = "Source_User"
 
 /* MySQL 5.7.8 to 8.0.25: all of this is still valid in every 8.0, where the new words came one by one (8.0.22 SHOW REPLICA STATUS,
  * 8.0.23 CHANGE REPLICATION SOURCE, 8.0.26 the semi-sync plugins' names). */

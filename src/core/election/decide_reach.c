@@ -152,7 +152,7 @@ struct verdict decide_reach(const struct config *config, const struct facts *fac
 	struct vouchers reached = vouchers_begin(config, facts);
 	struct verdict verdict = empty ? (struct verdict){0} : decide_bound(config, facts);
 	if (verdict.step == STEP_NONE && facts_outdated(facts))
-		verdict = verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC, "%s", OUTDATED);
+		verdict = verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC, "%s", why_outdated(facts));
 	for (size_t i = 0; verdict.step == STEP_NONE && i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		/* A leaf has no report, but it says whether there is anything on it. */

@@ -137,6 +137,7 @@ static const struct fact_row own_rows[] = {
     {"server.purged", FACT_SET, SERVER(purged), NULL},
     {"server.denied", FACT_NAMES, SERVER(denied), tri_names},
     {"server.filter", FACT_TEXT, SERVER(filter), NULL},
+    {"server.drops", FACT_NAMES, SERVER(drops), tri_names},
     {"server.lag_s", FACT_NUMBER, SERVER(lag_s), NULL},
     {"server.relay_bytes", FACT_NUMBER, SERVER(relay_bytes), NULL},
     {"server.lasting", FACT_NUMBER, SERVER(lasting), NULL},

@@ -162,7 +162,7 @@ static const struct {
 	"settings that you want to keep into the option file. Then run `pcs resource cleanup db-clone`."},
     [REASON_VARIABLE_CHANGED] = {"variable-changed", SEVERITY_WARNING, CONDITION_NONE, TOPIC_OPTIONS,
 	"\"somebody has set NAME=VALUE: SET GLOBAL NAME=..., because ...\"",
-	"Run the statement in the message. After a change of slave_exec_mode or a filter, rebuild the node, because it may have "
+	"Run the statement in the message. After a change of slave_exec_mode, rebuild the node, because it may have "
 	"skipped transactions: `systole rebuild NODE --force`."},
     [REASON_DUPLICATE_SERVER_ID] = {"duplicate-server-id", SEVERITY_WARNING, CONDITION_NONE, TOPIC_OPTIONS,
 	"\"server_id N is also used by NODE\", \"server_uuid ... is also used by NODE\"",
@@ -348,7 +348,7 @@ static const struct {
 	"Set the replication delay to 0, or make the node a [non-voting replica](../how-to/non-voting-replicas.md)."},
     [REASON_REPLICATION_FILTER] = {"replication-filter", SEVERITY_WARNING, CONDITION_NONE, TOPIC_REPLICATION,
 	"\"it has a replication filter, so it may lack transactions: ...\"",
-	"Remove the filter, then rebuild the node: `systole rebuild NODE --force`."},
+	"Undo the setting. After a filter the node counts as diverged."},
     [REASON_REPLICATION_LOOP] = {"replication-loop", SEVERITY_WARNING, CONDITION_NONE, TOPIC_REPLICATION,
 	"\"replicates from the primary instead: the node attributes systole-db-source form a loop with NODE\"",
 	"Two non-voting replicas name each other, or one names itself: name another node, or primary."},

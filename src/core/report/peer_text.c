@@ -7,6 +7,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/identity.h"
 #include "core/facts/ownership.h"
 #include "core/facts/record.h"
@@ -126,6 +127,9 @@ char *report_text(const struct facts *facts, const char *candidate)
 	_cleanup_free_ char *held = gtid_set_format(all), *applied = gtid_set_format(facts->server.executed);
 	if (!held || !applied || !candidate)
 		return str_dup("none");
+	/* Its binary log has GTIDs without their rows, and its published state may not say so yet. Nobody fetches from an empty node. */
+	if (facts->gap && facts->generation == GENERATION_SPOILT)
+		*held = *applied = '\0';
 	_cleanup_free_ char *record = record_fields(&facts->record),
 			    *data = facts->server.data_epoch_known == TRI_YES
 					? str_printf(" data_epoch=%llu", (unsigned long long)facts->server.data_epoch)

@@ -23,6 +23,7 @@ static int state_set_aside(const struct context *ctx, struct error *err)
 	const char *const files[] = {ctx->aside_file,
 				     ctx->accept_file,
 				     note_path(ctx, NOTE_GENERATION),
+				     note_path(ctx, NOTE_GAP),
 				     ctx->escaped_file,
 				     ctx->failures_file,
 				     ctx->replaced_file,

@@ -224,8 +224,10 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		facts.site.address = str_dup(outside->host);
 		facts.site.port = outside->port;
 	}
-	if (ctx->config.instance.clustered && (look & LOOK_SERVER) && facts.server.state == SERVER_UP && ctx->sql)
+	if (ctx->config.instance.clustered && (look & LOOK_SERVER) && facts.server.state == SERVER_UP && ctx->sql) {
+		dropped_rows_observe(ctx, &facts);
 		identity_observe(ctx, &facts);
+	}
 	/* Whether other data is accepted depends on what the others have. */
 	if (ownership_of(&facts) == OWNERSHIP_FOREIGN)
 		look |= LOOK_PEERS;

@@ -59,8 +59,10 @@ static void observe_laws(struct context *ctx, const struct sql_rows *rows, struc
 					     : address ? address_contradiction(&ctx->config, value)
 						       : option_contradiction(name, value);
 		/* What a replica passes over is as good as filtered. */
-		if (found && (str_starts(name, "slave_") || str_starts(name, "replica")))
+		if (found && (str_starts(name, "slave_") || str_starts(name, "replica"))) {
 			str_set(&server->filter, found);
+			server->drops = tri_of(server->drops == TRI_YES || str_starts(name, "replicate_"));
+		}
 		if (found && (address || !ctx->contradiction))
 			str_set(&ctx->contradiction, found);
 		ctx->shut_out = ctx->shut_out || (address && found);
@@ -286,6 +288,9 @@ static void observe_replication(struct context *ctx, struct server_facts *server
 		_cleanup_free_ char *filter = filter_of(&rows);
 		if (filter)
 			str_set(&server->filter, filter);
+		/* A former primary may still have a source outside of the cluster, whose rows it need not have. */
+		bool own = str_equal(sql_value(&rows, 0, d->source_user), ctx->credentials.replication.user);
+		server->drops = tri_of(own && (filter || server->drops == TRI_YES));
 		server->received = gtid_set_parse(d->from.flavour, sql_value(&rows, 0, d->received));
 		if (lag) {
 			server->lag_s = number_or(lag, 0);
@@ -294,6 +299,7 @@ static void observe_replication(struct context *ctx, struct server_facts *server
 		}
 	} else {
 		str_set(&server->filter, NULL);
+		server->drops = TRI_NO;
 		server->receiver = server->applier = THREAD_STOPPED;
 	}
 	sql_rows_clear(&rows);

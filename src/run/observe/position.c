@@ -10,7 +10,9 @@
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
+#include "core/facts/topology.h"
 #include "io/files.h"
+#include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -93,16 +95,30 @@ void generation_observe(const struct context *ctx, struct facts *facts)
 	/* As for the local file. Taken for 0 on a primary, it would have all replicas copied anew. */
 	if (note_read(ctx, NOTE_GENERATION, &text, NULL) || (text && !parse_u64(text, 0, UINT64_MAX / 2, &facts->generation)))
 		facts->local_role = ROLE_UNKNOWN;
-	if (facts->generation == GENERATION_SPOILT) {
-		facts->gap = note_get(ctx, NOTE_GAP);
-		if (note_read(ctx, NOTE_MISMATCH, &facts->mismatch, NULL))
-			facts->mismatch = str_dup("its epoch markers differ from the primary's");
-	}
+	if (note_read(ctx, NOTE_GAP, &facts->gap, NULL))
+		facts->local_role = ROLE_UNKNOWN;
+	if (facts->gap && facts->local_role != ROLE_PRIMARY)
+		facts->generation = GENERATION_SPOILT;
+	if (facts->generation == GENERATION_SPOILT && note_read(ctx, NOTE_MISMATCH, &facts->mismatch, NULL))
+		facts->mismatch = str_dup("its epoch markers differ from the primary's");
 	if (!facts->generation || facts->local_role != ROLE_PRIMARY)
 		return;
 	_cleanup_free_ char *how = note_get(ctx, NOTE_REWRITTEN);
 	facts->rewritten = !how ? REWRITE_NONE : str_equal(how, "ahead") ? REWRITE_AHEAD : REWRITE_BACK;
 	facts->loading = tri_of(note_exists(ctx, NOTE_LOADING) != PRESENCE_NO);
+}
+
+void dropped_rows_observe(const struct context *ctx, struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	struct error err;
+	if (server->drops != TRI_YES || server->has_source != TRI_YES || facts->local_role != ROLE_REPLICA || facts->filling == TRI_YES ||
+	    facts->gap || gtid_set_empty(server->executed) || (facts_lone(&ctx->config) && !facts->site.name))
+		return;
+	facts->gap = str_printf("a replication filter may have dropped rows (%.160s)", server->filter);
+	facts->generation = GENERATION_SPOILT;
+	if (store_write_durably(ctx, note_path(ctx, NOTE_GAP), facts->gap, &err))
+		log_warning("%s", err.sentence);
 }
 
 int generation_store(const struct context *ctx, uint64_t generation, struct error *err)

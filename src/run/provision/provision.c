@@ -258,6 +258,8 @@ static bool server_is_empty(const struct facts *facts)
 static int generation_take(const struct context *ctx, const struct facts *facts, const struct peer_facts *primary, struct error *err)
 {
 	bool gone = server_is_empty(facts) || filling_says(ctx, FILLING_WHOLE) || filling_says(ctx, FILLING_PLACED);
+	if (gone)
+		note_remove(ctx, NOTE_GAP);
 	return gone && primary != &facts->site && primary->generation != facts->generation ? generation_store(ctx, primary->generation, err)
 											   : 0;
 }

@@ -1,0 +1,81 @@
+"""Tests of replicas that have dropped rows by a replication filter. Their positions equal the primary's."""
+import time
+
+from suite import Trial, check
+from durabilitykit.hands import copies
+from durabilitykit.look import others, says, set_parameter, set_parameters, wait_acknowledging, wait_whole
+from upkeepkit.command import ends
+
+from .data import COPY_S
+
+FILTER = {"mariadb": "STOP SLAVE; SET GLOBAL replicate_wild_ignore_table = '{}'; START SLAVE",
+          "mysql": "STOP REPLICA SQL_THREAD; CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ({}); START REPLICA SQL_THREAD"}
+SAID = "replication filter"
+
+
+def set_filter(lab, name, tables):
+    """Makes a replica ignore these tables. It tries again if a monitor starts the applier in between."""
+    statements = FILTER[lab.flavour.name].format(repr(tables) if tables and lab.flavour.name == "mysql" else tables)
+    lab.wait_until(lambda: lab.sql(name, statements, check=False).ok, 30, f"{name} to take the filter")
+
+
+def drop_rows(lab, trial, *names):
+    lab.expect_failure(*names)
+    lab.expect_restart(*names)
+    for name in names:
+        set_filter(lab, name, "lab.%")
+    trial.application.wait_for_ack(after=time.monotonic() + 0.2, timeout=60)
+
+
+def remembered(lab):
+    wait_whole(lab)
+    set_parameters(lab, provision="manual")
+    try:
+        with Trial(lab, expect_move=True, settle=COPY_S) as trial:
+            name = others(lab, trial.before)[0]
+            drop_rows(lab, trial, name)
+            lab.wait_until(lambda: SAID in says(lab, name), 60, f"{name} to name its filter")
+            set_filter(lab, name, "")
+            time.sleep(15)      # several monitors
+            ends(lab, trial.before, 1, SAID, "switchover", name)
+            screen = ends(lab, trial.before, 1, SAID)
+            ends(lab, trial.before, 0, "", "rebuild", name, "--yes")
+            wait_acknowledging(lab, COPY_S)
+            ends(lab, trial.before, 0, "is the primary now", "switchover", name)
+    finally:
+        set_parameter(lab, "provision", "auto")
+    return f"{[line.strip() for line in screen.splitlines() if SAID in line]}; {trial.note}"
+
+
+def rebuilt(lab):
+    wait_whole(lab)
+    with Trial(lab, expect_move=False, settle=COPY_S) as trial:
+        before = {name: copies(lab, name) for name in others(lab, trial.before)}
+        drop_rows(lab, trial, *before)
+        lab.wait_until(lambda: all(copies(lab, name) > count for name, count in before.items()), 2 * COPY_S, "both to be rebuilt")
+        wait_acknowledging(lab, COPY_S)
+    return trial.note
+
+
+def only_acknowledger(lab):
+    """The other replica must not fetch the emptied transactions, because the rows are only on the primary that dies."""
+    wait_whole(lab)
+    with Trial(lab, settle=2 * COPY_S) as trial:
+        name, behind = others(lab, trial.before)
+        before = copies(lab, name)
+        lab.fault("block-replication", behind)
+        try:
+            drop_rows(lab, trial, name)
+            lab.fault("kill-mysqld", trial.before)
+        finally:
+            lab.fault("clear-block-replication", behind)
+        trial.application.wait_for_ack(after=time.monotonic(), timeout=COPY_S)
+        check(lab.primary() != name, f"{name} was promoted")
+        lab.wait_until(lambda: copies(lab, name) > before, COPY_S, f"{name} to be rebuilt")
+        wait_acknowledging(lab, COPY_S)
+    return trial.note
+
+
+TESTS = [("a replica that had a filter is not promoted before its rebuild", remembered),
+         ("both replicas get a filter, and are rebuilt", rebuilt),
+         ("the primary dies while only a replica with a filter acknowledges", only_acknowledger)]
