@@ -1,6 +1,7 @@
 /* Two sites: the terms of their epochs, what `systole` says of a standby, and what `systole site` parses. */
 #include "cli/site/describe.h"
 #include "cli/site/link.h"
+#include "cli/view/judge.h"
 #include "cli/view/safety.h"
 #include "cli/view/site.h"
 #include "cli/view/summary.h"
@@ -169,6 +170,15 @@ TEST(a_standby_site_is_healthy_while_enough_nodes_replicate_and_has_the_lag_of_i
 	assert_string_equal(why, "it has no quorum");
 }
 
+TEST(a_diverged_standby_node_may_not_be_promoted)
+{
+	_cleanup_(overview_clear) struct overview site = site_of(TICKET, "", STATE_DIVERGED, STATE_SECOND);
+	site.databases->nodes[0].trouble_id = REASON_ERRANT_TRANSACTIONS;
+	_cleanup_free_ char *why = why_not_promotable(site.databases, &site.databases->nodes[0]);
+	assert_string_equal(why, "it has diverged");
+	assert_null(why_not_promotable(site.databases, &site.databases->nodes[1]));
+}
+
 TEST(a_site_that_should_have_a_primary_is_never_taken_for_a_standby)
 {
 	_cleanup_(overview_clear) struct overview
@@ -243,6 +253,7 @@ int main(void)
 	    cmocka_unit_test(a_site_confirms_that_it_is_the_standby_only_if_it_knows_and_has_nothing_of_its_own),
 	    cmocka_unit_test(the_offset_keeps_server_ids_apart_and_in_their_range),
 	    cmocka_unit_test(a_standby_site_is_healthy_while_enough_nodes_replicate_and_has_the_lag_of_its_best_node),
+	    cmocka_unit_test(a_diverged_standby_node_may_not_be_promoted),
 	    cmocka_unit_test(a_site_that_should_have_a_primary_is_never_taken_for_a_standby),
 	    cmocka_unit_test(an_address_is_taken_as_people_type_it_or_refused),
 	    cmocka_unit_test(random_text_gives_no_address_that_needs_quoting_and_no_description_with_control_characters),

@@ -16,8 +16,10 @@ void position_note(const struct context *ctx, const struct facts *facts);
 /* See sequence_own(). */
 uint64_t position_sequence(const struct context *ctx, const struct facts *facts);
 void generation_observe(const struct context *ctx, struct facts *facts);
-/* Marks a replica with a replication filter as diverged. Its position hides what it lacks, so only a rebuild removes the mark. */
+/* Marks a replica as diverged if its rows come through a replication filter. Its position hides what it lacks, so the mark lasts. */
 void dropped_rows_observe(const struct context *ctx, struct facts *facts);
 int generation_store(const struct context *ctx, uint64_t generation, struct error *err);
+/* Removes the marks of a diverged node whose data a backup has replaced. */
+int divergence_forget(const struct context *ctx, struct error *err);
 
 #endif

@@ -33,7 +33,7 @@ static void server_look(struct job *job, unsigned int look, struct facts *facts)
 }
 
 /* Returns why this node's data could never be promoted, or NULL. The caller frees. */
-static char *why_not_usable(const struct facts *facts)
+static char *why_not_usable(const struct context *ctx, const struct facts *facts)
 {
 	if (facts->datadir_empty == TRI_YES || facts->filling == TRI_YES ||
 	    (gtid_set_empty(facts->server.executed) && facts->server.user_data != TRI_YES))
@@ -41,6 +41,9 @@ static char *why_not_usable(const struct facts *facts)
 			       "gone\" in the guide");
 	if (ownership_of(facts) == OWNERSHIP_FOREIGN)
 		return str_dup("this node has the data of another database: see \"Foreign data\" in the guide");
+	if (facts->gap)
+		return str_printf("this node has diverged: %.300s. To accept that loss, remove any filter, and then the file %s", facts->gap,
+				  note_path(ctx, NOTE_GAP));
 	if (facts->server.applier_error && server_drained(&facts->server) != TRI_YES)
 		return str_printf(
 		    "this node cannot apply what it has received: %.300s. Fix that first: see \"The relay log cannot be applied\" in "
@@ -92,7 +95,7 @@ int survivors_print(struct job *job, const char *self)
 			job_say("%s: %s%s.", node->name, position ? "has applied " : "its position is not known yet",
 				position ? position : "");
 	}
-	return job_refuse(job, why_not_usable(&facts));
+	return job_refuse(job, why_not_usable(&job->ctx, &facts));
 }
 
 int survivor_apply_relay_log(struct job *job, struct gtid_set **ret_position)
@@ -103,7 +106,7 @@ int survivor_apply_relay_log(struct job *job, struct gtid_set **ret_position)
 	for (struct wait wait = {.limit_ms = 3 * WAIT_SOON_MS, .every_ms = 500}; wait_more(&wait);) {
 		server_look(job, LOOK_USER_DATA | look, &facts);
 		const struct server_facts *server = &facts.server;
-		if (job_refuse(job, why_not_usable(&facts)))
+		if (job_refuse(job, why_not_usable(&job->ctx, &facts)))
 			return -1;
 		if (server->state != SERVER_UP || !server->executed || server_drained(server) == TRI_UNKNOWN)
 			continue;

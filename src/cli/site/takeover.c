@@ -80,7 +80,7 @@ static int candidate_require(struct job *job)
 	if (other_site_is_later(database) && !database_is_standby(database))
 		return job_fail(job, "the other site has been promoted, and this site has nothing of that yet: systole site --rejoin");
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		_cleanup_free_ char *unfit = node->trouble_id == REASON_ERRANT_TRANSACTIONS
+		_cleanup_free_ char *unfit = node->trouble_id == REASON_ERRANT_TRANSACTIONS && str_empty(node->unfit)
 						 ? str_dup("it has diverged from the other site, which was promoted later")
 						 : why_not_promotable(database, node);
 		if (!unfit)

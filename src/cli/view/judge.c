@@ -274,6 +274,8 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup(node->failure ? "its start has failed" : "the server is not up");
 	if (!str_empty(node->unfit))
 		return str_dup(node->unfit);
+	if (node->trouble_id == REASON_ERRANT_TRANSACTIONS)
+		return str_dup("it has diverged");
 	if (node->published.role == ROLE_UNKNOWN && has_started(node))
 		return str_dup("it has not reported its state");
 	if (node->published.role == ROLE_PRIMARY && node != database_primary(database))

@@ -61,7 +61,8 @@ static uint64_t reporters(const struct config *config, const struct facts *facts
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		known += facts->peers[i].role == ROLE_REPLICA || facts->peers[i].role == ROLE_PRIMARY ||
 			 (empty && (facts->peers[i].role == ROLE_LEAF || facts->peers[i].role == ROLE_WITNESS));
-		without += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_NO;
+		without += facts->peers[i].role == ROLE_REPLICA &&
+			   (facts->peers[i].data == TRI_NO || facts->peers[i].generation == GENERATION_SPOILT);
 	}
 	/* See decide_reach(). */
 	if (empty)

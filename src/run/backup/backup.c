@@ -25,6 +25,7 @@
 #include "run/node/room.h"
 #include "run/node/store.h"
 #include "run/observe/amnesia.h"
+#include "run/observe/position.h"
 #include "run/provision/aside.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
@@ -136,7 +137,9 @@ static enum backup_form form_choose(const struct context *ctx)
 
 bool backup_disturbs(struct context *ctx, const struct peer_facts *donor)
 {
-	return ctx->dialect && !ctx->dialect->has_clone && form_choose(ctx) == BACKUP_TREE && dump_disturbs(ctx, donor);
+	if (context_find_dialect(ctx, &ctx->last))
+		return true;
+	return !ctx->dialect->has_clone && form_choose(ctx) == BACKUP_TREE && dump_disturbs(ctx, donor);
 }
 
 /* Notes where the keys of encrypted tables are. CLONE encrypts its copy with those of this node. */
@@ -305,7 +308,9 @@ int backup_adopt(struct context *ctx, struct error *err)
 	if (!file_claim(dir, ctx->copy_dir))
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed", dir);
 	datadir_tidy(ctx);
-	return dir_sync_all(ctx->config.datadir, err) || store_write_durably(ctx, ctx->filling_marker, FILLING_WHOLE, err) ? -1 : 0;
+	if (dir_sync_all(ctx->config.datadir, err) || store_write_durably(ctx, ctx->filling_marker, FILLING_WHOLE, err))
+		return -1;
+	return divergence_forget(ctx, err);
 }
 
 int backup_restore(struct context *ctx, backup_maker *maker, void *data, struct error *err)

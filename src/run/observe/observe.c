@@ -224,10 +224,8 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		facts.site.address = str_dup(outside->host);
 		facts.site.port = outside->port;
 	}
-	if (ctx->config.instance.clustered && (look & LOOK_SERVER) && facts.server.state == SERVER_UP && ctx->sql) {
-		dropped_rows_observe(ctx, &facts);
+	if (ctx->config.instance.clustered && (look & LOOK_SERVER) && facts.server.state == SERVER_UP && ctx->sql)
 		identity_observe(ctx, &facts);
-	}
 	/* Whether other data is accepted depends on what the others have. */
 	if (ownership_of(&facts) == OWNERSHIP_FOREIGN)
 		look |= LOOK_PEERS;
@@ -235,6 +233,8 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		sources_observe(ctx, look & LOOK_PEERS, &facts);
 	if (ctx->config.instance.clustered && (look & LOOK_PEERS))
 		peers_observe(ctx, &facts);
+	if (ctx->config.instance.clustered && facts.server.state == SERVER_UP)
+		dropped_rows_observe(ctx, &facts);
 	/* Whoever holds the mark of an epoch has promised it. */
 	if ((look & LOOK_MARK) && facts.server.data_epoch > facts.promised && ownership_admits(&facts))
 		facts.promised = facts.server.data_epoch;

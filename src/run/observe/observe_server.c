@@ -289,7 +289,8 @@ static void observe_replication(struct context *ctx, struct server_facts *server
 		if (filter)
 			str_set(&server->filter, filter);
 		/* A former primary may still have a source outside of the cluster, whose rows it need not have. */
-		bool own = str_equal(sql_value(&rows, 0, d->source_user), ctx->credentials.replication.user);
+		const char *user = sql_value(&rows, 0, d->source_user);
+		bool own = str_equal(user, ctx->credentials.replication.user) || str_equal(user, ctx->credentials.site.user);
 		server->drops = tri_of(own && (filter || server->drops == TRI_YES));
 		server->received = gtid_set_parse(d->from.flavour, sql_value(&rows, 0, d->received));
 		if (lag) {

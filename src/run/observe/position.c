@@ -108,14 +108,29 @@ void generation_observe(const struct context *ctx, struct facts *facts)
 	facts->loading = tri_of(note_exists(ctx, NOTE_LOADING) != PRESENCE_NO);
 }
 
-void dropped_rows_observe(const struct context *ctx, struct facts *facts)
+/* Says why a replica may have GTIDs without their rows, or returns NULL. The caller frees. */
+static char *why_rows_dropped(const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
+	if (server->drops == TRI_YES)
+		return str_printf("a replication filter may have dropped rows (%.160s)", server->filter);
+	for (size_t i = 0; facts->source && i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer->generation == GENERATION_SPOILT && str_equal(server->source_host, peer->address) && server->source_port == peer->port)
+			return str_printf("it has replicated from %.128s, which may lack rows", peer->name);
+	}
+	return NULL;
+}
+
+void dropped_rows_observe(const struct context *ctx, struct facts *facts)
+{
 	struct error err;
-	if (server->drops != TRI_YES || server->has_source != TRI_YES || facts->local_role != ROLE_REPLICA || facts->filling == TRI_YES ||
-	    facts->gap || gtid_set_empty(server->executed) || (facts_lone(&ctx->config) && !facts->site.name))
+	if (facts->server.has_source != TRI_YES || facts->local_role != ROLE_REPLICA || facts->filling == TRI_YES || facts->gap ||
+	    gtid_set_empty(facts->server.executed) || (facts_lone(&ctx->config) && !facts->site.name))
 		return;
-	facts->gap = str_printf("a replication filter may have dropped rows (%.160s)", server->filter);
+	facts->gap = why_rows_dropped(facts);
+	if (!facts->gap)
+		return;
 	facts->generation = GENERATION_SPOILT;
 	if (store_write_durably(ctx, note_path(ctx, NOTE_GAP), facts->gap, &err))
 		log_warning("%s", err.sentence);
@@ -131,4 +146,11 @@ int generation_store(const struct context *ctx, uint64_t generation, struct erro
 		note_remove(ctx, NOTE_GAP);
 	}
 	return 0;
+}
+
+int divergence_forget(const struct context *ctx, struct error *err)
+{
+	_cleanup_free_ char *text = note_get(ctx, NOTE_GENERATION);
+	note_remove(ctx, NOTE_GAP);
+	return number_or(text, 0) == GENERATION_SPOILT ? generation_store(ctx, 0, err) : 0;
 }

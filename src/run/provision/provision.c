@@ -83,6 +83,14 @@ static bool has_history(struct context *ctx, const struct peer_facts *peer, cons
 	return same;
 }
 
+/* Tells whether a replica may be a donor by its published state. One that follows another replica may have inherited that one's fault. */
+static bool may_donate(const struct facts *facts, const struct peer_facts *peer, const struct peer_facts *primary)
+{
+	bool direct = !peer->source || str_equal(peer->source, SOURCE_PRIMARY) || str_equal(peer->source, primary->name);
+	return (peer->role == ROLE_REPLICA || (peer->role == ROLE_LEAF && direct)) && peer->data == TRI_YES && peer->diverged != TRI_YES &&
+	       peer->address && (primary == &facts->site ? peer->generation != GENERATION_SPOILT : peer->generation == primary->generation);
+}
+
 /* A healthy replica or leaf before the primary, which has clients to serve. Failed attempts take turns. One that has diverged may have all that
  * the primary shows, and its copy would have diverged, too. */
 static const struct peer_facts *donor_choose(struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
@@ -94,9 +102,7 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 	bool xa_failed = facts->server.applier_error && strstr(facts->server.applier_error, "XAER_");
 	for (size_t n = 0; !xa_failed && !server_met_incident(&facts->server) && n < CURRENT_TRIES * facts->peer_count; n++) {
 		const struct peer_facts *peer = &facts->peers[(first + n) % facts->peer_count];
-		if ((peer->role == ROLE_REPLICA || peer->role == ROLE_LEAF) && peer->data == TRI_YES && peer->diverged != TRI_YES &&
-		    peer->address && (primary == &facts->site || peer->generation == primary->generation) &&
-		    is_current(ctx, peer, primary->position, ret_bytes) && has_history(ctx, peer, primary))
+		if (may_donate(facts, peer, primary) && is_current(ctx, peer, primary->position, ret_bytes) && has_history(ctx, peer, primary))
 			return peer;
 		clock_pause_ms(100); /* it may be a commit behind */
 	}

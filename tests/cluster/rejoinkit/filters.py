@@ -1,9 +1,10 @@
 """Tests of replicas that have dropped rows by a replication filter. Their positions equal the primary's."""
 import time
 
-from suite import Trial, check
+from suite import Trial, check, check_law
 from durabilitykit.hands import copies
 from durabilitykit.look import others, says, set_parameter, set_parameters, wait_acknowledging, wait_whole
+from topologykit.cascade import name_source, source_of
 from upkeepkit.command import ends
 
 from .data import COPY_S
@@ -11,6 +12,8 @@ from .data import COPY_S
 FILTER = {"mariadb": "STOP SLAVE; SET GLOBAL replicate_wild_ignore_table = '{}'; START SLAVE",
           "mysql": "STOP REPLICA SQL_THREAD; CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ({}); START REPLICA SQL_THREAD"}
 SAID = "replication filter"
+BACKUP = "/var/tmp/filtered.backup"
+ROLE = "crm_resource --resource db-clone --meta --set-parameter target-role --parameter-value"
 
 
 def set_filter(lab, name, tables):
@@ -25,6 +28,10 @@ def drop_rows(lab, trial, *names):
     for name in names:
         set_filter(lab, name, "lab.%")
     trial.application.wait_for_ack(after=time.monotonic() + 0.2, timeout=60)
+
+
+def wait_rebuilt(lab, before):
+    lab.wait_until(lambda: all(copies(lab, name) > count for name, count in before.items()), COPY_S, f"a rebuild of {[*before]}")
 
 
 def remembered(lab):
@@ -52,7 +59,7 @@ def rebuilt(lab):
     with Trial(lab, expect_move=False, settle=COPY_S) as trial:
         before = {name: copies(lab, name) for name in others(lab, trial.before)}
         drop_rows(lab, trial, *before)
-        lab.wait_until(lambda: all(copies(lab, name) > count for name, count in before.items()), 2 * COPY_S, "both to be rebuilt")
+        wait_rebuilt(lab, before)
         wait_acknowledging(lab, COPY_S)
     return trial.note
 
@@ -71,11 +78,49 @@ def only_acknowledger(lab):
             lab.fault("clear-block-replication", behind)
         trial.application.wait_for_ack(after=time.monotonic(), timeout=COPY_S)
         check(lab.primary() != name, f"{name} was promoted")
-        lab.wait_until(lambda: copies(lab, name) > before, COPY_S, f"{name} to be rebuilt")
+        wait_rebuilt(lab, {name: before})
         wait_acknowledging(lab, COPY_S)
     return trial.note
 
 
+def inherited(lab):
+    """A non-voting replica gets the emptied transactions from its source, and must not be that one's donor."""
+    primary = wait_whole(lab)
+    name, leaf = others(lab, primary)
+    name_source(lab, leaf, name)
+    try:
+        lab.wait_until(lambda: source_of(lab, leaf) not in (None, source_of(lab, name)), COPY_S, f"{leaf} to follow {name}")
+        with Trial(lab, expect_move=False, settle=COPY_S) as trial:
+            before = {node: copies(lab, node) for node in (name, leaf)}
+            lab.expect_failure(leaf)
+            lab.expect_restart(leaf)
+            drop_rows(lab, trial, name)
+            wait_rebuilt(lab, before)
+    finally:
+        name_source(lab, leaf, None)
+    return trial.note
+
+
+def restored(lab):
+    """The mark goes with the data, or the only node with data could not be promoted."""
+    name = others(lab, wait_whole(lab))[0]
+    set_parameters(lab, provision="manual")
+    rows = lab.rows(name)
+    ends(lab, name, 0, "", "backup", BACKUP)
+    set_filter(lab, name, "lab.%")
+    lab.wait_until(lambda: "diverged" in says(lab, name), 60, f"{name} to have diverged")
+    lab.on_live_node(f"{ROLE} Stopped")
+    lab.node(name).run("crm_resource --wait", timeout=COPY_S, check=True)
+    for node in lab.nodes:
+        ends(lab, node, 0, "", "restore", "--empty", "--yes")
+    ends(lab, name, 0, "", "restore", BACKUP, "--yes")
+    set_parameter(lab, "provision", "auto")
+    lab.on_live_node(f"{ROLE} Started")
+    check_law(lab.rows(wait_whole(lab, COPY_S)) == rows, "the cluster has other rows than the backup")
+
+
 TESTS = [("a replica that had a filter is not promoted before its rebuild", remembered),
          ("both replicas get a filter, and are rebuilt", rebuilt),
-         ("the primary dies while only a replica with a filter acknowledges", only_acknowledger)]
+         ("the primary dies while only a replica with a filter acknowledges", only_acknowledger),
+         ("a replica of a replica with a filter is rebuilt, too", inherited),
+         ("a backup is restored on a node that had a filter", restored)]

@@ -13,6 +13,7 @@ from labkit.install import install
 from labkit.resources import CREDENTIALS
 from labkit.shell import read_text, run, write_text
 from labkit.sites import Sites
+from rejoinkit import filters
 from suite import check, check_law, wait_in_sync
 from upkeepkit import ssh
 from upkeepkit.command import ends, killed_at, ready
@@ -468,10 +469,25 @@ def last_node(sites):
     return f"\n{text}{systole(west, 1)[1]}"
 
 
+def filtered(sites):
+    _, standby = roles(sites)
+    name = standby.node(2).name
+    with Load(sites):
+        filters.set_filter(standby, name, "lab.%")
+        says(standby, 1, "may have dropped rows")
+        filters.set_filter(standby, name, "")
+        says(standby, 1, f"systole rebuild {name}")
+        screen = systole(standby, 1)[1]
+        ends(standby, 1, 0, "", "rebuild", name, "--yes")
+        wait_standby(standby)
+    return f"\n{screen}"
+
+
 SET_UP = "a standby site is set up by the command, which is killed once, without an outage"
 TESTS = [("a setup of a standby site that would do harm is refused", setup_refused),
          (SET_UP, set_up),
          ("the standby site is shown as healthy, with its lag", lag_shown),
+         ("a standby node that had a replication filter needs a rebuild", filtered),
          ("sites are switched there and back", there_and_back),
          ("a switch of sites is killed at each step, and run again", killed),
          ("a switch of sites that was killed is taken back at the old site", killed_and_taken_back),
