@@ -130,7 +130,8 @@ static struct overview site_of(const char *constraint, const char *ticket, const
 	    "<cib have-quorum='1'><configuration><crm_config><nvpair name='systole-db' value='5.1:majority:3:n1'/></crm_config><nodes>"
 	    "<node uname='n1'/><node uname='n2'/><node uname='n3'/></nodes><resources><clone id='db-clone'><primitive id='db' "
 	    "class='ocf' provider='systole' type='mysql'><instance_attributes><nvpair name='other_site' value='far'/>"
-	    "</instance_attributes></primitive></clone></resources><constraints>%s</constraints></configuration><status><tickets>%s</"
+	    "</instance_attributes></primitive><meta_attributes><nvpair name='notify' value='true'/></meta_attributes></clone>"
+	    "</resources><constraints>%s</constraints></configuration><status><tickets>%s</"
 	    "tickets>",
 	    constraint, ticket);
 	for (int node = 1; node <= 3; node++)

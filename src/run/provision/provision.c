@@ -100,7 +100,9 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 	/* MariaDB's appliers note their position only after an XA PREPARE or XA COMMIT, so a replica's files may hold one more than they say.
 	 * Its repetition fails, and the next copy comes from the primary. */
 	bool xa_failed = facts->server.applier_error && strstr(facts->server.applier_error, "XAER_");
-	for (size_t n = 0; !xa_failed && !server_met_incident(&facts->server) && n < CURRENT_TRIES * facts->peer_count; n++) {
+	/* The other replicas may have the same fault, and not know it yet. At a standby site they do, by the time that a person asks. */
+	bool shared = server_met_incident(&facts->server) || (facts->gap && primary != &facts->site);
+	for (size_t n = 0; !xa_failed && !shared && n < CURRENT_TRIES * facts->peer_count; n++) {
 		const struct peer_facts *peer = &facts->peers[(first + n) % facts->peer_count];
 		if (may_donate(facts, peer, primary) && is_current(ctx, peer, primary->position, ret_bytes) && has_history(ctx, peer, primary))
 			return peer;
