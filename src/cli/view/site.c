@@ -2,6 +2,7 @@
 
 #include "base/str.h"
 #include "cli/view/judge.h"
+#include "core/facts/generation.h"
 #include "core/facts/verdict.h"
 #include "core/replica/decide_site.h"
 
@@ -114,10 +115,11 @@ static char *lag_text(uint64_t lag)
 	return lag ? str_printf("%llu transaction%s behind", (unsigned long long)lag, lag == 1 ? "" : "s") : str_dup("in sync");
 }
 
+/* Tells whether a node has transactions of its own. One that only lacks rows does not count. */
 static bool any_node_diverged(const struct database *database)
 {
-	for (size_t i = 0; i < database->count; i++)
-		if (database->nodes[i].online && database->nodes[i].trouble_id == REASON_ERRANT_TRANSACTIONS)
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node->online && node->trouble_id == REASON_ERRANT_TRANSACTIONS && node->published.generation != GENERATION_SPOILT)
 			return true;
 	return false;
 }

@@ -478,6 +478,7 @@ def filtered(sites):
         filters.set_filter(standby, name, "")
         says(standby, 1, f"systole rebuild {name}")
         screen = systole(standby, 1)[1]
+        check("--rejoin" not in screen, f"the site is said to have transactions of its own: {screen}")
         ends(standby, 1, 0, "", "rebuild", name, "--yes")
         wait_standby(standby)
     return f"\n{screen}"
