@@ -8,6 +8,8 @@
 
 /* Reads the epoch in which the ticket's present grant had a primary. It is 0 for a new grant, and where there is no ticket. */
 int site_grant_epoch(const struct context *ctx, uint64_t *ret_epoch, struct error *err);
+/* Tells whether the ticket has a grant that no primary has recorded yet, or cannot be read. */
+bool site_grant_may_be_new(const struct context *ctx);
 /* Records that the present grant has a primary in this epoch, unless the ticket names that term already. A CIB that brings a revoked
  * grant back in a merge brings that record too. */
 int site_grant_record(const struct context *ctx, uint64_t epoch, struct error *err);

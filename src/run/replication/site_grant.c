@@ -58,6 +58,16 @@ int site_grant_epoch(const struct context *ctx, uint64_t *ret_epoch, struct erro
 	return 0;
 }
 
+bool site_grant_may_be_new(const struct context *ctx)
+{
+	_cleanup_free_ char *element = NULL;
+	struct error ignored;
+	if (ticket_read(ctx, &element, &ignored))
+		return true;
+	_cleanup_free_ char *granted = attribute_of(element, "last-granted");
+	return granted && !epoch_of(ctx, element);
+}
+
 int site_grant_record(const struct context *ctx, uint64_t epoch, struct error *err)
 {
 	_cleanup_free_ char *element = NULL, *output = NULL;

@@ -108,7 +108,7 @@ void site_watch_tend(struct context *ctx, const struct facts *facts)
 				   &(struct watch){.ctx = ctx, .epoch = str_equal(before, now) ? 0 : facts->primary_epoch});
 }
 
-/* Fails if this node's election would begin a term with a void grant, and has that revoked. An ordinary failover reads no ticket. */
+/* Fails if this node's election would begin a term with a void grant, and has that revoked. */
 static int grant_check(struct context *ctx, struct error *err)
 {
 	struct local_state local;
@@ -133,7 +133,9 @@ int site_promotion_check(struct context *ctx, struct error *err)
 		return 0;
 	if (grant_check(ctx, err))
 		return -1;
-	if (note_age_ms(ctx, NOTE_SITE_WATCHED) < FAILOVER_MS || !site_compare(ctx))
+	/* A failover does not wait for the other site. A new grant does, even right after this site has given way. */
+	bool failover = note_age_ms(ctx, NOTE_SITE_WATCHED) < FAILOVER_MS && !site_grant_may_be_new(ctx);
+	if (failover || !site_compare(ctx))
 		return 0;
 	return error_because(err, REASON_SUPERSEDED, OCF_ERR_GENERIC, "the other site, %.64s, has taken over: systole site --rejoin",
 			     ctx->config.other_site.host);
