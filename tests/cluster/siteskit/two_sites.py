@@ -362,6 +362,8 @@ def cut_off(sites):
         sites.cut(False)
         healed = time.monotonic()
         old.wait_until(lambda: not is_granted(old) and not old.primary(), 60, "the old site to give up its ticket")
+        # Pacemaker shows no primary from the start of the demotion, which lets open transactions finish.
+        old.wait_until(lambda: not old.state().pending and not old.vip_node(), 60, "the demotion to end")
         ended = time.monotonic()
         old.wait_until(lambda: "--rejoin" in systole(old, 1)[1], 120, "the old site to be compared", interval=2)
         old.node(1).run(TICKET + "--grant --force", check=True)
@@ -370,7 +372,8 @@ def cut_off(sites):
         old.wait_until(lambda: all(old.sql(node, "DO 0", check=False).ok for node in old.nodes), 120, "the old site's servers")
         note = rejoin(sites, old, stranded.log())
         application.wait_for_ack()
-    check_law(not stranded.log().times(after=ended), "the old site has acknowledged writes again")
+    late = [round(moment - ended, 2) for moment in stranded.log().times(after=ended)]
+    check_law(not late, f"the old site has acknowledged writes again, {late} s after its demotion")
     check(new.primary() == primary, "the return of the old site has moved the new site's primary")
     all_have(sites.labs, application.log())
     return f"the old site's writes ended {stranded.log().times()[-1] - healed:.1f} s after the link was back\n{text}{note}"
