@@ -29,7 +29,7 @@ def expired(lab):
         lab.sql(trial.before, f"ALTER USER {REPLICATION} ACCOUNT LOCK")
         lab.wait_until(lambda: all("EXPIRE NEVER" in shown and "ACCOUNT LOCK" not in shown for node in lab.nodes
                                    for shown in [lab.sql(node, f"SHOW CREATE USER {REPLICATION}", check=False).stdout]), 35, "the accounts to be kept")
-        lab.wait_until(lambda: all("EXPIRE NEVER" in lab.sql(node, "SHOW CREATE USER systole@localhost")[0][0] for node in lab.nodes), 35,
+        lab.wait_until(lambda: all("EXPIRE NEVER" in str(lab.sql(node, "SHOW CREATE USER systole@localhost")) for node in lab.nodes), 35,
                        "the account that is not locked to be kept, too")
         check([node.mysqld() for node in lab.nodes] == servers, "a server was restarted")
     fails_over(lab)
