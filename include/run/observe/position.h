@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
@@ -13,8 +14,8 @@ char *position_noted(const struct context *ctx);
 void position_compare(struct context *ctx, const char *noted, struct facts *facts);
 /* For the next monitor. A rewrite stays to be seen until a step has dealt with it. */
 void position_note(const struct context *ctx, const struct facts *facts);
-/* See sequence_own(). */
-uint64_t position_sequence(const struct context *ctx, const struct facts *facts);
+/* Returns what the server had executed at the monitor before, or NULL. The caller frees. */
+struct gtid_set *position_before(const struct context *ctx, const struct facts *facts);
 void generation_observe(const struct context *ctx, struct facts *facts);
 /* Marks a replica as diverged if its rows come through a replication filter. Its position hides what it lacks, so the mark lasts. */
 void dropped_rows_observe(const struct context *ctx, struct facts *facts);

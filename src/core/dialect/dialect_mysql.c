@@ -294,6 +294,11 @@ const struct dialect dialect_mysql_80 = {
 	    [STATEMENT_CLONE_BESIDE] =
 		"CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} DATA DIRECTORY = {directory} {tls:raw}",
 	    [STATEMENT_CLONE_LOSES] = MYSQL_CLONE_LOSES,
+	    [STATEMENT_XA_DETACHED] = "SELECT trx_id AS found FROM information_schema.innodb_trx WHERE trx_mysql_thread_id = 0 AND "
+				      "trx_rows_modified > 0 LIMIT 1",
+	    [STATEMENT_SKIP_GTIDS] =
+		"SET GLOBAL gtid_purged = CONCAT('+', @@server_uuid, ':{first:raw}-{number:raw},', "
+		"GTID_SUBTRACT({set}, CONCAT(@@server_uuid, ':1-{number:raw},', @@GLOBAL.gtid_executed)))",
 	    [STATEMENT_CLONE_PROGRESS] =
 		"SELECT FLOOR(100 * SUM(data) / GREATEST(SUM(estimate), 1)) AS percent FROM performance_schema.clone_progress",
 	    ADOPT_MYSQL_80,

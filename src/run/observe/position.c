@@ -81,12 +81,11 @@ void position_note(const struct context *ctx, const struct facts *facts)
 		(void)note_set(ctx, NOTE_POSITION, text, NULL);
 }
 
-uint64_t position_sequence(const struct context *ctx, const struct facts *facts)
+struct gtid_set *position_before(const struct context *ctx, const struct facts *facts)
 {
 	uint64_t unheard;
 	_cleanup_free_ char *noted = position_noted(ctx);
-	_cleanup_gtid_ struct gtid_set *before = note_parse(ctx, facts, noted, &unheard);
-	return sequence_own(before, &facts->server);
+	return note_parse(ctx, facts, noted, &unheard);
 }
 
 void generation_observe(const struct context *ctx, struct facts *facts)

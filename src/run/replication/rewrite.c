@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/binlog/gtid.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -32,13 +33,36 @@ static void replicas_cut(struct context *ctx)
 	sql_rows_clear(&rows);
 }
 
+/* Keeps MySQL from forgetting its old GTIDs while an XA transaction is prepared. InnoDB stores that one's GTID with it, so each copy would
+ * start with a GTID that the primary lacks, or gives to another transaction. The server refuses numbers that clients have taken meanwhile. */
+static void old_gtids_keep(struct context *ctx, const struct facts *facts, const struct gtid_set *before)
+{
+	struct error err = {0};
+	_cleanup_free_ char *prepared = before ? context_found(ctx, ctx->sql, STATEMENT_XA_DETACHED) : NULL;
+	if (!prepared)
+		return;
+	_cleanup_free_ char *set = gtid_set_format(before),
+			    *last = str_printf("%llu", (unsigned long long)gtid_set_count(before) + UNSEEN_MAX);
+	enum sql_outcome outcome = SQL_REFUSED;
+	for (uint64_t ahead = 1; outcome == SQL_REFUSED && ahead < UNSEEN_MAX; ahead *= 2) {
+		_cleanup_free_ char *first = str_printf("%llu", (unsigned long long)gtid_set_count(facts->server.executed) + ahead);
+		outcome = context_run(ctx, ctx->sql, STATEMENT_SKIP_GTIDS, &err, "set", set, "first", first, "number", last, NULL);
+	}
+	if (outcome == SQL_OK)
+		log_warning("the old GTIDs were added to gtid_purged, because a prepared XA transaction has one of them");
+	else
+		log_warning("copies diverge until the transactions of XA RECOVER are committed or rolled back: %s", err.sentence);
+}
+
 /* A server without a GTID passes for an empty one. MariaDB goes on behind its old numbers, of which gtid_slave_pos still has one. */
 static void history_resume(struct context *ctx, const struct facts *facts)
 {
 	struct error err;
 	uint64_t answer_ms = ctx->answer_ms;
-	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)position_sequence(ctx, facts) + UNSEEN_MAX),
+	_cleanup_gtid_ struct gtid_set *before = position_before(ctx, facts);
+	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)sequence_own(before, &facts->server) + UNSEEN_MAX),
 			    *epoch = str_printf("%llu", (unsigned long long)facts->primary_epoch);
+	old_gtids_keep(ctx, facts, before);
 	(void)context_as_root(ctx);
 	if (dialect_statement(ctx->dialect, STATEMENT_SKIP_NUMBERS) &&
 	    context_do(ctx, STATEMENT_SKIP_NUMBERS, &err, "number", number, NULL))
@@ -55,8 +79,8 @@ static int difference_note(const struct context *ctx, const struct facts *facts,
 {
 	if (!facts->mismatch)
 		return facts->gap ? store_write_durably(ctx, note_path(ctx, NOTE_GAP), facts->gap, err) : 0;
-	_cleanup_free_ char *why = str_printf("this node had diverged (%s). A rebuild keeps its old data in %s/" OWN_DAMAGED, facts->mismatch,
-					      ctx->config.datadir);
+	_cleanup_free_ char *why = str_printf("this node had diverged (%s). A rebuild keeps its old data in %s/" OWN_DAMAGED,
+					      facts->mismatch, ctx->config.datadir);
 	return lost_writes_note(ctx, why, err) || store_write_durably(ctx, note_path(ctx, NOTE_MISMATCH), facts->mismatch, err) ? -1 : 0;
 }
 

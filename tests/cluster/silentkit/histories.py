@@ -43,6 +43,28 @@ def under_writes(lab):
     return trial.note
 
 
+def prepared(lab):
+    """A copy finds the GTID of the XA PREPARE in InnoDB's files. Nobody writes, so the primary does not reach that number again."""
+    primary = wait_whole(lab)
+    lab.sql(primary, "CREATE TABLE lab.numbers (id INT AUTO_INCREMENT PRIMARY KEY)")
+    hundred = "; ".join(["INSERT INTO lab.numbers VALUES ()"] * 100)
+    for statements in (hundred, f"{hundred}; XA START 'old'; INSERT INTO lab.numbers VALUES (); XA END 'old'; XA PREPARE 'old'"):
+        lab.sql(primary, statements)
+        says(lab, primary, "The cluster can survive the loss of 1 node")
+        time.sleep(3)       # a monitor notes the position
+        before = {name: copies(lab, name) for name in others(lab, primary)}
+        reset(lab, primary)
+        wait_copied(lab, before)
+        lab.wait_in_sync()
+        check(all(copies(lab, name) == count + 1 for name, count in before.items()), "a replica was copied twice")
+        kept = lab.sql(primary, "SELECT LENGTH(@@gtid_purged) > 0") == [["1"]]
+        check(kept == ("XA" in statements), f"old GTIDs were kept: {kept}")
+    lab.sql(primary, f"{hundred}; {hundred}; XA COMMIT 'old'")
+    lab.wait_in_sync()
+    counts = [lab.sql(node, "SELECT COUNT(*) FROM lab.numbers")[0][0] for node in lab.nodes]
+    check_law(set(counts) == {"401"}, f"of 401 rows the nodes have {counts}")
+
+
 def stale_donor(lab):
     """By its numbers the other replica has all that the primary has."""
     primary = wait_whole(lab)
@@ -158,6 +180,7 @@ def positions_locked(lab):
 
 
 TESTS = [("RESET MASTER under writes: each replica is copied once, and a failover loses nothing", under_writes),
+         ("a reset of an idle primary, without and with a prepared XA transaction", prepared, "mysql"),
          ("after a reset no replica with the old history is a donor", stale_donor),
          ("after a reset the primary's node dies, and is waited for", then_crash),
          ("a dump that sets GTID_PURGED reaches all nodes", dump_loaded, "mysql"),
