@@ -105,6 +105,7 @@ librun_a_SOURCES = \
 	include/run/replication/followers.h \
 	include/run/replication/marker.h \
 	include/run/replication/recovery.h \
+	include/run/replication/replica_status.h \
 	include/run/replication/replication.h \
 	include/run/replication/rewrite.h \
 	include/run/replication/site_grant.h \
@@ -260,6 +261,7 @@ librun_a_SOURCES = \
 	src/run/replication/followers.c \
 	src/run/replication/marker.c \
 	src/run/replication/recovery.c \
+	src/run/replication/replica_status.c \
 	src/run/replication/replication.c \
 	src/run/replication/rewrite.c \
 	src/run/replication/site_grant.c \

@@ -19,6 +19,8 @@ enum rewrite rewrite_since(const struct gtid_set *before, const struct server_fa
 uint64_t sequence_own(const struct gtid_set *set, const struct server_facts *server);
 /* What a person did, and how not to. */
 const char *rewrite_cause(enum rewrite rewrite);
+/* Says why a replica may have GTIDs without their rows, or returns NULL. The caller frees. */
+char *why_rows_dropped(const struct facts *facts);
 /* This node's data is of another generation than the primary's or, while there is none, of an older one than another node's. */
 bool facts_outdated(const struct facts *facts);
 /* Says how the data of such a node differs. */

@@ -9,6 +9,8 @@
 
 /* The node that holds the role by its own word, with the highest epoch, not below what we have promised; NULL when none is known. */
 const struct peer_facts *facts_primary(const struct facts *facts);
+/* Tells whether a server's source has that node's address and port. */
+bool source_is(const struct server_facts *server, const struct peer_facts *peer);
 /* This node replicates from the other site. */
 bool facts_on_site(const struct facts *facts);
 /* In the other site's place is the old primary of a database that is being adopted. Its commits may wait for these nodes. */

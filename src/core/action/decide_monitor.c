@@ -77,8 +77,7 @@ static bool follows_the_primary(const struct config *config, const struct facts 
 	/* A node that was demoted keeps its replicas, although the primary is outside of the cluster now. */
 	if (!primary)
 		return !facts->site.name || facts->peers_known != TRI_YES || facts_on_site(facts);
-	return facts_delays_rightly(facts) && facts->promised == primary->epoch && str_equal(facts->server.source_host, source->address) &&
-	       facts->server.source_port == source->port;
+	return facts_delays_rightly(facts) && facts->promised == primary->epoch && source_is(&facts->server, source);
 }
 
 /* Where packets are dropped the server has no error for a long time. */

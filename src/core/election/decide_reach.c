@@ -11,6 +11,7 @@
 #include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
+#include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
@@ -36,7 +37,7 @@ static struct verdict fetch(const struct facts *facts, const struct peer_facts *
 	if (receives && server->receiver_error && facts->patience_over == TRI_YES)
 		return verdict_because(REASON_LACKS_TRANSACTIONS, OCF_ERR_GENERIC,
 				       "%s has more transactions, which cannot be fetched: %.300s", peer->name, server->receiver_error);
-	if (receives && str_equal(server->source_host, peer->address) && server->source_port == peer->port)
+	if (receives && source_is(server, peer))
 		return verdict_step(STEP_WAIT, "fetches the missing transactions from %s", peer->name);
 	if (server_drained(server) == TRI_YES)
 		return verdict_target(STEP_FOLLOW, peer->name, "%s has more transactions: they are fetched before the promotion",

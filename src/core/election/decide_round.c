@@ -263,8 +263,7 @@ static uint64_t empty_nonvoters(const struct facts *facts)
 
 static bool attached(const struct server_facts *server, const struct peer_facts *candidate)
 {
-	return server->has_source == TRI_YES && str_equal(server->source_host, candidate->address) &&
-	       server->source_port == candidate->port && server->receiver != THREAD_STOPPED;
+	return server->has_source == TRI_YES && source_is(server, candidate) && server->receiver != THREAD_STOPPED;
 }
 
 /* A former primary takes a second to become a source for nobody: with enough others, its monitor does that. */

@@ -51,6 +51,19 @@ const char *rewrite_cause(enum rewrite rewrite)
 					: "its binary logs were reset (RESET MASTER; use PURGE BINARY LOGS)";
 }
 
+char *why_rows_dropped(const struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	if (server->drops == TRI_YES)
+		return str_printf("a replication filter may have dropped rows (%.160s)", server->filter);
+	for (size_t i = 0; facts->source && i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer->generation == GENERATION_SPOILT && source_is(server, peer))
+			return str_printf("it has replicated from %.128s, which may lack rows", peer->name);
+	}
+	return NULL;
+}
+
 bool facts_outdated(const struct facts *facts)
 {
 	const struct peer_facts *primary = facts_primary(facts);

@@ -60,11 +60,15 @@ bool facts_delays_rightly(const struct facts *facts)
 	return facts->server.delay_s == 0 || facts->server.replica_on != TRI_NO || facts_on_site(facts);
 }
 
+bool source_is(const struct server_facts *server, const struct peer_facts *peer)
+{
+	return str_equal(server->source_host, peer->address) && server->source_port == peer->port;
+}
+
 bool facts_on_site(const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
-	return facts->site.name && server->has_source == TRI_YES && str_equal(server->source_host, facts->site.address) &&
-	       server->source_port == facts->site.port;
+	return facts->site.name && server->has_source == TRI_YES && source_is(server, &facts->site);
 }
 
 bool facts_adopts(const struct facts *facts)

@@ -7,13 +7,9 @@
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
+#include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/replica/decide_join.h"
-
-static bool replicates_here(const struct server_facts *follower, const struct peer_facts *primary)
-{
-	return str_equal(follower->source_host, primary->address) && follower->source_port == primary->port;
-}
 
 /* Nobody stopped it: it says why, and the applier runs on. */
 static bool receiver_gave_up(const struct server_facts *follower)
@@ -48,7 +44,7 @@ struct verdict decide_follower(const struct server_facts *follower, const struct
 	/* By somebody who had a reason, and who starts it again. */
 	if ((follower->receiver == THREAD_STOPPED || follower->applier == THREAD_STOPPED) && !receiver_gave_up(follower))
 		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "its replication is stopped");
-	if (!replicates_here(follower, primary))
+	if (!source_is(follower, primary))
 		return verdict_step(STEP_FOLLOW, "replicates from %.128s", follower->source_host ? follower->source_host : "nobody");
 	if (receiver_gave_up(follower))
 		return verdict_because(REASON_EXTERNAL_REPLICA, OCF_ERR_GENERIC, "its replication is stopped: %.300s",

@@ -59,7 +59,7 @@ static bool replicates_from(const struct facts *facts, const struct peer_facts *
 	bool receives =
 	    server->receiver == THREAD_RUNNING || (server->receiver == THREAD_CONNECTING &&
 						   (facts->source_set == TRI_YES || error_number(server->receiver_error) != ACCESS_DENIED));
-	return server->has_source == TRI_YES && str_equal(server->source_host, source->address) && server->source_port == source->port &&
+	return server->has_source == TRI_YES && source_is(server, source) &&
 	       receives && server->applier == THREAD_RUNNING && !server_met_incident(server);
 }
 
@@ -381,7 +381,7 @@ static bool is_purged(const struct facts *facts, const struct peer_facts *source
 {
 	const struct server_facts *server = &facts->server;
 	bool told = error_number(server->receiver_error) == 1236 && strstr(server->receiver_error, "purged") &&
-		    str_equal(server->source_host, source->address) && server->source_port == source->port;
+		    source_is(server, source);
 	return told || (source->purged && !gtid_set_contains(held, source->purged));
 }
 

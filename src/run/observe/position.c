@@ -107,20 +107,6 @@ void generation_observe(const struct context *ctx, struct facts *facts)
 	facts->loading = tri_of(note_exists(ctx, NOTE_LOADING) != PRESENCE_NO);
 }
 
-/* Says why a replica may have GTIDs without their rows, or returns NULL. The caller frees. */
-static char *why_rows_dropped(const struct facts *facts)
-{
-	const struct server_facts *server = &facts->server;
-	if (server->drops == TRI_YES)
-		return str_printf("a replication filter may have dropped rows (%.160s)", server->filter);
-	for (size_t i = 0; facts->source && i < facts->peer_count; i++) {
-		const struct peer_facts *peer = &facts->peers[i];
-		if (peer->generation == GENERATION_SPOILT && str_equal(server->source_host, peer->address) && server->source_port == peer->port)
-			return str_printf("it has replicated from %.128s, which may lack rows", peer->name);
-	}
-	return NULL;
-}
-
 void dropped_rows_observe(const struct context *ctx, struct facts *facts)
 {
 	struct error err;

@@ -231,8 +231,7 @@ int replication_follow(struct context *ctx, const struct facts *facts, const cha
 	if (primary && primary->role == ROLE_PRIMARY && primary->epoch > facts->promised && local_promise(ctx, primary->epoch, err))
 		return -1;
 	if (facts_leaf(facts) && facts->server.delay_s == facts->delay_s && facts->server.receiver != THREAD_STOPPED &&
-	    facts->server.applier == THREAD_RUNNING && str_equal(facts->server.source_host, peer->address) &&
-	    facts->server.source_port == peer->port)
+	    facts->server.applier == THREAD_RUNNING && source_is(&facts->server, peer))
 		return 0;
 	if (!(applier_stays(ctx, facts, delay_s) && receiver_move(ctx, facts, peer, err) == 0) &&
 	    replication_move(ctx, facts, peer, delay_s, err))

@@ -1,0 +1,11 @@
+/* replica_status.h - reads SHOW REPLICA STATUS into facts. */
+#ifndef SYSTOLE_RUN_REPLICATION_REPLICA_STATUS_H
+#define SYSTOLE_RUN_REPLICATION_REPLICA_STATUS_H
+
+#include "core/facts/facts.h"
+#include "run/node/context.h"
+
+/* Adds the source, the threads and the filters to what the server's variables have shown. Without an answer, has_source stays unknown. */
+void observe_replication(struct context *ctx, struct server_facts *server);
+
+#endif
