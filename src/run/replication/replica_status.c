@@ -45,7 +45,8 @@ static char *filter_of(const struct sql_rows *rows)
 {
 	static const char *const columns[] = {
 	    "Replicate_Do_DB",	       "Replicate_Ignore_DB",	      "Replicate_Do_Table",   "Replicate_Ignore_Table",
-	    "Replicate_Wild_Do_Table", "Replicate_Wild_Ignore_Table", "Replicate_Rewrite_DB",
+	    "Replicate_Wild_Do_Table", "Replicate_Wild_Ignore_Table", "Replicate_Rewrite_DB", "Replicate_Ignore_Server_Ids",
+	    "Replicate_Do_Domain_Ids", "Replicate_Ignore_Domain_Ids",
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(columns); i++) {
 		const char *value = sql_value(rows, 0, columns[i]);

@@ -64,6 +64,22 @@ def rebuilt(lab):
     return trial.note
 
 
+def by_origin(lab):
+    """MariaDB's receiver moves the position past the transactions that it ignores."""
+    primary = wait_whole(lab)
+    server, domain = lab.sql(primary, "SELECT @@server_id, @@gtid_domain_id")[0]
+    name = others(lab, primary)[0]
+    for option in (f"IGNORE_SERVER_IDS = ({server})", f"IGNORE_DOMAIN_IDS = ({domain})", f"DO_DOMAIN_IDS = ({int(domain) + 1})"):
+        with Trial(lab, expect_move=False, settle=COPY_S):
+            before = {name: copies(lab, name)}
+            lab.expect_failure(name)
+            lab.expect_restart(name)
+            change = f"STOP SLAVE; CHANGE MASTER TO {option}; START SLAVE"
+            lab.wait_until(lambda change=change: lab.sql(name, change, check=False).ok, 30, f"{name} to take {option}")
+            wait_rebuilt(lab, before)
+            wait_acknowledging(lab, COPY_S)
+
+
 def only_acknowledger(lab):
     """The other replica must not fetch the emptied transactions, because the rows are only on the primary that dies."""
     wait_whole(lab)
@@ -121,6 +137,7 @@ def restored(lab):
 
 TESTS = [("a replica that had a filter is not promoted before its rebuild", remembered),
          ("both replicas get a filter, and are rebuilt", rebuilt),
+         ("a replica that ignores a server or a domain is rebuilt", by_origin, "mariadb"),
          ("the primary dies while only a replica with a filter acknowledges", only_acknowledger),
          ("a replica of a replica with a filter is rebuilt, too", inherited),
          ("a backup is restored on a node that had a filter", restored)]
