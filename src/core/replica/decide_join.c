@@ -59,8 +59,8 @@ static bool replicates_from(const struct facts *facts, const struct peer_facts *
 	bool receives =
 	    server->receiver == THREAD_RUNNING || (server->receiver == THREAD_CONNECTING &&
 						   (facts->source_set == TRI_YES || error_number(server->receiver_error) != ACCESS_DENIED));
-	return server->has_source == TRI_YES && source_is(server, source) &&
-	       receives && server->applier == THREAD_RUNNING && !server_met_incident(server);
+	return server->has_source == TRI_YES && source_is(server, source) && receives && server->applier == THREAD_RUNNING &&
+	       !server_met_incident(server);
 }
 
 bool follows(const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *source)

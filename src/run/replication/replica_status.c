@@ -40,20 +40,39 @@ static enum thread_state thread_of(const char *value)
 	return strcasecmp(value, "Connecting") == 0 || strcasecmp(value, "Preparing") == 0 ? THREAD_CONNECTING : THREAD_UNKNOWN;
 }
 
+/* Tells whether a list such as "1, 2" has that number. */
+static bool ids_contain(const char *ids, const char *id)
+{
+	_cleanup_free_ char *list = str_printf(" %s,", ids ? ids : ""), *item = str_printf(" %s,", id);
+	return strstr(list, item);
+}
+
+/* Names the option by which the receiver ignores its source or the cluster's domain, or returns NULL. Other entries are often left over from
+ * retired servers. */
+static const char *origin_filter(const struct sql_rows *rows, const struct server_facts *server)
+{
+	const char *source = sql_value(rows, 0, "Master_Server_Id"), *only = sql_value(rows, 0, "Replicate_Do_Domain_Ids");
+	_cleanup_free_ char *domain = str_printf("%llu", (unsigned long long)server->domain);
+	if (source && ids_contain(sql_value(rows, 0, "Replicate_Ignore_Server_Ids"), source))
+		return "IGNORE_SERVER_IDS";
+	if (ids_contain(sql_value(rows, 0, "Replicate_Ignore_Domain_Ids"), domain))
+		return "IGNORE_DOMAIN_IDS";
+	return !str_empty(only) && !ids_contain(only, domain) ? "DO_DOMAIN_IDS" : NULL;
+}
+
 /* What keeps this replica from taking over all that it receives, set while it runs. */
-static char *filter_of(const struct sql_rows *rows)
+static char *filter_of(const struct sql_rows *rows, const struct server_facts *server)
 {
 	static const char *const columns[] = {
 	    "Replicate_Do_DB",	       "Replicate_Ignore_DB",	      "Replicate_Do_Table",   "Replicate_Ignore_Table",
-	    "Replicate_Wild_Do_Table", "Replicate_Wild_Ignore_Table", "Replicate_Rewrite_DB", "Replicate_Ignore_Server_Ids",
-	    "Replicate_Do_Domain_Ids", "Replicate_Ignore_Domain_Ids",
+	    "Replicate_Wild_Do_Table", "Replicate_Wild_Ignore_Table", "Replicate_Rewrite_DB",
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(columns); i++) {
 		const char *value = sql_value(rows, 0, columns[i]);
 		if (!str_empty(value))
 			return str_printf("%s = %.100s", columns[i], value);
 	}
-	return NULL;
+	return str_dup(origin_filter(rows, server));
 }
 
 /* Names are their makers' text. */
@@ -100,7 +119,7 @@ void observe_replication(struct context *ctx, struct server_facts *server)
 			server->applier_error =
 			    str_printf("error %s: %s", sql_value(&rows, 0, d->applier_errno), worker_error_cause(cause));
 		}
-		_cleanup_free_ char *filter = filter_of(&rows);
+		_cleanup_free_ char *filter = filter_of(&rows, server);
 		if (filter)
 			str_set(&server->filter, filter);
 		/* A former primary may still have a source outside of the cluster, whose rows it need not have. */

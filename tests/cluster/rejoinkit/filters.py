@@ -64,18 +64,26 @@ def rebuilt(lab):
     return trial.note
 
 
+def change_source(lab, name, options):
+    lab.wait_until(lambda: lab.sql(name, f"STOP SLAVE; CHANGE MASTER TO {options}; START SLAVE", check=False).ok, 30, f"{name} to take {options}")
+
+
 def by_origin(lab):
     """MariaDB's receiver moves the position past the transactions that it ignores."""
     primary = wait_whole(lab)
     server, domain = lab.sql(primary, "SELECT @@server_id, @@gtid_domain_id")[0]
     name = others(lab, primary)[0]
-    for option in (f"IGNORE_SERVER_IDS = ({server})", f"IGNORE_DOMAIN_IDS = ({domain})", f"DO_DOMAIN_IDS = ({int(domain) + 1})"):
+    count = copies(lab, name)
+    with Trial(lab, expect_move=False):
+        change_source(lab, name, f"IGNORE_SERVER_IDS = (9{server}, {server}9), DO_DOMAIN_IDS = ({domain}, 99)")
+        time.sleep(15)      # several monitors
+        check(SAID not in says(lab, name) and copies(lab, name) == count, "lists that drop nothing count as a filter")
+    for option in (f"IGNORE_SERVER_IDS = ({server}, 999)", f"IGNORE_DOMAIN_IDS = ({domain})", f"DO_DOMAIN_IDS = ({int(domain) + 1})"):
         with Trial(lab, expect_move=False, settle=COPY_S):
             before = {name: copies(lab, name)}
             lab.expect_failure(name)
             lab.expect_restart(name)
-            change = f"STOP SLAVE; CHANGE MASTER TO {option}; START SLAVE"
-            lab.wait_until(lambda change=change: lab.sql(name, change, check=False).ok, 30, f"{name} to take {option}")
+            change_source(lab, name, option)
             wait_rebuilt(lab, before)
             wait_acknowledging(lab, COPY_S)
 
