@@ -28,7 +28,7 @@ enum statement {
 	STATEMENT_USER_DATA,	   /* one row when there is a schema that is not the server's own */
 	STATEMENT_STOP_CHANNELS,   /* every replication connection */
 	STATEMENT_SKIP_NUMBERS,	   /* {number}: of this session's next transaction; NULL where that is not needed */
-	STATEMENT_XA_DETACHED,	   /* found: a prepared transaction without a session. Only where InnoDB stores GTIDs */
+	STATEMENT_XA_DETACHED,	   /* a row if a prepared transaction has no session */
 	STATEMENT_SKIP_GTIDS,	   /* {set}, {first}, {number}: marks as purged the set's foreign GTIDs, and its own from first to number */
 	STATEMENT_LOADERS,	   /* a row for each client that is at work with sql_log_bin=0; NULL where that is not shown */
 	STATEMENT_TANGLED,   /* rows: id, of appliers that wait for an earlier one, and have locked the table that each commit writes to */

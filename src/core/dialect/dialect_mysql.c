@@ -294,7 +294,7 @@ const struct dialect dialect_mysql_80 = {
 	    [STATEMENT_CLONE_BESIDE] =
 		"CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} DATA DIRECTORY = {directory} {tls:raw}",
 	    [STATEMENT_CLONE_LOSES] = MYSQL_CLONE_LOSES,
-	    [STATEMENT_XA_DETACHED] = "SELECT trx_id AS found FROM information_schema.innodb_trx WHERE trx_mysql_thread_id = 0 AND "
+	    [STATEMENT_XA_DETACHED] = "SELECT trx_id FROM information_schema.innodb_trx WHERE trx_mysql_thread_id = 0 AND "
 				      "trx_rows_modified > 0 LIMIT 1",
 	    [STATEMENT_SKIP_GTIDS] =
 		"SET GLOBAL gtid_purged = CONCAT('+', @@server_uuid, ':{first:raw}-{number:raw},', "

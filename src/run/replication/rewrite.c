@@ -33,19 +33,38 @@ static void replicas_cut(struct context *ctx)
 	sql_rows_clear(&rows);
 }
 
+/* Tells whether an XA transaction may be prepared. Only root may list them: others see those that have left their session. */
+static bool xa_may_be_prepared(struct context *ctx)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	bool known = context_query(ctx, ctx->sql, STATEMENT_XA_PREPARED, &rows, &ctx->last, NULL) == SQL_OK ||
+		     context_query(ctx, ctx->sql, STATEMENT_XA_DETACHED, &rows, &ctx->last, NULL) == SQL_OK;
+	return !known || rows.rows > 0;
+}
+
+/* Counts the transactions that a MySQL server has under its own UUID. */
+static uint64_t own_count(const struct server_facts *server)
+{
+	_cleanup_free_ char *all = str_printf("%s:1-%lld", server->uuid, (long long)INT64_MAX / 2);
+	_cleanup_gtid_ struct gtid_set *own = gtid_set_parse(GTID_FLAVOUR_MYSQL, all);
+	return gtid_set_count(server->executed) - gtid_set_missing_count(server->executed, own);
+}
+
 /* Keeps MySQL from forgetting its old GTIDs while an XA transaction is prepared. InnoDB stores that one's GTID with it, so each copy would
  * start with a GTID that the primary lacks, or gives to another transaction. The server refuses numbers that clients have taken meanwhile. */
-static void old_gtids_keep(struct context *ctx, const struct facts *facts, const struct gtid_set *before)
+static void old_gtids_keep(struct context *ctx, const struct facts *facts)
 {
 	struct error err = {0};
-	_cleanup_free_ char *prepared = before ? context_found(ctx, ctx->sql, STATEMENT_XA_DETACHED) : NULL;
-	if (!prepared)
+	_cleanup_gtid_ struct gtid_set *before = position_before(ctx, facts);
+	if (!dialect_statement(ctx->dialect, STATEMENT_SKIP_GTIDS) || !before || !facts->server.uuid ||
+	    gtid_set_contains(facts->server.executed, before) || !xa_may_be_prepared(ctx))
 		return;
+	uint64_t used = own_count(&facts->server);
 	_cleanup_free_ char *set = gtid_set_format(before),
-			    *last = str_printf("%llu", (unsigned long long)gtid_set_count(before) + UNSEEN_MAX);
+			    *last = str_printf("%llu", (unsigned long long)gtid_set_count(before) + used + UNSEEN_MAX);
 	enum sql_outcome outcome = SQL_REFUSED;
 	for (uint64_t ahead = 1; outcome == SQL_REFUSED && ahead < UNSEEN_MAX; ahead *= 2) {
-		_cleanup_free_ char *first = str_printf("%llu", (unsigned long long)gtid_set_count(facts->server.executed) + ahead);
+		_cleanup_free_ char *first = str_printf("%llu", (unsigned long long)used + ahead);
 		outcome = context_run(ctx, ctx->sql, STATEMENT_SKIP_GTIDS, &err, "set", set, "first", first, "number", last, NULL);
 	}
 	if (outcome == SQL_OK)
@@ -62,8 +81,6 @@ static void history_resume(struct context *ctx, const struct facts *facts)
 	_cleanup_gtid_ struct gtid_set *before = position_before(ctx, facts);
 	_cleanup_free_ char *number = str_printf("%llu", (unsigned long long)sequence_own(before, &facts->server) + UNSEEN_MAX),
 			    *epoch = str_printf("%llu", (unsigned long long)facts->primary_epoch);
-	old_gtids_keep(ctx, facts, before);
-	(void)context_as_root(ctx);
 	if (dialect_statement(ctx->dialect, STATEMENT_SKIP_NUMBERS) &&
 	    context_do(ctx, STATEMENT_SKIP_NUMBERS, &err, "number", number, NULL))
 		log_warning("old GTIDs are being reused: %s", err.sentence);
@@ -71,7 +88,6 @@ static void history_resume(struct context *ctx, const struct facts *facts)
 	(void)context_do(ctx, STATEMENT_MARK, &err, "epoch", epoch, "node", ctx->config.instance.node, "reason",
 			 rewrite_cause(REWRITE_BACK), NULL);
 	ctx->answer_ms = answer_ms;
-	context_disconnect(ctx); /* it waits on in the server */
 }
 
 /* Notes how a replica's history differs. With other markers, it has transactions that the primary lacks. */
@@ -94,9 +110,13 @@ int generation_begin(struct context *ctx, const struct facts *facts, struct erro
 		return -1;
 	if (generation_store(ctx, !primary ? GENERATION_SPOILT : now > least ? now : least, err))
 		return -1;
-	if (primary)
+	if (primary) {
 		replicas_cut(ctx);
-	if (primary && !ahead)
-		history_resume(ctx, facts);
+		(void)context_as_root(ctx);
+		old_gtids_keep(ctx, facts);
+		if (!ahead)
+			history_resume(ctx, facts);
+		context_disconnect(ctx); /* the marker waits on in the server */
+	}
 	return file_remove(note_path(ctx, NOTE_POSITION), err);
 }

@@ -11,9 +11,9 @@ from machineskit.manual import commands
 from rejoinkit.data import STOP_RECEIVER, diverge, wait_refilled, worker_log
 
 
-def reset(lab, name):
-    if not lab.sql(name, "RESET BINARY LOGS AND GTIDS", check=False).ok:
-        lab.sql(name, "RESET MASTER")
+def reset(lab, name, then=""):
+    if not lab.sql(name, f"RESET BINARY LOGS AND GTIDS{then}", check=False).ok:
+        lab.sql(name, f"RESET MASTER{then}")
 
 
 def fails_over(lab, fault="kill-mysqld"):
@@ -48,16 +48,17 @@ def prepared(lab):
     primary = wait_whole(lab)
     lab.sql(primary, "CREATE TABLE lab.numbers (id INT AUTO_INCREMENT PRIMARY KEY)")
     hundred = "; ".join(["INSERT INTO lab.numbers VALUES ()"] * 100)
-    for statements in (hundred, f"{hundred}; XA START 'old'; INSERT INTO lab.numbers VALUES (); XA END 'old'; XA PREPARE 'old'"):
+    prepare = f"{hundred}; XA START 'old'; INSERT INTO lab.numbers VALUES (); XA END 'old'; XA PREPARE 'old'"
+    for statements, dump in ((hundred, ""), (prepare, ""), ("XA RECOVER", f"; SET GLOBAL gtid_purged = '+{uuid.uuid4()}:1-5000'")):
         lab.sql(primary, statements)
         says(lab, primary, "The cluster can survive the loss of 1 node")
         time.sleep(3)       # a monitor notes the position
         before = {name: copies(lab, name) for name in others(lab, primary)}
-        reset(lab, primary)
+        reset(lab, primary, dump)
         wait_copied(lab, before)
         lab.wait_in_sync()
         check(all(copies(lab, name) == count + 1 for name, count in before.items()), "a replica was copied twice")
-        kept = lab.sql(primary, "SELECT LENGTH(@@gtid_purged) > 0") == [["1"]]
+        kept = lab.sql(primary, "SELECT LOCATE(@@server_uuid, @@gtid_purged) > 0") == [["1"]]
         check(kept == ("XA" in statements), f"old GTIDs were kept: {kept}")
     lab.sql(primary, f"{hundred}; {hundred}; XA COMMIT 'old'")
     lab.wait_in_sync()
