@@ -193,7 +193,7 @@ static int draft_send(const struct table_copy *copy, const struct context *sessi
 				    part,
 				    is_mariadb(session) ? "--loose-dump-history" : "--set-gtid-purged=OFF",
 				    "--compact", /* no DROP TABLE, no locks, and no sql_mode of its own */
-
+				    "--tz-utc",	 /* which --compact turns off in newer releases of MySQL */
 				    "--skip-triggers",
 				    "--no-tablespaces",
 				    "--hex-blob",
