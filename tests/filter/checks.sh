@@ -22,6 +22,8 @@ heard() { answers $V4 && answers $V6 && announces $V4; }
 clean() { [ -z "$(nft list tables; tc filter show dev eth0 egress)" ]; }
 
 mount -t tmpfs run /run || exit
+# A minimal system has no names of protocols.
+[ ! -e /etc/protocols ] || mount --bind /dev/null /etc/protocols || exit
 ip netns add client
 ip link add eth0 address $HARDWARE type veth peer name eth0 netns client
 ip link set lo up

@@ -68,7 +68,8 @@ static uint32_t silence_handle(const struct context *ctx)
 	return (uint32_t)crc32(0, (const unsigned char *)name, (unsigned int)strlen(name)) >> 1 | 1;
 }
 
-/* Appends chains that do what net_silence() does, for interfaces that refuse its filter. They need Linux 5.16. */
+/* Appends chains that do what net_silence() does, for interfaces that refuse its filter. They need Linux 5.16. ICMPv6 goes by its
+ * number, because a minimal system has no /etc/protocols. */
 static void neighbours_drop(struct strbuf *out, const char *addresses)
 {
 	struct interface interface;
@@ -77,7 +78,7 @@ static void neighbours_drop(struct strbuf *out, const char *addresses)
 		if (net_find_interface(ip, "", &interface) || !*interface.name || strchr(interface.name, '"'))
 			continue;
 		strbuf_addf(out, EGRESS_CHAIN "%s %s drop\n}\n", count, interface.name,
-			    strchr(ip, ':') ? "meta l4proto ipv6-icmp ip6 saddr" : "arp saddr ip", ip);
+			    strchr(ip, ':') ? "meta l4proto 58 ip6 saddr" : "arp saddr ip", ip);
 	}
 }
 

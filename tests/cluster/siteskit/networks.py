@@ -10,7 +10,7 @@ from labkit.resources import LAB_CNF, SOCKET
 from upkeepkit import ssh
 
 RULES = """table inet site {{ chain input {{ type filter hook input priority 0; policy drop;
-    iif lo accept; ct state established,related accept; meta l4proto ipv6-icmp accept; tcp dport 22 accept; {rules};
+    iif lo accept; ct state established,related accept; meta l4proto 58 accept; tcp dport 22 accept; {rules};
 }}; }}"""
 NEEDED = "tcp dport { 2224, 3306 } accept; udp dport { 5405, 5406 } accept"
 ALL_THAT_SETUP_CHANGES = "cat /etc/systole/credentials; ls -R /etc/systole-tls /etc/corosync /run/systole-ports; cibadmin --query --scope resources; :"
