@@ -31,6 +31,7 @@ librun_a_SOURCES = \
 	include/run/binlog/binlogs.h \
 	include/run/binlog/relay.h \
 	include/run/binlog/relay_end.h \
+	include/run/binlog/replica_status.h \
 	include/run/binlog/syncer.h \
 	include/run/binlog/tail.h \
 	include/run/binlog/uncommitted.h \
@@ -105,7 +106,6 @@ librun_a_SOURCES = \
 	include/run/replication/followers.h \
 	include/run/replication/marker.h \
 	include/run/replication/recovery.h \
-	include/run/replication/replica_status.h \
 	include/run/replication/replication.h \
 	include/run/replication/rewrite.h \
 	include/run/replication/site_grant.h \
@@ -185,6 +185,7 @@ librun_a_SOURCES = \
 	src/run/binlog/binlogs.c \
 	src/run/binlog/relay.c \
 	src/run/binlog/relay_end.c \
+	src/run/binlog/replica_status.c \
 	src/run/binlog/syncer.c \
 	src/run/binlog/tail.c \
 	src/run/binlog/uncommitted.c \
@@ -261,7 +262,6 @@ librun_a_SOURCES = \
 	src/run/replication/followers.c \
 	src/run/replication/marker.c \
 	src/run/replication/recovery.c \
-	src/run/replication/replica_status.c \
 	src/run/replication/replication.c \
 	src/run/replication/rewrite.c \
 	src/run/replication/site_grant.c \

@@ -21,6 +21,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/binlog/relay.h"
+#include "run/binlog/replica_status.h"
 #include "run/binlog/uncommitted.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -28,7 +29,6 @@
 #include "run/observe/grey.h"
 #include "run/observe/stall.h"
 #include "run/observe/watch.h"
-#include "run/replication/replica_status.h"
 #include "run/server/disk.h"
 #include "run/server/idle.h"
 

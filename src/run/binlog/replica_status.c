@@ -1,4 +1,4 @@
-#include "run/replication/replica_status.h"
+#include "run/binlog/replica_status.h"
 
 #include <stdlib.h>
 #include <string.h>

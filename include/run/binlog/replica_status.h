@@ -1,6 +1,6 @@
 /* replica_status.h - reads SHOW REPLICA STATUS into facts. */
-#ifndef SYSTOLE_RUN_REPLICATION_REPLICA_STATUS_H
-#define SYSTOLE_RUN_REPLICATION_REPLICA_STATUS_H
+#ifndef SYSTOLE_RUN_BINLOG_REPLICA_STATUS_H
+#define SYSTOLE_RUN_BINLOG_REPLICA_STATUS_H
 
 #include "core/facts/facts.h"
 #include "run/node/context.h"
