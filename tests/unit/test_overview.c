@@ -184,6 +184,18 @@ static void agent_says(struct overview *overview, const char *node, const char *
 	str_set(&view->unfit, unfit);
 }
 
+TEST(a_trouble_does_not_hide_a_failed_backup)
+{
+	struct overview overview = overview_of("", IS("systole-db", "5.2:majority:3:db1"), THREE);
+	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
+	str_set(&database_node(&overview.databases[0], "db2")->note, "the automatic backup has failed here");
+	assert_notes(&overview, "db2: the automatic backup has failed here\n");
+	agent_says(&overview, "db2", "the TLS certificate expires", NULL);
+	str_set(&database_node(&overview.databases[0], "db3")->note, "the automatic backup has failed here");
+	assert_notes(&overview, "db2: the TLS certificate expires\ndb2, db3: the automatic backup has failed here\n");
+	overview_clear(&overview);
+}
+
 TEST(what_is_wrong_is_said_once_with_what_to_type)
 {
 	struct overview overview = overview_of("", IS("systole-db", "5.2:majority:3:db1"), THREE);
@@ -384,6 +396,7 @@ int main(void)
 	    cmocka_unit_test(a_primary_that_is_alone_says_where_new_commits_are),
 	    cmocka_unit_test(nobody_is_the_primary),
 	    cmocka_unit_test(nobody_takes_over_in_maintenance_or_without_notifications),
+	    cmocka_unit_test(a_trouble_does_not_hide_a_failed_backup),
 	    cmocka_unit_test(what_is_wrong_is_said_once_with_what_to_type),
 	    cmocka_unit_test(a_command_at_the_end_of_a_refusal_has_a_line_of_its_own),
 	    cmocka_unit_test(an_exit_reason_that_pacemaker_has_cut_is_not_shown_with_its_broken_end),

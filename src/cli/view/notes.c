@@ -172,46 +172,47 @@ static char *node_message(const struct database *database, const struct node_vie
 	return str_dup(unfit ? unfit : node->note);
 }
 
-static void note_add(struct notes *notes, const struct database *database, const struct node_view *node)
+/* Adds a node to an equal note, or else appends a new one. */
+static void note_add(struct notes *notes, const struct node_view *node, bool unfit, const char *text, const char *advice)
 {
-	_cleanup_free_ char *message = node_message(database, node),
-			    *unfit = node_is_witness(node) ? NULL : why_not_promotable(database, node);
-	if (str_empty(message))
-		return;
-	char *text = agent_text_shorten(message, node->name), *advice = node_advice(database, node, text);
 	for (size_t i = 0; i < notes->count; i++) {
 		struct note *note = &notes->items[i];
-		if (str_equal(note->text, text) && str_equal(note->advice, advice) && note->unfit == (unfit != NULL)) {
-			char *nodes = str_printf("%s, %s", note->nodes, node->name);
-			free(note->nodes);
-			note->nodes = nodes;
-			free(text);
-			free(advice);
+		if (str_equal(note->text, text) && str_equal(note->advice, advice) && note->unfit == unfit) {
+			_cleanup_free_ char *nodes = note->nodes;
+			note->nodes = str_printf("%s, %s", nodes, node->name);
 			return;
 		}
 	}
 	notes->items = mem_grow(notes->items, notes->count + 1, sizeof(*notes->items));
-	notes->items[notes->count++] = (struct note){.nodes = str_dup(node->name), .unfit = unfit != NULL, .text = text, .advice = advice};
+	notes->items[notes->count++] =
+	    (struct note){.nodes = str_dup(node->name), .unfit = unfit, .text = str_dup(text), .advice = str_dup(advice)};
 }
 
-/* Adds a message of a node's that must always be seen, where another message has taken its place. */
-static void hidden_add(struct notes *notes, const struct node_view *node, enum reason id, const char *text)
+/* Adds a node's most important message, and then those that it must not hide. */
+static void node_notes_add(struct notes *notes, const struct database *database, const struct node_view *node)
 {
-	if (str_empty(text) || node->trouble_id == id)
-		return;
-	notes->items = mem_grow(notes->items, notes->count + 1, sizeof(*notes->items));
-	notes->items[notes->count++] = (struct note){.nodes = str_dup(node->name), .text = str_dup(text)};
+	_cleanup_free_ char *message = node_message(database, node),
+			    *unfit = node_is_witness(node) ? NULL : why_not_promotable(database, node);
+	if (!str_empty(message)) {
+		_cleanup_free_ char *text = agent_text_shorten(message, node->name), *advice = node_advice(database, node, text);
+		note_add(notes, node, unfit != NULL, text, advice);
+	}
+	const char *const others[] = {
+	    node->trouble_id == REASON_ACKNOWLEDGED_AND_LOST ? NULL : node->lost_writes,
+	    node->trouble_id == REASON_PROCESS_NOT_RUNNING ? NULL : node->workers,
+	    node->online && is_up(node) && !str_equal(message, node->note) ? node->note : NULL,
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(others); i++)
+		if (!str_empty(others[i]))
+			note_add(notes, node, false, others[i], NULL);
 }
 
 struct notes notes_collect(const struct database *database, const struct node_view *only)
 {
 	struct notes notes = {0};
 	for (size_t i = 0; i < database->count; i++)
-		if (!only || only == &database->nodes[i]) {
-			note_add(&notes, database, &database->nodes[i]);
-			hidden_add(&notes, &database->nodes[i], REASON_ACKNOWLEDGED_AND_LOST, database->nodes[i].lost_writes);
-			hidden_add(&notes, &database->nodes[i], REASON_PROCESS_NOT_RUNNING, database->nodes[i].workers);
-		}
+		if (!only || only == &database->nodes[i])
+			node_notes_add(&notes, database, &database->nodes[i]);
 	return notes;
 }
 
