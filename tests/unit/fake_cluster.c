@@ -179,6 +179,11 @@ int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_
 	*ret = (struct attr_values){.items = mem_alloc((size_t)node_count * sizeof(*ret->items))};
 	if (is("cold") && now_ms < 3000000 && str_equal(name, "systole-db:warmth")) /* one percent in half a minute */
 		ret->items[ret->count++] = (struct attr_value){str_dup("node1"), str_printf("cold %d", (int)(now_ms / 30000))};
+	bool stale = is("stale") || (is("rejoined") && now_ms < 2000); /* node3's monitor has not seen the newest record */
+	if (stale && str_equal(name, "systole-db:reason"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup(",primary-ran-alone")};
+	if (stale && str_equal(name, "systole-db:unfit"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("node2 has unreplicated writes")};
 	if (is("edited") && str_equal(name, "systole-db:note"))
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("restart pending: its option file has changed")};
 	for (int node = 1; str_equal(name, "systole-db") && node <= node_count; node++)

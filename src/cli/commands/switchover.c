@@ -13,6 +13,7 @@
 #include "cli/query/gather.h"
 #include "cli/view/hook.h"
 #include "cli/view/judge.h"
+#include "cli/view/refusals.h"
 #include "cli/view/virtual_ip.h"
 #include "core/cache/warmth.h"
 #include "io/clock.h"
@@ -300,10 +301,28 @@ static int switchover_step(const struct job_step *step)
 	return switchover_run(step->job, target);
 }
 
+static char *why_no_target(const struct job *job, const struct node_view *named)
+{
+	return database_primary(job->database) ? why_not_switch(job->database, named ? named : switchover_target(job)) : NULL;
+}
+
+/* Waits for the next monitor of a replica that still reports unreplicated writes which the record no longer has. Otherwise a switchover
+ * right after a rejoin would be refused for a reason that is past. */
+static int monitor_wait(struct job *job, const char *name)
+{
+	bool stale = false;
+	for (size_t i = 0; i < job->database->count; i++)
+		stale = stale || job->database->nodes[i].unfit_id == REASON_PRIMARY_RAN_ALONE;
+	if (!stale || database_record(job->database)->mode == RECORD_ALONE)
+		return 0;
+	(void)job_wait(job, name, why_no_target, WAIT_ANSWER_MS); /* the caller refuses */
+	return job_require(job, JOB_NEEDS_PRIMARY);
+}
+
 int switchover_command(struct job *job)
 {
 	const char *name = job->request->node;
-	if (job_begin(job, JOB_LOCKS | JOB_NEEDS_PRIMARY))
+	if (job_begin(job, JOB_LOCKS | JOB_NEEDS_PRIMARY) || monitor_wait(job, name))
 		return -1;
 	const struct node_view *primary = database_primary(job->database),
 			       *target = name ? database_node(job->database, name) : switchover_target(job);
