@@ -184,6 +184,8 @@ int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup(",primary-ran-alone")};
 	if (stale && str_equal(name, "systole-db:unfit"))
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("node2 has unreplicated writes")};
+	if (is("rebuilt") && now_ms < 2000 && str_equal(name, "systole-db:receives"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("no")};
 	if (is("edited") && str_equal(name, "systole-db:note"))
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("restart pending: its option file has changed")};
 	for (int node = 1; str_equal(name, "systole-db") && node <= node_count; node++)

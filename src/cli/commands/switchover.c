@@ -301,28 +301,45 @@ static int switchover_step(const struct job_step *step)
 	return switchover_run(step->job, target);
 }
 
-static char *why_no_target(const struct job *job, const struct node_view *named)
+/* Tells whether a replica without a trouble is refused only for what it reported before it had rejoined. */
+static bool report_may_be_stale(const struct database *database, const struct node_view *node)
 {
-	return database_primary(job->database) ? why_not_switch(job->database, named ? named : switchover_target(job)) : NULL;
+	if (!node->online || node->standby || node->published.role != ROLE_REPLICA || !str_empty(node->trouble) ||
+	    database_record(database)->mode == RECORD_ALONE)
+		return false;
+	return node->unfit_id == REASON_PRIMARY_RAN_ALONE || (str_empty(node->unfit) && node->receives == TRI_NO);
 }
 
-/* Waits for the next monitor of a replica that still reports unreplicated writes which the record no longer has. Otherwise a switchover
- * right after a rejoin would be refused for a reason that is past. */
-static int monitor_wait(struct job *job, const char *name)
+/* Tells whether the next monitor may make the named node fit for a switchover, or any node if `name` is NULL. */
+static bool target_is_pending(const struct job *job, const char *name)
 {
-	bool stale = false;
-	for (size_t i = 0; i < job->database->count; i++)
-		stale = stale || job->database->nodes[i].unfit_id == REASON_PRIMARY_RAN_ALONE;
-	if (!stale || database_record(job->database)->mode == RECORD_ALONE)
-		return 0;
-	(void)job_wait(job, name, why_no_target, WAIT_ANSWER_MS); /* the caller refuses */
-	return job_require(job, JOB_NEEDS_PRIMARY);
+	const struct database *database = job->database;
+	const struct node_view *target = name ? database_node(database, name) : switchover_target(job);
+	if (name || target)
+		return target && report_may_be_stale(database, target);
+	for (size_t i = 0; i < database->count; i++)
+		if (report_may_be_stale(database, &database->nodes[i]))
+			return true;
+	return false;
+}
+
+/* Waits for the target's next monitor, so that a switchover right after a rejoin is not refused for a reason that is past. */
+static int target_wait(struct job *job, const char *name)
+{
+	_cleanup_free_ char *before = str_dup(database_primary(job->database)->name);
+	struct wait wait = {.limit_ms = WAIT_ANSWER_MS, .every_ms = LOOK_MS};
+	while (job->database->managed && target_is_pending(job, name) && wait_more(&wait) && job_refresh(job)) {
+		const struct node_view *primary = database_primary(job->database);
+		if (!primary || !str_equal(primary->name, before))
+			return job_fail(job, "%s is no longer the primary: systole why", before);
+	}
+	return 0;
 }
 
 int switchover_command(struct job *job)
 {
 	const char *name = job->request->node;
-	if (job_begin(job, JOB_LOCKS | JOB_NEEDS_PRIMARY) || monitor_wait(job, name))
+	if (job_begin(job, JOB_LOCKS | JOB_NEEDS_PRIMARY) || target_wait(job, name))
 		return -1;
 	const struct node_view *primary = database_primary(job->database),
 			       *target = name ? database_node(job->database, name) : switchover_target(job);
