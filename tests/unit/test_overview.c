@@ -193,6 +193,10 @@ TEST(a_trouble_does_not_hide_a_failed_backup)
 	agent_says(&overview, "db2", "the TLS certificate expires", NULL);
 	str_set(&database_node(&overview.databases[0], "db3")->note, "the automatic backup has failed here");
 	assert_notes(&overview, "db2: the TLS certificate expires\ndb2, db3: the automatic backup has failed here\n");
+	agent_says(&overview, "db3", "catching up; a failover would wait", NULL);
+	str_set(&database_node(&overview.databases[0], "db3")->note, "a failover would wait");
+	str_set(&database_node(&overview.databases[0], "db2")->note, NULL);
+	assert_notes(&overview, "db2: the TLS certificate expires\ndb3: catching up; a failover would wait\n");
 	overview_clear(&overview);
 }
 

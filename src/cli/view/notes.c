@@ -200,7 +200,7 @@ static void node_notes_add(struct notes *notes, const struct database *database,
 	const char *const others[] = {
 	    node->trouble_id == REASON_ACKNOWLEDGED_AND_LOST ? NULL : node->lost_writes,
 	    node->trouble_id == REASON_PROCESS_NOT_RUNNING ? NULL : node->workers,
-	    node->online && is_up(node) && !str_equal(message, node->note) ? node->note : NULL,
+	    node->online && is_up(node) && node->note && !(message && strstr(message, node->note)) ? node->note : NULL,
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(others); i++)
 		if (!str_empty(others[i]))
