@@ -35,13 +35,6 @@ class Incidents:
         lab.may_restart.clear()
         lab.may_fail.clear()
 
-    def allow_refusal(self, name: str, reason: str) -> None:
-        """Allows a promotion that this node has refused for that reason by now, and the restart by which Pacemaker recovers from it."""
-        node = self.lab.node(name)
-        if any(found["action"] == "promote" and reason in found["text"] for found in failed_actions(log_since(node, self.offsets[node]))):
-            self.reasons.add(reason)
-            self.lab.expect_restart(name)
-
     def unexpected(self) -> list[str]:
         logs = {node.name: log_since(node, offset) for node, offset in self.offsets.items()}
         failures = [f"{found['action']} of {found['resource']} has failed on {found['node']}: {found['text']}"

@@ -87,8 +87,6 @@ def moment(lab, target, after):
             stop = f", after the clear stop {mend_stop(lab, recipient)!r}"
             wait_refilled(lab, recipient, schema)
         took = time.monotonic() - killed
-        if target.whose == "primary":       # while the recipient has its errant transaction, the donor's report is too little for rule 3
-            trial.incidents.allow_refusal(donor, "which this node lacks and cannot fetch")
     wait_whole(lab)
     expect_everything(lab)
     there = [node.name for node in lab.nodes if schema_is_there(lab, node.name, schema) is not False]
