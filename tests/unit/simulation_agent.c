@@ -689,17 +689,18 @@ static void action_end(struct node *node, struct action *action, const struct co
 	if (kind == PROMOTE || kind == STOP)
 		node->round = 0;
 	bool gives_way = kind == ROUND && round_gives_way(config, facts);
+	bool steps_back = gives_way || (kind == ROUND && round_awaits_last_primary(config, facts));
 	if (kind == ROUND)
-		node->gives_way = gives_way || round_is_premature(config, facts, facts->rejoining == TRI_YES);
+		node->gives_way = steps_back || round_is_premature(config, facts, facts->rejoining == TRI_YES);
 	if (gives_way)
 		node->shown.report_epoch = 0;
-	if ((kind == PROMOTE && !well) || gives_way)
+	if ((kind == PROMOTE && !well) || steps_back)
 		node->facts.promotions_failed++;
 	else if (kind == PROMOTE || (kind == MONITOR && facts_receives(facts)))
 		node->facts.promotions_failed = 0;
 	struct facts now = *facts;
 	now.promotions_failed = node->facts.promotions_failed;
-	if (kind == MONITOR || gives_way || (well && (kind == START || kind == WORKER || kind == PROMOTE)) ||
+	if (kind == MONITOR || steps_back || (well && (kind == START || kind == WORKER || kind == PROMOTE)) ||
 	    (kind == ROUND && (round_in_vain(config, facts) || score_is_due(config, facts))))
 		score_set(node, (int)decide_score(config, &now, &unfit), unfit.text);
 	else if (kind == STOP || kind == PROMOTE)

@@ -194,6 +194,8 @@ static char *decision_run(const struct decision *decision, const struct facts *f
 		return str_dup(round_settled(config, facts) ? "yes" : "no");
 	if (strcmp(decision->name, "forgotten") == 0)
 		return str_dup(round_needs_demotion(config, facts) ? "yes" : "no");
+	if (strcmp(decision->name, "awaits-last") == 0)
+		return str_dup(round_awaits_last_primary(config, facts) ? "yes" : "no");
 	if (strcmp(decision->name, "vain") == 0)
 		return str_dup(round_in_vain(config, facts) ? "yes" : "no");
 	if (strcmp(decision->name, "needless") == 0) {

@@ -20,6 +20,8 @@ bool round_gives_way(const struct config *config, const struct facts *facts);
 /* Tells whether this candidate's election has to be repeated, because nodes still expect the primary back. `unstable`: the network was so
  * when the election began. */
 bool round_is_premature(const struct config *config, const struct facts *facts, bool unstable);
+/* Tells whether this candidate lacks what it cannot fetch, while the last primary is on its way back, whose report settles that. */
+bool round_awaits_last_primary(const struct config *config, const struct facts *facts);
 /* Tells whether the promotion of this candidate would wait for an applier: its own, or that of a node from which it has to fetch. */
 bool round_awaits_applier(const struct config *config, const struct facts *facts);
 /* After a round, on a voter: nothing is left for it to do when the candidate has been promoted. */

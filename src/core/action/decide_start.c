@@ -15,6 +15,18 @@
 #include "core/replica/decide_follow.h"
 #include "core/replica/decide_join.h"
 
+/* Tells whether a replica has reported, in the present election, what its candidate lacks and cannot fetch. */
+static bool cannot_hand_over(const struct facts *facts, const struct peer_facts *peer)
+{
+	const struct peer_facts *candidate = facts_find(facts, peer->report_candidate);
+	if (!candidate || peer->report_epoch <= facts_record(facts)->epoch || candidate->report_epoch != peer->report_epoch)
+		return false;
+	enum gtid_relation relation = gtid_set_compare(candidate->held, peer->held);
+	if (relation == GTID_DIVERGED)
+		return peer->broken == TRI_YES || peer->data_epoch == candidate->data_epoch;
+	return relation == GTID_BEHIND && peer->broken == TRI_YES && !gtid_set_contains(peer->applied, peer->held);
+}
+
 /* A primary without this node. */
 static bool others_can_elect(const struct config *config, const struct facts *facts)
 {
@@ -22,7 +34,7 @@ static bool others_can_elect(const struct config *config, const struct facts *fa
 	uint64_t count = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		count += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_YES && facts->peers[i].diverged != TRI_YES &&
-			 !facts->peers[i].amnesia;
+			 !facts->peers[i].amnesia && !cannot_hand_over(facts, &facts->peers[i]);
 	count += count > 0 && witness_ready(config, facts);
 	return newest->mode != RECORD_ALONE && count >= facts_reports_needed(config, facts);
 }

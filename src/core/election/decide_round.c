@@ -11,6 +11,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
 #include "core/facts/ownership.h"
+#include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
@@ -208,6 +209,17 @@ bool round_is_premature(const struct config *config, const struct facts *facts, 
 		reports += reports_here(facts, &facts->peers[i], self);
 	return str_equal(config->instance.notify_promote, self) && facts->local_role == ROLE_REPLICA &&
 	       (primary_is_expected(config, facts) || (unstable && reports < facts_reports_needed(config, facts)));
+}
+
+bool round_awaits_last_primary(const struct config *config, const struct facts *facts)
+{
+	const struct peer_facts *last = facts_find(facts, facts_record(facts)->primary);
+	_cleanup_gtid_ struct gtid_set *held = server_held(&facts->server);
+	uint64_t reports;
+	/* Its stop has withdrawn its old report. So one that has only just come up has none. */
+	bool returns = last && (last->role == ROLE_RECOVERING ? last->worker == TRI_YES : last->role == ROLE_REPLICA && !last->report_epoch);
+	return returns && str_equal(config->instance.notify_promote, config->instance.node) && facts->round_begun == TRI_YES && held &&
+	       !gtid_set_empty(held) && decide_reach(config, facts, held, &reports).id == REASON_NODES_DIVERGED;
 }
 
 bool round_awaits_applier(const struct config *config, const struct facts *facts)

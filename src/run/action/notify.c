@@ -112,6 +112,16 @@ static struct verdict applier_await(struct context *ctx, struct facts *facts, st
 	return verdict;
 }
 
+/* Postpones a promotion that would be refused until the last primary has reported. Other candidates have their turns meanwhile. */
+static void last_primary_await(struct context *ctx, struct facts *facts, const char *refusal)
+{
+	_cleanup_free_ char *why = str_printf("waits for the server of %s, because %s", facts_record(facts)->primary, refusal);
+	unpromoted_note(ctx, facts);
+	publish_score(ctx, facts);
+	promotion_postpone(ctx, why);
+	clock_pause_ms(ABORT_ARRIVES_MS);
+}
+
 /* Its score calls the transition off; with a constraint that wants this node, only this score does. */
 static void switchover_refuse(struct context *ctx, struct facts *facts, const char *reason)
 {
@@ -160,6 +170,8 @@ static struct verdict notify_round(struct context *ctx)
 	} else if (round_is_premature(&ctx->config, &facts, unstable)) {
 		promotion_postpone(ctx, *verdict.reason ? verdict.reason : "waits for the other nodes");
 		clock_pause_ms(ABORT_ARRIVES_MS);
+	} else if (round_awaits_last_primary(&ctx->config, &facts)) {
+		last_primary_await(ctx, &facts, verdict.reason);
 	} else if (round_awaits_applier(&ctx->config, &facts)) {
 		verdict = applier_await(ctx, &facts, verdict);
 	}

@@ -128,6 +128,24 @@ class Kills:
         return run
 
 
+def primary_dies_beside_broken_replica(lab):
+    """The sound replica cannot be promoted before the old primary reports. It must wait for that without a failure."""
+    wait_whole(lab, COPY_S)
+    broken, primary = recipient_and_donor(lab)[0], lab.primary()
+    lab.node(broken).run("rm -f /var/lib/systole/db/rebuilds", check=True)
+    schema = diverge(lab, broken, noticed_at_once=False)
+    lab.sql(primary, f"CREATE DATABASE after_{schema}")
+    lab.wait_until(lambda: "out-of-order" in lab.sql(broken, "SHOW SLAVE STATUS", check=False).stdout, 20, "its applier to stop", interval=0.02)
+    lab.fault("kill-mysqld", primary)
+    wait_refilled(lab, broken, schema)
+    wait_whole(lab)
+    expect_everything(lab)
+    for node in lab.nodes:
+        check(schema_is_there(lab, node.name, f"after_{schema}"), f"{node.name} lacks the last acknowledged write")
+        check(schema_is_there(lab, node.name, schema) is False, f"the errant transaction is on {node.name}")
+    return f"{primary} -> {lab.primary()}"
+
+
 def rescue(lab):
     """So that the next test has a cluster, as far as possible."""
     for name in recipient_and_donor(lab):
@@ -143,4 +161,7 @@ def tests(options):
     possible = [target for target in TARGETS if FLAVOURS[options.server].name in target.servers]
     each = -(-options.moments // len(possible))
     kills = Kills(options.seed)
-    return [(f"a re-provision in which the {target.whose}'s {target.what} is killed, {each} moments", kills.test(target, each)) for target in possible]
+    found = [(f"a re-provision in which the {target.whose}'s {target.what} is killed, {each} moments", kills.test(target, each)) for target in possible]
+    if FLAVOURS[options.server].name == "mariadb":          # MySQL's applier goes on after an errant transaction
+        found.append(("the primary's server is killed while an errant transaction stops a replica", primary_dies_beside_broken_replica))
+    return found
