@@ -32,9 +32,15 @@ static bool others_can_elect(const struct config *config, const struct facts *fa
 {
 	const struct record *newest = facts_record(facts);
 	uint64_t count = 0;
-	for (size_t i = 0; i < facts->peer_count; i++)
-		count += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_YES && facts->peers[i].diverged != TRI_YES &&
-			 !facts->peers[i].amnesia && !cannot_hand_over(facts, &facts->peers[i]);
+	bool one_left_out = false; /* that replica, or else its candidate */
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		if (peer->role != ROLE_REPLICA || peer->data != TRI_YES || peer->diverged == TRI_YES || peer->amnesia)
+			continue;
+		count++;
+		one_left_out = one_left_out || cannot_hand_over(facts, peer);
+	}
+	count -= one_left_out;
 	count += count > 0 && witness_ready(config, facts);
 	return newest->mode != RECORD_ALONE && count >= facts_reports_needed(config, facts);
 }

@@ -158,6 +158,9 @@ static struct verdict decide_candidate(const struct config *config, const struct
 		return verdict_done(OCF_SUCCESS, "%s has all transactions, too, and is ready sooner: it is to be promoted instead",
 				    sooner->name);
 	struct verdict reach = decide_reach(config, facts, held, &count);
+	/* With more reports it may leave that node out. */
+	if (reach.id == REASON_NODES_DIVERGED && !gtid_set_empty(held) && worth_waiting(config, facts, self))
+		return wait_for_others(facts, verdict_step(STEP_WAIT, "waits for the others' reports"));
 	if (reach.step == STEP_DONE)
 		reach.code = OCF_SUCCESS; /* promote says no; the code of a notification counts for nothing */
 	if (reach.step != STEP_NONE)
@@ -211,15 +214,26 @@ bool round_is_premature(const struct config *config, const struct facts *facts, 
 	       (primary_is_expected(config, facts) || (unstable && reports < facts_reports_needed(config, facts)));
 }
 
+/* Elections that are repeated for a last primary whose recovery may be about to begin, or has just ended. */
+#define REPEATS_MAX 10
+
+static bool last_primary_returns(const struct facts *facts)
+{
+	const struct record *newest = facts_record(facts);
+	const struct peer_facts *last = facts_find(facts, newest->primary);
+	if (!last || last->report_epoch > newest->epoch)
+		return false;
+	return last->worker == TRI_YES ||
+	       ((last->role == ROLE_RECOVERING || last->role == ROLE_REPLICA) && facts->promotions_failed < REPEATS_MAX);
+}
+
 bool round_awaits_last_primary(const struct config *config, const struct facts *facts)
 {
-	const struct peer_facts *last = facts_find(facts, facts_record(facts)->primary);
 	_cleanup_gtid_ struct gtid_set *held = server_held(&facts->server);
 	uint64_t reports;
-	/* Its stop has withdrawn its old report. So one that has only just come up has none. */
-	bool returns = last && (last->role == ROLE_RECOVERING ? last->worker == TRI_YES : last->role == ROLE_REPLICA && !last->report_epoch);
-	return returns && str_equal(config->instance.notify_promote, config->instance.node) && facts->round_begun == TRI_YES && held &&
-	       !gtid_set_empty(held) && decide_reach(config, facts, held, &reports).id == REASON_NODES_DIVERGED;
+	return str_equal(config->instance.notify_promote, config->instance.node) && facts->round_begun == TRI_YES && held &&
+	       !gtid_set_empty(held) && last_primary_returns(facts) &&
+	       decide_reach(config, facts, held, &reports).id == REASON_NODES_DIVERGED;
 }
 
 bool round_awaits_applier(const struct config *config, const struct facts *facts)
