@@ -145,8 +145,10 @@ const struct dialect dialect_mariadb_105 = {
 				    "FLUSH TABLES WITH READ LOCK",
 	    [STATEMENT_GATE_UNPOST] = "UNLOCK TABLES",
 	    COPY_STATEMENTS,
+	    /* A backup that waits for the end of another one is in the same state as a write. */
 	    [STATEMENT_COPY_WAITERS] = "SELECT COUNT(*) AS waiters FROM information_schema.processlist "
-				       "WHERE state = 'Waiting for backup lock' AND time_ms >= {ms:raw}",
+				       "WHERE state = 'Waiting for backup lock' AND time_ms >= {ms:raw} "
+				       "AND COALESCE(info, '') <> 'BACKUP STAGE START'",
 	    ROTATE_STATEMENT,
 	    MARK_STATEMENTS,
 	    /* READ_ONLY ADMIN passes read_only; and a replica that got the statement itself would look at its own. */
