@@ -276,6 +276,7 @@ struct facts {
 	enum rewrite rewrite;
 	enum rewrite rewritten;	  /* what has begun this generation, where that was here */
 	enum tri loading;	  /* and the session that did it may still write, past the binary log */
+	enum tri unreplicated;	  /* as the primary it may have acknowledged commits that no replica has; this outlasts a boot */
 	enum tri commits_escaped; /* since the monitor before this one some have ended that no replica had acknowledged: by a KILL */
 	enum tri written_here;	  /* a replica has executed something since then that it has not received */
 	enum amnesia amnesia;	  /* until it has caught up */

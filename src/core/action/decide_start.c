@@ -90,7 +90,7 @@ static struct verdict launch(const struct config *config, const struct facts *fa
 	/* MariaDB: behind it stands what cannot be undone, a DDL statement or a table that knows no transactions. */
 	if (facts->undo_refused == TRI_YES)
 		return verdict_step(STEP_LAUNCH, "keeps unacknowledged transactions, because the server cannot roll them back");
-	if (config->durability == DURABILITY_ASYNC || primary->unproved_epoch > facts->primary_epoch)
+	if (config->durability == DURABILITY_ASYNC || primary->unproved_epoch > facts->primary_epoch || facts->unreplicated == TRI_YES)
 		return verdict_step(STEP_LAUNCH, "keeps what %s lacks, because it may have been acknowledged", primary->name);
 	if (facts->tail == TAIL_UNKNOWN && (facts->patience_over != TRI_YES || primary->asked == TRI_UNKNOWN))
 		return verdict_look(LOOK_PRIMARY | LOOK_TAIL);

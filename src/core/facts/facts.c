@@ -248,6 +248,7 @@ static const struct fact_row own_rows[] = {
     {"stuck", FACT_NAMES, OWN(stuck), tri_names},
     {"generation", FACT_NUMBER, OWN(generation), NULL},
     {"loading", FACT_NAMES, OWN(loading), tri_names},
+    {"unreplicated", FACT_NAMES, OWN(unreplicated), tri_names},
     {"commits_escaped", FACT_NAMES, OWN(commits_escaped), tri_names},
     {"written_here", FACT_NAMES, OWN(written_here), tri_names},
     {"disk.limit_ms", FACT_NUMBER, OWN(disk.limit_ms), NULL},
