@@ -110,7 +110,7 @@ static void observe_local(struct context *ctx, struct facts *facts)
 		facts->record = local.record;
 		facts->identity = local.identity;
 	}
-	facts->unreplicated = tri_presence(path_exists(ctx->escaped_file));
+	facts->unreplicated = tri_of(path_exists(ctx->escaped_file) != PRESENCE_NO);
 	facts->accept_data = tri_presence(path_exists(ctx->accept_file));
 	facts->state_was_foreign = tri_presence(path_exists(ctx->foreign_file));
 	rebuilds_observe(ctx, facts);
