@@ -27,6 +27,7 @@
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
+#include "run/observe/position.h"
 #include "run/provision/aside.h"
 #include "run/provision/provision.h"
 #include "run/server/datadir.h"
@@ -646,6 +647,38 @@ static enum tri seen_empty(void)
 	return empty;
 }
 
+static enum tri seen_unreplicated(void)
+{
+	struct facts facts = {0};
+
+	observe(&ctx, 0, &facts);
+	enum tri unreplicated = facts.unreplicated;
+	facts_clear(&facts);
+	return unreplicated;
+}
+
+TEST(released_commits_are_assumed_while_their_file_cannot_be_read)
+{
+	assert_int_equal(seen_unreplicated(), TRI_NO);
+	assert_int_equal(symlink("nowhere", ctx.escaped_file), 0);
+	assert_int_equal(seen_unreplicated(), TRI_YES);
+}
+
+/* A primary that is cut off has such a record, which nobody confirms. It makes no new one for a KILL. */
+TEST(released_commits_are_stored_when_the_record_says_alone_already)
+{
+	struct facts facts = {.local_role = ROLE_PRIMARY, .worker = TRI_NO, .commits_escaped = TRI_NO, .record.mode = RECORD_ALONE};
+
+	facts.server.waiting_known = TRI_YES;
+	facts.server.executed = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-20");
+	position_note(&ctx, &facts);
+	assert_int_equal(seen_unreplicated(), TRI_NO);
+	facts.commits_escaped = TRI_YES;
+	position_note(&ctx, &facts);
+	assert_int_equal(seen_unreplicated(), TRI_YES);
+	facts_clear(&facts);
+}
+
 static void assert_text(const char *name, const char *wanted)
 {
 	_cleanup_free_ char *path = in_dir(name), *text = NULL;
@@ -952,6 +985,8 @@ int main(void)
 					    teardown),
 	    cmocka_unit_test_setup_teardown(a_copy_that_no_server_can_use_has_failed_and_is_not_kept, setup, teardown),
 	    cmocka_unit_test_setup_teardown(what_two_processes_store_at_the_same_time_is_all_kept, setup, teardown),
+	    cmocka_unit_test_setup_teardown(released_commits_are_assumed_while_their_file_cannot_be_read, setup, teardown),
+	    cmocka_unit_test_setup_teardown(released_commits_are_stored_when_the_record_says_alone_already, setup, teardown),
 	    cmocka_unit_test_setup_teardown(the_local_file_is_that_of_the_released_agent, setup, teardown),
 	    cmocka_unit_test_setup_teardown(what_is_set_aside_is_not_taken_by_a_removal_that_is_under_way, setup, teardown),
 	    cmocka_unit_test_setup_teardown(data_whose_redo_log_stands_elsewhere_is_not_given_up_for_a_copy, setup, teardown),

@@ -69,11 +69,22 @@ void position_compare(struct context *ctx, const char *noted, struct facts *fact
 		facts->written_here = tri_of(!gtid_set_contains(before, server->executed));
 }
 
+/* Stores that commits were released under a record "alone". Returns false if the next monitor has to try again. */
+static bool released_commits_store(const struct context *ctx, const struct facts *facts)
+{
+	struct error err = {0};
+	if (facts->commits_escaped != TRI_YES || facts->record.mode != RECORD_ALONE || path_exists(ctx->escaped_file) == PRESENCE_YES ||
+	    store_write_durably(ctx, ctx->escaped_file, "", &err) == 0)
+		return true;
+	log_warning("%s", err.sentence);
+	return false;
+}
+
 void position_note(const struct context *ctx, const struct facts *facts)
 {
 	bool primary = facts->local_role == ROLE_PRIMARY;
 	if (facts->worker != TRI_NO || !facts->server.executed || (primary && facts->server.waiting_known != TRI_YES) ||
-	    (facts->rewrite > REWRITE_NONE && (primary || facts->managed == TRI_NO)))
+	    (facts->rewrite > REWRITE_NONE && (primary || facts->managed == TRI_NO)) || !released_commits_store(ctx, facts))
 		return;
 	_cleanup_free_ char *head = heading(ctx, facts), *set = gtid_set_format(facts->server.executed), *before = position_noted(ctx),
 			    *text = str_printf("%s%llu\n%s", head, (unsigned long long)facts->server.unheard, set);
