@@ -143,6 +143,7 @@ librun_a_SOURCES = \
 	include/run/system/corosync.h \
 	include/run/system/sandbox.h \
 	include/run/system/systemctl.h \
+	include/run/system/tmpdir.h \
 	include/run/system/units.h \
 	include/run/traffic/connections.h \
 	include/run/traffic/copy_rate.h \
@@ -299,6 +300,7 @@ librun_a_SOURCES = \
 	src/run/system/corosync.c \
 	src/run/system/sandbox.c \
 	src/run/system/systemctl.c \
+	src/run/system/tmpdir.c \
 	src/run/system/units.c \
 	src/run/traffic/connections.c \
 	src/run/traffic/copy_rate.c \

@@ -1,4 +1,6 @@
 """One habit of administrators or of their machines to a test, seen from outside: what the server then has, or what the agent says."""
+import contextlib
+import os
 import subprocess
 
 from agent import ARGS, CONFIGURED, DATADIR, GENERIC, OK, check, read_text
@@ -82,6 +84,47 @@ def program_being_written(agent):
         agent.refuses(GENERIC, "start", "Text file busy", binary="/usr/sbin/half-written")
 
 
+@contextlib.contextmanager
+def other_database(agent, tmpdir="/tmp"):
+    """Leaves the state and a temporary table of another resource on the node, and checks that the table outlives the block."""
+    table = f"{tmpdir}/#sql-other.MAI"
+    agent.sh(f"mkdir -p /var/lib/systole/other && install -o mysql /dev/null '{table}'")
+    try:
+        yield
+        check(os.path.exists(agent.node.path(table)), f"{table} of the other database was deleted")
+    finally:
+        agent.sh(f"rm -rf /var/lib/systole/other '{table}' {tmpdir}/systole-db.tmp")
+
+
+def shared_tmpdir(agent):
+    """The server is initialised and started. Then somebody cleans /tmp."""
+    agent.clear()
+    with other_database(agent):
+        agent.expect(OK, "start")
+        agent.sh("rm -rf /tmp/systole-db.tmp")
+        agent.expect(OK, "monitor", interval=2)
+        agent.sql("SET sql_log_bin = 0; CREATE TEMPORARY TABLE mysql.work (id INT) ENGINE=MyISAM")
+
+
+def named_tmpdir(agent):
+    agent.restore()
+    with other_database(agent, "/var/tmp"):
+        agent.expect(OK, "start", config=agent.config("tmpdir=/var/tmp/"))
+        check(agent.value("@@tmpdir") == "/var/tmp/systole-db.tmp", f"tmpdir is {agent.value('@@tmpdir')}")
+
+
+def taken_tmpdir(agent):
+    """Any user can take the name. The server then starts as a plain one does."""
+    for make in ("install -d -o nobody -m 777", "ln -s /var/lib/mysql"):
+        agent.restore()
+        agent.sh(f"mkdir -p /var/lib/systole/other && {make} /tmp/systole-db.tmp")
+        try:
+            agent.expect(OK, "start")
+            check(agent.value("@@tmpdir") == "/tmp", f"after {make}, tmpdir is {agent.value('@@tmpdir')}")
+        finally:
+            agent.sh("rm -rf /var/lib/systole/other /tmp/systole-db.tmp")
+
+
 # (the servers whose names begin so, title, test)
 HABITS = [
     ("mariadb11", "a replica purges its binary logs", has("slave_connections_needed_for_purge", "0")),
@@ -103,6 +146,10 @@ HABITS = [
     ("", "the command to copy is not cut off", remedy_arrives),
     ("", "somebody has locked the data directory", locked_directory),
     ("", "the server's program is being written", program_being_written),
+    ("", "the only database keeps its tmpdir", has("tmpdir", "/tmp")),
+    ("", "two databases share the default tmpdir", shared_tmpdir),
+    ("", "two option files name the same tmpdir", named_tmpdir),
+    ("", "another user has taken the tmpdir", taken_tmpdir),
 ]
 
 

@@ -77,7 +77,7 @@ def only(*texts: str) -> list[str]:
 
 
 AGENT_BASICS = ("start from nothing", "whole life", "global setting", "contradicts the laws", "agent overrules", "finds wrong", "in any process",
-                "open at the demotion", "read_only that")
+                "open at the demotion", "read_only that", "default tmpdir")
 # The option files that concern replication, accounts or copies. The suites files-* try every file on one server.
 CLUSTER_FILES = ("encrypted connections only", "no network", "two masters", "semi-sync of", "commits by itself", "checklist", "few errors")
 OLDEST, *_, NEWEST = RELEASES = [commit[:7] for commit in build.released()]

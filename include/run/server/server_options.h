@@ -14,5 +14,10 @@ int server_options(struct context *ctx, struct user_options *ret, struct error *
 int server_directories(const struct context *ctx, uid_t uid, gid_t gid, struct error *err);
 /* Checks binary, user, directories, the option file. */
 int server_validate(struct context *ctx, struct error *err);
+/* Appends a tmpdir of the server's own, if this node has other resources. Call it after server_directories(): of two resources that start
+ * together, at least one then sees the other. */
+char **server_tmpdir_add(const struct context *ctx, const struct user_options *options, char **argv);
+/* Makes that directory again if it has been removed. */
+void server_tmpdir_tend(const struct context *ctx);
 
 #endif

@@ -147,6 +147,7 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 	/* One that the option file names would be looked up in tables that are yet to be made. */
 	argv[count++] = str_dup("--default-time-zone=SYSTEM");
 	argv_add_inside(ctx, &options, argv, count);
+	argv = server_tmpdir_add(ctx, &options, argv);
 	user_options_clear(&options);
 	const struct proc_helper helper = {.argv = argv, .input = -1, .lock = lock};
 	int rc = proc_help(&helper, ctx->deadline_ms, &status, &out, &errors, err);

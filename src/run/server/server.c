@@ -134,7 +134,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	const char *overriding = setup_option_overriding(&options, ctx->config.additional_parameters);
 	if (overriding)
 		log_warning("parameter additional_parameters: %s overrides the option file: remove one of the two", overriding);
-	char **argv = server_argv(&ctx->config, ctx->dialect, &options, as);
+	char **argv = server_tmpdir_add(ctx, &options, server_argv(&ctx->config, ctx->dialect, &options, as));
 	_cleanup_free_ char *zone = zone_of(&options), *scope = str_printf("systole-%s", ctx->config.instance.resource);
 	const struct sandbox sandbox = sandbox_plan(&ctx->config, &options);
 	if (ctx->zone_missing)

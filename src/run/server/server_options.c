@@ -15,11 +15,13 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/files_links.h"
+#include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/server/origins.h"
+#include "run/system/tmpdir.h"
 
 /* What the user has said, in the file and then on the command line, where the last word counts. */
 int server_options(struct context *ctx, struct user_options *ret, struct error *err)
@@ -183,4 +185,28 @@ char **argv_append(char **argv, const char *option)
 	argv[count] = str_dup(option);
 	argv[count + 1] = NULL;
 	return argv;
+}
+
+char **server_tmpdir_add(const struct context *ctx, const struct user_options *options, char **argv)
+{
+	_cleanup_free_ char *resources = store_resources(STORE_LASTING),
+			    *path = strchr(resources, ' ') ? tmpdir_choose(&ctx->config, options) : NULL;
+	struct error why;
+	note_remove(ctx, NOTE_TMPDIR);
+	if (!path)
+		return argv;
+	if (tmpdir_make(&ctx->config, path, &why) || note_set(ctx, NOTE_TMPDIR, path, &why)) {
+		log_warning("the server shares its tmpdir with other databases: %s", why.sentence);
+		return argv;
+	}
+	_cleanup_free_ char *option = str_printf("--tmpdir=%s", path);
+	return argv_append(argv, option);
+}
+
+void server_tmpdir_tend(const struct context *ctx)
+{
+	_cleanup_free_ char *path = note_get(ctx, NOTE_TMPDIR);
+	struct error why;
+	if (path && tmpdir_make(&ctx->config, path, &why))
+		log_warning("the server's tmpdir: %s", why.sentence);
 }
