@@ -3,7 +3,7 @@ import contextlib
 import os
 import subprocess
 
-from agent import ARGS, CONFIGURED, DATADIR, GENERIC, OK, check, read_text
+from agent import ARGS, CONFIGURED, DATADIR, DEGRADED, GENERIC, OK, check, read_text
 
 THOROUGH = {"OCF_CHECK_LEVEL": "10"}
 NODE = {"CRM_meta_on_node": "node1", "CRM_meta_clone_max": "3", "CRM_meta_notify": "true"}
@@ -104,10 +104,14 @@ def shared_tmpdir(agent):
         agent.sh("rm -rf /tmp/systole-db.tmp")
         agent.expect(OK, "monitor", interval=2)
         agent.sql("SET sql_log_bin = 0; CREATE TEMPORARY TABLE mysql.work (id INT) ENGINE=MyISAM")
+        agent.sh("chmod 777 /tmp/systole-db.tmp")
+        agent.refuses(DEGRADED, "monitor", "another user can write to /tmp/systole-db.tmp", interval=2)
 
 
 def named_tmpdir(agent):
+    """An empty directory is left from when the server had another user."""
     agent.restore()
+    agent.sh("install -d -o nobody /var/tmp/systole-db.tmp")
     with other_database(agent, "/var/tmp"):
         agent.expect(OK, "start", config=agent.config("tmpdir=/var/tmp/"))
         check(agent.value("@@tmpdir") == "/var/tmp/systole-db.tmp", f"tmpdir is {agent.value('@@tmpdir')}")
@@ -115,7 +119,7 @@ def named_tmpdir(agent):
 
 def taken_tmpdir(agent):
     """Any user can take the name. The server then starts as a plain one does."""
-    for make in ("install -d -o nobody -m 777", "ln -s /var/lib/mysql"):
+    for make in ("install -d -o nobody -m 700 /tmp/systole-db.tmp/used", "ln -s /var/lib/mysql"):
         agent.restore()
         agent.sh(f"mkdir -p /var/lib/systole/other && {make} /tmp/systole-db.tmp")
         try:

@@ -15,7 +15,7 @@ enum warning {
 	WARNING_UNSEEN,	     /* why the last look at the server has failed */
 	WARNING_PROGRESS,    /* of a copy */
 	WARNING_SHUT_OUT,    /* no other node can connect */
-	WARNING_FULL,	     /* the data directory's disk */
+	WARNING_FULL,	     /* the data directory's disk, or the tmpdir */
 	/* Of these the first is said, when nothing else is wrong. */
 	WARNING_ADDRESS,
 	WARNING_HOOK,

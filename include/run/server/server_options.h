@@ -18,6 +18,6 @@ int server_validate(struct context *ctx, struct error *err);
  * together, at least one then sees the other. */
 char **server_tmpdir_add(const struct context *ctx, const struct user_options *options, char **argv);
 /* Makes that directory again if it has been removed. */
-void server_tmpdir_tend(const struct context *ctx);
+int server_tmpdir_tend(const struct context *ctx, struct error *err);
 
 #endif

@@ -9,7 +9,7 @@
 
 /* Returns the resource's own directory below /tmp or /var/tmp, or NULL if the options name another place. The caller frees. */
 char *tmpdir_choose(const struct config *config, const struct user_options *options);
-/* Makes that directory if it is missing, and keeps its time recent, because cleaners go by age. Fails if another user has the name. */
+/* Makes that directory if it is missing. Fails if another user has the name. */
 int tmpdir_make(const struct config *config, const char *path, struct error *err);
 
 #endif

@@ -52,7 +52,6 @@
 #include "run/replication/site_watch.h"
 #include "run/server/certificates.h"
 #include "run/server/server.h"
-#include "run/server/server_options.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/group_commit.h"
 #include "run/traffic/throttle.h"
@@ -273,7 +272,6 @@ struct verdict action_monitor(struct context *ctx)
 	}
 	struct facts facts = {0};
 	struct warnings warnings = {0};
-	server_tmpdir_tend(ctx);
 	warnings_begin(ctx, &warnings);
 	struct verdict found = monitor_loop(ctx, &facts);
 	const struct verdict stall = stall_find(ctx, &facts, &found);

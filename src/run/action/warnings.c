@@ -27,6 +27,7 @@
 #include "run/replication/followers.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
+#include "run/server/server_options.h"
 
 /* Of a copy that is under way; false: that is not known. */
 static bool copy_percent(struct context *ctx, uint64_t bytes, uint64_t *ret_percent)
@@ -76,6 +77,8 @@ void warnings_begin(struct context *ctx, struct warnings *warnings)
 	struct error why = {0};
 	if (context_read_credentials(ctx, &why))
 		warning_set(warnings, WARNING_CREDENTIALS, &why);
+	if (ctx->config.instance.interval_ms && server_tmpdir_tend(ctx, &why))
+		warning_set(warnings, WARNING_FULL, &why);
 }
 
 char *warnings_of_loop(struct context *ctx, const struct facts *facts, struct warnings *warnings)

@@ -195,6 +195,7 @@ char **server_tmpdir_add(const struct context *ctx, const struct user_options *o
 	note_remove(ctx, NOTE_TMPDIR);
 	if (!path)
 		return argv;
+	(void)rmdir(path); /* the parameter user may have changed */
 	if (tmpdir_make(&ctx->config, path, &why) || note_set(ctx, NOTE_TMPDIR, path, &why)) {
 		log_warning("the server shares its tmpdir with other databases: %s", why.sentence);
 		return argv;
@@ -203,10 +204,8 @@ char **server_tmpdir_add(const struct context *ctx, const struct user_options *o
 	return argv_append(argv, option);
 }
 
-void server_tmpdir_tend(const struct context *ctx)
+int server_tmpdir_tend(const struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *path = note_get(ctx, NOTE_TMPDIR);
-	struct error why;
-	if (path && tmpdir_make(&ctx->config, path, &why))
-		log_warning("the server's tmpdir: %s", why.sentence);
+	return path && tmpdir_make(&ctx->config, path, err) ? error_wrap(err, "the server has lost its tmpdir") : 0;
 }

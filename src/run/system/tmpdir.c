@@ -10,8 +10,6 @@
 #include "io/files.h"
 #include "io/files_links.h"
 
-#define TOUCH_AFTER_MS 3600000
-
 char *tmpdir_choose(const struct config *config, const struct user_options *options)
 {
 	static const char *const shared[] = {"/tmp", "/var/tmp"};
@@ -40,13 +38,10 @@ static int owner_set(const struct config *config, int dir, const char *path, str
 
 int tmpdir_make(const struct config *config, const char *path, struct error *err)
 {
-	uint64_t age_ms = 0;
 	int dir = -1;
 	if (dir_enter_made(AT_FDCWD, path, false, &dir, err))
 		return -1;
 	int rc = owner_set(config, dir, path, err);
-	if (rc == 0 && file_age_ms(path, &age_ms) && age_ms > TOUCH_AFTER_MS)
-		(void)futimens(dir, NULL);
 	close(dir);
 	return rc;
 }
