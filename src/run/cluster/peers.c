@@ -141,7 +141,7 @@ void clean_observe(struct context *ctx, struct facts *facts)
 static void obstacle_trace(struct context *ctx, struct sql *sql, struct peer_facts *peer)
 {
 	const char *at = peer->obstacle && strstr(peer->obstacle, ": Waiting") ? strstr(peer->obstacle, ", for ") : NULL;
-	_cleanup_free_ char *head = at ? session_list_head(ctx, sql, strtoull(at + strlen(", for "), NULL, 10)) : NULL;
+	_cleanup_free_ char *head = at ? session_list_head(ctx, sql, strtoull(at + strlen(", for "), NULL, 10), NULL) : NULL;
 	if (!head || str_equal(head, HEAD_PREPARED))
 		return;
 	_cleanup_free_ char *text = str_printf("session %s holds a lock that others wait for%s", head, at);

@@ -1,6 +1,7 @@
 #include "run/cluster/session_list.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
@@ -122,7 +123,7 @@ void session_list_clear(struct session_list *list)
 	sql_rows_clear(&list->rows);
 }
 
-char *session_list_head(struct context *ctx, struct sql *sql, uint64_t queue_s)
+char *session_list_head(struct context *ctx, struct sql *sql, uint64_t queue_s, bool *ret_ours)
 {
 	_cleanup_(session_list_clear) struct session_list list = {0};
 	if (!session_list_read(ctx, sql, &list))
@@ -130,5 +131,10 @@ char *session_list_head(struct context *ctx, struct sql *sql, uint64_t queue_s)
 	if (!list.crowded)
 		blockers_read(ctx, sql, STATEMENT_ROW_BLOCKERS, &list.sessions);
 	blockers_read(ctx, sql, STATEMENT_TABLE_BLOCKERS, &list.sessions);
-	return sessions_head(&list.sessions, queue_s);
+	char *head = sessions_head(&list.sessions, queue_s);
+	_cleanup_free_ char *id = head ? str_ndup(head, strcspn(head, " ")) : NULL;
+	const struct session *session = session_find(&list.sessions, id);
+	if (ret_ours)
+		*ret_ours = session && session->owner == SESSION_OF_AGENT;
+	return head;
 }

@@ -211,7 +211,7 @@ void grey_observe(struct context *ctx, enum sql_outcome outcome, const struct sq
 	/* While others wrote on, they have waited for something else: commits that are slowed, for one. */
 	grey->lock_ms = locked ? grey->still_ms + 1 : 0;
 	if (locked && grey->still_ms)
-		grey->holder = session_list_head(ctx, ctx->sql, grey->lock_ms / 1000);
+		grey->holder = session_list_head(ctx, ctx->sql, grey->lock_ms / 1000, NULL);
 }
 
 /* The row that an applier waits for: such a wait ends by the server's own timeout. */
@@ -302,17 +302,19 @@ void appliers_observe(struct context *ctx, struct facts *facts)
 	disk_suspect(ctx, facts, true);
 	if (decide_disk(facts, OCF_DEGRADED).step == STEP_NONE)
 		statement_observe(ctx, grey);
+	/* Read before the locks, because a backup may end right after they are listed. */
+	bool backup = note_age_ms(ctx, NOTE_READING) < LAPSE_MS, ours = false;
 	if (facts_disk_ill(facts) || context_query(ctx, ctx->sql, STATEMENT_HOLDERS, &rows, &ignored, NULL) != SQL_OK)
 		return;
 	grey->tangled = tri_of(tangled(ctx, false, &ignored));
 	const char *awaited = rows.rows ? sql_value(&rows, 0, "awaited") : NULL;
 	if (awaited)
-		grey->holder = session_list_head(ctx, ctx->sql, grey->ms / 1000);
+		grey->holder = session_list_head(ctx, ctx->sql, grey->ms / 1000, &ours);
 	/* Without a client, the lock of a server that works is its own: InnoDB's purge holds one, too. */
-	bool backup = note_age_ms(ctx, NOTE_READING) < LAPSE_MS, suspect = backup || idle || client_may_hold(ctx, &rows);
+	bool suspect = backup || idle || client_may_hold(ctx, &rows);
 	if (awaited && (grey->holder || (suspect && !str_equal(awaited, AWAITS_A_ROW)))) {
 		grey->lock_ms = grey->ms;
-		grey->own_lock = tri_of(backup && (!grey->holder || strstr(awaited, "backup lock")));
+		grey->own_lock = tri_of(backup && (!grey->holder || ours || strstr(awaited, "backup lock")));
 	} else if (!client_may_hold(ctx, &rows)) {
 		grey->idle = tri_of(idle);
 	}

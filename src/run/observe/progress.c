@@ -96,7 +96,7 @@ static struct verdict writes_observe(struct context *ctx, const struct facts *fa
 	uint64_t ms = writes_note(ctx, facts, &pending);
 	if (ms < STALL_MS)
 		return (struct verdict){0};
-	_cleanup_free_ char *head = pending.locked ? session_list_head(ctx, ctx->sql, ms / 1000) : NULL;
+	_cleanup_free_ char *head = pending.locked ? session_list_head(ctx, ctx->sql, ms / 1000, NULL) : NULL;
 	return decide_stalled_writes(facts, &pending, ms, head);
 }
 

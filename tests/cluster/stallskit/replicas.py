@@ -5,12 +5,13 @@ import signal
 import time
 
 from suite import Trial, check, check_law
-from commandkit.ask import says, systole
+from commandkit.ask import plain, says, systole
 from durabilitykit.look import others, wait_whole
 from labkit import faults, process
+from labkit.lab import CLIENT_CNF
 from upkeepkit.command import ends
 
-from .look import changed, holding, named, wait_well
+from .look import changed, holding, named, published, wait_well
 
 ROW_FORMAT = "SET GLOBAL innodb_default_row_format = {}"
 
@@ -185,6 +186,30 @@ def own_backup(lab):
     lab.sql(primary, "DROP TABLE lab.late, lab.beat")
 
 
+def own_table_lock(lab):
+    """An applier waits for a table, and the suspect is the session of a backup. The test plays that backup, with its account and its note."""
+    primary = wait_whole(lab)
+    node, statement = lab.node(others(lab, primary)[0]), "SELECT SLEEP(100) FROM systole.gone"
+    lab.sql(primary, "CREATE TABLE systole.gone (n INT PRIMARY KEY); INSERT INTO systole.gone VALUES (1)")
+    lab.wait_in_sync()
+
+    def said():
+        node.run("touch /run/systole/db/reading", check=True)
+        check(not (stalls := published(lab)), f"a false alarm: {stalls}")
+        return "Systole's own backup" in (screen := plain(systole(lab, node.name)[1])) or screen
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        pool.submit(node.run, ["mariadb", f"--defaults-file={CLIENT_CNF}", "-e", statement], timeout=120)
+        session = lab.wait_until(lambda: lab.sql(node, f"SELECT id FROM information_schema.processlist WHERE info = '{statement}' AND time > 1"),
+                                 20, "the backup's session")[0][0]
+        try:
+            lab.sql(primary, "DROP TABLE systole.gone")
+            lab.wait_until(said, 30, "the backup to be named")
+        finally:
+            lab.sql(node, f"KILL {session}")
+            node.run("rm -f /run/systole/db/reading", check=True)
+    wait_well(lab)
+
+
 @contextlib.contextmanager
 def stopped_channel(lab, name):
     channels = lab.node(name).processes("channel")
@@ -200,6 +225,7 @@ def stopped_channel(lab, name):
 LOCKS = [("a reader locks a replica's rows", row_locked),
          ("a replica receives nothing, and has no error", nothing_received),
          ("a backup names its own lock, and hurries", own_backup, "mariadb"),
+         ("nobody is told to kill the session of a backup", own_table_lock, "mariadb"),
          ("appliers wait for a table flush when the primary dies", flush_waits)]
 ERRORS = [("both replicas stop at an incident, and are rebuilt", incident, "mariadb"),
           ("a replica that has applied a part of a transaction is rebuilt", partly_applied),
