@@ -228,7 +228,7 @@ static const struct {
 	"The replica's storage engine hangs. Run `pcs resource restart db-clone NODE`."},
     [REASON_DISK_FAULT] = {"disk-fault", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the disk of DIRECTORY does not answer\", \"... is very slow\", \"... is full\", \"... is read-only\", \"... gives "
-	"errors\"",
+	"errors\", \"the server has lost its tmpdir\"",
 	"Check the storage. [Failure detection](../explanation/failure-detection.md) says when another node takes over."},
     [REASON_DISK_NEARLY_FULL] = {"disk-nearly-full", SEVERITY_PROBLEM, CONDITION_NONE, TOPIC_SERVERS,
 	"\"the disk of DIRECTORY is N % full: N MB are left. Free some space\"",
