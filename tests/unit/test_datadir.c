@@ -29,6 +29,7 @@
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
 #include "run/provision/aside.h"
+#include "run/provision/copy_check.h"
 #include "run/provision/provision.h"
 #include "run/server/datadir.h"
 #include "run/server/initialise.h"
@@ -533,6 +534,44 @@ TEST(a_copy_without_tables_that_the_donor_does_not_show_does_not_count)
 	assert_false(is_there("state/copies-failed"));
 }
 
+TEST(an_interrupted_clone_counts_once_and_is_left_to_the_worker)
+{
+	struct error err = {0};
+	struct facts facts = {.copies_failed = 1};
+	const struct verdict judge = {.step = STEP_COPY_POSITION};
+	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = NULL;
+
+	make("data/.systole-set-aside");
+	put("data/.systole-set-aside/ibdata1.#clone", "", 0600);
+	put("data/.systole-filling", FILLING_CLONED, 0600);
+	assert_int_equal(apply(&ctx, &facts, &judge, &err), 0);
+	assert_false(is_there("data/.systole-filling"));
+
+	make("data/sys");
+	put("data/sys/sys_config.ibd.#clone", "", 0600);
+	put("data/.systole-filling", FILLING_CLONED, 0600);
+	assert_int_equal(apply(&ctx, &facts, &judge, &err), 0);
+	assert_true(filling_says(&ctx, FILLING_HALF));
+	assert_true(is_there("data/sys/sys_config.ibd.#clone"));
+	assert_int_equal(file_read(failures, 1000, &why, &err), 0);
+	assert_string_equal(why, "2 CLONE was interrupted");
+}
+
+TEST(a_clone_is_checked_also_if_the_data_directory_is_a_link)
+{
+	struct error err = {0};
+	_cleanup_free_ char *link = in_dir("link"), *tables = NULL;
+	const struct context linked = {.config.datadir = link};
+
+	assert_int_equal(symlink("data", link), 0);
+	make("data/app");
+	put("data/app/m.MYD", "", 0600);
+	put("data/ibdata1.#clone", "", 0600);
+	assert_true(clone_is_unfinished(&linked));
+	assert_int_equal(clone_check(&linked, &tables, &err), 0);
+	assert_non_null(tables);
+}
+
 /* It may have all that the primary has, and something of its own beside that, which would come along. */
 TEST(a_node_that_has_diverged_is_no_donor)
 {
@@ -979,6 +1018,8 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(what_a_copy_has_replaced_is_forgotten_only_when_it_is_removed, setup, teardown),
 	    cmocka_unit_test_setup_teardown(data_is_not_given_up_for_a_copy_that_would_lose_tables, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_copy_without_tables_that_the_donor_does_not_show_does_not_count, setup, teardown),
+	    cmocka_unit_test_setup_teardown(an_interrupted_clone_counts_once_and_is_left_to_the_worker, setup, teardown),
+	    cmocka_unit_test_setup_teardown(a_clone_is_checked_also_if_the_data_directory_is_a_link, setup, teardown),
 	    cmocka_unit_test_setup_teardown(certificates_and_persisted_values_of_a_node_outlive_its_data, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_node_that_has_diverged_is_no_donor, setup, teardown),
 	    cmocka_unit_test_setup_teardown(data_is_not_given_up_for_a_copy_that_waits_for_commits_that_wait_for_this_node, setup,

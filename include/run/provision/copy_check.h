@@ -16,6 +16,9 @@ enum copy_way {
 };
 /* -1: the donor shows tables that would not arrive whole, by name, or cannot be asked. Nothing is changed. */
 int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err);
+/* Returns whether files that CLONE has staged are in the data directory. A starting server puts them in place or removes them, by a list that it
+ * never syncs. Those that it leaves after a power cut make each later CLONE fail. */
+bool clone_is_unfinished(const struct context *ctx);
 /* *ret_lost: the sentence that names the tables which CLONE has left empty here, NULL for none. The caller frees. */
 int clone_check(const struct context *ctx, char **ret_lost, struct error *err);
 /* Returns whether a dump could leave an errant transaction on the donor. A server logs the first opening of a MEMORY table after a restart. */

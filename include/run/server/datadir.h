@@ -30,7 +30,7 @@ const char *aside_begun(const struct context *ctx);
 
 /* What .systole-filling says of the data directory that it stands in. */
 #define FILLING_LEAVING "leaving " /* and where to, see datadir_set_aside(); the data is being moved there */
-#define FILLING_HALF "half\n"	   /* statements are being loaded into it */
+#define FILLING_HALF "half\n"	   /* statements are being loaded into it, or CLONE was interrupted */
 #define FILLING_WHOLE "whole\n"	   /* a complete copy stands beside, and is to be put in place */
 #define FILLING_CLONED "cloned\n"  /* CLONE was begun; what it has made does not count before clone_judge() */
 #define FILLING_PLACED "placed\n"  /* it is in place, and the server does not know yet where it was taken */

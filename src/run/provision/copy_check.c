@@ -52,11 +52,27 @@ static bool is_foreign(const char *name)
 	return dot && (str_equal(dot, ".MYD") || str_equal(dot, ".CSV"));
 }
 
+bool clone_is_unfinished(const struct context *ctx)
+{
+	char *const roots[] = {ctx->config.datadir, NULL};
+	bool found = false;
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+	for (FTSENT *entry = tree ? fts_read(tree) : NULL; entry && !found; entry = fts_read(tree)) {
+		if (entry->fts_level == 1 && *entry->fts_name == '.') /* what was set aside */
+			(void)fts_set(tree, entry, FTS_SKIP);
+		else
+			found = str_equal(strrchr(entry->fts_name, '.'), ".#clone");
+	}
+	if (tree)
+		fts_close(tree);
+	return found;
+}
+
 int clone_check(const struct context *ctx, char **ret_lost, struct error *err)
 {
 	char *const roots[] = {ctx->config.datadir, NULL};
 	_cleanup_strbuf_ struct strbuf found = {0};
-	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
 	for (FTSENT *entry = tree ? fts_read(tree) : NULL; entry; entry = fts_read(tree)) {
 		/* The server's own logs, and what was set aside. */
 		if (entry->fts_level == 1 && (strchr(".#", *entry->fts_name) || str_equal(entry->fts_name, "mysql")))

@@ -139,14 +139,17 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 	context_disconnect(ctx);
 	/* 3707: it cannot restart itself, for we are its supervisor: it ends, and that is success. */
 	bool refused = outcome == SQL_REFUSED && number != 3707;
-	if (refused)
+	if (refused && clone_is_unfinished(ctx))
+		(void)store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, NULL); /* or else clone_judge() does */
+	else if (refused)
 		store_remove(ctx->filling_marker);
 	/* 3862 with 3634 inside: a server takes part in one copy at a time. */
 	if (refused && number == 3862 && strstr(err->sentence, "3634")) {
 		copy_wait_for_donor(ctx, donor->name);
 		return 0;
 	}
-	if (refused)
+	/* The server does not sync the list of the files that its next start puts in place. */
+	if (refused || dir_sync_all(ctx->config.datadir, err))
 		return -1;
 	log_info("provisioning: copied from %s in %.1f s", donor->name, (double)(clock_now_ms() - began_ms) / 1000);
 	if (!proc_wait_dead(&ctx->server, clock_now_ms() + 120000))
@@ -391,9 +394,22 @@ int copy_reject(struct context *ctx, const struct facts *facts, const char *why,
 	return 0;
 }
 
+/* Marks the copy as incomplete, so that the worker removes it. A start or a monitor may not have the time. */
+static int clone_abandon(struct context *ctx, const struct facts *facts, struct error *err)
+{
+	struct error failure;
+	error_set(&failure, OCF_ERR_GENERIC, "CLONE was interrupted");
+	if (store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err))
+		return -1;
+	failure_note(ctx, facts, true, &failure);
+	return 0;
+}
+
 int clone_judge(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	_cleanup_free_ char *lost = NULL;
+	if (clone_is_unfinished(ctx))
+		return clone_abandon(ctx, facts, err);
 	if (clone_check(ctx, &lost, err))
 		return -1;
 	if (lost)
