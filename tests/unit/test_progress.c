@@ -42,6 +42,23 @@ TEST(the_head_of_a_queue_is_no_session_that_waits_itself)
 	assert_head(prepared, HEAD_PREPARED);
 }
 
+TEST(a_schema_change_in_a_deadlock_is_named_and_no_bystander)
+{
+	const struct session has_table = CLIENT(1, "updating", INSERT, 6, .transaction_s = 8, .awaits_row = true),
+			     has_row = CLIENT(2, TABLE, INSERT, 6, .transaction_s = 8, .blocking = BLOCKING_EXCLUSIVE),
+			     pooled = CLIENT(3, "", "", 900), batch = CLIENT(4, "update", INSERT, 1, .transaction_s = 99),
+			     change = CLIENT(9, TABLE, "ALTER TABLE t", 7),
+			     listed = CLIENT(9, TABLE, "ALTER TABLE t", 7, .blocking = BLOCKING_EXCLUSIVE);
+	assert_head(SESSIONS(has_table, has_row, batch, listed), "9 (app@web, probably)");
+	assert_head(SESSIONS(has_table, has_row, change), "9 (app@web)");
+	assert_head(SESSIONS(has_table, has_row, pooled, change), "9 (app@web, probably)");
+	/* A forgotten transaction has the same queue behind it. */
+	assert_head(SESSIONS(has_table, has_row, batch, change), "4 (app@web, probably)");
+	assert_head(SESSIONS(has_table, has_row, CLIENT(4, "", "", 99, .blocking = BLOCKING_SHARED), listed), "4 (app@web)");
+	assert_head(SESSIONS(CLIENT(1, "updating", INSERT, 2, .transaction_s = 3, .awaits_row = true), has_row, pooled, change),
+		    "3 (app@web)");
+}
+
 static bool is_stall(struct sessions sessions, bool idle)
 {
 	const struct pending pending = sessions_pending(&sessions);
@@ -115,6 +132,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_head_of_a_queue_is_no_session_that_waits_itself),
+	    cmocka_unit_test(a_schema_change_in_a_deadlock_is_named_and_no_bystander),
 	    cmocka_unit_test(slow_statements_are_no_stall_and_waiting_ones_are),
 	    cmocka_unit_test(a_heartbeat_hides_no_queue_and_a_busy_server_has_none),
 	    cmocka_unit_test(a_replica_is_stalled_unless_it_works_or_serves_a_backup),

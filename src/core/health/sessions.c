@@ -75,8 +75,10 @@ struct pending sessions_pending(const struct sessions *sessions)
 enum suspicion {
 	SUSPICION_NONE,
 	SUSPICION_ANY, /* LOCK TABLES and FLUSH TABLES WITH READ LOCK leave no trace in a session */
+	SUSPICION_DEADLOCK,
 	SUSPICION_OLD,
 	SUSPICION_STATEMENT,
+	SUSPICION_LISTED_DEADLOCK, /* the server lists who holds tables, so a guess at them counts less */
 	SUSPICION_SHARED,
 	SUSPICION_EXCLUSIVE,
 };
@@ -130,6 +132,22 @@ static enum suspicion suspicion_of(const struct session *session, const struct q
 	return session->owner == SESSION_OF_CLIENT ? SUSPICION_ANY : SUSPICION_NONE;
 }
 
+/* Judges a schema change that waits for a table. A user of that table may wait for a row whose holder is queued behind the change. No server
+ * detects this deadlock: it lasts until a lock wait times out, or the change is killed. */
+static enum suspicion deadlock_suspicion(const struct sessions *sessions, const struct session *change)
+{
+	bool older_awaits_row = false, holder_is_queued = false, listed = change->blocking != BLOCKING_UNKNOWN;
+	for (size_t i = 0; i < sessions->count; i++) {
+		const struct session *session = &sessions->items[i];
+		older_awaits_row |= session->awaits_row && session->transaction_s >= change->seconds;
+		holder_is_queued |= session != change && session->blocking == BLOCKING_EXCLUSIVE && strstr(session->state, "metadata");
+		listed |= session->blocking == BLOCKING_SHARED;
+	}
+	if (!older_awaits_row || !holder_is_queued)
+		return SUSPICION_NONE;
+	return listed ? SUSPICION_LISTED_DEADLOCK : SUSPICION_DEADLOCK;
+}
+
 /* Returns what orders sessions of one suspicion: the oldest, or without any trace, the one that has acted last before the queue began. */
 static uint64_t likelihood(const struct session *session, enum suspicion suspicion, const struct queue *queue)
 {
@@ -155,7 +173,9 @@ char *sessions_head(const struct sessions *sessions, uint64_t queue_s)
 	size_t suspects = 0;
 	for (size_t i = 0; i < sessions->count; i++) {
 		const struct session *session = &sessions->items[i];
-		enum suspicion suspicion = suspicion_of(session, &queue);
+		bool change_waits =
+		    session->owner == SESSION_OF_CLIENT && strstr(session->state, "metadata") && begins_with(session, LOCKING);
+		enum suspicion suspicion = change_waits ? deadlock_suspicion(sessions, session) : suspicion_of(session, &queue);
 		suspects += suspicion != SUSPICION_NONE;
 		if (suspicion > best ||
 		    (head && suspicion == best && likelihood(session, best, &queue) >= likelihood(head, best, &queue))) {

@@ -83,6 +83,19 @@ def change_waits(lab, node):
         return kill_named(lab, node, holder)
 
 
+def change_deadlocks(lab, node):
+    """A user of the table waits for a row, whose holder waits behind the change. The only session that does not wait has no part in it."""
+    lock_row = "UPDATE lab.other SET id = id"
+    with changed(lab, node, "CREATE TABLE lab.other (id INT PRIMARY KEY); INSERT INTO lab.other VALUES (1)", "DROP TABLE lab.other"), \
+         contextlib.closing(lab.session(node, 600)) as has_row, concurrent.futures.ThreadPoolExecutor(1) as pool:
+        has_row.query("BEGIN")
+        has_row.query(lock_row)
+        with holding(lab, node, "SET innodb_lock_wait_timeout = 600", "BEGIN", "SELECT COUNT(*) FROM lab.writes", last=lock_row), \
+             holding(lab, node, "DO 0"), holding(lab, node, last="ALTER TABLE lab.writes COMMENT 'deadlock'") as change:
+            pool.submit(has_row.query, "SELECT COUNT(*) FROM lab.writes")
+            return kill_named(lab, node, change)
+
+
 def beside_heartbeat(lab, node):
     """With the plugin, MariaDB says who holds the lock, too."""
     mariadb = lab.flavour.name == "mariadb"
@@ -135,6 +148,7 @@ TESTS = [("an idle database and one slow statement are no stall", quiet),
          ("a forgotten transaction locks the rows", stalled(rows_locked)),
          ("the same among 2,000 connections", stalled(in_a_crowd), "mariadb"),
          ("a schema change waits for a reader", stalled(change_waits)),
+         ("a schema change is in a deadlock that the server does not see", stalled(change_deadlocks)),
          ("a table is locked, and a heartbeat goes on", stalled(beside_heartbeat)),
          ("writes stall for an unknown cause", stalled(unknown)),
          ("a firewall closes the virtual IP", stalled(firewalled)),
