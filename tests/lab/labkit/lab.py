@@ -637,6 +637,7 @@ class Lab:
         self.sql(primary, application.SETUP, timeout=timeout)
         if self.lived_in and not self.sql(primary, "SHOW DATABASES LIKE 'site'"):
             site.populate(self, primary, without)
+            site.wait_events_noted(self, primary)
             site.sync(self)
 
     def start_writers(self, at="client", host=None, writers=5, period_ms=50, log=None, program=None, port=3306):

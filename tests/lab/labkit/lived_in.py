@@ -104,6 +104,14 @@ def populate(lab, node, without=(), myisam=None):
     record(lab, node, parts)
 
 
+def wait_events_noted(lab, primary):
+    """Waits until the agent knows the events' status, as it would after years. Events younger than two seconds stay disabled after a crash."""
+    managed = lab.node(primary).run("crm_resource --resource db --get-parameter manage_events").stdout.strip() == "true"
+    if managed and "events" in recorded(lab)["parts"]:
+        count = "SELECT COUNT(enabled) FROM systole.event WHERE name IN ('`site`.`tick`', '`site`.`retired`')"
+        lab.wait_until(lambda: lab.sql(primary, count, check=False).stdout.strip() == "2", 30, "the events to be noted", interval=0.3)
+
+
 def sync(lab):
     """Writes the new schema to each node's disk, as years would have. MariaDB itself does not sync a partitioned table's .par file."""
     names = lab.database_names(lab.state().where("db"))
