@@ -4,7 +4,7 @@ from statistics import median
 
 from applicationskit import workers as real
 from hiccupskit.witness import cluster_up
-from labkit import PLAIN, Lab, build
+from labkit import PLAIN, Lab
 from labkit.install import install
 from labkit.pools import Pools
 from labkit.shell import write_text
@@ -13,6 +13,7 @@ from topologykit.proxy import WRITES
 from . import galera, loaded
 
 ROUNDS = range(5)
+RELEASE_0_3_0 = "bd543de"       # the last one that resets no connections after a failover
 # HAProxy's default checks. Without shutdown-sessions, workers would hang for as long as the timeouts say.
 GALERA_PROXY = """listen galera
     bind 127.0.0.1:{}
@@ -64,7 +65,7 @@ def on_galera(lab, _server):
 def against_release(lab, server):
     with Lab("released-" + server) as earlier:
         cluster_up(lab, server=server, fenced=False, **PLAIN)
-        cluster_up(earlier, server=server, fenced=False, agent=build.released()[-1], **PLAIN)
+        cluster_up(earlier, server=server, fenced=False, agent=RELEASE_0_3_0, **PLAIN)
         runs = [[round(loaded.run(one, loaded.Load(0, 4), "kill-node", number % 2 == 1).pause, 2) for one in (lab, earlier)] for number in ROUNDS]
     now, then = map(median, zip(*runs))
-    yield now <= 0.9 * then, f"the probe's pause: {now:.2f} s against the release's {then:.2f} s, {now / then:.2f} times: {runs}"
+    yield now <= 0.9 * then, f"the probe's pause: {now:.2f} s against {then:.2f} s with 0.3.0, {now / then:.2f} times: {runs}"
