@@ -557,6 +557,20 @@ TEST(an_interrupted_clone_counts_once_and_is_left_to_the_worker)
 	assert_string_equal(why, "2 CLONE was interrupted");
 }
 
+TEST(a_clone_that_the_server_has_undone_counts_as_a_failure)
+{
+	struct error err = {0};
+	_cleanup_gtid_ struct gtid_set *nothing = gtid_set_parse(GTID_FLAVOUR_MYSQL, "");
+	struct facts facts = {.copies_failed = 1, .server = {.executed = nothing, .user_data = TRI_NO}};
+	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *why = NULL;
+
+	put("data/.systole-filling", FILLING_CLONED, 0600);
+	assert_int_equal(apply(&ctx, &facts, &(struct verdict){.step = STEP_COPY_POSITION}, &err), 0);
+	assert_false(is_there("data/.systole-filling"));
+	assert_int_equal(file_read(failures, 1000, &why, &err), 0);
+	assert_string_equal(why, "2 CLONE was interrupted");
+}
+
 TEST(a_clone_is_checked_also_if_the_data_directory_is_a_link)
 {
 	struct error err = {0};
@@ -1019,6 +1033,7 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(data_is_not_given_up_for_a_copy_that_would_lose_tables, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_copy_without_tables_that_the_donor_does_not_show_does_not_count, setup, teardown),
 	    cmocka_unit_test_setup_teardown(an_interrupted_clone_counts_once_and_is_left_to_the_worker, setup, teardown),
+	    cmocka_unit_test_setup_teardown(a_clone_that_the_server_has_undone_counts_as_a_failure, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_clone_is_checked_also_if_the_data_directory_is_a_link, setup, teardown),
 	    cmocka_unit_test_setup_teardown(certificates_and_persisted_values_of_a_node_outlive_its_data, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_node_that_has_diverged_is_no_donor, setup, teardown),

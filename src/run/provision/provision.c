@@ -151,7 +151,10 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 	/* The server does not sync the list of the files that its next start puts in place. */
 	if (refused || dir_sync_all(ctx->config.datadir, err))
 		return -1;
-	log_info("provisioning: copied from %s in %.1f s", donor->name, (double)(clock_now_ms() - began_ms) / 1000);
+	if (outcome == SQL_OK || outcome == SQL_REFUSED)
+		log_info("provisioning: copied from %s in %.1f s", donor->name, (double)(clock_now_ms() - began_ms) / 1000);
+	else
+		log_warning("provisioning: CLONE from %s has ended without a result: %s", donor->name, err->sentence);
 	if (!proc_wait_dead(&ctx->server, clock_now_ms() + 120000))
 		return error_set(err, OCF_ERR_GENERIC, "the server has been provisioned, but does not exit");
 	return 0;
@@ -394,12 +397,13 @@ int copy_reject(struct context *ctx, const struct facts *facts, const char *why,
 	return 0;
 }
 
-/* Marks the copy as incomplete, so that the worker removes it. A start or a monitor may not have the time. */
-static int clone_abandon(struct context *ctx, const struct facts *facts, struct error *err)
+/* Counts an interrupted CLONE as a failure. Files that it has left are marked as an incomplete copy, which the worker removes: a start or a
+ * monitor may not have the time. */
+static int clone_abandon(struct context *ctx, const struct facts *facts, bool left_files, struct error *err)
 {
 	struct error failure;
 	error_set(&failure, OCF_ERR_GENERIC, "CLONE was interrupted");
-	if (store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err))
+	if (left_files ? store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err) : file_remove(ctx->filling_marker, err))
 		return -1;
 	failure_note(ctx, facts, true, &failure);
 	return 0;
@@ -408,8 +412,10 @@ static int clone_abandon(struct context *ctx, const struct facts *facts, struct 
 int clone_judge(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	_cleanup_free_ char *lost = NULL;
-	if (clone_is_unfinished(ctx))
-		return clone_abandon(ctx, facts, err);
+	bool left_files = clone_is_unfinished(ctx);
+	/* A server that has crashed during CLONE removes the staged files at its start. */
+	if (left_files || (gtid_set_empty(facts->server.executed) && facts->server.user_data != TRI_YES))
+		return clone_abandon(ctx, facts, left_files, err);
 	if (clone_check(ctx, &lost, err))
 		return -1;
 	if (lost)

@@ -28,6 +28,24 @@ def power_cut(lab):
     return trial.note
 
 
+def crash(lab):
+    """The server removes the staged files at its next start, and is empty again."""
+    set_parameters(lab, provision_rate="5")
+    wait_whole(lab)
+    with Trial(lab, expect_move=False, settle=COPY_S) as trial:
+        node = lab.node(recipient_and_donor(lab)[0])
+        before = worker_log(lab, node.name)
+        schema = diverge(lab, node.name)
+        lab.wait_until(lambda: node.run(["test", "-e", f"{lab.datadir}/{STAGED}"]).ok, COPY_S, "CLONE to write", interval=0.1)
+        lab.fault("kill-mysqld", node)
+        lab.wait_until(lambda: node.run("grep -q 'CLONE was interrupted' /var/lib/systole/db/copies-failed").ok, 60, "it to count", interval=0.2)
+        wait_refilled(lab, node.name, schema)
+    set_parameters(lab, provision_rate=None)
+    copied = worker_log(lab, node.name)[len(before):].count("provisioning: copied from")
+    check(copied == 1, f"the log has {copied} complete copies")
+    return trial.note
+
+
 def left_behind(lab):
     """An earlier release has left a staged file beside the empty server, and no note of it."""
     wait_whole(lab)
@@ -43,4 +61,5 @@ def left_behind(lab):
 
 
 TESTS = [("the power is cut in the middle of CLONE", power_cut),
+         ("a crash in the middle of CLONE counts as a failed attempt", crash),
          ("a staged file of an earlier CLONE is in the way", left_behind)]
