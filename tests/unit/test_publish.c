@@ -258,6 +258,25 @@ TEST(a_replica_says_that_its_disk_takes_no_writes)
 	context_end(&ctx, &facts);
 }
 
+TEST(a_replica_tells_the_others_that_its_applier_has_an_error)
+{
+	struct context ctx = context_of("db", 3);
+	struct facts facts = {.local_role = ROLE_REPLICA, .server.state = SERVER_UP};
+
+	for (int broken = 0; broken < 2; broken++) {
+		struct fields fields = {0};
+		struct peer_facts peer = {0};
+		str_set(&facts.server.applier_error, broken ? "error 1062" : NULL);
+		_cleanup_free_ char *state = state_text(&ctx.config, &facts, true);
+		assert_true(fields_parse(state, &fields));
+		peer_state(&peer, &fields);
+		assert_int_equal(peer.stopped, tri_of(broken));
+		free(peer.address);
+		fields_clear(&fields);
+	}
+	context_end(&ctx, &facts);
+}
+
 /* What is taken alone binds the others, and its own primary would undo what nobody acknowledged, if it were not told. */
 TEST(what_people_have_given_up_is_read_in_the_cluster_property)
 {
@@ -338,6 +357,7 @@ int main(void)
 	    cmocka_unit_test(a_state_of_another_resource_does_not_say_that_two_nodes_are_in_step),
 	    cmocka_unit_test(a_replica_looks_for_the_next_record_soon_while_a_voter_is_not_named),
 	    cmocka_unit_test(a_replica_says_that_its_disk_takes_no_writes),
+	    cmocka_unit_test(a_replica_tells_the_others_that_its_applier_has_an_error),
 	    cmocka_unit_test(an_update_that_has_timed_out_may_have_happened_and_is_corrected),
 	    cmocka_unit_test(a_copy_counts_as_data_only_when_it_has_its_position),
 	    cmocka_unit_test(what_people_have_given_up_is_read_in_the_cluster_property),

@@ -174,6 +174,7 @@ struct peer_facts {
 	enum tri diverged;    /* so it says, and keeps what it has */
 	enum tri worker;      /* its server is being brought back, or its data copied */
 	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
+	enum tri stopped;     /* its applier has an error, so it is no candidate */
 	uint64_t generation;  /* see generation.h */
 	enum amnesia amnesia; /* see struct facts */
 	uint64_t amnesia_epoch;

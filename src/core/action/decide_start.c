@@ -5,6 +5,7 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
@@ -33,16 +34,18 @@ static bool others_can_elect(const struct config *config, const struct facts *fa
 	const struct record *newest = facts_record(facts);
 	uint64_t count = 0;
 	bool one_left_out = false; /* that replica, or else its candidate */
+	bool has_candidate = false;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
 		if (peer->role != ROLE_REPLICA || peer->data != TRI_YES || peer->diverged == TRI_YES || peer->amnesia)
 			continue;
 		count++;
+		has_candidate |= peer->stopped != TRI_YES && peer->generation != GENERATION_SPOILT;
 		one_left_out = one_left_out || cannot_hand_over(facts, peer);
 	}
 	count -= one_left_out;
 	count += count > 0 && witness_ready(config, facts);
-	return newest->mode != RECORD_ALONE && count >= facts_reports_needed(config, facts);
+	return has_candidate && newest->mode != RECORD_ALONE && count >= facts_reports_needed(config, facts);
 }
 
 /* Tells whether this node's successor has crashed too, and is starting again. A recovery before its promotion would commit this node's

@@ -305,6 +305,7 @@ static const struct fact_row peer_rows[] = {
     {"diverged", FACT_NAMES, PEER(diverged), tri_names},
     {"worker", FACT_NAMES, PEER(worker), tri_names},
     {"ill", FACT_NAMES, PEER(ill), tri_names},
+    {"stopped", FACT_NAMES, PEER(stopped), tri_names},
     {"no_address", FACT_NAMES, PEER(no_address), tri_names},
     {"source", FACT_TEXT, PEER(source), NULL},
     {"witness", FACT_NAMES, PEER(witness), tri_names},

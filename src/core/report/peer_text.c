@@ -69,6 +69,8 @@ static char *rare_fields(const struct facts *facts)
 		strbuf_add(&out, " unguarded=yes");
 	if (facts->address_fault)
 		strbuf_add(&out, " no_address=yes");
+	if (facts->server.applier_error)
+		strbuf_add(&out, " stopped=yes");
 	if (facts->generation)
 		strbuf_addf(&out, " generation=%llu", (unsigned long long)facts->generation);
 	if (facts->released == TRI_YES && facts->record.mode == RECORD_ALONE && witness_count(facts))
@@ -179,6 +181,7 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->diverged = tri_of(str_equal(fields_get(fields, "diverged"), "yes"));
 	peer->worker = tri_of(str_equal(fields_get(fields, "worker"), "yes"));
 	peer->ill = tri_of(str_equal(fields_get(fields, "ill"), "yes"));
+	peer->stopped = tri_of(str_equal(fields_get(fields, "stopped"), "yes"));
 	peer->no_address = tri_of(str_equal(fields_get(fields, "no_address"), "yes"));
 	peer->generation = field_number(fields, "generation");
 	peer->amnesia = amnesia_parse(fields_get(fields, "amnesia"));
