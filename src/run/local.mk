@@ -103,6 +103,7 @@ librun_a_SOURCES = \
 	include/run/provision/scratch_server.h \
 	include/run/replication/acknowledgement.h \
 	include/run/replication/cause.h \
+	include/run/replication/filter_watch.h \
 	include/run/replication/followers.h \
 	include/run/replication/marker.h \
 	include/run/replication/recovery.h \
@@ -260,6 +261,7 @@ librun_a_SOURCES = \
 	src/run/provision/scratch_server.c \
 	src/run/replication/acknowledgement.c \
 	src/run/replication/cause.c \
+	src/run/replication/filter_watch.c \
 	src/run/replication/followers.c \
 	src/run/replication/marker.c \
 	src/run/replication/recovery.c \

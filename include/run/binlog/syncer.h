@@ -9,8 +9,9 @@
 void syncer_prepare(struct context *ctx);
 /* Hands the server's position over, to be noted in the file `had` once the node is known to have no gap. */
 void syncer_note(const struct context *ctx, const struct server_facts *server);
-/* Starts the process if it is missing. It ends with the server. */
-void syncer_tend(struct context *ctx, const struct facts *facts);
+/* Starts the process if it is missing. It ends with the server, and so also runs in maintenance mode. After each sync it calls `watch`,
+ * which must not block, and may keep a child there. */
+void syncer_tend(struct context *ctx, const struct facts *facts, void (*watch)(struct context *ctx, pid_t *child));
 /* Syncs a last time after a replica's server has ended, and notes the clean stop. It waits only briefly for a disk. */
 void syncer_finish(struct context *ctx);
 

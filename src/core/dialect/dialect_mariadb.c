@@ -117,6 +117,9 @@ const struct dialect dialect_mariadb_105 = {
 					 "RELAY_LOG_FILE = {file}, RELAY_LOG_POS = {position:raw}",
 	    [STATEMENT_STOP_REPLICATION] = "STOP SLAVE",
 	    [STATEMENT_FORGET_SOURCE] = "RESET SLAVE ALL",
+	    [STATEMENT_CLEAR_FILTERS] = "SET GLOBAL replicate_do_db = '', GLOBAL replicate_ignore_db = '', GLOBAL replicate_do_table = '', "
+					"GLOBAL replicate_ignore_table = '', GLOBAL replicate_wild_do_table = '', "
+					"GLOBAL replicate_wild_ignore_table = ''",
 	    [STATEMENT_SET_POSITION] = "SET GLOBAL gtid_slave_pos = {set}",
 	    [STATEMENT_COMMITTED] = "SELECT CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, '')) "
 				    "AS counted, @@GLOBAL.gtid_current_pos AS committed",

@@ -190,6 +190,9 @@ const struct dialect dialect_mysql_8011 = {
     .base = &dialect_mysql_57,
     .statements =
 	{
+	    [STATEMENT_CLEAR_FILTERS] = "CHANGE REPLICATION FILTER REPLICATE_DO_DB = (), REPLICATE_IGNORE_DB = (), "
+					"REPLICATE_DO_TABLE = (), REPLICATE_IGNORE_TABLE = (), REPLICATE_WILD_DO_TABLE = (), "
+					"REPLICATE_WILD_IGNORE_TABLE = (), REPLICATE_REWRITE_DB = ()" OURS,
 	    [STATEMENT_SESSION] = SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_execution_time = 0",
 	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_tablespaces",
 	    [STATEMENT_HOLDERS] = MYSQL_HOLDERS,

@@ -49,6 +49,7 @@
 #include "run/observe/progress.h"
 #include "run/provision/provision.h"
 #include "run/replication/acknowledgement.h"
+#include "run/replication/filter_watch.h"
 #include "run/replication/site_watch.h"
 #include "run/server/certificates.h"
 #include "run/server/server.h"
@@ -248,7 +249,7 @@ static struct verdict stall_find(struct context *ctx, const struct facts *facts,
 /* Starts and stops the workers. That may close the connections. open: this is a primary that takes writes. */
 static void workers_tend(struct context *ctx, const struct facts *facts, bool open, struct warnings *warnings)
 {
-	syncer_tend(ctx, facts);
+	syncer_tend(ctx, facts, filter_watch);
 	tracker_tend(ctx);
 	warmer_tend(ctx, facts);
 	if (ownership_of(facts) == OWNERSHIP_FOREIGN)

@@ -23,6 +23,11 @@ enum {
 	FILES_MAX = 100000,
 };
 
+struct syncer {
+	struct context *ctx;
+	void (*watch)(struct context *ctx, pid_t *child);
+};
+
 void syncer_prepare(struct context *ctx)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
@@ -65,7 +70,9 @@ static int position_keep(const struct context *ctx, const char *position, struct
 
 static int syncer_main(void *data)
 {
-	const struct context *ctx = data;
+	const struct syncer *syncer = data;
+	const struct context *ctx = syncer->ctx;
+	pid_t child = 0;
 	for (bool failed_before = false; worker_goes_on(ctx, WORKER_SYNCER);) {
 		struct error err = {0};
 		/* The position is kept a second later, because MariaDB counts a commit before its binary log is synced. */
@@ -76,11 +83,12 @@ static int syncer_main(void *data)
 		if (failed && !failed_before)
 			log_warning("the relay log or its position is not synced: %s", err.sentence);
 		failed_before = failed;
+		syncer->watch(syncer->ctx, &child);
 	}
 	return 0;
 }
 
-void syncer_tend(struct context *ctx, const struct facts *facts)
+void syncer_tend(struct context *ctx, const struct facts *facts, void (*watch)(struct context *ctx, pid_t *child))
 {
 	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts->server.state != SERVER_UP || facts->worker != TRI_NO)
 		return;
@@ -88,7 +96,7 @@ void syncer_tend(struct context *ctx, const struct facts *facts)
 	if (note_exists(ctx, NOTE_RELAY_LIST) == PRESENCE_NO)
 		syncer_prepare(ctx);
 	if (!worker_runs(ctx, WORKER_SYNCER))
-		(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, ctx);
+		(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, &(struct syncer){ctx, watch});
 }
 
 static int finish_main(void *data)

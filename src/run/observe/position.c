@@ -121,8 +121,9 @@ void generation_observe(const struct context *ctx, struct facts *facts)
 void dropped_rows_observe(const struct context *ctx, struct facts *facts)
 {
 	struct error err;
+	bool follows_outside = ctx->config.old_primary.host || ctx->config.other_site.host;
 	if (facts->server.has_source != TRI_YES || facts->local_role != ROLE_REPLICA || facts->filling == TRI_YES || facts->gap ||
-	    gtid_set_empty(facts->server.executed) || (facts_lone(&ctx->config) && !facts->site.name))
+	    gtid_set_empty(facts->server.executed) || (facts_lone(&ctx->config) && !follows_outside))
 		return;
 	facts->gap = why_rows_dropped(facts);
 	if (!facts->gap)

@@ -135,7 +135,9 @@ static const struct account *account_for(struct context *ctx, const struct peer_
 	return context_account(ctx, peer);
 }
 
-static int replicate(struct context *ctx, const struct peer_facts *peer, uint64_t delay_s, struct error *err)
+/* Sets the source and starts both threads. A server without a source, such as a former primary, may have filters that have dropped nothing
+ * yet. They are cleared, because they would cause a rebuild. */
+static int replicate(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, uint64_t delay_s, struct error *err)
 {
 	const struct account *account = account_for(ctx, peer);
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port),
@@ -144,18 +146,21 @@ static int replicate(struct context *ctx, const struct peer_facts *peer, uint64_
 		       account->password, "tls", ctx->config.tls ? "1" : "0", "ca", ca ? ca : "", "verify", ca ? "1" : "0", "delay", delay,
 		       NULL))
 		return -1;
+	if (facts->server.has_source == TRI_NO && dialect_statement(ctx->dialect, STATEMENT_CLEAR_FILTERS))
+		(void)context_run(ctx, ctx->sql, STATEMENT_CLEAR_FILTERS, &(struct error){0}, NULL);
 	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, NULL);
 }
 
 #define GAPS_MS 5000
 
 /* MySQL 5.7 changes no source (1802) before the parallel appliers of a server that was killed have run once more. They end by themselves. */
-static int replicate_without_gaps(struct context *ctx, const struct peer_facts *peer, uint64_t delay_s, struct error *err)
+static int replicate_without_gaps(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, uint64_t delay_s,
+				  struct error *err)
 {
 	uint64_t end_ms = clock_now_ms() + GAPS_MS;
 	if (context_do(ctx, STATEMENT_CLOSE_GAPS, err, NULL))
 		return -1;
-	for (; replicate(ctx, peer, delay_s, err); clock_pause_ms(ANSWER_MS))
+	for (; replicate(ctx, facts, peer, delay_s, err); clock_pause_ms(ANSWER_MS))
 		if (clock_left_ms(end_ms) == 0)
 			return -1;
 	return 0;
@@ -163,17 +168,18 @@ static int replicate_without_gaps(struct context *ctx, const struct peer_facts *
 
 /* A power cut can leave the server's notes of its relay log without the files of which they speak (1201 on MariaDB, 1872 on MySQL): it
  * begins anew, without them. */
-static int replicate_anyhow(struct context *ctx, const struct peer_facts *peer, uint64_t delay_s, struct error *err)
+static int replicate_anyhow(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, uint64_t delay_s,
+			    struct error *err)
 {
-	if (replicate(ctx, peer, delay_s, err) == 0)
+	if (replicate(ctx, facts, peer, delay_s, err) == 0)
 		return 0;
 	unsigned int number = sql_errno(ctx->sql);
 	if (number == 1802)
-		return replicate_without_gaps(ctx, peer, delay_s, err);
+		return replicate_without_gaps(ctx, facts, peer, delay_s, err);
 	if (number != 1201 && number != 1872)
 		return -1;
 	log_warning("its relay log cannot be read, and is dropped: %s", err->sentence);
-	return context_do(ctx, STATEMENT_FORGET_SOURCE, err, NULL) || replicate(ctx, peer, delay_s, err) ? -1 : 0;
+	return context_do(ctx, STATEMENT_FORGET_SOURCE, err, NULL) || replicate(ctx, facts, peer, delay_s, err) ? -1 : 0;
 }
 
 /* Nobody at the other site waits for this node, and at home it counts again. Else the monitor sees to it. */
@@ -215,7 +221,7 @@ static int replication_move(struct context *ctx, const struct facts *facts, cons
 	/* A replica whose source side is on would wait for acknowledgements of what it applies. */
 	if (facts->server.source_on != TRI_NO && context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL))
 		return -1;
-	return position_set(ctx, err) || semisync_for(ctx, facts, peer, err) || replicate_anyhow(ctx, peer, delay_s, err) ? -1 : 0;
+	return position_set(ctx, err) || semisync_for(ctx, facts, peer, err) || replicate_anyhow(ctx, facts, peer, delay_s, err) ? -1 : 0;
 }
 
 int replication_follow(struct context *ctx, const struct facts *facts, const char *node, struct error *err)

@@ -5,6 +5,7 @@ from suite import Trial, check, check_law
 from durabilitykit.hands import copies
 from durabilitykit.look import others, says, set_parameter, set_parameters, wait_acknowledging, wait_whole
 from topologykit.cascade import name_source, source_of
+from topologykit.maintenance import hands_off
 from upkeepkit.command import ends
 
 from .data import COPY_S
@@ -13,6 +14,7 @@ FILTER = {"mariadb": "STOP SLAVE; SET GLOBAL replicate_wild_ignore_table = '{}';
           "mysql": "STOP REPLICA SQL_THREAD; CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ({}); START REPLICA SQL_THREAD"}
 SAID = "replication filter"
 BACKUP = "/var/tmp/filtered.backup"
+UNMONITORED = "find /run/systole/db/teller ! -newermt '5 seconds ago' | grep ."
 ROLE = "crm_resource --resource db-clone --meta --set-parameter target-role --parameter-value"
 
 
@@ -61,6 +63,37 @@ def rebuilt(lab):
         drop_rows(lab, trial, *before)
         wait_rebuilt(lab, before)
         wait_acknowledging(lab, COPY_S)
+    return trial.note
+
+
+def unmonitored(lab):
+    """No monitor runs while the filter is set."""
+    wait_whole(lab)
+    with Trial(lab, expect_move=False, settle=COPY_S) as trial:
+        name = others(lab, trial.before)[0]
+        before = {name: copies(lab, name)}
+        hands_off(lab, True)
+        try:
+            lab.wait_until(lambda: lab.node(name).run(UNMONITORED).ok, 60, "the monitors to end")
+            drop_rows(lab, trial, name)
+            lab.wait_until(lambda: lab.node(name).run("test -e /var/lib/systole/db/gap").ok, 15, f"{name} to note its filter")
+            set_filter(lab, name, "")
+        finally:
+            hands_off(lab, False)
+        wait_rebuilt(lab, before)
+        wait_acknowledging(lab, COPY_S)
+    return trial.note
+
+
+def on_the_primary(lab):
+    """A filter has dropped nothing there."""
+    primary = wait_whole(lab)
+    before = copies(lab, primary)
+    with Trial(lab, expect_move=True) as trial:
+        lab.sql(primary, FILTER[lab.flavour.name].split("; ")[1].format("'lab.%'" if lab.flavour.name == "mysql" else "lab.%"))
+        ends(lab, primary, 0, "is the primary now", "switchover")
+        wait_acknowledging(lab, COPY_S)
+    check(copies(lab, primary) == before and SAID not in says(lab, primary), f"{primary} was rebuilt, or keeps its filter")
     return trial.note
 
 
@@ -145,6 +178,8 @@ def restored(lab):
 
 TESTS = [("a replica that had a filter is not promoted before its rebuild", remembered),
          ("both replicas get a filter, and are rebuilt", rebuilt),
+         ("a replica that had a filter in maintenance mode is rebuilt", unmonitored),
+         ("a primary that has a filter is not rebuilt after a switchover", on_the_primary),
          ("a replica that ignores a server or a domain is rebuilt", by_origin, "mariadb"),
          ("the primary dies while only a replica with a filter acknowledges", only_acknowledger),
          ("a replica of a replica with a filter is rebuilt, too", inherited),
