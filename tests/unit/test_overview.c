@@ -184,6 +184,18 @@ static void agent_says(struct overview *overview, const char *node, const char *
 	str_set(&view->unfit, unfit);
 }
 
+TEST(a_result_that_is_also_why_a_node_is_unfit_is_said_once)
+{
+	struct overview overview = overview_of("", IS("systole-db", "5.2:majority:3:db1"), THREE);
+	struct node_view *node = database_node(&overview.databases[0], "db3");
+	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_RECOVERING});
+	agent_says(&overview, "db3", NULL, "it is recovering");
+	str_set(&node->result, "it is recovering");
+	node->result_at = node->since + 1;
+	assert_notes(&overview, "db3 (unfit): it is recovering\n");
+	overview_clear(&overview);
+}
+
 TEST(a_trouble_does_not_hide_a_failed_backup)
 {
 	struct overview overview = overview_of("", IS("systole-db", "5.2:majority:3:db1"), THREE);
@@ -400,6 +412,7 @@ int main(void)
 	    cmocka_unit_test(a_primary_that_is_alone_says_where_new_commits_are),
 	    cmocka_unit_test(nobody_is_the_primary),
 	    cmocka_unit_test(nobody_takes_over_in_maintenance_or_without_notifications),
+	    cmocka_unit_test(a_result_that_is_also_why_a_node_is_unfit_is_said_once),
 	    cmocka_unit_test(a_trouble_does_not_hide_a_failed_backup),
 	    cmocka_unit_test(what_is_wrong_is_said_once_with_what_to_type),
 	    cmocka_unit_test(a_command_at_the_end_of_a_refusal_has_a_line_of_its_own),

@@ -167,6 +167,8 @@ static char *node_message(const struct database *database, const struct node_vie
 		return str_dup(node->state + strlen(STATE_STARTING ": "));
 	if (!is_up(node) && !str_empty(node->result) && node->result_at > node->since) {
 		_cleanup_free_ char *result = node_result(node);
+		if (str_equal(result, unfit))
+			return str_dup(result);
 		return str_printf("%s: %s", unfit ? unfit : "the server is not up", result);
 	}
 	return str_dup(unfit ? unfit : node->note);
