@@ -138,6 +138,8 @@ int proc_signal_group(const struct proc *leader, int signal, struct error *err);
 int proc_later(void (*work)(void *data), void *data, struct error *err);
 /* The same for a resident caller: it reaps *child, which is 0 at first, and starts no other while that runs. */
 int proc_later_again(pid_t *child, void (*work)(void *data), void *data, struct error *err);
+/* Tells whether that child still runs, and reaps it if it has ended. */
+bool proc_later_runs(pid_t *child);
 /* The same beside something that this process waits for: after each every_ms, until the descriptor that is returned is closed. -1: it never runs. */
 int proc_meanwhile(void (*work)(void *data), void *data, int every_ms);
 

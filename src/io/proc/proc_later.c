@@ -13,9 +13,16 @@ int proc_later(void (*work)(void *data), void *data, struct error *err)
 	return proc_later_again(&(pid_t){0}, work, data, err);
 }
 
+bool proc_later_runs(pid_t *child)
+{
+	if (*child > 0 && waitpid(*child, NULL, WNOHANG) != 0)
+		*child = 0;
+	return *child > 0;
+}
+
 int proc_later_again(pid_t *child, void (*work)(void *data), void *data, struct error *err)
 {
-	if (*child > 0 && waitpid(*child, NULL, WNOHANG) == 0)
+	if (proc_later_runs(child))
 		return 0;
 	pid_t pid = *child = fork();
 	if (pid < 0)

@@ -50,7 +50,9 @@ static void filter_look(void *data)
 void filter_watch(struct context *ctx, pid_t *child)
 {
 	struct local_state local;
-	if (note_age_ms(ctx, NOTE_TELLER) >= UNMONITORED_MS && !worker_runs(ctx, WORKER_RECOVERY) && local_read(ctx, &local, NULL) == 0 &&
-	    local.role == ROLE_REPLICA)
+	bool busy = proc_later_runs(child);
+	if (busy || note_age_ms(ctx, NOTE_TELLER) < UNMONITORED_MS || worker_runs(ctx, WORKER_RECOVERY))
+		return;
+	if (local_read(ctx, &local, NULL) == 0 && local.role == ROLE_REPLICA)
 		(void)proc_later_again(child, filter_look, ctx, &ctx->last);
 }

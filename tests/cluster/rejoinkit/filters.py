@@ -85,6 +85,17 @@ def unmonitored(lab):
     return trial.note
 
 
+def watch_ends(lab):
+    """No process is left of it, not even a zombie."""
+    name = others(lab, wait_whole(lab))[0]
+    hands_off(lab, True)
+    try:
+        lab.wait_until(lambda: lab.node(name).run("pgrep -x systole-filter").ok, 30, "the watch to begin")
+    finally:
+        hands_off(lab, False)
+    lab.wait_until(lambda: lab.node(name).run("pgrep -x systole-filter").returncode == 1, 30, "the watch to end")
+
+
 def on_the_primary(lab):
     """A filter has dropped nothing there."""
     primary = wait_whole(lab)
@@ -179,6 +190,7 @@ def restored(lab):
 TESTS = [("a replica that had a filter is not promoted before its rebuild", remembered),
          ("both replicas get a filter, and are rebuilt", rebuilt),
          ("a replica that had a filter in maintenance mode is rebuilt", unmonitored),
+         ("the watch for filters ends with maintenance mode", watch_ends),
          ("a primary that has a filter is not rebuilt after a switchover", on_the_primary),
          ("a replica that ignores a server or a domain is rebuilt", by_origin, "mariadb"),
          ("the primary dies while only a replica with a filter acknowledges", only_acknowledger),
