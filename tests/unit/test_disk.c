@@ -44,6 +44,20 @@ TEST(of_what_is_no_block_device_nobody_says_how_much_it_does)
 	assert_false(disk_work(&proc, &requests, &bytes));
 }
 
+TEST(discards_count_as_work)
+{
+	uint64_t requests = 0, bytes = 0;
+
+	assert_true(disk_work_parse("  1 90 8 91  7 92 136 93  2 94 95  3 96 200496 97  5 98\n", &requests, &bytes));
+	assert_int_equal(requests, 1 + 7 + 3);
+	assert_int_equal(bytes, (8 + 136 + 200496) * 512);
+	assert_true(disk_work_parse("  1 90 8 91  7 92 136 93  2 94 95\n", &requests, &bytes));
+	assert_int_equal(requests, 1 + 7);
+	assert_int_equal(bytes, (8 + 136) * 512);
+	assert_false(disk_work_parse("1 90 8 91 0 0 0 0 0 0 0 3 96 8 97", &requests, &bytes));
+	assert_false(disk_work_parse("1 90 8 91 7", &requests, &bytes));
+}
+
 static struct context context_make(void)
 {
 	static char user[] = "root";
@@ -173,6 +187,7 @@ int main(void)
 	    cmocka_unit_test(a_disk_that_is_well_takes_a_write_and_keeps_nothing),
 	    cmocka_unit_test(a_directory_that_is_not_there_is_no_disk),
 	    cmocka_unit_test(of_what_is_no_block_device_nobody_says_how_much_it_does),
+	    cmocka_unit_test(discards_count_as_work),
 	    cmocka_unit_test(an_answer_comes_by_itself),
 	    cmocka_unit_test(a_write_that_does_not_end_is_an_answer_and_one_whose_process_has_gone_is_none),
 	    cmocka_unit_test(the_last_answer_stands_until_the_next_one_is_late),

@@ -61,20 +61,26 @@ static bool is_uncounted(const struct disk *disk)
 	return false;
 }
 
+bool disk_work_parse(const char *line, uint64_t *ret_requests, uint64_t *ret_bytes)
+{
+	uint64_t reads, read, writes, written, discards = 0, discarded = 0;
+
+	/* The discards' fields came with Linux 4.18. */
+	if (sscanf(line, "%" SCNu64 " %*u %" SCNu64 " %*u %" SCNu64 " %*u %" SCNu64 " %*u %*u %*u %*u %" SCNu64 " %*u %" SCNu64, &reads,
+		   &read, &writes, &written, &discards, &discarded) < 4 ||
+	    !writes)
+		return false;
+	*ret_requests = reads + writes + discards;
+	*ret_bytes = (read + written + discarded) * SECTOR;
+	return true;
+}
+
 bool disk_work(const struct disk *disk, uint64_t *ret_requests, uint64_t *ret_bytes)
 {
-	char path[64], line[256];
-	uint64_t reads, read, writes, written;
+	char path[64], line[512];
 
 	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/stat", disk->major, disk->minor);
-	if (!line_read(path, line, sizeof(line)) ||
-	    sscanf(line, "%" SCNu64 " %*u %" SCNu64 " %*u %" SCNu64 " %*u %" SCNu64, &reads, &read, &writes, &written) != 4)
-		return false;
-	if (!writes || is_uncounted(disk))
-		return false;
-	*ret_requests = reads + writes;
-	*ret_bytes = (read + written) * SECTOR;
-	return true;
+	return line_read(path, line, sizeof(line)) && !is_uncounted(disk) && disk_work_parse(line, ret_requests, ret_bytes);
 }
 
 /* Processes and threads that the kernel has waiting for a disk now. */
