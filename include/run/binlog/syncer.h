@@ -5,13 +5,18 @@
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
+/* Is called after each sync. It must not block, and may keep a process in `child`. */
+typedef void syncer_watch(struct context *ctx, pid_t *child);
+
 /* Notes where the relay log is, for a server that has just started. */
 void syncer_prepare(struct context *ctx);
 /* Hands the server's position over, to be noted in the file `had` once the node is known to have no gap. */
 void syncer_note(const struct context *ctx, const struct server_facts *server);
-/* Starts the process if it is missing. It ends with the server, and so also runs in maintenance mode. After each sync it calls `watch`,
- * which must not block, and may keep a child there. */
-void syncer_tend(struct context *ctx, const struct facts *facts, void (*watch)(struct context *ctx, pid_t *child));
+/* Starts the process if it is missing. It ends with the server, and so also runs in maintenance mode, which may begin before the first
+ * monitor. No position is handed over: a monitor must first compare it with the file `had`. */
+void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *watch);
+/* Hands the position over and starts the process, for a monitor. */
+void syncer_tend(struct context *ctx, const struct facts *facts, syncer_watch *watch);
 /* Syncs a last time after a replica's server has ended, and notes the clean stop. It waits only briefly for a disk. */
 void syncer_finish(struct context *ctx);
 

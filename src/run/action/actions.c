@@ -44,6 +44,7 @@
 #include "run/node/parameters.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
+#include "run/replication/filter_watch.h"
 #include "run/replication/replication.h"
 #include "run/replication/site_watch.h"
 #include "run/server/disk.h"
@@ -125,6 +126,8 @@ static struct verdict start_server(struct context *ctx)
 	/* The start that has launched it may have been killed before it came to this. */
 	if (verdict.code == OCF_SUCCESS && facts.server.state == SERVER_UP && server_secure(ctx, &err))
 		verdict = action_failed(&err);
+	if (verdict.code == OCF_SUCCESS)
+		syncer_start(ctx, &facts, filter_watch);
 	facts_clear(&facts);
 	return verdict;
 }

@@ -15,11 +15,13 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/action/loop.h"
+#include "run/binlog/syncer.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/trouble.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
+#include "run/replication/filter_watch.h"
 
 /* Longer than a copy. */
 #define WORKER_MS (7ull * 86400 * 1000)
@@ -56,6 +58,7 @@ static int worker_run(struct context *ctx)
 		if (*said.reason)
 			said.code = OCF_DEGRADED;
 		explain(ctx, &facts, &said);
+		syncer_start(ctx, &facts, filter_watch);
 	}
 	facts_clear(&facts);
 	return verdict.code == OCF_SUCCESS ? 0 : 1;

@@ -25,7 +25,7 @@ enum {
 
 struct syncer {
 	struct context *ctx;
-	void (*watch)(struct context *ctx, pid_t *child);
+	syncer_watch *watch;
 };
 
 void syncer_prepare(struct context *ctx)
@@ -88,15 +88,28 @@ static int syncer_main(void *data)
 	return 0;
 }
 
-void syncer_tend(struct context *ctx, const struct facts *facts, void (*watch)(struct context *ctx, pid_t *child))
+static bool syncer_is_wanted(const struct context *ctx, const struct facts *facts)
 {
-	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts->server.state != SERVER_UP || facts->worker != TRI_NO)
+	const struct instance *in = &ctx->config.instance;
+	return in->clustered && !in->by_hand && facts->server.state == SERVER_UP && facts->worker == TRI_NO;
+}
+
+void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *watch)
+{
+	if (!syncer_is_wanted(ctx, facts))
 		return;
-	syncer_note(ctx, &facts->server);
 	if (note_exists(ctx, NOTE_RELAY_LIST) == PRESENCE_NO)
 		syncer_prepare(ctx);
 	if (!worker_runs(ctx, WORKER_SYNCER))
 		(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, &(struct syncer){ctx, watch});
+}
+
+void syncer_tend(struct context *ctx, const struct facts *facts, syncer_watch *watch)
+{
+	if (!syncer_is_wanted(ctx, facts))
+		return;
+	syncer_note(ctx, &facts->server);
+	syncer_start(ctx, facts, watch);
 }
 
 static int finish_main(void *data)
