@@ -10,6 +10,9 @@ from upkeepkit.command import ready
 
 LOG, MARKER = "/var/lib/systole/db/worker.log", "/run/systole/db/guard"
 
+MONITORS = """cibadmin --query --xpath '//primitive[@id="db"]//op[@name="monitor"]' | grep -o ' id="[^"]*"' | while read -r id; do
+    cibadmin --modify --xml-text "<op $id enabled='{}'/>" || exit; done"""
+
 
 def start(lab):
     lab.resource()
@@ -85,8 +88,23 @@ def crashes_and_hangs(lab):
         wait_unnamed(lab, "systole-syncer")
 
 
+def before_a_monitor(lab):
+    """Maintenance mode can begin between a start and its first monitor."""
+    node = lab.node(others(lab, ready(lab))[0])
+    node.run(MONITORS.format("false"), check=True)
+    try:
+        node.run("crm_standby --update on", check=True)
+        lab.wait_until(lambda: not node.processes("mysqld", "mariadbd", "systole-syncer"), 60, "the server to stop")
+        node.run("crm_standby --delete", check=True)
+        running(lab, node, "systole-syncer")
+    finally:
+        node.run(MONITORS.format("true"), check=True)
+    ready(lab)
+
+
 TESTS = [("the guard's line is in worker.log after two rotations", rotated),
          ("a guard that cannot start is on the screen", cannot_start),
          ("a guard starts without its log", without_log),
          ("the guard learns of new parameters", new_parameters),
-         ("a worker that keeps crashing or hangs is on the screen", crashes_and_hangs)]
+         ("a worker that keeps crashing or hangs is on the screen", crashes_and_hangs),
+         ("the syncer runs before the first monitor", before_a_monitor)]
