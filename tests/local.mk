@@ -33,6 +33,7 @@ UNIT_TESTS = \
 	tests/unit/test_decisions \
 	tests/unit/test_dialect \
 	tests/unit/test_disk \
+	tests/unit/test_distance \
 	tests/unit/test_enumerate \
 	tests/unit/test_enumerate_writes \
 	tests/unit/test_explain \

@@ -24,7 +24,7 @@ struct verdict decide_stalled_writes(const struct facts *facts, const struct pen
 /* What a replica lacks of a position that the primary once had. */
 struct distance {
 	uint64_t missing;
-	uint64_t still_ms; /* since that last became less, or a part of a large transaction arrived */
+	uint64_t still_ms; /* since that last became less, or some of it arrived while the appliers did not stand */
 };
 
 /* Returns the message for a replica that does not catch up, with the milliseconds as its number. STEP_NONE: it does, or is at work on

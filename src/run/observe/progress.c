@@ -112,12 +112,13 @@ static struct verdict primary_progress(struct context *ctx, const struct facts *
 }
 
 /* The numbers of distance_file, which the target follows: what was missing of it, and since when; how many transactions the server held,
- * and the size of its relay log. */
+ * the size of its relay log, and how much of the target had yet to arrive. */
 enum {
 	MISSING,
 	SHRUNK_MS,
 	HELD,
 	RELAY_BYTES,
+	UNRECEIVED,
 	DISTANCE_NUMBERS
 };
 
@@ -147,13 +148,16 @@ static struct verdict replica_progress(const struct context *ctx, const struct f
 		return (struct verdict){0};
 	}
 	bool receives = !server_left(server) && gtid_set_count(held) == seen[HELD] && server->relay_bytes > seen[RELAY_BYTES] + (1 << 16);
+	uint64_t unreceived = gtid_set_missing_count(kept ? target : due, held);
+	bool arrived = unreceived < seen[UNRECEIVED] && !facts->grey.still_ms; /* the appliers have had no time for it */
 	if (!kept)
 		seen[SHRUNK_MS] = now_ms - HEAD_START_MS;
-	else if (missing < seen[MISSING] || receives)
+	else if (missing < seen[MISSING] || receives || arrived)
 		seen[SHRUNK_MS] = now_ms;
 	seen[MISSING] = missing;
 	seen[HELD] = gtid_set_count(held);
 	seen[RELAY_BYTES] = server->relay_bytes;
+	seen[UNRECEIVED] = unreceived;
 	_cleanup_free_ char *position = gtid_set_format(kept ? target : due);
 	numbers_write(ctx, note_path(ctx, NOTE_DISTANCE), seen, DISTANCE_NUMBERS, position);
 	return decide_distance(facts, &(struct distance){gtid_set_missing_count(due, server->executed), now_ms - seen[SHRUNK_MS]});
