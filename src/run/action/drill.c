@@ -27,7 +27,8 @@ enum {
 	ANSWER_MS = 2000,
 	PROBES_MS = 10000,
 	LOOK_MS = 500,
-	AWAY_MS = 10000, /* after the others have given the node up */
+	AWAY_MS = 10000,   /* after the others have given the node up */
+	DEVICE_MS = 30000, /* for so long they may wait for a quorum device, which has to give it up too */
 };
 
 struct drill {
@@ -91,11 +92,19 @@ static void waiter_mute(struct context *ctx)
 		log_warning("the waiting connection is closed at once: %s", err.sentence);
 }
 
+/* Returns for how long the node must be silent. If it came back before the others have a new membership, they would not fence it. */
+static uint64_t absence_ms(void)
+{
+	_cleanup_free_ char *status = corosync_quorum_status();
+	const struct totem totem = corosync_totem();
+	return totem.token_ms + totem.consensus_ms + (quorum_votes_parse(status).device ? DEVICE_MS : 0) + AWAY_MS;
+}
+
 /* Destructive: kills the server. To the others a Corosync that stands still is a machine without power. */
 static int strike(const struct drill *drill, struct error *err)
 {
 	const struct proc corosync = drill->node ? proc_find_daemon("corosync", "root") : (struct proc){0};
-	const struct totem totem = corosync_totem();
+	const uint64_t away_ms = absence_ms();
 	struct local_state local;
 	if (local_read(drill->ctx, &local, err))
 		return -1;
@@ -108,7 +117,7 @@ static int strike(const struct drill *drill, struct error *err)
 	int rc = server_kill(drill->ctx, "systole drill", err);
 	if (!drill->node)
 		return rc;
-	clock_pause_ms(totem.token_ms + totem.consensus_ms + AWAY_MS);
+	clock_pause_ms(away_ms);
 	(void)filter_mute_client(drill->ctx, 0, &(struct error){0});
 	return proc_signal(&corosync, SIGCONT, err) ? -1 : rc;
 }
