@@ -96,8 +96,10 @@ static void waiter_mute(struct context *ctx)
 static uint64_t absence_ms(void)
 {
 	_cleanup_free_ char *status = corosync_quorum_status();
+	const struct quorum_votes votes = quorum_votes_parse(status);
+	const bool may_have_device = votes.device || !votes.count;
 	const struct totem totem = corosync_totem();
-	return totem.token_ms + totem.consensus_ms + (quorum_votes_parse(status).device ? DEVICE_MS : 0) + AWAY_MS;
+	return totem.token_ms + totem.consensus_ms + (may_have_device ? DEVICE_MS : 0) + AWAY_MS;
 }
 
 /* Destructive: kills the server. To the others a Corosync that stands still is a machine without power. */
