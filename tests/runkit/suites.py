@@ -140,7 +140,7 @@ IN_LABS = [
     *on("mariadb mysql", "silent", "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
         suite("cluster/silent", "--minutes", "1"), 14),
     *on("mariadb mysql80", "database", "data and state of other clusters are refused and kept, and events follow the primary", suite("cluster/database"), 9),
-    *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 11),
+    *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 13),
     *on("mysql", "fencing", "what Pacemaker 3 and MySQL do differently then", suite("cluster/fencing", *only("Corosync", "Pacemaker", "a drill crashes", "durability=")), 6),
     *on("mariadb", "hiccups", "short outages and bad links restart nothing, and what a failover needs is there",
         suite("cluster/hiccups", "--minutes", "1", "--times", "1", "--pairs", "5"), 31),

@@ -102,10 +102,12 @@ static uint64_t absence_ms(void)
 	return totem.token_ms + totem.consensus_ms + (may_have_device ? DEVICE_MS : 0) + AWAY_MS;
 }
 
-/* Destructive: kills the server. To the others a Corosync that stands still is a machine without power. */
+/* Destructive: kills the server. To the others a Corosync that stands still is a machine without power. The quorum device's daemon
+ * stands still too, or its heartbeats would delay the vote. */
 static int strike(const struct drill *drill, struct error *err)
 {
 	const struct proc corosync = drill->node ? proc_find_daemon("corosync", "root") : (struct proc){0};
+	const struct proc device = drill->node ? proc_find_daemon("corosync-qdevice", "root") : (struct proc){0};
 	const uint64_t away_ms = absence_ms();
 	struct local_state local;
 	if (local_read(drill->ctx, &local, err))
@@ -116,11 +118,15 @@ static int strike(const struct drill *drill, struct error *err)
 		waiter_mute(drill->ctx);
 	if (drill->node && (!corosync.pid || proc_signal(&corosync, SIGSTOP, err)))
 		return error_set(err, OCF_ERR_GENERIC, "Corosync's process is not found");
+	if (device.pid)
+		(void)proc_signal(&device, SIGSTOP, &(struct error){0});
 	int rc = server_kill(drill->ctx, "systole drill", err);
 	if (!drill->node)
 		return rc;
 	clock_pause_ms(away_ms);
 	(void)filter_mute_client(drill->ctx, 0, &(struct error){0});
+	if (device.pid)
+		(void)proc_signal(&device, SIGCONT, &(struct error){0});
 	return proc_signal(&corosync, SIGCONT, err) ? -1 : rc;
 }
 

@@ -1,10 +1,12 @@
 """`systole drill`, beside an application."""
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import Trial, check
 from commandkit.ask import plain, says, systole
 from durabilitykit.look import others, wait_whole
+from labkit import process
 
 
 def drilled(*options):
@@ -18,6 +20,19 @@ def drilled(*options):
             check(all(node.mysqld() for node in lab.nodes), "it has ended before all servers were back")
         return f"{trial.note}\n{text}"
     return test
+
+
+def with_device(lab):
+    """Drills a node whose quorum device must fall silent with it, as in a power cut, and vote again afterwards."""
+    node = lab.node(wait_whole(lab))
+    pid, _ = min(node.processes("corosync-qdevic"), key=lambda who: who[::-1])          # the younger one runs heuristics
+    with ThreadPoolExecutor() as pool:
+        stopped = pool.submit(lab.wait_until, lambda: process.fields(pid)[0] == "T", 90, "corosync-qdevice to stand still")
+        note = drilled("--node")(lab)
+        stopped.result()
+    lab.wait_until(lambda: all(lab.device_votes(each) for each in lab.nodes), 60, "the quorum device to vote on all nodes")
+    check(process.fields(pid)[0] != "T", "corosync-qdevice still stands still")
+    return note
 
 
 def refused(lab):
