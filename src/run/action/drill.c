@@ -102,6 +102,14 @@ static uint64_t absence_ms(void)
 	return totem.token_ms + totem.consensus_ms + (may_have_device ? DEVICE_MS : 0) + AWAY_MS;
 }
 
+/* Sends a signal to the quorum device's daemon, if there is one. A failure is only logged, because Corosync must go on in any case. */
+static void device_signal(const struct proc *device, int signal)
+{
+	struct error err;
+	if (device->pid && proc_signal(device, signal, &err))
+		log_warning("corosync-qdevice: %s", err.sentence);
+}
+
 /* Destructive: kills the server. To the others a Corosync that stands still is a machine without power. The quorum device's daemon
  * stands still too, or its heartbeats would delay the vote. */
 static int strike(const struct drill *drill, struct error *err)
@@ -118,15 +126,13 @@ static int strike(const struct drill *drill, struct error *err)
 		waiter_mute(drill->ctx);
 	if (drill->node && (!corosync.pid || proc_signal(&corosync, SIGSTOP, err)))
 		return error_set(err, OCF_ERR_GENERIC, "Corosync's process is not found");
-	if (device.pid)
-		(void)proc_signal(&device, SIGSTOP, &(struct error){0});
+	device_signal(&device, SIGSTOP);
 	int rc = server_kill(drill->ctx, "systole drill", err);
 	if (!drill->node)
 		return rc;
 	clock_pause_ms(away_ms);
 	(void)filter_mute_client(drill->ctx, 0, &(struct error){0});
-	if (device.pid)
-		(void)proc_signal(&device, SIGCONT, &(struct error){0});
+	device_signal(&device, SIGCONT);
 	return proc_signal(&corosync, SIGCONT, err) ? -1 : rc;
 }
 
