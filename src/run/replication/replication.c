@@ -11,6 +11,7 @@
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/generation.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
 #include "core/replica/decide_join.h"
@@ -111,8 +112,9 @@ int replication_start_applier(struct context *ctx, const struct facts *facts, st
 	return context_do(ctx, STATEMENT_START_APPLIER, err, NULL);
 }
 
-/* MariaDB replicates from gtid_slave_pos, which a former primary has never moved. What was under way when the applier was stopped counts. */
-static int position_set(struct context *ctx, struct error *err)
+/* MariaDB replicates from gtid_slave_pos, which a former primary has never moved. What was under way when the applier was stopped counts.
+ * What the server has written itself since the facts were observed does not: no source has it, so the decision is made again. */
+static int position_set(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	if (!dialect_statement(ctx->dialect, STATEMENT_SET_POSITION))
 		return 0;
@@ -121,6 +123,8 @@ static int position_set(struct context *ctx, struct error *err)
 		uncommitted_observe(ctx, &now);
 	if (!now.executed || now.has_source == TRI_UNKNOWN)
 		return error_set(err, OCF_ERR_GENERIC, "what this server has executed is not known");
+	if (sequence_own(now.executed, &now) > sequence_own(facts->server.executed, &now))
+		return error_set(err, OCF_ERR_GENERIC, "this server has just logged a transaction of its own: it is compared again");
 	_cleanup_free_ char *position = gtid_set_position(now.executed);
 	return context_do(ctx, STATEMENT_SET_POSITION, err, "set", position ? position : "", NULL);
 }
@@ -221,7 +225,9 @@ static int replication_move(struct context *ctx, const struct facts *facts, cons
 	/* A replica whose source side is on would wait for acknowledgements of what it applies. */
 	if (facts->server.source_on != TRI_NO && context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL))
 		return -1;
-	return position_set(ctx, err) || semisync_for(ctx, facts, peer, err) || replicate_anyhow(ctx, facts, peer, delay_s, err) ? -1 : 0;
+	if (position_set(ctx, facts, err))
+		return -1;
+	return semisync_for(ctx, facts, peer, err) || replicate_anyhow(ctx, facts, peer, delay_s, err) ? -1 : 0;
 }
 
 int replication_follow(struct context *ctx, const struct facts *facts, const char *node, struct error *err)
