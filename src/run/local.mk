@@ -32,6 +32,7 @@ librun_a_SOURCES = \
 	include/run/binlog/relay.h \
 	include/run/binlog/relay_end.h \
 	include/run/binlog/replica_status.h \
+	include/run/binlog/skipped.h \
 	include/run/binlog/syncer.h \
 	include/run/binlog/tail.h \
 	include/run/binlog/uncommitted.h \
@@ -188,6 +189,7 @@ librun_a_SOURCES = \
 	src/run/binlog/relay.c \
 	src/run/binlog/relay_end.c \
 	src/run/binlog/replica_status.c \
+	src/run/binlog/skipped.c \
 	src/run/binlog/syncer.c \
 	src/run/binlog/tail.c \
 	src/run/binlog/uncommitted.c \

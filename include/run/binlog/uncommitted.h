@@ -6,8 +6,8 @@
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
-/* Takes out of server->executed what a failed applier has left there and has not committed, and makes that its error. If it has
- * skipped a transaction for an errant one, server->executed ends with the errant one. */
+/* Takes out of server->executed what a failed applier has left there and has not committed, and makes that its error. It calls
+ * skipped_observe() first. */
 void uncommitted_observe(struct context *ctx, struct server_facts *server);
 /* Keeps the error of an incident, or of a transaction that was applied in part, until the data is replaced. An applier that starts
  * again may pass either without a word. */

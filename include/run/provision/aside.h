@@ -15,6 +15,7 @@ struct errant {
 	char *missing;		     /* "": nothing; owned */
 	bool received;		     /* some of it may never have been applied: after a restart, or by a leaf with a delay */
 	const struct gtid_set *held; /* by the primary */
+	struct gtid_set *from;	     /* see skipped_errant_from(); owned */
 	bool foreign;		     /* the data is not shown to be the cluster's: all of it is kept for good */
 	bool acknowledged;	     /* an election without proof has left them behind */
 	bool ambiguous;		     /* GTIDs do not tell them from the primary's: all the data is kept for good */

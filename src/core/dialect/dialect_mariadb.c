@@ -123,7 +123,8 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_SET_POSITION] = "SET GLOBAL gtid_slave_pos = {set}",
 	    [STATEMENT_COMMITTED] = "SELECT CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, '')) "
 				    "AS counted, @@GLOBAL.gtid_current_pos AS committed",
-	    [STATEMENT_EPOCH_BEGIN] = "SELECT SUBSTRING(reason, 6) AS found FROM systole.mark WHERE reason LIKE 'gtid %' AND epoch = "
+	    [STATEMENT_EPOCH_BEGIN] = "SELECT SUBSTRING_INDEX(SUBSTRING(reason, 6), ' ', 1) AS found FROM systole.mark "
+				      "WHERE reason LIKE 'gtid %' AND epoch = "
 				      "(SELECT epoch FROM systole.mark WHERE epoch > 0 ORDER BY id DESC LIMIT 1) ORDER BY id DESC LIMIT 1",
 	    [STATEMENT_POSITION] = "SELECT @@GLOBAL.gtid_slave_pos AS position",
 	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",

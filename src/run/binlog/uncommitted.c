@@ -8,34 +8,17 @@
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
-#include "core/facts/generation.h"
 #include "core/replica/decide_join.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/sql.h"
+#include "run/binlog/skipped.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 
 /* As the server says it when its applier tries again: only a copy mends that. */
 #define UNCOMMITTED "error 1950: its binary log counts a transaction that could not be written"
-#define SKIPPED "error 1950: the applier has skipped a transaction, because an errant one had taken its number"
-
-/* Returns the errant transaction that replicated ones have followed, or NULL. The primary's transaction of that number has failed, and
- * parallel appliers have committed the rest of its group. No comparison of positions shows that. */
-static struct gtid_set *errant_passed(struct context *ctx, const struct server_facts *server, const struct gtid_set *counted)
-{
-	uint64_t own = sequence_own(counted, server);
-	if (!own || own == gtid_set_sequence(counted, server->domain))
-		return NULL;
-	_cleanup_free_ char *found = context_found(ctx, ctx->sql, STATEMENT_EPOCH_BEGIN),
-			    *text = str_printf("%llu-%llu-%llu", (unsigned long long)server->domain, (unsigned long long)server->server_id,
-					       (unsigned long long)own);
-	_cleanup_gtid_ struct gtid_set *begin = gtid_set_parse(GTID_FLAVOUR_MARIADB, found);
-	uint64_t first = gtid_set_sequence(begin, server->domain);
-	/* What it wrote as a primary is older than another node's epoch. */
-	return first && own > first && !sequence_own(begin, server) ? gtid_set_parse(GTID_FLAVOUR_MARIADB, text) : NULL;
-}
 
 void uncommitted_observe(struct context *ctx, struct server_facts *server)
 {
@@ -43,8 +26,9 @@ void uncommitted_observe(struct context *ctx, struct server_facts *server)
 	struct error err;
 	if (!dialect_statement(ctx->dialect, STATEMENT_COMMITTED))
 		return;
+	enum tri skipped = skipped_observe(ctx, server);
 	enum presence noted = note_exists(ctx, NOTE_UNCOMMITTED);
-	if (!server->applier_error && noted == PRESENCE_NO)
+	if (skipped != TRI_NO || (!server->applier_error && noted == PRESENCE_NO))
 		return;
 	(void)context_query(ctx, ctx->sql, STATEMENT_COMMITTED, &rows, &ctx->last, NULL);
 	_cleanup_gtid_ struct gtid_set *counted = gtid_set_parse(GTID_FLAVOUR_MARIADB, sql_value(&rows, 0, "counted")),
@@ -54,18 +38,17 @@ void uncommitted_observe(struct context *ctx, struct server_facts *server)
 		gtid_set_freep(&server->executed);
 		return;
 	}
-	_cleanup_gtid_ struct gtid_set *errant = errant_passed(ctx, server, counted);
-	if (!errant && gtid_set_count(counted) <= gtid_set_count(committed)) {
+	if (gtid_set_count(counted) <= gtid_set_count(committed)) {
 		note_remove(ctx, NOTE_UNCOMMITTED);
 		return;
 	}
 	gtid_set_free(server->executed);
-	server->executed = gtid_set_copy(errant ? errant : committed);
+	server->executed = gtid_set_copy(committed);
 	/* Until then a commit that is under way looks the same. */
 	if (server->applier != THREAD_STOPPED)
 		return;
-	const char *why = errant ? SKIPPED : UNCOMMITTED;
-	_cleanup_free_ char *both = server->applier_error ? str_printf("%s, after %s", why, server->applier_error) : str_dup(why);
+	_cleanup_free_ char *both =
+	    server->applier_error ? str_printf(UNCOMMITTED ", after %s", server->applier_error) : str_dup(UNCOMMITTED);
 	str_set(&server->applier_error, both);
 	if (noted != PRESENCE_YES && store_write_durably(ctx, note_path(ctx, NOTE_UNCOMMITTED), "", &err))
 		log_warning("%s", err.sentence);

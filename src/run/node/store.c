@@ -235,6 +235,8 @@ static const struct {
 	"is there from then until the node has this cluster's data", .member = OWN(foreign_file)},
     [NOTE_UNCOMMITTED] = {STORE_LASTING, "uncommitted",
 	.meaning = "is there while MariaDB counts a transaction that it could not write to its binary log"},
+    [NOTE_OWN_GTID] = {STORE_LASTING, "own-gtid", .meaning = "MariaDB's last own GTID that was checked for skipped transactions"},
+    [NOTE_SKIPPED] = {STORE_LASTING, "skipped", .meaning = "the errant GTID for which MariaDB has skipped a transaction"},
     [NOTE_LOCAL] = {STORE_LASTING, "local", "promise, epoch, role and identity. Never edit or copy it", .member = OWN(local_file)},
     [NOTE_PARAMETERS] = {STORE_LASTING, "parameters", "the parameters, as they were when all were last valid", .max = 1 << 18},
     [NOTE_SPARE] = {STORE_LASTING, "spare", .meaning = "reserved room, so that the file local can be replaced on a full disk"},

@@ -79,6 +79,7 @@ int asides_drop(struct context *ctx, struct error *err)
 /* What the primary lacks, in the binary logs. */
 struct search {
 	const struct gtid_set *held; /* by the primary */
+	const struct gtid_set *from; /* MariaDB: a position that holds this GTID has an errant transaction, even if it ends in held */
 	const char *position;	     /* MariaDB: up to which a replica has it from its source; NULL: not asked for */
 	const struct gtid_set *only; /* MySQL: nothing else is looked at, for it replicates on; NULL: everything is */
 	struct gtid_set *found;	     /* all of it that was found */
@@ -140,7 +141,7 @@ static int binlog_look(const char *path, struct search *search, bool *ret_keep, 
 	bool readable = end != BINLOG_ENCRYPTED && end != BINLOG_FOREIGN;
 	*ret_keep = map.size && (search->here || !readable);
 	search->harmless = search->harmless && (readable || !map.size);
-	search->whole = gtid_set_contains(search->held, previous);
+	search->whole = gtid_set_contains(search->held, previous) && !gtid_set_contains(previous, search->from);
 	if (search->whole)
 		(void)gtid_set_add(search->shared, previous);
 	search->older = previous ? !search->whole : ++search->blind < BLIND_MAX;
@@ -220,7 +221,7 @@ static int errant_set_aside(struct context *ctx, const struct errant *errant, bo
 	stamp_unused(ctx->aside_prefix, stamp);
 	_cleanup_free_ char *dir = str_printf("%s%s", ctx->aside_prefix, stamp), *list = str_printf("%s/gtids", dir);
 	_cleanup_gtid_ struct gtid_set *found = gtid_set_parse(gtid_set_flavour(errant->held), "");
-	struct search search = {.held = errant->held, .found = found};
+	struct search search = {.held = errant->held, .from = errant->from, .found = found};
 	int rc = dir_make(dir, 0700, 0, 0, err) || file_write_durably(list, errant->missing, 0600, err) ||
 			 (errant->received && logs_set_aside(ctx, &search, true, dir, &count, err)) ||
 			 logs_set_aside(ctx, &search, false, dir, &count, err) || lost_note(ctx, dir, errant, err)
@@ -243,8 +244,12 @@ static bool is_harmless(struct context *ctx, const struct errant *errant, const 
 {
 	_cleanup_gtid_ struct gtid_set *found = gtid_set_parse(gtid_set_flavour(errant->held), ""),
 				       *missing = gtid_set_parse(gtid_set_flavour(errant->held), errant->missing);
-	struct search search = {
-	    .held = errant->held, .position = position, .only = position ? NULL : missing, .found = found, .harmless = true};
+	struct search search = {.held = errant->held,
+				.from = errant->from,
+				.position = position,
+				.only = position ? NULL : missing,
+				.found = found,
+				.harmless = true};
 	size_t ignored;
 	char **paths = binlogs_listed(ctx, FILES_MAX, false, err);
 	bool harmless =
@@ -321,7 +326,8 @@ int errant_forget(struct context *ctx, const struct facts *facts, const struct e
 	if (replicates && mariadb && !may_forget(ctx, errant, replicates, err))
 		return 0;
 	*ret_done = true;
-	log_warning("errant transactions that change no data are dropped, together with this node's binary logs: %.400s", errant->missing);
+	log_warning("no rebuild is needed: errant transactions that change no data are dropped, together with this node's binary logs: %.400s",
+		    errant->missing);
 	if (binlog_restart(ctx, errant, replicates, err))
 		return -1;
 	return replicates ? replication_start_applier(ctx, facts, err) : 0;

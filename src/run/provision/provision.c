@@ -22,6 +22,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
+#include "run/binlog/skipped.h"
 #include "run/node/context.h"
 #include "run/node/marks.h"
 #include "run/node/room.h"
@@ -160,7 +161,8 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 	return 0;
 }
 
-static int errant_find(const struct facts *facts, const struct peer_facts *primary, struct errant *ret, struct error *err)
+static int errant_find(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, struct errant *ret,
+		       struct error *err)
 {
 	/* See decide_follow(): on MariaDB what it has received may hide what it has executed. */
 	_cleanup_gtid_ struct gtid_set *held = server_held(&facts->server);
@@ -174,7 +176,7 @@ static int errant_find(const struct facts *facts, const struct peer_facts *prima
 	ret->acknowledged = primary->unproved_epoch > facts->server.data_epoch;
 	/* A plain tail also stands at the number of the next marker. */
 	ret->ambiguous = facts->mismatch && (facts_outdated(facts) || ret->acknowledged || str_empty(ret->missing));
-	return 0;
+	return str_empty(ret->missing) ? 0 : skipped_errant_from(ctx, &facts->server, &ret->from, err);
 }
 
 /* Files are sent by a node of this cluster, which the recipient knows by what Corosync carries. */
@@ -318,7 +320,8 @@ static int fill(struct context *ctx, const struct facts *facts, const struct pee
 {
 	struct errant errant = {.foreign = !server_is_empty(facts) && !ownership_proved(facts, primary)};
 	bool forgotten = false, compared = !server_is_empty(facts) && !errant.foreign;
-	int rc = compared && (errant_find(facts, primary, &errant, err) || errant_forget(ctx, facts, &errant, &forgotten, err)) ? -1 : 0;
+	int rc =
+	    compared && (errant_find(ctx, facts, primary, &errant, err) || errant_forget(ctx, facts, &errant, &forgotten, err)) ? -1 : 0;
 	if (facts->fill_asked == TRI_YES)
 		store_remove(ctx->rebuilds_file);
 	if (rc == 0 && !forgotten) {
@@ -329,6 +332,7 @@ static int fill(struct context *ctx, const struct facts *facts, const struct pee
 		rc = fill_from(ctx, facts, primary, &errant, err);
 	}
 	free(errant.missing);
+	gtid_set_free(errant.from);
 	return rc;
 }
 

@@ -105,16 +105,14 @@ def harmless_on_both(lab):
     return f"both acknowledged again after {took:.1f} s; {trial.note}"
 
 
-def skipped_in_group(lab):
+def skip_one(lab, primary, name, errant="FLUSH PRIVILEGES"):
     """MariaDB: a statement on the replica takes the number of a transaction that waits to be applied. That one fails, the others of its
     group commit, and the position passes them all."""
-    primary = wait_whole(lab)
-    name = others(lab, primary)[0]
     lab.sql(primary, "CREATE TABLE lab.grouped (id INT PRIMARY KEY)")
     lab.wait_in_sync()
     waiting = "SELECT COUNT(*) FROM information_schema.processlist WHERE state = 'Waiting for table metadata lock'"
     applier = "SELECT id FROM information_schema.processlist WHERE command = 'Slave_SQL'"
-    before, thread = worker_log(lab, name).count(SKIPPED), lab.sql(name, applier, check=False).stdout
+    thread = lab.sql(name, applier, check=False).stdout
     with lab.session(name) as session:
         session.query("LOCK TABLES lab.grouped READ")
         lab.sql(primary, GROUP.format(8, 2000000))
@@ -122,8 +120,11 @@ def skipped_in_group(lab):
             list(pool.map(lambda row: lab.sql(primary, f"INSERT INTO lab.grouped VALUES ({row})"), range(8)))
         lab.sql(primary, GROUP.format("DEFAULT", "DEFAULT"))
         lab.wait_until(lambda: int(lab.sql(name, waiting)[0][0]) >= 5, 10, "appliers to wait", interval=0.05)
-        lab.sql(name, "FLUSH PRIVILEGES; " + GROUP.format(5, 2000000))
+        lab.sql(name, f"{errant}; " + GROUP.format(5, 2000000))
     lab.wait_until(lambda: lab.sql(name, applier, check=False).stdout != thread, 20, "the applier to fail")
+
+
+def expect_skipped_row(lab, primary, name):
     lab.sql(primary, "INSERT INTO lab.grouped VALUES (8)")
     lab.wait_until(lambda: lab.sql(name, "SELECT id FROM lab.grouped WHERE id = 8", check=False).stdout == "8\n", COPY_S, f"{name} to replicate again")
     wait_whole(lab, COPY_S)
@@ -131,24 +132,41 @@ def skipped_in_group(lab):
     found = lab.sql(name, "SELECT COUNT(*) FROM lab.grouped")
     lab.sql(primary, "DROP TABLE lab.grouped")
     check_law(found == [["9"]], f"{name} is in sync, and has {found[0][0]} of 9 rows")
+
+
+def skipped_in_group(lab):
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    before = worker_log(lab, name).count(SKIPPED)
+    skip_one(lab, primary, name)
+    expect_skipped_row(lab, primary, name)
     check(worker_log(lab, name).count(SKIPPED) > before, "the server has skipped nothing: the test shows nothing")
 
 
+def skips_logged(lab, name):
+    """Counts the errant GTIDs that MariaDB's own log shows its position to have passed, after a transaction had failed for them."""
+    runs = lab.node(name).run("cat /var/log/mysql/error.log", check=True).stdout.split("Slave SQL thread initialized")
+    return sum(any(int(position) > int(errant) for position in re.findall(r"stopped .*GTID position '\d+-\d+-(\d+)", run))
+               for run in runs for errant in set(re.findall(r"with existing GTID \d+-\d+-(\d+)", run)))
+
+
 def table_in_memory(lab):
-    """A server that has started again writes into its own binary log that such a table is empty now."""
+    """A server that has started again writes into its own binary log that such a table is empty now. Only if MariaDB skips a transaction
+    for that, as in skip_one(), does it need a copy."""
     primary = wait_whole(lab)
     name = others(lab, primary)[0]
     lab.sql(primary, "CREATE TABLE lab.scratch (id INT PRIMARY KEY) ENGINE=MEMORY")
     lab.wait_in_sync()
-    before = copies(lab, name)
+    before, skips = copies(lab, name), skips_logged(lab, name)
     with Trial(lab, expect_move=False, settle=COPY_S) as trial:
         for _ in range(2):      # the second start compares what the first one has written
             lab.fault("kill-mysqld", name)
             lab.wait_until(lambda: lab.sql(name, "SELECT COUNT(*) FROM lab.scratch", check=False).ok, COPY_S, f"{name} to run again")
             wait_acknowledging(lab, COPY_S)
         lab.sql(primary, "DROP TABLE lab.scratch")
-    check(copies(lab, name) == before, f"{name} was filled again for an empty table: {worker_log(lab, name)[-500:]}")
-    return trial.note
+    made, skipped = copies(lab, name) - before, skips_logged(lab, name) - skips
+    check(made <= skipped, f"{name} was filled again for an empty table, {made} times after {skipped} skips: {worker_log(lab, name)[-1500:]}")
+    return f"{skipped} skips, {made} copies; {trial.note}"
 
 
 def own_files(lab):
@@ -326,7 +344,7 @@ TESTS = [
     ("both replicas have diverged at once, and are filled one after the other", own_on_both),
     ("the primary dies while a replica has an errant transaction", own_in_an_election),
     ("both replicas hold half a copy when the primary dies", halves_beside_the_primary),
-    ("a table in memory and a restart need no copy", table_in_memory),
+    ("a table in memory and a restart need no copy, unless the server skips a transaction", table_in_memory),
     ("a node keeps its certificates when it is filled again", own_files),
     ("a disk that is mounted over a running server is not replaced by a copy", mounted_over),
     ("error 1062 on a replica is mended by a copy", divergence("1062")),
