@@ -12,8 +12,10 @@
 /* Finds the GTID from which on this server's own are errant, because another node's epoch had begun. *ret is NULL on MySQL, and if the
  * newest marker is this server's or names no GTID. The caller frees. */
 int skipped_errant_from(struct context *ctx, const struct server_facts *server, struct gtid_set **ret, struct error *err);
+/* Notes that the server's last own GTID needs no check, as when it wrote that as the primary. */
+void skipped_note_checked(const struct context *ctx, const struct server_facts *server);
 /* Tells whether the server has skipped a transaction. Then server->executed ends with the errant one and the applier has an error, until
  * the data is replaced. With UNKNOWN, server->executed is unknown too. */
-enum tri skipped_observe(struct context *ctx, struct server_facts *server);
+enum tri skipped_observe(struct context *ctx, const struct facts *facts, struct server_facts *server);
 
 #endif

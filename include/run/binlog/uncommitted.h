@@ -8,7 +8,7 @@
 
 /* Takes out of server->executed what a failed applier has left there and has not committed, and makes that its error. It calls
  * skipped_observe() first. */
-void uncommitted_observe(struct context *ctx, struct server_facts *server);
+void uncommitted_observe(struct context *ctx, const struct facts *facts, struct server_facts *server);
 /* Keeps the error of an incident, or of a transaction that was applied in part, until the data is replaced. An applier that starts
  * again may pass either without a word. */
 void incident_observe(struct context *ctx, struct facts *facts);

@@ -72,7 +72,8 @@ char *statement_beginning(const char *text)
 char *failover_delay_text(const struct facts *facts)
 {
 	const struct grey_facts *grey = &facts->grey;
-	if (facts->local_role != ROLE_REPLICA || grey->still_ms < STANDS_LONG_MS || grey->lock_ms || facts->source)
+	if (facts->local_role != ROLE_REPLICA || grey->still_ms < STANDS_LONG_MS || grey->lock_ms || facts->source ||
+	    facts->server.applier_error)
 		return NULL;
 	return str_printf("a failover now would wait for %s, which this node is still applying",
 			  grey->statement ? grey->statement : "a large transaction");

@@ -24,6 +24,7 @@
 #include "run/action/history.h"
 #include "run/action/worker.h"
 #include "run/binlog/binlogs.h"
+#include "run/binlog/skipped.h"
 #include "run/binlog/syncer.h"
 #include "run/binlog/tail.h"
 #include "run/cluster/property.h"
@@ -119,8 +120,10 @@ static int open_writes(struct context *ctx, uint64_t epoch, const struct record 
 	return rc;
 }
 
-static int role_forget(struct context *ctx, struct error *err)
+static int role_forget(struct context *ctx, const struct facts *facts, struct error *err)
 {
+	if (facts->local_role == ROLE_PRIMARY)
+		skipped_note_checked(ctx, &facts->server);
 	store_remove(ctx->round_file);
 	return local_drop_role(ctx, err);
 }
@@ -407,7 +410,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 	case STEP_SEMISYNC_SOURCE_OFF:
 		return context_do(ctx, STATEMENT_SEMISYNC_SOURCE_OFF, err, NULL);
 	case STEP_FORGET_ROLE:
-		return role_forget(ctx, err);
+		return role_forget(ctx, facts, err);
 	case STEP_SYSVARS_PRIMARY:
 		return sysvars_apply(ctx, true, err);
 	case STEP_SYSVARS_REPLICA:

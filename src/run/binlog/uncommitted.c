@@ -20,13 +20,13 @@
 /* As the server says it when its applier tries again: only a copy mends that. */
 #define UNCOMMITTED "error 1950: its binary log counts a transaction that could not be written"
 
-void uncommitted_observe(struct context *ctx, struct server_facts *server)
+void uncommitted_observe(struct context *ctx, const struct facts *facts, struct server_facts *server)
 {
 	struct sql_rows rows = {0};
 	struct error err;
 	if (!dialect_statement(ctx->dialect, STATEMENT_COMMITTED))
 		return;
-	enum tri skipped = skipped_observe(ctx, server);
+	enum tri skipped = skipped_observe(ctx, facts, server);
 	enum presence noted = note_exists(ctx, NOTE_UNCOMMITTED);
 	if (skipped != TRI_NO || (!server->applier_error && noted == PRESENCE_NO))
 		return;

@@ -24,6 +24,8 @@ static int state_set_aside(const struct context *ctx, struct error *err)
 				     ctx->accept_file,
 				     note_path(ctx, NOTE_GENERATION),
 				     note_path(ctx, NOTE_GAP),
+				     note_path(ctx, NOTE_OWN_GTID),
+				     note_path(ctx, NOTE_SKIPPED),
 				     ctx->escaped_file,
 				     ctx->failures_file,
 				     ctx->replaced_file,

@@ -74,6 +74,7 @@ static const struct {
     [NOTE_ROTATED] = {STORE_BOOT, "rotated",
 	"this node has begun a new binary log, as the target of a switchover", .member = OWN(rotated_file)},
     [NOTE_TRUST] = {STORE_BOOT, "trust", .meaning = "log_bin_trust_function_creators is on only while this server is a replica"},
+    [NOTE_OWN_SEARCHED] = {STORE_BOOT, "own-gtid-searched", .meaning = "no transaction was skipped before this own GTID"},
     [NOTE_TMPDIR] = {STORE_BOOT, "tmpdir", .meaning = "the temporary directory that the agent has made for the server"},
     [NOTE_RELAY] = {STORE_BOOT, "relay", "how far the relay log is read", .member = OWN(relay_file)},
     [NOTE_LOOSE] = {STORE_BOOT, "initialise.cnf", .meaning = "the options with which a data directory is made"},

@@ -467,7 +467,7 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 		observe_relay(ctx, server);
 	if (facts->local_role == ROLE_PRIMARY && server->applier == THREAD_RUNNING && !server->channels)
 		server->channels = str_dup("(default)");
-	uncommitted_observe(ctx, server);
+	uncommitted_observe(ctx, facts, server);
 	if (facts->local_role == ROLE_REPLICA)
 		incident_observe(ctx, facts);
 	drain_observe(ctx, look, server);

@@ -120,7 +120,7 @@ static int position_set(struct context *ctx, const struct facts *facts, struct e
 		return 0;
 	_cleanup_(server_facts_clear) struct server_facts now = {0};
 	if (follower_observe(ctx, &now) == SQL_OK)
-		uncommitted_observe(ctx, &now);
+		uncommitted_observe(ctx, facts, &now);
 	if (!now.executed || now.has_source == TRI_UNKNOWN)
 		return error_set(err, OCF_ERR_GENERIC, "what this server has executed is not known");
 	if (sequence_own(now.executed, &now) > sequence_own(facts->server.executed, &now))
