@@ -35,6 +35,7 @@
 #include "run/cluster/lost.h"
 #include "run/cluster/property.h"
 #include "run/cluster/publish.h"
+#include "run/cluster/tell.h"
 #include "run/cluster/trouble.h"
 #include "run/contents/identity.h"
 #include "run/guard/guard.h"
@@ -176,6 +177,7 @@ static struct verdict stop(struct context *ctx)
 		parameters_try_anew(ctx);
 		store_remove(ctx->round_file);
 		publish_stopped(ctx);
+		tell_stopped(ctx);
 		publish_hook(ctx, NULL);
 		if (ctx->config.instance.clustered)
 			first_forget(ctx);

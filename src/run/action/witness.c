@@ -88,6 +88,7 @@ static struct verdict witness_stop(struct context *ctx)
 		return action_failed(&err);
 	guard_end(ctx);
 	publish_stopped(ctx);
+	tell_stopped(ctx);
 	first_forget(ctx);
 	return verdict_done(OCF_SUCCESS, "%s", "");
 }

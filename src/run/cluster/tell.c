@@ -84,15 +84,62 @@ static bool is_told_later(const struct context *ctx)
 
 #define OVER_MS 60000
 
-/* Deletes this node's last degraded result from the CIB, or crm_mon would show it for ever. A real failure stays. Unlike a cleanup, this
- * causes no probe. Destructive. */
+/* Deletes this node's entry of an operation from the CIB, if it meets an XPath condition. Otherwise no transition is aborted. Unlike a
+ * cleanup, this causes no probe. Destructive. */
+static void entry_delete(const struct context *ctx, const char *operation, const char *condition)
+{
+	_cleanup_free_ char *xpath = str_printf("//node_state[@uname='%s']//lrm_rsc_op[@id='%s_%s'][%s]", ctx->config.instance.node,
+						ctx->config.instance.resource, operation, condition);
+	(void)program_run(&(struct program){.argv = WORDS("cibadmin", "--delete", "--xpath", xpath), .limit_ms = 1000}, &(struct error){0});
+}
+
+/* Deletes this node's last degraded result, or crm_mon would show it for ever. A real failure stays. */
 static void degraded_result_delete(const struct context *ctx)
 {
-	_cleanup_free_ char *xpath =
-	    str_printf("//node_state[@uname='%s']//lrm_rsc_op[@id='%s_last_failure_0'][@rc-code=%d or @rc-code=%d]",
-		       ctx->config.instance.node, ctx->config.instance.resource, OCF_DEGRADED, OCF_DEGRADED_PROMOTED);
+	_cleanup_free_ char *degraded = str_printf("@rc-code=%d or @rc-code=%d", OCF_DEGRADED, OCF_DEGRADED_PROMOTED);
 	store_remove(ctx->said_file);
-	(void)program_run(&(struct program){.argv = WORDS("cibadmin", "--delete", "--xpath", xpath), .limit_ms = 1000}, &(struct error){0});
+	entry_delete(ctx, "last_failure_0", degraded);
+}
+
+/* Deletes what the cancelled monitors of one role have left pending. Pacemaker stores a degraded result elsewhere, so a monitor without a
+ * good one stays pending, and Pacemaker 3's `crm_resource --wait` never ends. The note lists the intervals of those that ended degraded. */
+static void pending_delete(const struct context *ctx, enum note_id note)
+{
+	_cleanup_free_ char *text = note_get(ctx, note);
+	if (!text || !ctx->config.instance.node)
+		return;
+	uint64_t interval_ms;
+	for (const char *at = text; parse_digits(&at, &interval_ms); at += strspn(at, " ")) {
+		_cleanup_free_ char *operation = str_printf("monitor_%llu", (unsigned long long)interval_ms);
+		entry_delete(ctx, operation, "@call-id=-1");
+	}
+	note_remove(ctx, note);
+}
+
+/* Adds this monitor to its role's note, or takes it out. */
+static void monitor_note(const struct context *ctx, enum note_id note, bool degraded)
+{
+	_cleanup_free_ char *text = note_get(ctx, note);
+	_cleanup_strbuf_ struct strbuf list = {0};
+	uint64_t own_ms = ctx->config.instance.interval_ms, interval_ms;
+	for (const char *at = text ? text : ""; parse_digits(&at, &interval_ms); at += strspn(at, " "))
+		if (interval_ms != own_ms)
+			strbuf_addf(&list, "%llu ", (unsigned long long)interval_ms);
+	if (degraded)
+		strbuf_addf(&list, "%llu ", (unsigned long long)own_ms);
+	if (list.text)
+		(void)note_set(ctx, note, list.text, NULL);
+	else if (text)
+		note_remove(ctx, note);
+}
+
+/* Notes whether this monitor ends degraded, and deletes what the other role's monitors have left pending. */
+static void pending_tend(const struct context *ctx, bool promoted, bool degraded)
+{
+	if (!ctx->config.instance.clustered)
+		return;
+	monitor_note(ctx, promoted ? NOTE_DEGRADED_PRIMARY : NOTE_DEGRADED_REPLICA, degraded);
+	pending_delete(ctx, promoted ? NOTE_DEGRADED_REPLICA : NOTE_DEGRADED_PRIMARY);
 }
 
 struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
@@ -110,8 +157,10 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 	if (!degraded && verdict.code != well.code)
 		return verdict;
 	enum teller teller = teller_now(ctx, role);
-	if (teller == TELLER_OTHER)
+	if (teller == TELLER_OTHER) {
+		pending_tend(ctx, promoted, false);
 		return well;
+	}
 	if (teller == TELLER_LOST && !degraded)
 		verdict = verdict_because(REASON_MONITOR_RESUMED, promoted ? OCF_DEGRADED_PROMOTED : OCF_DEGRADED,
 					  "Pacemaker had stopped the frequent monitor; this result restarts it, no action needed");
@@ -128,7 +177,14 @@ struct verdict tell(struct context *ctx, enum role role, struct verdict verdict)
 		(void)store_write(ctx, ctx->said_file, said ? said : "", &ignored);
 	else if (str_equal(text, "") && note_age_ms(ctx, NOTE_SAID) >= OVER_MS)
 		degraded_result_delete(ctx);
+	pending_tend(ctx, promoted, told);
 	return told ? verdict : well;
+}
+
+void tell_stopped(const struct context *ctx)
+{
+	pending_delete(ctx, NOTE_DEGRADED_PRIMARY);
+	pending_delete(ctx, NOTE_DEGRADED_REPLICA);
 }
 
 void tell_anew(struct context *ctx)

@@ -168,6 +168,8 @@ static const struct {
 	"was written when the server was last seen to have the plugin systole_kill", .member = OWN(guarded_file)},
     [NOTE_SCHEDULER] = {STORE_BOOT, "scheduler", .meaning = "what was configured for the event scheduler when the server started"},
     [NOTE_RESUMED] = {STORE_BOOT, "events-resumed", "is there once this primary has enabled its events", .member = OWN(resumed_file)},
+    [NOTE_DEGRADED_PRIMARY] = {STORE_BOOT, "degraded-primary", .meaning = "the primary's monitors whose last result was a degraded one"},
+    [NOTE_DEGRADED_REPLICA] = {STORE_BOOT, "degraded-replica", .meaning = "the replica's monitors whose last result was a degraded one"},
     [NOTE_TELLER] = {STORE_BOOT, "teller", "the monitor that tells what is wrong, and when it last ran", .member = OWN(teller_file)},
     [NOTE_TLS_LOADED] = {STORE_BOOT, "tls-loaded", .meaning = "a checksum of the certificates that the server has read"},
     [NOTE_TLS_UNTIL] = {STORE_BOOT, "tls-until", .meaning = "when they expire"},
