@@ -16,6 +16,7 @@
 #include "io/cluster.h"
 #include "io/files.h"
 #include "io/proc.h"
+#include "run/node/attributes.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
@@ -80,8 +81,8 @@ static int database_judge(const char *name, enum health_question question, char 
 	struct error ignored;
 	struct proc server;
 	store_open(&ctx, name);
-	_cleanup_free_ char *reads = noted(ctx.reads_file), *state = noted(ctx.word_file);
-	facts.reads = tri_of(str_equal(reads, "1"));
+	_cleanup_free_ char *state = noted(ctx.word_file);
+	facts.reads = reads_published(&ctx);
 	facts.state = state;
 	if (proc_marker_read(ctx.server_marker, &server, &ignored) == 0)
 		facts.runs = tri_of(server.pid && proc_state(&server) == PROC_ALIVE);

@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_RUN_NODE_ATTRIBUTES_H
 #define SYSTOLE_RUN_NODE_ATTRIBUTES_H
 
+#include "core/facts/facts.h"
 #include "core/report/attribute_table.h"
 #include "io/cluster.h"
 #include "run/node/context.h"
@@ -15,7 +16,11 @@ int attribute_query(const char *resource, enum attribute attribute, uint64_t dea
 void attribute_publish(struct context *ctx, enum attribute attribute, const char *value, bool renew);
 /* Returns the value that was published last, or "". The caller frees. */
 char *attribute_published(const struct context *ctx, enum attribute attribute);
-/* Spoils the copies of the attributes that are to be reset. */
+/* Tells whether this node may serve reads, as last published. UNKNOWN: it has not said so, or that is forgotten. */
+enum tri reads_published(const struct context *ctx);
+/* Forgets that this node may serve reads, until a monitor finds it again. */
+void reads_forget(const struct context *ctx);
+/* Spoils the copies of the attributes that are to be reset. A node that serves reads goes on, so that its clients and leaves stay. */
 void attributes_reset(const struct context *ctx);
 /* Removes the attributes that a stopped instance does not have. */
 void attributes_withdraw(struct context *ctx);

@@ -40,6 +40,7 @@
 #include "run/contents/system_tables.h"
 #include "run/guard/guard.h"
 #include "run/hook/hook.h"
+#include "run/node/attributes.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
@@ -156,6 +157,12 @@ static struct verdict monitor_loop(struct context *ctx, struct facts *facts)
 static void monitor_publish(struct context *ctx, struct facts *facts, const struct verdict *verdict, const char *word)
 {
 	struct error err = {0};
+	/* A start may follow a probe without a stop, and must not find that the node serves reads. */
+	if (!ctx->config.instance.interval_ms && decide_reads(&ctx->config, facts) != TRI_YES) {
+		reads_forget(ctx);
+		facts->reads_before = TRI_UNKNOWN;
+		facts->published = published_state(ctx, facts);
+	}
 	/* Whoever takes over looks at what it says of itself. */
 	if (grey_hands_over(&ctx->config, facts) && facts->published != TRI_YES && publish_state(ctx, facts, &err) == 0)
 		facts->published = TRI_YES;

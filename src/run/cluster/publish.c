@@ -106,7 +106,6 @@ void published_forget(const struct context *ctx)
 	store_remove(ctx->published_file);
 	/* Whatever comes next is another value, also none. A probe where nothing has run makes no directory for that. */
 	(void)file_write(ctx->word_file, "?", 0600, &ignored);
-	(void)file_write(ctx->reads_file, "?", 0600, &ignored);
 	attributes_reset(ctx);
 }
 

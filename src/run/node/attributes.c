@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/str.h"
+#include "core/facts/facts.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/store.h"
@@ -74,8 +75,24 @@ void attribute_publish(struct context *ctx, enum attribute attribute, const char
 		attribute_update_failed(ctx, name, copy, &err);
 }
 
+#define READS_DUE "1?" /* in the copy of db-reads: the node may serve reads, and the attribute must be written again */
+
+enum tri reads_published(const struct context *ctx)
+{
+	_cleanup_free_ char *text = store_read(ctx->reads_file, 16);
+	if (str_equal(text, "1") || str_equal(text, READS_DUE))
+		return TRI_YES;
+	return str_equal(text, "0") ? TRI_NO : TRI_UNKNOWN;
+}
+
+void reads_forget(const struct context *ctx)
+{
+	(void)file_write(ctx->reads_file, "?", 0600, NULL);
+}
+
 void attributes_reset(const struct context *ctx)
 {
+	(void)file_write(ctx->reads_file, reads_published(ctx) == TRI_YES ? READS_DUE : "?", 0600, NULL);
 	for (enum attribute i = 0; i < ATTRIBUTE_COUNT; i++) {
 		_cleanup_free_ char *copy = attribute_rows[i].reset ? copy_path(ctx, i) : NULL;
 		if (copy)

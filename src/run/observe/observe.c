@@ -24,6 +24,7 @@
 #include "run/cluster/preference.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/sources.h"
+#include "run/node/attributes.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/rebuilds.h"
@@ -97,7 +98,7 @@ static void observe_local(struct context *ctx, struct facts *facts)
 {
 	struct local_state local;
 	struct error ignored;
-	_cleanup_free_ char *round = NULL, *reads = NULL, *word = NULL, *failed = NULL, *released = NULL, *told = NULL;
+	_cleanup_free_ char *round = NULL, *word = NULL, *failed = NULL, *released = NULL, *told = NULL;
 	uint64_t age_ms, promised;
 	/* Before the file that it writes: a worker that is gone has written all that it will. */
 	facts->worker = ctx->detached ? TRI_NO : is_alive(ctx->worker_marker);
@@ -121,9 +122,7 @@ static void observe_local(struct context *ctx, struct facts *facts)
 	if (file_read(ctx->property_file, TOLD_MAX, &told, &ignored) == 0)
 		facts->told = tri_of(in_cib && str_equal(told, in_cib));
 	observe_copy(ctx, facts);
-	/* Anything else: it was never said, or is forgotten. */
-	if (file_read(ctx->reads_file, 16, &reads, &ignored) == 0 && (str_equal(reads, "1") || str_equal(reads, "0")))
-		facts->reads_before = tri_of(str_equal(reads, "1"));
+	facts->reads_before = reads_published(ctx);
 	if (file_read(ctx->unpromoted_file, 32, &failed, &ignored) == 0 && failed)
 		(void)parse_u64(failed, 0, UINT64_MAX, &facts->promotions_failed);
 	if (file_read(ctx->word_file, 64, &word, &ignored) == 0)
