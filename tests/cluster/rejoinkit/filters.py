@@ -28,6 +28,7 @@ def drop_rows(lab, trial, *names):
     lab.expect_failure(*names)
     lab.expect_restart(*names)
     for name in names:
+        lab.node(name).run("rm -f /var/lib/systole/db/rebuilds", check=True)       # the tests together exceed a node's limit of rebuilds
         set_filter(lab, name, "lab.%")
     trial.application.wait_for_ack(after=time.monotonic() + 0.2, timeout=60)
 
