@@ -14,7 +14,6 @@
 #include "health/health.h"
 #include "io/clock.h"
 #include "io/cluster.h"
-#include "io/files.h"
 #include "io/proc.h"
 #include "run/node/attributes.h"
 #include "run/node/context.h"
@@ -61,18 +60,6 @@ static int request_read(char text[static REQUEST_MAX])
 	return 200;
 }
 
-/* What the agent has noted of this node; "": nothing that still counts. The caller frees. */
-static char *noted(const char *file)
-{
-	char *text = NULL;
-	struct error ignored;
-	(void)file_read(file, 1024, &text, &ignored);
-	if (!text || str_equal(text, "?"))
-		str_set(&text, "");
-	str_plain(text, ' ');
-	return text;
-}
-
 static int database_judge(const char *name, enum health_question question, char ret_why[static HEALTH_WHY_MAX])
 {
 	struct context ctx = {0};
@@ -81,7 +68,8 @@ static int database_judge(const char *name, enum health_question question, char 
 	struct error ignored;
 	struct proc server;
 	store_open(&ctx, name);
-	_cleanup_free_ char *state = noted(ctx.word_file);
+	_cleanup_free_ char *state = word_published(&ctx);
+	str_plain(state, ' ');
 	facts.reads = reads_published(&ctx);
 	facts.state = state;
 	if (proc_marker_read(ctx.server_marker, &server, &ignored) == 0)
@@ -111,9 +99,10 @@ static char *database_first(const char *names)
 		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " "));
 		struct context ctx = {0};
 		store_open(&ctx, name);
-		_cleanup_free_ char *its = noted(note_path(&ctx, NOTE_FIRST));
+		_cleanup_free_ char *its = store_read(note_path(&ctx, NOTE_FIRST), 1024);
 		uint64_t age_ms = note_age_ms(&ctx, NOTE_FIRST);
-		if (*its && age_ms < newest_ms) {
+		if (!str_empty(its) && age_ms < newest_ms) {
+			str_plain(its, ' ');
 			str_set(&first, its);
 			newest_ms = age_ms;
 		}

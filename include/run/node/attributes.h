@@ -20,7 +20,10 @@ char *attribute_published(const struct context *ctx, enum attribute attribute);
 enum tri reads_published(const struct context *ctx);
 /* Forgets that this node may serve reads, until a monitor finds it again. */
 void reads_forget(const struct context *ctx);
-/* Spoils the copies of the attributes that are to be reset. A node that serves reads goes on, so that its clients and leaves stay. */
+/* Returns db-state as last published, or "" if there is none or it is forgotten. The caller frees. */
+char *word_published(const struct context *ctx);
+/* Spoils the copies of the attributes that are to be reset. A node that serves reads goes on, so that its clients and leaves stay.
+ * One that has diverged stays so until a recurring monitor finds it well. */
 void attributes_reset(const struct context *ctx);
 /* Removes the attributes that a stopped instance does not have. */
 void attributes_withdraw(struct context *ctx);

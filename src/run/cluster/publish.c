@@ -102,10 +102,7 @@ static void published_write(const struct context *ctx, uint64_t when_ms, const c
 
 void published_forget(const struct context *ctx)
 {
-	struct error ignored;
 	store_remove(ctx->published_file);
-	/* Whatever comes next is another value, also none. A probe where nothing has run makes no directory for that. */
-	(void)file_write(ctx->word_file, "?", 0600, &ignored);
 	attributes_reset(ctx);
 }
 

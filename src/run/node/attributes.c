@@ -4,6 +4,7 @@
 
 #include "base/str.h"
 #include "core/facts/facts.h"
+#include "core/report/state_word.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/store.h"
@@ -90,8 +91,19 @@ void reads_forget(const struct context *ctx)
 	(void)file_write(ctx->reads_file, "?", 0600, NULL);
 }
 
+#define WORD_DUE '?' /* begins the copy of db-state if the attribute must be written again, whatever comes next */
+
+char *word_published(const struct context *ctx)
+{
+	_cleanup_free_ char *text = store_read(ctx->word_file, COPY_MAX);
+	return str_dup(text ? text + (*text == WORD_DUE) : "");
+}
+
 void attributes_reset(const struct context *ctx)
 {
+	_cleanup_free_ char *word = word_published(ctx), *due = str_printf("%c%s", WORD_DUE, state_is_diverged(word) ? word : "");
+	/* A probe where nothing has run makes no directory for these. */
+	(void)file_write(ctx->word_file, due, 0600, NULL);
 	(void)file_write(ctx->reads_file, reads_published(ctx) == TRI_YES ? READS_DUE : "?", 0600, NULL);
 	for (enum attribute i = 0; i < ATTRIBUTE_COUNT; i++) {
 		_cleanup_free_ char *copy = attribute_rows[i].reset ? copy_path(ctx, i) : NULL;

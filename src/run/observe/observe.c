@@ -125,8 +125,8 @@ static void observe_local(struct context *ctx, struct facts *facts)
 	facts->reads_before = reads_published(ctx);
 	if (file_read(ctx->unpromoted_file, 32, &failed, &ignored) == 0 && failed)
 		(void)parse_u64(failed, 0, UINT64_MAX, &facts->promotions_failed);
-	if (file_read(ctx->word_file, 64, &word, &ignored) == 0)
-		facts->diverged_before = tri_of(state_is_diverged(word));
+	word = word_published(ctx);
+	facts->diverged_before = tri_of(state_is_diverged(word));
 	if (file_age_ms(ctx->refused_file, &age_ms) && age_ms < REFUSED_MS)
 		(void)file_read(ctx->refused_file, 512, &facts->switchover_refused, &ignored);
 	if (str_empty(facts->switchover_refused))

@@ -1,6 +1,10 @@
-"""A probe, which follows a cleanup, a refresh or a new DC, takes no reads from a node that may serve them."""
+"""A probe, which follows a cleanup, a refresh or a new DC, takes no reads from a node that may serve them, and hides no divergence."""
+import contextlib
+
 from suite import check
-from durabilitykit.look import others, wait_whole
+from commandkit.ask import says
+from durabilitykit.look import others, set_parameter, set_parameters, wait_whole
+from rejoinkit.data import diverge, wait_refilled
 from rejoinkit.filters import UNMONITORED
 
 from .forgotten import on_record
@@ -10,35 +14,71 @@ from .reads import wait_for_attribute
 PROBE = "[@id='db_last_0'][@operation='monitor'][@call-id>0]"
 
 
+def published(lab, name):
+    return lab.node(name).run(["attrd_updater", "--query", "--name", "systole-db", "--node", name], check=True).stdout
+
+
+def answer(lab, name):
+    return lab.node(name).run(["/usr/lib/systole/health"], stdin="GET /reads HTTP/1.0\r\n\r\n").stdout
+
+
 def serves(lab, name):
     """Returns the status that a load balancer gets, and whether the node offers itself to leaves."""
-    node = lab.node(name)
-    answer = node.run(["/usr/lib/systole/health"], stdin="GET /reads HTTP/1.0\r\n\r\n").stdout
-    state = node.run(["attrd_updater", "--query", "--name", "systole-db", "--node", name], check=True).stdout
-    return answer.split()[1], "reads=yes" in state
+    return answer(lab, name).split()[1], "reads=yes" in published(lab, name)
 
 
-def refreshed(lab):
-    """No recurring monitor follows the probes, so what they have left stays."""
-    primary = wait_whole(lab)
-    names = healthy, stopped = others(lab, primary)
-    for name in (primary, *names):
-        lab.wait_until(lambda name=name: serves(lab, name) == ("200", True), 60, f"{name} to serve reads")
+@contextlib.contextmanager
+def unmonitored(lab):
+    """Ends the recurring monitors, so that what a probe has left stays."""
     hands_off(lab, True)
     try:
         for node in lab.nodes:
             lab.wait_until(lambda node=node: node.run(UNMONITORED).ok, 60, "the monitors to end")
-            node.run(["attrd_updater", "--delete", "--name", "db-reads"], check=True)
-        lab.sql(stopped, "STOP SLAVE SQL_THREAD" if lab.flavour.name == "mariadb" else "STOP REPLICA SQL_THREAD")
-        lab.on_live_node(["crm_resource", "--refresh", "--resource", "db-clone"], timeout=60)
-        for name in (primary, *names):
-            lab.wait_until(lambda name=name: on_record(lab, name, PROBE), 30, f"the probe of {name}")
-        found = [serves(lab, name) for name in (primary, healthy, stopped)]
+        yield
     finally:
         hands_off(lab, False)
+
+
+def probe(lab):
+    lab.on_live_node(["crm_resource", "--refresh", "--resource", "db-clone"], timeout=60)
+    for node in lab.nodes:
+        lab.wait_until(lambda node=node: on_record(lab, node.name, PROBE), 30, f"the probe of {node.name}")
+
+
+def refreshed(lab):
+    primary = wait_whole(lab)
+    names = healthy, stopped = others(lab, primary)
+    for name in (primary, *names):
+        lab.wait_until(lambda name=name: serves(lab, name) == ("200", True), 60, f"{name} to serve reads")
+    with unmonitored(lab):
+        for node in lab.nodes:
+            node.run(["attrd_updater", "--delete", "--name", "db-reads"], check=True)
+        lab.sql(stopped, "STOP SLAVE SQL_THREAD" if lab.flavour.name == "mariadb" else "STOP REPLICA SQL_THREAD")
+        probe(lab)
+        found = [serves(lab, name) for name in (primary, healthy, stopped)]
     check(found == [("200", True), ("200", True), ("503", False)], f"the primary, a healthy and a stopped replica: {found}")
     for name in (primary, *names):
         wait_for_attribute(lab, name, "1")
 
 
-TESTS = [("a probe takes reads only from a node that may not serve them", refreshed)]
+def still_diverged(lab):
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    set_parameters(lab, provision="manual")
+    schema = diverge(lab, name)
+    says(lab, primary, f"systole rebuild {name}")
+    lab.wait_until(lambda: "diverged=yes" in published(lab, name), 60, f"{name} to tell the others")
+    with unmonitored(lab):
+        lab.node(name).run(["attrd_updater", "--delete", "--name", "db-state"], check=True)
+        probe(lab)
+        state, said = published(lab, name), answer(lab, name)
+    lab.wait_until(lambda: "diverged" in lab.node(name).run("attrd_updater --query --name db-state").stdout, 60, "db-state to be written again")
+    set_parameter(lab, "provision", None)
+    wait_refilled(lab, name, schema)
+    check("diverged=yes" in state, f"after the probe the others read: {state}")
+    check(said.split()[1] == "503" and "diverged" in said, f"after the probe a load balancer reads: {said}")
+    lab.wait_until(lambda: "diverged=yes" not in published(lab, name), 60, f"{name} to take it back after its rebuild")
+
+
+TESTS = [("a probe takes reads only from a node that may not serve them", refreshed),
+         ("a probe leaves a diverged node diverged", still_diverged)]
