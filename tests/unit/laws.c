@@ -1007,7 +1007,8 @@ void judge(enum decision decision)
 
 	if (!broken && decision == MONITOR)
 		broken = deposed_law(&v);
-	if (!broken && only_looks(decision) && !(1ul << v.step & (1ul << STEP_DONE | 1ul << STEP_LOOK | 1ul << STEP_PUBLISH)))
+	bool looks_again = v.step == STEP_WAIT && v.condition == CONDITION_DIFFERS && config.instance.interval_ms;
+	if (!broken && only_looks(decision) && !looks_again && !(1ul << v.step & (1ul << STEP_DONE | 1ul << STEP_LOOK | 1ul << STEP_PUBLISH)))
 		broken = "it only looks";
 	tried++;
 	steps[v.step]++;

@@ -320,7 +320,10 @@ struct verdict decide_monitor(const struct config *config, const struct facts *f
 		return v;
 	if (config->instance.interval_ms && config->instance.clustered && facts->managed == TRI_UNKNOWN && facts->patience_over != TRI_YES)
 		return verdict_look(LOOK_MANAGED);
-	if (config->instance.interval_ms && facts->managed != TRI_NO)
+	/* To compare once more changes nothing. */
+	if (config->instance.interval_ms && (facts->managed != TRI_NO || v.condition == CONDITION_DIFFERS))
 		return v;
+	if (config->instance.interval_ms && !is_primary(facts) && (facts->diverged_twice == TRI_YES || facts->diverged_before == TRI_YES))
+		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: its data is kept while the resource is unmanaged");
 	return verdict_done(is_primary(facts) && facts->server.writable == TRI_YES ? OCF_RUNNING_PROMOTED : OCF_SUCCESS, "%s", "");
 }

@@ -1,14 +1,15 @@
-"""A probe, which follows a cleanup, a refresh or a new DC, takes no reads from a node that may serve them, and hides no divergence."""
+"""A probe, which follows a cleanup, a refresh or a new DC, takes no reads from a node that may serve them, and hides no divergence.
+Neither does the monitor of an unmanaged resource, which also only looks."""
 import contextlib
 
 from suite import check
 from commandkit.ask import says
 from durabilitykit.look import others, set_parameter, set_parameters, wait_whole
-from rejoinkit.data import diverge, wait_refilled
+from rejoinkit.data import diverge, schema_is_there, wait_refilled
 from rejoinkit.filters import UNMONITORED
 
 from .forgotten import on_record
-from .maintenance import hands_off
+from .maintenance import hands_off, manage, unmanage
 from .reads import wait_for_attribute
 
 PROBE = "[@id='db_last_0'][@operation='monitor'][@call-id>0]"
@@ -80,5 +81,25 @@ def still_diverged(lab):
     lab.wait_until(lambda: "diverged=yes" not in published(lab, name), 60, f"{name} to take it back after its rebuild")
 
 
+def unmanaged(lab):
+    """The replica goes on replicating beside its errant transaction, as far as its server lets it."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    unmanage(lab)
+    try:
+        schema = diverge(lab, name, noticed_at_once=False)
+        if lab.flavour.name == "mysql":     # an unmanaged replica that is open is left to whoever has opened it
+            lab.sql(name, "SET GLOBAL super_read_only = 1")
+        lab.wait_until(lambda: "diverged" in answer(lab, name) or answer(lab, name), 45, f"{name} to be called diverged")
+        lab.wait_until(lambda: serves(lab, name) == ("503", False), 30, f"{name} to serve no reads")
+        said = says(lab, primary, "diverged", "why", name)
+        check(schema_is_there(lab, name, schema), f"{name} was rebuilt while it was unmanaged")
+    finally:
+        manage(lab)
+    wait_refilled(lab, name, schema)
+    return said
+
+
 TESTS = [("a probe takes reads only from a node that may not serve them", refreshed),
-         ("a probe leaves a diverged node diverged", still_diverged)]
+         ("a probe leaves a diverged node diverged", still_diverged),
+         ("like a probe, an unmanaged monitor changes nothing, but it names a divergence", unmanaged)]
