@@ -92,6 +92,13 @@ static struct verdict say_unconnected(const struct facts *facts)
 			       "not connected to the primary: %.400s", server->receiver_error ? server->receiver_error : "connecting");
 }
 
+/* Whether this monitor compares the replica with its primary. One that has diverged stays so until it is seen to be well: its word and its
+ * score would come and go. */
+static bool comparison_is_due(const struct facts *facts)
+{
+	return facts->published == TRI_NO || facts->diverged_before == TRI_YES || facts->written_here == TRI_YES || facts->amnesia;
+}
+
 static struct verdict decide_monitor_replica(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -151,8 +158,7 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 	/* Now and then, whether it is the primary that it receives from; and as long as its record binds it to a primary that is alone. */
 	bool unsettled =
 	    facts->record.mode == RECORD_ALONE || facts->record.mode == RECORD_UNMARKED || witness_is_unrecorded(config, facts);
-	/* One that has diverged stays so until it is seen to be well: its word and its score would come and go. */
-	bool compared = facts->published == TRI_NO || facts->diverged_before == TRI_YES || facts->written_here == TRI_YES || facts->amnesia;
+	bool compared = comparison_is_due(facts);
 	if ((compared || unsettled) && facts->peers_known != TRI_YES)
 		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE)
 						       : verdict_look(LOOK_PEERS);
@@ -311,6 +317,20 @@ struct verdict decide_leave(const struct config *config, const struct facts *fac
 		   : verdict_done(OCF_SUCCESS, "%s", "");
 }
 
+/* Judges an unmanaged replica that would otherwise be mended. It is compared with its primary all the same, which changes nothing. */
+static struct verdict decide_unmanaged_replica(const struct config *config, const struct facts *facts)
+{
+	bool compared = facts->server.state == SERVER_UP && !facts_lone(config) && comparison_is_due(facts);
+	if (compared && facts->peers_known != TRI_YES && facts->patience_over != TRI_YES)
+		return verdict_look(LOOK_PEERS);
+	struct verdict errant = compared ? decide_errant(config, facts) : (struct verdict){0};
+	if (errant.step == STEP_LOOK || errant.condition == CONDITION_DIFFERS)
+		return errant;
+	if (errant.step != STEP_NONE || facts->diverged_twice == TRI_YES || facts->diverged_before == TRI_YES)
+		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: its data is kept while the resource is unmanaged");
+	return verdict_done(OCF_SUCCESS, "%s", "");
+}
+
 /* A probe only finds out: in maintenance mode Pacemaker sends them, too. And what an administrator has taken into his own hands is his. That
  * nobody knows whether he has is no reason to leave a replica open. */
 struct verdict decide_monitor(const struct config *config, const struct facts *facts)
@@ -323,7 +343,7 @@ struct verdict decide_monitor(const struct config *config, const struct facts *f
 	/* To compare once more changes nothing. */
 	if (config->instance.interval_ms && (facts->managed != TRI_NO || v.condition == CONDITION_DIFFERS))
 		return v;
-	if (config->instance.interval_ms && !is_primary(facts) && (facts->diverged_twice == TRI_YES || facts->diverged_before == TRI_YES))
-		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: its data is kept while the resource is unmanaged");
+	if (config->instance.interval_ms && !is_primary(facts))
+		return decide_unmanaged_replica(config, facts);
 	return verdict_done(is_primary(facts) && facts->server.writable == TRI_YES ? OCF_RUNNING_PROMOTED : OCF_SUCCESS, "%s", "");
 }

@@ -82,18 +82,18 @@ def still_diverged(lab):
 
 
 def unmanaged(lab):
-    """The replica goes on replicating beside its errant transaction, as far as its server lets it."""
+    """The replica stays writable, and goes on replicating beside its errant transaction, as far as its server lets it."""
     primary = wait_whole(lab)
     name = others(lab, primary)[0]
     unmanage(lab)
     try:
         schema = diverge(lab, name, noticed_at_once=False)
-        if lab.flavour.name == "mysql":     # an unmanaged replica that is open is left to whoever has opened it
-            lab.sql(name, "SET GLOBAL super_read_only = 1")
+        lab.sql(name, "SET GLOBAL read_only = 0")
         lab.wait_until(lambda: "diverged" in answer(lab, name) or answer(lab, name), 45, f"{name} to be called diverged")
         lab.wait_until(lambda: serves(lab, name) == ("503", False), 30, f"{name} to serve no reads")
         said = says(lab, primary, "diverged", "why", name)
         check(schema_is_there(lab, name, schema), f"{name} was rebuilt while it was unmanaged")
+        check(lab.sql(name, "SELECT @@read_only + 0")[0][0] == "0", f"{name} was closed while it was unmanaged")
     finally:
         manage(lab)
     wait_refilled(lab, name, schema)
