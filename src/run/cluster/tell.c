@@ -86,11 +86,11 @@ static bool is_told_later(const struct context *ctx)
 
 /* Deletes this node's entry of an operation from the CIB, if it meets an XPath condition. Otherwise no transition is aborted. Unlike a
  * cleanup, this causes no probe. Destructive. */
-static void entry_delete(const struct context *ctx, const char *operation, const char *condition)
+static int entry_delete(const struct context *ctx, const char *operation, const char *condition)
 {
 	_cleanup_free_ char *xpath = str_printf("//node_state[@uname='%s']//lrm_rsc_op[@id='%s_%s'][%s]", ctx->config.instance.node,
 						ctx->config.instance.resource, operation, condition);
-	(void)program_run(&(struct program){.argv = WORDS("cibadmin", "--delete", "--xpath", xpath), .limit_ms = 1000}, &(struct error){0});
+	return program_run(&(struct program){.argv = WORDS("cibadmin", "--delete", "--xpath", xpath), .limit_ms = 1000}, &(struct error){0});
 }
 
 /* Deletes this node's last degraded result, or crm_mon would show it for ever. A real failure stays. */
@@ -98,7 +98,7 @@ static void degraded_result_delete(const struct context *ctx)
 {
 	_cleanup_free_ char *degraded = str_printf("@rc-code=%d or @rc-code=%d", OCF_DEGRADED, OCF_DEGRADED_PROMOTED);
 	store_remove(ctx->said_file);
-	entry_delete(ctx, "last_failure_0", degraded);
+	(void)entry_delete(ctx, "last_failure_0", degraded);
 }
 
 /* Deletes what the cancelled monitors of one role have left pending. Pacemaker stores a degraded result elsewhere, so a monitor without a
@@ -111,7 +111,8 @@ static void pending_delete(const struct context *ctx, enum note_id note)
 	uint64_t interval_ms;
 	for (const char *at = text; parse_digits(&at, &interval_ms); at += strspn(at, " ")) {
 		_cleanup_free_ char *operation = str_printf("monitor_%llu", (unsigned long long)interval_ms);
-		entry_delete(ctx, operation, "@call-id=-1");
+		if (entry_delete(ctx, operation, "@call-id=-1"))
+			return; /* the note stays for the next monitor */
 	}
 	note_remove(ctx, note);
 }

@@ -10,6 +10,14 @@ MONITOR = "[@id='db_monitor_600000'][@rc-code=193]"
 REPLICAS = "//primitive[@id='db']//op[@name='monitor'][@role='Unpromoted']"
 RARE = '<op id="rare" name="monitor" interval="600s" timeout="20s" role="Unpromoted"/>'
 
+# Replaces cibadmin with a script that fails the first deletion of a pending monitor.
+FAIL_ONCE = r"""cp /usr/sbin/cibadmin /run/cibadmin.real && cat > /run/cibadmin.once <<'END'
+#!/bin/sh
+case "$*" in --delete*call-id=-1*) mkdir /run/cibadmin.failed && exit 102 ;; esac
+exec /run/cibadmin.real "$@"
+END
+chmod 755 /run/cibadmin.once && mount --bind /run/cibadmin.once /usr/sbin/cibadmin"""
+
 
 def start_degraded(lab, names):
     """Gives the replicas one monitor, which runs only once here. It reports that the frequent one is gone."""
@@ -28,10 +36,12 @@ def start_degraded(lab, names):
 def cancelled(lab):
     names = promoted, stopped = others(lab, wait_whole(lab))
     start_degraded(lab, names)
+    lab.node(promoted).run(FAIL_ONCE, check=True)
     switch_over(lab, promoted)
     standby(lab, stopped, True)
     for name in names:
         lab.wait_until(lambda name=name: not on_record(lab, name, MONITOR), 10, f"{name} to have no pending monitor")
+    lab.node(promoted).run("rmdir /run/cibadmin.failed && umount --lazy /usr/sbin/cibadmin", check=True)
     lab.on_live_node("crm_resource --wait", timeout=120)
 
 
