@@ -36,6 +36,18 @@ static const char *witness_among(const struct job *job, const struct membership_
 	return NULL;
 }
 
+/* Advises how to replace the first node that is offline, because no other can be added meanwhile. Returns whether there is one. */
+static bool replacement_advise(struct job *job)
+{
+	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++)
+		if (!node->online && !node->why_not_allowed) {
+			job_advise(job, "If %s is destroyed, give a new machine its name and address:\n    systole add %s --ssh",
+				   node->name, node->name);
+			return true;
+		}
+	return false;
+}
+
 /* --- Adding --- */
 
 /* Compares the new machine's option files with this node's, or job_source()'s if this is no voter, into change->site. Prints the
@@ -141,8 +153,11 @@ int add_command(struct job *job)
 		return -1;
 	if (change.listed && witness_is_meant(job, name))
 		return witness_add(job, &change);
-	if (others_check(job, &change, NULL))
+	if (others_check(job, &change, NULL)) {
+		if (!change.listed)
+			(void)replacement_advise(job);
 		return -1;
+	}
 	if (lacks_fencing(job, name))
 		return job_fail(job, "no device could fence %s. First: pcs stonith create fence-%s ... pcmk_host_list=%s", name, name,
 				name);
@@ -192,8 +207,9 @@ static int remove_check(struct job *job, const struct membership_change *change)
 		return job_fail(job, "two voters would be left, and they need a fencing device. To replace the witness: " JOB_ADD_WITNESS
 				     "NODE");
 	if (voters < 2 || (voters == 2 && fenced < 2 && !witness_among(job, change)))
-		return job_fail(job, "%s. First add a node, or replace a destroyed machine: systole add NODE --ssh",
-				voters < 2 ? "one node would be left" : "two voters would be left, and they need a fencing device");
+		return job_fail(
+		    job, "%s%s", voters < 2 ? "one node would be left" : "two voters would be left, and they need a fencing device",
+		    replacement_advise(job) ? "" : ". First add a node, or replace a destroyed machine: systole add NODE --ssh");
 	/* The next election would count it as a missing voter. */
 	const struct record *record = database_record(job->database);
 	bool has_voted = !*record->named || record_names(record, change->name) || record_names_witness(record, change->name);

@@ -90,7 +90,8 @@ static int entry_delete(const struct context *ctx, const char *operation, const 
 {
 	_cleanup_free_ char *xpath = str_printf("//node_state[@uname='%s']//lrm_rsc_op[@id='%s_%s'][%s]", ctx->config.instance.node,
 						ctx->config.instance.resource, operation, condition);
-	return program_run(&(struct program){.argv = WORDS("cibadmin", "--delete", "--xpath", xpath), .limit_ms = 1000}, &(struct error){0});
+	return program_run(&(struct program){.argv = WORDS("cibadmin", "--delete", "--xpath", xpath), .limit_ms = 1000},
+			   &(struct error){0});
 }
 
 /* Deletes this node's last degraded result, or crm_mon would show it for ever. A real failure stays. */

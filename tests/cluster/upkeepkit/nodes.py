@@ -136,6 +136,8 @@ def replaced(lab):
     with Trial(lab) as trial:
         node.power_off()
         says(lab, 1, "offline")
+        ends(lab, 1, 1, "systole add node3 --ssh", "add", "node5", "--ssh", "--yes")
+        ends(lab, 1, 1, "systole add node3 --ssh", "remove", "node3", "--yes")
         shutil.rmtree(node.upper)
         lab.write_files([node])
         node.power_on()
