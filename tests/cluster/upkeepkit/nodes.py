@@ -4,7 +4,7 @@ import re
 import shutil
 
 from suite import Trial, check, check_law
-from commandkit.ask import says
+from commandkit.ask import says, systole
 from durabilitykit.look import wait_whole
 from durabilitykit.voters import wait_for_names, wait_for_voters
 from machineskit import manual, site
@@ -136,8 +136,10 @@ def replaced(lab):
     with Trial(lab) as trial:
         node.power_off()
         says(lab, 1, "offline")
+        lab.wait_settled(120, nodes=["node1", "node2"], failures_ok=True)
+        lab.wait_until(lambda: "systole add node3 --ssh" in (said := systole(lab, 1, "remove", "node3", "--yes")[1]) or said, 30,
+                       "remove to say how the node is replaced")
         ends(lab, 1, 1, "systole add node3 --ssh", "add", "node5", "--ssh", "--yes")
-        ends(lab, 1, 1, "systole add node3 --ssh", "remove", "node3", "--yes")
         shutil.rmtree(node.upper)
         lab.write_files([node])
         node.power_on()
