@@ -186,7 +186,7 @@ IN_LABS = [
     *on("mariadb", "situations", "what systole says in twelve situations, as a reviewer has read it", suite("cluster/situations"), 5),
     *on("mysql", "situations", "the one screen that differs", suite("cluster/situations", *only("diverged")), 1.5),
     *on("mariadb", "topology", "maintenance, an upgrade, followers outside of the cluster, a second database, a second site", suite("cluster/topology"), 18),
-    *on("mysql", "topology", "Pacemaker 3's cancelled monitors and probes", suite("cluster/topology", *only("monitor pending", "a probe")), 4),
+    *on("mysql", "topology", "Pacemaker 3's cancelled monitors and probes", suite("cluster/topology", *only("monitor pending", "a probe")), 5),
     *on("mariadb", "ageing", "the events of a year on one cluster: nothing is lost, and nothing grows", suite("cluster/ageing"), 55),
     *on("mysql80", "ageing", "ten weeks of it with the sanitizers", suite("cluster/ageing", "--weeks", "10"), 22, build="sanitizers"),
     Suite("scripts", "the command lines of all releases give what those releases give", suite("cluster/scripts"), 7, inputs=(*CODE, "doc/how-to/monitoring.md")),

@@ -29,6 +29,8 @@ bool facts_rebuilds_exhausted(const struct facts *facts);
 /* Becomes a replica of source, unless what it holds is not within what the primary, or the other site, holds. */
 struct verdict decide_join(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			   const struct peer_facts *source);
+/* Names the applier's error, and does nothing about it. */
+struct verdict say_broken(const struct facts *facts);
 /* The applier has stopped with an error. */
 struct verdict decide_broken(const struct config *config, const struct facts *facts);
 struct verdict decide_server_id(const struct facts *facts); /* STEP_NONE: no other node has this one's */

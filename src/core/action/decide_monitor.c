@@ -1,5 +1,7 @@
 /* Monitor: what the server is, said in one code and one sentence. It mends what is its own to keep (a replica is closed, semi-sync is on,
  * a replica follows the primary) and changes no role. A probe mends nothing. */
+#include <string.h>
+
 #include "base/error.h"
 #include "base/str.h"
 #include "core/action/decide.h"
@@ -317,17 +319,49 @@ struct verdict decide_leave(const struct config *config, const struct facts *fac
 		   : verdict_done(OCF_SUCCESS, "%s", "");
 }
 
-/* Judges an unmanaged replica that would otherwise be mended. It is compared with its primary all the same, which changes nothing. */
-static struct verdict decide_unmanaged_replica(const struct config *config, const struct facts *facts)
+/* Whether the primary, or at a standby site the other site, has told its position. */
+static bool primary_has_answered(const struct facts *facts)
 {
-	bool compared = facts->server.state == SERVER_UP && !facts_lone(config) && comparison_is_due(facts);
-	if (compared && facts->peers_known != TRI_YES && facts->patience_over != TRI_YES)
+	const struct peer_facts *primary = facts_primary(facts) || !facts_on_site(facts) ? facts_primary(facts) : &facts->site;
+	return primary && primary->asked == TRI_YES && primary->position;
+}
+
+#define DIVERGED "diverged: "
+
+/* Says that a diverged replica is not rebuilt. cause: the rest of a rebuild's sentence, of which the last clause is left out; or "". */
+static struct verdict say_kept(const char *cause)
+{
+	const char *end = strstr(cause, "; this node is rebuilt");
+	return verdict_remedy(verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, DIVERGED "%.*skept while the resource is unmanaged",
+					      end ? (int)(end - cause) + 2 : 0, cause),
+			      "To rebuild this node, manage the resource");
+}
+
+/* Judges an unmanaged replica, which does not get the step `withheld`. That step may hide an applier's error or an errant transaction, so
+ * both are looked for. A divergence stays until the primary has answered, and no difference is left. */
+static struct verdict decide_unmanaged_replica(const struct config *config, const struct facts *facts, const struct verdict *withheld)
+{
+	const struct server_facts *server = &facts->server;
+	bool up = server->state == SERVER_UP && !facts_lone(config);
+	bool compared = up && (comparison_is_due(facts) || facts->diverged_twice == TRI_YES);
+	/* Without its source, its score depends on the others. */
+	if ((compared || (up && !facts_receives(facts))) && facts->peers_known != TRI_YES && facts->patience_over != TRI_YES)
 		return verdict_look(LOOK_PEERS);
-	struct verdict errant = compared ? decide_errant(config, facts) : (struct verdict){0};
-	if (errant.step == STEP_LOOK || errant.condition == CONDITION_DIFFERS)
-		return errant;
-	if (errant.step != STEP_NONE || facts->diverged_twice == TRI_YES || facts->diverged_before == TRI_YES)
-		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: its data is kept while the resource is unmanaged");
+	struct verdict found = {0};
+	if (withheld->step == STEP_PROVISION)
+		found = *withheld;
+	else if (up && server->applier_error)
+		found = decide_broken(config, facts);
+	else if (compared)
+		found = decide_errant(config, facts);
+	if (found.step == STEP_DONE || found.step == STEP_LOOK || found.condition == CONDITION_DIFFERS)
+		return found;
+	if (found.step == STEP_PROVISION && str_starts(found.reason, DIVERGED))
+		return say_kept(found.reason + strlen(DIVERGED));
+	if (server->applier_error)
+		return say_broken(facts);
+	if (found.step == STEP_NEW_GENERATION || (facts->diverged_before == TRI_YES && !primary_has_answered(facts)))
+		return say_kept("");
 	return verdict_done(OCF_SUCCESS, "%s", "");
 }
 
@@ -344,6 +378,6 @@ struct verdict decide_monitor(const struct config *config, const struct facts *f
 	if (config->instance.interval_ms && (facts->managed != TRI_NO || v.condition == CONDITION_DIFFERS))
 		return v;
 	if (config->instance.interval_ms && !is_primary(facts))
-		return decide_unmanaged_replica(config, facts);
+		return decide_unmanaged_replica(config, facts, &v);
 	return verdict_done(is_primary(facts) && facts->server.writable == TRI_YES ? OCF_RUNNING_PROMOTED : OCF_SUCCESS, "%s", "");
 }

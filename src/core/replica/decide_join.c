@@ -340,11 +340,16 @@ bool applier_retry_is_due(const struct facts *facts)
 	return server_lacks_trust(&facts->server) && facts->server.applier == THREAD_STOPPED && facts->applier_tried == TRI_NO;
 }
 
+struct verdict say_broken(const struct facts *facts)
+{
+	return verdict_because(REASON_REPLICATION_STOPPED, OCF_DEGRADED, "broken: replication stopped: %.400s",
+			       facts->server.applier_error);
+}
+
 struct verdict decide_broken(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
-	struct verdict broken =
-	    verdict_because(REASON_REPLICATION_STOPPED, OCF_DEGRADED, "broken: replication stopped: %.400s", server->applier_error);
+	struct verdict broken = say_broken(facts);
 	uint64_t number = error_number(server->applier_error);
 	if (is_aftermath(number) && server->applier == THREAD_STOPPED)
 		return verdict_step(STEP_START_APPLIER, "replication stopped without an error: the applier is restarted");

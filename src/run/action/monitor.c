@@ -183,9 +183,10 @@ static void monitor_publish(struct context *ctx, struct facts *facts, const stru
 		publish_word(ctx, word ? word : state_word(facts, verdict));
 		bool stale = verdict->id == REASON_REPLICATION_STALLED && ctx->config.max_lag_ms &&
 			     (verdict->number > ctx->config.max_lag_ms || facts->reads_before != TRI_YES);
+		bool diverged = state_is_diverged(state_word(facts, verdict));
 		/* A primary that has failed moves at once; its address for reads with the instance. */
 		if (verdict->code != OCF_FAILED_PROMOTED && verdict->code != OCF_NOT_RUNNING)
-			publish_reads(ctx, stale ? TRI_NO : decide_reads(&ctx->config, facts));
+			publish_reads(ctx, stale || diverged ? TRI_NO : decide_reads(&ctx->config, facts));
 	}
 }
 

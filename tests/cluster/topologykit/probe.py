@@ -1,15 +1,17 @@
 """A probe, which follows a cleanup, a refresh or a new DC, takes no reads from a node that may serve them, and hides no divergence.
 Neither does the monitor of an unmanaged resource, which also only looks."""
 import contextlib
+import time
 
 from suite import check
 from commandkit.ask import says
+from durabilitykit.hands import copies
 from durabilitykit.look import others, set_parameter, set_parameters, wait_whole
-from rejoinkit.data import diverge, schema_is_there, wait_refilled
+from rejoinkit.data import COPY_S, diverge, schema_is_there, wait_refilled
 from rejoinkit.filters import UNMONITORED
 
 from .forgotten import on_record
-from .maintenance import hands_off, manage, unmanage
+from .maintenance import UNTOUCHED_S, hands_off, manage, unmanage
 from .reads import wait_for_attribute
 
 PROBE = "[@id='db_last_0'][@operation='monitor'][@call-id>0]"
@@ -100,6 +102,62 @@ def unmanaged(lab):
     return said
 
 
+def unmanaged_conflict(lab):
+    """No GTID shows this difference. The replica stays writable, and is repaired by hand."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    start = "START SLAVE" if lab.flavour.name == "mariadb" else "START REPLICA"
+    before = copies(lab, name)
+    lab.sql(primary, "CREATE TABLE lab.conflict (id INT PRIMARY KEY)")
+    lab.wait_in_sync()
+    unmanage(lab)
+    try:
+        lab.expect_failure(name)
+        lab.sql(name, "SET GLOBAL read_only = 0; SET sql_log_bin = 0; INSERT INTO lab.conflict VALUES (1)")
+        lab.sql(primary, "INSERT INTO lab.conflict VALUES (1)")
+        said = says(lab, primary, "1062", "why", name)
+        lab.wait_until(lambda: "diverged=yes" in published(lab, name), 30, f"{name} to tell the others")
+        lab.sql(name, f"SET sql_log_bin = 0; DELETE FROM lab.conflict; {start}")
+        lab.wait_until(lambda: "diverged" not in answer(lab, name) and serves(lab, name) == ("200", True), 30, f"{name} to serve reads again")
+    finally:
+        manage(lab)
+    wait_whole(lab)
+    check(copies(lab, name) == before, f"{name} was rebuilt after its repair")
+    return said.splitlines()[0]
+
+
+def unmanaged_without_primary(lab):
+    """The errant transaction has a domain of its own on MariaDB, so that the applier goes on. Pacemaker may recover the thawed
+    primary afterwards. Then a successor fetches that transaction, as it does all that a voter has. Otherwise the replica is rebuilt."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    unmanage(lab)
+    try:
+        lab.expect_failure(name)
+        domain = "SET gtid_domain_id = 7; " if lab.flavour.name == "mariadb" else ""
+        lab.sql(name, f"SET GLOBAL read_only = 0; {domain}CREATE DATABASE unasked")
+        lab.wait_until(lambda: "diverged" in answer(lab, name) and serves(lab, name) == ("503", False), 45, f"{name} to be called diverged")
+        lab.fault("stop-mysqld", primary)
+        try:
+            end = time.monotonic() + UNTOUCHED_S * 2
+            while time.monotonic() < end:
+                said = answer(lab, name)
+                check(said.split()[1] == "503" and "diverged" in said, f"while the primary is frozen a load balancer reads: {said}")
+                time.sleep(0.5)
+        finally:
+            lab.fault("clear-stop-mysqld", primary)
+    finally:
+        manage(lab)
+
+    def agree():
+        found = {schema_is_there(lab, node.name, "unasked") for node in lab.nodes}
+        return found in ({True}, {False}) or f"the errant schema is on some nodes only: {found}"
+    lab.wait_until(agree, COPY_S, "the nodes to have the same schemas")
+    wait_whole(lab, COPY_S)
+
+
 TESTS = [("a probe takes reads only from a node that may not serve them", refreshed),
          ("a probe leaves a diverged node diverged", still_diverged),
-         ("like a probe, an unmanaged monitor changes nothing, but it names a divergence", unmanaged)]
+         ("like a probe, an unmanaged monitor changes nothing, but it names a divergence", unmanaged),
+         ("like a probe, an unmanaged monitor names an applier's error, until it is repaired", unmanaged_conflict),
+         ("like a probe, an unmanaged monitor leaves a node diverged while the primary is frozen", unmanaged_without_primary)]
