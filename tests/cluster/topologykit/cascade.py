@@ -52,6 +52,13 @@ def dumps(lab, name):
     return {row[0] for row in lab.sql(name, "SELECT id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'")}
 
 
+def wait_receiving(lab, primary):
+    """Waits until a new commit has reached all nodes. Running threads do not show that: MariaDB sends nothing to a node that has
+    rebooted until its former session has ended, and meanwhile that node may connect again."""
+    lab.sql(primary, "CREATE TABLE lab.received (id INT PRIMARY KEY); DROP TABLE lab.received")
+    wait_in_sync(lab)
+
+
 def refills(lab, name):
     """What it had when its primary died, nobody had acknowledged, and the next one lacks: each time that it was filled again for that."""
     text = read_text(lab.node(name).path("/var/lib/systole/db/worker.log"), "")
@@ -108,6 +115,7 @@ def killed(fault, whose):
     def test(lab):
         primary = lab.wait_settled(120, failures_ok=True)
         wait_sources(lab, as_named(primary))
+        wait_receiving(lab, primary)
         victim, moved, below, before = whose(lab, primary), [], dumps(lab, BETWEEN), refills(lab, BETWEEN)
         with away(lab), Trial(lab, expect_move=victim == primary) as trial:
             lab.fault(fault, victim)
