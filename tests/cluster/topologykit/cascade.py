@@ -56,7 +56,7 @@ def wait_receiving(lab, primary):
     """Waits until a new commit has reached all nodes. Running threads do not show that: MariaDB sends nothing to a node that has
     rebooted until its former session has ended, and meanwhile that node may connect again."""
     lab.sql(primary, "CREATE TABLE lab.received (id INT PRIMARY KEY); DROP TABLE lab.received")
-    wait_in_sync(lab)
+    lab.wait_in_sync()
 
 
 def refills(lab, name):
