@@ -13,6 +13,7 @@ enum {
 struct world {
 	uint64_t clients, natural, speed[REPLICAS];
 	uint64_t now_ms, written, applied[REPLICAS], unslowed;
+	bool stopped[REPLICAS];
 	struct pace pace;
 };
 
@@ -23,7 +24,7 @@ static void load_run(struct world *world)
 	world->written += world->clients * 1000 * TICK_MS / takes_us;
 	world->now_ms += TICK_MS;
 	for (size_t i = 0; i < REPLICAS; i++) {
-		uint64_t able = world->applied[i] + world->speed[i] * TICK_MS / 1000;
+		uint64_t able = world->applied[i] + (world->stopped[i] ? 0 : world->speed[i] * TICK_MS / 1000);
 		world->applied[i] = able < world->written ? able : world->written;
 	}
 }
@@ -36,6 +37,7 @@ static void monitor_run(struct world *world)
 	for (size_t i = 0; i < REPLICAS; i++) {
 		struct pace_replica *replica = pace_add(&next, i ? "db3" : "db2", "10.0.0.2", 3306);
 		replica->seen = true;
+		replica->stopped = world->stopped[i];
 		replica->behind = world->written - world->applied[i];
 	}
 	pace_next(&world->pace, &next, LIMIT_MS);
@@ -312,6 +314,24 @@ TEST(one_late_answer_of_the_fast_replica_slows_nobody_and_a_second_one_does)
 	pace_clear(&world.pace);
 }
 
+TEST(a_replica_that_has_stopped_slows_nobody_and_ends_a_delay)
+{
+	struct world world = {.clients = 16, .natural = 2000, .speed = {500, 700}};
+	seconds_pass(&world, 30);
+	assert_true(world.pace.delay_us > 0);
+	world.stopped[1] = true;
+	seconds_pass(&world, 2);
+	assert_int_equal(world.pace.count, 1);
+	assert_true(world.pace.delay_us > 0);
+	world.stopped[0] = true;
+	seconds_pass(&world, 2);
+	for (unsigned int second = 0; second < 60; second++) {
+		assert_int_equal(world.pace.delay_us, 0);
+		seconds_pass(&world, 1);
+	}
+	pace_clear(&world.pace);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -330,6 +350,7 @@ int main(void)
 	    cmocka_unit_test(anything_else_is_no_pace_at_all),
 	    cmocka_unit_test(every_delay_is_a_multiple_of_ten),
 	    cmocka_unit_test(one_late_answer_of_the_fast_replica_slows_nobody_and_a_second_one_does),
+	    cmocka_unit_test(a_replica_that_has_stopped_slows_nobody_and_ends_a_delay),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

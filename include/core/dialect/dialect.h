@@ -73,6 +73,7 @@ enum statement {
 	STATEMENT_ROW_BLOCKERS,	  /* id, strong: who has a row for which another waits; 0: a prepared transaction */
 	STATEMENT_TABLE_BLOCKERS, /* id: who holds a metadata lock that may be awaited; strong: one that bars writes */
 	STATEMENT_PROBE,	  /* one row: server_id, executed; barring: the variable that makes new sessions read-only */
+	STATEMENT_REPLICATION_STOPPED, /* a row if the receiver or the applier does not run; for the replication account */
 	STATEMENT_FAILED_COUNTS,  /* a row if a transaction on which an applier has failed counts as executed; MySQL */
 	STATEMENT_LACKS_ROLLBACK, /* {schema}, {table}: a row if it has no transactions; MariaDB */
 	STATEMENT_CLOSE_WRITES,

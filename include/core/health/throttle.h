@@ -12,6 +12,7 @@ struct pace_replica {
 	uint64_t port;
 	bool seen;	 /* it has answered this time */
 	bool missed;	 /* it was asked, and has not */
+	bool stopped;	 /* its receiver or applier does not run, so no delay would help it */
 	uint64_t behind; /* transactions of the primary that it has not applied */
 	uint64_t speed;	 /* so many a second it applies; 0: not known yet */
 };
@@ -42,7 +43,7 @@ const struct pace_replica *pace_first(const struct pace *pace);
 /* Whether the replicas are to be asked now. */
 bool pace_due(const struct pace *before, uint64_t now_ms, uint64_t written, uint64_t limit_ms);
 /* Completes `now`: the replicas' speeds, and the delay with which the first of them needs no longer than limit_ms.
- * 0: with which it has nothing left as soon as may be. */
+ * 0: with which it has nothing left as soon as may be. Replicas that have stopped are taken out of `now`. */
 void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms);
 /* Whether commits are to be slowed for this one, which is to take over: it has more than a moment's worth, and can be rid of that in left_ms. */
 bool pace_awaits(const struct pace_replica *successor, uint64_t left_ms);

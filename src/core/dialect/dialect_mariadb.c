@@ -79,6 +79,8 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_WATCH] = WATCH("time_ms >= 150"),
 	    [STATEMENT_ROW_QUEUE] = ROW_QUEUE,
 	    [STATEMENT_LOCKERS] = LOCKERS,
+	    [STATEMENT_REPLICATION_STOPPED] =
+		"SELECT 1 AS found FROM information_schema.global_status WHERE variable_name = 'SLAVE_RUNNING' AND variable_value = 'OFF'",
 	    [STATEMENT_LACKS_ROLLBACK] = "SELECT 1 AS found FROM information_schema.tables WHERE table_schema = {schema} AND table_name = "
 					 "{table} AND engine NOT IN (SELECT engine FROM information_schema.engines WHERE transactions = 'YES')",
 	    /* Refused without the plugin metadata_lock_info. The agent does not load it, because it shows all locks to every account. */

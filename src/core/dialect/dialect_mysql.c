@@ -103,6 +103,10 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_WATCH] = WATCH("time >= 1"),
 	    [STATEMENT_ROW_QUEUE] = ROW_QUEUE,
 	    [STATEMENT_LOCKERS] = LOCKERS,
+	    [STATEMENT_REPLICATION_STOPPED] =
+		"SELECT 1 AS found FROM performance_schema.replication_applier_status AS applier "
+		"JOIN performance_schema.replication_connection_status AS receiver USING (channel_name) "
+		"WHERE channel_name = '' AND (applier.service_state <> 'ON' OR receiver.service_state <> 'ON')",
 	    [STATEMENT_FAILED_COUNTS] = FAILED_COUNTS("last_seen_transaction"),
 	    [STATEMENT_PROBE] = PROBE("@@GLOBAL.gtid_executed", "tx_read_only"),
 	    [STATEMENT_KILL_SESSION] = "KILL {id:raw}",

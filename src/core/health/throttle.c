@@ -174,11 +174,27 @@ static bool falls_behind(const struct pace_replica *before, const struct pace_re
 	return pace_need_ms(now) >= target_ms / 2 && (now->behind >= PEAK_LEAST || (before && pace_need_ms(before) >= target_ms / 4));
 }
 
+/* Forgets the replicas that have stopped, with their speeds. One that goes on later is a newcomer. */
+static void stopped_drop(struct pace *pace)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < pace->count; i++) {
+		if (!pace->replicas[i].stopped) {
+			pace->replicas[count++] = pace->replicas[i];
+			continue;
+		}
+		free(pace->replicas[i].name);
+		free(pace->replicas[i].address);
+	}
+	pace->count = count;
+}
+
 void pace_next(const struct pace *before, struct pace *now, uint64_t limit_ms)
 {
 	uint64_t ms = now->at_ms > before->at_ms ? now->at_ms - before->at_ms : 1, target_ms = limit_ms / 2,
 		 written = now->written > before->written ? now->written - before->written : 0;
 	bool newcomer = false; /* or one that is late with an answer for once: whether it keeps up, the next look says */
+	stopped_drop(now);
 	for (size_t i = 0; i < now->count; i++) {
 		struct pace_replica *one = &now->replicas[i];
 		const struct pace_replica *then = pace_find(before, one->name);

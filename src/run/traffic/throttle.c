@@ -105,6 +105,8 @@ static void replica_ask(struct context *ctx, const struct gtid_set *written, str
 		_cleanup_gtid_ struct gtid_set *applied = executed_ask(ctx, sql);
 		replica->seen = applied != NULL;
 		replica->behind = applied ? gtid_set_missing_count(written, applied) : 0;
+		_cleanup_free_ char *stopped = replica->behind ? context_found(ctx, sql, STATEMENT_REPLICATION_STOPPED) : NULL;
+		replica->stopped = stopped != NULL;
 	}
 	sql_close(sql);
 }
@@ -147,7 +149,7 @@ static void slowed_tell(struct context *ctx, const struct pace *before, struct p
 {
 	struct strbuf names = {0};
 	now->slowed_ms = now->delay_us >= SHOWN_US ? now->at_ms : before->slowed_ms;
-	bool over = now->slowed_ms && now->at_ms - now->slowed_ms > SHOWN_MS;
+	bool over = now->slowed_ms && (!now->count || now->at_ms - now->slowed_ms > SHOWN_MS);
 	for (size_t i = 0; i < now->count; i++)
 		strbuf_addf(&names, "%s%s", i ? ", " : "", now->replicas[i].name);
 	_cleanup_free_ char *list = strbuf_take(&names),
@@ -159,7 +161,7 @@ static void slowed_tell(struct context *ctx, const struct pace *before, struct p
 	if (now->slowed_ms && !before->slowed_ms)
 		log_info("%s", sentence);
 	if (over)
-		log_info("commits are no longer throttled: a replica keeps up");
+		log_info("commits are no longer throttled: %s", now->count ? "a replica keeps up" : "no replica is applying");
 }
 
 void pace_end(struct context *ctx)
