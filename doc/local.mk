@@ -58,6 +58,7 @@ EXTRA_DIST += \
 	doc/runbooks/disk-full.md \
 	doc/runbooks/dropped-table.md \
 	doc/runbooks/index.md \
+	doc/runbooks/kept-data.md \
 	doc/runbooks/lost-writes.md \
 	doc/runbooks/majority-lost.md \
 	doc/runbooks/no-primary.md \

@@ -119,6 +119,12 @@ groups:
         annotations:
           summary: "Acknowledged commits of {{ $labels.database }} are not on the primary, or may not be. Run: systole why {{ $labels.node }}"
           runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/lost-writes.md
+      - alert: OldDataIsKept
+        expr: max by (cluster, database, node) (systole_kept_data_bytes) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} keeps {{ $value | humanize1024 }}B of old data of {{ $labels.database }}, which may have rows that the primary lacks. Run on any node: systole"
+          runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/kept-data.md
       - alert: DiskNearlyFull
         expr: max by (cluster, database, node) (systole_reason{reason="disk-nearly-full"})
         for: 5m

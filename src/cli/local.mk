@@ -65,6 +65,12 @@ libsystole_a_SOURCES = \
 	src/cli/job/signals.h \
 	src/cli/job/wait.c \
 	src/cli/job/wait.h \
+	src/cli/kept/history_rebuilds.c \
+	src/cli/kept/history_rebuilds.h \
+	src/cli/kept/kept.c \
+	src/cli/kept/kept.h \
+	src/cli/kept/kept_input.c \
+	src/cli/kept/kept_input.h \
 	src/cli/metrics/command.c \
 	src/cli/metrics/lag.c \
 	src/cli/metrics/lag.h \

@@ -225,7 +225,7 @@ const struct command commands[] = {
 	.example = "systole force-quorum node2 node3", .page = "runbooks/majority-lost.md"},
     {"restore", "FILE | --until TIME | --before GTID | --latest [--to DIRECTORY | --table TABLE | --cluster]", "restore a backup, or go back to a point in time",
 	.job = restore_command, OPERAND("FILE", file), .needs = "FILE --until --before --latest --empty",
-	.more = "If FILE is -, it is read from standard input. Without --to, --table or --cluster, the data goes into this node's empty data "
+	.more = "If FILE is -, it is read from standard input. With --to or --table, it may be a directory of kept data. Without --to, --table or --cluster, the data goes into this node's empty data "
 		"directory, and the database must be stopped on this node.",
 	.options = {{"--until TIME", AT(until), "From the archive, up to but not including this second: '2026-12-28 14:32:07', 14:32, or '10 minutes ago'.", .excludes = "FILE --before --latest"},
 		    {"--before GTID", AT(before), "From the archive, up to but not including this transaction.", .excludes = "FILE --latest"},

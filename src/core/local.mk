@@ -84,8 +84,10 @@ libcore_a_SOURCES = \
 	include/core/replica/decide_join.h \
 	include/core/replica/decide_reads.h \
 	include/core/replica/decide_site.h \
+	include/core/replica/divergence.h \
 	include/core/replica/markers.h \
 	include/core/report/attribute_table.h \
+	include/core/report/evidence.h \
 	include/core/report/history.h \
 	include/core/report/peer_text.h \
 	include/core/report/role_call.h \
@@ -189,8 +191,10 @@ libcore_a_SOURCES = \
 	src/core/replica/decide_join.c \
 	src/core/replica/decide_reads.c \
 	src/core/replica/decide_site.c \
+	src/core/replica/divergence.c \
 	src/core/replica/markers.c \
 	src/core/report/attribute_table.c \
+	src/core/report/evidence.c \
 	src/core/report/history.c \
 	src/core/report/peer_text.c \
 	src/core/report/role_call.c \

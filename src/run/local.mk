@@ -57,6 +57,7 @@ librun_a_SOURCES = \
 	include/run/cluster/trouble.h \
 	include/run/contents/events.h \
 	include/run/contents/identity.h \
+	include/run/contents/kept_data.h \
 	include/run/contents/system_tables.h \
 	include/run/guard/guard.h \
 	include/run/guard/guard_address.h \
@@ -214,6 +215,7 @@ librun_a_SOURCES = \
 	src/run/cluster/trouble.c \
 	src/run/contents/events.c \
 	src/run/contents/identity.c \
+	src/run/contents/kept_data.c \
 	src/run/contents/system_tables.c \
 	src/run/guard/guard.c \
 	src/run/guard/guard_address.c \

@@ -133,7 +133,7 @@ IN_LABS = [
     *on("mariadb", "grey", "servers that are half dead: their disks hang, are full or slow, or a client locks everybody out", suite("cluster/grey", "--with-fencing"), 20),
     *on("mysql", "grey", "what MySQL does differently then",
         suite("cluster/grey", "--with-fencing", *only("the primary's", "a replica's disk", "engine", "lock", "one write", "commit")), 13),
-    *on("mariadb mysql80", "stalls", "writes, clients and replicas that stand still are named, and have a way back", suite("cluster/stalls"), 17),
+    *on("mariadb mysql80", "stalls", "writes, clients and replicas that stand still are named, and have a way back", suite("cluster/stalls"), 24),
     *on("mariadb", "workers", "background processes keep their log, and are named when they do not run", suite("cluster/workers"), 6),
     *on("mariadb", "command", "what the command systole says of a cluster, and does with it", suite("cluster/command", "--switchovers", "5"), 8),
     *on("mysql", "command", "the same with Pacemaker 3 and crmsh", suite("cluster/command", "--switchovers", "5"), 7),

@@ -878,7 +878,7 @@ TEST(data_of_which_one_entry_cannot_be_moved_stays_in_use)
 	make("data/mysql");
 	put("data/ibdata1", "whole", 0600);
 	immovable = "mysql";
-	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, &err), -1);
+	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, NULL, &err), -1);
 	assert_text("data/ibdata1", "whole");
 	assert_false(is_there("data/.systole-filling"));
 	/* Half a copy is still one. */
@@ -940,7 +940,7 @@ TEST(a_server_whose_marker_is_lost_is_ours_and_that_of_somebody_else_is_not_touc
 	assert_int_equal(context_find_server(&ctx, &err), 0);
 	assert_int_equal(ctx.server.pid, 0);
 	assert_non_null(ctx.stranger);
-	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, &err), -1);
+	assert_int_equal(datadir_set_aside(&ctx, OWN_REPLACED, NULL, &err), -1);
 	assert_non_null(strstr(err.sentence, "is using"));
 	assert_text("data/ibdata1", "in use");
 	end(other);

@@ -1,4 +1,5 @@
 /* What `systole` answers to "what if this node goes?", for each kind of cluster. */
+#include "cli/kept/kept.h"
 #include "cli/metrics/metrics.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
@@ -279,6 +280,44 @@ TEST(only_a_witness_pair_with_one_link_is_advised_to_get_a_second)
 	assert_non_null(told.text);
 }
 
+#define DUPLICATE "error 1062: Could not execute Write_rows event on table shop.orders"
+
+/* Checks the doubt of the primary in a cluster where each node has a letter in `differences`: k keeps data after the error DUPLICATE, o
+ * after another one, f after a rebuild by force, and e has stopped with DUPLICATE now. wanted: the beginning, or NULL. */
+static void assert_doubt(const char *kinds, const char *differences, const char *wanted)
+{
+	cluster_make(kinds);
+	for (size_t i = 0; differences[i]; i++) {
+		char kind = differences[i];
+		if (kind == 'e')
+			reports(&nodes[i], "diverged", REASON_DIVERGED_QUEUED,
+				"diverged: transactions do not fit: " DUPLICATE "; Duplicate entry");
+		if (!strchr("kof", kind))
+			continue;
+		nodes[i].kept = evidence_kept_add(NULL, "/data/.systole-damaged/20261222T030712Z", 1);
+		nodes[i].rebuilds =
+		    evidence_rebuild_add(NULL, "20261222T030712Z", kind == 'f' ? NULL : "n1", kind == 'k' ? DUPLICATE : "other");
+	}
+	_cleanup_free_ char *doubt = kept_primary_doubt(database);
+	if (wanted ? !str_starts(doubt, wanted) : doubt != NULL)
+		fail_msg("%s with %s: %s", kinds, differences, doubt ? doubt : "no doubt");
+}
+
+TEST(the_primary_is_doubted_unless_a_replica_agrees_with_it)
+{
+	assert_doubt("PRR", ".kk", "All replicas");
+	assert_doubt("PRR", ".ke", "All replicas");
+	assert_doubt("PRR", ".ee", "All replicas");
+	assert_doubt("RPR", ".kk", "All replicas"); /* a rebuilt node has the same gap */
+	assert_doubt("SSS", "eee", "All replicas");
+	assert_doubt("PRW", ".k.", "No other replica");
+	assert_doubt("PR-", ".e.", "No other replica");
+	assert_doubt("PRR", ".k.", NULL);
+	assert_doubt("PRR", ".ko", NULL);
+	assert_doubt("PRR", ".ff", NULL);
+	assert_doubt("PRRRR", ".kkk.", NULL);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -295,6 +334,7 @@ int main(void)
 	    cmocka_unit_test(a_single_node_says_that_it_has_the_only_copy),
 	    cmocka_unit_test(an_offline_node_has_no_age),
 	    cmocka_unit_test(only_a_witness_pair_with_one_link_is_advised_to_get_a_second),
+	    cmocka_unit_test(the_primary_is_doubted_unless_a_replica_agrees_with_it),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

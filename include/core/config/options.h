@@ -58,7 +58,7 @@ const struct user_option *option_elsewhere(const struct config *config, const st
 #define OWN_REPLACED ".systole-set-aside" /* what a copy has replaced, a directory each time */
 #define OWN_UNFINISHED ".systole-unfinished"   /* an initialisation that is under way, or half a copy that is being removed */
 #define OWN_INITIALISED ".systole-initialised" /* one that is whole and is being moved into place */
-#define OWN_DAMAGED ".systole-damaged"	  /* what no server could use any more, a directory each time */
+#define OWN_DAMAGED ".systole-damaged"	       /* what may be the only copy of some rows, a directory each time */
 /* A file: this data was initialised by us and has never served anybody. */
 #define OWN_NEW ".systole-new"
 

@@ -42,6 +42,8 @@ enum attribute {
 	ATTRIBUTE_REASON,
 	ATTRIBUTE_FAILURE,
 	ATTRIBUTE_ASIDE,
+	ATTRIBUTE_KEPT,
+	ATTRIBUTE_REBUILDS,
 	ATTRIBUTE_CERTIFICATE,
 	ATTRIBUTE_LOST,
 	ATTRIBUTE_LOST_WRITES,
@@ -55,6 +57,7 @@ struct attribute_row {
 	bool in_cib;	  /* so each change starts Pacemaker's scheduler */
 	bool reset;	  /* after a start or a probe it is set or removed, whatever the copy says */
 	bool stays;	  /* when the instance stops */
+	bool is_list;	  /* of core/report/evidence.h, which is longer than a message */
 };
 extern const struct attribute_row attribute_rows[];
 

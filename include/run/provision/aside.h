@@ -8,6 +8,7 @@
 #include "core/binlog/gtid.h"
 #include "core/facts/facts.h"
 #include "run/node/context.h"
+#include "run/server/datadir.h"
 
 /* Nothing is given away before there is something better. */
 /* What only this node has. */
@@ -20,6 +21,10 @@ struct errant {
 	bool acknowledged;	     /* an election without proof has left them behind */
 	bool ambiguous;		     /* GTIDs do not tell them from the primary's: all the data is kept for good */
 	const char *cause;	     /* see cause.h; NULL: this rebuild does not count towards the limit */
+	bool hides_rows;	     /* see divergence_may_hide_rows(): all the data is kept for good */
+	bool written;		     /* a client has written them on this replica, and nobody has been told yet */
+	struct aside_reason why;
+	const struct peer_facts *incident_on; /* the primary whose current binary log may have an incident; NULL: none */
 };
 /* When all of that are statements that change no data (OPTIMIZE, FLUSH, what a server writes by itself), the server forgets their numbers, and
  * keeps its data. *ret_done: false when it needs a copy. */
@@ -33,6 +38,8 @@ int server_down(struct context *ctx, struct error *err);
 int data_give_up(struct context *ctx, const struct errant *errant, struct error *err);
 /* Destructive: what was loaded in part, into an empty server, is removed. */
 int half_give_up(struct context *ctx, struct error *err);
+/* Destructive: moves files on which no server starts out of the way, or goes on with a move that was interrupted. */
+int unusable_give_up(struct context *ctx, const struct facts *facts, struct error *err);
 int asides_drop(struct context *ctx, struct error *err);
 
 #endif

@@ -19,10 +19,15 @@ int replacement_count(struct context *ctx, struct error *err);
 void stamp_unused(const char *before, char ret[static 17]);
 /* DIRECTORY/TIME in the data directory. TIME is root's: the server cannot get at what is in it. */
 int aside_make(int datadir, const char *directory, const char *stamp, int *ret_fd, struct error *err);
+/* Why data is moved, for the history and for the message about kept data. */
+struct aside_reason {
+	const char *cause; /* NULL: it is empty, or half a copy, so this is no rebuild */
+	const char *rival; /* see struct rebuild */
+};
 /* Destructive: the data directory's contents go into DIRECTORY/TIME inside it (the same file system, so nothing is copied), and it is
  * empty then. directory: OWN_REPLACED, which is removed once the copy has proved itself, unless it is to be kept; OWN_UNFINISHED, which
  * is removed at once; or OWN_DAMAGED, which is never removed by us, for it may be all that is left of something. Nothing is removed; the server must be down, which the lock proves. */
-int datadir_set_aside(struct context *ctx, const char *directory, struct error *err);
+int datadir_set_aside(struct context *ctx, const char *directory, const struct aside_reason *why, struct error *err);
 /* Moves what earlier rebuilds have left in OWN_REPLACED to OWN_DAMAGED, because it may be of another database. */
 int datadir_keep_replaced(const struct context *ctx, struct error *err);
 /* Where an interrupted call was moving it; OWN_DAMAGED when there was none. */

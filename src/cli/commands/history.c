@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "cli/job/local_node.h"
+#include "cli/kept/history_rebuilds.h"
 #include "cli/query/gather.h"
 #include "cli/term/moment.h"
 #include "cli/term/prompt.h"
@@ -191,9 +192,28 @@ static void lost_writes_print(const struct node_view *node)
 	line_print(text);
 }
 
+/* Prints two tables as the members of one JSON object. The library can only print an object for each. */
+static void json_print(struct libscols_table *first, struct libscols_table *second)
+{
+	_cleanup_free_ char *one = NULL, *other = NULL;
+	if (scols_print_table_to_string(first, &one) || scols_print_table_to_string(second, &other))
+		abort();
+	const char *end = one ? strrchr(one, ']') : NULL, *begin = other ? strchr(other, '{') : NULL;
+	/* Older versions of the library print nothing for a table without lines. */
+	if (end)
+		printf("%.*s],", (int)(end - one), one);
+	else
+		printf("{\n   \"%s\": [],", scols_table_get_name(first));
+	if (begin)
+		puts(begin + 1);
+	else
+		printf("\n   \"%s\": []\n}\n", scols_table_get_name(second));
+}
+
 int history_command(const struct request *request, struct overview *overview)
 {
 	struct libscols_table *json = request->json ? json_table() : NULL;
+	struct libscols_table *rebuilds = request->json ? history_rebuilds_table() : NULL;
 	int rc = 0;
 	for (size_t i = 0; i < overview->count; i++) {
 		const struct database *database = &overview->databases[i];
@@ -211,12 +231,17 @@ int history_command(const struct request *request, struct overview *overview)
 			printf("%s%s\n", i ? "\n" : "", database->name);
 		if (!json && changes.count)
 			changes_print(database, &changes);
+		if (json)
+			history_rebuilds_add(rebuilds, database);
+		else
+			history_rebuilds_print(database);
 		for (size_t n = 0; !json && n < database->count; n++)
 			lost_writes_print(&database->nodes[n]);
 		history_clear(&changes);
 	}
 	if (json)
-		scols_print_table(json);
+		json_print(json, rebuilds);
+	scols_unref_table(rebuilds);
 	scols_unref_table(json);
 	return rc;
 }

@@ -9,6 +9,7 @@
 
 #include "cli/commands/check.h"
 #include "cli/job/lock.h"
+#include "cli/kept/kept.h"
 #include "cli/query/gather.h"
 #include "cli/query/lost_nodes.h"
 #include "cli/query/offline.h"
@@ -41,6 +42,9 @@ enum column {
 	COLUMN_SITE,
 	COLUMN_SITE_STATE,
 	COLUMN_SITE_BEHIND,
+	COLUMN_KEPT,
+	COLUMN_KEPT_BYTES,
+	COLUMN_PRIMARY_DOUBT,
 	COLUMN_COUNT
 };
 
@@ -62,6 +66,9 @@ static const struct {
     [COLUMN_SITE] = {NULL, "site", 0},
     [COLUMN_SITE_STATE] = {NULL, "site_state", 0},
     [COLUMN_SITE_BEHIND] = {NULL, "site_behind", 0},
+    [COLUMN_KEPT] = {NULL, "kept_data", 0},
+    [COLUMN_KEPT_BYTES] = {NULL, "kept_bytes", 0},
+    [COLUMN_PRIMARY_DOUBT] = {NULL, "primary_doubt", 0},
 };
 
 static struct libscols_table *table_new(bool json)
@@ -111,6 +118,8 @@ static void row_add(struct libscols_table *table, bool json, const struct overvi
 			    *unfit = why_not_promotable(database, node),
 			    *promotion = unfit ? str_printf("no: %s", unfit) : str_dup(node == primary ? "-" : "yes");
 	_cleanup_free_ char *site_state = site_state_text(overview, database), *site_behind = site_behind_text(database);
+	_cleanup_free_ char *kept = kept_messages(database, node), *bytes = str_printf("%llu", (unsigned long long)kept_bytes(node)),
+			    *doubt = kept_primary_doubt(database);
 	/* People read the reasons below the table. */
 	if (!json) {
 		state[strcspn(state, ":")] = '\0';
@@ -118,9 +127,22 @@ static void row_add(struct libscols_table *table, bool json, const struct overvi
 		if (str_equal(state, STATE_THROTTLED))
 			str_set(&state, "ok, throttled");
 	}
-	const char *const data[] = {
-	    database->name, node->name, node_role(node), state, behind, since, promotion, node->trouble, reason_id(node_reason(node)),
-	    node->version, site_role(database), site_state, site_behind};
+	const char *const data[] = {database->name,
+				    node->name,
+				    node_role(node),
+				    state,
+				    behind,
+				    since,
+				    promotion,
+				    node->trouble,
+				    reason_id(node_reason(node)),
+				    node->version,
+				    site_role(database),
+				    site_state,
+				    site_behind,
+				    kept,
+				    bytes,
+				    doubt};
 	struct libscols_line *line = scols_table_new_line(table, NULL);
 	for (size_t i = 0, at = 0; line && i < COLUMN_COUNT; i++)
 		if (json || columns[i].heading)
@@ -141,6 +163,24 @@ static void notes_print(const struct database *database, const struct node_view 
 			printf("    %s\n", note->advice);
 	}
 	notes_clear(&notes);
+}
+
+/* Prints the data that nodes keep, with its commands. No other message hides it. */
+static void kept_print(const struct database *database, const struct node_view *only)
+{
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		_cleanup_(kept_list_clear) struct kept_list list = evidence_kept(!only || only == node ? node->kept : NULL);
+		for (size_t i = 0; i < list.count; i++) {
+			_cleanup_free_ char *message = kept_message(node, &list.items[i]),
+					    *text = str_printf("%s: %s", node->name, message),
+					    *look = kept_look_command(database, &list.items[i]),
+					    *remove = kept_remove_command(&list.items[i]);
+			puts("");
+			line_print(text);
+			printf("  To look at it, run on %s:\n    %s\n", node->name, look);
+			printf("  See \"Kept data\" in the guide. Then, to remove it:\n    %s\n", remove);
+		}
+	}
 }
 
 static void urgent_finding_print(void *data, const struct finding *finding)
@@ -199,6 +239,9 @@ static void summary_print(const struct overview *overview, const struct database
 		line_print(site);
 	if (crashes)
 		line_print(crashes);
+	_cleanup_free_ char *doubt = kept_primary_doubt(database);
+	if (doubt)
+		line_print(doubt);
 	for (size_t i = 0; i < database->count; i++)
 		if (database->nodes[i].links)
 			line_print(database->nodes[i].links);
@@ -246,6 +289,7 @@ int status_command(const struct request *request, struct overview *overview)
 		scols_print_table(own);
 		scols_unref_table(own);
 		notes_print(database, NULL, false);
+		kept_print(database, NULL);
 	}
 	if (!table && !holder)
 		configuration_show(overview, "\n");
@@ -304,6 +348,7 @@ int why_command(const struct request *request, struct overview *overview)
 				    *result = agent_text_shorten(whole, one->name), *text = str_printf("%s ago: %s", ago, result);
 		line_print(text);
 	}
+	kept_print(database, one);
 	configuration_show(overview, "");
 	return 0;
 }

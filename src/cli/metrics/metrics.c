@@ -5,6 +5,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/kept/kept.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/outage.h"
@@ -37,6 +38,7 @@ enum metric {
 	METRIC_SWITCHOVERS,
 	METRIC_STANDBY,
 	METRIC_MISCONFIGURATIONS,
+	METRIC_KEPT,
 	METRIC_COUNT
 };
 
@@ -69,6 +71,7 @@ static const struct {
 			false},
     [METRIC_MISCONFIGURATIONS] = {"systole_configuration_problems", "How many settings of Pacemaker impair failover or clients now.",
 				  false},
+    [METRIC_KEPT] = {"systole_kept_data_bytes", "The size of the old data that the node keeps until a person has looked at it.", true},
 };
 _Static_assert(ARRAY_LENGTH(metrics) == METRIC_COUNT, "every metric has a row");
 
@@ -140,6 +143,8 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 		return database_is_standby(database);
 	case METRIC_MISCONFIGURATIONS:
 		return database->misconfigurations;
+	case METRIC_KEPT:
+		return kept_bytes(node);
 	case METRIC_STATE:
 	case METRIC_REASON:
 	case METRIC_VERSION:

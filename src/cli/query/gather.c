@@ -159,6 +159,8 @@ static const struct {
     {ATTRIBUTE_RECEIVES, .store = receives_store},
     {ATTRIBUTE_FAILURE, .store = failure_store},
     {ATTRIBUTE_ASIDE, .member = offsetof(struct node_view, saved_at)},
+    {ATTRIBUTE_KEPT, .member = offsetof(struct node_view, kept)},
+    {ATTRIBUTE_REBUILDS, .member = offsetof(struct node_view, rebuilds)},
     {ATTRIBUTE_CERTIFICATE, .store = certificate_store},
     {ATTRIBUTE_ARCHIVE, .store = archiver_store},
     {ATTRIBUTE_VERIFIED, .store = verified_store},

@@ -40,8 +40,9 @@ static int data_empty(const struct job_step *step)
 	close(lock);
 	if (rc)
 		return -1;
+	const struct aside_reason why = {.cause = "an administrator asked for it, by systole rebuild --force or a restore"};
 	return dir_is_empty(ctx->config.datadir) == PRESENCE_YES ? file_remove(ctx->filling_marker, err)
-								 : datadir_set_aside(ctx, OWN_DAMAGED, err);
+								 : datadir_set_aside(ctx, OWN_DAMAGED, &why, err);
 }
 
 int restore_empty(struct job *job)

@@ -7,6 +7,7 @@
 
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
+#include "cli/kept/kept_input.h"
 #include "cli/restore/choice.h"
 #include "cli/term/moment.h"
 #include "cli/term/progress.h"
@@ -101,6 +102,8 @@ static int context_take(struct restoring *restoring, struct error *err)
 
 static int backup_choose(struct restoring *restoring, struct error *err)
 {
+	if (kept_input_is_named(restoring->job->request))
+		return kept_input_open(restoring->job, &restoring->input.bytes, err);
 	if (!restoring->job->request->file && choice_make(restoring, err))
 		return -1;
 	while (choice_open(restoring, err))
@@ -188,6 +191,15 @@ static int attempt_run(struct restoring *restoring, const char *data, struct err
 	const uint64_t began_ms = clock_now_ms();
 	if (replay->checkpoint.cursor.position) {
 		job_say("Going on where the last run has stopped.");
+		return archive_apply(restoring, data, err);
+	}
+	if (kept_input_is_named(restoring->job->request)) {
+		/* No transaction is applied, so its position does not matter. */
+		plan_clear(plan);
+		plan->from = gtid_set_parse(restoring->ctx->dialect->from.flavour, "");
+		plan->to = gtid_set_copy(plan->from);
+		if (kept_input_copy(restoring->job, data, restoring->uid, restoring->gid, err))
+			return -1;
 		return archive_apply(restoring, data, err);
 	}
 	if (program_transcript)
@@ -374,7 +386,9 @@ void restoring_end_print(const struct restoring *restoring)
 {
 	const struct plan *plan = &restoring->plan;
 	_cleanup_free_ char *position = gtid_set_format(plan->to);
-	if (plan->count && !*plan->last.gtid)
+	if (kept_input_is_named(restoring->job->request))
+		job_say("The data is that of %s, which is unchanged.", restoring->job->request->file);
+	else if (plan->count && !*plan->last.gtid)
 		job_say("The data ends at %s.", position);
 	else if (plan->count)
 		job_say("The data ends with transaction %s, of %s.", plan->last.gtid, moment_format(plan->last.time_s).text);

@@ -36,6 +36,8 @@ static void errant_print(const struct database *database, const struct node_view
 		job_say("%s has errant transactions %s, which the primary %s lacks.", node->name, errant, source);
 	if (notes.count && str_empty(errant))
 		job_say("The node reports: %s", notes.items[0].text);
+	if (str_empty(errant))
+		job_say("Old data that may have rows which the primary lacks is kept in " OWN_DAMAGED "/TIME, until you remove it.");
 	job_say("Errant transactions are first saved there, as binary logs in /var/lib/systole/%s/set-aside-TIME.", database->name);
 }
 

@@ -269,9 +269,10 @@ char *overview_find(const struct overview *overview, const char *xpath_format, .
 
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name,	    node->state,  node->throttled, node->trouble,     node->unfit,   node->note,    node->saved_at,
-			 node->result,	    node->device, node->failure,   node->unclean_for, node->version, node->unready, node->links,
-			 node->lost_writes, node->warmth, node->untracked, node->stall,	      node->hook,    node->workers};
+	char *owned[] = {node->name,	 node->state,	node->throttled,   node->trouble, node->unfit,	     node->note,
+			 node->saved_at, node->result,	node->device,	   node->failure, node->unclean_for, node->version,
+			 node->unready,	 node->links,	node->lost_writes, node->warmth,  node->untracked,   node->stall,
+			 node->hook,	 node->workers, node->kept,	   node->rebuilds};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	/* Only facts_clear() knows how to free a peer's facts. */

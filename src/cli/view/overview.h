@@ -64,6 +64,7 @@ struct node_view {
 	enum tri reaches;		  /* the primary through the virtual IP; NO: it never has */
 	char *hook;			  /* how its call of on_role_change stands, a line of core/report/role_call.h; NULL: none */
 	char *saved_at;			  /* the time stamps of the saved data on the node; NULL: none, or unknown */
+	char *kept, *rebuilds;		  /* the lists of core/report/evidence.h; NULL: none, or unknown */
 	char *result;			  /* the exit reason of its last failed action, which may be past */
 	int64_t result_at, since;	  /* seconds since 1970; since: its last start, promotion or demotion; 0: not known */
 	int64_t start_failed_at;	  /* by Pacemaker, which also knows of an agent that crashed or timed out; 0: never */

@@ -225,8 +225,8 @@ const struct param param_table[] = {
      .reloadable = true,
      .shortdesc = "Keep the old data after a rebuild",
      .longdesc = "When a node with data is rebuilt, its old data stays in the data directory, as .systole-set-aside/TIME, until the node "
-		 "is in sync, or replicates on a disk that is nearly full. true: the old data is never removed. Errant transactions are "
-		 "saved as binary logs in any case."},
+		 "is in sync, or replicates on a disk that is nearly full. true: the old data is never removed. In any case, errant "
+		 "transactions are saved as binary logs, and data that may have rows which the primary lacks stays in .systole-damaged."},
     {.name = "prefer_row_format",
      .type = PARAM_BOOL,
      .fallback = "false",

@@ -63,6 +63,10 @@ const struct attribute_row attribute_rows[] = {
     [ATTRIBUTE_FAILURE] = {"systole-%:failure", .meaning = "Why the last start failed", .copy = "failure", .stays = true},
     [ATTRIBUTE_ASIDE] = {"systole-%:aside", .copy = "asides", .reset = true, .stays = true, .meaning =
 	"The directories of saved transactions on the node"},
+    [ATTRIBUTE_KEPT] = {"systole-%:kept", .copy = "kept-said", .stays = true, .is_list = true, .meaning =
+	"The sizes and directories of the node's [kept data](../runbooks/kept-data.md)"},
+    [ATTRIBUTE_REBUILDS] = {"systole-%:rebuilds", .copy = "rebuilds-said", .stays = true, .is_list = true, .meaning =
+	"The times and causes of the node's rebuilds"},
     [ATTRIBUTE_CERTIFICATE] = {"systole-%:certificate", .copy = "tls-said", .stays = true, .meaning =
 	"When the node's certificate expires"},
     [ATTRIBUTE_LOST] = {"systole-%:lost", .copy = "lost-said", .stays = true, .meaning =

@@ -357,9 +357,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		return *verdict->target ? provision(ctx, facts, verdict->target, err) : half_give_up(ctx, err);
 	case STEP_SET_ASIDE:
 		ctx->starts_failed = 0;
-		if (facts->damaged == TRI_YES && facts->copy_placed != TRI_YES)
-			(void)rebuilds_add(ctx, "the server's files were damaged", NULL);
-		return facts->copy_placed == TRI_YES ? copy_reject(ctx, facts, NULL, err) : datadir_set_aside(ctx, aside_begun(ctx), err);
+		return facts->copy_placed == TRI_YES ? copy_reject(ctx, facts, NULL, err) : unusable_give_up(ctx, facts, err);
 	case STEP_PLACE_COPY:
 		return copy_place(ctx, err);
 	case STEP_COPY_POSITION:

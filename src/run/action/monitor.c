@@ -37,6 +37,7 @@
 #include "run/cluster/trouble.h"
 #include "run/contents/events.h"
 #include "run/contents/identity.h"
+#include "run/contents/kept_data.h"
 #include "run/contents/system_tables.h"
 #include "run/guard/guard.h"
 #include "run/hook/hook.h"
@@ -300,6 +301,7 @@ struct verdict action_monitor(struct context *ctx)
 	if (ctx->config.instance.interval_ms) {
 		explain(ctx, &facts, &last);
 		explain_stall(ctx, &facts, stall.reason);
+		kept_data_publish(ctx, &facts);
 		publish_hook(ctx, warnings.of[WARNING_HOOK]);
 	}
 	const struct verdict told = tell(ctx, facts.local_role, last);

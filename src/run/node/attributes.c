@@ -4,12 +4,14 @@
 
 #include "base/str.h"
 #include "core/facts/facts.h"
+#include "core/report/evidence.h"
 #include "core/report/state_word.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/store.h"
 
 #define COPY_MAX 1024
+#define MESSAGE_MAX 511
 /* Every change is written to the log of every node: of one that is in numbers only there is one in this time. */
 #define NUMBERS_MS 30000
 
@@ -58,14 +60,15 @@ static char *copy_path(const struct context *ctx, enum attribute attribute)
 
 char *attribute_published(const struct context *ctx, enum attribute attribute)
 {
-	_cleanup_free_ char *copy = copy_path(ctx, attribute), *value = store_read(copy, COPY_MAX);
+	_cleanup_free_ char *copy = copy_path(ctx, attribute), *value = store_read(copy, EVIDENCE_TEXT_MAX + 1);
 	return str_dup(value ? value : "");
 }
 
 void attribute_publish(struct context *ctx, enum attribute attribute, const char *value, bool renew)
 {
+	int limit = attribute_rows[attribute].is_list ? EVIDENCE_TEXT_MAX : MESSAGE_MAX;
 	_cleanup_free_ char *copy = copy_path(ctx, attribute), *before = attribute_published(ctx, attribute),
-			    *plain = str_printf("%.511s", value ? value : "");
+			    *plain = str_printf("%.*s", limit, value ? value : "");
 	struct error err = {0};
 	str_plain(plain, ' ');
 	if (is_said(copy, before, plain) &&

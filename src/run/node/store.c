@@ -170,6 +170,7 @@ static const struct {
     [NOTE_RESUMED] = {STORE_BOOT, "events-resumed", "is there once this primary has enabled its events", .member = OWN(resumed_file)},
     [NOTE_DEGRADED_PRIMARY] = {STORE_BOOT, "degraded-primary", .meaning = "the primary's monitors whose last result was a degraded one"},
     [NOTE_DEGRADED_REPLICA] = {STORE_BOOT, "degraded-replica", .meaning = "the replica's monitors whose last result was a degraded one"},
+    [NOTE_KEPT] = {STORE_BOOT, "kept", "the kept data, as it was last measured", .max = 1 << 16},
     [NOTE_TELLER] = {STORE_BOOT, "teller", "the monitor that tells what is wrong, and when it last ran", .member = OWN(teller_file)},
     [NOTE_TLS_LOADED] = {STORE_BOOT, "tls-loaded", .meaning = "a checksum of the certificates that the server has read"},
     [NOTE_TLS_UNTIL] = {STORE_BOOT, "tls-until", .meaning = "when they expire"},
@@ -229,6 +230,7 @@ static const struct {
     [NOTE_REPLACED] = {STORE_LASTING, "replaced", "how often the node was rebuilt since it was last in sync", .member = OWN(replaced_file)},
     [NOTE_REBUILDS] = {STORE_LASTING, "rebuilds",
 	"the causes of the recent rebuilds, one a line", .max = 1 << 16, .member = OWN(rebuilds_file)},
+    [NOTE_REBUILD_HISTORY] = {STORE_LASTING, "rebuild-history", "the times and causes of the last 50 rebuilds", .max = 1 << 16},
     [NOTE_REACHED] = {STORE_LASTING, "reached", .meaning = "the virtual IPs through which this node has ever reached a primary"},
     [NOTE_ACCEPT] = {STORE_LASTING, "accept-data",
 	"this node's data is to become the cluster's, whatever its identity", .member = OWN(accept_file)},
@@ -257,7 +259,7 @@ static const struct {
 	.meaning = "left by an initialisation that an earlier version did not finish"},
     [NOTE_REPLACED_DATA] = {STORE_WITH_DATA, OWN_REPLACED, .meaning = "the old data that a copy has replaced, until the node is in sync"},
     [NOTE_DAMAGED_DATA] = {STORE_WITH_DATA, OWN_DAMAGED,
-	.meaning = "foreign data, files that no server could use, and old data that holds the only copy of some transactions"},
+	.meaning = "[kept data](../runbooks/kept-data.md): old data that may have rows which the primary lacks. Systole never removes it"},
 };
 /* clang-format on */
 _Static_assert(ARRAY_LENGTH(notes) == NOTE_COUNT, "every note has a row");

@@ -17,6 +17,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/replica/decide_join.h"
+#include "core/report/evidence.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -213,6 +214,13 @@ static int lost_note(const struct context *ctx, const char *dir, const struct er
 	return file_write_durably(path, errant->missing, 0600, err) || file_remove(ctx->escaped_file, err) ? -1 : 0;
 }
 
+/* Puts the saved transactions on the screen, if a client has changed data by them. */
+static int written_note(const char *dir, const struct errant *errant, const struct search *search, struct error *err)
+{
+	_cleanup_free_ char *path = str_printf("%s" WRITTEN_NOTE, dir);
+	return errant->written && !search->harmless ? file_write_durably(path, errant->missing, 0600, err) : 0;
+}
+
 /* ret_all: whether all of it stands in what was kept. Logs are purged, and lists of them may be of another server. */
 static int errant_set_aside(struct context *ctx, const struct errant *errant, bool *ret_all, struct error *err)
 {
@@ -221,10 +229,11 @@ static int errant_set_aside(struct context *ctx, const struct errant *errant, bo
 	stamp_unused(ctx->aside_prefix, stamp);
 	_cleanup_free_ char *dir = str_printf("%s%s", ctx->aside_prefix, stamp), *list = str_printf("%s/gtids", dir);
 	_cleanup_gtid_ struct gtid_set *found = gtid_set_parse(gtid_set_flavour(errant->held), "");
-	struct search search = {.held = errant->held, .from = errant->from, .found = found};
+	struct search search = {.held = errant->held, .from = errant->from, .found = found, .harmless = true};
 	int rc = dir_make(dir, 0700, 0, 0, err) || file_write_durably(list, errant->missing, 0600, err) ||
 			 (errant->received && logs_set_aside(ctx, &search, true, dir, &count, err)) ||
-			 logs_set_aside(ctx, &search, false, dir, &count, err) || lost_note(ctx, dir, errant, err)
+			 logs_set_aside(ctx, &search, false, dir, &count, err) || written_note(dir, errant, &search, err) ||
+			 lost_note(ctx, dir, errant, err)
 		     ? -1
 		     : 0;
 	/* It is tried again: what is half would fill the disk. */
@@ -423,12 +432,35 @@ static int turn_take(struct context *ctx, struct sql **ret_turn, int *ret_renewa
 	return rc;
 }
 
+/* Has the primary begin a new binary log. MariaDB's incidents have no GTID, and it sends them to every replica that begins anywhere in the
+ * same file. A copy that is made after this begins in the new one. */
+static int incident_leave_behind(struct context *ctx, const struct peer_facts *primary, struct error *err)
+{
+	struct sql *sql = NULL;
+	bool rotated = context_connect_peer(ctx, primary, clock_now_ms() + 5000, &sql, err) == SQL_OK &&
+		       context_run(ctx, sql, STATEMENT_ROTATE_BINLOG, err, NULL) == SQL_OK;
+	sql_close(sql);
+	return rotated ? 0 : error_wrap(err, "a copy would meet error 1590 again, because %s begins no new binary log", primary->name);
+}
+
+/* Returns why the old data must outlast the rebuild, or NULL. all_saved: the saved binary logs have all errant transactions. */
+static const char *why_kept(const struct errant *errant, bool all_saved)
+{
+	if (errant->foreign)
+		return "its data is not known to be this cluster's";
+	if (!all_saved)
+		return "its errant transactions were not all found in its binary logs";
+	return errant->hides_rows ? "it may have rows that the primary lacks" : NULL;
+}
+
 int data_give_up(struct context *ctx, const struct errant *errant, struct error *err)
 {
 	struct sql *turn = NULL;
 	int renewal = -1;
 	bool all = !errant->foreign;
 	int rc = data_is_together(ctx, err);
+	if (rc == 0 && errant->incident_on)
+		rc = incident_leave_behind(ctx, errant->incident_on, err);
 	ctx->put_off = rc == 0 && ctx->config.instance.clustered && turn_take(ctx, &turn, &renewal, err);
 	rc = rc || ctx->put_off || (!str_empty(errant->missing) && errant_set_aside(ctx, errant, &all, err)) || server_down(ctx, err)
 		     ? -1
@@ -438,13 +470,11 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 		rc = datadir_keep_replaced(ctx, err);
 	if (rc == 0 && errant->cause)
 		rc = rebuilds_add(ctx, errant->cause, err);
-	if (rc == 0 && !all)
-		log_warning("%s: the old data is kept for good, in %s/%s",
-			    errant->foreign ? "its data is not known to be this cluster's"
-					    : "its errant transactions were not all found in its binary logs",
-			    ctx->config.datadir, OWN_DAMAGED);
+	const char *kept = why_kept(errant, all);
+	if (rc == 0 && kept)
+		log_warning("%s: the old data is kept for good, in %s/%s", kept, ctx->config.datadir, OWN_DAMAGED);
 	if (rc == 0)
-		rc = datadir_set_aside(ctx, all ? OWN_REPLACED : OWN_DAMAGED, err);
+		rc = datadir_set_aside(ctx, kept ? OWN_DAMAGED : OWN_REPLACED, &errant->why, err);
 	if (rc == 0 && all)
 		aside_binlogs_move(ctx);
 	if (renewal >= 0)
@@ -455,8 +485,21 @@ int data_give_up(struct context *ctx, const struct errant *errant, struct error 
 
 int half_give_up(struct context *ctx, struct error *err)
 {
-	if (data_is_together(ctx, err) || server_down(ctx, err) || datadir_set_aside(ctx, OWN_UNFINISHED, err))
+	if (data_is_together(ctx, err) || server_down(ctx, err) || datadir_set_aside(ctx, OWN_UNFINISHED, NULL, err))
 		return -1;
 	datadir_tidy(ctx);
 	return 0;
+}
+
+int unusable_give_up(struct context *ctx, const struct facts *facts, struct error *err)
+{
+	const char *directory = aside_begun(ctx);
+	struct aside_reason why = {0};
+	if (facts->damaged == TRI_YES) {
+		why.cause = "the server's files were damaged";
+		(void)rebuilds_add(ctx, why.cause, NULL);
+	} else if (!str_equal(directory, OWN_UNFINISHED)) {
+		why.cause = "not recorded, because the node was interrupted while it moved its data";
+	}
+	return datadir_set_aside(ctx, directory, &why, err);
 }

@@ -16,6 +16,7 @@
 #include "core/facts/ownership.h"
 #include "core/facts/votes.h"
 #include "core/replica/decide_join.h"
+#include "core/replica/divergence.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -176,6 +177,11 @@ static int errant_find(struct context *ctx, const struct facts *facts, const str
 	ret->acknowledged = primary->unproved_epoch > facts->server.data_epoch;
 	/* A plain tail also stands at the number of the next marker. */
 	ret->ambiguous = facts->mismatch && (facts_outdated(facts) || ret->acknowledged || str_empty(ret->missing));
+	ret->hides_rows = divergence_may_hide_rows(facts, !str_empty(ret->missing));
+	/* Whoever has asked for the rebuild was shown the transactions. */
+	ret->written = divergence_is_local_write(facts, executed) && facts->fill_asked != TRI_YES;
+	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB && divergence_is_logged_incident(&facts->server))
+		ret->incident_on = primary;
 	return str_empty(ret->missing) ? 0 : skipped_errant_from(ctx, &facts->server, &ret->from, err);
 }
 
@@ -328,6 +334,9 @@ static int fill(struct context *ctx, const struct facts *facts, const struct pee
 		_cleanup_free_ char *cause =
 		    compared && !facts_outdated(facts) ? cause_of_divergence(ctx, facts, !str_empty(errant.missing), errant.held) : NULL;
 		errant.cause = !cause && compared && (facts->mismatch || facts->gap) ? why_outdated(facts) : cause;
+		if (!server_is_empty(facts) && facts->filling != TRI_YES)
+			errant.why.cause = errant.cause ? errant.cause : cause_without_divergence(facts, errant.foreign);
+		errant.why.rival = errant.hides_rows ? primary->name : NULL;
 		store_remove(ctx->accept_file);
 		rc = fill_from(ctx, facts, primary, &errant, err);
 	}

@@ -8,6 +8,8 @@
 #include "core/binlog/binlog.h"
 #include "core/binlog/gtid.h"
 #include "core/config/options.h"
+#include "core/facts/generation.h"
+#include "core/replica/divergence.h"
 #include "io/files.h"
 #include "run/binlog/tail.h"
 
@@ -31,13 +33,6 @@ static char *first_errant(const char *path, const struct gtid_set *held)
 	return NULL;
 }
 
-/* Returns an applier's error up to where it begins to quote rows and positions. */
-static char *error_shortened(const char *error)
-{
-	const char *table = strstr(error, " on table "), *end = table ? strchr(table, ';') : strstr(error, " on query");
-	return end ? str_ndup(error, (size_t)(end - error)) : str_dup(error);
-}
-
 static char *errant_described(struct context *ctx, const struct gtid_set *held)
 {
 	struct error ignored;
@@ -52,10 +47,17 @@ char *cause_of_divergence(struct context *ctx, const struct facts *facts, bool e
 {
 	const char *error = facts->server.applier_error;
 	if (!errant)
-		return error ? error_shortened(error) : NULL;
+		return error ? divergence_error_summary(error) : NULL;
 	_cleanup_free_ char *events = context_found(ctx, ctx->sql, STATEMENT_EVENTS_RUNNING);
 	if (events)
 		return str_printf("events run on this replica, because manage_events is not set: %s", events);
 	char *cause = errant_described(ctx, held);
-	return cause ? cause : error ? error_shortened(error) : str_dup("errant transactions that its binary logs do not show");
+	return cause ? cause : error ? divergence_error_summary(error) : str_dup("errant transactions that its binary logs do not show");
+}
+
+const char *cause_without_divergence(const struct facts *facts, bool foreign)
+{
+	if (foreign)
+		return "its data was not known to be this cluster's";
+	return facts_outdated(facts) ? why_outdated(facts) : "it lacked transactions that were in no binary log of the primary";
 }

@@ -11,6 +11,7 @@
 #include "base/str.h"
 #include "core/config/options.h"
 #include "core/facts/reason.h"
+#include "core/report/evidence.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -131,7 +132,17 @@ int datadir_keep_replaced(const struct context *ctx, struct error *err)
 	return failed ? -1 : 0;
 }
 
-int datadir_set_aside(struct context *ctx, const char *directory, struct error *err)
+/* Adds a move that has succeeded to the history. Kept data is shown without that entry, too, so a failure is only logged. */
+static void history_extend(const struct context *ctx, const char *stamp, const struct aside_reason *why)
+{
+	struct error err;
+	_cleanup_free_ char *before = note_get(ctx, NOTE_REBUILD_HISTORY),
+			    *list = evidence_rebuild_add(before, stamp, why->rival, why->cause);
+	if (store_write_durably(ctx, note_path(ctx, NOTE_REBUILD_HISTORY), list, &err))
+		log_warning("the history lacks this rebuild: %s", err.sentence);
+}
+
+int datadir_set_aside(struct context *ctx, const char *directory, const struct aside_reason *why, struct error *err)
 {
 	char stamp[17];
 	int lock = -1, datadir = -1, aside = -1;
@@ -163,6 +174,8 @@ int datadir_set_aside(struct context *ctx, const char *directory, struct error *
 	}
 	if (rc)
 		error_wrap(err, "the data of %s cannot be saved", ctx->config.datadir);
+	if (rc == 0 && why && why->cause)
+		history_extend(ctx, stamp, why);
 	if (rc == 0)
 		rc = dir_sync_all(ctx->config.datadir, err);
 	if (rc == 0)

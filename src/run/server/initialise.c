@@ -64,7 +64,7 @@ static int old_mark_judge(struct context *ctx, struct error *err)
 	_cleanup_free_ char *schema = schema_find(ctx);
 	if (schema)
 		return whose(note_path(ctx, NOTE_INIT_MARKER), schema, "an initialisation", err);
-	if (dir_is_empty(ctx->config.datadir) != PRESENCE_YES && datadir_set_aside(ctx, OWN_DAMAGED, err))
+	if (dir_is_empty(ctx->config.datadir) != PRESENCE_YES && datadir_set_aside(ctx, OWN_DAMAGED, NULL, err))
 		return -1;
 	return file_remove(note_path(ctx, NOTE_INIT_MARKER), err);
 }

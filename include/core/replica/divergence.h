@@ -1,0 +1,21 @@
+/* divergence.h - what the cause of a rebuild says about the rows that are replaced. Pure. */
+#ifndef SYSTOLE_CORE_REPLICA_DIVERGENCE_H
+#define SYSTOLE_CORE_REPLICA_DIVERGENCE_H
+
+#include <stdbool.h>
+
+#include "core/facts/facts.h"
+
+/* Tells whether a replica that is to be rebuilt may have rows which the primary lacks, and which are in no errant transaction. Its files are
+ * then the only evidence. has_errant: it has errant transactions, which are saved as binary logs. */
+bool divergence_may_hide_rows(const struct facts *facts, bool has_errant);
+/* Tells whether some of these errant transactions were written on this node while it was a replica. Those of a former primary, and those
+ * that a replica has received from one, were as a rule never acknowledged. */
+bool divergence_is_local_write(const struct facts *facts, const char *errant);
+/* Tells whether an applier has stopped at an incident in its source's binary log. */
+bool divergence_is_logged_incident(const struct server_facts *server);
+/* Returns an applier's error with its number and its table or statement, but without positions and values. So it is the same on every
+ * replica, and each time. The caller frees. */
+char *divergence_error_summary(const char *error);
+
+#endif

@@ -1,0 +1,119 @@
+#include "cli/kept/history_rebuilds.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/str.h"
+#include "cli/kept/kept.h"
+#include "cli/term/moment.h"
+#include "cli/term/prompt.h"
+#include "cli/view/judge.h"
+#include "core/report/evidence.h"
+
+struct row {
+	time_t at;
+	const char *node;
+	char *cause;
+	char *kept; /* the directory of its old data; NULL: that is gone */
+	uint64_t bytes;
+};
+
+struct rows {
+	struct row *items;
+	size_t count;
+};
+
+static void rows_clear(struct rows *rows)
+{
+	for (size_t i = 0; i < rows->count; i++) {
+		free(rows->items[i].cause);
+		free(rows->items[i].kept);
+	}
+	free(rows->items);
+}
+
+static void node_rows_add(struct rows *rows, const struct node_view *node)
+{
+	_cleanup_(rebuilds_clear) struct rebuilds rebuilds = evidence_rebuilds(node->rebuilds);
+	_cleanup_(kept_list_clear) struct kept_list list = evidence_kept(node->kept);
+	for (const struct rebuild *rebuild = rebuilds.items; rebuild < rebuilds.items + rebuilds.count; rebuild++) {
+		struct tm parts = {0};
+		if (!strptime(rebuild->stamp, "%Y%m%dT%H%M%SZ", &parts))
+			continue;
+		struct row row = {.at = timegm(&parts), .node = node->name, .cause = str_dup(rebuild->cause)};
+		for (size_t i = 0; i < list.count; i++)
+			if (evidence_rebuild_of(&rebuilds, &list.items[i]) == rebuild) {
+				str_set(&row.kept, list.items[i].path);
+				row.bytes = list.items[i].bytes;
+			}
+		rows->items = mem_grow(rows->items, rows->count + 1, sizeof(*rows->items));
+		rows->items[rows->count++] = row;
+	}
+}
+
+static int row_compare(const void *one, const void *other)
+{
+	const struct row *a = one, *b = other;
+	if (a->at != b->at)
+		return a->at < b->at ? -1 : 1;
+	return strcmp(a->node, b->node);
+}
+
+static struct rows rows_collect(const struct database *database)
+{
+	struct rows rows = {0};
+	for (size_t i = 0; i < database->count; i++)
+		node_rows_add(&rows, &database->nodes[i]);
+	if (rows.count)
+		qsort(rows.items, rows.count, sizeof(*rows.items), row_compare);
+	return rows;
+}
+
+void history_rebuilds_print(const struct database *database)
+{
+	_cleanup_(rows_clear) struct rows rows = rows_collect(database);
+	if (!rows.count)
+		return;
+	puts("\nRebuilds:");
+	for (const struct row *row = rows.items; row < rows.items + rows.count; row++) {
+		_cleanup_free_ char *line = str_printf("%.16s %s: %s", moment_format((uint64_t)row->at).text, row->node, row->cause);
+		line_print(line);
+		if (row->kept)
+			printf("  old data (%llu MB) is kept in %s\n", kept_megabytes(row->bytes), row->kept);
+	}
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (!node->online && !node_is_witness(node))
+			printf("%s is offline, so its rebuilds are not listed.\n", node->name);
+}
+
+struct libscols_table *history_rebuilds_table(void)
+{
+	static const char *const texts[] = {"database", "at", "node", "cause", "kept_data"};
+	struct libscols_table *table = scols_new_table();
+	if (!table)
+		abort();
+	scols_table_enable_json(table, 1);
+	scols_table_set_name(table, "rebuilds");
+	for (size_t i = 0; i < ARRAY_LENGTH(texts); i++)
+		scols_table_new_column(table, texts[i], 0, 0);
+	scols_column_set_json_type(scols_table_new_column(table, "kept_bytes", 0, 0), SCOLS_JSON_NUMBER);
+	return table;
+}
+
+void history_rebuilds_add(struct libscols_table *table, const struct database *database)
+{
+	_cleanup_(rows_clear) struct rows rows = rows_collect(database);
+	for (const struct row *row = rows.items; row < rows.items + rows.count; row++) {
+		char at[32] = "";
+		struct tm parts = {0};
+		(void)gmtime_r(&row->at, &parts);
+		strftime(at, sizeof(at), "%Y-%m-%dT%H:%M:%SZ", &parts);
+		_cleanup_free_ char *bytes = str_printf("%llu", (unsigned long long)row->bytes);
+		const char *const data[] = {database->name, at, row->node, row->cause, row->kept ? row->kept : "", bytes};
+		struct libscols_line *line = scols_table_new_line(table, NULL);
+		for (size_t i = 0; line && i < ARRAY_LENGTH(data); i++)
+			scols_line_set_data(line, i, data[i]);
+	}
+}

@@ -1,0 +1,92 @@
+#include "core/replica/divergence.h"
+
+#include <string.h>
+
+#include "base/str.h"
+#include "core/binlog/gtid.h"
+#include "core/facts/generation.h"
+
+#define ON_TABLE " on table "
+#define ON_QUERY " on query"
+#define QUERY_BEGINS "Query: '"
+
+/* Tells whether an error is about positions or logs, so that the replica only lacks transactions. Any other error, also an unknown one, may
+ * come from rows that differ. */
+static bool error_spares_rows(const char *error)
+{
+	static const char *const beginnings[] = {
+	    "error 1397:",		 /* a copy has held an XA statement beyond its position */
+	    "error 1440:",		 /* the same */
+	    "error 1594:",		 /* the relay log cannot be read */
+	    "error 13121:",		 /* the same */
+	    "error 1942:",		 /* a dump has replaced mysql.gtid_slave_pos */
+	    "error 1950:",		 /* a GTID is taken, by an errant transaction or by one that could not be logged */
+	    "error 1590: a transaction", /* it was applied in part; see incident_observe() */
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(beginnings); i++)
+		if (str_starts(error, beginnings[i]))
+			return true;
+	return false;
+}
+
+bool divergence_may_hide_rows(const struct facts *facts, bool has_errant)
+{
+	const struct server_facts *server = &facts->server;
+	if (facts->filling == TRI_YES)
+		return false;
+	if (server->applier_error && !error_spares_rows(server->applier_error))
+		return true;
+	/* A dump that has bypassed the binary log may have replaced any table. A gap only means that transactions were passed over. */
+	if (facts_outdated(facts))
+		return !facts->gap;
+	/* The replica works, and yet the primary has transactions that it has never logged. If it has only purged them, the receiver stops. */
+	return !has_errant && !server->applier_error && !facts->gap && server->receiver == THREAD_RUNNING;
+}
+
+bool divergence_is_local_write(const struct facts *facts, const char *errant)
+{
+	const struct server_facts *server = &facts->server;
+	if (server->has_source != TRI_YES || facts_outdated(facts))
+		return false;
+	if (gtid_set_flavour(server->executed) == GTID_FLAVOUR_MYSQL)
+		return !str_empty(server->uuid) && strstr(errant, server->uuid);
+	_cleanup_free_ char *own = str_printf("-%llu-", (unsigned long long)server->server_id);
+	return strstr(errant, own) != NULL;
+}
+
+bool divergence_is_logged_incident(const struct server_facts *server)
+{
+	return server->applier_error && strstr(server->applier_error, "LOST_EVENTS");
+}
+
+/* Returns the length of a statement's beginning that names its table, and has no values yet. */
+static int statement_head_length(const char *statement)
+{
+	size_t length = strcspn(statement, "(='\"<>");
+	static const char *const clauses[] = {" VALUE", " SET ", " WHERE ", " SELECT "};
+	for (size_t i = 0; i < ARRAY_LENGTH(clauses); i++) {
+		const char *clause = strcasestr(statement, clauses[i]);
+		if (clause && (size_t)(clause - statement) < length)
+			length = (size_t)(clause - statement);
+	}
+	while (length && statement[length - 1] == ' ')
+		length--;
+	return length < 100 ? (int)length : 100;
+}
+
+char *divergence_error_summary(const char *error)
+{
+	const char *table = strstr(error, ON_TABLE), *query = strstr(error, ON_QUERY);
+	if (table && (!query || table < query))
+		return str_ndup(error, (size_t)(table - error) + strcspn(table, ";"));
+	if (!query)
+		return str_dup(error);
+	_cleanup_free_ char *what = str_ndup(error, (size_t)(query - error));
+	if (str_starts(error, "error 1062:"))
+		str_set(&what, "error 1062: Duplicate entry");
+	const char *statement = strstr(query, QUERY_BEGINS);
+	if (!statement)
+		return str_dup(what);
+	statement += strlen(QUERY_BEGINS);
+	return str_printf("%s in %.*s", what, statement_head_length(statement), statement);
+}
