@@ -74,6 +74,8 @@ struct past {
 	uint32_t crashed : 1;	 /* its server died as the primary, and has not been launched since */
 	uint32_t cut_number : 4; /* the highest sequence number that it has cut off */
 	uint32_t own_tail : 1;	 /* while it opens: see has_own_tail() */
+	uint32_t unmounted : 1;	 /* it has booted with an empty data directory: its log is on a disk that comes later */
+	uint32_t broken : 1;	 /* its machine runs, and its server never starts */
 	uint32_t reports : 20;	 /* as a candidate: the amnesia of each report, see report_of() */
 };
 
@@ -151,6 +153,9 @@ enum action {
 	ACT_HEAL_CLUSTER,
 	ACT_HEAL_REPLICATION,
 	ACT_LOSE_POWER,
+	ACT_LOSE_DISK,
+	ACT_BOOT_EMPTY,
+	ACT_BOOT_BROKEN,
 	ACT_RESTORE,
 	ACT_TRUNCATE,
 	ACT_VOUCH_AGAIN,
@@ -223,6 +228,9 @@ enum guard {
 	WITNESS_IS_NAMED,
 	WITNESS_PLACE_IS_STORED,
 	POWER_CUT_IS_AMNESIA,
+	DISK_FAILURE_IS_AMNESIA,
+	EMPTY_IS_MISSING,
+	WAIT_NEEDS_PROGRESS,
 	TRUNCATION_IS_AMNESIA,
 	RESTORE_IS_AMNESIA,
 	CATCHES_UP_FULLY,
@@ -256,7 +264,9 @@ enum fault {
 	FAULT_ALL = 31,
 	FAULT_WITNESS_DISK = 32,
 	FAULT_POWER = 64, /* unlike FAULT_NODE, it loses what was not synced */
-	FAULT_RESTORE = 128
+	FAULT_RESTORE = 128,
+	FAULT_DISK = 256, /* the same loss, and the machine runs on */
+	FAULT_BOOT = 512  /* a machine may boot without its disk, or with a server that never starts */
 };
 
 /* SEARCHED: only for counter-examples. */
@@ -273,7 +283,7 @@ struct config {
 	uint8_t writes, faults; /* at most */
 	uint8_t promotions;	/* begun, after the one that the run starts with */
 	uint8_t versions;	/* of the record, in one epoch */
-	uint8_t kinds;		/* of faults */
+	uint16_t kinds;		/* of faults */
 	uint8_t server_waits;	/* acknowledgements that the server can wait for; 0: as many as wanted */
 	bool fencing, adaptive;
 	uint8_t witnesses;  /* of the voters, behind two with a server; a second one is there to replace the first */
@@ -450,9 +460,14 @@ int rules_append(struct state *state, unsigned node, bool mark);
 void rules_step_down(struct state *state, unsigned node);
 /* Makes a node the primary of its epoch. */
 void rules_lead(struct state *state, unsigned node);
+void rules_stop_server(struct state *state, unsigned node);
 void rules_stop_node(struct state *state, unsigned node);
 /* Tells whether the reports of these nodes prove that they hold all that was acknowledged (rule 18). `record` is their newest. */
 bool amnesia_proof(unsigned reporters, unsigned reports, unsigned record);
+/* Tells whether an election without proof waits for the nodes that have not reported. If not, it goes on at once. */
+bool amnesia_waits(const struct state *state, unsigned reporters);
+/* Tells whether that wait never ends. */
+bool amnesia_waits_for_ever(const struct state *state, unsigned record);
 
 /* --- gtids.c --- */
 void gtids_assign(struct state *state, unsigned node, unsigned entry);

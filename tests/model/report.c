@@ -60,6 +60,9 @@ static const char *const sentences[ACTIONS] = {
     [ACT_HEAL_CLUSTER] = "the cluster's network is whole again",
     [ACT_HEAL_REPLICATION] = "the replication's network is whole again",
     [ACT_LOSE_POWER] = "{n} loses its power, and keeps {N}",
+    [ACT_LOSE_DISK] = "the disk of {n} fails, is mounted again without a boot, and keeps {N}",
+    [ACT_BOOT_EMPTY] = "{n} boots, and its disk is not mounted yet",
+    [ACT_BOOT_BROKEN] = "{n} boots, and its server never starts",
     [ACT_RESTORE] = "{n} is stopped and gets older data: {N}",
     [ACT_TRUNCATE] = "{n} sees the primary {p}, starts as a replica, drops its prepared commits, and holds {N}",
     [ACT_VOUCH_AGAIN] = "{n} holds {N}, and its amnesia ends",
@@ -251,7 +254,7 @@ static const char legend[] =
     "  reused    one GTID of MariaDB names two transactions, or a node follows a primary from which it differs unseen\n"
     "Bounds: N voters with a server, and replicas that do not count (+) or a witness (w); client writes; faults (a machine or a server "
     "dies,\n"
-    "either network or both part, the witness's disk is emptied; where the name says so, a power cut or a restore);\n"
+    "either network or both part, the witness's disk is emptied; where the name says so, a power cut, a disk or a restore);\n"
     "elections begun after the first; versions of the record in one epoch. Free at any time: what heals, starts, is demoted, abandoned or\n"
     "fenced. ahead: whether a source serves a replica that holds what it lacks (MySQL) or refuses it (MariaDB).\n"
     "Not modelled: a change of the voters with a server (rule 9), a local file that goes back, sites, a forced quorum, "

@@ -22,7 +22,7 @@ enum violation rules_add(struct state *s, unsigned node, unsigned entry)
 {
 	bool order = !(s->nodes[node].log >> entry);
 	s->nodes[node].log |= 1U << entry;
-	if (model.config->kinds & FAULT_POWER)
+	if (model.config->kinds & (FAULT_POWER | FAULT_DISK))
 		s->pasts[node].relayed |= 1U << entry;
 	return order ? SAFE : DIVERGED;
 }

@@ -31,7 +31,7 @@ static void lose_each_end(struct expansion *x, const struct state *s, struct ste
 	}
 }
 
-/* Cuts a node's power. The binary log is synced, and the relay log is not. */
+/* Cuts a node's power. The binary log is synced, and the relay log is not. So a primary forgets nothing. */
 static void lose_power(struct expansion *x, unsigned n)
 {
 	if (!(model.config->kinds & FAULT_POWER) || !x->from->faults || !x->from->nodes[n].up)
@@ -40,9 +40,35 @@ static void lose_power(struct expansion *x, unsigned n)
 	next.faults--;
 	rules_stop_node(&next, n);
 	next.pasts[n].relayed = 0;
-	if (!dropped(POWER_CUT_IS_AMNESIA))
+	if (x->from->nodes[n].role != PRIMARY && !dropped(POWER_CUT_IS_AMNESIA))
 		amnesia_begin(&next.pasts[n], 0, epoch_known(&next.nodes[n]));
 	lose_each_end(x, &next, (struct step){.action = ACT_LOSE_POWER, .node = n}, x->from->pasts[n].relayed);
+}
+
+/* Fails a node's disk, which is mounted again without a boot. The same is lost, and nobody has attested a last sync. */
+static void lose_disk(struct expansion *x, unsigned n)
+{
+	if (!(model.config->kinds & FAULT_DISK) || !x->from->faults || !x->from->nodes[n].server)
+		return;
+	struct state next = *x->from;
+	next.faults--;
+	rules_stop_server(&next, n);
+	next.pasts[n].relayed = 0;
+	if (x->from->nodes[n].role != PRIMARY && !dropped(DISK_FAILURE_IS_AMNESIA))
+		amnesia_begin(&next.pasts[n], 0, epoch_known(&next.nodes[n]));
+	lose_each_end(x, &next, (struct step){.action = ACT_LOSE_DISK, .node = n}, x->from->pasts[n].relayed);
+}
+
+/* Boots a machine that cannot report its log: the disk is mounted only with a later start, or the server never starts. */
+static void boot_badly(struct expansion *x, unsigned n)
+{
+	if (!(model.config->kinds & FAULT_BOOT) || x->from->nodes[n].up)
+		return;
+	struct state empty = *x->from, broken = *x->from;
+	empty.nodes[n].up = empty.pasts[n].unmounted = 1;
+	x->found(x, &(struct step){.action = ACT_BOOT_EMPTY, .node = n}, &empty, SAFE);
+	broken.nodes[n].up = broken.pasts[n].broken = 1;
+	x->found(x, &(struct step){.action = ACT_BOOT_BROKEN, .node = n}, &broken, SAFE);
 }
 
 /* Gives a node older data. Its local file stays, and shows that the node had more. */
@@ -65,7 +91,7 @@ static void restore(struct expansion *x, unsigned n)
 static void launch_truncating(struct expansion *x, unsigned n, unsigned p)
 {
 	const struct state *s = x->from;
-	if (!s->pasts[n].crashed || s->nodes[p].role != PRIMARY || s->nodes[p].epoch <= s->pasts[n].led)
+	if (!s->pasts[n].crashed || s->pasts[n].broken || s->nodes[p].role != PRIMARY || s->nodes[p].epoch <= s->pasts[n].led)
 		return;
 	struct state next = *s;
 	unsigned prepared = 0;
@@ -124,10 +150,28 @@ bool amnesia_proof(unsigned reporters, unsigned reports, unsigned record)
 	return vouching >= (databases > 2 ? model.sets : 1) || (has_last && bits(reporters) == databases);
 }
 
+bool amnesia_waits(const struct state *s, unsigned reporters)
+{
+	for (unsigned n = 0; n < model.voters - model.config->witnesses; n++) {
+		bool passes_for_present = s->pasts[n].unmounted && dropped(EMPTY_IS_MISSING);
+		if (!(reporters >> n & 1) && !passes_for_present)
+			return true;
+	}
+	return false;
+}
+
+bool amnesia_waits_for_ever(const struct state *s, unsigned record)
+{
+	unsigned last = record_primary(record);
+	return s->nodes[last].up && s->pasts[last].broken && dropped(WAIT_NEEDS_PROGRESS);
+}
+
 void rules_amnesia(struct expansion *x)
 {
 	for (unsigned n = 0; n < model.voters && !is_witness(n); n++) {
 		lose_power(x, n);
+		lose_disk(x, n);
+		boot_badly(x, n);
 		restore(x, n);
 		amnesia_end(x, n);
 		for (unsigned p = 0; p < model.voters; p++)

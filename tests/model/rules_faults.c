@@ -2,7 +2,7 @@
  * what it believed before for as long as it likes. */
 #include "model.h"
 
-static void stop_server(struct state *s, unsigned n)
+void rules_stop_server(struct state *s, unsigned n)
 {
 	bool replicates = s->nodes[n].source != NOBODY;
 	if (model.config->truncates && s->nodes[n].role == PRIMARY)
@@ -16,7 +16,7 @@ static void stop_server(struct state *s, unsigned n)
 
 void rules_stop_node(struct state *s, unsigned n)
 {
-	stop_server(s, n);
+	rules_stop_server(s, n);
 	s->nodes[n].up = s->nodes[n].released = 0;
 	s->nodes[n].joined = s->nodes[n].met = model.voters != 2;
 	if (dropped(PROMISE_DURABLE))
@@ -34,7 +34,7 @@ static void crash(struct expansion *x, unsigned n)
 	next.faults--;
 	if (model.config->kinds & FAULT_SERVER && node->server) {
 		struct state server = next;
-		stop_server(&server, n);
+		rules_stop_server(&server, n);
 		x->found(x, &(struct step){.action = ACT_CRASH_SERVER, .node = n}, &server, SAFE);
 	}
 	if (model.config->kinds & FAULT_NODE && node->up) {

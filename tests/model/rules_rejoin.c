@@ -114,7 +114,7 @@ static void start(struct expansion *x, unsigned n)
 	const struct node *node = &x->from->nodes[n];
 	bool two = model.voters == 2;
 	struct state next = *x->from;
-	if (is_witness(n))
+	if (is_witness(n) || x->from->pasts[n].broken)
 		return;
 	if (node->server || (node->up && ((two && !node->joined) || (node->filling && !dropped(FILLING_IS_SILENT)))))
 		return;

@@ -12,7 +12,7 @@ void model_set(const struct config *config, guard_set guards)
 	model =
 	    (struct model){.config = config, .dropped = guards, .nodes = config->voters + config->others, .voters = config->voters, .k = k};
 	model.waits = dropped(ACK_WAITS) ? waits - 1 : waits;
-	model.forgets = config->truncates || config->kinds & (FAULT_POWER | FAULT_RESTORE);
+	model.forgets = config->truncates || config->kinds & (FAULT_POWER | FAULT_RESTORE | FAULT_DISK);
 	model.has_pasts = model.forgets || config->reads;
 	model.majority = voters / 2 + 1;
 	/* Rule 3 counts with what the server really waits for; N - k alone would not let two elections of an even N meet. */
@@ -128,6 +128,8 @@ static void settle_past(struct past *past, const struct node *node, bool faults_
 		past->own_tail = 0;
 	if (node->server)
 		past->crashed = 0;
+	if (node->server || !node->up)
+		past->unmounted = 0;
 	if (!past->crashed && node->role != PRIMARY)
 		past->led = 0;
 }

@@ -55,9 +55,16 @@ static enum violation elects(const struct state *s, unsigned set)
 	/* Rule 5: they wait for the node that went alone, for only it has what it acknowledged. */
 	if (record_alone(newest) && !(set >> record_primary(newest) & 1) && !dropped(ALONE_BINDS))
 		return record_early(newest) ? STUCK : SAFE;
-	/* Rule 18: they wait, and then say that writes may be lost. With all nodes and all their disks, that would be a false alarm. */
-	if (model.forgets && !amnesia_proof(set, reports, newest))
-		return bits(set) == model.voters && !(model.config->kinds & FAULT_RESTORE) ? STUCK : SAFE;
+	if (model.forgets && !amnesia_proof(set, reports, newest)) {
+		/* Rule 18: they say that writes may be lost. With all nodes and all their disks, that would be a false alarm. */
+		if (model.config->kinds & FAULT_RESTORE)
+			return SAFE;
+		if (bits(set) == model.voters || amnesia_waits_for_ever(s, newest))
+			return STUCK;
+		/* Before that they wait. Whatever a waiting cluster would have got back is lost if they do not. */
+		if (amnesia_waits(s, set))
+			return SAFE;
+	}
 	if (holder == NOBODY)
 		return STUCK;
 	return acknowledged(s) & ~best ? LOST : SAFE;
