@@ -71,6 +71,7 @@ UNIT_TESTS = \
 	tests/unit/test_relay \
 	tests/unit/test_replay \
 	tests/unit/test_voters \
+	tests/unit/test_amnesia \
 	tests/unit/test_markers \
 	tests/unit/test_restore \
 	tests/unit/test_rules \
@@ -204,6 +205,7 @@ tests_unit_test_record_LDADD = $(CORE_LDADD)
 tests_unit_test_redact_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_redact_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_voters_LDADD = $(CORE_LDADD)
+tests_unit_test_amnesia_LDADD = $(CORE_LDADD)
 tests_unit_test_markers_LDADD = $(CORE_LDADD)
 tests_unit_test_hook_CPPFLAGS = $(libsystole_a_CPPFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_hook_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)

@@ -133,9 +133,18 @@ static bool needs_no_fencing(const char *also)
 {
 	char kind[32];
 	for (int length; also && sscanf(also, "%31s%n", kind, &length) == 1; also += length)
-		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links", kind))
+		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken", kind))
 			return false;
 	return true;
+}
+
+/* Returns how long after the last fault writes must be acknowledged again. A disk that is gone for good is awaited for five minutes. */
+static int patience(void)
+{
+	bool awaits_disk = false;
+	for (const struct node *node = world.nodes; node < world.end; node++)
+		awaits_disk = awaits_disk || (world.data_gone && node->unproved_at);
+	return (awaits_disk ? 540 : 240) * SECOND;
 }
 
 bool simulate(uint64_t seed, int count, enum durability durability, const char *also)
@@ -152,7 +161,7 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 		witnesses_begin();
 	else
 		world.fencing = world.fencing || !needs_no_fencing(also);
-	while (!*world.violation && world.acknowledged_at < world.settled && world.now - 240 * SECOND < world.settled) {
+	while (!*world.violation && world.acknowledged_at < world.settled && world.now - patience() < world.settled) {
 		tick();
 		if (world.asked)
 			answers_try();

@@ -62,7 +62,8 @@ struct transaction {
 
 /* What a node's disk tells its agent about transactions that it has lost. */
 struct memory {
-	enum amnesia unnoted; /* the next look at its server finds this */
+	enum amnesia unnoted; /* what has happened since a server was last checked */
+	bool booted;	      /* in that time */
 	uint64_t truncated;   /* the last sequence number before MariaDB cut its log */
 };
 
@@ -111,6 +112,8 @@ struct node {
 	struct record released;			   /* under which the agent has released commits */
 	uint64_t aside;				   /* of its data of before */
 	struct disk disk;
+	int mounted_at;	 /* until then its data directory is empty; 0: it has its disk */
+	int repaired_at; /* until then every start fails; 0: its server starts */
 	/* the agent */
 	struct action action, worker;
 	struct peer_facts shown; /* what the others see of it */
@@ -162,6 +165,7 @@ extern struct world {
 	FILE *trace;					  /* NULL: none */
 	void (*lie)(enum kind kind, struct facts *facts); /* breaks a rule: it does not heed what it does not see. NULL: none */
 	bool notes_no_amnesia;				  /* set by a lie */
+	bool only_boots_count;				  /* the same: without a boot, a relay log counts as synced */
 	bool reuses_gtids, seems_followed;		  /* the same: no marker skips a number; a guard counts replicas that are gone */
 	bool power_safe, guarded, read;			  /* by the kinds of faults: no "power", "guard", "reads" */
 	int count;
@@ -305,6 +309,7 @@ void judge_commit(const struct node *node, int transaction);
 void judge_opening(const struct node *node);
 void judge_loss(const struct node *node, uint64_t removed); /* once they are gone */
 void judge_unproved(const struct node *node, bool waited);  /* it says that writes may be lost */
+void judge_wait(const struct node *node, uint64_t ms);	    /* it has waited so long for proof */
 void judge_reads(const struct node *node);		    /* it serves clients */
 void judge_end(void);
 

@@ -231,6 +231,7 @@ static struct peer_facts state_now(struct node *node, const struct facts *facts)
 	state.generation = facts->generation;
 	state.diverged = facts->diverged_before;
 	state.worker = tri_of(facts->worker == TRI_YES || facts->detached == TRI_YES);
+	state.advancing = TRI_NO;
 	state.data = !facts->server.executed ? TRI_UNKNOWN : tri_of(!gtid_set_empty(facts->server.executed));
 	state.released = tri_of(facts->released == TRI_YES && facts->record.mode == RECORD_ALONE && witness_count(facts));
 	return state;
@@ -465,6 +466,17 @@ static void record_keep(struct node *node, struct facts facts, const struct reco
 	publish(node, &facts);
 }
 
+/* After a failed start, Pacemaker stops the instance and leaves it stopped. A worker only ends. */
+static void launch_fails(struct node *node, struct action *action)
+{
+	trace("the server of %s does not start", node->name);
+	if (action->kind == START) {
+		node->resource = UNPROMOTED;
+		node->absence = KEPT_DOWN;
+	}
+	*action = (struct action){0};
+}
+
 static void apply(struct node *node, struct action *action, const struct facts *facts, const struct verdict *verdict)
 {
 	struct server_facts *server = &node->facts.server;
@@ -481,6 +493,10 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		break;
 	case STEP_LAUNCH:
 	case STEP_LAUNCH_BEHIND:
+		if (node->repaired_at) {
+			launch_fails(node, action);
+			break;
+		}
 		if (verdict->step == STEP_LAUNCH_BEHIND && is_mariadb())
 			mariadb_truncate(node);
 		if (facts->local_role == ROLE_PRIMARY && facts_primary(facts) && world.opened != node)

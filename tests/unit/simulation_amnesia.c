@@ -33,16 +33,34 @@ static bool target_is_reached(struct node *node, const struct facts *facts)
 	return false;
 }
 
+static enum amnesia cause_find(const struct node *node, const struct facts *facts)
+{
+	const struct memory *memory = &node->memory;
+	const struct disk_evidence evidence = {
+	    .holds_noted_position = memory->unnoted < AMNESIA_DATA && !node->mounted_at,
+	    .relay_log_synced = !memory->unnoted || (world.only_boots_count && !memory->booted),
+	    .checked_since_boot = !memory->booted,
+	};
+	return world.notes_no_amnesia ? AMNESIA_NONE : amnesia_cause(facts, &evidence);
+}
+
 void amnesia_is_observed(struct node *node, struct facts *facts)
 {
 	if (node->unproved_at && node->unproved_epoch == facts_record(facts)->epoch)
 		facts->unproved_ms = (uint64_t)(world.now - node->unproved_at) * 1000 / SECOND + 1;
-	if (facts->server.state != SERVER_UP || !(node->memory.unnoted || facts->amnesia))
+	if (facts->server.state != SERVER_UP || !(node->memory.unnoted || node->mounted_at || facts->amnesia))
 		return;
 	uint64_t recorded = facts_record(facts)->epoch, epoch = node->facts.promised > recorded ? node->facts.promised : recorded;
-	if (node->memory.unnoted && epoch)
-		amnesia_begins(node, node->memory.unnoted, epoch);
+	enum amnesia cause = cause_find(node, facts);
+	if (epoch && amnesia_is_provisional(facts, cause)) {
+		facts->amnesia = cause > facts->amnesia ? cause : facts->amnesia;
+		facts->amnesia_epoch = epoch;
+		return;
+	}
+	if (cause && epoch)
+		amnesia_begins(node, cause, epoch);
 	node->memory.unnoted = AMNESIA_NONE;
+	node->memory.booted = false;
 	facts->amnesia_epoch = node->facts.amnesia_epoch;
 	if (amnesia_is_over(facts, target_is_reached(node, facts))) {
 		trace("  %s vouches again", node->name);
@@ -56,6 +74,8 @@ void proof_is_timed(struct node *node, const struct facts *facts, bool awaited)
 {
 	if (facts->unproved_ms && facts_primary(facts))
 		node->unproved_at = 0;
+	if (awaited)
+		judge_wait(node, facts->unproved_ms);
 	if (facts->unproved_ms || !awaited)
 		return;
 	node->unproved_at = world.now;

@@ -12,13 +12,19 @@ static uint64_t without_end(uint64_t log, uint64_t losable)
 	return log;
 }
 
+static void page_cache_is_lost(struct node *node)
+{
+	node->received = without_end(node->received, ~node->logged);
+	if (!node->memory.unnoted)
+		node->memory.unnoted = AMNESIA_POWER;
+}
+
 void power_fails(struct node *node)
 {
 	if (!world.power_safe && node->up) {
-		node->received = without_end(node->received, ~node->logged);
+		page_cache_is_lost(node);
 		node->facts.same_boot = TRI_NO;
-		if (!node->memory.unnoted)
-			node->memory.unnoted = AMNESIA_POWER;
+		node->memory.booted = true;
 	}
 	server_die(node);
 	node->facts.synced = TRI_NO;
@@ -38,6 +44,8 @@ void power_fails(struct node *node)
 			      .absence = node->absence == LEFT ? HERE : node->absence,
 			      .aside = node->aside,
 			      .disk = node->disk,
+			      .mounted_at = node->mounted_at,
+			      .repaired_at = node->repaired_at,
 			      .run = node->run,
 			      .boots_at = world.now + 3 * SECOND + below(30 * SECOND)};
 }
@@ -269,6 +277,26 @@ static void data_disk_is_lost(struct node *node)
 	node->memory.unnoted = AMNESIA_DATA;
 }
 
+static void disk_is_unmounted(struct node *node)
+{
+	node->disk = (struct disk){node->logged,      node->received,		node->aside, node->source, node->facts.filling,
+				   node->facts.aside, node->facts.datadir_empty};
+	data_is_lost(node);
+}
+
+static void disk_is_mounted(struct node *node)
+{
+	const struct disk *disk = &node->disk;
+	power_fails(node);
+	node->logged = node->executed = disk->logged;
+	node->received = disk->received;
+	node->aside = disk->aside;
+	node->source = disk->source;
+	node->facts.filling = disk->filling;
+	node->facts.aside = disk->has_aside;
+	node->facts.datadir_empty = disk->empty;
+}
+
 /* All boot, and nobody has mounted the disks; after a while somebody does. */
 static void no_disk_is_mounted(struct node *node)
 {
@@ -278,9 +306,7 @@ static void no_disk_is_mounted(struct node *node)
 	world.mounted_at = world.now + 40 * SECOND + below(60 * SECOND);
 	for (node = world.nodes; node < world.end; node++) {
 		power_fails(node);
-		node->disk = (struct disk){node->logged,      node->received,		node->aside, node->source, node->facts.filling,
-					   node->facts.aside, node->facts.datadir_empty};
-		data_is_lost(node);
+		disk_is_unmounted(node);
 	}
 }
 
@@ -288,17 +314,8 @@ static void disks_are_mounted(void)
 {
 	trace("all disks are mounted");
 	world.mounted_at = 0;
-	for (struct node *node = world.nodes; node < world.end; node++) {
-		const struct disk *disk = &node->disk;
-		power_fails(node);
-		node->logged = node->executed = disk->logged;
-		node->received = disk->received;
-		node->aside = disk->aside;
-		node->source = disk->source;
-		node->facts.filling = disk->filling;
-		node->facts.aside = disk->has_aside;
-		node->facts.datadir_empty = disk->empty;
-	}
+	for (struct node *node = world.nodes; node < world.end; node++)
+		disk_is_mounted(node);
 }
 
 static int nodes_present(void)
@@ -422,6 +439,56 @@ static void one_stays_away(struct node *node)
 	node->boots_at = world.now + 360 * SECOND;
 }
 
+/* Shared storage fails, and the machines run on. Each node's server starts again once somebody has mounted its disk. */
+static void all_disks_fail(struct node *node)
+{
+	for (node = world.nodes; node < world.end; node++) {
+		if (!node->up)
+			continue;
+		page_cache_is_lost(node);
+		server_die(node);
+		if (!node->repaired_at)
+			node->repaired_at = world.now + SECOND + below(40 * SECOND);
+	}
+}
+
+/* The node boots with an empty data directory. Its disk comes well within the five minutes. */
+static void one_mounts_late(struct node *node)
+{
+	if (!world.opened || !may_lose_disk(node))
+		return;
+	all_power_fails(node);
+	disk_is_unmounted(node);
+	node->mounted_at = world.now + 60 * SECOND + below(60 * SECOND);
+}
+
+/* Nobody repairs its server until the five minutes are long over. */
+static void one_never_starts(struct node *node)
+{
+	all_power_fails(node);
+	node->repaired_at = world.now + 420 * SECOND;
+}
+
+static void repairs_come(struct node *node)
+{
+	if (node->repaired_at && world.now >= node->repaired_at) {
+		trace("the server of %s can start again", node->name);
+		node->repaired_at = 0;
+		node->absence = node->absence == KEPT_DOWN ? HERE : node->absence;
+	}
+	if (!node->mounted_at)
+		return;
+	/* Once the node is being rebuilt, its old disk is as good as lost. */
+	if (node->logged || node->facts.filling == TRI_YES) {
+		world.data_gone = true;
+		node->mounted_at = 0;
+	} else if (world.now >= node->mounted_at) {
+		trace("the disk of %s is mounted", node->name);
+		node->mounted_at = 0;
+		disk_is_mounted(node);
+	}
+}
+
 /* The agent's own files stay, and show that the node had more. */
 static void data_goes_back(struct node *node)
 {
@@ -517,13 +584,17 @@ static const struct {
     {"acknowledgements to it are lost", acks_are_lost, "acks"},
     {"it is cut off from the cluster's network only", cluster_network_is_cut, "links"},
     {"it cannot connect to one other server", link_is_cut_one_way, "links"},
+    {"all data disks fail, and no machine boots", all_disks_fail, "storage"},
+    {"the power of all nodes fails, and its disk is mounted late", one_mounts_late, "late"},
+    {"the power of all nodes fails, and its server never starts", one_never_starts, "broken"},
 };
 
 /* "all" are those that there were when the first seeds were noted with it. */
 static bool is_among(const char *also, const char *kind)
 {
 	return !kind ||
-	       (str_in_list(also, "all") && !str_in_list("give-up full power away restore rejoin reads acks links", kind) &&
+	       (str_in_list(also, "all") &&
+		!str_in_list("give-up full power away restore rejoin reads acks links storage late broken", kind) &&
 		!str_starts(kind, "witness")) ||
 	       str_in_list(also, kind);
 }
@@ -602,11 +673,20 @@ static void people_help(void)
 	}
 }
 
+/* Returns when a node has its power, its disk and a server that starts. */
+static int back_at(const struct node *node)
+{
+	int latest = node->boots_at > node->mounted_at ? node->boots_at : node->mounted_at;
+	return latest > node->repaired_at ? latest : node->repaired_at;
+}
+
 /* In some runs they like to come in the middle of an election. */
 void faults_come(void)
 {
 	if (world.mounted_at && world.now >= world.mounted_at)
 		disks_are_mounted();
+	for (struct node *node = world.nodes; node < world.end; node++)
+		repairs_come(node);
 	bool elects = world.phase != QUIET && world.opened && chance(world.mercy);
 	if (world.settled != NEVER || (world.now < world.fault_at && !elects))
 		return;
@@ -620,7 +700,7 @@ void faults_come(void)
 		people_help();
 		world.settled = world.now + 40 * SECOND;
 		for (const struct node *node = world.nodes; node < world.end; node++)
-			if (node->boots_at > world.settled)
-				world.settled = node->boots_at + 40 * SECOND;
+			if (back_at(node) > world.settled)
+				world.settled = back_at(node) + 40 * SECOND;
 	}
 }

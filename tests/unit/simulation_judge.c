@@ -1,5 +1,6 @@
 /* The laws, in the words of somebody who sees everything. */
 #include "core/config/config.h"
+#include "core/election/decide_proof.h"
 #include "core/facts/record.h"
 #include "simulation.h"
 
@@ -63,6 +64,13 @@ void judge_unproved(const struct node *node, bool waited)
 		violated("%s says that writes may be lost, although every disk is there and it has waited for nobody", node->name);
 	world.unproved++;
 	world.acknowledged &= node->logged;
+}
+
+/* No simulated server takes long to recover, so nothing extends the wait. */
+void judge_wait(const struct node *node, uint64_t ms)
+{
+	if (ms >= PROOF_WAIT_MS)
+		violated("%s still waits for proof after five minutes, although no server is recovering", node->name);
 }
 
 /* What clients read through the virtual IP must stay, like what was acknowledged. It starts when the promotion's notifications are over. */

@@ -118,6 +118,16 @@ TEST(a_power_cut_or_older_data_loses_nothing_unless_that_is_said)
 	laws_hold(3, 20, "power away");
 }
 
+TEST(disks_may_fail_without_a_boot_come_late_or_start_no_server)
+{
+	laws_hold(3, 80, "power storage");
+	laws_hold(3, 40, "power storage mariadb witness");
+	laws_hold(3, 60, "power late");
+	laws_hold(3, 30, "power late witness");
+	laws_hold(3, 15, "power broken");
+	laws_hold(3, 10, "power broken witness");
+}
+
 TEST(mariadb_may_drop_acknowledged_commits_when_it_rejoins)
 {
 	laws_hold(3, 100, "mariadb rejoin acks");
@@ -391,6 +401,27 @@ static void replicas_still_follow(enum kind kind, struct facts *facts)
 	world.seems_followed = true;
 }
 
+static void only_a_boot_forgets(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	(void)facts;
+	world.only_boots_count = true;
+}
+
+/* An empty node passes for one with older data, for which nobody waits. */
+static void an_empty_node_is_present(enum kind kind, struct facts *facts)
+{
+	for (size_t i = 0; i < facts->peer_count && kind != IDLE; i++)
+		if (facts->peers[i].data == TRI_NO && facts->peers[i].amnesia == AMNESIA_DATA)
+			facts->peers[i].data = TRI_YES;
+}
+
+static void every_server_advances(enum kind kind, struct facts *facts)
+{
+	for (size_t i = 0; i < facts->peer_count && kind != IDLE; i++)
+		facts->peers[i].advancing = TRI_YES;
+}
+
 /* Finds a run of three voters that ends in this violation with the lie, and keeps all laws without it. */
 static void lie_is_found(void (*lie)(enum kind kind, struct facts *facts), const char *also, uint64_t first, const char *violation)
 {
@@ -416,6 +447,13 @@ TEST(without_amnesia_markers_or_the_guard_the_losses_of_real_clusters_come_back)
 	lie_is_found(replicas_still_follow, "guard", 1, "still serves clients");
 	lie_is_found(a_position_is_a_history, "mariadb rejoin away witness", 1, "the positions do not show it");
 	lie_is_found(another_was_the_primary, "reads witness", 1, "takes writes without it");
+}
+
+TEST(without_evidence_of_disks_and_servers_writes_are_lost_or_wait_for_ever)
+{
+	lie_is_found(only_a_boot_forgets, "power storage", 1, "takes writes without it");
+	lie_is_found(an_empty_node_is_present, "power late", 1, "it has waited for nobody");
+	lie_is_found(every_server_advances, "power broken", 1, "still waits for proof");
 }
 
 /* Shows a loss that the agent does not prevent: see "Limits" in doc/internals/protocol-proof.md. */
@@ -497,6 +535,8 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(a_server_that_hands_over_nothing_holds_nobody_up),
 	    cmocka_unit_test(without_any_one_of_these_rules_a_law_is_broken),
 	    cmocka_unit_test(a_power_cut_or_older_data_loses_nothing_unless_that_is_said),
+	    cmocka_unit_test(disks_may_fail_without_a_boot_come_late_or_start_no_server),
+	    cmocka_unit_test(without_evidence_of_disks_and_servers_writes_are_lost_or_wait_for_ever),
 	    cmocka_unit_test(mariadb_may_drop_acknowledged_commits_when_it_rejoins),
 	    cmocka_unit_test(what_clients_have_read_stays_and_the_guard_bounds_stale_reads),
 	    cmocka_unit_test(without_amnesia_markers_or_the_guard_the_losses_of_real_clusters_come_back),

@@ -27,6 +27,7 @@ struct vouchers {
 	uint64_t vouching; /* have forgotten nothing */
 	uint64_t covered;  /* have forgotten at most what the last primary had */
 	uint64_t replaced; /* are empty, or restored from a backup */
+	uint64_t empty;	   /* their disks may only not be mounted yet */
 	enum tri last;	   /* the last primary has all its data; UNKNOWN: it is missing */
 };
 
@@ -39,6 +40,20 @@ enum proof proof_expected(const struct config *config, const struct facts *facts
 /* Says which node is awaited, for how long, and what follows. */
 struct verdict proof_refusal(const struct config *config, const struct facts *facts);
 
+/* What a node knows of its disk when a new server process has started on it. */
+struct disk_evidence {
+	bool holds_noted_position; /* the server has all that the node had noted */
+	bool never_noted;	   /* no position was ever noted */
+	bool relay_log_synced;	   /* the last server's relay log was synced after its end, and no sync of it has failed */
+	bool synced_each_event;	   /* the last server ran with power_safe */
+	bool checked_since_boot;   /* this agent has seen a server here since the boot */
+};
+
+/* Returns why a server that has just started may have forgotten commits. Only evidence lets it vouch. */
+enum amnesia amnesia_cause(const struct facts *facts, const struct disk_evidence *evidence);
+/* Tells whether a cause is only published, and not noted. An empty server says nothing of a disk that is not mounted yet. That disk is
+ * judged when a server starts on it, unless the node has met a primary by then, from which it is rebuilt. */
+bool amnesia_is_provisional(const struct facts *facts, enum amnesia cause);
 /* Tells whether this node again holds all that it may have forgotten. caught_up: it holds a position that its primary had since then. */
 bool amnesia_is_over(const struct facts *facts, bool caught_up);
 

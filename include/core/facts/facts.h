@@ -64,7 +64,7 @@ enum rewrite {
  * publishes none, and counts as it always has. */
 enum amnesia {
 	AMNESIA_NONE = 0,
-	AMNESIA_POWER,	 /* it has booted without a clean stop: the end of its relay log may be gone, but not that of its binary log */
+	AMNESIA_POWER,	 /* nothing shows that its relay log was synced: the end of that may be gone, but not that of its binary log */
 	AMNESIA_DATA,	 /* its binary log was truncated, or it holds less than it did */
 	AMNESIA_RESTORE, /* `systole restore` has put its data there, while there was no primary */
 };
@@ -74,6 +74,7 @@ struct server_facts {
 	enum server_state state;
 	enum tri denied;	 /* YES: it lets in neither the administration account nor root */
 	enum tri refuses;	 /* YES: that, or it answers the agent with another error: it does not hang */
+	enum tri advancing;	 /* YES: it does not answer yet, and its process has used processor or disk of late */
 	enum tri writable;	 /* clients may write */
 	enum tri agent_writable; /* MySQL: the agent may, super_read_only is off */
 	uint64_t server_id;	 /* of a server that is to be launched: the one that it will get */
@@ -173,6 +174,7 @@ struct peer_facts {
 	enum tri reads;	      /* it may serve reads */
 	enum tri diverged;    /* so it says, and keeps what it has */
 	enum tri worker;      /* its server is being brought back, or its data copied */
+	enum tri advancing;   /* see struct server_facts; said only with a worker, and not by an older agent */
 	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
 	enum tri stopped;     /* its applier has an error, so it is no candidate */
 	uint64_t generation;  /* see generation.h */

@@ -1,4 +1,5 @@
-/* syncer.h - the process that syncs the relay log and notes the position once a second. No commit and no monitor waits for it. */
+/* syncer.h - the process that syncs the relay log and notes the position once a second. No commit and no monitor waits for it.
+ * When the server ends, the syncer attests that the disk has kept the whole relay log, if it has seen that. */
 #ifndef SYSTOLE_RUN_BINLOG_SYNCER_H
 #define SYSTOLE_RUN_BINLOG_SYNCER_H
 
@@ -17,7 +18,13 @@ void syncer_note(const struct context *ctx, const struct server_facts *server);
 void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *watch);
 /* Hands the position over and starts the process, for a monitor. */
 void syncer_tend(struct context *ctx, const struct facts *facts, syncer_watch *watch);
-/* Syncs a last time after a replica's server has ended, and notes the clean stop. It waits only briefly for a disk. */
+/* Starts the process if it is missing, for a stop that is about to end the server. */
+void syncer_attend(struct context *ctx, syncer_watch *watch);
+/* Waits briefly for the last sync after the end of a server. False: it has not ended. */
+bool syncer_await(const struct context *ctx);
+/* Tells whether all that this server process received was synced after its end. process: see context_process(); may be NULL. */
+bool syncer_has_attested(const struct context *ctx, const char *process);
+/* Notes a replica's clean stop, which makes the syncer's word outlast a boot. It waits only briefly for a disk. */
 void syncer_finish(struct context *ctx);
 
 #endif

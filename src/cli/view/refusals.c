@@ -61,7 +61,7 @@ static bool is_successor(const struct node_view *node, const char *name)
 
 static bool is_missing(const struct node_view *node)
 {
-	return !node || !node->online || !votes_here(&node->published);
+	return !node || !node->online || !votes_here(&node->published) || node->published.data == TRI_NO;
 }
 
 const char *database_awaited(const struct database *database)

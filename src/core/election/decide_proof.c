@@ -24,6 +24,7 @@ void vouchers_add(struct vouchers *vouchers, const struct facts *facts, const st
 	vouchers->vouching += has_data && !peer->amnesia;
 	vouchers->covered += has_data && peer->amnesia && of_last_epoch;
 	vouchers->replaced += !has_data || peer->amnesia == AMNESIA_RESTORE;
+	vouchers->empty += peer->data == TRI_NO;
 	if (str_equal(peer->name, newest->primary))
 		vouchers->last = tri_of(has_data && peer->amnesia < AMNESIA_DATA);
 }
@@ -43,11 +44,15 @@ static bool proof_is_needed(const struct config *config, const struct facts *fac
 	       !gtid_set_empty(facts->server.executed) && facts->accept_data != TRI_YES;
 }
 
-/* Tells whether the last primary is back, and its server is still in its crash recovery. One plain server would be waited for, too. */
+/* Tells whether the last primary is back, and its server advances in its crash recovery. One plain server would be waited for, too.
+ * The role alone says nothing: a node whose server is stopped, or fails at every start, is "recovering" as well. */
 static bool last_primary_recovers(const struct facts *facts)
 {
 	const struct peer_facts *last = facts_find(facts, facts_record(facts)->primary);
-	return last && last->role == ROLE_RECOVERING && last->data == TRI_UNKNOWN;
+	if (!last || last->role != ROLE_RECOVERING || last->data != TRI_UNKNOWN)
+		return false;
+	/* An older agent does not say whether its server advances. Its worker gives up a server that fails or hangs. */
+	return last->advancing == TRI_UNKNOWN ? last->worker == TRI_YES : last->advancing == TRI_YES;
 }
 
 enum proof proof_of(const struct config *config, const struct facts *facts, const struct vouchers *vouchers)
@@ -63,8 +68,11 @@ enum proof proof_of(const struct config *config, const struct facts *facts, cons
 	if (vouchers->last == TRI_YES && (all || vouchers->vouching + vouchers->covered >= needed))
 		return PROOF_GIVEN;
 	/* A person who restores the whole cluster has chosen what is lost. */
-	if (all)
-		return vouchers->replaced == vouchers->present ? PROOF_GIVEN : PROOF_NONE;
+	if (all && vouchers->replaced == vouchers->present)
+		return PROOF_GIVEN;
+	/* No disk is left to wait for. An empty node counts as missing, because its disk may be mounted late. */
+	if (all && !vouchers->empty)
+		return PROOF_NONE;
 	if (last_primary_recovers(facts) && newest->version < VERSION_GIVEN_UP)
 		return PROOF_AWAITED;
 	return facts->unproved_ms >= PROOF_WAIT_MS || newest->version >= VERSION_GIVEN_UP ? PROOF_NONE : PROOF_AWAITED;
@@ -88,7 +96,9 @@ enum proof proof_expected(const struct config *config, const struct facts *facts
 static bool is_missing(const struct config *config, const struct facts *facts, const char *name)
 {
 	const struct peer_facts *peer = facts_find(facts, name);
-	return !str_equal(name, config->instance.node) && !str_starts(name, WITNESS_PREFIX) && !(peer && takes_part(facts, peer));
+	if (str_equal(name, config->instance.node) || str_starts(name, WITNESS_PREFIX))
+		return false;
+	return !peer || !takes_part(facts, peer) || peer->data == TRI_NO;
 }
 
 /* Returns the name of a missing database node, the last primary first. The caller frees. */
@@ -113,9 +123,37 @@ struct verdict proof_refusal(const struct config *config, const struct facts *fa
 				       "only %.64s may have the last acknowledged writes: the cluster waits until its server has recovered",
 				       name);
 	uint64_t left_s = PROOF_WAIT_MS / 1000 - facts->unproved_ms / 1000 / COUNTDOWN_STEP_S * COUNTDOWN_STEP_S;
+	const struct peer_facts *awaited = facts_find(facts, name);
+	bool is_empty = awaited && awaited->data == TRI_NO;
+	const char *remedy = is_empty ? "its data directory is empty. Mount its disk, and restart it" : "start it";
 	return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
-			       "only %.64s may have the last acknowledged writes: start it. In %llu s the cluster goes on without them",
-			       name, (unsigned long long)left_s);
+			       "only %.64s may have the last acknowledged writes: %s. In %llu s the cluster goes on without them", name,
+			       remedy, (unsigned long long)left_s);
+}
+
+enum amnesia amnesia_cause(const struct facts *facts, const struct disk_evidence *evidence)
+{
+	if (!evidence->holds_noted_position)
+		return AMNESIA_DATA;
+	if (evidence->relay_log_synced || evidence->synced_each_event)
+		return AMNESIA_NONE;
+	/* A primary has applied its whole relay log, and syncs each commit to its binary log. Beside a successor the node catches up first
+	 * all the same: that holds nobody up, and the role in the local file may have come back with a snapshot of the machine. */
+	if (facts->local_role == ROLE_PRIMARY && !facts_primary(facts))
+		return AMNESIA_NONE;
+	/* The agent itself has given the last server's relay log up for a copy, and no boot has come between. */
+	bool replaces_data = facts->filling == TRI_YES || gtid_set_empty(facts->server.executed);
+	if (replaces_data && evidence->checked_since_boot)
+		return AMNESIA_NONE;
+	/* An agent before 0.5.0 has started this server. It notes nothing. */
+	bool inherited = evidence->never_noted && !evidence->checked_since_boot && facts->server.receiver == THREAD_RUNNING;
+	return inherited ? AMNESIA_NONE : AMNESIA_POWER;
+}
+
+bool amnesia_is_provisional(const struct facts *facts, enum amnesia cause)
+{
+	bool may_be_filled = facts->filling == TRI_YES || facts_primary(facts) || facts_on_site(facts);
+	return cause != AMNESIA_NONE && gtid_set_empty(facts->server.executed) && !may_be_filled;
 }
 
 bool amnesia_is_over(const struct facts *facts, bool caught_up)

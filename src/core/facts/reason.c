@@ -269,7 +269,8 @@ static const struct {
 	"[The primary is destroyed](../runbooks/primary-destroyed.md)."},
     [REASON_PROOF_AWAITED] = {"waits-for-last-writes", SEVERITY_NOTE, CONDITION_NONE, TOPIC_ELECTIONS,
 	"\"only NODE may have the last acknowledged writes: start it. In N s the cluster goes on without them\"",
-	"A node that is up may have forgotten commits, in a power cut, a crash recovery or a restore. Start NODE, and nothing is lost. "
+	"A node that is up may have forgotten commits, in a power cut, a disk failure, a crash recovery or a restore. "
+	"Start NODE with its disk, and nothing is lost. "
 	"`systole give-up NODE` ends the wait: [After a power cut](../runbooks/no-primary.md#after-a-power-cut)."},
     [REASON_NOT_PROMOTABLE] = {"not-promotable", SEVERITY_NOTE, CONDITION_NONE, TOPIC_ELECTIONS,
 	"\"not to be promoted: ...\"",

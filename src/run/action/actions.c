@@ -164,6 +164,7 @@ static struct verdict stop(struct context *ctx)
 		ctx->near_ms = clock_now_ms() + timeout;
 	ctx->answer_ms = ctx->answer_ms < 2000 ? ctx->answer_ms : 2000;
 	(void)context_read_credentials(ctx, &ignored);
+	syncer_attend(ctx, filter_watch);
 	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, NULL);
 	if (verdict.code == OCF_SUCCESS) {
 		guard_end(ctx);

@@ -2,6 +2,8 @@
 
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "base/str.h"
 #include "core/config/options.h"
@@ -43,6 +45,9 @@ void syncer_note(const struct context *ctx, const struct server_facts *server)
 {
 	_cleanup_gtid_ struct gtid_set *held = server_held(server);
 	_cleanup_free_ char *now = gtid_set_format(held), *before = note_get(ctx, NOTE_HOLDING);
+	/* An empty server may stand where the disk is not mounted yet. The position is needed to judge that disk. */
+	if (gtid_set_empty(held))
+		return;
 	if (now && !str_equal(now, before) && (before || note_exists(ctx, NOTE_HAD) == PRESENCE_YES))
 		(void)note_set(ctx, NOTE_HOLDING, now, NULL);
 }
@@ -68,10 +73,44 @@ static int position_keep(const struct context *ctx, const char *position, struct
 	return position && !str_equal(position, before) ? store_write_durably(ctx, note_path(ctx, NOTE_HAD), position, err) : 0;
 }
 
+/* Returns the directory that lists the relay log; the data directory if the server has not said which. The caller frees. */
+static char *relay_directory(const struct context *ctx)
+{
+	_cleanup_free_ char *list = note_get(ctx, NOTE_RELAY_LIST);
+	return str_starts(list, "/") ? str_ndup(list, (size_t)(strrchr(list, '/') - list) + 1) : str_dup(ctx->config.datadir);
+}
+
+/* Makes the relay log's directory the working directory, so that its file system cannot be unmounted before this process ends.
+ * False: that has failed, or the server had ended by then. */
+static bool disk_hold(const struct context *ctx)
+{
+	_cleanup_free_ char *directory = relay_directory(ctx);
+	return chdir(directory) == 0 && proc_state(&ctx->server) != PROC_DEAD;
+}
+
+/* Syncs the relay log of a server that has ended, and notes that the disk has kept all of it. A sync proves that only if:
+ *  1. it goes to the very file system that the server wrote to. One that was mounted again syncs well, and lacks what was in memory;
+ *  2. no earlier sync has failed. The kernel reports a failed write once, and the next sync succeeds without the data;
+ *  3. this server was checked for amnesia. Otherwise the note would hide what the server before it has lost. */
+static void end_attest(const struct context *ctx)
+{
+	_cleanup_free_ char *process = context_process(ctx), *checked = note_get(ctx, NOTE_CHECKED),
+			    *failed = note_get(ctx, NOTE_SYNC_FAILED), *directory = relay_directory(ctx);
+	struct error err;
+	if (str_equal(failed, process) || !str_equal(checked, process))
+		return;
+	if (relay_sync(ctx, FILES_MAX, &err) || file_sync(".", &err))
+		log_warning("the end of the relay log may be lost: %s", err.sentence);
+	else if (path_same(".", directory) == PRESENCE_YES)
+		(void)note_set(ctx, NOTE_SYNCED, process, NULL);
+}
+
 static int syncer_main(void *data)
 {
 	const struct syncer *syncer = data;
 	const struct context *ctx = syncer->ctx;
+	_cleanup_free_ char *process = context_process(ctx);
+	bool holds_disk = disk_hold(ctx);
 	pid_t child = 0;
 	for (bool failed_before = false; worker_goes_on(ctx, WORKER_SYNCER);) {
 		struct error err = {0};
@@ -79,12 +118,17 @@ static int syncer_main(void *data)
 		_cleanup_free_ char *position = note_get(ctx, NOTE_HOLDING);
 		if (proc_wait_dead(&ctx->server, clock_now_ms() + SYNC_EVERY_MS))
 			break;
-		bool failed = relay_sync(ctx, FILES_RECENT, &err) || position_keep(ctx, position, &err);
+		bool unsynced = relay_sync(ctx, FILES_RECENT, &err);
+		if (unsynced && note_exists(ctx, NOTE_RELAY_LIST) == PRESENCE_YES)
+			(void)note_set(ctx, NOTE_SYNC_FAILED, process, NULL);
+		bool failed = unsynced || position_keep(ctx, position, &err);
 		if (failed && !failed_before)
 			log_warning("the relay log or its position is not synced: %s", err.sentence);
 		failed_before = failed;
 		syncer->watch(syncer->ctx, &child);
 	}
+	if (holds_disk && proc_state(&ctx->server) == PROC_DEAD)
+		end_attest(ctx);
 	return 0;
 }
 
@@ -112,13 +156,38 @@ void syncer_tend(struct context *ctx, const struct facts *facts, syncer_watch *w
 	syncer_start(ctx, facts, watch);
 }
 
+void syncer_attend(struct context *ctx, syncer_watch *watch)
+{
+	const struct instance *in = &ctx->config.instance;
+	if (!in->clustered || in->by_hand || worker_runs(ctx, WORKER_SYNCER) || context_find_server(ctx, &ctx->last) || !ctx->server.pid)
+		return;
+	(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, &(struct syncer){ctx, watch});
+}
+
+static uint64_t finish_deadline_ms(const struct context *ctx)
+{
+	uint64_t end_ms = clock_now_ms() + FINISH_MS;
+	return end_ms < ctx->deadline_ms ? end_ms : ctx->deadline_ms;
+}
+
+bool syncer_await(const struct context *ctx)
+{
+	struct proc syncer = worker_process(ctx, WORKER_SYNCER);
+	return !syncer.pid || proc_wait_dead(&syncer, finish_deadline_ms(ctx));
+}
+
+bool syncer_has_attested(const struct context *ctx, const char *process)
+{
+	_cleanup_free_ char *synced = note_get(ctx, NOTE_SYNCED);
+	return process && str_equal(synced, process);
+}
+
 static int finish_main(void *data)
 {
 	const struct context *ctx = data;
 	struct error err;
 	_cleanup_free_ char *position = note_get(ctx, NOTE_HOLDING);
-	if (relay_sync(ctx, FILES_MAX, &err) || position_keep(ctx, position, &err) ||
-	    store_write_durably(ctx, note_path(ctx, NOTE_CLEAN_STOP), "", &err))
+	if (position_keep(ctx, position, &err) || store_write_durably(ctx, note_path(ctx, NOTE_CLEAN_STOP), "", &err))
 		log_warning("a reboot will count as a power cut: %s", err.sentence);
 	return 0;
 }
@@ -127,15 +196,14 @@ void syncer_finish(struct context *ctx)
 {
 	struct local_state local;
 	struct error ignored;
-	/* Without a check since the boot, a power cut is not noted yet. A failover waits for the stop of a primary that has died. */
-	if (note_exists(ctx, NOTE_CHECKED) != PRESENCE_YES || local_read(ctx, &local, &ignored) || local.role != ROLE_REPLICA)
+	_cleanup_free_ char *checked = note_get(ctx, NOTE_CHECKED);
+	/* A failover waits for the stop of a primary that has died. */
+	if (local_read(ctx, &local, &ignored) || local.role != ROLE_REPLICA)
 		return;
-	uint64_t end_ms = clock_now_ms() + FINISH_MS;
-	end_ms = end_ms < ctx->deadline_ms ? end_ms : ctx->deadline_ms;
+	uint64_t end_ms = finish_deadline_ms(ctx);
+	if (!syncer_await(ctx) || !syncer_has_attested(ctx, checked) || worker_start(ctx, WORKER_SYNCER, "", finish_main, ctx))
+		return;
 	struct proc syncer = worker_process(ctx, WORKER_SYNCER);
-	if ((syncer.pid && !proc_wait_dead(&syncer, end_ms)) || worker_start(ctx, WORKER_SYNCER, "", finish_main, ctx))
-		return;
-	syncer = worker_process(ctx, WORKER_SYNCER);
 	if (syncer.pid && !proc_wait_dead(&syncer, end_ms))
 		(void)proc_signal(&syncer, SIGKILL, &ignored);
 }

@@ -58,16 +58,27 @@ char *position_forgotten(const struct context *ctx, const struct gtid_set *held)
 	return gtid_set_missing(had, held);
 }
 
-/* Returns why a server that has just started may have forgotten commits. unclean: the machine has booted without a clean stop. */
-static enum amnesia cause_find(const struct context *ctx, const struct facts *facts, const struct gtid_set *held, bool unclean)
+/* Collects what is known of the last server's disk, at the first look at the next server. clean: the file clean-stop is there. checked:
+ * the last server of this boot that was checked; NULL: none. */
+static struct disk_evidence evidence_collect(const struct context *ctx, const struct gtid_set *held, bool clean, const char *checked)
 {
 	_cleanup_free_ char *forgotten = position_forgotten(ctx, held);
-	if (!str_equal(forgotten, ""))
-		return AMNESIA_DATA;
-	/* One that replicates already was started by a released agent, which notes nothing. */
-	if (!unclean || facts->server.receiver == THREAD_RUNNING)
-		return AMNESIA_NONE;
-	return ctx->config.power_safe ? AMNESIA_NONE : AMNESIA_POWER;
+	return (struct disk_evidence){
+	    .holds_noted_position = str_equal(forgotten, ""),
+	    .never_noted = note_exists(ctx, NOTE_HAD) == PRESENCE_NO,
+	    .relay_log_synced = clean || syncer_has_attested(ctx, checked),
+	    .synced_each_event = ctx->config.power_safe && note_exists(ctx, NOTE_NOT_POWER_SAFE) == PRESENCE_NO,
+	    .checked_since_boot = checked != NULL,
+	};
+}
+
+/* Notes whether this server syncs each event. The parameter may have been changed by the time the next server is judged. */
+static void power_safety_note(const struct context *ctx)
+{
+	if (ctx->config.power_safe)
+		note_remove(ctx, NOTE_NOT_POWER_SAFE);
+	else if (note_exists(ctx, NOTE_NOT_POWER_SAFE) != PRESENCE_YES)
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_NOT_POWER_SAFE), "", NULL);
 }
 
 /* Notes that the node lacks nothing, and so has no gap. From then on its position is kept. */
@@ -86,8 +97,18 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 	struct note note = amnesia_read(ctx);
 	_cleanup_gtid_ struct gtid_set *held = server_held(&facts->server);
 	bool is_new = !str_equal(checked, process), noted = held != NULL;
-	enum amnesia cause = is_new ? cause_find(ctx, facts, held, !checked && !clean) : AMNESIA_NONE;
+	enum amnesia cause = AMNESIA_NONE;
+	if (is_new) {
+		const struct disk_evidence evidence = evidence_collect(ctx, held, clean, checked);
+		cause = amnesia_cause(facts, &evidence);
+	}
 	uint64_t epoch = promised > facts_record(facts)->epoch ? promised : facts_record(facts)->epoch;
+	if (epoch && amnesia_is_provisional(facts, cause)) {
+		note_raise(&note, cause, epoch);
+		facts->amnesia = note.cause;
+		facts->amnesia_epoch = note.epoch;
+		return;
+	}
 	if (is_new && (cause || note.cause == AMNESIA_RESTORE) && epoch) {
 		note_raise(&note, cause, epoch);
 		noted = held && amnesia_note(ctx, note.cause, note.epoch, &ctx->last) == 0;
@@ -105,6 +126,7 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 	if (is_new && noted) {
 		syncer_prepare(ctx);
 		(void)note_set(ctx, NOTE_CHECKED, process, NULL);
+		power_safety_note(ctx);
 	}
 	if (clean && (file_remove(note_path(ctx, NOTE_CLEAN_STOP), &ctx->last) || file_sync(ctx->state_dir, &ctx->last)))
 		log_warning("a power cut would pass for a clean stop: %s", ctx->last.sentence);

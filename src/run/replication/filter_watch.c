@@ -1,5 +1,7 @@
 #include "run/replication/filter_watch.h"
 
+#include <unistd.h>
+
 #include "core/config/credentials.h"
 #include "core/facts/facts.h"
 #include "io/clock.h"
@@ -39,6 +41,9 @@ static void filter_look(void *data)
 	struct context *ctx = data;
 	_cleanup_(facts_clear) struct facts facts = {.local_role = ROLE_REPLICA};
 	worker_enter(ctx, WORKER_FILTER);
+	/* The syncer works on the server's disk. This process may outlive it, and must not keep that disk from being unmounted. */
+	if (chdir("/"))
+		return;
 	enum sql_outcome outcome = replica_ask(ctx, &facts.server);
 	facts.filling = tri_of(path_exists(ctx->filling_marker) == PRESENCE_YES);
 	facts.gap = note_get(ctx, NOTE_GAP);

@@ -10,6 +10,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/binlog/relay_end.h"
+#include "run/binlog/syncer.h"
 #include "run/binlog/tail.h"
 #include "run/node/store.h"
 #include "run/observe/amnesia.h"
@@ -51,6 +52,9 @@ int recovery_launch(struct context *ctx, const struct facts *facts, bool superse
 	if (!ctx->dialect && context_find_dialect(ctx, err))
 		return -1;
 	struct error why;
+	/* Without the syncer's last word, a replica would count as one that may have forgotten commits. */
+	if (facts->local_role != ROLE_PRIMARY)
+		(void)syncer_await(ctx);
 	if (relay_end_cut(ctx, &why))
 		log_warning("the end of the relay log was not checked: %s", why.sentence);
 	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB)

@@ -29,6 +29,12 @@ def wait_for_verdict(lab, names, refusal=AWAITS):
     return any(is_writable(lab, name) for name in names)
 
 
+def wait_is_over(lab, names):
+    """Moves the end of these nodes' five minutes into the past."""
+    for name in names:
+        lab.wait_until(lambda node=lab.node(name): node.run("sed -i 's/ .*/ 1/' /run/systole/db/unproved").ok, 30, f"{name} to count down")
+
+
 def some_writes(lab):
     with lab.start_writers() as application:
         application.wait_for_ack(timeout=60)

@@ -9,7 +9,7 @@ from durabilitykit.look import set_parameters, wait_whole
 from labkit import lived_in
 from rejoinkit.data import diverge, wait_refilled
 
-from .look import STATE, loss_is_told, some_writes, wait_for_verdict, whole
+from .look import STATE, loss_is_told, some_writes, wait_for_verdict, wait_is_over, whole
 
 
 def must(lab, name, *words):
@@ -92,6 +92,8 @@ def seeded_survivor(lab):
         lab.node(primary).replace_disks()
         lab.wait_until(lambda: primary not in lab.state().online, 30, f"{primary} to be missed")
         lab.node(primary).power_on()
+    says(lab, replica, "its data directory is empty")
+    wait_is_over(lab, [replica])
     says(lab, replica, "set durability=adaptive until")
     set_parameters(lab, durability="adaptive")
     wait_whole(lab)

@@ -12,10 +12,11 @@ from durabilitykit.look import wait_whole
 from siteskit.witness import run_alone
 from upkeepkit.command import ends
 
-from .look import ALERT, AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, whole
+from .look import ALERT, AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, wait_is_over, whole
 
 BETWEEN_S = 20
 ROLES = ("primary", "first replica", "second replica")
+SYNCER = "$(grep -o '[0-9]*' /run/systole/db/syncer | head -n 1)"
 SLOW = """#!/bin/bash
 [[ $* = *--help* || $* = *--version* || $* = *--print-defaults* ]] || while [ -e /etc/slow ]; do for _ in {1..30000}; do :; done; sleep 0.3; done
 exec "$0.d/${0##*/}" "$@"
@@ -30,7 +31,7 @@ def power_cut(lab, replicas, quiet_s=0, synced=True, then=""):
         for name in replicas:
             sessions.enter_context(contextlib.closing(lab.session(name))).cursor().execute("LOCK TABLES lab.writes READ")
             if not synced:
-                lab.node(name).run("kill -STOP $(grep -o '[0-9]*' /run/systole/db/syncer | head -n 1)", check=True)
+                lab.node(name).run(f"kill -STOP {SYNCER}", check=True)
         application.wait_for_ack(after=time.monotonic() + 2)
         if quiet_s:
             application.stop()
@@ -161,6 +162,9 @@ def long_recovery(lab):
     log = power_cut(lab, replicas, synced=False)
     boot(lab, primary, *replicas)
     says(lab, replicas[0], "waits until its server has recovered")
+    wait_is_over(lab, replicas)
+    time.sleep(6)       # three monitors
+    check(not wait_for_verdict(lab, replicas, "waits until its server has recovered"), "the five minutes have ended the wait")
     lab.node(primary).run("rm /etc/slow", check=True)
     whole(lab)
     judge_data(lab, log)
