@@ -369,6 +369,24 @@ TEST(data_is_kept_for_good_when_its_binary_logs_no_longer_have_what_only_it_has)
 	ctx.dialect = mysql;
 }
 
+TEST(an_interrupted_move_goes_on_in_its_directory_and_keeps_its_cause)
+{
+	struct error err = {0};
+	struct facts facts = {.leaving = TRI_YES};
+
+	make("data/.systole-damaged");
+	make("data/.systole-damaged/20261222T030712Z");
+	put("data/.systole-damaged/20261222T030712Z/ibdata1", "moved", 0600);
+	put("data/ib_logfile0", "not yet", 0600);
+	put("data/.systole-filling", "leaving .systole-damaged\n", 0600);
+	put("state/aside", ".systole-damaged/20261222T030712Z", 0600);
+	put("state/rebuild-history", "20261222T030712Z node2 error 1062", 0600);
+	assert_int_equal(unusable_give_up(&ctx, &facts, &err), 0);
+	assert_true(is_there("data/.systole-damaged/20261222T030712Z/ib_logfile0"));
+	_cleanup_free_ char *history = note_get(&ctx, NOTE_REBUILD_HISTORY);
+	assert_string_equal(history, "20261222T030712Z node2 error 1062");
+}
+
 TEST(what_a_copy_has_replaced_is_forgotten_only_when_it_is_removed)
 {
 	struct error err = {0};
@@ -1029,6 +1047,7 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(what_only_this_node_has_is_set_aside_however_old_and_though_it_was_never_applied, setup,
 					    teardown),
 	    cmocka_unit_test_setup_teardown(data_is_kept_for_good_when_its_binary_logs_no_longer_have_what_only_it_has, setup, teardown),
+	    cmocka_unit_test_setup_teardown(an_interrupted_move_goes_on_in_its_directory_and_keeps_its_cause, setup, teardown),
 	    cmocka_unit_test_setup_teardown(what_a_copy_has_replaced_is_forgotten_only_when_it_is_removed, setup, teardown),
 	    cmocka_unit_test_setup_teardown(data_is_not_given_up_for_a_copy_that_would_lose_tables, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_copy_without_tables_that_the_donor_does_not_show_does_not_count, setup, teardown),

@@ -12,23 +12,28 @@
 #include "run/node/attributes.h"
 #include "run/node/store.h"
 
-/* Tells whether a data directory has tables of an application. One without any is no evidence: setup saves the new database that a server's
+/* Tells whether an entry of a data directory is a schema of an application. With a shared tablespace, MySQL leaves its directory empty. */
+static bool is_application_schema(const char *dir, const char *name)
+{
+	_cleanup_free_ char *path = str_printf("%s/%s", dir, name);
+	_cleanup_(names_clear) struct names files = {0};
+	bool of_server = *name == '#' || str_in_list(DATADIR_HEART " performance_schema sys systole lost+found", name);
+	if (of_server || dir_list_unsorted(path, &files, NULL))
+		return false;
+	/* MariaDB's packages make this one, with only db.opt in it. */
+	return !str_equal(name, "test") || files.count > 1 || (files.count == 1 && !str_equal(files.items[0], "db.opt"));
+}
+
+/* Tells whether a data directory may have rows of an application. Others are no evidence: setup saves the new database that a server's
  * package has made, and `restore --old-data` leaves a directory with only certificates. */
-static bool has_tables(const char *dir)
+static bool may_have_rows(const char *dir)
 {
 	_cleanup_(names_clear) struct names names = {0};
 	if (dir_list_unsorted(dir, &names, NULL))
 		return path_exists(dir) != PRESENCE_NO;
-	for (size_t i = 0; i < names.count; i++) {
-		const char *name = names.items[i];
-		_cleanup_free_ char *path = str_printf("%s/%s", dir, name);
-		bool of_server = *name == '#' || str_in_list(DATADIR_HEART " performance_schema sys systole lost+found", name);
-		_cleanup_(names_clear) struct names files = {0};
-		if (of_server || dir_list_unsorted(path, &files, NULL))
-			continue;
-		if (files.count > 1 || (files.count == 1 && !str_equal(files.items[0], "db.opt")))
+	for (size_t i = 0; i < names.count; i++)
+		if (is_application_schema(dir, names.items[i]))
 			return true;
-	}
 	return false;
 }
 
@@ -45,7 +50,7 @@ static char *data_measure(const char *above)
 	(void)dir_list(above, &names, NULL);
 	for (size_t i = 0; i < names.count; i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", above, names.items[i]);
-		if (has_tables(path))
+		if (may_have_rows(path))
 			list_extend(&list, path);
 	}
 	return list;

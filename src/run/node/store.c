@@ -209,7 +209,7 @@ static const struct {
     [NOTE_BACKUP_PLACE] = {STORE_LASTING, "backup-place", .meaning = "where a backup of MySQL has its copy, until that is removed"},
     [NOTE_RESTORE_LOG] = {STORE_LASTING, "restore.log",
 	.meaning = "the second server's log of the last restore or verification that failed"},
-    [NOTE_ASIDE] = {STORE_LASTING, "aside", "is there while data that a copy has replaced is kept", .member = OWN(aside_file)},
+    [NOTE_ASIDE] = {STORE_LASTING, "aside", "is there while data that a copy has replaced is kept, and says where the last move went", .member = OWN(aside_file)},
     [NOTE_GENERATION] = {STORE_LASTING, "generation",
 	.meaning = "a number that changes when the primary's history is rewritten; a missing file means 0"},
     [NOTE_ESCAPED] = {STORE_LASTING, "escaped",

@@ -132,14 +132,28 @@ int datadir_keep_replaced(const struct context *ctx, struct error *err)
 	return failed ? -1 : 0;
 }
 
-/* Adds a move that has succeeded to the history. Kept data is shown without that entry, too, so a failure is only logged. */
-static void history_extend(const struct context *ctx, const char *stamp, const struct aside_reason *why)
+/* Adds a move to the history, unless that has it. Kept data is shown without this entry, too, so a failure is only logged. */
+static void history_extend(const struct context *ctx, const char *before, const char *stamp, const struct aside_reason *why)
 {
 	struct error err;
-	_cleanup_free_ char *before = note_get(ctx, NOTE_REBUILD_HISTORY),
-			    *list = evidence_rebuild_add(before, stamp, why->rival, why->cause);
+	if (!why || !why->cause || (before && strstr(before, stamp)))
+		return;
+	_cleanup_free_ char *list = evidence_rebuild_add(before, stamp, why->rival, why->cause);
 	if (store_write_durably(ctx, note_path(ctx, NOTE_REBUILD_HISTORY), list, &err))
 		log_warning("the history lacks this rebuild: %s", err.sentence);
+}
+
+/* Chooses the time that names the new place of the data. A move that was interrupted goes on where it has begun, because no server could
+ * read data that is split between two directories. */
+static void stamp_choose(const struct context *ctx, const char *directory, char ret[static 17])
+{
+	_cleanup_free_ char *leaving = str_printf(FILLING_LEAVING "%s\n", directory), *above = str_printf("%s/", directory),
+			    *begun = filling_says(ctx, leaving) ? note_get(ctx, NOTE_ASIDE) : NULL,
+			    *before = str_printf("%s/%s", ctx->config.datadir, above);
+	if (str_starts(begun, above) && strlen(begun) == strlen(above) + 16)
+		snprintf(ret, 17, "%s", begun + strlen(above));
+	else
+		stamp_unused(before, ret);
 }
 
 int datadir_set_aside(struct context *ctx, const char *directory, const struct aside_reason *why, struct error *err)
@@ -149,33 +163,36 @@ int datadir_set_aside(struct context *ctx, const char *directory, const struct a
 	/* Who removes what was set aside before would remove this, too. */
 	if (detached_kill(ctx, ctx->dropping_marker, err) || datadir_lock(ctx, &lock, err))
 		return -1;
-	_cleanup_free_ char *before = str_printf("%s/%s/", ctx->config.datadir, directory);
-	stamp_unused(before, stamp);
+	stamp_choose(ctx, directory, stamp);
 	/* The notes first. One says that there may be something to be removed, the other that what is here may no longer be all of it. */
 	_cleanup_free_ char *leaving = str_printf(FILLING_LEAVING "%s\n", directory), *place = str_printf("%s/%s", directory, stamp),
-			    *marked = NULL;
+			    *marked = NULL, *history = note_get(ctx, NOTE_REBUILD_HISTORY);
 	bool lasts = !str_equal(directory, OWN_UNFINISHED);
 	/* Without the note, what stands there was not replaced by this cluster. */
 	bool unowned = lasts && note_exists(ctx, NOTE_ASIDE) != PRESENCE_YES;
 	int rc = dir_open(ctx->config.datadir, &datadir, err) || note_read(ctx, NOTE_FILLING_MARKER, &marked, err) ||
 			 (unowned && datadir_keep_replaced(ctx, err)) ||
-			 (lasts && (replacement_count(ctx, err) || store_write_durably(ctx, ctx->aside_file, "", err))) ||
+			 (lasts && (replacement_count(ctx, err) || store_write_durably(ctx, ctx->aside_file, place, err))) ||
 			 store_write_durably(ctx, ctx->filling_marker, leaving, err) || aside_make(datadir, directory, stamp, &aside, err)
 		     ? -1
 		     : 0;
 	if (rc == 0) {
 		log_warning("the data of %s is saved to %s", ctx->config.datadir, place);
+		history_extend(ctx, history, stamp, why);
 		rc = entries_move(datadir, aside, err);
 		close(aside);
+		/* That directory may be what is in the way, so the next attempt takes a new one. */
+		if (rc && lasts)
+			(void)store_write_durably(ctx, ctx->aside_file, "", NULL);
 		/* It is empty: all of the data is where it was, and is what it was. */
-		if (rc && aside_unmake(datadir, directory, stamp))
+		if (rc && aside_unmake(datadir, directory, stamp)) {
 			(void)(marked ? store_write_durably(ctx, ctx->filling_marker, marked, NULL)
 				      : file_remove(ctx->filling_marker, NULL));
+			(void)store_write_durably(ctx, note_path(ctx, NOTE_REBUILD_HISTORY), history ? history : "", NULL);
+		}
 	}
 	if (rc)
 		error_wrap(err, "the data of %s cannot be saved", ctx->config.datadir);
-	if (rc == 0 && why && why->cause)
-		history_extend(ctx, stamp, why);
 	if (rc == 0)
 		rc = dir_sync_all(ctx->config.datadir, err);
 	if (rc == 0)

@@ -570,6 +570,8 @@ def mistake(scene, action):
     lab, what = scene.lab, action.extra["what"]
     primary = lab.node(scene.roles["primary"])
     if what == "reset":
+        for name in lab.database_names():       # each reset leaves the replicas' old data, which an administrator removes
+            lab.node(name).run(f"rm -rf {lab.datadir}/.systole-damaged")
         lab.sql(primary, "RESET MASTER" if "slave" in words(lab)["replica"] else "RESET BINARY LOGS AND GTIDS", timeout=60)
         says(lab, primary, "RESET MASTER")
     elif what == "password":

@@ -43,6 +43,8 @@ def clash(lab, name, trial, number):
     rows = [lab.sql(node, "SELECT id, who FROM lab.clash ORDER BY id") for node in lab.nodes]
     check_law(all(found == rows[0] for found in rows), f"lab.clash differs: {rows}")
     check(f"error {number}" in worker_log(lab, name), f"{name} was filled again, but not for error {number}: {worker_log(lab, name)[-500:]}")
+    check_law(lab.node(name).run(f"ls {lab.datadir}/.systole-damaged/*/lab/clash.ibd").ok, f"the old rows of {name} are gone")
+    lab.node(name).run(f"rm -r {lab.datadir}/.systole-damaged", check=True)
     return took
 
 
@@ -75,7 +77,7 @@ def own_transaction(lab):
     kept = lab.node(name).run("cat $(ls -d /var/lib/systole/db/set-aside-* | tail -n 1)/gtids")
     check(kept.ok and kept.stdout.strip(), f"what only {name} had was not set aside: {kept.stderr.strip()}")
     logs = lab.node(name).run("ls $(ls -d /var/lib/systole/db/set-aside-* | tail -n 1)").stdout.split()
-    check(len(logs) == 2, f"more than the last binary log and the list was set aside: {logs}")
+    check(len(logs) == 3 and {"gtids", "written"} < set(logs), f"not just the last binary log and its two notes were saved: {logs}")
     return f"in sync {took:.1f} s after it; set aside: {kept.stdout.strip()[:80]}; {trial.note}"
 
 

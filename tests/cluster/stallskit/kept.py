@@ -1,5 +1,6 @@
 """Rebuilds that would destroy rows which only the replicas have, and what they leave behind."""
 import json
+import os
 import re
 import time
 
@@ -41,6 +42,11 @@ def wait_rebuilt(lab, query):
         return (all(result.ok for result in results) and len({result.stdout for result in results}) == 1) or systole(lab, 1)[1]
     lab.wait_until(equal, REBUILD_S, "the replicas to be rebuilt", interval=1, patience=1)
     wait_well(lab)
+
+
+def with_programs(lab, command):
+    """Returns a command that finds the clients of the lab's server before this machine's."""
+    return f"PATH={os.path.dirname(lab.flavour.daemon)}:$PATH; {command}"
 
 
 def rebuilds(lab):
@@ -90,9 +96,9 @@ def runbook_follow(lab, primary, name, directory, wanted):
     check(f"systole {' '.join(look)}\n" in systole(lab, primary)[1], "the screen has another command than the runbook")
     printed = ends(lab, name, 0, "A read-only server runs", *look)
     client, end = re.search(r"To look:\n +(.*)", printed)[1], re.search(r"When you are done:\n +(.*)", printed)[1]
-    seen = lab.node(name).run(f"{client} -N -e '{VALUES} WHERE {LOST}'", check=True).stdout
+    seen = lab.node(name).run(with_programs(lab, f"{client} -N -e '{VALUES} WHERE {LOST}'"), check=True).stdout
     check([line.split("\t") for line in seen.splitlines()] == wanted, f"the second server has {seen}")
-    lab.node(name).run(end, check=True)
+    lab.node(name).run(with_programs(lab, end), check=True)
     check(not lab.sql(primary, missing), "rows are still missing")
     lab.sql(primary, drop)
 
@@ -155,7 +161,7 @@ def written_on_replica(lab):
     screen = says(lab, primary, "a client wrote on this replica")
     check("old data" not in screen and "a write on this node" in rebuilds(lab)[-1]["cause"], f"{screen} {rebuilds(lab)}")
     look = re.search(r"To look at it.*\n +(.*)", screen)[1]
-    check_law(lab.node(name).run(f"{look} | grep -a 424242").ok, f"`{look}` does not show the row")
+    check_law(lab.node(name).run(with_programs(lab, f"{look} | grep -a 424242")).ok, f"`{look}` does not show the row")
     kept_remove(lab)
 
 
