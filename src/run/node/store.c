@@ -201,7 +201,7 @@ static const struct {
 	.meaning = "names the node that has gone on without this one. While it is there, no server starts"},
     [NOTE_OLD_COROSYNC] = {STORE_LASTING, "corosync-*",
 	.meaning = "corosync.conf and its key from before `systole force-quorum`. Systole never removes them"},
-    [NOTE_SERIES] = {STORE_LASTING, "series", .meaning = "The series of MariaDB that the system tables are for, where the data directory does not say"},
+    [NOTE_SERIES] = {STORE_LASTING, "series", .meaning = "Left by an earlier version, and no longer read"},
     [NOTE_KEYS] = {STORE_LASTING, "keys", .meaning = "The size of the file with the encryption keys, and a message if it has changed lately"},
     [NOTE_ALL_DECOMPRESS] = {STORE_LASTING, "all-decompress", .meaning = "All nodes were seen with a release that reads compressed backups"},
     [NOTE_ARCHIVE_KNOWN] = {STORE_LASTING, "archive-known",

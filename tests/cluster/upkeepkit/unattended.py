@@ -34,6 +34,24 @@ def system_tables(lab):
     return "\n" + said
 
 
+def system_tables_of_copy(lab):
+    """A copy by mariadb-backup has no mysql_upgrade_info. One replica's tables are those of this series, and the other's of 10.5."""
+    current, older = (lab.node(name) for name in others(lab, ready(lab)))
+    info = f"{lab.datadir}/m*_upgrade_info"
+    with Trial(lab, expect_move=False, writers=1):
+        lab.sql(older, "SET sql_log_bin = 0; DROP TABLE mysql.table_stats")
+        for table in ("db", "proc", "event"):
+            with open(older.path(f"{lab.datadir}/mysql/{table}.frm"), "r+b") as definition:
+                definition.seek(51)
+                definition.write((100529).to_bytes(4, "little"))
+        for node in (current, older):
+            node.run(f"rm -f {info} /var/lib/systole/db/series", check=True)
+        lab.wait_until(lambda: older.run(f"grep -a MariaDB {info}").ok, 90, "mariadb-upgrade")
+        check(lab.sql(older, "SHOW TABLES FROM mysql LIKE 'table_stats'"), "the system tables were not upgraded")
+        check(not current.run(f"ls {info}").ok, "mariadb-upgrade has run on tables of this series")
+    ready(lab)
+
+
 def results_cleared(lab):
     primary = ready(lab)
     nodes = [primary, others(lab, primary)[0]]
@@ -86,5 +104,6 @@ def advised(lab):
 
 TESTS = [("check names what a cluster of an earlier release lacks", advised),
          ("mariadb-upgrade runs by itself for a newer series, or its failure is named", system_tables),
+         ("mariadb-upgrade runs on a copy whose own files show an older series", system_tables_of_copy),
          ("crm_mon forgets a trouble that is over", results_cleared),
          ("a backup is compressed while a node is away", compressed)]
