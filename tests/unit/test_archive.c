@@ -616,6 +616,41 @@ TEST(a_damaged_backup_costs_no_good_one_its_place)
 	assert_string_equal(planned(20, NULL), "0-1-12 0-1-19 7");
 }
 
+/* Root may read any file, so a directory takes its place. */
+static void make_unreadable(const char *path)
+{
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(mkdir(path, 0700), 0);
+}
+
+TEST(a_backup_that_cannot_be_read_is_not_called_damaged)
+{
+	uint64_t removed;
+	back_up(12, 12);
+	back_up(25, DAY);
+	_cleanup_free_ char *oldest = archive_backup_path(archive_newest(&archive), NOON + 12);
+	assert_int_equal(truncate(oldest, 10), 0);
+	assert_int_equal(archive_backup_state(archive_newest(&archive), NOON + 12, &err), BACKUP_DAMAGED);
+	make_unreadable(oldest);
+	assert_int_equal(archive_backup_state(archive_newest(&archive), NOON + 12, &err), BACKUP_UNREADABLE);
+	assert_int_equal(retention_apply(&archive, 1, 0, &removed, &err), -1);
+	assert_has(err.sentence, "cannot be read");
+	assert_null(strstr(err.sentence, "move it out"));
+}
+
+TEST(a_piece_that_cannot_be_read_is_an_error_and_no_gap)
+{
+	struct span *spans;
+	size_t count;
+	pieces_make(3);
+	back_up(25, 25);
+	_cleanup_(names_clear) struct names all = pieces();
+	assert_int_equal(unlink(all.items[0]), 0);
+	make_unreadable(all.items[1]);
+	assert_int_equal(spans_find(archive_newest(&archive), &spans, &count, &err), -1);
+	assert_has(err.sentence, all.items[1]);
+}
+
 TEST(an_archive_of_another_database_or_of_a_later_format_is_refused)
 {
 	struct archive other;
@@ -972,6 +1007,8 @@ int main(void)
 	    IN_ARCHIVE(tries_of_a_restore_cost_no_history),
 	    IN_ARCHIVE(what_people_have_put_into_an_expired_history_stays),
 	    IN_ARCHIVE(a_damaged_backup_costs_no_good_one_its_place),
+	    IN_ARCHIVE(a_backup_that_cannot_be_read_is_not_called_damaged),
+	    IN_ARCHIVE(a_piece_that_cannot_be_read_is_an_error_and_no_gap),
 	    IN_ARCHIVE(an_archive_of_another_database_or_of_a_later_format_is_refused),
 	    IN_ARCHIVE(only_the_owner_passes_and_a_refusal_names_both_sides),
 	    IN_ARCHIVE(only_histories_that_are_known_to_be_of_this_database_expire),

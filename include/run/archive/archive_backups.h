@@ -25,12 +25,21 @@ void archive_marks_fetch_ahead(const struct archive_history *history);
 /* Returns the path of the history's backup that was complete at time_s. The caller frees. */
 char *archive_backup_path(const struct archive_history *history, uint64_t time_s);
 
-/* Reads the GTID position at which the history's backup of time_s was taken. Returns NULL with an error if the backup is damaged. The
+/* Reads the GTID position at which the history's backup of time_s was taken. Returns NULL with an error unless the backup is sound. The
  * caller frees. */
 struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err);
 
+/* What a backup's first and last line say of it. */
+enum backup_state {
+	BACKUP_UNREADABLE = 0, /* the store does not hand it out, so nothing is known about its content */
+	BACKUP_DAMAGED,
+	BACKUP_SOUND,
+};
+
+/* Reads both lines of the history's backup of time_s. Unless it is sound, err says why. */
+enum backup_state archive_backup_state(const struct archive_history *history, uint64_t time_s, struct error *err);
 /* Reads a backup's first line, and unless ret_end is NULL its last one, whose position the caller frees. */
-int backup_lines_read(const char *path, struct backup *ret, struct backup_end *ret_end, struct error *err);
+enum backup_state backup_lines_read(const char *path, struct backup *ret, struct backup_end *ret_end, struct error *err);
 /* Writes a mark with this text, or deletes it if that is NULL. */
 int archive_backup_mark(const struct archive_history *history, uint64_t time_s, enum backup_mark mark, const char *text, struct error *err);
 /* Returns the text of a mark as one plain line, or NULL. The caller frees. */

@@ -52,7 +52,7 @@ static void file_close(struct backup_input *input)
 static int remote_open(struct backup_input *input, struct error *err)
 {
 	struct backup_end end;
-	if (backup_lines_read(input->path, &input->about, &end, err))
+	if (backup_lines_read(input->path, &input->about, &end, err) != BACKUP_SOUND)
 		return -1;
 	free(end.position);
 	if (!(input->bytes = end.bytes))

@@ -30,10 +30,17 @@ static uint64_t backup_bytes(const struct archive_history *history, size_t i)
 	return bytes;
 }
 
-static bool backup_is_whole(const struct archive_history *history, size_t i)
+static const char *state_words(enum backup_state state, unsigned int marks)
 {
-	_cleanup_gtid_ struct gtid_set *position = archive_backup_position(history, history->backups[i], NULL);
-	return position != NULL;
+	switch (state) {
+	case BACKUP_UNREADABLE:
+		return ": cannot be read";
+	case BACKUP_DAMAGED:
+		return ": damaged, or copied in part";
+	case BACKUP_SOUND:
+		break;
+	}
+	return marks & MARK_VERIFIED ? ", verified" : "";
 }
 
 /* Prints the spans of time that a history can restore, and the gaps between them. since_s is the time of its first whole backup. */
@@ -63,7 +70,7 @@ static void caveats_print(const struct archive_history *history, size_t i)
 		printf("    was not verified: %s\n", skipped);
 	if (history->marks[i] & MARK_TEMPORARY)
 		puts("    lacks temporary tables, so later moments may need an older backup");
-	if (backup_lines_read(path, &about, NULL, NULL) == 0 && *about.keys)
+	if (backup_lines_read(path, &about, NULL, NULL) == BACKUP_SOUND && *about.keys)
 		printf("    needs the keys of %s\n", about.keys);
 }
 
@@ -71,28 +78,34 @@ static void text_print(const struct listed *listed)
 {
 	const struct archive_history *history = listed->history;
 	uint64_t since_s = 0;
+	bool unreadable = false;
 	job_say("History %llu, since %s (%s)", (unsigned long long)history->number, moment_format(history->began_s).text,
 		origin_words(history->origin));
 	archive_marks_fetch_ahead(history);
 	for (size_t i = 0; i < history->backup_count; i++) {
-		bool whole = backup_is_whole(history, i);
+		struct error why = {0};
+		enum backup_state state = archive_backup_state(history, history->backups[i], &why);
 		printf("  backup of %s, %llu MB%s\n", moment_format(history->backups[i]).text,
-		       (unsigned long long)((backup_bytes(history, i) + (1 << 20) - 1) >> 20),
-		       !whole				   ? ": damaged, or copied in part"
-		       : history->marks[i] & MARK_VERIFIED ? ", verified"
-							   : "");
+		       (unsigned long long)((backup_bytes(history, i) + (1 << 20) - 1) >> 20), state_words(state, history->marks[i]));
+		if (state == BACKUP_UNREADABLE) {
+			printf("    %s\n", why.sentence);
+			unreadable = true;
+		}
 		caveats_print(history, i);
-		if (whole && !since_s)
+		if (state == BACKUP_SOUND && !since_s)
 			since_s = history->backups[i];
 	}
 	if (since_s)
 		spans_print(listed, since_s);
-	else
+	if (unreadable)
+		puts("  a backup that cannot be read may be sound: check its permissions and storage class");
+	else if (!since_s)
 		printf("  no %sbackup, so nothing can be restored\n", history->backup_count ? "usable " : "");
 }
 
 static void json_print(const struct listed *listed, bool first)
 {
+	static const char *const damaged[] = {[BACKUP_UNREADABLE] = "null", [BACKUP_DAMAGED] = "true", [BACKUP_SOUND] = "false"};
 	const struct archive_history *history = listed->history;
 	printf("%s\n  {\"history\": %llu, \"began\": %llu, \"why\": \"%s\", \"complete_until\": %llu, \"backups\": [", first ? "" : ",",
 	       (unsigned long long)history->number, (unsigned long long)history->began_s, origin_name(history->origin),
@@ -100,7 +113,7 @@ static void json_print(const struct listed *listed, bool first)
 	for (size_t i = 0; i < history->backup_count; i++)
 		printf("%s{\"time\": %llu, \"bytes\": %llu, \"damaged\": %s, \"verified\": %s}", i ? ", " : "",
 		       (unsigned long long)history->backups[i], (unsigned long long)backup_bytes(history, i),
-		       backup_is_whole(history, i) ? "false" : "true",
+		       damaged[archive_backup_state(history, history->backups[i], NULL)],
 		       history->marks[i] & MARK_FAILED	   ? "false"
 		       : history->marks[i] & MARK_VERIFIED ? "true"
 							   : "null");
@@ -131,7 +144,7 @@ int backups_command(const struct request *request, struct overview *overview)
 		else
 			text_print(&listed);
 		for (size_t b = 0; !any && b < listed.history->backup_count; b++)
-			any = backup_is_whole(listed.history, b);
+			any = archive_backup_state(listed.history, listed.history->backups[b], NULL) == BACKUP_SOUND;
 		free(listed.spans);
 	}
 	_cleanup_free_ char *forecast = any && !request->json ? restore_forecast(archive_newest(&archive), !request->from) : NULL;

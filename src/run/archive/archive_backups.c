@@ -69,45 +69,57 @@ void archive_marks_fetch_ahead(const struct archive_history *history)
 	storage_fetch_ahead(history->dir, &names, STORAGE_WHOLE);
 }
 
-static int damage_report(const char *path, struct error *err)
+static enum backup_state damage_report(const char *path, struct error *err)
 {
-	return error_set(err, OCF_ERR_GENERIC, "the backup %s is damaged, or was copied in part", path);
+	error_set(err, OCF_ERR_GENERIC, "the backup %s is damaged, or was copied in part", path);
+	return BACKUP_DAMAGED;
 }
 
-static int last_line_read(const char *path, struct backup_end *ret, struct error *err)
+static enum backup_state last_line_read(const char *path, struct backup_end *ret, struct error *err)
 {
 	for (enum storage_part part = STORAGE_TAIL; part <= STORAGE_LONG_TAIL; part++) {
 		_cleanup_(file_unmap) struct file_map tail = {0};
 		if (storage_map(path, part, &tail, err))
-			return -1;
+			return BACKUP_UNREADABLE;
 		if (backup_tail(tail.bytes, tail.size, ret))
-			return 0;
+			return BACKUP_SOUND;
 	}
 	return damage_report(path, err);
 }
 
-int backup_lines_read(const char *path, struct backup *ret, struct backup_end *ret_end, struct error *err)
+enum backup_state backup_lines_read(const char *path, struct backup *ret, struct backup_end *ret_end, struct error *err)
 {
 	_cleanup_(file_unmap) struct file_map head = {0};
 	if (storage_map(path, STORAGE_HEAD, &head, err))
-		return -1;
+		return BACKUP_UNREADABLE;
 	if (!backup_head(head.bytes, head.size, ret))
 		return damage_report(path, err);
-	return ret_end ? last_line_read(path, ret_end, err) : 0;
+	return ret_end ? last_line_read(path, ret_end, err) : BACKUP_SOUND;
 }
 
-struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err)
+static enum backup_state position_read(const struct archive_history *history, uint64_t time_s, struct gtid_set **ret, struct error *err)
 {
 	_cleanup_free_ char *path = archive_backup_path(history, time_s);
 	struct backup about;
 	struct backup_end end;
-	if (backup_lines_read(path, &about, &end, err))
-		return NULL;
-	struct gtid_set *position = gtid_set_parse(about.server.flavour, end.position);
+	enum backup_state state = backup_lines_read(path, &about, &end, err);
+	if (state != BACKUP_SOUND)
+		return state;
+	*ret = gtid_set_parse(about.server.flavour, end.position);
 	free(end.position);
-	if (!position)
-		damage_report(path, err);
-	return position;
+	return *ret ? BACKUP_SOUND : damage_report(path, err);
+}
+
+struct gtid_set *archive_backup_position(const struct archive_history *history, uint64_t time_s, struct error *err)
+{
+	struct gtid_set *position = NULL;
+	return position_read(history, time_s, &position, err) == BACKUP_SOUND ? position : NULL;
+}
+
+enum backup_state archive_backup_state(const struct archive_history *history, uint64_t time_s, struct error *err)
+{
+	_cleanup_gtid_ struct gtid_set *position = NULL;
+	return position_read(history, time_s, &position, err);
 }
 
 int archive_backup_mark(const struct archive_history *history, uint64_t time_s, enum backup_mark mark, const char *text, struct error *err)

@@ -177,10 +177,11 @@ static int backup_identity_check(const struct archive *archive, const struct dat
 {
 	_cleanup_free_ char *path = archive_backup_path(&archive->histories[backup->history], backup->time_s);
 	struct backup about;
-	if (backup_lines_read(path, &about, NULL, err))
-		return storage_check(err)
-			   ? -1
-			   : error_set(err, OCF_ERR_GENERIC, "%s is no backup, or is damaged: move it out of the archive", path);
+	enum backup_state state = backup_lines_read(path, &about, NULL, err);
+	if (state == BACKUP_DAMAGED)
+		return error_set(err, OCF_ERR_GENERIC, "%s is no backup, or is damaged: move it out of the archive", path);
+	if (state == BACKUP_UNREADABLE)
+		return storage_check(err) ? -1 : error_wrap(err, "a backup cannot be read, so check its permissions and storage class");
 	if (!identity_conflicts(about.identity, archive->owner.database))
 		return 0;
 	return error_set(err, OCF_ERR_GENERIC,

@@ -167,6 +167,7 @@ struct survey {
 	size_t count;
 	struct piece_name last; /* the last piece of the current run */
 	size_t backup;		/* the first backup that this run continues; a later run continues no earlier one */
+	struct error refusal;	/* why the store does not hand out a piece that it lists; code 0: it has handed out all */
 };
 
 /* Advances survey->backup to the first readable backup that reaches the position `before`, or to any readable one if that is NULL. It
@@ -191,14 +192,26 @@ static void run_end(struct survey *survey, uint64_t end_s)
 	survey->spans[survey->count++] = (struct span){history->backups[survey->backup] + 1, end_s};
 }
 
+/* Notes why the store does not hand out a piece. Only a piece that is damaged, or has expired meanwhile, makes a gap. */
+static void refusal_note(struct survey *survey, const struct piece_file *piece)
+{
+	_cleanup_free_ char *path = str_printf("%s/%s", piece->day, piece->file);
+	_cleanup_(file_unmap) struct file_map head = {0};
+	struct error why;
+	if (storage_map(path, STORAGE_HEAD, &head, &why) && storage_find(path, &(uint64_t){0}) != PRESENCE_NO)
+		survey->refusal = why;
+}
+
 /* Adds the consecutive pieces from first to last to the current run, or begins a new run after a gap. Returns false if the first piece
  * of a new run cannot be read. */
 static bool run_add(struct survey *survey, const struct piece_file *first, const struct piece_name *last)
 {
 	if (first->name.number > survey->last.number + 1) {
 		_cleanup_(piece_close) struct opened_piece opened = {0};
-		if (piece_open(first, false, &opened, NULL))
+		if (piece_open(first, false, &opened, NULL)) {
+			refusal_note(survey, first);
 			return false;
+		}
 		run_end(survey, survey->last.time_s);
 		backup_find(survey, opened.piece.before);
 	}
@@ -209,9 +222,10 @@ static bool run_add(struct survey *survey, const struct piece_file *first, const
 
 static int piece_add(const struct piece_file *piece, void *data, struct error *err)
 {
-	(void)err;
-	(void)run_add(data, piece, &piece->name);
-	return 0;
+	struct survey *survey = data;
+	if (run_add(survey, piece, &piece->name) || !survey->refusal.code)
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC, "%s", survey->refusal.sentence);
 }
 
 static int days_survey(struct survey *survey, struct error *err)
