@@ -82,6 +82,7 @@ UNIT_TESTS = \
 	tests/unit/test_setup \
 	tests/unit/test_simulation \
 	tests/unit/test_sql \
+	tests/unit/test_sql_login \
 	tests/unit/test_sql_tls \
 	tests/unit/test_system \
 	tests/unit/test_tell
@@ -254,6 +255,9 @@ tests_unit_test_quorum_CPPFLAGS = $(AM_CPPFLAGS) $(CLUSTER_CFLAGS)
 tests_unit_test_sql_SOURCES = $(SQL_SOURCES) tests/unit/test_sql.c
 tests_unit_test_sql_CPPFLAGS = $(AM_CPPFLAGS) $(CLIENT_CFLAGS)
 tests_unit_test_sql_LDADD = $(LDADD) $(CLIENT_LIBS)
+tests_unit_test_sql_login_SOURCES = $(SQL_SOURCES) tests/unit/test_sql_login.c
+tests_unit_test_sql_login_CPPFLAGS = $(tests_unit_test_sql_CPPFLAGS)
+tests_unit_test_sql_login_LDADD = $(tests_unit_test_sql_LDADD)
 tests_unit_test_sql_tls_SOURCES = $(SQL_SOURCES) tests/unit/test_sql_tls.c
 tests_unit_test_sql_tls_CPPFLAGS = $(tests_unit_test_sql_CPPFLAGS) $(GNUTLS_CFLAGS)
 tests_unit_test_sql_tls_LDADD = $(tests_unit_test_sql_LDADD) $(GNUTLS_LIBS)

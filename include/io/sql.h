@@ -27,6 +27,9 @@ struct sql_target {
 	const char *user;
 	const char *password; /* NULL or "": none (unix socket authentication) */
 	bool tls_required;    /* over host and port only */
+	/* Refuses MySQL's sha2 logins too. MySQL needs them, and in them a server can ask for the password itself, under TLS or its own RSA key.
+	 * Logins that send it in clear are always refused. */
+	bool refuses_sha2;
 	const char *ca;	      /* file of those of whom the server must have a certificate for host; NULL: nothing is checked */
 };
 

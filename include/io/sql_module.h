@@ -9,7 +9,7 @@
 
 /* The one symbol that the module exports: a const struct sql_module. */
 #define SQL_MODULE_SYMBOL "systole_sql_module"
-#define SQL_MODULE_VERSION MODULE_VERSION(4, sizeof(struct sql_target) + sizeof(struct sql_rows))
+#define SQL_MODULE_VERSION MODULE_VERSION(5, sizeof(struct sql_target) + sizeof(struct sql_rows))
 
 /* The calls of sql.h. */
 struct sql_module {

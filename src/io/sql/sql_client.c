@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -14,6 +15,10 @@
 #include "resolve.h"
 #include "sql_outcome.h"
 #include "sql_rows.h"
+
+#define ERROR_PLUGIN_REFUSED 5010 /* Connector/C's, for a login plugin that is not allowed */
+#define ERROR_PLUGIN_MISSING 2059 /* for one that is not found, or not enabled */
+#define CLEARTEXT_VARIABLE "LIBMYSQL_ENABLE_CLEARTEXT_PLUGIN"
 
 struct sql {
 	MYSQL *mysql;
@@ -137,6 +142,30 @@ static int socket_of(MYSQL *mysql)
 	return (int)mysql_get_socket(mysql);
 }
 
+#if MARIADB_PACKAGE_VERSION_ID >= 30300
+#define SCRAMBLED_LOGINS "mysql_native_password,client_ed25519,parsec"
+
+/* The server chooses the login plugin, and the library would load any: mysql_clear_password and dialog send the password as it is. */
+static void logins_restrict(MYSQL *mysql, bool refuses_sha2)
+{
+	mysql_optionsv(mysql, MARIADB_OPT_RESTRICTED_AUTH,
+		       refuses_sha2 ? SCRAMBLED_LOGINS : SCRAMBLED_LOGINS ",caching_sha2_password,sha256_password");
+}
+#else
+#define AUTHENTICATION_PLUGIN 2 /* the type; its header is not always installed whole */
+
+/* Before 3.3 the library has no such list. It loads the allowed plugins now, and finds no others later. */
+static void logins_restrict(MYSQL *mysql, bool refuses_sha2)
+{
+	(void)mysql_client_find_plugin(mysql, "client_ed25519", AUTHENTICATION_PLUGIN);
+	if (!refuses_sha2) {
+		(void)mysql_client_find_plugin(mysql, "caching_sha2_password", AUTHENTICATION_PLUGIN);
+		(void)mysql_client_find_plugin(mysql, "sha256_password", AUTHENTICATION_PLUGIN);
+	}
+	mysql_options(mysql, MYSQL_PLUGIN_DIR, "/nonexistent");
+}
+#endif
+
 static void set_driver_options(MYSQL *mysql, bool tls, bool verify)
 {
 	my_bool on = 1, off = 0;
@@ -218,14 +247,20 @@ static bool drive_fetch(MYSQL *mysql, MYSQL_RES *result, MYSQL_ROW *ret_row, con
 	return true;
 }
 
+/* This library refuses mysql_clear_password unless it is enabled, and connects without blocking only by its own plugins. Without TLS,
+ * caching_sha2_password needs the server's key whenever the server has forgotten the account (error 2061). */
+static void logins_restrict(MYSQL *mysql, bool refuses_sha2)
+{
+	bool fetches_key = !refuses_sha2;
+
+	mysql_options(mysql, MYSQL_OPT_GET_SERVER_PUBLIC_KEY, &fetches_key);
+}
+
 static void set_driver_options(MYSQL *mysql, bool tls, bool verify)
 {
 	unsigned int mode = verify ? SSL_MODE_VERIFY_IDENTITY : tls ? SSL_MODE_REQUIRED : SSL_MODE_DISABLED;
-	bool on = true;
 
 	mysql_options(mysql, MYSQL_OPT_SSL_MODE, &mode);
-	/* Without it caching_sha2_password needs TLS whenever the server has forgotten the account (error 2061). */
-	mysql_options(mysql, MYSQL_OPT_GET_SERVER_PUBLIC_KEY, &on);
 	/* utf8mb4 is compiled in. The library would read, from this directory, the index of all that is not: half a millisecond a connection. */
 	mysql_options(mysql, MYSQL_SET_CHARSET_DIR, SYSTOLE_MODULEDIR);
 }
@@ -245,9 +280,11 @@ static enum sql_outcome fail_late(struct sql *sql, const struct budget *budget, 
 static enum sql_outcome fail_connect(struct sql *sql, const char *user, struct error *err)
 {
 	unsigned int number = mysql_errno(sql->mysql);
+	bool refused = number == ERROR_PLUGIN_REFUSED || number == ERROR_PLUGIN_MISSING;
 
 	sql->broken = true;
-	error_set(err, OCF_ERR_GENERIC, "cannot connect to the server at %s as '%s': %s (%u)", sql->place, user, mysql_error(sql->mysql),
+	error_set(err, OCF_ERR_GENERIC, "cannot connect to the server at %s as '%s': %s%s (%u)", sql->place, user,
+		  refused ? "it asks for a login that is not known here, or could reveal the password. " : "", mysql_error(sql->mysql),
 		  number);
 	return sql_outcome_of_connect(number, mysql_error(sql->mysql));
 }
@@ -277,6 +314,9 @@ static struct sql *prepare(const struct sql_target *target)
 	struct sql *sql = mem_alloc(sizeof(*sql));
 
 	sql->place = target->socket ? str_dup(target->socket) : str_printf("%s:%u", target->host, target->port);
+	/* libmysqlclient reads it when it is first used, and then sends passwords in clear to any server that asks. */
+	if (getenv(CLEARTEXT_VARIABLE))
+		unsetenv(CLEARTEXT_VARIABLE);
 	sql->mysql = mysql_init(NULL);
 	if (!sql->mysql)
 		abort();
@@ -287,6 +327,7 @@ static struct sql *prepare(const struct sql_target *target)
 	if (target->ca)
 		mysql_options(sql->mysql, MYSQL_OPT_SSL_CA, target->ca);
 	set_driver_options(sql->mysql, !target->socket && target->tls_required, target->ca != NULL);
+	logins_restrict(sql->mysql, target->refuses_sha2);
 	return sql;
 }
 

@@ -274,6 +274,13 @@ const struct account *context_account(const struct context *ctx, const struct pe
 	return str_equal(peer->name, SITE_NAME) ? &ctx->credentials.site : &ctx->credentials.replication;
 }
 
+/* Goes by the program's name and not by the dialect, which may come from what another machine has said. */
+static bool program_is_mariadb(const struct context *ctx)
+{
+	_cleanup_free_ char *program = ctx->config.binary ? realpath(ctx->config.binary, NULL) : NULL;
+	return program && str_equal(basename(program), "mariadbd");
+}
+
 enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_facts *peer, uint64_t deadline_ms, struct sql **ret,
 				      struct error *err)
 {
@@ -285,6 +292,7 @@ enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_fac
 				    .user = account->user,
 				    .password = account->password,
 				    .tls_required = ctx->config.tls,
+				    .refuses_sha2 = program_is_mariadb(ctx),
 				    .ca = ca};
 	if (!target.user) {
 		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "no replication account is configured");
@@ -305,6 +313,7 @@ enum sql_outcome context_connect_follower(struct context *ctx, const struct foll
 				    .user = account->user,
 				    .password = account->password,
 				    .tls_required = ctx->config.tls,
+				    .refuses_sha2 = program_is_mariadb(ctx),
 				    .ca = ca};
 	if (!target.user) {
 		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,

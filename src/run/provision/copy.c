@@ -48,10 +48,14 @@ int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err)
 	    "a dump would lose the prepared XA transaction '%s': commit it or roll it back on the primary (XA RECOVER lists it)", xid);
 }
 
+/* A server chooses its client's login plugin, and some plugins send the password in clear. This leaves the dump program and the client only
+ * their built-in ones. It is not in the group [client], because the backup programs need their plugins for encrypted tables. */
+#define NO_LOGIN_PLUGINS "[mysqldump]\nplugin-dir=/nonexistent\n[mysql]\nplugin-dir=/nonexistent\n"
+
 char *option_file(const char *first, const char *user, const char *password)
 {
 	struct strbuf text = {0};
-	strbuf_addf(&text, "%s[client]\nuser=\"%s\"\npassword=\"", first, user);
+	strbuf_addf(&text, "%s" NO_LOGIN_PLUGINS "[client]\nuser=\"%s\"\npassword=\"", first, user);
 	for (const char *c = password ? password : ""; *c; c++) {
 		if (*c == '"' || *c == '\\')
 			strbuf_add(&text, "\\");
