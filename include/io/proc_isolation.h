@@ -1,8 +1,13 @@
-/* proc_isolation.h - namespaces in which a program can write only to the directories that it is given. No other process sees them. */
+/* proc_isolation.h - limits what a child can harm: by namespaces in which it can write only to the directories that it is given, and which
+ * no other process sees, or by another account. */
 #ifndef SYSTOLE_IO_PROC_ISOLATION_H
 #define SYSTOLE_IO_PROC_ISOLATION_H
 
 #include <stdbool.h>
+#include <stddef.h>
+#include <sys/types.h>
+
+#include "base/error.h"
 
 #define ISOLATION_PATHS 4
 
@@ -19,5 +24,17 @@ struct isolation {
 bool isolation_is_permitted(void);
 /* Isolates the calling process. It allocates nothing, so it may run between fork and exec. On failure errno says why, and the process must end. */
 bool isolation_enter(const struct isolation *isolation);
+
+struct unprivileged_call {
+	uid_t uid;
+	gid_t gid;
+	void (*work)(void *data, void *answer); /* must end by a deadline of its own */
+	void *data;
+	size_t answer_size;
+};
+
+/* Runs the work in a child of that account, which has none of this process's descriptors, and waits for it. The work fills in an answer that is
+ * zero at first. The caller must check *ret_answer like any input: its strings may lack their ends. */
+int proc_call_unprivileged(const struct unprivileged_call *call, void *ret_answer, struct error *err);
 
 #endif

@@ -8,6 +8,8 @@
 /* To standard error; returns -1. */
 int complain(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 int write_all(int fd, const char *bytes, size_t size);
+/* Goes on as the user nobody, or complains. */
+int root_give_up(void);
 void count_write(const char *path, uint64_t count);
 /* Waits as long as `count` bytes since then are too many; rate: MiB/s, 0 for as fast as it goes. */
 void rate_keep(uint64_t rate, uint64_t count, uint64_t since_ms);

@@ -1,6 +1,7 @@
 /* channel - carries the copy of a data directory from one node to another: TLS 1.3 between two programs that know each other's certificate
  * by its fingerprint, which Corosync has carried. It reads and writes nothing but its standard input and output and the two files that it is
  * given. What it carries is complete only when the sender says so at its end, and it never looks into it.
+ * Anybody may be at the other end of a handshake, so `send`, `receive` and `watch` give up root before they read from the network.
  *
  *   channel identity                                        prints a fingerprint, and a certificate and key that live for this one copy
  *   channel port                                            prints a port that nobody listens on
@@ -42,6 +43,7 @@
 #include "channel.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/kernel_account.h"
 
 enum {
 	CHUNK = 64 * 1024,
@@ -68,6 +70,12 @@ int complain(const char *fmt, ...)
 	va_end(args);
 	fputc('\n', stderr);
 	return -1;
+}
+
+int root_give_up(void)
+{
+	struct error err;
+	return kernel_become_nobody(&err) ? complain("%s", err.sentence) : 0;
 }
 
 static void print_text(const uint8_t *bytes, char ret_text[static PRINT_TEXT])
@@ -433,7 +441,21 @@ static int give_all(struct channel *channel, const char *chunk, size_t size)
 	return 0;
 }
 
-static int take(struct channel *channel, const char *count_path)
+/* Makes the receiver's count file, and opens it while that is allowed. Returns -1 if it cannot: the copy then shows no progress. */
+static int count_open(const char *path)
+{
+	count_write(path, 0);
+	return open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+}
+
+/* The count only grows, so its text covers the last one. */
+static void count_update(int fd, uint64_t count)
+{
+	if (lseek(fd, 0, SEEK_SET) == 0)
+		dprintf(fd, "%llu", (unsigned long long)count);
+}
+
+static int take(struct channel *channel, int count_fd)
 {
 	static char chunk[CHUNK];
 	uint64_t count = 0, shown_ms = clock_now_ms();
@@ -448,10 +470,10 @@ static int take(struct channel *channel, const char *count_path)
 		count += (uint64_t)n;
 		if (clock_now_ms() - shown_ms >= 500) {
 			shown_ms = clock_now_ms();
-			count_write(count_path, count);
+			count_update(count_fd, count);
 		}
 	}
-	count_write(count_path, count);
+	count_update(count_fd, count);
 	return give_all(channel, THANKS, 1) ? -1 : say_end(channel);
 }
 
@@ -501,7 +523,7 @@ static int send_copy(char **args)
 	uint64_t deadline_ms = 0, rate;
 	if (!parse_u64(args[3], 0, 1 << 20, &rate))
 		return complain("'%s' is not a valid rate", args[3]);
-	if (deadline_read(args[2], &deadline_ms) || identity_read(&channel, args[0]) ||
+	if (deadline_read(args[2], &deadline_ms) || identity_read(&channel, args[0]) || root_give_up() ||
 	    connect_peer(&channel, args + 4, args[1], deadline_ms))
 		return -1;
 	return give(&channel, rate);
@@ -513,11 +535,11 @@ static int receive_copy(char **args)
 	uint64_t deadline_ms = 0;
 	if (deadline_read(args[2], &deadline_ms) || identity_read(&channel, args[0]))
 		return -1;
-	int listener = listen_on(args[4]);
-	if (listener < 0 || accept_peer(&channel, listener, args[1], deadline_ms))
+	int count_fd = count_open(args[3]), listener = listen_on(args[4]);
+	if (listener < 0 || root_give_up() || accept_peer(&channel, listener, args[1], deadline_ms))
 		return -1;
 	close(listener);
-	return take(&channel, args[3]);
+	return take(&channel, count_fd);
 }
 
 static const struct {

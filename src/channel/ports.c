@@ -88,6 +88,8 @@ int ports_watch(char **args)
 		if (fds[i].fd < 0 && errno != EAFNOSUPPORT)
 			return complain("cannot open a raw socket: %s", strerror(errno));
 	}
+	if (root_give_up())
+		return -1;
 	puts("ready");
 	fflush(stdout);
 	for (uint64_t deadline_ms = clock_now_ms() + WATCH_MS; clock_left_ms(deadline_ms);) {

@@ -11,6 +11,7 @@ libio_a_SOURCES = \
 	include/io/files_trust.h \
 	include/io/files_zstd.h \
 	include/io/kernel.h \
+	include/io/kernel_account.h \
 	include/io/knock.h \
 	include/io/log.h \
 	include/io/log_module.h \
@@ -69,6 +70,7 @@ libio_a_SOURCES = \
 	src/io/sql/sql_rows.h \
 	src/io/system/clock.c \
 	src/io/system/kernel.c \
+	src/io/system/kernel_account.c \
 	src/io/system/module.c
 
 # --- What only some actions load: Pacemaker's side of the cluster door, libqb's side of the log, the client library's side of the door to the server ---

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/parse.h"
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -20,6 +21,7 @@
 #define PORT_NUMBER 13306
 
 static char dir[] = "/tmp/systole-channel-XXXXXX";
+static bool began_as_root;
 
 static char *in_dir(const char *name)
 {
@@ -162,6 +164,36 @@ static int silent_client(void)
 	return fd;
 }
 
+/* Waits for a process to give up root, and returns its user id then. */
+static uint64_t user_of(pid_t pid)
+{
+	_cleanup_free_ char *path = str_printf("/proc/%d/status", (int)pid);
+	uint64_t uid = 0;
+
+	for (uint64_t deadline_ms = clock_now_ms() + 4000; !uid && clock_left_ms(deadline_ms); clock_pause_ms(10)) {
+		_cleanup_free_ char *status = NULL;
+		assert_int_equal(file_read(path, 65536, &status, NULL), 0);
+		const char *number = strstr(status, "\nUid:\t") + strlen("\nUid:\t");
+		assert_true(parse_digits(&number, &uid));
+	}
+	return uid;
+}
+
+TEST(neither_side_is_root_while_it_waits_for_the_other)
+{
+	if (!began_as_root)
+		skip(); /* its namespace has no other user to become */
+	_cleanup_(sides_clear) struct sides s = sides_make(10);
+
+	for (int sends = 0; sends < 2; sends++) {
+		pid_t side = sends ? give(&s, s.data, s.taker_print, "0") : take(&s, s.giver_print);
+		uint64_t uid = user_of(side);
+		kill(side, SIGKILL);
+		assert_int_equal(status_of(side), 128 + SIGKILL);
+		assert_int_not_equal(uid, 0);
+	}
+}
+
 TEST(clients_that_wait_for_a_greeting_do_not_hold_up_the_sender)
 {
 	_cleanup_(sides_clear) struct sides s = sides_make(100000);
@@ -300,6 +332,7 @@ TEST(a_certificate_is_valid_only_if_its_root_is_trusted)
 static int network_make(void **state)
 {
 	(void)state;
+	began_as_root = geteuid() == 0;
 	return network_alone() || !mkdtemp(dir) ? -1 : 0;
 }
 
@@ -316,6 +349,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(what_is_sent_arrives_as_it_was),
 	    cmocka_unit_test(a_sender_that_was_not_announced_is_turned_away_and_the_right_one_is_heard_after_it),
+	    cmocka_unit_test(neither_side_is_root_while_it_waits_for_the_other),
 	    cmocka_unit_test(clients_that_wait_for_a_greeting_do_not_hold_up_the_sender),
 	    cmocka_unit_test(connections_that_begin_and_say_no_more_do_not_hold_up_the_sender),
 	    cmocka_unit_test(nothing_is_sent_to_a_receiver_that_was_not_announced),

@@ -1,5 +1,6 @@
 #include "io/proc_isolation.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -7,12 +8,16 @@
 #include <signal.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/mount.h>
+#include <sys/prctl.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/parse.h"
+#include "io/kernel_account.h"
 #include "proc_child.h"
 
 #ifndef SYS_mount_setattr
@@ -118,4 +123,58 @@ bool isolation_enter(const struct isolation *isolation)
 			return false;
 	}
 	return true;
+}
+
+/* --- A child that is not root --- */
+
+/* Puts /dev/null in the place of each descriptor. If they were closed, the log would go into the next socket that gets one of their numbers. */
+static bool descriptors_void(void)
+{
+	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	DIR *list = opendir("/proc/self/fd");
+	bool done = null >= 0 && list;
+	for (const struct dirent *entry; done && (entry = readdir(list));) {
+		uint64_t fd;
+		if (parse_u64(entry->d_name, 0, INT32_MAX, &fd) && (int)fd != dirfd(list))
+			done = dup2(null, (int)fd) >= 0;
+	}
+	if (list)
+		closedir(list);
+	return done;
+}
+
+static int child_run(const struct unprivileged_call *call, void *answer)
+{
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) || !descriptors_void() || kernel_become(call->uid, call->gid, NULL))
+		return 1;
+	call->work(call->data, answer);
+	return 0;
+}
+
+static int child_await(pid_t pid, uid_t uid, struct error *err)
+{
+	int status = 0;
+	while (waitpid(pid, &status, 0) < 0)
+		if (errno != EINTR)
+			return error_set(err, OCF_ERR_GENERIC, "cannot wait for process %d: %s", (int)pid, strerror(errno));
+	if (status == 0)
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC, "a process of user id %u has failed with wait status %d", (unsigned int)uid, status);
+}
+
+int proc_call_unprivileged(const struct unprivileged_call *call, void *ret_answer, struct error *err)
+{
+	void *answer = mmap(NULL, call->answer_size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (answer == MAP_FAILED)
+		return error_set(err, OCF_ERR_GENERIC, "no memory for a child's answer: %s", strerror(errno));
+	signal(SIGCHLD, SIG_DFL); /* where it is ignored, a child's status is lost */
+	pid_t pid = fork();
+	if (pid == 0)
+		_exit(child_run(call, answer));
+	int rc =
+	    pid < 0 ? error_set(err, OCF_ERR_GENERIC, "no process can be started: %s", strerror(errno)) : child_await(pid, call->uid, err);
+	if (rc == 0)
+		memcpy(ret_answer, answer, call->answer_size);
+	munmap(answer, call->answer_size);
+	return rc;
 }

@@ -1,5 +1,6 @@
 #include "run/guard/probe.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/parse.h"
@@ -9,6 +10,7 @@
 #include "core/health/decide_progress.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/proc_isolation.h"
 #include "io/sql.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
@@ -17,6 +19,21 @@ enum {
 	FAILS_MS = 3500, /* without one success */
 	AGAIN_MS = 500,
 	DENIED_MS = 30000, /* wrong passwords may lock the account */
+	POSITION_BYTES = 4096,
+};
+
+/* A login to one address. Whatever holds that address answers, so the login runs in a process that is not root. */
+struct visit {
+	const struct probe_order *order;
+	char *address;
+	bool doubts_commits; /* the position counts only if no commit is under way */
+};
+
+struct visit_result {
+	enum sql_outcome outcome;
+	struct error err;
+	char primary_seen;	       /* 0 or 1; no bool, because the other process may write any value */
+	char position[POSITION_BYTES]; /* of the primary; "": not known */
 };
 
 /* Tells whether a commit has been under way for a while. MariaDB counts a transaction before it is written, and so before it is sent. */
@@ -30,20 +47,22 @@ static bool is_committing(struct context *ctx, struct sql *sql)
 	return false;
 }
 
-static void position_store(struct context *ctx, struct sql *sql, const char *position)
+static void position_take(const struct visit *visit, struct sql *sql, const char *position, struct visit_result *result)
 {
-	bool in_doubt = ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB && note_exists(ctx, NOTE_DISTANCE) == PRESENCE_YES;
-	if (!position || (in_doubt && is_committing(ctx, sql)))
-		note_remove(ctx, NOTE_PROBED);
-	else
-		(void)note_set(ctx, NOTE_PROBED, position, NULL);
+	bool usable = position && strlen(position) < sizeof(result->position);
+	if (usable && visit->doubts_commits && visit->order->ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB)
+		usable = !is_committing(visit->order->ctx, sql);
+	result->primary_seen = 1;
+	snprintf(result->position, sizeof(result->position), "%s", usable ? position : "");
 }
 
 /* Checks that a session is on the primary, and would let a client write. */
-static enum sql_outcome session_check(const struct probe_order *order, struct sql *sql, struct error *err)
+static enum sql_outcome session_check(const struct visit *visit, struct sql *sql, struct visit_result *result)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	const struct probe_order *order = visit->order;
 	struct context *ctx = order->ctx;
+	struct error *err = &result->err;
 	struct server_version version;
 	if (server_version_parse(sql_server_info(sql), &version))
 		ctx->dialect = dialect_for(&version);
@@ -54,7 +73,7 @@ static enum sql_outcome session_check(const struct probe_order *order, struct sq
 		error_set(err, OCF_ERR_GENERIC, "another server answers there, with server_id %llu", (unsigned long long)id);
 		return SQL_UNREACHABLE;
 	}
-	position_store(ctx, sql, sql_value(&rows, 0, "executed"));
+	position_take(visit, sql, sql_value(&rows, 0, "executed"), result);
 	if (!sql_value(&rows, 0, "barring"))
 		return SQL_OK;
 	_cleanup_free_ char *remedy = str_printf("Run on the primary: SET GLOBAL %.32s = OFF", sql_value(&rows, 0, "barring"));
@@ -63,19 +82,41 @@ static enum sql_outcome session_check(const struct probe_order *order, struct sq
 	return SQL_REFUSED;
 }
 
-static enum sql_outcome address_try(const struct probe_order *order, char *address, struct error *err)
+static void visit_run(void *data, void *answer)
 {
-	const struct peer_facts there = {.address = address, .port = order->primary->port};
-	struct context *ctx = order->ctx;
+	const struct visit *visit = data;
+	struct visit_result *result = answer;
+	const struct peer_facts there = {.address = visit->address, .port = visit->order->primary->port};
+	struct context *ctx = visit->order->ctx;
 	for (ctx->deadline_ms = clock_now_ms() + FAILS_MS;; clock_pause_ms(AGAIN_MS)) {
 		struct sql *sql = NULL;
-		enum sql_outcome outcome = context_connect_peer(ctx, &there, ctx->deadline_ms, &sql, err);
-		if (outcome == SQL_OK)
-			outcome = session_check(order, sql, err);
+		result->outcome = context_connect_peer(ctx, &there, ctx->deadline_ms, &sql, &result->err);
+		if (result->outcome == SQL_OK)
+			result->outcome = session_check(visit, sql, result);
 		sql_close(sql);
-		if (outcome == SQL_OK || outcome == SQL_DENIED || clock_left_ms(ctx->deadline_ms) < 2 * AGAIN_MS)
-			return outcome;
+		if (result->outcome == SQL_OK || result->outcome == SQL_DENIED || clock_left_ms(ctx->deadline_ms) < 2 * AGAIN_MS)
+			return;
 	}
+}
+
+/* Visits the address as the server's user, who can read the CA's certificate, and stores the primary's position. */
+static enum sql_outcome address_try(const struct probe_order *order, char *address, struct error *err)
+{
+	const struct context *ctx = order->ctx;
+	struct visit visit = {.order = order, .address = address, .doubts_commits = note_exists(ctx, NOTE_DISTANCE) == PRESENCE_YES};
+	struct unprivileged_call call = {.work = visit_run, .data = &visit, .answer_size = sizeof(struct visit_result)};
+	struct visit_result result;
+	if (sql_load(err) || account_ids(ctx->config.user, ctx->config.group, &call.uid, &call.gid, err) ||
+	    proc_call_unprivileged(&call, &result, err))
+		return SQL_UNKNOWN;
+	result.position[sizeof(result.position) - 1] = '\0';
+	result.err.sentence[sizeof(result.err.sentence) - 1] = '\0';
+	if (*result.position)
+		(void)note_set(ctx, NOTE_PROBED, result.position, NULL);
+	else if (result.primary_seen)
+		note_remove(ctx, NOTE_PROBED);
+	*err = result.err;
+	return result.outcome;
 }
 
 static const char *remedy_for(const struct error *err)
@@ -87,6 +128,7 @@ static const char *remedy_for(const struct error *err)
 	    {"many connections", "End idle sessions on the primary, or raise max_connections"},
 	    {"offline mode", "Run on the primary: SET GLOBAL offline_mode = OFF"},
 	    {"init_connect", "Correct init_connect on the primary"},
+	    {"could reveal the password", "Find out which machine has that address"},
 	    {"another server", "Remove that address from the other machine"},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(remedies); i++)

@@ -1,0 +1,13 @@
+/* kernel_account.h - gives up root before a process reads what a stranger sends. A process that is not root stays what it is. */
+#ifndef SYSTOLE_IO_KERNEL_ACCOUNT_H
+#define SYSTOLE_IO_KERNEL_ACCOUNT_H
+
+#include <sys/types.h>
+
+#include "base/error.h"
+
+/* Makes this process one of that account, for good. It keeps what it has open, and still ends with its parent if it did before. */
+int kernel_become(uid_t uid, gid_t gid, struct error *err);
+int kernel_become_nobody(struct error *err);
+
+#endif

@@ -1,0 +1,59 @@
+#include "io/kernel_account.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+
+#define NOBODY_ID 65534 /* the kernel's, for a system that has no such user */
+
+/* Tells whether this process is an ordinary user's, who is the root and only user of a user namespace. */
+static bool root_is_only_a_name(void)
+{
+	char map[128] = "";
+	uint64_t inside, outside, count;
+	int fd = open("/proc/self/uid_map", O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	ssize_t length = read(fd, map, sizeof(map) - 1);
+	close(fd);
+	if (length <= 0)
+		return false;
+	const char *at = map;
+	uint64_t *const numbers[] = {&inside, &outside, &count};
+	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++) {
+		at += strspn(at, " ");
+		if (!parse_digits(&at, numbers[i]))
+			return false;
+	}
+	return outside != 0 && count == 1 && str_equal(at, "\n");
+}
+
+int kernel_become(uid_t uid, gid_t gid, struct error *err)
+{
+	pid_t parent = getppid();
+	int death_signal = 0;
+	if (geteuid() != 0 || root_is_only_a_name())
+		return 0;
+	(void)prctl(PR_GET_PDEATHSIG, &death_signal);
+	/* Other processes of the account must not read this one's memory, which has keys or passwords. */
+	if (setgroups(0, NULL) || setresgid(gid, gid, gid) || setresuid(uid, uid, uid) || prctl(PR_SET_DUMPABLE, 0) ||
+	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
+		return error_set(err, OCF_ERR_PERM, "cannot change from root to user id %u: %s", (unsigned int)uid, strerror(errno));
+	/* The change of user has cleared that signal. */
+	if (death_signal && (prctl(PR_SET_PDEATHSIG, death_signal) || getppid() != parent))
+		return error_set(err, OCF_ERR_GENERIC, "the process that started this one has ended");
+	return 0;
+}
+
+int kernel_become_nobody(struct error *err)
+{
+	const struct passwd *nobody = getpwnam("nobody");
+	return nobody ? kernel_become(nobody->pw_uid, nobody->pw_gid, err) : kernel_become(NOBODY_ID, NOBODY_ID, err);
+}
