@@ -25,6 +25,7 @@ libcore_a_SOURCES = \
 	include/core/binlog/binlog.h \
 	include/core/binlog/binlog_bytes.h \
 	include/core/binlog/gtid.h \
+	include/core/binlog/log_files.h \
 	include/core/binlog/rows.h \
 	include/core/binlog/tail.h \
 	include/core/cache/chunk.h \
@@ -134,6 +135,7 @@ libcore_a_SOURCES = \
 	src/core/binlog/gtid_mariadb.c \
 	src/core/binlog/gtid_mysql.c \
 	src/core/binlog/gtid_private.h \
+	src/core/binlog/log_files.c \
 	src/core/binlog/rows.c \
 	src/core/binlog/tail.c \
 	src/core/cache/chunk.c \

@@ -166,7 +166,7 @@ IN_LABS = [
     *on("mysql80", "networks", "CLONE uses the replication network", suite("cluster/sites", *parts("replication-network")), 2),
     *on("mariadb mysql80", "report", "a report for a bug has no secret and no row", suite("cluster/sites", *parts("report")), 2),
     *on("mariadb mysql80", "amnesia", "nodes forget commits in power cuts, crash recoveries and restores",
-        suite("cluster/amnesia", *parts("boot-orders three-nodes witness-pair torn pair-given-up disks disks-pair")), 21),
+        suite("cluster/amnesia", *parts("boot-orders three-nodes witness-pair torn log-names pair-given-up disks disks-pair")), 22),
     *on("mariadb", "failpoints", "a second fault at steps of the agent", program("cluster/failpoints", "--shape", "witness-majority", "--pairs", "8", "--name", "steps"), 6),
     *on("mariadb mysql80", "assumptions", "plain servers do what the model and the simulation assume", suite("cluster/assumptions"), 2),
     *on("mariadb mysql", "chaos", "random faults, always the same ones here", program("cluster/chaos", "--with-fencing", "--faults", "4", "--seed", "1128"), 2, one_test=True),

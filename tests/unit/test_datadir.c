@@ -179,12 +179,13 @@ static int setup(void **state)
 						 "case \"$*\" in\n"
 						 "*--version*) echo 'mysqld  Ver 8.4.0 for Linux' ;;\n"
 						 "*--print-defaults*) printf '%%s ' '--log-bin=%s/logs/bin'; cat %s/my.cnf ;;\n"
+						 "*--help*) printf '\\nlog-bin %s/logs/bin\\nrelay-log relay-bin\\n' ;;\n"
 						 "*--initialize-insecure*)\n"
 						 "  for option; do case $option in --datadir=*) cd ${option#*=} ;; esac; done\n"
 						 "  echo > ibdata1; . %s/begins; mkdir mysql ;;\n"
 						 "*--serve*) while :; do sleep 0.1; done ;;\n"
 						 "esac\n",
-						 dir, dir, dir);
+						 dir, dir, dir, dir);
 	put("begins", "", 0644);
 	put("my.cnf", "", 0644);
 	put("mysqld", server, 0755);

@@ -1,4 +1,5 @@
 #include "core/binlog/gtid.h"
+#include "core/binlog/log_files.h"
 #include "core/config/binlog_options.h"
 #include "core/config/certificates.h"
 #include "core/config/config.h"
@@ -331,36 +332,40 @@ static char **argv_of(const struct dialect *d, const char *printed, const char *
 	return argv_with(d, printed, additional, as, NULL);
 }
 
-static void assert_index(const char *printed, const char *expected)
+/* Expects these paths, joined by spaces, from a table with these values of log-bin, log-bin-index, relay-log and relay-log-index. */
+static void assert_log_files(const char *binlog, const char *binlog_index, const char *relay, const char *relay_index, const char *expected)
 {
-	struct user_options list = {0};
-	struct config config = {.datadir = (char *)"/data"};
+	_cleanup_(log_files_clear) struct log_files files = {0};
+	_cleanup_free_ char *help =
+	    str_printf("  --log-bin[=name]    Log update queries, as in\n                      log-bin NAME\n"
+		       "log-basename      other\nlog-bin           %s\nlog-bin-compress  FALSE\nlog-bin-index     %s\n"
+		       "relay-log         %s\nrelay-log-index   %s\nrelay-log-purge   TRUE\n",
+		       binlog, binlog_index, relay, relay_index);
 
-	user_options_parse(printed, &list);
-	_cleanup_free_ char *index = binlog_index(&config, &list);
-	assert_string_equal(index, expected);
-	user_options_clear(&list);
+	assert_true(log_files_parse(help, "/data", &files));
+	_cleanup_free_ char *found = str_printf("%s %s %s", files.binlog_index, files.binlog_state, files.relay_index);
+	assert_string_equal(found, expected);
 }
 
-TEST(the_list_of_binary_logs_is_where_the_server_has_it)
+#define UNSET "(No default value)"
+
+/* The values are those that MariaDB 10.11, MySQL 5.7 and MySQL 8.0 have printed, and the paths those of the files that they then made. */
+TEST(the_indexes_of_the_logs_are_where_the_server_has_them)
 {
-	assert_index("", "/data/binlog.index");
-	assert_index("--log-bin=ON", "/data/ON.index");
-	assert_index("--log_bin=mysql-bin", "/data/mysql-bin.index");
-	assert_index("--log-bin=mysql-bin.log", "/data/mysql-bin.index");
-	assert_index("--log-bin=/logs/host.example.org/bin", "/logs/host.example.org/bin.index");
-	assert_index("--log-bin=/logs/bin --log-bin-index=list", "/data/list.index");
+	assert_log_files("p-bin", UNSET, "relay-bin", UNSET, "/data/p-bin.index /data/p-bin.state /data/relay-bin.index");
+	assert_log_files("master1-bin", "master1-bin.index", "relay-bin", "master1-relay-bin.index",
+			 "/data/master1-bin.index /data/master1-bin.state /data/master1-relay-bin.index");
+	assert_log_files("a.b", UNSET, "r.s.t", UNSET, "/data/a.index /data/a.state /data/r.index");
+	assert_log_files("/logs/bin", "list.idx", "r", "rl", "/data/list.idx /logs/bin.state /data/rl.index");
+	assert_log_files("x", "l.m.n", "/logs.d/r.log", UNSET, "/data/l.m.n /data/x.state /logs.d/r.index");
 }
 
-TEST(what_mariadb_keeps_of_its_binary_logs_stands_beside_them)
+TEST(a_server_that_names_no_logs_gets_none_made_up)
 {
-	struct user_options list = {0};
-	struct config config = {.datadir = (char *)"/data"};
+	struct log_files files = {0};
 
-	user_options_parse("--log-bin=/logs/bin.log --log-bin-index=/lists/list", &list);
-	_cleanup_free_ char *state = binlog_state(&config, &list);
-	assert_string_equal(state, "/logs/bin.state");
-	user_options_clear(&list);
+	assert_false(log_files_parse("", "/data", &files));
+	assert_false(log_files_parse("\nlog-bin " UNSET "\nrelay-log relay-bin\n", "/data", &files));
 }
 
 static void assert_elsewhere(const char *printed, const char *expected)
@@ -662,8 +667,8 @@ int main(void)
 	    cmocka_unit_test(binary_logs_expire_as_the_user_has_it_or_as_the_server_does_by_itself),
 	    cmocka_unit_test(a_server_that_may_miss_a_member_purges_nothing_when_it_starts),
 	    cmocka_unit_test(the_server_id_is_the_users_or_the_clusters_node_number),
-	    cmocka_unit_test(the_list_of_binary_logs_is_where_the_server_has_it),
-	    cmocka_unit_test(what_mariadb_keeps_of_its_binary_logs_stands_beside_them),
+	    cmocka_unit_test(the_indexes_of_the_logs_are_where_the_server_has_them),
+	    cmocka_unit_test(a_server_that_names_no_logs_gets_none_made_up),
 	    cmocka_unit_test(data_that_stands_outside_of_the_data_directory_is_found),
 	    cmocka_unit_test(a_server_starts_read_only_and_with_what_the_laws_need),
 	    cmocka_unit_test(each_server_gets_its_own_words),

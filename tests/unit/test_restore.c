@@ -88,8 +88,9 @@ static int setup(void **state)
 	for (size_t i = 0; i < ARRAY_LENGTH(directories); i++)
 		make(directories[i]);
 	_cleanup_free_ char *server = str_printf("#!/bin/sh\ncase \"$*\" in\n*--version*) echo 'mysqld  Ver 8.4.0 for Linux' ;;\n"
-						 "*--print-defaults*) echo '--log-bin=%s/logs/bin' ;;\nesac\n",
-						 dir);
+						 "*--print-defaults*) echo '--log-bin=%s/logs/bin' ;;\n"
+						 "*--help*) printf '\\nlog-bin %s/logs/bin\\nrelay-log relay-bin\\n' ;;\nesac\n",
+						 dir, dir);
 	put("mysqld", server, 0755);
 	ctx = (struct context){.run_dir = in_dir("run"), .state_dir = in_dir("state"), .deadline_ms = clock_now_ms() + 60000};
 	ctx.config = (struct config){.binary = in_dir("mysqld"),

@@ -11,7 +11,7 @@
 #include "run/node/context.h"
 
 /* The paths in the list of binary logs, the newest first, at most so many; NULL at the end. The caller frees with argv_free. received: those of
- * the relay log of a server that runs. */
+ * the relay log. */
 char **binlogs_listed(struct context *ctx, size_t max, bool received, struct error *err);
 /* Returns the same for a list whose path is known. */
 char **binlogs_in_list(const struct context *ctx, const char *list, size_t max, struct error *err);

@@ -5,8 +5,10 @@
 #include <sys/types.h>
 
 #include "base/error.h"
+#include "core/binlog/log_files.h"
 #include "core/config/options.h"
 #include "run/node/context.h"
+#include "run/node/store.h"
 
 char **argv_append(char **argv, const char *option);				      /* Grows it by a copy */
 int server_options(struct context *ctx, struct user_options *ret, struct error *err); /* the caller clears */
@@ -19,5 +21,14 @@ int server_validate(struct context *ctx, struct error *err);
 char **server_tmpdir_add(const struct context *ctx, const struct user_options *options, char **argv);
 /* Makes that directory again if it has been removed. */
 int server_tmpdir_tend(const struct context *ctx, struct error *err);
+
+/* Asks the server's program which files it would use if it were launched now. That works while the server is down, and changes nothing.
+ * The caller clears. */
+int log_files_ask(struct context *ctx, struct log_files *ret, struct error *err);
+/* Stores that answer in NOTE_BINLOG_LIST and NOTE_RELAY_LIST, for a server that is being launched. */
+int log_files_note(struct context *ctx, struct error *err);
+/* Returns the index of a running server, of which `shown` is the variable and `note` one of those notes. The variable is wrong if the index has
+ * an extension of the user's own. NULL if shown is. The caller frees. */
+char *log_index_running(const struct context *ctx, const char *shown, enum note_id note);
 
 #endif

@@ -5,39 +5,6 @@
 #include "base/parse.h"
 #include "base/str.h"
 
-/* The servers put their own ending in the place of the name's. */
-static char *binlog_file(const struct config *config, const char *base, const char *ending)
-{
-	const char *name = strrchr(base, '/'), *dot = strrchr(name ? name : base, '.');
-	size_t length = dot ? (size_t)(dot - base) : strlen(base);
-	return *base == '/' ? str_printf("%.*s%s", (int)length, base, ending)
-			    : str_printf("%s/%.*s%s", config->datadir, (int)length, base, ending);
-}
-
-/* ON is a name like any other. The one that a server makes when --log-bin stands alone only the server knows. */
-static const char *binlog_base(const struct user_options *options)
-{
-	const char *base = user_options_get(options, "log_bin");
-	return str_empty(base) ? "binlog" : base;
-}
-
-char *binlog_index(const struct config *config, const struct user_options *options)
-{
-	const char *index = user_options_get(options, "log_bin_index");
-	return binlog_file(config, str_empty(index) ? binlog_base(options) : index, ".index");
-}
-
-char *relay_index(const struct config *config, const struct user_options *options)
-{
-	const char *index = user_options_get(options, "relay_log_index"), *base = user_options_get(options, "relay_log");
-	return binlog_file(config, !str_empty(index) ? index : !str_empty(base) ? base : RELAY_LOG_NAME, ".index");
-}
-
-char *binlog_state(const struct config *config, const struct user_options *options)
-{
-	return binlog_file(config, binlog_base(options), ".state");
-}
-
 /* MariaDB counts parts of a day. */
 static bool days_parse(const char *text, uint64_t *ret_s)
 {

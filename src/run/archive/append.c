@@ -18,6 +18,7 @@
 #include "run/archive/archive.h"
 #include "run/binlog/binlogs.h"
 #include "run/node/context.h"
+#include "run/server/server_options.h"
 
 enum {
 	PIECE_MAX = 64 << 20, /* bytes; the transaction that reaches this size ends the piece */
@@ -35,7 +36,8 @@ static int files_list(struct context *ctx, const char *last, struct names *ret, 
 	char *rest = NULL;
 	if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, NULL) != SQL_OK)
 		return -1;
-	const char *list = sql_value(&rows, 0, "list"), *directory = sql_value(&rows, 0, "directory");
+	_cleanup_free_ char *list = log_index_running(ctx, sql_value(&rows, 0, "list"), NOTE_BINLOG_LIST);
+	const char *directory = sql_value(&rows, 0, "directory");
 	if (list && directory && file_read(list, BINLOG_INDEX_MAX, &text, err))
 		return -1;
 	for (char *line = text ? strtok_r(text, "\n", &rest) : NULL; line; line = strtok_r(NULL, "\n", &rest)) {

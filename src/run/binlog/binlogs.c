@@ -82,7 +82,7 @@ static struct binlog_facts look(struct context *ctx)
 		return facts;
 	const char *expiry = sql_value(&rows, 0, "expiry");
 	facts.expire = expiry ? tri_of(strcmp(expiry, "0") != 0) : TRI_UNKNOWN;
-	const char *list = sql_value(&rows, 0, "list");
+	_cleanup_free_ char *list = log_index_running(ctx, sql_value(&rows, 0, "list"), NOTE_BINLOG_LIST);
 	files_observe(list, sql_value(&rows, 0, "directory"), &facts);
 	if (archiver_status_read(ctx, &status))
 		facts.unarchived = tri_of(archiver_is_late(&ctx->config, &status, clock_wall_s()));

@@ -15,6 +15,7 @@
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
+#include "run/server/server_options.h"
 
 enum {
 	LIST_MAX = 1 << 20, /* bytes of the list of files */
@@ -76,7 +77,8 @@ static int files_list(struct context *ctx, struct scan *scan, struct error *err)
 	struct sql_rows rows = {0};
 	if (context_query(ctx, ctx->sql, STATEMENT_RELAY_LIST, &rows, err, NULL) != SQL_OK)
 		return -1;
-	_cleanup_free_ char *list = str_dup(sql_value(&rows, 0, "list")), *directory = str_dup(sql_value(&rows, 0, "directory"));
+	_cleanup_free_ char *list = log_index_running(ctx, sql_value(&rows, 0, "list"), NOTE_RELAY_LIST),
+			    *directory = str_dup(sql_value(&rows, 0, "directory"));
 	sql_rows_clear(&rows);
 	_cleanup_free_ char *text = NULL;
 	if (!list || !directory || file_read(list, LIST_MAX, &text, err))

@@ -5,7 +5,7 @@
 
 #include "base/str.h"
 #include "core/binlog/binlog.h"
-#include "core/config/binlog_options.h"
+#include "core/config/options.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/binlog/tail.h"
@@ -31,21 +31,30 @@ static int unwritten_cut(const struct context *ctx, const char *path, struct err
 	return rc;
 }
 
+/* A server that has never replicated has no relay log. MariaDB's master.info shows that it has. */
+static int index_absence_check(const struct context *ctx, const char *index, struct error *err)
+{
+	_cleanup_free_ char *source = str_printf("%s/master.info", ctx->config.datadir);
+	if (path_exists(source) != PRESENCE_NO)
+		return error_set(err, OCF_ERR_GENERIC, "the server has been a replica, but %s does not exist", index);
+	log_info("there is no relay log to check: %s does not exist", index);
+	return 0;
+}
+
 int relay_end_cut(struct context *ctx, struct error *err)
 {
-	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_(log_files_clear) struct log_files files = {0};
 	int lock = -1;
-	if (server_options(ctx, &options, err))
+	if (log_files_ask(ctx, &files, err))
 		return -1;
-	_cleanup_free_ char *index = relay_index(&ctx->config, &options);
-	if (path_exists(index) == PRESENCE_NO)
-		return 0;
+	if (path_exists(files.relay_index) == PRESENCE_NO)
+		return index_absence_check(ctx, files.relay_index, err);
 	if (datadir_lock(ctx, &lock, err))
 		return -1;
 	/* The server has synced the files before it. */
-	char **last = binlogs_in_list(ctx, index, 1, err);
+	char **last = binlogs_in_list(ctx, files.relay_index, 1, err);
 	int rc = last ? 0 : -1;
-	if (last && last[0] && path_exists(last[0]) != PRESENCE_NO)
+	if (last && last[0])
 		rc = unwritten_cut(ctx, last[0], err);
 	argv_free(last);
 	close(lock);

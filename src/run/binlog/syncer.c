@@ -17,6 +17,7 @@
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
+#include "run/server/server_options.h"
 
 enum {
 	SYNC_EVERY_MS = 1000,
@@ -36,7 +37,7 @@ void syncer_prepare(struct context *ctx)
 	struct error ignored;
 	if (ctx->sql)
 		(void)context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, &ignored, NULL);
-	const char *list = sql_value(&rows, 0, "relay_list");
+	_cleanup_free_ char *list = log_index_running(ctx, sql_value(&rows, 0, "relay_list"), NOTE_RELAY_LIST);
 	if (!str_empty(list))
 		(void)note_set(ctx, NOTE_RELAY_LIST, list, NULL);
 }

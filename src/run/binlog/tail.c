@@ -8,7 +8,6 @@
 #include "base/str.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/tail.h"
-#include "core/config/binlog_options.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -24,30 +23,34 @@
 #include "run/server/datadir.h"
 #include "run/server/server_options.h"
 
-/* One that runs is asked: where the user's log_bin has no name, it has made one after its host or its PID file. Only then *ret_relay is the
- * list of its relay log. */
-static char *index_find(struct context *ctx, char **ret_relay, struct error *err)
+/* Returns the index of the binary log, or of the relay log, of a server that runs. NULL: it does not answer. */
+static char *index_of_running(struct context *ctx, bool received, struct error *err)
 {
-	struct user_options options = {0};
-	struct sql_rows rows = {0};
-	char *index = NULL;
 	/* It may have ended a connection that was idle, while its donor was waited for. */
-	for (int tries = 0; !index && (ctx->sql || ctx->server.pid != 0) && tries < 2; tries++) {
+	for (int tries = 0; (ctx->sql || ctx->server.pid != 0) && tries < 2; tries++) {
+		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 		if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, err) != SQL_OK)
 			break;
-		if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, NULL) == SQL_OK) {
-			index = str_dup(sql_value(&rows, 0, "list"));
-			*ret_relay = str_dup(sql_value(&rows, 0, "relay_list"));
-		} else {
+		if (context_query(ctx, ctx->sql, STATEMENT_BINLOG_EXPIRY, &rows, err, NULL) != SQL_OK)
 			context_disconnect(ctx);
-		}
-		sql_rows_clear(&rows);
+		else if (received)
+			return log_index_running(ctx, sql_value(&rows, 0, "relay_list"), NOTE_RELAY_LIST);
+		else
+			return log_index_running(ctx, sql_value(&rows, 0, "list"), NOTE_BINLOG_LIST);
 	}
-	if (index || server_options(ctx, &options, err))
-		return index;
-	index = binlog_index(&ctx->config, &options);
-	user_options_clear(&options);
-	return index;
+	return NULL;
+}
+
+/* Returns the same of a server that is down. The answer at its last launch comes first: a failover may wait for this, and asking again is slow. */
+static char *index_of_stopped(struct context *ctx, bool received, struct error *err)
+{
+	_cleanup_(log_files_clear) struct log_files files = {0};
+	_cleanup_free_ char *noted = note_get(ctx, received ? NOTE_RELAY_LIST : NOTE_BINLOG_LIST);
+	if (noted && path_exists(noted) == PRESENCE_YES)
+		return str_dup(noted);
+	if (log_files_ask(ctx, &files, err))
+		return NULL;
+	return str_dup(received ? files.relay_index : files.binlog_index);
 }
 
 char **binlogs_in_list(const struct context *ctx, const char *list, size_t max, struct error *err)
@@ -72,8 +75,10 @@ char **binlogs_in_list(const struct context *ctx, const char *list, size_t max, 
 
 char **binlogs_listed(struct context *ctx, size_t max, bool received, struct error *err)
 {
-	_cleanup_free_ char *relay = NULL, *index = index_find(ctx, &relay, err);
-	return index ? binlogs_in_list(ctx, received ? relay : index, max, err) : NULL;
+	_cleanup_free_ char *index = index_of_running(ctx, received, err);
+	if (!index)
+		index = index_of_stopped(ctx, received, err);
+	return index ? binlogs_in_list(ctx, index, max, err) : NULL;
 }
 
 /* NULL, with the reason, when there is none. */

@@ -6,7 +6,6 @@
 
 #include "base/error.h"
 #include "base/str.h"
-#include "core/config/binlog_options.h"
 #include "core/config/options.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -33,11 +32,11 @@ static void place_clear(struct place *place)
 
 static int place_find(struct context *ctx, struct place *ret, struct error *err)
 {
-	_cleanup_(user_options_clear) struct user_options options = {0};
-	if (server_options(ctx, &options, err))
+	_cleanup_(log_files_clear) struct log_files files = {0};
+	if (log_files_ask(ctx, &files, err))
 		return -1;
-	ret->list = binlog_index(&ctx->config, &options);
-	ret->state = binlog_state(&ctx->config, &options);
+	ret->list = str_dup(files.binlog_index);
+	ret->state = str_dup(files.binlog_state);
 	ret->directory = str_ndup(ret->state, (size_t)(basename(ret->state) - ret->state));
 	return 0;
 }

@@ -8,7 +8,6 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
-#include "core/config/binlog_options.h"
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/reason.h"
@@ -168,13 +167,11 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
  * whole. They stay, for nobody knows what else has them; the new one makes a list of its own, and goes on with their numbers. */
 int old_binlogs_unlist(struct context *ctx, struct error *err)
 {
-	struct user_options options = {0};
+	_cleanup_(log_files_clear) struct log_files files = {0};
 	char stamp[17];
-	if (server_options(ctx, &options, err))
+	if (log_files_ask(ctx, &files, err))
 		return -1;
-	_cleanup_free_ char *index = binlog_index(&ctx->config, &options), *state = binlog_state(&ctx->config, &options);
-	const char *const notes[] = {index, state};
-	user_options_clear(&options);
+	const char *const notes[] = {files.binlog_index, files.binlog_state};
 	if (datadir_is_as_noted(ctx, err))
 		return -1;
 	clock_stamp(stamp);

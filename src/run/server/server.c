@@ -237,8 +237,7 @@ int server_kill(struct context *ctx, const char *reason, struct error *err)
 void binlogs_note(struct context *ctx, const struct user_options *options)
 {
 	struct error err;
-	_cleanup_free_ char *expiry = binlog_expiry(ctx->dialect, options), *list = binlog_index(&ctx->config, options);
-	if (store_write(ctx, ctx->expiry_file, expiry ? expiry : "", &err) ||
-	    store_write(ctx, ctx->binlog_list_file, list ? list : "", &err))
+	_cleanup_free_ char *expiry = binlog_expiry(ctx->dialect, options);
+	if (store_write(ctx, ctx->expiry_file, expiry ? expiry : "", &err) || log_files_note(ctx, &err))
 		log_warning("%s", err.sentence);
 }

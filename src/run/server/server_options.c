@@ -209,3 +209,69 @@ int server_tmpdir_tend(const struct context *ctx, struct error *err)
 	_cleanup_free_ char *path = note_get(ctx, NOTE_TMPDIR);
 	return path && tmpdir_make(&ctx->config, path, err) ? error_wrap(err, "the server has lost its tmpdir") : 0;
 }
+
+/* --- The names of the logs --- */
+
+#define ANSWER_MS 20000
+
+/* The last answer, and the options for which it was given. The program takes a quarter of a second, and a start asks several times. */
+static char *last_options, *last_help;
+
+/* Returns the command line of a launch, changed so that the server prints its values and ends. The caller frees with argv_free. */
+static char **help_argv(const struct context *ctx, const struct user_options *options)
+{
+	char **argv = server_argv(&ctx->config, ctx->dialect, options, LAUNCH_PLAIN);
+	for (size_t i = 0; argv[i]; i++)
+		if (str_starts(argv[i], "--log-error="))
+			str_set(&argv[i], "--help");
+	return argv_append(argv, "--verbose");
+}
+
+/* A server that refuses some other option, or cannot load a plugin, fails and has printed its table all the same. */
+static int help_read(const struct context *ctx, char *const *argv, struct log_files *ret, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf options = {0};
+	_cleanup_free_ char *help = NULL, *errors = NULL;
+	int status = 0;
+	strbuf_add(&options, ctx->options_said);
+	for (size_t i = 0; argv[i]; i++)
+		strbuf_addf(&options, "%s\n", argv[i]);
+	if (str_equal(options.text, last_options) && log_files_parse(last_help, ctx->config.datadir, ret))
+		return 0;
+	if (proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, &status, &help, &errors, err))
+		return -1;
+	if (!help || !log_files_parse(help, ctx->config.datadir, ret)) {
+		_cleanup_free_ char *cause = text_cause(errors);
+		return error_set(err, OCF_ERR_GENERIC, "%.300s: %s --help --verbose does not name its logs", cause ? cause : "no message",
+				 ctx->config.binary);
+	}
+	str_set(&last_options, options.text);
+	str_set(&last_help, help);
+	return 0;
+}
+
+int log_files_ask(struct context *ctx, struct log_files *ret, struct error *err)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	if (context_find_dialect(ctx, err) || server_options(ctx, &options, err))
+		return -1;
+	char **argv = help_argv(ctx, &options);
+	int rc = help_read(ctx, argv, ret, err);
+	argv_free(argv);
+	return rc;
+}
+
+int log_files_note(struct context *ctx, struct error *err)
+{
+	_cleanup_(log_files_clear) struct log_files files = {0};
+	note_remove(ctx, NOTE_RELAY_LIST);
+	if (log_files_ask(ctx, &files, err) || note_set(ctx, NOTE_BINLOG_LIST, files.binlog_index, err))
+		return -1;
+	return note_set(ctx, NOTE_RELAY_LIST, files.relay_index, err);
+}
+
+char *log_index_running(const struct context *ctx, const char *shown, enum note_id note)
+{
+	char *noted = shown && path_exists(shown) == PRESENCE_NO ? note_get(ctx, note) : NULL;
+	return noted ? noted : str_dup(shown);
+}

@@ -1,0 +1,18 @@
+/* log_files.h - where a server keeps the indexes of its logs, from the table of values that it prints for --help --verbose. Pure.
+ * The server has resolved --log-basename, its host name and the order of its options there. */
+#ifndef SYSTOLE_CORE_BINLOG_LOG_FILES_H
+#define SYSTOLE_CORE_BINLOG_LOG_FILES_H
+
+#include <stdbool.h>
+
+/* Absolute paths. */
+struct log_files {
+	char *binlog_index, *relay_index;
+	char *binlog_state; /* where MariaDB keeps, from a shutdown on, what its binary logs hold: it counts without them, too */
+};
+
+/* Returns false, and leaves *ret alone, if the text does not name both logs. The caller clears. */
+bool log_files_parse(const char *help, const char *datadir, struct log_files *ret);
+void log_files_clear(struct log_files *files);
+
+#endif
