@@ -21,10 +21,13 @@
 #include "core/facts/verdict.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/log.h"
 #include "io/sql_module.h"
 #include "run/action/apply.h"
+#include "run/binlog/relay_end.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
+#include "run/node/marks.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
@@ -34,6 +37,7 @@
 #include "run/server/datadir.h"
 #include "run/server/initialise.h"
 #include "run/server/node_files.h"
+#include "run/server/server_options.h"
 
 static char dir[64];
 static struct context ctx;
@@ -74,6 +78,7 @@ static void no_close(struct sql *sql)
 static bool node3_asked;
 static enum sql_outcome open_outcome = SQL_UNREACHABLE;
 static const char *lost;
+static enum sql_outcome run_outcome = SQL_OK;
 
 static enum sql_outcome no_open(const struct sql_target *target, uint64_t deadline_ms, struct sql **ret, struct error *err)
 {
@@ -113,7 +118,7 @@ static enum sql_outcome no_run(struct sql *sql, const char *statement, uint64_t 
 	(void)statement;
 	(void)deadline_ms;
 	(void)err;
-	return SQL_OK;
+	return run_outcome;
 }
 
 static char *quote(struct sql *sql, const char *text)
@@ -218,6 +223,7 @@ static int teardown(void **state)
 	(void)state;
 	immovable = NULL;
 	plain_file_system = false;
+	run_outcome = SQL_OK;
 	context_close(&ctx);
 	return tree_remove("/tmp", strrchr(dir, '/') + 1, &err);
 }
@@ -1039,6 +1045,66 @@ TEST(own_files_do_not_come_from_where_a_link_leads)
 	assert_false(is_there("data/roots.key"));
 }
 
+TEST(a_missing_relay_log_is_an_error_where_there_was_one)
+{
+	struct error err = {0};
+
+	assert_int_equal(relay_end_cut(&ctx, &err), 0);
+	put("data/master.info", "33\n", 0600);
+	assert_int_equal(relay_end_cut(&ctx, &err), -1);
+	assert_non_null(strstr(err.sentence, "relay-bin.index does not exist"));
+	put("data/relay-bin.index", "./relay-bin.000002\n", 0600);
+	assert_int_equal(relay_end_cut(&ctx, &err), -1);
+	assert_non_null(strstr(err.sentence, "relay-bin.000002"));
+}
+
+TEST(a_running_servers_index_is_found_though_its_variable_shows_another_extension)
+{
+	_cleanup_free_ char *shown = in_dir("logs/list.index"), *real = in_dir("logs/list.idx");
+
+	assert_int_equal(note_set(&ctx, NOTE_BINLOG_LIST, real, NULL), 0);
+	_cleanup_free_ char *corrected = log_index_running(&ctx, shown, NOTE_BINLOG_LIST);
+	assert_string_equal(corrected, real);
+	put("logs/list.index", "", 0600);
+	_cleanup_free_ char *kept = log_index_running(&ctx, shown, NOTE_BINLOG_LIST);
+	assert_string_equal(kept, shown);
+}
+
+TEST(system_tables_behind_a_link_to_nowhere_are_no_unfinished_initialisation)
+{
+	_cleanup_free_ char *tables = in_dir("data/mysql");
+
+	make("data/" OWN_UNFINISHED);
+	assert_true(datadir_unfinished(&ctx));
+	assert_int_equal(symlink("../not-mounted/mysql", tables), 0);
+	assert_false(datadir_unfinished(&ctx));
+}
+
+TEST(markers_that_cannot_be_read_are_not_taken_for_equal)
+{
+	assert_false(marks_differ(&ctx, ctx.sql, ctx.sql));
+	run_outcome = SQL_UNKNOWN;
+	assert_true(marks_differ(&ctx, ctx.sql, ctx.sql));
+}
+
+TEST(a_lasting_note_that_cannot_be_written_is_logged)
+{
+	_cleanup_free_ char *log = in_dir("said"), *said = NULL;
+	int status = 0;
+
+	assert_int_equal(mkdir(ctx.escaped_file, 0700), 0);
+	pid_t pid = fork();
+	if (pid == 0) {
+		log_open("db", "test", "none", NULL);
+		log_append_to(log);
+		_exit(store_write_durably(&ctx, ctx.escaped_file, "", NULL) == 0);
+	}
+	assert_int_equal(waitpid(pid, &status, 0), pid);
+	assert_int_equal(status, 0);
+	assert_int_equal(file_read(log, 4096, &said, NULL), 0);
+	assert_non_null(strstr(said, ctx.escaped_file));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1079,6 +1145,11 @@ int main(void)
 					    teardown),
 	    cmocka_unit_test_setup_teardown(a_silent_server_is_busy_for_as_long_as_it_works_and_not_because_it_looks_at_the_clock, setup,
 					    teardown),
+	    cmocka_unit_test_setup_teardown(a_missing_relay_log_is_an_error_where_there_was_one, setup, teardown),
+	    cmocka_unit_test_setup_teardown(a_running_servers_index_is_found_though_its_variable_shows_another_extension, setup, teardown),
+	    cmocka_unit_test_setup_teardown(system_tables_behind_a_link_to_nowhere_are_no_unfinished_initialisation, setup, teardown),
+	    cmocka_unit_test_setup_teardown(markers_that_cannot_be_read_are_not_taken_for_equal, setup, teardown),
+	    cmocka_unit_test_setup_teardown(a_lasting_note_that_cannot_be_written_is_logged, setup, teardown),
 	};
 
 	return cmocka_run_group_tests_name("datadir", tests, NULL, NULL);

@@ -19,7 +19,7 @@ int marks_number_make(uint64_t *ret, struct error *err);
 /* Compares this server's epoch markers with those of the primary at `sql`. It fails when one of them does not answer. A table that is missing
  * or locked shows no difference, because its commit may wait for this very node: later monitors compare again. */
 int marks_compare(struct context *ctx, struct sql *sql, struct peer_facts *primary, struct facts *facts, struct error *err);
-/* Tells whether the epoch markers of any server are seen to contradict the primary's. */
+/* Tells whether the epoch markers of any server contradict the primary's, or may do so because one of the two does not answer. */
 bool marks_differ(struct context *ctx, struct sql *one, struct sql *primary);
 
 #endif

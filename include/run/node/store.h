@@ -71,7 +71,7 @@ char *store_resources(enum store_lifetime lifetime);
 int store_make(const struct context *ctx, enum store_lifetime lifetime, struct error *err);
 /* A file for root only, and its directory. */
 int store_write(const struct context *ctx, const char *path, const char *text, struct error *err);
-/* The same, and on its disk when this returns. */
+/* The same, and on its disk when this returns. Something depends on such a file, so a failure is logged if err is NULL. */
 int store_write_durably(const struct context *ctx, const char *path, const char *text, struct error *err);
 /* For a note that nothing depends on: NULL also when it cannot be read, or is longer than max. The caller frees. */
 char *store_read(const char *path, size_t max);

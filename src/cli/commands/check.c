@@ -540,7 +540,8 @@ static int local_check(const struct request *request, struct overview *overview)
 	}
 	if (!cib)
 		unseen(&report, "configuration of the cluster", err.sentence);
-	(void)file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &err);
+	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &err))
+		unseen(&report, "corosync.conf", err.sentence);
 	const struct rules_texts texts = {
 	    .command_runs = holder, .corosync = corosync, .pcs = path_exists("/usr/sbin/pcs") == PRESENCE_YES};
 	if (cib)

@@ -179,7 +179,7 @@ static int unchanged(struct local_state *state, const void *what, struct error *
 int local_rehearse(const struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *trial = str_printf("%s.trial", note_path(ctx, NOTE_SPARE));
-	if (note_exists(ctx, NOTE_SPARE) == PRESENCE_YES && store_write_durably(ctx, trial, "trial\n", NULL) == 0)
+	if (note_exists(ctx, NOTE_SPARE) == PRESENCE_YES && store_write_durably(ctx, trial, "trial\n", &(struct error){0}) == 0)
 		return file_remove(trial, err);
 	return local_change(ctx, unchanged, NULL, err);
 }

@@ -89,8 +89,8 @@ int marks_compare(struct context *ctx, struct sql *sql, struct peer_facts *prima
 bool marks_differ(struct context *ctx, struct sql *one, struct sql *primary)
 {
 	_cleanup_(table_clear) struct table its = {0}, theirs = {0};
-	(void)table_read(ctx, primary, &theirs, &ctx->last);
-	(void)table_read(ctx, one, &its, &ctx->last);
+	if (table_read(ctx, primary, &theirs, &ctx->last) == SQL_UNKNOWN || table_read(ctx, one, &its, &ctx->last) == SQL_UNKNOWN)
+		return true;
 	_cleanup_free_ char *mismatch = markers_mismatch(&(struct server_facts){0}, &its.markers, &theirs.markers);
 	return mismatch != NULL;
 }

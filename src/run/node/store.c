@@ -11,6 +11,7 @@
 #include "config.h"
 #include "core/config/options.h"
 #include "io/files.h"
+#include "io/log.h"
 #include "run/node/context.h"
 
 #define OWN(member) offsetof(struct context, member)
@@ -344,7 +345,13 @@ int store_write(const struct context *ctx, const char *path, const char *text, s
 
 int store_write_durably(const struct context *ctx, const char *path, const char *text, struct error *err)
 {
-	return store_make(ctx, lifetime_of(ctx, path), err) ? -1 : file_write_durably(path, text, 0600, err);
+	struct error own;
+	struct error *why = err ? err : &own;
+	if (store_make(ctx, lifetime_of(ctx, path), why) == 0 && file_write_durably(path, text, 0600, why) == 0)
+		return 0;
+	if (!err)
+		log_warning("%s", own.sentence);
+	return -1;
 }
 
 char *store_read(const char *path, size_t max)

@@ -67,7 +67,9 @@ int datadir_lock(const struct context *ctx, int *ret_lock, struct error *err)
 bool datadir_unfinished(const struct context *ctx)
 {
 	bool begun = datadir_has(ctx, OWN_UNFINISHED) || datadir_has(ctx, OWN_INITIALISED);
-	return (begun && !datadir_has(ctx, DATADIR_HEART)) || note_exists(ctx, NOTE_INIT_MARKER) == PRESENCE_YES;
+	/* System tables that cannot be looked at, as behind a link to a disk that is not mounted, may well be there. */
+	_cleanup_free_ char *tables = in_datadir(ctx, DATADIR_HEART);
+	return (begun && path_exists(tables) == PRESENCE_NO) || note_exists(ctx, NOTE_INIT_MARKER) == PRESENCE_YES;
 }
 
 void datadir_tidy(const struct context *ctx)
