@@ -333,7 +333,8 @@ static char **argv_of(const struct dialect *d, const char *printed, const char *
 }
 
 /* Expects these paths, joined by spaces, from a table with these values of log-bin, log-bin-index, relay-log and relay-log-index. */
-static void assert_log_files(const char *binlog, const char *binlog_index, const char *relay, const char *relay_index, const char *expected)
+static void assert_log_files(enum gtid_flavour flavour, const char *binlog, const char *binlog_index, const char *relay,
+			     const char *relay_index, const char *expected)
 {
 	_cleanup_(log_files_clear) struct log_files files = {0};
 	_cleanup_free_ char *help =
@@ -342,30 +343,34 @@ static void assert_log_files(const char *binlog, const char *binlog_index, const
 		       "relay-log         %s\nrelay-log-index   %s\nrelay-log-purge   TRUE\n",
 		       binlog, binlog_index, relay, relay_index);
 
-	assert_true(log_files_parse(help, "/data", &files));
+	assert_true(log_files_parse(flavour, help, "/data", &files));
 	_cleanup_free_ char *found = str_printf("%s %s %s", files.binlog_index, files.binlog_state, files.relay_index);
 	assert_string_equal(found, expected);
 }
 
 #define UNSET "(No default value)"
 
-/* The values are those that MariaDB 10.11, MySQL 5.7 and MySQL 8.0 have printed, and the paths those of the files that they then made. */
+/* The values are those that MariaDB 10.11 and MySQL 5.7 to 8.4 have printed, and the paths those of the files that they then made. */
 TEST(the_indexes_of_the_logs_are_where_the_server_has_them)
 {
-	assert_log_files("p-bin", UNSET, "relay-bin", UNSET, "/data/p-bin.index /data/p-bin.state /data/relay-bin.index");
-	assert_log_files("master1-bin", "master1-bin.index", "relay-bin", "master1-relay-bin.index",
+	assert_log_files(GTID_FLAVOUR_MARIADB, "p-bin", UNSET, "relay-bin", UNSET,
+			 "/data/p-bin.index /data/p-bin.state /data/relay-bin.index");
+	assert_log_files(GTID_FLAVOUR_MARIADB, "master1-bin", "master1-bin.index", "relay-bin", "master1-relay-bin.index",
 			 "/data/master1-bin.index /data/master1-bin.state /data/master1-relay-bin.index");
-	assert_log_files("a.b", UNSET, "r.s.t", UNSET, "/data/a.index /data/a.state /data/r.index");
-	assert_log_files("/logs/bin", "list.idx", "r", "rl", "/data/list.idx /logs/bin.state /data/rl.index");
-	assert_log_files("x", "l.m.n", "/logs.d/r.log", UNSET, "/data/l.m.n /data/x.state /logs.d/r.index");
+	assert_log_files(GTID_FLAVOUR_MYSQL, "a.b", UNSET, "r.s.t", UNSET, "/data/a.index /data/a.state /data/r.index");
+	assert_log_files(GTID_FLAVOUR_MARIADB, "/logs/bin", "list.idx", "r", "rl", "/data/list.idx /logs/bin.state /data/rl.index");
+	assert_log_files(GTID_FLAVOUR_MARIADB, "x", "l.m.n", "/logs.d/r.log", UNSET, "/data/l.m.n /data/x.state /logs.d/r.index");
+	assert_log_files(GTID_FLAVOUR_MARIADB, "b", "b.list", "r", "r.list", "/data/b.list /data/b.state /data/r.list");
+	assert_log_files(GTID_FLAVOUR_MYSQL, "b", "b.list", "r", "r.list", "/data/b.list /data/b.state /data/r.index");
+	assert_log_files(GTID_FLAVOUR_MYSQL, "b", UNSET, "r", "q.b.c", "/data/b.index /data/b.state /data/q.b");
 }
 
 TEST(a_server_that_names_no_logs_gets_none_made_up)
 {
 	struct log_files files = {0};
 
-	assert_false(log_files_parse("", "/data", &files));
-	assert_false(log_files_parse("\nlog-bin " UNSET "\nrelay-log relay-bin\n", "/data", &files));
+	assert_false(log_files_parse(GTID_FLAVOUR_MYSQL, "", "/data", &files));
+	assert_false(log_files_parse(GTID_FLAVOUR_MYSQL, "\nlog-bin " UNSET "\nrelay-log relay-bin\n", "/data", &files));
 }
 
 static void assert_elsewhere(const char *printed, const char *expected)

@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 
+#include "core/binlog/gtid.h"
+
 /* Absolute paths. */
 struct log_files {
 	char *binlog_index, *relay_index;
@@ -12,7 +14,7 @@ struct log_files {
 };
 
 /* Returns false, and leaves *ret alone, if the text does not name both logs. The caller clears. */
-bool log_files_parse(const char *help, const char *datadir, struct log_files *ret);
+bool log_files_parse(enum gtid_flavour flavour, const char *help, const char *datadir, struct log_files *ret);
 void log_files_clear(struct log_files *files);
 
 #endif

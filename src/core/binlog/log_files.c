@@ -43,12 +43,16 @@ static char *index_path(const char *datadir, const char *log, const char *index)
 	return path_make(datadir, index, *extension ? extension : ".index");
 }
 
-bool log_files_parse(const char *help, const char *datadir, struct log_files *ret)
+bool log_files_parse(enum gtid_flavour flavour, const char *help, const char *datadir, struct log_files *ret)
 {
 	_cleanup_free_ char *binlog = value_of(help, "log-bin"), *binlog_index = value_of(help, "log-bin-index"),
 			    *relay = value_of(help, "relay-log"), *relay_index = value_of(help, "relay-log-index");
 	if (!binlog || !relay)
 		return false;
+	/* MySQL drops the last extension of the relay log's index, and only of that. */
+	char *last_dot = relay_index ? strrchr(relay_index, '.') : NULL;
+	if (flavour == GTID_FLAVOUR_MYSQL && last_dot && !strchr(last_dot, '/'))
+		*last_dot = '\0';
 	*ret = (struct log_files){.binlog_index = index_path(datadir, binlog, binlog_index),
 				  .relay_index = index_path(datadir, relay, relay_index),
 				  .binlog_state = path_make(datadir, binlog, ".state")};

@@ -232,15 +232,16 @@ static int help_read(const struct context *ctx, char *const *argv, struct log_fi
 {
 	_cleanup_strbuf_ struct strbuf options = {0};
 	_cleanup_free_ char *help = NULL, *errors = NULL;
+	enum gtid_flavour flavour = ctx->dialect->from.flavour;
 	int status = 0;
 	strbuf_add(&options, ctx->options_said);
 	for (size_t i = 0; argv[i]; i++)
 		strbuf_addf(&options, "%s\n", argv[i]);
-	if (str_equal(options.text, last_options) && log_files_parse(last_help, ctx->config.datadir, ret))
+	if (str_equal(options.text, last_options) && log_files_parse(flavour, last_help, ctx->config.datadir, ret))
 		return 0;
 	if (proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, &status, &help, &errors, err))
 		return -1;
-	if (!help || !log_files_parse(help, ctx->config.datadir, ret)) {
+	if (!help || !log_files_parse(flavour, help, ctx->config.datadir, ret)) {
 		_cleanup_free_ char *cause = text_cause(errors);
 		return error_set(err, OCF_ERR_GENERIC, "%.300s: %s --help --verbose does not name its logs", cause ? cause : "no message",
 				 ctx->config.binary);

@@ -7,7 +7,7 @@ from .power import boot, give_up, power_cut
 
 # MariaDB's manual has the first recipe. With the second, MySQL's variables name other indexes than the ones that it writes.
 OPTIONS = {"mariadb": "log-bin\nlog-basename=master1\nbinlog-format=mixed\n",
-           "mysql": "log-bin\nlog-bin-index=binary.list\nrelay-log-index=relay.list\n"}
+           "mysql": "log-bin\nlog-bin-index=binary.list\nrelay-log-index=relay.list.txt\n"}
 RELAY_INDEX = {"mariadb": "master1-relay-bin.index", "mysql": "relay.list"}
 
 
