@@ -15,14 +15,16 @@
 static bool error_spares_rows(const char *error)
 {
 	static const char *const beginnings[] = {
-	    "error 1397:",		 /* a copy has held an XA statement beyond its position */
-	    "error 1440:",		 /* the same */
-	    "error 1594:",		 /* the relay log cannot be read */
-	    "error 13121:",		 /* the same */
-	    "error 1942:",		 /* a dump has replaced mysql.gtid_slave_pos */
-	    "error 1950:",		 /* a GTID is taken, by an errant transaction or by one that could not be logged */
-	    "error 1590: a transaction", /* it was applied in part; see incident_observe() */
+	    "error 1397:",  /* a copy has held an XA statement beyond its position */
+	    "error 1440:",  /* the same */
+	    "error 1594:",  /* the relay log cannot be read */
+	    "error 13121:", /* the same */
+	    "error 1942:",  /* a dump has replaced mysql.gtid_slave_pos */
+	    "error 1950:",  /* a GTID is taken, by an errant transaction or by one that could not be logged */
 	};
+	/* The agent may have put its own finding in front of the server's error. */
+	if (strstr(error, "error 1062:") || strstr(error, "error 1032:"))
+		return false;
 	for (size_t i = 0; i < ARRAY_LENGTH(beginnings); i++)
 		if (str_starts(error, beginnings[i]))
 			return true;
