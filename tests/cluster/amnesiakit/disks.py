@@ -5,7 +5,7 @@ import time
 
 from suite import check, judge_data
 from commandkit.ask import says
-from durabilitykit.look import wait_whole
+from durabilitykit.look import set_parameters, wait_whole
 from labkit.shell import run
 
 from .look import AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, wait_is_over, whole
@@ -36,7 +36,9 @@ def set_standby(lab, names, value):
 
 def storage_fails(lab):
     """All data disks fail while the appliers lag, and are mounted again without a boot, the primary's last. One replica's syncer stands
-    still and is killed, so it sees no failed sync. Both replicas must know that they may have forgotten, and wait for the primary."""
+    still and is killed, so it sees no failed sync. Both replicas must know that they may have forgotten, and wait for the primary.
+    With durability=adaptive the primary might first go on without replicas, which would hold them back for another reason."""
+    set_parameters(lab, durability="majority")
     primary, *replicas = names = whole(lab)
     with contextlib.ExitStack() as sessions, lab.start_writers(writers=10) as application:
         application.wait_for_ack()
@@ -62,6 +64,7 @@ def storage_fails(lab):
     judge_data(lab, log)
     check(not elected, "the replicas have not waited for the primary")
     check(not vouching, f"{vouching} did not know that commits may be missing")
+    set_parameters(lab, durability=None)
     whole(lab)
 
 
