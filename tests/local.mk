@@ -74,6 +74,7 @@ UNIT_TESTS = \
 	tests/unit/test_amnesia \
 	tests/unit/test_markers \
 	tests/unit/test_restore \
+	tests/unit/test_row_text \
 	tests/unit/test_rules \
 	tests/unit/test_safety \
 	tests/unit/test_scene \

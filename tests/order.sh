@@ -6,7 +6,7 @@
 
 core='binlog dialect config facts health replica election action report backup archive address setup clients cache'
 io='system log files net sql proc cluster'
-run='system node address cluster hook server binlog observe replication traffic provision storage backup archive restore contents guard clients cache action'
+run='system node address cluster hook server binlog observe replication traffic rows provision storage backup archive restore contents guard clients cache action'
 cli='term view rules query job kept network setup check commands upkeep quorum restore find metrics report adopt site .'
 # A set of GTIDs has a table of functions for each flavour. Parameters and options judge each other. A step starts the worker, which runs the loop.
 rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/action/apply,loop,worker'

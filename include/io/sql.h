@@ -54,6 +54,19 @@ void sql_close(struct sql *sql);
 enum sql_outcome sql_run(struct sql *sql, const char *statement, uint64_t deadline_ms, struct error *err);
 /* Runs one statement that returns rows. */
 enum sql_outcome sql_query(struct sql *sql, const char *statement, uint64_t deadline_ms, struct sql_rows *ret, struct error *err);
+/* One row of a result that is not held in memory. Its values end in a NUL byte, and may contain more. NULL values are NULL pointers. */
+struct sql_row {
+	size_t count;
+	char *const *values;
+	const unsigned long *lengths;
+};
+typedef int sql_row_handler(void *data, const struct sql_row *row, struct error *err);
+/* Runs one statement, and gives each row, of up to 1 GiB, to the handler. If that fails, so does this, and the connection answers nothing
+ * any more. */
+enum sql_outcome sql_each(struct sql *sql, const char *statement, uint64_t deadline_ms, sql_row_handler *handler, void *data,
+			  struct error *err);
+/* Makes a TCP connection notice within half a minute that the other machine is gone, however far away a call's deadline is. */
+void sql_keep_alive(struct sql *sql);
 unsigned int sql_errno(const struct sql *sql); /* of the last refused statement, 0 otherwise */
 /* Asks for the binary log from a position on, as a replica does, and tells whether the server begins to send it. It needs a connection
  * without TLS, which answers nothing afterwards. */

@@ -18,6 +18,9 @@ struct sql_module {
 	void (*close)(struct sql *sql);
 	enum sql_outcome (*run)(struct sql *sql, const char *statement, uint64_t deadline_ms, struct error *err);
 	enum sql_outcome (*query)(struct sql *sql, const char *statement, uint64_t deadline_ms, struct sql_rows *ret, struct error *err);
+	enum sql_outcome (*each)(struct sql *sql, const char *statement, uint64_t deadline_ms, sql_row_handler *handler, void *data,
+				 struct error *err);
+	void (*keep_alive)(struct sql *sql);
 	unsigned int (*number)(const struct sql *sql); /* sql_errno(): errno is a macro */
 	char *(*quote)(struct sql *sql, const char *text);
 	const char *(*server_info)(const struct sql *sql);

@@ -21,7 +21,9 @@ libcore_a_SOURCES = \
 	include/core/archive/selection.h \
 	include/core/archive/sql_words.h \
 	include/core/backup/backup.h \
+	include/core/backup/json_literal.h \
 	include/core/backup/rclone_config.h \
+	include/core/backup/row_text.h \
 	include/core/binlog/binlog.h \
 	include/core/binlog/binlog_bytes.h \
 	include/core/binlog/gtid.h \
@@ -48,6 +50,7 @@ libcore_a_SOURCES = \
 	include/core/dialect/dialect.h \
 	include/core/dialect/dialect_adopt.h \
 	include/core/dialect/dialect_archive.h \
+	include/core/dialect/dialect_dump.h \
 	include/core/dialect/dialect_cache.h \
 	include/core/dialect/dialect_events.h \
 	include/core/dialect/dialect_grants.h \
@@ -128,7 +131,9 @@ libcore_a_SOURCES = \
 	src/core/archive/selection.c \
 	src/core/archive/sql_words.c \
 	src/core/backup/backup.c \
+	src/core/backup/json_literal.c \
 	src/core/backup/rclone_config.c \
+	src/core/backup/row_text.c \
 	src/core/binlog/binlog.c \
 	src/core/binlog/binlog_gtids.c \
 	src/core/binlog/gtid.c \

@@ -125,6 +125,8 @@ librun_a_SOURCES = \
 	include/run/restore/relay_files.h \
 	include/run/restore/replay.h \
 	include/run/restore/workplace.h \
+	include/run/rows/row_copy.h \
+	include/run/rows/snapshot.h \
 	include/run/server/accounts.h \
 	include/run/server/certificates.h \
 	include/run/server/datadir.h \
@@ -285,6 +287,8 @@ librun_a_SOURCES = \
 	src/run/restore/relay_files.c \
 	src/run/restore/replay.c \
 	src/run/restore/workplace.c \
+	src/run/rows/row_copy.c \
+	src/run/rows/snapshot.c \
 	src/run/server/accounts.c \
 	src/run/server/certificates.c \
 	src/run/server/datadir.c \

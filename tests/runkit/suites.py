@@ -9,7 +9,7 @@ TESTS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
 # How the paths begin that a result depends on. Of the manual, those are the pages that tests take commands from.
 CODE = (*build.PRODUCT, "tests/lab/", "tests/cluster/", "tests/agent/", "tests/golden/situations/", "tests/golden/setup/", "tests/golden/commands/",
-        "tests/bench/benchkit/", "doc/how-to/migrate.md", "doc/reference/archive.md", "doc/reference/messages.md", "doc/runbooks/dropped-table.md")
+        "tests/bench/benchkit/", "doc/how-to/dumps.md", "doc/how-to/migrate.md", "doc/reference/archive.md", "doc/reference/messages.md", "doc/runbooks/dropped-table.md")
 EVERYTHING = ("",)
 
 
@@ -128,6 +128,9 @@ IN_LABS = [
     *on("mariadb", "isolation-old", "the same as on Linux 4.18", suite("cluster/isolation", "--runs", "1", "--old-kernel"), 1),
     *on("mariadb mysql", "rejoin", "nodes diverge, were away for too long, are filled again and killed at it",
         suite("cluster/rejoin", "--moments", "4", "--seed", "1128"), 20),
+    *on("mariadb mysql57 mysql84", "copies", "every column type keeps its values in rebuilds, backups and restores",
+        suite("cluster/copies", *parts("rebuilds restores")), 7),
+    *on("mariadb mysql57 mysql84", "copies-site", "and at a second site", suite("cluster/copies", *parts("site")), 3, labs=2),
     *on("mariadb mysql", "switchover", "planned moves of the primary, and who may become one", suite("cluster/switchover", "--switchovers", "5"), 9),
     *on("mariadb mysql", "load", "the primary dies, or is moved, while replicas have much to apply, or are locked", suite("cluster/load"), 8),
     *on("mariadb", "grey", "servers that are half dead: their disks hang, are full or slow, or a client locks everybody out", suite("cluster/grey", "--with-fencing"), 20),
@@ -177,6 +180,7 @@ IN_LABS = [
     *on("mariadb", "adopt", "databases that run come under Systole, and go back, under writes", suite("cluster/adopt"), 25, tier=Tier.SHORT, part=("semi-synchronous",)),
     *on("mysql80", "adopt", "databases that run come under Systole, and go back, under writes", suite("cluster/adopt"), 25),
     *on("mysql57", "adopt", "the same for replicas without GTIDs", suite("cluster/adopt", *only("without GTIDs")), 2),
+    *on("mysql84", "adopt", "the same for one server", suite("cluster/adopt", *only("one server, whose")), 2),
     *on("mariadb", "restore", "the archive under faults, and restores to a point in time", suite("cluster/restore", "--outage", "60"), 35),
     *on("mysql80", "restore", "the same for MySQL's backups and binary logs", suite("cluster/restore", "--outage", "180", *parts("bad-hour one-table story stop disaster by-hand isolation keyring obstacles undo")), 28),
     *on("mysql", "restore", "the same for the newest binary logs", suite("cluster/restore", *parts("undo one-table")), 5),

@@ -100,7 +100,7 @@ static enum sql_outcome logs_query(struct sql *sql, const char *statement, uint6
 	(void)sql;
 	(void)deadline_ms;
 	(void)err;
-	if (str_equal(statement, "XA RECOVER")) {
+	if (str_equal(statement, "XA RECOVER") || strstr(statement, "AS suspect")) {
 		*ret = (struct sql_rows){0};
 		return SQL_OK;
 	}
@@ -145,6 +145,7 @@ const struct sql_module *sql_module_load(struct error *err)
 						 .close = no_close,
 						 .run = no_run,
 						 .query = logs_query,
+						 .keep_alive = no_close,
 						 .number = no_number,
 						 .quote = quote,
 						 .server_info = info};

@@ -279,7 +279,8 @@ TEST(every_statement_can_be_rendered)
 	    {"node", "n"},    {"reason", "r"},	{"file", "f"},	{"position", "4"},   {"rate", "0"},  {"attempt", "a"},
 	    {"strict", "0"},  {"history", "1"}, {"count", "1"}, {"directory", "/d"}, {"ms", "1"},    {"number", "1"},
 	    {"one", "u"},     {"two", ""},	{"three", ""},	{"drill", "1"},	     {"ca", ""},     {"verify", "0"},
-	    {"table", "t"},   {"schema", "s"},	{"index", "i"}, {"second", "s"},     {"first", "1"},
+	    {"table", "t"},   {"schema", "s"},	{"index", "i"}, {"second", "s"},     {"first", "1"}, {"zone", "z"},
+	    {"columns", "c"}, {"values", "v"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {

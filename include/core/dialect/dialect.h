@@ -132,14 +132,39 @@ enum statement {
 	 * lost that way. */
 	STATEMENT_CLONE_LOSES,
 	STATEMENT_FILES_LOSE,
-	STATEMENT_DUMP_LOSES,	    /* {history}: 1 when the program dumps it */
+	STATEMENT_DUMP_LOSES,	    /* {history}: 1 when the recipient takes it */
 	STATEMENT_DUMP_UNREADABLE,  /* likewise: views at which a dump by this account would fail */
 	STATEMENT_DUMP_HANGS,	    /* likewise: events at which mysqldump loops for ever */
 	STATEMENT_XA_PREPARED,	    /* a row for each prepared XA transaction: data */
 	STATEMENT_XA_ENDED,	    /* two rows, Value: how often XA COMMIT and XA ROLLBACK were begun, also by appliers */
 	STATEMENT_DUMP_LOCK,	    /* nothing commits until the next one */
 	STATEMENT_DUMP_UNLOCK,
-	STATEMENT_SCHEMAS_MADE,	    /* Value: how often CREATE DATABASE was run */
+	STATEMENT_DUMP_SUSPECTS,    /* rows: db, name, suspect, type: columns that may hold a value which no statement can carry */
+	STATEMENT_DUMP_EMOJI,	    /* {table} {name}: found, if a row has an ENUM or SET member that a printed definition lacks */
+	STATEMENT_DUMP_OPAQUE,	    /* {table} {name}: found, if a JSON document holds a binary value; MySQL */
+	STATEMENT_DUMP_ROUNDS,	    /* lost: tables of the schema mysql with a FLOAT column, whose rows the dump program copies */
+	STATEMENT_DUMP_DOUBTS,	    /* found, if there is a table of which only a file copy is sure to be exact */
+	STATEMENT_DUMP_ALTERS,	    /* rows: db, name: tables whose values the dump program alone may change */
+	STATEMENT_DUMP_TABLES,	    /* rows: db, name, engine, type: the users' tables that have rows, those without transactions first */
+	STATEMENT_DUMP_IMPATIENT,   /* the session neither waits for the donor's lock for long, nor idles with it */
+	STATEMENT_DUMP_SNAPSHOT,
+	STATEMENT_DUMP_FILE_POSITION, /* status variables: where the session's snapshot stands in the binary log; MariaDB */
+	STATEMENT_DUMP_POSITION,      /* {file} {position}: found, the GTIDs up to there; MariaDB */
+	STATEMENT_DUMP_SAVEPOINT,
+	STATEMENT_DUMP_RELEASE,	 /* gives back the locks taken since the savepoint, and keeps the snapshot */
+	STATEMENT_DUMP_LOADER,	 /* prepares the session that loads the rows, which then holds the client at STATEMENT_DUMP_PAUSE */
+	STATEMENT_DUMP_PAUSE,	 /* lines for the client program, between the definitions and the triggers */
+	STATEMENT_DUMP_PAUSED,	 /* found, once the client has reached those lines */
+	STATEMENT_DUMP_RESUME,	 /* lets the client go on */
+	STATEMENT_PACKET_LIMIT,	 /* found: the global max_allowed_packet */
+	STATEMENT_ROWS_READER,	 /* prepares a session for reading rows as they are stored */
+	STATEMENT_ROWS_WRITER,	 /* {zone}: prepares a session for storing them again */
+	STATEMENT_ROWS_COLUMNS,	 /* {schema} {name}: rows, one for each stored column: name, type, definition, is_generated, expression, has_default */
+	STATEMENT_ROWS_READ,	 /* {table} {columns} */
+	STATEMENT_ROWS_SUMS,	 /* {table} {columns}: one row: found, the number of rows and these sums */
+	STATEMENT_ROWS_DEFAULTS, /* {table} {columns} {values}: one row of these expressions over the columns' defaults, also of an empty table */
+	STATEMENT_ROWS_INSERT,	 /* {table} {columns}: the beginning, which rows in parentheses follow */
+	STATEMENT_ROWS_DELETE,	 /* {table} */
 	STATEMENT_PASSWORD_HASH,    /* {password}: one row, hash; NULL where CREATE USER is logged without the password */
 	STATEMENT_PASSWORD_POLICY, /* one row: strict, 1 when no hash is taken as soon as there is a policy; NULL where there are no hashes */
 	STATEMENT_SET_PASSWORD_POLICY, /* {strict} */
@@ -229,12 +254,9 @@ enum statement {
 	STATEMENT_REPLAY_SYNCING,     /* {value}: of innodb_flush_log_at_trx_commit */
 	STATEMENT_REPLAY_FLUSH,	      /* {name}: TABLES or ENGINE LOGS */
 	STATEMENT_TEMPORARY_TABLES,   /* rows: Value, how many the applier has open */
-	STATEMENT_TABLE_EXISTS,	      /* {schema} {name}: one row: found, 1 or 0, and engine */
+	STATEMENT_TABLE_EXISTS,	      /* {schema} {name}: one row: found, 1 or 0, engine and type */
 	STATEMENT_TABLE_TRIGGERS,     /* {schema} {name}: one row: found, the number of its triggers that a write fires, and their names */
-	STATEMENT_TABLE_ROWS,	      /* {table} {name}: one row: found, its rows and the sums of these clauses */
-	STATEMENT_TABLE_SUMS,	      /* {schema} {name}: rows: name, and clause, of a checksum of each stored column */
 	STATEMENT_TABLE_UNLINKING,    /* {schema} {name}: rows: clause, that drops a constraint whose name is unique in the schema */
-	STATEMENT_TABLE_WIDENING,     /* {schema} {name}: rows: clause, that makes a FLOAT a DOUBLE, of which a dump has all digits */
 	STATEMENT_TABLE_ALTER,	      /* {table} {value}: with that clause */
 	STATEMENT_TABLE_RENAME,	      /* {table} {name} */
 	STATEMENT_SCHEMA_ENSURE,      /* {name} */

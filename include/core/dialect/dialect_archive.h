@@ -7,10 +7,6 @@
 	"SELECT CONCAT('DROP ', constraint_type, ' ', '`', REPLACE(constraint_name, '`', '``'), '`') AS clause " \
 	"FROM information_schema.table_constraints WHERE " OF_TABLE " AND constraint_type IN ('FOREIGN KEY'"
 
-/* @ is a column. MySQL's JSON can hold times and bytes, which print like the strings that a dump makes of them. */
-#define COLUMN_SUM "CRC32(CAST(@ AS BINARY))"
-#define JSON_IS_TYPED "(@ <> CAST(CAST(@ AS CHAR CHARACTER SET utf8mb4) AS JSON))"
-
 /* A prepared XA transaction keeps its locks. */
 #define PERMITS "SET foreign_key_checks = 0, time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES', lock_wait_timeout = 60"
 
@@ -32,19 +28,11 @@
 				    "FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'",                               \
 	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                                  \
 	[STATEMENT_TABLE_EXISTS] =                                                                                                     \
-	    "SELECT COUNT(*) AS found, MAX(engine) AS engine FROM information_schema.tables WHERE table_type <> 'VIEW' AND " OF_TABLE, \
+	    "SELECT COUNT(*) AS found, MAX(engine) AS engine, MAX(table_type) AS type FROM information_schema.tables "                 \
+	    "WHERE table_type <> 'VIEW' AND " OF_TABLE,                                                                                \
 	[STATEMENT_TABLE_TRIGGERS] =                                                                                                   \
 	    "SELECT CONCAT_WS(' ', COUNT(*), GROUP_CONCAT(trigger_name SEPARATOR ', ')) AS found FROM information_schema.triggers "    \
 	    "WHERE event_object_schema = {schema} AND event_object_table = {name} AND event_manipulation <> 'DELETE'",                 \
-	[STATEMENT_TABLE_ROWS] = "SELECT CONCAT_WS(' ', COUNT(*){name:raw}) AS found FROM {table:raw}",                                \
-	[STATEMENT_TABLE_SUMS] =                                                                                                       \
-	    "SELECT column_name AS name, REPLACE(IF(data_type = 'json', ', IFNULL(SUM(" COLUMN_SUM " + " JSON_IS_TYPED "), 0)', "      \
-	    "', IFNULL(SUM(" COLUMN_SUM "), 0)'), '@', CONCAT('`', REPLACE(column_name, '`', '``'), '`')) "                            \
-	    "AS clause FROM information_schema.columns WHERE extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                             \
-	[STATEMENT_TABLE_WIDENING] = "SELECT CONCAT('MODIFY ', '`', REPLACE(column_name, '`', '``'), '`', ' DOUBLE', IF(extra LIKE "   \
-				     "'%INVISIBLE%', ' INVISIBLE', '')) "                                                              \
-				     "AS clause FROM information_schema.columns WHERE data_type = 'float' AND "                        \
-				     "extra NOT LIKE '% GENERATED%' AND " OF_TABLE,                                                    \
 	[STATEMENT_TABLE_ALTER] = "ALTER TABLE {table:raw} {value:raw}",                                                               \
 	[STATEMENT_TABLE_RENAME] = "RENAME TABLE {table:raw} TO {name:raw}",                                                           \
 	[STATEMENT_SCHEMA_ENSURE] = "CREATE DATABASE IF NOT EXISTS {name:raw}",                                                        \

@@ -56,7 +56,7 @@ struct context {
 	struct proc server;
 	char *stranger;	    /* what ends a server that works in our data directory and is not ours; NULL: there is none */
 	char *datadir_seen; /* which directory was looked into, see datadir_note(); NULL: none yet */
-	uint64_t series;    /* of the server that is connected */
+	uint64_t series;    /* of the server that is connected, or else of its program */
 	uint64_t server_id; /* that a launch will give; 0: not known yet */
 	/* what this action has done */
 	enum tri marked, managed;    /* see struct facts */

@@ -36,9 +36,6 @@ struct copy_programs {
 /* NULL, with the reason: one of them is missing. */
 const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct error *err);
 
-/* Fails when the donor, to which `sql` is connected, has a prepared XA transaction or does not answer. A dump has such a transaction's GTID
- * and not its rows, so replication would never bring it. Files and CLONE carry it. */
-int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err);
 /* Returns the path of a client program: beside the server, or where packages have it. The caller frees. */
 char *program_path(const struct context *ctx, const char *name);
 

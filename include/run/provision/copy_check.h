@@ -23,5 +23,8 @@ bool clone_is_unfinished(const struct context *ctx);
 int clone_check(const struct context *ctx, char **ret_lost, struct error *err);
 /* Returns whether a dump could leave an errant transaction on the donor. A server logs the first opening of a MEMORY table after a restart. */
 bool dump_disturbs(struct context *ctx, const struct peer_facts *donor);
+/* Returns whether the donor has a table of which only a file copy is sure to be exact: one without transactions, which a write during the
+ * dump would spoil, or one with an ENUM whose definition may hide an emoji. */
+bool dump_is_in_doubt(struct context *ctx, const struct peer_facts *donor);
 
 #endif

@@ -199,3 +199,9 @@ int remote_pipe(const char *host, const char *command, const struct proc_helper 
 	const struct program program = {.argv = WORDS("sh", "-c", command), .from = from, .limit_ms = LONG_MS, .unlogged = true};
 	return node_is_here(host) ? program_run(&program, err) : ssh_run(host, login_known(host), command, program, err);
 }
+
+int remote_input(const char *host, const char *command, const char *text, struct error *err)
+{
+	const struct program program = {.argv = WORDS("sh", "-c", command), .input = text, .limit_ms = LONG_MS, .unlogged = true};
+	return node_is_here(host) ? program_run(&program, err) : ssh_run(host, login_known(host), command, program, err);
+}

@@ -27,5 +27,7 @@ int remote_ask_long(const char *host, const char *const *call, char **ret_output
 int remote_feed(const char *host, const char *command, int input_fd, struct error *err);
 /* The same on any host, with the output of a local program as its input. */
 int remote_pipe(const char *host, const char *command, const struct proc_helper *from, struct error *err);
+/* The same with a text as its input. */
+int remote_input(const char *host, const char *command, const char *text, struct error *err);
 
 #endif

@@ -23,6 +23,7 @@
 #include "io/files.h"
 #include "io/files_links.h"
 #include "run/backup/backup.h"
+#include "run/provision/copy.h"
 #include "run/provision/keyring.h"
 #include "run/provision/scratch_server.h"
 #include "run/restore/workplace.h"
@@ -31,6 +32,33 @@
 /* --- Into a scratch server --- */
 
 #define FAILED "failed" /* claims the directory of a restore that has failed, which any other restore may take */
+
+#define NAMED_MAX 20 /* tables on the screen */
+
+/* Names the tables whose values a dump program may change. Where root cannot log in to ask, it says what to look for. */
+static void dump_warn(const struct restoring *restoring, const struct scratch_server *scratch)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows tables = {0};
+	_cleanup_strbuf_ struct strbuf names = {0};
+	struct context session = *restoring->ctx;
+	struct error why;
+	session.sql = NULL;
+	session.config.socket = scratch->socket;
+	session.answer_ms = COPY_DEADLINE_MS;
+	bool known =
+	    context_as_root(&session) && context_query(&session, session.sql, STATEMENT_DUMP_ALTERS, &tables, &why, NULL) == SQL_OK;
+	context_disconnect(&session);
+	if (known && !tables.rows)
+		return;
+	for (size_t i = 0; i < tables.rows && i < NAMED_MAX; i++)
+		strbuf_addf(&names, "%s%s.%s", i ? ", " : "", sql_value(&tables, i, "db"), sql_value(&tables, i, "name"));
+	if (tables.rows > NAMED_MAX)
+		strbuf_addf(&names, " and %zu more", tables.rows - NAMED_MAX);
+	job_say(
+	    "Such a dump rounds FLOAT values to six digits, and can change JSON and text in older character sets. %s%s. Take the rows of "
+	    "such a table from this command with --table in place of --to, which is exact. See \"A dropped table\" in the guide.",
+	    known ? "That concerns " : "Check which tables have such columns", known ? names.text : "");
+}
 
 static void scratch_print(const struct restoring *restoring, const struct scratch_server *scratch)
 {
@@ -43,6 +71,7 @@ static void scratch_print(const struct restoring *restoring, const struct scratc
 	       "    %s --socket=%s SCHEMA < table.sql\n",
 	       mariadb ? "mariadb-dump" : "mysqldump", socket, mariadb ? "" : " --set-gtid-purged=OFF", client, own);
 	puts("For a whole schema, dump with --databases --routines --events SCHEMA, and load\n  without SCHEMA.");
+	dump_warn(restoring, scratch);
 	printf("When you are done:\n    %s --socket=%s shutdown && rm -r %s\n", mariadb ? "mariadb-admin" : "mysqladmin", socket, dir);
 }
 

@@ -15,8 +15,10 @@
 #include "io/proc_program.h"
 #include "io/sql.h"
 #include "run/provision/copy.h"
+#include "run/rows/row_copy.h"
 
 #define NAME_MAX_CHARACTERS 64
+#define BATCH_BYTES (16u << 20) /* of statements for one call of the client, which may need a login by ssh */
 #define ENGINES_WITH_ROWS "InnoDB MyISAM Aria ROCKSDB ARCHIVE CSV" /* a copy of a MERGE or FEDERATED table would write to the original */
 
 struct table_copy {
@@ -27,9 +29,8 @@ struct table_copy {
 	char *dir;     /* of the temporary copy of the data */
 	struct words client; /* a command line that logs in there as root; Systole's own accounts may create no table */
 	uint64_t rows;
-	struct sql_rows columns;
-	struct strbuf clauses, altered; /* for the columns' checksums, and the columns in which the copy differs */
-	char *sums;
+	struct strbuf batch; /* statements that the primary has yet to get */
+	char *altered;	     /* the columns in which the copy differs; NULL: none */
 	bool created; /* the draft, on the primary */
 };
 
@@ -41,10 +42,8 @@ static void table_copy_clear(struct table_copy *copy)
 	free(copy->primary);
 	free(copy->dir);
 	words_clear(&copy->client);
-	free(copy->sums);
-	sql_rows_clear(&copy->columns);
-	strbuf_clear(&copy->clauses);
-	strbuf_clear(&copy->altered);
+	strbuf_clear(&copy->batch);
+	free(copy->altered);
 }
 
 /* --- The primary --- */
@@ -61,6 +60,21 @@ static char *text_literal(void *unused, const char *text)
 	return strbuf_take(&out);
 }
 
+/* Runs a statement on the primary. *ret_answer, unless NULL, gets its answer from the first digit on, to be freed. */
+static int primary_ask(const struct table_copy *copy, const char *text, char **ret_answer, struct error *err)
+{
+	_cleanup_free_ char *output = NULL;
+	_cleanup_(words_clear) struct words call = {0};
+	words_add(&call, "statement_run");
+	words_add_one(&call, text);
+	words_copy(&call, &copy->client, 0);
+	if (remote_ask_long(copy->primary, (const char *const *)call.items, &output, err))
+		return -1;
+	if (ret_answer)
+		*ret_answer = str_dup(output + strcspn(output, "0123456789"));
+	return 0;
+}
+
 /* Runs a statement with up to two arguments on the primary. *ret_answer, unless NULL, gets its answer, to be freed. */
 static int primary_run(const struct table_copy *copy, enum statement statement, const char *first, const char *name, char **ret_answer)
 {
@@ -68,16 +82,42 @@ static int primary_run(const struct table_copy *copy, enum statement statement, 
 	struct job *job = copy->job;
 	_cleanup_free_ char *text =
 	    statement_render(dialect_statement(job->ctx.dialect, statement), args, ARRAY_LENGTH(args), text_literal, NULL);
-	_cleanup_free_ char *output = NULL;
-	_cleanup_(words_clear) struct words call = {0};
-	words_add(&call, "statement_run");
-	words_add_one(&call, text);
-	words_copy(&call, &copy->client, 0);
-	if (remote_ask_long(copy->primary, (const char *const *)call.items, &output, &job->err))
-		return -1;
-	if (ret_answer)
-		*ret_answer = str_dup(output + strcspn(output, "0123456789"));
+	return primary_ask(copy, text, ret_answer, &job->err);
+}
+
+/* Returns the shell command that loads statements into the copy's schema on the primary. The caller frees. */
+static char *loader_command(const struct table_copy *copy)
+{
+	_cleanup_free_ char *schema = word_quoted(copy->target.schema);
+	struct strbuf command = {0};
+	for (size_t i = 0; i < copy->client.count; i++) {
+		_cleanup_free_ char *word = word_quoted(copy->client.items[i]);
+		strbuf_addf(&command, "%s ", word);
+	}
+	strbuf_addf(&command, "--database=%s", schema);
+	return strbuf_take(&command);
+}
+
+static int batch_send(struct table_copy *copy, struct error *err)
+{
+	_cleanup_free_ char *command = loader_command(copy), *batch = strbuf_take(&copy->batch);
+	if (*batch && remote_input(copy->primary, command, batch, err))
+		return error_wrap(err, "the table cannot be loaded on %s", copy->primary);
 	return 0;
+}
+
+static int batch_add(void *data, const char *settings, const char *statement, struct error *err)
+{
+	struct table_copy *copy = data;
+	strbuf_addf(&copy->batch, "%s;\n", settings);
+	strbuf_add(&copy->batch, statement);
+	strbuf_add(&copy->batch, ";\n");
+	return copy->batch.length < BATCH_BYTES ? 0 : batch_send(copy, err);
+}
+
+static int batch_ask(void *data, const char *query, char **ret_answer, struct error *err)
+{
+	return batch_send(data, err) ? -1 : primary_ask(data, query, ret_answer, err);
 }
 
 static bool is_mariadb(const struct context *ctx)
@@ -127,33 +167,8 @@ static int draft_alter(const struct table_copy *copy, struct context *session, e
 	return all.text ? context_do(session, STATEMENT_TABLE_ALTER, err, "table", draft, "value", all.text, NULL) : 0;
 }
 
-static uint64_t number_next(const char **at)
-{
-	uint64_t number = UINT64_MAX;
-	*at += strspn(*at, " ");
-	(void)parse_digits(at, &number);
-	return number;
-}
-
-/* Counts the table's rows, and takes a checksum of each column. A dump is text, which cannot carry every value. */
-static int sums_take(struct table_copy *copy, struct context *session, const char *table, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(session, session->sql, STATEMENT_TABLE_SUMS, &copy->columns, err, "schema", copy->source.schema, "name",
-			  copy->source.name, NULL) != SQL_OK)
-		return -1;
-	for (size_t i = 0; i < copy->columns.rows; i++)
-		strbuf_add(&copy->clauses, sql_value(&copy->columns, i, "clause"));
-	if (context_query(session, session->sql, STATEMENT_TABLE_ROWS, &rows, err, "table", table, "name", OR_EMPTY(copy->clauses.text),
-			  NULL) != SQL_OK)
-		return -1;
-	const char *at = copy->sums = str_dup(OR_EMPTY(sql_value(&rows, 0, "found")));
-	copy->rows = number_next(&at);
-	return 0;
-}
-
-/* Takes the table's checksums, gives it the draft's name, and drops the constraints that would collide with those of the present table. */
-static int draft_make(struct table_copy *copy, struct context *session, struct error *err)
+/* Gives the table the draft's name, and drops the constraints that would collide with those of the present table. */
+static int draft_make(struct table_copy *copy, struct context *session, bool *ret_is_versioned, struct error *err)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows found = {0};
 	const struct table *source = &copy->source;
@@ -168,35 +183,29 @@ static int draft_make(struct table_copy *copy, struct context *session, struct e
 	if (!str_in_list(ENGINES_WITH_ROWS, engine))
 		return error_set(err, OCF_ERR_ARGS, "%s.%s is a %s table, which has no rows of its own in a backup", source->schema,
 				 source->name, engine);
-	if (context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) || sums_take(copy, session, table, err) ||
+	*ret_is_versioned = str_equal(sql_value(&found, 0, "type"), "SYSTEM VERSIONED");
+	if (context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) ||
 	    context_do(session, STATEMENT_TABLE_RENAME, err, "table", table, "name", draft, NULL))
 		return -1;
 	return draft_alter(copy, session, STATEMENT_TABLE_UNLINKING, err);
 }
 
-/* Dumps the draft's definition or its rows, as `part` says, into the primary. */
-static int draft_send(const struct table_copy *copy, const struct context *session, const char *part, struct error *err)
+/* Dumps the draft's definition into the primary. */
+static int definition_send(const struct table_copy *copy, const struct context *session, struct error *err)
 {
 	const struct account *account = &session->credentials.administration;
 	_cleanup_(secret_free) char *login = option_file(ANY_SERVER, account->user, account->password);
 	_cleanup_free_ char *program = program_path(session, is_mariadb(session) ? "mariadb-dump" : "mysqldump"),
-			    *socket = str_printf("--socket=%s", session->config.socket), *schema = word_quoted(copy->target.schema);
-	_cleanup_strbuf_ struct strbuf command = {0};
-	for (size_t i = 0; i < copy->client.count; i++) {
-		_cleanup_free_ char *word = word_quoted(copy->client.items[i]);
-		strbuf_addf(&command, "%s ", word);
-	}
-	strbuf_addf(&command, "--database=%s", schema);
+			    *socket = str_printf("--socket=%s", session->config.socket), *command = loader_command(copy);
 	const char *const argv[] = {program,
 				    "--defaults-file=@SECRET@",
 				    socket,
-				    part,
-				    is_mariadb(session) ? "--loose-dump-history" : "--set-gtid-purged=OFF",
+				    "--no-data",
+				    is_mariadb(session) ? "--skip-comments" : "--set-gtid-purged=OFF",
 				    "--compact", /* no DROP TABLE, no locks, and no sql_mode of its own */
 				    "--tz-utc",	 /* which --compact turns off in newer releases of MySQL */
 				    "--skip-triggers",
 				    "--no-tablespaces",
-				    "--hex-blob",
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
 				    "--",
@@ -204,20 +213,25 @@ static int draft_send(const struct table_copy *copy, const struct context *sessi
 				    copy->draft,
 				    NULL};
 	const struct proc_helper dump = {.argv = (char *const *)argv, .input = -1, .secret = login};
-	return remote_pipe(copy->primary, command.text, &dump, err) ? error_wrap(err, "the table cannot be loaded on %s", copy->primary)
-								    : 0;
+	return remote_pipe(copy->primary, command, &dump, err) ? error_wrap(err, "the table cannot be loaded on %s", copy->primary) : 0;
 }
 
 static int draft_load(void *data, struct context *session, struct error *err)
 {
 	struct table_copy *copy = data;
 	_cleanup_free_ char *schema = name_quoted(copy->target.schema);
-	if (draft_make(copy, session, err) || primary_run(copy, STATEMENT_SCHEMA_ENSURE, NULL, schema, NULL) ||
-	    draft_send(copy, session, "--no-data", err))
+	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->target.schema, copy->draft});
+	_cleanup_(row_copy_clear) struct row_copy rows = {.ctx = session, .source = session->sql};
+	const struct row_target primary = {.run = batch_add, .ask = batch_ask, .data = copy};
+	bool is_versioned = false;
+	if (draft_make(copy, session, &is_versioned, err) || context_do(session, STATEMENT_ROWS_READER, err, NULL) ||
+	    row_copy_open(&rows, copy->source.schema, copy->draft, is_versioned, err) || row_copy_sum(&rows, err) ||
+	    primary_run(copy, STATEMENT_SCHEMA_ENSURE, NULL, schema, NULL) || definition_send(copy, session, err))
 		return -1;
 	copy->created = true;
+	copy->rows = rows.rows;
 	job_say("Loading %llu rows on %s ...", (unsigned long long)copy->rows, copy->primary);
-	return draft_alter(copy, session, STATEMENT_TABLE_WIDENING, err) ? -1 : draft_send(copy, session, "--no-create-info", err);
+	return row_copy_run(&rows, &primary, draft, &copy->altered, err);
 }
 
 /* --- The command --- */
@@ -229,22 +243,11 @@ static int draft_restore(const struct job_step *step)
 	return restoring_in_temporary(restoring, copy->dir, &step->job->err);
 }
 
-/* Gives the draft its name, once the primary has all its rows, and notes the columns that differ. RENAME fails if the name has been taken meanwhile. */
+/* Gives the draft its name. RENAME fails if the name has been taken meanwhile. */
 static int draft_publish(const struct job_step *step)
 {
 	struct table_copy *copy = step->data;
 	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->target.schema, copy->draft}), *target = table_quoted(&copy->target);
-	_cleanup_free_ char *sums = NULL;
-	if (primary_run(copy, STATEMENT_TABLE_ROWS, draft, OR_EMPTY(copy->clauses.text), &sums))
-		return -1;
-	const char *there = sums, *here = copy->sums;
-	uint64_t rows = number_next(&there);
-	if (rows != number_next(&here))
-		return job_fail(step->job, "%s has only %llu of %llu rows", copy->primary, (unsigned long long)rows,
-				(unsigned long long)copy->rows);
-	for (size_t i = 0; i < copy->columns.rows; i++)
-		if (number_next(&there) != number_next(&here))
-			strbuf_addf(&copy->altered, "%s%s", copy->altered.length ? ", " : "", sql_value(&copy->columns, i, "name"));
 	return primary_run(copy, STATEMENT_TABLE_RENAME, draft, target, NULL);
 }
 
@@ -303,9 +306,10 @@ int restore_table(struct job *job)
 		return job_fail(job, "there is no directory %s", scratch_place(job->database));
 	copy.dir = str_printf("%s/.systole-table-%s", place, job->database->name);
 	job_leaves(job, "If the primary has the table %s, drop it. " JOB_AGAIN " To give up, remove %s.", draft, copy.dir);
-	job_add(job, draft_restore, &restoring, NULL, "Restore the data in %s, load %s on %s under a temporary name, and remove that copy",
+	job_add(job, draft_restore, &restoring, NULL,
+		"Restore the data in %s, load %s on %s under a temporary name, compare it, and remove that copy",
 		scratch_place(job->database), job->request->table, copy.primary);
-	job_add(job, draft_publish, &copy, NULL, "Compare its rows, and name it %s", target);
+	job_add(job, draft_publish, &copy, NULL, "Name it %s", target);
 	if (job_run(job)) {
 		if (copy.created)
 			job_advise(job, "What was loaded is kept. To remove it:\n    DROP TABLE %s;", draft);
@@ -315,8 +319,8 @@ int restore_table(struct job *job)
 	job_say("%s is on the primary, with %llu rows. It has no triggers and no foreign keys%s.", target, (unsigned long long)copy.rows,
 		is_mariadb(&job->ctx) ? "" : " or CHECK constraints");
 	triggers_warn(&copy);
-	if (copy.altered.text)
+	if (copy.altered)
 		error_set(&restoring.replay.result.inexact, OCF_ERR_GENERIC,
-			  "a dump has altered values in these columns: %.300s. A restore with --to has them exactly", copy.altered.text);
+			  "a dump has altered values in these columns: %.300s. A restore with --to has them exactly", copy.altered);
 	return restoring_verdict(&restoring);
 }

@@ -4,6 +4,7 @@
 #include "core/dialect/dialect_adopt.h"
 #include "core/dialect/dialect_archive.h"
 #include "core/dialect/dialect_cache.h"
+#include "core/dialect/dialect_dump.h"
 #include "core/dialect/dialect_events.h"
 #include "dialect_private.h"
 
@@ -137,6 +138,7 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_FILES_LOSE] = MARIADB_FILES_LOSE AND_NOT_IN_MEMORY,
 	    [STATEMENT_DUMP_LOSES] = MARIADB_DUMP_LOSES AND_NOT_IN_MEMORY,
 	    DUMP_STATEMENTS,
+	    DUMP_ROWS_MARIADB,
 	    [STATEMENT_PASSWORD_HASH] = "SELECT PASSWORD({password}) AS hash",
 	    [STATEMENT_PASSWORD_POLICY] = "SELECT @@GLOBAL.strict_password_validation AS strict",
 	    [STATEMENT_SET_PASSWORD_POLICY] = "SET GLOBAL strict_password_validation = {strict:raw}",

@@ -4,6 +4,7 @@
 #include "core/dialect/dialect_adopt.h"
 #include "core/dialect/dialect_archive.h"
 #include "core/dialect/dialect_cache.h"
+#include "core/dialect/dialect_dump.h"
 #include "core/dialect/dialect_events.h"
 #include "dialect_private.h"
 
@@ -149,6 +150,7 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
 	    [STATEMENT_DUMP_UNLOCK] = "UNLOCK TABLES",
 	    DUMP_STATEMENTS,
+	    DUMP_ROWS_MYSQL,
 	    [STATEMENT_NOTE_POSITION] =
 		"SELECT CONCAT('-\\t0\\t', REPLACE(@@GLOBAL.gtid_executed, '\\n', ''), '\\n') INTO DUMPFILE {file};\nSHUTDOWN;\n",
 	    [STATEMENT_SECURE_ROOT] = "ALTER USER 'root'@'localhost' IDENTIFIED WITH auth_socket",

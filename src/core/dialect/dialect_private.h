@@ -175,8 +175,7 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 	    "information_schema.views WHERE table_schema <> 'sys' AND (table_schema, table_name) NOT IN (SELECT table_schema, " \
 	    "table_name FROM information_schema.columns WHERE table_schema <> 'sys')",                                          \
 	[STATEMENT_XA_PREPARED] = "XA RECOVER",                                                                                 \
-	[STATEMENT_XA_ENDED] = "SHOW GLOBAL STATUS WHERE variable_name IN ('Com_xa_commit', 'Com_xa_rollback')",                \
-	[STATEMENT_SCHEMAS_MADE] = "SHOW GLOBAL STATUS LIKE 'Com\\_create\\_db'"
+	[STATEMENT_XA_ENDED] = "SHOW GLOBAL STATUS WHERE variable_name IN ('Com_xa_commit', 'Com_xa_rollback')"
 
 #define MASTER_TLS "MASTER_SSL = {tls:raw}, MASTER_SSL_CA = {ca}, MASTER_SSL_VERIFY_SERVER_CERT = {verify:raw}"
 

@@ -78,6 +78,24 @@ char *name_quoted(const char *name)
 	return strbuf_take(&out);
 }
 
+void string_literal_add(struct strbuf *out, const char *introducer, const char *bytes, size_t length)
+{
+	static const char escapes[256] = {['\0'] = '0', ['\n'] = 'n', ['\r'] = 'r', ['\032'] = 'Z', ['\''] = '\'', ['\\'] = '\\'};
+	size_t plain = 0; /* where the bytes begin that are not appended yet */
+	strbuf_add(out, introducer);
+	strbuf_add(out, "'");
+	for (size_t i = 0; i < length; i++) {
+		const char escaped[] = {'\\', escapes[(unsigned char)bytes[i]]};
+		if (!escaped[1])
+			continue;
+		strbuf_addn(out, bytes + plain, i - plain);
+		strbuf_addn(out, escaped, sizeof(escaped));
+		plain = i + 1;
+	}
+	strbuf_addn(out, bytes + plain, length - plain);
+	strbuf_add(out, "'");
+}
+
 #define MARIADB_LIMIT "SET STATEMENT max_statement_time = "
 #define LIMIT_MAX_MS 86400000
 

@@ -45,6 +45,17 @@ enum sql_outcome sql_query(struct sql *sql, const char *statement, uint64_t dead
 	return module->query(sql, statement, deadline_ms, ret, err);
 }
 
+enum sql_outcome sql_each(struct sql *sql, const char *statement, uint64_t deadline_ms, sql_row_handler *handler, void *data,
+			  struct error *err)
+{
+	return module->each(sql, statement, deadline_ms, handler, data, err);
+}
+
+void sql_keep_alive(struct sql *sql)
+{
+	module->keep_alive(sql);
+}
+
 unsigned int sql_errno(const struct sql *sql)
 {
 	return module->number(sql);

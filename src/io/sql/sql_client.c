@@ -1,6 +1,8 @@
 /* The client library's side of the door to the server: the module sql-mariadb.so or sql-mysql.so, by the library that it is compiled for. */
 #include "io/sql_module.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -398,9 +400,17 @@ static void copy_names(struct sql_rows *rows, MYSQL_RES *result)
 		rows->names[i] = str_dup(fields[i].name);
 }
 
-/* rows NULL: the result is read and dropped. */
-static enum sql_outcome read_rows(struct sql *sql, MYSQL_RES *result, const struct budget *budget, struct sql_rows *rows, struct error *err)
+/* Where the rows of a result go: into memory, to a handler, or nowhere. */
+struct reader {
+	struct sql_rows *rows;
+	sql_row_handler *handler;
+	void *data;
+};
+
+static enum sql_outcome read_rows(struct sql *sql, MYSQL_RES *result, const struct budget *budget, const struct reader *reader,
+				  struct error *err)
 {
+	struct sql_rows *rows = reader->rows;
 	size_t size = 0;
 	MYSQL_ROW row = NULL;
 
@@ -411,7 +421,12 @@ static enum sql_outcome read_rows(struct sql *sql, MYSQL_RES *result, const stru
 			return fail_late(sql, budget, err);
 		if (!row)
 			break;
-		if (rows && !sql_rows_add(rows, &size, row, mysql_fetch_lengths(result))) {
+		const struct sql_row one = {.count = mysql_num_fields(result), .values = row, .lengths = mysql_fetch_lengths(result)};
+		if (reader->handler && reader->handler(reader->data, &one, err)) {
+			sql->broken = true;
+			return SQL_UNKNOWN;
+		}
+		if (rows && !sql_rows_add(rows, &size, row, one.lengths)) {
 			sql->broken = true;
 			error_set(err, OCF_ERR_GENERIC, "the server at %s answered with more than %zu MiB", sql->place, SQL_ROWS_MAX >> 20);
 			return SQL_UNKNOWN;
@@ -420,7 +435,7 @@ static enum sql_outcome read_rows(struct sql *sql, MYSQL_RES *result, const stru
 	return mysql_errno(sql->mysql) ? fail_statement(sql, err) : SQL_OK;
 }
 
-static enum sql_outcome execute(struct sql *sql, const char *statement, const struct budget *budget, struct sql_rows *rows,
+static enum sql_outcome execute(struct sql *sql, const char *statement, const struct budget *budget, const struct reader *reader,
 				struct error *err)
 {
 	MYSQL_RES *result;
@@ -439,7 +454,7 @@ static enum sql_outcome execute(struct sql *sql, const char *statement, const st
 	result = mysql_use_result(sql->mysql);
 	if (!result)
 		return mysql_errno(sql->mysql) ? fail_statement(sql, err) : SQL_OK;
-	outcome = read_rows(sql, result, budget, rows, err);
+	outcome = read_rows(sql, result, budget, reader, err);
 	/* Freeing reads what is left, as long as that takes. */
 	if (sql->broken)
 		shutdown(socket_of(sql->mysql), SHUT_RDWR);
@@ -456,20 +471,45 @@ static enum sql_outcome client_run(struct sql *sql, const char *statement, uint6
 {
 	struct budget budget = {.started_ms = clock_now_ms(), .deadline_ms = deadline_ms};
 
-	return execute(sql, statement, &budget, NULL, err);
+	return execute(sql, statement, &budget, &(struct reader){0}, err);
 }
 
 static enum sql_outcome client_query(struct sql *sql, const char *statement, uint64_t deadline_ms, struct sql_rows *ret, struct error *err)
 {
 	struct budget budget = {.started_ms = clock_now_ms(), .deadline_ms = deadline_ms};
 	struct sql_rows rows = {0};
-	enum sql_outcome outcome = execute(sql, statement, &budget, &rows, err);
+	enum sql_outcome outcome = execute(sql, statement, &budget, &(struct reader){.rows = &rows}, err);
 
 	if (outcome == SQL_OK)
 		*ret = rows;
 	else
 		sql_rows_clear(&rows);
 	return outcome;
+}
+
+#define LARGEST_ROW (1ul << 30) /* that a server sends */
+
+static enum sql_outcome client_each(struct sql *sql, const char *statement, uint64_t deadline_ms, sql_row_handler *handler, void *data,
+				    struct error *err)
+{
+	struct budget budget = {.started_ms = clock_now_ms(), .deadline_ms = deadline_ms};
+	unsigned long largest = sql->mysql->net.max_packet_size;
+
+	sql->mysql->net.max_packet_size = LARGEST_ROW;
+	enum sql_outcome outcome = execute(sql, statement, &budget, &(struct reader){.handler = handler, .data = data}, err);
+	sql->mysql->net.max_packet_size = largest;
+	return outcome;
+}
+
+/* A unix socket refuses these options, and needs none. */
+static void client_keep_alive(struct sql *sql)
+{
+	const int fd = socket_of(sql->mysql), on = 1, idle_s = 10, again_s = 5, times = 3;
+
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s));
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &again_s, sizeof(again_s));
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &times, sizeof(times));
+	(void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
 }
 
 static unsigned int client_number(const struct sql *sql)
@@ -508,6 +548,8 @@ __attribute__((visibility("default"))) const struct sql_module systole_sql_modul
     .close = client_close,
     .run = client_run,
     .query = client_query,
+    .each = client_each,
+    .keep_alive = client_keep_alive,
     .number = client_number,
     .quote = client_quote,
     .server_info = client_server_info,

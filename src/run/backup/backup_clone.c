@@ -25,7 +25,7 @@
 #include "run/node/store.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
-#include "run/provision/dump_mysql.h"
+#include "run/provision/dump.h"
 #include "run/provision/files.h"
 #include "run/provision/keyring.h"
 #include "run/provision/scratch_server.h"
@@ -82,7 +82,7 @@ static int copy_load(void *data, const struct proc *server, struct error *err)
 	scratch.config.socket = copy->scratch.socket;
 	if (copy->loaded || context_connect(&scratch, clock_now_ms() + 5000, &not_yet) != SQL_OK)
 		return 0;
-	copy->loaded = dump_mysql_load(&scratch, copy->donor, err) == 0;
+	copy->loaded = dump_load(&scratch, copy->donor, err) == 0;
 	context_disconnect(&scratch);
 	return copy->loaded ? proc_signal(server, SIGTERM, err) : -1;
 }

@@ -507,6 +507,7 @@ int context_find_dialect(struct context *ctx, struct error *err)
 		return error_set(err, OCF_ERR_INSTALLED, "parameter binary: %s --version does not print a server's version",
 				 ctx->config.binary);
 	ctx->dialect = dialect_for(&version);
+	ctx->series = version.major * 100ull + version.minor;
 	if (!ctx->dialect)
 		return error_set(err, OCF_ERR_INSTALLED,
 				 "parameter binary: %s is version %u.%u.%u: MySQL 5.7.8 or MariaDB 10.5.9 at least is needed",

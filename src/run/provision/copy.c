@@ -31,23 +31,6 @@ void copy_progress(const struct context *ctx, uint64_t bytes, const char *fmt, .
 	log_info("provisioning: %s", text);
 }
 
-int copy_check_prepared(struct context *ctx, struct sql *sql, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(ctx, sql, STATEMENT_XA_PREPARED, &rows, err, NULL) != SQL_OK)
-		return error_wrap(err, "cannot check the donor for prepared XA transactions");
-	if (!rows.rows)
-		return 0;
-	const char *data = sql_value(&rows, 0, "data");
-	_cleanup_free_ char *xid = str_printf("%.64s", data ? data : "");
-	for (char *c = xid; *c; c++)
-		if (*c < ' ' || *c > '~')
-			*c = '?';
-	return error_set(
-	    err, OCF_ERR_GENERIC,
-	    "a dump would lose the prepared XA transaction '%s': commit it or roll it back on the primary (XA RECOVER lists it)", xid);
-}
-
 /* A server chooses its client's login plugin, and some plugins send the password in clear. This leaves the dump program and the client only
  * their built-in ones. It is not in the group [client], because the backup programs need their plugins for encrypted tables. */
 #define NO_LOGIN_PLUGINS "[mysqldump]\nplugin-dir=/nonexistent\n[mysql]\nplugin-dir=/nonexistent\n"

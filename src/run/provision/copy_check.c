@@ -8,12 +8,14 @@
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/provision/copy.h"
-#include "run/provision/dump.h"
+#include "run/rows/row_copy.h"
+#include "run/rows/snapshot.h"
 
 enum {
 	ANSWER_MS = 600000, /* MariaDB opens every table for it */
@@ -41,6 +43,8 @@ static const struct loss {
      "cannot be dumped: fix or drop a view that is invalid. For one that calls a function, run `systole accounts` on the primary"},
     {COPY_STATEMENTS, GTID_FLAVOUR_MYSQL, STATEMENT_DUMP_HANGS,
      "is an event that contains ;; at which mysqldump hangs: change it, or install xtrabackup on all nodes"},
+    {COPY_STATEMENTS, GTID_FLAVOUR_UNKNOWN, STATEMENT_DUMP_ROUNDS,
+     "has a FLOAT column, which a dump of the schema mysql would round: move the table to another schema"},
     {COPY_BESIDE, GTID_FLAVOUR_MYSQL, STATEMENT_FILES_LOSE,
      "has a DATA DIRECTORY, where the backup's copy would collide with it: recreate it without one (CREATE TABLE ... LIKE)"},
 };
@@ -100,13 +104,56 @@ static int loss_check(struct context *ctx, const struct peer_facts *donor, const
 	enum sql_outcome outcome = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err);
 	ctx->answer_ms = ANSWER_MS;
 	if (outcome == SQL_OK)
-		outcome = context_query(ctx, sql, loss->asks, &rows, err, "history", dump_has_history() ? "1" : "0", NULL);
+		outcome = context_query(ctx, sql, loss->asks, &rows, err, "history", row_copy_has_history(ctx) ? "1" : "0", NULL);
 	ctx->answer_ms = answer_ms;
 	const char *lost = outcome == SQL_OK && rows.rows ? sql_value(&rows, 0, "lost") : NULL;
 	int rc = outcome != SQL_OK ? error_wrap(err, "cannot check which tables a copy of %s would lose", donor->name)
 		 : str_empty(lost) ? 0
 				   : error_set(err, OCF_ERR_GENERIC, "%.200s %s", lost, loss->why);
 	sql_rows_clear(&rows);
+	sql_close(sql);
+	return rc;
+}
+
+/* Fails if a column of STATEMENT_DUMP_SUSPECTS holds a value that no statement can carry. This reads the whole table. */
+static int suspect_check(struct context *ctx, struct sql *sql, const struct sql_rows *suspects, size_t row, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows found = {0};
+	const char *schema = sql_value(suspects, row, "db"), *name = sql_value(suspects, row, "name"),
+		   *column = sql_value(suspects, row, "suspect");
+	if (!schema || !name || !column)
+		return error_set(err, OCF_ERR_GENERIC, "the donor lists a column without a name");
+	bool is_json = str_equal(sql_value(suspects, row, "type"), "json");
+	_cleanup_free_ char *quoted_schema = name_quoted(schema), *quoted_name = name_quoted(name), *quoted_column = name_quoted(column),
+			    *table = str_printf("%s.%s", quoted_schema, quoted_name);
+	enum statement search = is_json ? STATEMENT_DUMP_OPAQUE : STATEMENT_DUMP_EMOJI;
+	if (context_query(ctx, sql, search, &found, err, "table", table, "name", quoted_column, NULL) != SQL_OK)
+		return error_wrap(err, "cannot check whether a dump of %s.%s would be exact", schema, name);
+	if (!found.rows)
+		return 0;
+	if (is_json)
+		return error_set(err, OCF_ERR_GENERIC,
+				 "%s.%s has binary values in the JSON column %s, which a dump cannot carry: store them as text with "
+				 "UPDATE %s SET %s = CAST(%s AS CHAR CHARACTER SET utf8mb4), or install xtrabackup on all nodes",
+				 schema, name, column, table, quoted_column, quoted_column);
+	return error_set(err, OCF_ERR_GENERIC,
+			 "%s.%s has an emoji in the ENUM or SET column %s, whose definition a dump cannot carry: make it a VARCHAR", schema,
+			 name, column);
+}
+
+static int values_check(struct context *ctx, const struct peer_facts *donor, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows suspects = {0};
+	struct sql *sql = NULL;
+	uint64_t answer_ms = ctx->answer_ms;
+	if (context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err) != SQL_OK)
+		return error_wrap(err, "%s cannot be asked for a copy", donor->name);
+	sql_keep_alive(sql);
+	ctx->answer_ms = COPY_DEADLINE_MS;
+	int rc = context_query(ctx, sql, STATEMENT_DUMP_SUSPECTS, &suspects, err, NULL) == SQL_OK ? 0 : -1;
+	for (size_t i = 0; rc == 0 && i < suspects.rows; i++)
+		rc = suspect_check(ctx, sql, &suspects, i, err);
+	ctx->answer_ms = answer_ms;
 	sql_close(sql);
 	return rc;
 }
@@ -135,7 +182,7 @@ static int prepared_check(struct context *ctx, const struct peer_facts *donor, s
 {
 	struct sql *sql = NULL;
 	int rc = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, err) == SQL_OK
-		     ? copy_check_prepared(ctx, sql, err)
+		     ? snapshot_check_prepared(ctx, sql, err)
 		     : error_wrap(err, "%s cannot be asked for a copy", donor->name);
 	sql_close(sql);
 	return rc;
@@ -149,16 +196,29 @@ int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_wa
 		if (loss->way == way && (!loss->flavour || loss->flavour == ctx->dialect->from.flavour) &&
 		    loss_check(ctx, donor, loss, err))
 			return -1;
-	return way == COPY_STATEMENTS ? prepared_check(ctx, donor, err) : 0;
+	if (way != COPY_STATEMENTS)
+		return 0;
+	return prepared_check(ctx, donor, err) ? -1 : values_check(ctx, donor, err);
 }
 
-bool dump_disturbs(struct context *ctx, const struct peer_facts *donor)
+/* Tells whether a query on the donor finds something, or is not answered. */
+static bool donor_may_have(struct context *ctx, const struct peer_facts *donor, enum statement query)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct sql *sql = NULL;
 	struct error ignored;
 	bool known = context_connect_peer(ctx, donor, clock_now_ms() + 3000, &sql, &ignored) == SQL_OK &&
-		     context_query(ctx, sql, STATEMENT_SITE_MEMORY, &rows, &ignored, NULL) == SQL_OK;
+		     context_query(ctx, sql, query, &rows, &ignored, NULL) == SQL_OK;
 	sql_close(sql);
 	return !known || sql_value(&rows, 0, "found");
+}
+
+bool dump_disturbs(struct context *ctx, const struct peer_facts *donor)
+{
+	return donor_may_have(ctx, donor, STATEMENT_SITE_MEMORY);
+}
+
+bool dump_is_in_doubt(struct context *ctx, const struct peer_facts *donor)
+{
+	return donor_may_have(ctx, donor, STATEMENT_DUMP_DOUBTS);
 }

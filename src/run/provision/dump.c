@@ -1,8 +1,10 @@
 #include "run/provision/dump.h"
 
-#include <stdio.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "base/error.h"
 #include "base/str.h"
@@ -20,185 +22,228 @@
 #include "run/provision/copy.h"
 #include "run/provision/dump_mysql.h"
 #include "run/replication/trust.h"
+#include "run/rows/snapshot.h"
 #include "run/server/datadir.h"
 
-/* The client programs of MariaDB stand in one directory. */
-static int dump_programs(char **ret_dump, char **ret_client, struct error *err)
+#define MARIADB_DUMP "/usr/bin/mariadb-dump"
+#define MARIADB_CLIENT "/usr/bin/mariadb"
+#define LARGEST_PACKET "1073741824"
+
+enum {
+	CONNECT_MS = 10000,
+	ANSWER_MS = 600000, /* to list the tables, a server may open each */
+	LOOK_MS = 50,
+};
+
+static bool is_mysql(const struct context *ctx)
 {
-	if (path_exists("/usr/bin/mariadb-dump") != PRESENCE_YES || path_exists("/usr/bin/mariadb") != PRESENCE_YES)
-		return error_set(err, OCF_ERR_INSTALLED,
-				 "mariadb-dump and mariadb are needed to provision an empty node: install the client programs");
-	*ret_dump = str_dup("/usr/bin/mariadb-dump");
-	*ret_client = str_dup("/usr/bin/mariadb");
-	return 0;
+	return ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL;
 }
 
 int dump_possible(const struct context *ctx, struct error *err)
 {
-	_cleanup_free_ char *dump = NULL, *client = NULL;
-	return ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL ? dump_mysql_possible(ctx, err) : dump_programs(&dump, &client, err);
-}
-
-bool dump_has_history(void)
-{
-	char *dump = NULL, *client = NULL, *out = NULL;
-	struct error ignored;
-	if (dump_programs(&dump, &client, &ignored))
-		return false;
-	char *const argv[] = {dump, (char *)"--no-defaults", (char *)"--help", NULL};
-	const struct proc_helper helper = {.argv = argv, .input = -1};
-	int status = 0;
-	bool has = proc_help(&helper, clock_now_ms() + 10000, &status, &out, NULL, &ignored) == 0 && out && strstr(out, "--dump-history");
-	free(dump);
-	free(client);
-	free(out);
-	return has;
-}
-
-/* The proof that no XA transaction was prepared at the dump's snapshot: none is before it, none is after it, and none has ended in between.
- * A lock would be simpler, but a primary whose commits wait for this very node gives none. */
-struct xa_watch {
-	struct context *ctx;
-	struct sql *donor; /* NULL once the proof is complete */
-	char *ended, *schemas_made;
-};
-
-static void xa_watch_clear(struct xa_watch *watch)
-{
-	sql_close(watch->donor);
-	free(watch->ended);
-	free(watch->schemas_made);
-}
-
-/* Returns the values of status counters as one text, or NULL on failure. The caller frees. */
-static char *counters_read(struct context *ctx, struct sql *sql, enum statement statement, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	struct strbuf values = {0};
-	if (context_query(ctx, sql, statement, &rows, err, NULL) != SQL_OK)
-		return NULL;
-	for (size_t i = 0; i < rows.rows && sql_value(&rows, i, "Value"); i++)
-		strbuf_addf(&values, "%s ", sql_value(&rows, i, "Value"));
-	if (!values.text)
-		error_set(err, OCF_ERR_GENERIC, "the server does not show its status counters");
-	return values.text;
-}
-
-static int xa_watch_begin(struct xa_watch *watch, const struct peer_facts *donor, struct error *err)
-{
-	struct context *ctx = watch->ctx;
-	watch->schemas_made = counters_read(ctx, ctx->sql, STATEMENT_SCHEMAS_MADE, err);
-	if (!watch->schemas_made || context_connect_peer(ctx, donor, clock_now_ms() + 10000, &watch->donor, err) != SQL_OK)
-		return -1;
-	watch->ended = counters_read(ctx, watch->donor, STATEMENT_XA_ENDED, err);
-	return watch->ended ? copy_check_prepared(ctx, watch->donor, err) : -1;
-}
-
-static int xa_watch_end(struct xa_watch *watch, struct error *err)
-{
-	if (!watch->donor)
-		return 0;
-	if (copy_check_prepared(watch->ctx, watch->donor, err))
-		return -1;
-	_cleanup_free_ char *ended = counters_read(watch->ctx, watch->donor, STATEMENT_XA_ENDED, err);
-	if (!ended)
-		return -1;
-	if (!str_equal(ended, watch->ended))
-		return error_set(
-		    err, OCF_ERR_GENERIC,
-		    "XA transactions ran as the dump began, and it may lack one: pause them for the first seconds of the copy");
-	sql_close(watch->donor);
-	watch->donor = NULL;
+	if (is_mysql(ctx))
+		return dump_mysql_possible(ctx, err);
+	if (path_exists(MARIADB_DUMP) != PRESENCE_YES || path_exists(MARIADB_CLIENT) != PRESENCE_YES)
+		return error_set(err, OCF_ERR_INSTALLED,
+				 "mariadb-dump and mariadb are needed to provision an empty node: install the client programs");
 	return 0;
 }
 
-/* Ends the watch once the dump's first schema has arrived, because the snapshot is older than that. */
-static int xa_watch_poll(void *data, const struct proc *dump, struct error *err)
+/* --- The script: definitions, a pause for the rows, triggers --- */
+
+static int mariadb_definitions(const struct context *ctx, const struct peer_facts *donor, enum dump_part part, int output,
+			       struct error *err)
 {
-	struct xa_watch *watch = data;
-	(void)dump;
-	_cleanup_free_ char *made =
-	    watch->donor ? counters_read(watch->ctx, watch->ctx->sql, STATEMENT_SCHEMAS_MADE, &(struct error){0}) : NULL;
-	return made && !str_equal(made, watch->schemas_made) ? xa_watch_end(watch, err) : 0;
+	const struct account *remote = context_account(ctx, donor);
+	bool triggers = part == DUMP_TRIGGERS;
+	_cleanup_free_ char *host = str_printf("--host=%s", donor->address),
+			    *port = str_printf("--port=%llu", (unsigned long long)donor->port), *ca = certificates_ca(&ctx->config),
+			    *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL,
+			    *secret = option_file(ANY_SERVER, remote->user, remote->password);
+	/* The accounts come with the tables of the mysql schema, and so do the routines: --routines would drop and create them once more,
+	 * and the DROP revokes all grants on them. */
+	const char *const argv[] = {MARIADB_DUMP,
+				    "--defaults-file=@SECRET@",
+				    host,
+				    port,
+				    "--single-transaction",
+				    "--all-databases",
+				    triggers ? "--no-data" : DUMP_ONLY_ACCOUNTS,
+				    triggers ? "--no-create-info" : "--flush-privileges",
+				    triggers ? "--no-create-db" : "--events",
+				    triggers ? "--triggers" : "--skip-triggers",
+				    "--hex-blob",
+				    "--default-character-set=utf8mb4",
+				    "--max-allowed-packet=1G",
+				    ctx->config.tls ? "--ssl" : NULL,
+				    trusted,
+				    "--ssl-verify-server-cert", /* behind NULL where nothing is checked */
+				    NULL};
+	const struct proc_helper dump = {
+	    .argv = (char *const *)argv, .input = -1, .output = output, .secret = secret, .remote_port = (unsigned int)donor->port};
+	int rc = proc_help_pipeline(&dump, 1, clock_now_ms() + COPY_DEADLINE_MS, err);
+	explicit_bzero(secret, strlen(secret));
+	return rc;
 }
 
-static int dump_load(struct context *ctx, const struct peer_facts *peer, struct error *err)
+static int definitions_write(const struct context *ctx, const struct peer_facts *donor, enum dump_part part, int output, struct error *err)
 {
-	_cleanup_(xa_watch_clear) struct xa_watch watch = {.ctx = ctx};
-	const struct account *remote = context_account(ctx, peer);
-	char *dump = NULL, *client = NULL;
-	if (xa_watch_begin(&watch, peer, err) || dump_programs(&dump, &client, err))
-		return -1;
-	_cleanup_free_ char *dump_owned = dump, *client_owned = client, *host = str_printf("--host=%s", peer->address),
-			    *port = str_printf("--port=%llu", (unsigned long long)peer->port),
-			    *socket = str_printf("--socket=%s", ctx->config.socket),
-			    *begin = str_printf("--init-command=%s, sql_log_bin = 0, lock_wait_timeout = 86400",
-						dialect_statement(ctx->dialect, STATEMENT_SESSION)),
-			    *ca = certificates_ca(&ctx->config), *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL;
-	char *remote_secret = option_file(ANY_SERVER, remote->user, remote->password), *local_secret = option_file(ANY_SERVER, "root", "");
-	/* gtid: the copy sets gtid_slave_pos to where it was taken. The accounts come with the tables of the mysql schema, and so do
-	 * the routines: --routines would drop and create them once more, and the DROP revokes all grants on them. */
-	char *const from[] = {dump,
-			      (char *)"--defaults-file=@SECRET@",
-			      host,
-			      port,
-			      (char *)"--single-transaction",
-			      (char *)"--master-data=1",
-			      (char *)"--gtid",
-			      (char *)"--all-databases",
-			      (char *)"--flush-privileges",
-			      (char *)"--events",
-			      (char *)"--triggers",
-			      (char *)"--hex-blob",
-			      (char *)"--loose-dump-history", /* since 10.11 */
-			      (char *)"--default-character-set=utf8mb4",
-			      (char *)"--max-allowed-packet=1G",
-			      ctx->config.tls ? (char *)"--ssl" : NULL,
-			      trusted,
-			      (char *)"--ssl-verify-server-cert", /* behind NULL where nothing is checked */
-			      NULL};
-	char *const to[] = {client, (char *)"--defaults-file=@SECRET@",	       socket,
-			    begin,  (char *)"--default-character-set=utf8mb4", (char *)"--max-allowed-packet=1G",
-			    NULL};
-	const struct proc_helper reader = {.argv = from,
-					   .input = -1,
-					   .secret = remote_secret,
-					   .remote_port = (unsigned int)peer->port,
-					   .watch = xa_watch_poll,
-					   .data = &watch},
-				 writer = {.argv = to, .input = -1, .secret = local_secret};
-	int rc = proc_help_pipe(&reader, &writer, clock_now_ms() + COPY_DEADLINE_MS, err);
-	explicit_bzero(remote_secret, strlen(remote_secret));
-	free(remote_secret);
-	free(local_secret);
-	return rc ? rc : xa_watch_end(&watch, err);
+	return is_mysql(ctx) ? dump_mysql_definitions(ctx, donor, part, output, err) : mariadb_definitions(ctx, donor, part, output, err);
 }
+
+/* Fills the script, and rewinds it. All of it is read now, as close to the snapshot as can be. One client runs all of it, because root may
+ * not be able to log in again once the donor's accounts are loaded. */
+static int script_write(const struct context *ctx, const struct peer_facts *donor, int script, struct error *err)
+{
+	const char *pause = dialect_statement(ctx->dialect, STATEMENT_DUMP_PAUSE);
+	if (definitions_write(ctx, donor, DUMP_DEFINITIONS, script, err))
+		return -1;
+	if (write(script, pause, strlen(pause)) != (ssize_t)strlen(pause))
+		return error_set(err, OCF_ERR_GENERIC, "the donor's definitions do not fit into memory");
+	if (definitions_write(ctx, donor, DUMP_TRIGGERS, script, err))
+		return -1;
+	return lseek(script, 0, SEEK_SET) == 0 ? 0 : error_set(err, OCF_ERR_GENERIC, "the definitions cannot be read: %s", strerror(errno));
+}
+
+/* --- The rows --- */
+
+struct load {
+	struct context root; /* a copy of the context, with the session that loads the rows */
+	struct snapshot snapshot;
+	int script; /* in memory, because it holds the hashes of all passwords */
+	bool has_rows;
+};
+
+static void load_clear(struct load *load)
+{
+	context_disconnect(&load->root);
+	snapshot_clear(&load->snapshot);
+	if (load->script >= 0)
+		close(load->script);
+}
+
+static int root_connect(struct context *root, struct error *err)
+{
+	return context_as_root(root) ? 0 : error_set(err, OCF_ERR_GENERIC, "the empty server does not let root in, who loads the dump");
+}
+
+/* Opens the session that loads the rows. It takes the largest statements, because a row's literal can be twice as long as the row. A
+ * session keeps the limit that was global at its login. */
+static int loader_open(struct context *root, struct error *err)
+{
+	if (root_connect(root, err))
+		return -1;
+	_cleanup_free_ char *limit = context_found(root, root->sql, STATEMENT_PACKET_LIMIT);
+	if (!limit)
+		return error_set(err, OCF_ERR_GENERIC, "the empty server does not tell its max_allowed_packet");
+	if (context_do(root, STATEMENT_SET_VARIABLE, err, "name", "max_allowed_packet", "value", LARGEST_PACKET, NULL))
+		return -1;
+	int connected = root_connect(root, err);
+	if (context_do(root, STATEMENT_SET_VARIABLE, err, "name", "max_allowed_packet", "value", limit, NULL) || connected)
+		return -1;
+	return context_do(root, STATEMENT_DUMP_LOADER, err, NULL);
+}
+
+static int loader_run(void *sql, const char *settings, const char *statement, struct error *err)
+{
+	uint64_t deadline_ms = clock_now_ms() + COPY_DEADLINE_MS;
+	return sql_run(sql, settings, deadline_ms, err) == SQL_OK && sql_run(sql, statement, deadline_ms, err) == SQL_OK ? 0 : -1;
+}
+
+static int loader_ask(void *sql, const char *query, char **ret_answer, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (sql_query(sql, query, clock_now_ms() + COPY_DEADLINE_MS, &rows, err) != SQL_OK)
+		return -1;
+	*ret_answer = str_dup(sql_value(&rows, 0, "found"));
+	return *ret_answer ? 0 : error_set(err, OCF_ERR_GENERIC, "the server has given no checksums of the copy");
+}
+
+/* Watches the client. When that has reached the script's pause, the rows are copied, and the client goes on. */
+static int rows_load(void *data, const struct proc *client, struct error *err)
+{
+	struct load *load = data;
+	_cleanup_(sql_rows_clear) struct sql_rows paused = {0};
+	const struct row_target target = {.run = loader_run, .ask = loader_ask, .data = load->root.sql};
+	(void)client;
+	if (load->has_rows)
+		return 0;
+	if (context_query(&load->root, load->root.sql, STATEMENT_DUMP_PAUSED, &paused, err, NULL) != SQL_OK)
+		return -1;
+	if (!sql_value(&paused, 0, "found"))
+		return 0;
+	if (snapshot_copy(&load->snapshot, &target, err))
+		return -1;
+	load->has_rows = true;
+	return context_do(&load->root, STATEMENT_DUMP_RESUME, err, NULL);
+}
+
+static int script_run(struct load *load, struct error *err)
+{
+	const struct context *ctx = &load->root;
+	_cleanup_free_ char *client = is_mysql(ctx) ? program_path(ctx, "mysql") : str_dup(MARIADB_CLIENT),
+			    *socket = str_printf("--socket=%s", ctx->config.socket), *login = option_file(ANY_SERVER, "root", ""),
+			    *begin = str_printf("--init-command=%s, sql_log_bin = 0, lock_wait_timeout = 86400",
+						dialect_statement(ctx->dialect, STATEMENT_SESSION));
+	const char *const argv[] = {client,
+				    "--defaults-file=@SECRET@",
+				    socket,
+				    begin,
+				    "--default-character-set=utf8mb4",
+				    "--max-allowed-packet=1G",
+				    is_mysql(ctx) ? "--binary-mode" : NULL,
+				    "--comments", /* behind NULL for MariaDB, whose stored programs come as rows of the schema mysql */
+				    NULL};
+	const struct proc_helper helper = {
+	    .argv = (char *const *)argv, .input = load->script, .secret = login, .watch = rows_load, .watch_ms = LOOK_MS, .data = load};
+	if (proc_help_pipeline(&helper, 1, clock_now_ms() + COPY_DEADLINE_MS, err))
+		return -1;
+	return load->has_rows ? 0 : error_set(err, OCF_ERR_GENERIC, "the session that loads the rows was lost");
+}
+
+/* --- The position --- */
 
 /* The copy's binary log is empty. It is told where it stands, or a copy taken from this node in its turn would begin at nothing. */
-static int binlog_state_set(struct context *ctx, struct error *err)
+static int position_set(struct context *ctx, const char *position, struct error *err)
 {
-	struct sql_rows rows = {0};
 	context_disconnect(ctx); /* the accounts are the copy's now */
-	if (context_connect(ctx, clock_now_ms() + 10000, err) != SQL_OK ||
-	    context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &rows, err, NULL) != SQL_OK)
+	if (context_connect(ctx, clock_now_ms() + CONNECT_MS, err) != SQL_OK)
 		return -1;
-	const char *executed = rows.rows ? sql_value(&rows, 0, "executed") : NULL;
-	int rc = str_empty(executed) ? error_set(err, OCF_ERR_GENERIC, "the copy does not say where it was taken")
-				     : context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", executed, NULL);
-	sql_rows_clear(&rows);
-	return rc;
+	if (is_mysql(ctx)) {
+		if (context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL) ||
+		    context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, NULL))
+			return -1;
+		return context_do(ctx, STATEMENT_CLOSE_WRITES, err, NULL);
+	}
+	if (str_empty(position))
+		return error_set(err, OCF_ERR_GENERIC, "the copy does not say where it was taken");
+	if (context_do(ctx, STATEMENT_SET_POSITION, err, "set", position, NULL))
+		return -1;
+	return context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, NULL);
+}
+
+int dump_load(struct context *ctx, const struct peer_facts *donor, struct error *err)
+{
+	_cleanup_(load_clear) struct load load = {
+	    .root = *ctx, .snapshot = {.ctx = &load.root}, .script = memfd_create("definitions", MFD_CLOEXEC)};
+	load.root.sql = NULL;
+	load.root.answer_ms = ANSWER_MS;
+	if (load.script < 0)
+		return error_set(err, OCF_ERR_GENERIC, "there is no memory for the donor's definitions: %s", strerror(errno));
+	if (dump_possible(ctx, err) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || loader_open(&load.root, err) ||
+	    snapshot_take(&load.snapshot, donor, err) || script_write(&load.root, donor, load.script, err) || script_run(&load, err))
+		return -1;
+	return position_set(ctx, load.snapshot.position, err);
 }
 
 int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
-	bool mysql = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL;
 	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_RESET_BINLOG, err, NULL))
 		return -1;
 	trust_raise(ctx);
-	/* The position is set at the beginning of the load, when nothing of it is there yet. */
-	if (store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err) ||
-	    (mysql ? dump_mysql_load(ctx, donor, err) : dump_load(ctx, donor, err) || binlog_state_set(ctx, err)) ||
-	    trust_restore(ctx, err) || dir_sync_all(ctx->config.datadir, err))
+	if (store_write_durably(ctx, ctx->filling_marker, FILLING_HALF, err) || dump_load(ctx, donor, err) || trust_restore(ctx, err) ||
+	    dir_sync_all(ctx->config.datadir, err))
 		return -1;
 	/* If it came back, all this would be removed. */
 	return file_remove(ctx->filling_marker, err) || dir_sync_all(ctx->config.datadir, err) ? -1 : 0;

@@ -200,7 +200,7 @@ static bool files_serve(struct context *ctx, const struct peer_facts *primary, c
 }
 
 /* CLONE needs a plugin and one release on both sides: where it has failed, the other way is tried in turn. Of little data statements are the
- * quicker way, unless they have failed. */
+ * quicker way, unless they have failed or are in doubt. A dump in doubt still gets its turn, because the donor may be unable to send files. */
 static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
 				const struct peer_facts *donor, uint64_t bytes)
 {
@@ -208,7 +208,11 @@ static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, 
 		return COPY_CLONE;
 	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
 		return comes_as_files(ctx, donor) ? COPY_FILES : COPY_STATEMENTS;
-	return (bytes > LITTLE || facts->copies_failed % 2 == 1) && files_serve(ctx, primary, donor) ? COPY_FILES : COPY_STATEMENTS;
+	if (!files_serve(ctx, primary, donor))
+		return COPY_STATEMENTS;
+	bool dump_is_quicker = bytes <= LITTLE && facts->copies_failed % 2 == 0;
+	bool is_first_attempt = facts->copies_failed == 0;
+	return dump_is_quicker && !(is_first_attempt && dump_is_in_doubt(ctx, donor)) ? COPY_STATEMENTS : COPY_FILES;
 }
 
 int provision_foresee(const struct context *ctx, struct error *err)

@@ -73,14 +73,20 @@ def odd_values(lab):
     primary, words = lab.primary(), ("restore", "--latest", "--table")
     lab.sql(primary, "USE `o-d`; SET sql_mode = ALLOW_INVALID_DATES; CREATE TABLE odd (id INT PRIMARY KEY, day DATE, sign CHAR(1) CHARSET cp932); "
                      "INSERT INTO odd VALUES (1, '2020-02-31', 0xED40); CREATE TABLE part (id INT) ENGINE=MyISAM; CREATE TABLE parts (id INT) ENGINE=MERGE UNION=(part)")
-    ends(lab, primary, 3, "altered values in these columns: sign.", *words, "o-d.odd")
+    ends(lab, primary, 0, "is on the primary", *words, "o-d.odd")
+    check_law(lab.sql(primary, "SELECT day, HEX(sign) FROM `o-d`.odd_before") == [["2020-02-31", "ED40"]], "the copy has other values")
+    lab.sql(primary, "USE `o-d`; CREATE TABLE votes (id INT PRIMARY KEY, vote ENUM('no', '🍰') CHARSET utf8mb4); INSERT INTO votes VALUES (1, '🍰')")
+    ends(lab, primary, 3, "altered values in these columns: vote.", *words, "o-d.votes")
     ends(lab, primary, 1, "no rows of its own", *words, "o-d.parts")
     ends(lab, primary, 1, "Unknown database", *words, "o-d.odd", "--as", "typo.odd")
     ends(lab, primary, 1, "there is no such table", *words, "o-d.odd", "--as", "other", "--without", "o-d.typo")
     if lab.flavour.name == "mysql":
         lab.sql(primary, "USE `o-d`; CREATE TABLE notes (id INT PRIMARY KEY, plain JSON, timed JSON); "
                          "INSERT INTO notes VALUES (1, JSON_OBJECT('at', 'noon', 'due', 11), JSON_OBJECT('at', NOW())), (2, NULL, NULL)")
-        ends(lab, primary, 3, "altered values in these columns: timed.", *words, "o-d.notes")
+        ends(lab, primary, 0, "is on the primary", *words, "o-d.notes")
+        check_law(lab.sql(primary, "SELECT JSON_TYPE(timed->'$.at') FROM `o-d`.notes_before WHERE id = 1") == [["DATETIME"]], "the time is a string")
+        lab.sql(primary, "UPDATE `o-d`.notes SET timed = JSON_OBJECT('bytes', X'00FF')")
+        ends(lab, primary, 3, "altered values in these columns: timed.", *words, "o-d.notes", "--as", "bytes")
     else:
         lab.sql(primary, "USE `o-d`; CREATE TABLE prices (price FLOAT) WITH SYSTEM VERSIONING; INSERT INTO prices VALUES (1); UPDATE prices SET price = 2")
         ends(lab, primary, 0, "is on the primary", *words, "o-d.prices")

@@ -8,13 +8,13 @@ import time
 import driver
 from commandkit.ask import plain, says, systole
 from durabilitykit.look import BEFORE_CLUSTER, others
-from labkit import LabError, Log
+from labkit import LabError, Log, lived_in
 from labkit.install import install
 from labkit.resources import CREDENTIALS
 from labkit.shell import read_text, run, write_text
 from labkit.sites import Sites
 from rejoinkit import filters
-from suite import check, check_law, wait_in_sync
+from suite import check, check_law, judge_lived_in, wait_in_sync
 from upkeepkit import ssh
 from upkeepkit.command import ends, killed_at, ready
 
@@ -76,6 +76,12 @@ def all_have(labs, log):
             lab.wait_until(lambda lab=lab, node=node: not log.lost(lab.rows(node)), 30, "the last rows")
         lost = log.lost(lab.rows(node))
         check_law(not lost, f"{node.name} lacks {len(lost)} of {len(log.acked)} acknowledged writes, {lost[:3]} first")
+
+
+def expect_same_site(sites):
+    """Checks that the lived-in schema, which was made in the east, is whole on the nodes in the west."""
+    write_text(lived_in.record_path(sites.west), read_text(lived_in.record_path(sites.east)))
+    judge_lived_in(sites.west)
 
 
 class Load:
@@ -144,6 +150,7 @@ def set_up(sites):
     check(servers == [node.mysqld() for node in east.nodes] and {server for _, server in log.acked.values()} == {primary} and not log.refused,
           "the active site has had an outage")
     all_have(sites.labs, log)
+    expect_same_site(sites)
     ids = [lab.sql(node, "SELECT @@server_id")[0][0] for lab in sites.labs for node in lab.nodes]
     check(len(set(ids)) == len(ids), f"the server ids are {ids}")
     check(len({read_text(node.path("/etc/systole-tls/ca.pem")) for lab in sites.labs for node in lab.nodes}) == 1, "there is more than one CA")

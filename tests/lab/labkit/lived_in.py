@@ -4,6 +4,7 @@ import json
 import re
 import time
 
+from . import all_types
 from .resources import SOCKET
 from .shell import LabError, read_text, write_text
 
@@ -96,12 +97,13 @@ def populate(lab, node, without=(), myisam=None):
     omitted = set(without)
     if not (not mysql if myisam is None else myisam):
         omitted.add("myisam")
-    if re.match(r"5\.", lab.sql(node, "SELECT VERSION()")[0][0]):
+    version = lab.sql(node, "SELECT VERSION()")[0][0]
+    if re.match(r"5\.", version):
         omitted |= {"roles", "xa"}          # MySQL 5.7 has no roles, and its dumps would wait for the transaction
     parts = [part for part in PARTS if part not in omitted]
-    for statements in (SCHEMA, *(PARTS[part].format(to="TO" if mysql else "FOR") for part in parts)):
+    for statements in (SCHEMA, all_types.statements(lab.flavour.name, version, "site"), *(PARTS[part].format(to="TO" if mysql else "FOR") for part in parts)):
         lab.sql(node, statements, timeout=90)
-    record(lab, node, parts)
+    record(lab, node, parts, version)
 
 
 def wait_events_noted(lab, primary):
@@ -120,19 +122,26 @@ def sync(lab):
         lab.node(name).run(["sync", "--file-system", lab.datadir], check=True)
 
 
+def record_path(lab):
+    return lab.directory + "/lived-in.json"
+
+
 def recorded(lab):
     """Returns the parts and the contents that were recorded, or None before populate()."""
-    return json.loads(read_text(lab.directory + "/lived-in.json", "null"))
+    return json.loads(read_text(record_path(lab), "null"))
 
 
-def record(lab, node, parts=None):
-    """Takes what a node holds as what all must hold. A test calls it after it has changed the schema `site` on purpose."""
-    parts = recorded(lab)["parts"] if parts is None else parts
-    write_text(lab.directory + "/lived-in.json", json.dumps({"parts": parts, "contents": contents(lab, node, parts)}))
+def record(lab, node, parts=None, version=None):
+    """Takes what a node holds as what all must hold. A test calls it after it has changed the schema `site` on purpose.
+
+    parts, version: of the schema and of the server that created it; by default as they were recorded."""
+    made = recorded(lab) if parts is None else {"parts": parts, "version": version}
+    write_text(record_path(lab), json.dumps({**made, "contents": contents(lab, node, made)}))
 
 
-def contents(lab, node, parts, socket=SOCKET):
-    queries = {**OBJECTS, **{part: query for part, query in OBJECTS_OF_PARTS.items() if part in parts}}
+def contents(lab, node, made, socket=SOCKET):
+    queries = {**OBJECTS, **{part: query for part, query in OBJECTS_OF_PARTS.items() if part in made["parts"]},
+               **all_types.queries(lab.flavour.name, made["version"], "site.all_types", "site.no_rows")}
     return {what: sorted(lab.sql(node, query, socket=socket)) for what, query in queries.items()}
 
 
@@ -141,8 +150,11 @@ def differences(lab, nodes=None, socket=SOCKET):
     expected, found = recorded(lab), []
     names = lab.database_names(nodes or None)
     for name in names:
-        for what, rows in contents(lab, name, expected["parts"], socket).items():
-            if rows != (wanted := expected["contents"][what]):
+        for what, rows in contents(lab, name, expected, socket).items():
+            wanted = expected["contents"][what]
+            if rows != wanted and what == "all types":
+                found.append(f"site.all_types on {name}: {all_types.differing(lab.flavour.name, expected['version'], rows, wanted)}")
+            elif rows != wanted:
                 found.append(f"{what} on {name}: lacks {[row for row in wanted if row not in rows]}, has {[row for row in rows if row not in wanted]}")
     sums = {name: str(lab.sql(name, GROWING, socket=socket)) for name in names}
     return found + ([f"site.ticks and site.imports differ: {sums}"] if len(set(sums.values())) > 1 else [])
