@@ -103,6 +103,7 @@ static int dump_run(struct copy *copy, struct error *err)
 					     "--super-read-only=OFF",
 					     "--read-only=OFF",
 					     "--autocommit=ON",
+					     "--loose-validate-password=OFF", /* a policy would refuse root's empty first password */
 					     "--default-time-zone=SYSTEM",
 					     NULL};
 	static const char *const loading[] = {"--skip-log-bin", "--default-time-zone=SYSTEM", NULL};
