@@ -189,7 +189,8 @@ def stopped_not_throttled(lab):
 
 
 def incident_under_writes(lab):
-    """The primary cannot log a change of a MyISAM table, and clients write on. One rebuild of each replica must be enough."""
+    """The primary cannot log a change of a MyISAM table, and clients write on. One rebuild of each replica must be enough.
+    MySQL gives an incident a GTID and ends its binary log there, and it may abort if another commit arrives at that moment."""
     with Trial(lab, expect_move=False) as trial:
         primary, names = trial.before, others(lab, trial.before)
         lab.expect_restart(*names)
@@ -199,8 +200,6 @@ def incident_under_writes(lab):
             failed = lab.sql(primary, "SET binlog_format = ROW; INSERT INTO shop.plain SELECT REPEAT('x', 999) FROM shop.orders a, shop.orders b",
                              check=False)
         check(not failed.ok, "the statement has fitted, so this shows nothing")
-        if lab.flavour.name == "mysql":
-            lab.sql(primary, "ALTER TABLE shop.plain ENGINE=InnoDB")     # for CLONE
         wait_rebuilt(lab, "SELECT COUNT(*) FROM shop.plain")
     rebuilt = sorted(entry["node"] for entry in rebuilds(lab) if "LOST_EVENTS" in entry["cause"])
     check(rebuilt == sorted(names), f"the rebuilds were {rebuilds(lab)}")
@@ -212,5 +211,5 @@ TESTS = [("the primary lacks ten rows, and the runbook brings them back", primar
          ("each rebuild of one replica keeps its data", one_replica_differs),
          ("a write on a replica stays on the screen", written_on_replica),
          ("nothing is throttled for replicas that have stopped", stopped_not_throttled),
-         ("one rebuild cures an incident under writes", incident_under_writes)]
+         ("one rebuild cures an incident under writes", incident_under_writes, "mariadb")]
 PAIR = [("the primary of a pair lacks ten rows, and the runbook brings them back", primary_lacks_rows)]
