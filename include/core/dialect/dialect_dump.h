@@ -19,6 +19,10 @@
 #define WITH_ROWS                                                                                                                        \
 	"FROM information_schema.tables WHERE " OF_USERS " AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND IFNULL(engine, '') " \
 	"NOT IN ('MRG_MyISAM', 'FEDERATED', 'BLACKHOLE', 'CONNECT', 'OQGRAPH', 'SPHINX', 'SPIDER', 'S3')"
+/* The LIMIT keeps the list a table of its own. As part of a subquery or a join, MySQL 5.7 may fill it without engines and types. */
+#define COLUMNS_WITH_ROWS                                                                                                                \
+	"FROM information_schema.columns JOIN (SELECT table_schema AS db, table_name AS name " WITH_ROWS " LIMIT 4294967295) AS listed " \
+	"ON db = table_schema AND name = table_name"
 /* A definition is printed in a character set of three bytes, in which an emoji is a question mark. */
 #define MAY_HAVE_EMOJI_MEMBERS                                                                                                        \
 	"data_type IN ('enum', 'set') AND column_type LIKE '%?%' AND character_set_name IN ('utf8mb4', 'utf16', 'utf16le', 'utf32', " \
@@ -35,10 +39,9 @@
 	[STATEMENT_ROWS_INSERT] = "INSERT INTO {table:raw} ({columns:raw}) VALUES ", [STATEMENT_ROWS_DELETE] = "DELETE FROM {table:raw}",  \
 	[STATEMENT_DUMP_TABLES] = "SELECT table_schema AS db, table_name AS name, engine AS engine, table_type AS type " WITH_ROWS         \
 				  " ORDER BY engine = 'InnoDB', db, name",                                                                 \
-	[STATEMENT_DUMP_SUSPECTS] = "SELECT table_schema AS db, table_name AS name, column_name AS suspect, data_type AS type FROM "       \
-				    "information_schema.columns WHERE " OF_USERS " AND (data_type = 'json' OR " MAY_HAVE_EMOJI_MEMBERS     \
-				    ") AND extra NOT LIKE '%VIRTUAL GENERATED%' AND (table_schema, table_name) IN "                        \
-				    "(SELECT table_schema, table_name " WITH_ROWS ")",                                                     \
+	[STATEMENT_DUMP_SUSPECTS] =                                                                                                        \
+	    "SELECT table_schema AS db, table_name AS name, column_name AS suspect, data_type AS type " COLUMNS_WITH_ROWS                  \
+	    " WHERE (data_type = 'json' OR " MAY_HAVE_EMOJI_MEMBERS ") AND extra NOT LIKE '%VIRTUAL GENERATED%'",                          \
 	[STATEMENT_DUMP_EMOJI] = ROWS_SELECT "1 AS found FROM {table:raw} WHERE LENGTH(CONVERT({name:raw} USING utf16)) > "                \
 					     "2 * CHAR_LENGTH({name:raw}) LIMIT 1",                                                        \
 	[STATEMENT_DUMP_DOUBTS] = "SELECT 1 AS found " WITH_ROWS " AND engine NOT IN ('InnoDB', 'MEMORY') UNION ALL SELECT 1 FROM "        \
@@ -46,10 +49,9 @@
 	[STATEMENT_DUMP_ROUNDS] = "SELECT GROUP_CONCAT(DISTINCT table_schema, '.', table_name SEPARATOR ', ') AS lost FROM "               \
 				  "information_schema.columns WHERE table_schema = 'mysql' AND data_type = 'float' AND table_name NOT IN " \
 				  "('server_cost', 'engine_cost', 'slave_master_info')",                                                   \
-	[STATEMENT_DUMP_ALTERS] = "SELECT DISTINCT table_schema AS db, table_name AS name FROM information_schema.columns WHERE " OF_USERS \
-				  " AND (data_type IN ('float', 'json') OR column_type = 'year(2)' OR " MAY_HAVE_EMOJI_MEMBERS " OR "      \
-				  "character_set_name NOT IN ('latin1', 'ascii', 'utf8', 'utf8mb3', 'utf8mb4')) AND (table_schema, "       \
-				  "table_name) IN (SELECT table_schema, table_name " WITH_ROWS ") ORDER BY db, name",                      \
+	[STATEMENT_DUMP_ALTERS] = "SELECT DISTINCT db, name " COLUMNS_WITH_ROWS                                                            \
+				  " WHERE data_type IN ('float', 'json') OR column_type = 'year(2)' OR " MAY_HAVE_EMOJI_MEMBERS            \
+				  " OR character_set_name NOT IN ('latin1', 'ascii', 'utf8', 'utf8mb3', 'utf8mb4') ORDER BY db, name",     \
 	[STATEMENT_DUMP_IMPATIENT] = "SET wait_timeout = 10, lock_wait_timeout = 1",                                                       \
 	[STATEMENT_DUMP_SNAPSHOT] = "START TRANSACTION WITH CONSISTENT SNAPSHOT", [STATEMENT_DUMP_SAVEPOINT] = "SAVEPOINT between_tables", \
 	[STATEMENT_DUMP_RELEASE] = "ROLLBACK TO SAVEPOINT between_tables",                                                                 \
