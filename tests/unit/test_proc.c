@@ -9,8 +9,10 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/file.h>
+#include <sys/mount.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -22,6 +24,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/proc.h"
+#include "io/proc_isolation.h"
 
 static char dir[64];
 
@@ -669,6 +672,45 @@ static void a_time_is_read_as_programs_print_it(void **state)
 	assert_int_equal(clock_parse(""), 0);
 }
 
+#define READERS_ID 54321
+#define NO_NAMESPACE 77
+
+static void membership_tell(void *data, void *answer)
+{
+	(void)data;
+	*(int *)answer = geteuid() != 0 && group_member(READERS_ID);
+}
+
+/* Returns 0 if an unprivileged call has a group that only this process's own /etc/group gives to nobody. */
+static int group_try(const char *groups)
+{
+	struct unprivileged_call call = {.work = membership_tell, .answer_size = sizeof(int)};
+	int is_member = 0;
+	if (unshare(CLONE_NEWNS) || mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) ||
+	    mount(groups, "/etc/group", "none", MS_BIND, NULL))
+		return NO_NAMESPACE;
+	return account_ids("nobody", NULL, &call.uid, &call.gid, NULL) || proc_call_unprivileged(&call, &is_member, NULL) || !is_member;
+}
+
+/* The server's user may be able to read the certificates only as a member of a group like ssl-cert. */
+static void an_unprivileged_call_has_the_groups_of_its_user(void **state)
+{
+	_cleanup_free_ char *groups = str_printf("%s/group", dir), *line = str_printf("readers:x:%d:nobody\n", READERS_ID);
+	int status = 0;
+
+	(void)state;
+	assert_int_equal(file_write_durably(groups, line, 0644, NULL), 0);
+	pid_t pid = fork();
+	if (pid == 0)
+		_exit(group_try(groups));
+	assert_int_equal(waitpid(pid, &status, 0), pid);
+	unlink(groups);
+	assert_true(WIFEXITED(status));
+	if (WEXITSTATUS(status) == NO_NAMESPACE)
+		skip(); /* only root can make one, and not in every container */
+	assert_int_equal(WEXITSTATUS(status), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -679,6 +721,7 @@ int main(void)
 	    cmocka_unit_test(a_helper_that_leaves_somebody_behind_does_not_hold_us),
 	    cmocka_unit_test(too_much_output_is_an_error_and_of_messages_the_end_is_kept),
 	    cmocka_unit_test(a_program_that_is_not_there_is_not_installed),
+	    cmocka_unit_test(an_unprivileged_call_has_the_groups_of_its_user),
 	    cmocka_unit_test(a_secret_is_in_no_argument),
 	    cmocka_unit_test(a_pipe_succeeds_only_when_both_ends_do),
 	    cmocka_unit_test(a_helper_ends_when_whoever_watches_it_has_enough),

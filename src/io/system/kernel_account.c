@@ -35,6 +35,13 @@ static bool root_is_only_a_name(void)
 	return outside != 0 && count == 1 && str_equal(at, "\n");
 }
 
+/* Takes the groups of that user, as a server of that account has them. */
+static int groups_take(uid_t uid, gid_t gid)
+{
+	const struct passwd *user = getpwuid(uid);
+	return user ? initgroups(user->pw_name, gid) : setgroups(0, NULL);
+}
+
 int kernel_become(uid_t uid, gid_t gid, struct error *err)
 {
 	pid_t parent = getppid();
@@ -43,7 +50,7 @@ int kernel_become(uid_t uid, gid_t gid, struct error *err)
 		return 0;
 	(void)prctl(PR_GET_PDEATHSIG, &death_signal);
 	/* Other processes of the account must not read this one's memory, which has keys or passwords. */
-	if (setgroups(0, NULL) || setresgid(gid, gid, gid) || setresuid(uid, uid, uid) || prctl(PR_SET_DUMPABLE, 0) ||
+	if (groups_take(uid, gid) || setresgid(gid, gid, gid) || setresuid(uid, uid, uid) || prctl(PR_SET_DUMPABLE, 0) ||
 	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
 		return error_set(err, OCF_ERR_PERM, "cannot change from root to user id %u: %s", (unsigned int)uid, strerror(errno));
 	/* The change of user has cleared that signal. */
