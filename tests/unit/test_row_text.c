@@ -47,6 +47,23 @@ TEST(a_type_that_is_not_known_travels_as_it_is_printed)
 	assert_int_equal(column_kind_of("xmltype", "xmltype"), COLUMN_PRINTED);
 }
 
+static void assert_moment(const char *expression, const char *expected)
+{
+	_cleanup_free_ char *moment = generated_moment(expression);
+	if (!str_equal(moment, expected))
+		fail_msg("%s has the moment %s, and not %s", expression, moment ? moment : "NULL", expected ? expected : "NULL");
+}
+
+TEST(a_generated_column_tells_the_moment_that_it_converts)
+{
+	assert_moment("cast(from_unixtime((`ms` / 1000)) as date)", "FROM_UNIXTIME((`ms` / 1000))");
+	assert_moment("from_unixtime(ifnull(`a,)`,0),'%Y')", "FROM_UNIXTIME(ifnull(`a,)`,0))");
+	assert_moment("unix_timestamp(`placed`) * 1000", "CONVERT_TZ(`placed`, @@GLOBAL.time_zone, '+00:00')");
+	assert_moment("`price` * 2", NULL);
+	assert_moment("from_unixtime(`cut", NULL);
+	assert_moment(NULL, NULL);
+}
+
 TEST(bytes_stay_bytes_and_members_are_numbers)
 {
 	_cleanup_free_ char *bytes = literal_of(COLUMN_BYTES, "a\0'\\\n\r\032\xff", 8);
@@ -151,6 +168,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_type_that_is_not_known_travels_as_it_is_printed),
+	    cmocka_unit_test(a_generated_column_tells_the_moment_that_it_converts),
 	    cmocka_unit_test(bytes_stay_bytes_and_members_are_numbers),
 	    cmocka_unit_test(a_real_number_keeps_each_bit),
 	    cmocka_unit_test(only_a_default_that_may_be_misprinted_is_set_again),

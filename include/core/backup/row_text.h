@@ -34,5 +34,8 @@ bool column_literal_add(struct strbuf *out, enum column_kind kind, const char *v
 /* Returns the literal of a default that SHOW CREATE TABLE may have changed, to be freed, or NULL for one that it prints whole. `value` is
  * what column_reading() has read of the default. */
 char *column_default_correction(enum column_kind kind, const char *value, size_t length);
+/* Returns an expression for the moment, in UTC, that a generated column's expression converts by FROM_UNIXTIME() or UNIX_TIMESTAMP(). Returns
+ * NULL if it calls neither. The caller frees. */
+char *generated_moment(const char *expression);
 
 #endif

@@ -3,8 +3,9 @@
 #define SYSTOLE_CORE_DIALECT_DIALECT_DUMP_H
 
 /* Text arrives as it is stored. The source waits for a target that loads slowly. */
-#define ROWS_READER \
-	"SET character_set_results = NULL, time_zone = '+00:00', net_write_timeout = 3600, lock_wait_timeout = 3600, wait_timeout = 28800"
+#define ROWS_READER                                                                                                      \
+	"SET character_set_results = NULL, time_zone = '+00:00', sql_quote_show_create = 1, net_write_timeout = 3600, " \
+	"lock_wait_timeout = 3600, wait_timeout = 28800"
 /* A table may hold rows that were written under a more lenient mode, or with its constraints switched off. */
 #define ROWS_WRITER "SET time_zone = {zone}, sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', foreign_key_checks = 0"
 

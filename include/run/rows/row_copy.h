@@ -38,7 +38,7 @@ struct row_copy {
 	bool with_history;  /* of a system-versioned table */
 	struct copied_column *columns;
 	size_t column_count;
-	char *anchor; /* the first TIMESTAMP column from which a stored column is generated; NULL: none */
+	char *anchor; /* an expression for the moment from which a stored column is generated; NULL: none */
 	char *sums;   /* the number of rows, and a checksum for each column; NULL: the rows are not compared */
 	uint64_t rows;
 };

@@ -146,3 +146,35 @@ char *column_default_correction(enum column_kind kind, const char *value, size_t
 	strbuf_add(&literal, "'");
 	return strbuf_take(&literal);
 }
+
+/* Returns the first argument of the first call that begins with `opening`, or NULL. The caller frees. */
+static char *first_argument(const char *expression, const char *opening)
+{
+	const char *call = expression ? strcasestr(expression, opening) : NULL;
+	if (!call)
+		return NULL;
+	const char *begin = call + strlen(opening);
+	size_t depth = 0;
+	bool in_name = false;
+	for (const char *at = begin; *at; at++) {
+		if (*at == '`')
+			in_name = !in_name;
+		if (in_name)
+			continue;
+		if (depth == 0 && (*at == ')' || *at == ','))
+			return at > begin ? str_ndup(begin, (size_t)(at - begin)) : NULL;
+		if (*at == '(')
+			depth++;
+		else if (*at == ')')
+			depth--;
+	}
+	return NULL;
+}
+
+char *generated_moment(const char *expression)
+{
+	_cleanup_free_ char *seconds = first_argument(expression, "from_unixtime("), *local = first_argument(expression, "unix_timestamp(");
+	if (seconds)
+		return str_printf("FROM_UNIXTIME(%s)", seconds);
+	return local ? str_printf("CONVERT_TZ(%s, @@GLOBAL.time_zone, '+00:00')", local) : NULL;
+}

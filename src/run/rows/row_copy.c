@@ -37,7 +37,7 @@ static struct copied_column *column_add(struct row_copy *copy, const char *name,
 	return &copy->columns[copy->column_count++];
 }
 
-/* Tells whether the expression of a stored generated column names this column. */
+/* Tells whether the expression of a stored generated column has this quoted name of a column. */
 static bool is_generated_from(const struct sql_rows *described, const char *name)
 {
 	for (size_t i = 0; i < described->rows; i++) {
@@ -82,9 +82,11 @@ int row_copy_open(struct row_copy *copy, const char *schema, const char *name, b
 		struct copied_column *column = column_add(copy, column_name, kind);
 		column->is_generated = str_equal(sql_value(&described, i, "is_generated"), "1");
 		column->has_literal_default = str_equal(sql_value(&described, i, "has_default"), "1");
-		if (kind == COLUMN_TIMESTAMP && !copy->anchor && is_generated_from(&described, column_name))
+		if (kind == COLUMN_TIMESTAMP && !copy->anchor && is_generated_from(&described, column->name))
 			copy->anchor = str_dup(column->name);
 	}
+	for (size_t i = 0; !copy->anchor && i < described.rows; i++)
+		copy->anchor = generated_moment(sql_value(&described, i, "expression"));
 	if (copy->with_history && !period_is_named) {
 		column_add(copy, "row_start", COLUMN_TIMESTAMP);
 		column_add(copy, "row_end", COLUMN_TIMESTAMP);

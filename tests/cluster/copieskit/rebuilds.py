@@ -13,9 +13,14 @@ from .look import commands, type_in
 # Its writer's time zone is +02:00, in which that moment is on another day than in UTC.
 ZONED = """CREATE TABLE lab.zoned (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)) STORED);
 INSERT INTO lab.zoned (id, at) VALUES (1, '2020-01-02 00:30:00'), (2, NULL)"""
+# Each server allows one of these conversions in a stored column. The TIMESTAMP has no part in it, though its name is within the function's.
+CONVERTED = {"mariadb": "CREATE TABLE lab.converted (id INT PRIMARY KEY, time TIMESTAMP NULL, at DATETIME DEFAULT '2020-01-02 00:30:00', "
+                        "other INT AS (UNIX_TIMESTAMP(at)) STORED)",
+             "mysql": "CREATE TABLE lab.converted (id INT PRIMARY KEY, time TIMESTAMP NULL, at INT DEFAULT 1577917800, "
+                      "other DATETIME AS (FROM_UNIXTIME(at)) STORED)"}
 # Its literal is twice as long, and longer than the site's max_allowed_packet.
 LARGE = "CREATE TABLE lab.large (id INT PRIMARY KEY, bytes LONGBLOB); INSERT INTO lab.large VALUES (1, REPEAT(X'00', 70 << 20))"
-SEEN = "SELECT id, UNIX_TIMESTAMP(at), day FROM lab.zoned; SELECT LENGTH(bytes), CRC32(bytes) FROM lab.large"
+SEEN = "SELECT id, UNIX_TIMESTAMP(at), day FROM lab.zoned; SELECT LENGTH(bytes), CRC32(bytes) FROM lab.large; SELECT * FROM lab.converted"
 SCRIPT = "/run/systole-lab/repeat.sql"      # in the directory that the nodes share
 
 
@@ -55,11 +60,12 @@ def dump_under_writes(lab):
 def zoned_and_large(lab):
     primary = wait_whole(lab)
     name = others(lab, primary)[0]
+    lab.sql(primary, f"{CONVERTED[lab.flavour.name]}; INSERT INTO lab.converted (id) VALUES (1)")
     lab.sql(primary, f"USE lab; {ZONED}; SET binlog_format = STATEMENT; {LARGE}", timeout=120)
     with by_dump(lab, name):
         rebuild(lab, name)
     found, wanted = (lab.sql(node, SEEN, timeout=60) for node in (name, primary))
-    lab.sql(primary, "DROP TABLE lab.zoned, lab.large")
+    lab.sql(primary, "DROP TABLE lab.zoned, lab.large, lab.converted")
     check_law(found == wanted and wanted[0][2] == "2020-01-02", f"{name} has {found}, and the primary {wanted}")
 
 
