@@ -3,7 +3,7 @@
 #define SYSTOLE_CORE_DIALECT_DIALECT_DUMP_H
 
 /* Text arrives as it is stored. The source waits for a target that loads slowly. */
-#define ROWS_READER                                                                                                      \
+#define ROWS_READER                                                                                                     \
 	"SET character_set_results = NULL, time_zone = '+00:00', sql_quote_show_create = 1, net_write_timeout = 3600, " \
 	"lock_wait_timeout = 3600, wait_timeout = 28800"
 /* A table may hold rows that were written under a more lenient mode, or with its constraints switched off. */
@@ -15,8 +15,10 @@
 	"FROM information_schema.columns WHERE table_schema = {schema} AND table_name = {name} "                                      \
 	"AND extra NOT LIKE '%VIRTUAL GENERATED%' ORDER BY ordinal_position"
 
-/* The dump programs copy the rows of the schema mysql. These engines keep their rows elsewhere. */
-#define OF_USERS "table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys') AND table_schema NOT LIKE '#mysql50#%'"
+/* The dump programs copy the rows of the schema mysql. Without BINARY, an application's schema MySQL would count as that one. */
+#define OF_USERS \
+	"BINARY table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys') AND table_schema NOT LIKE '#mysql50#%'"
+/* These engines keep their rows elsewhere. */
 #define WITH_ROWS                                                                                                                        \
 	"FROM information_schema.tables WHERE " OF_USERS " AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND IFNULL(engine, '') " \
 	"NOT IN ('MRG_MyISAM', 'FEDERATED', 'BLACKHOLE', 'CONNECT', 'OQGRAPH', 'SPHINX', 'SPIDER', 'S3')"
@@ -72,12 +74,15 @@
 			  "JSON_SEARCH(CAST(CAST({name:raw} AS CHAR CHARACTER SET utf8mb4) AS JSON), 'all', 'base64:type%') <> " \
 			  "IFNULL(JSON_SEARCH({name:raw}, 'all', 'base64:type%'), JSON_ARRAY()) LIMIT 1"
 
-/* MariaDB's column_default is an expression, in which a literal begins with a quote or a digit. */
+/* MariaDB's column_default is an expression, in which a literal begins with a quote or a digit. A corrected default of a TEXT column stays
+ * hexadecimal in the definition, so it is only corrected if a question mark may stand for a character. */
+#define MARIADB_IS_LITERAL \
+	"column_default REGEXP '^(''|x''|-?[0-9][-0-9.e]*$)' AND (data_type NOT LIKE '%text' OR column_default LIKE '%?%')"
 #define DUMP_ROWS_MARIADB                                                                                                                \
 	DUMP_ROWS_COMMON, [STATEMENT_ROWS_READER] = ROWS_READER ", idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0", \
 			  [STATEMENT_ROWS_WRITER] = ROWS_WRITER ", check_constraint_checks = 0, system_versioning_alter_history = KEEP " \
 								"/*M!101100 , system_versioning_insert_history = 1 */",                  \
-			  [STATEMENT_ROWS_COLUMNS] = ROWS_COLUMNS("column_default REGEXP '^(''|x''|-?[0-9][-0-9.e]*$)'"),                \
+			  [STATEMENT_ROWS_COLUMNS] = ROWS_COLUMNS(MARIADB_IS_LITERAL),                                                   \
 			  [STATEMENT_DUMP_FILE_POSITION] = "SHOW STATUS LIKE 'Binlog\\_snapshot\\_%'",                                   \
 			  [STATEMENT_DUMP_POSITION] = "SELECT BINLOG_GTID_POS({file}, {position}) AS found"
 

@@ -69,6 +69,23 @@ def zoned_and_large(lab):
     check_law(found == wanted and wanted[0][2] == "2020-01-02", f"{name} has {found}, and the primary {wanted}")
 
 
+# information_schema ignores case and accents. Each server's dump program takes one of these names for an application's schema.
+LOOKALIKES = {"mariadb": "`s\u00ffs`", "mysql": "`MySQL`"}
+
+
+def lookalike_schema(lab):
+    primary = wait_whole(lab)
+    name, schema = others(lab, primary)[0], LOOKALIKES[lab.flavour.name]
+    default = " DEFAULT '\u00e9'" if lab.flavour.name == "mariadb" else ""
+    lab.sql(primary, f"SET NAMES utf8mb4; CREATE DATABASE {schema}; CREATE TABLE {schema}.notes (id INT PRIMARY KEY, note TEXT{default}); "
+                     f"INSERT INTO {schema}.notes (id) VALUES (1)")
+    with by_dump(lab, name):
+        rebuild(lab, name)
+    found, wanted = (lab.sql(node, f"SET NAMES utf8mb4; SELECT * FROM {schema}.notes; SHOW CREATE TABLE {schema}.notes") for node in (name, primary))
+    lab.sql(primary, f"SET NAMES utf8mb4; DROP DATABASE {schema}")
+    check_law(found == wanted, f"{name} has {found}, and the primary {wanted}")
+
+
 def named_first(table, words):
     def test(lab):
         primary = wait_whole(lab)
@@ -133,6 +150,7 @@ EMOJI = "CREATE TABLE lab.odd (id INT PRIMARY KEY, vote ENUM('?', '🍰') CHARAC
 OPAQUE = "CREATE TABLE lab.odd (id INT PRIMARY KEY, notes JSON); INSERT INTO lab.odd VALUES (1, JSON_ARRAY('base64:type1:', X'00FF'))"
 DUMPED = [("a dump under writes keeps all values", dump_under_writes),
           ("a dump keeps a row of 70 MB, and a column that was computed in the site's time zone", zoned_and_large),
+          ("a dump keeps the rows and the definitions of a schema that is named like the server's", lookalike_schema),
           ("an emoji in an ENUM is named before a dump", named_first(EMOJI, "lab.odd has an emoji"))]
 TESTS = [("a rebuilt node has all values, also as the primary", usual_method),
          *((title, test, server) for server in ("mariadb", "mysql57") for title, test in DUMPED),
