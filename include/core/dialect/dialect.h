@@ -165,6 +165,7 @@ enum statement {
 	STATEMENT_ROWS_DEFAULTS, /* {table} {columns} {values}: one row of these expressions over the columns' defaults, also of an empty table */
 	STATEMENT_ROWS_INSERT,	 /* {table} {columns}: the beginning, which rows in parentheses follow */
 	STATEMENT_ROWS_DELETE,	 /* {table} */
+	STATEMENT_ROWS_KEYS,	 /* {table} {value}: DISABLE or ENABLE the indexes of a MyISAM or Aria table that are not unique */
 	STATEMENT_PASSWORD_HASH,    /* {password}: one row, hash; NULL where CREATE USER is logged without the password */
 	STATEMENT_PASSWORD_POLICY, /* one row: strict, 1 when no hash is taken as soon as there is a policy; NULL where there are no hashes */
 	STATEMENT_SET_PASSWORD_POLICY, /* {strict} */

@@ -40,6 +40,7 @@
 	    "SELECT {values:raw} FROM (SELECT {columns:raw} FROM (SELECT 1) AS one LEFT JOIN {table:raw} AS source "                       \
 	    "ON FALSE LIMIT 1) AS blank",                                                                                                  \
 	[STATEMENT_ROWS_INSERT] = "INSERT INTO {table:raw} ({columns:raw}) VALUES ", [STATEMENT_ROWS_DELETE] = "DELETE FROM {table:raw}",  \
+	[STATEMENT_ROWS_KEYS] = "ALTER TABLE {table:raw} {value:raw} KEYS",                                                                \
 	[STATEMENT_DUMP_TABLES] = "SELECT table_schema AS db, table_name AS name, engine AS engine, table_type AS type " WITH_ROWS         \
 				  " ORDER BY engine = 'InnoDB', db, name",                                                                 \
 	[STATEMENT_DUMP_SUSPECTS] =                                                                                                        \

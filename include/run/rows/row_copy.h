@@ -50,6 +50,8 @@ int row_copy_sum(struct row_copy *copy, struct error *err);
 /* Copies the rows into `table`, a quoted name, and corrects the defaults that a printed definition has changed. Fails if the number of rows
  * differs afterwards. *ret_altered: the names of the columns that differ, to be freed; NULL if none does. */
 int row_copy_run(struct row_copy *copy, const struct row_target *target, const char *table, char **ret_altered, struct error *err);
+/* Runs STATEMENT_ROWS_KEYS for the target's table of the same name. */
+int row_copy_keys(const struct row_copy *copy, const struct row_target *target, const char *word, struct error *err);
 void row_copy_clear(struct row_copy *copy);
 /* Tells whether this server takes the history of a system-versioned table. */
 bool row_copy_has_history(const struct context *ctx);

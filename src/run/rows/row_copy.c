@@ -352,3 +352,13 @@ int row_copy_run(struct row_copy *copy, const struct row_target *target, const c
 	*ret_altered = str_dup(difference.names.text);
 	return 0;
 }
+
+int row_copy_keys(const struct row_copy *copy, const struct row_target *target, const char *word, struct error *err)
+{
+	_cleanup_(sender_clear) struct sender sender = {.copy = copy, .target = target};
+	const struct statement_arg args[] = {{"table", copy->table}, {"value", word}};
+	_cleanup_free_ char *statement =
+	    statement_render(dialect_statement(copy->ctx->dialect, STATEMENT_ROWS_KEYS), args, ARRAY_LENGTH(args), NULL, NULL);
+	strbuf_add(&sender.statement, statement);
+	return sender_flush(&sender, err) ? error_wrap(err, "the indexes of %s cannot be built", copy->table) : 0;
+}

@@ -183,19 +183,31 @@ int snapshot_take(struct snapshot *snapshot, const struct peer_facts *donor, str
 	return donor_run(snapshot, STATEMENT_DUMP_SAVEPOINT, err) ? -1 : tables_confirm(snapshot, err);
 }
 
+/* MyISAM and Aria build an index much faster by sorting all rows than row by row. `word` is DISABLE or ENABLE. */
+static int keys_switch(const struct snapshot *snapshot, size_t table, const struct row_target *target, const char *word, struct error *err)
+{
+	if (!has_engine(snapshot, table, "MyISAM") && !has_engine(snapshot, table, "Aria"))
+		return 0;
+	return row_copy_keys(&snapshot->copies[table], target, word, err);
+}
+
 static int table_copy(struct snapshot *snapshot, size_t table, const struct row_target *target, struct error *err)
 {
 	struct row_copy *copy = &snapshot->copies[table];
 	_cleanup_free_ char *altered = NULL;
 	if (!copy->table && table_open(snapshot, table, err))
 		return -1;
+	if (keys_switch(snapshot, table, target, "DISABLE", err))
+		return -1;
 	int rc = row_copy_run(copy, target, copy->table, &altered, err);
 	if (rc == 0 && altered)
 		rc = error_set(err, OCF_ERR_GENERIC, "the copy of %.130s differs from the table in %.200s", copy->table, altered);
 	if (rc && is_outside_snapshot(snapshot, table))
 		return error_remedy(err, "If that table is written to, use ENGINE=InnoDB for it, or install mariadb-backup on all nodes");
+	if (rc)
+		return -1;
 	/* Otherwise the session would keep each table's metadata lock, and an ALTER TABLE would hold up its clients until the dump's end. */
-	return rc ? -1 : donor_run(snapshot, STATEMENT_DUMP_RELEASE, err);
+	return donor_run(snapshot, STATEMENT_DUMP_RELEASE, err) ? -1 : keys_switch(snapshot, table, target, "ENABLE", err);
 }
 
 int snapshot_copy(struct snapshot *snapshot, const struct row_target *target, struct error *err)
