@@ -130,6 +130,7 @@ IN_LABS = [
         suite("cluster/rejoin", "--moments", "4", "--seed", "1128"), 20),
     *on("mariadb mysql57 mysql84", "copies", "every column type keeps its values in rebuilds, backups and restores",
         suite("cluster/copies", *parts("rebuilds restores")), 7),
+    *on("mariadb", "copies-donors", "dumps of an older series, and by an ed25519 account", suite("cluster/copies", *parts("donors")), 2),
     *on("mariadb mysql57 mysql84", "copies-site", "and at a second site", suite("cluster/copies", *parts("site")), 3, labs=2),
     *on("mariadb mysql", "switchover", "planned moves of the primary, and who may become one", suite("cluster/switchover", "--switchovers", "5"), 9),
     *on("mariadb mysql", "load", "the primary dies, or is moved, while replicas have much to apply, or are locked", suite("cluster/load"), 8),

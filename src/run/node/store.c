@@ -188,6 +188,7 @@ static const struct {
     [NOTE_BACKUP_COUNT] = {STORE_BOOT, "backup-count", .meaning = "bytes of the backup so far"},
     [NOTE_BACKUP_NOTES_DIR] = {STORE_BOOT, "backup-notes", .meaning = "where the backup program says that a backup was taken"},
     [NOTE_DONOR_NOTES_DIR] = {STORE_BOOT, "donor-notes", "the same of a copy for another node", .member = OWN(donor_notes_dir)},
+    [NOTE_LOGIN_PLUGINS_DIR] = {STORE_BOOT, "login-plugins", .meaning = "links to the login plugins that mariadb-dump may load"},
     [NOTE_ROLLBACK_PREFIX] = {STORE_BOOT, "rollback-*",
 	.meaning = "has the log of the server that rolls back what a copy has only prepared"},
     [NOTE_RELAY_PREFIX] = {STORE_BOOT, "relay-*", .meaning = "the socket by which the backup program comes in as root"},

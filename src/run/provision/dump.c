@@ -1,6 +1,7 @@
 #include "run/provision/dump.h"
 
 #include <errno.h>
+#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -12,9 +13,11 @@
 #include "core/config/certificates.h"
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/files_links.h"
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/context.h"
@@ -52,11 +55,34 @@ int dump_possible(const struct context *ctx, struct error *err)
 
 /* --- The script: definitions, a pause for the rows, triggers --- */
 
+/* Where Debian, the RPM distributions and MariaDB's own packages have the client's plugins, and those of them that reveal no password. */
+#define PLUGIN_DIRECTORIES "/usr/lib{,64,/*-linux-*}/{libmariadb3,mariadb,mysql}/plugin"
+#define SCRAMBLING_PLUGINS "{client_ed25519,parsec}.so"
+
+/* Fills a directory with links to the login plugins that send no password. The dump program gets no others: see option_file(). */
+static int plugins_link(const char *dir, struct error *err)
+{
+	glob_t found;
+	int rc = dir_make(dir, 0700, 0, 0, err);
+	if (rc || glob(PLUGIN_DIRECTORIES "/" SCRAMBLING_PLUGINS, GLOB_BRACE, NULL, &found))
+		return rc;
+	for (size_t i = 0; rc == 0 && i < found.gl_pathc; i++) {
+		_cleanup_free_ char *link = str_printf("%s%s", dir, strrchr(found.gl_pathv[i], '/'));
+		if (symlink(found.gl_pathv[i], link) && errno != EEXIST)
+			rc = error_set(err, OCF_ERR_GENERIC, "cannot make the link %s: %s", link, strerror(errno));
+	}
+	globfree(&found);
+	return rc;
+}
+
 static int mariadb_definitions(const struct context *ctx, const struct peer_facts *donor, enum dump_part part, int output,
 			       struct error *err)
 {
 	const struct account *remote = context_account(ctx, donor);
 	bool triggers = part == DUMP_TRIGGERS;
+	if (plugins_link(note_path(ctx, NOTE_LOGIN_PLUGINS_DIR), err))
+		return -1;
+	_cleanup_free_ char *plugins = str_printf("--plugin-dir=%s", note_path(ctx, NOTE_LOGIN_PLUGINS_DIR));
 	_cleanup_free_ char *host = str_printf("--host=%s", donor->address),
 			    *port = str_printf("--port=%llu", (unsigned long long)donor->port), *ca = certificates_ca(&ctx->config),
 			    *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL,
@@ -67,6 +93,7 @@ static int mariadb_definitions(const struct context *ctx, const struct peer_fact
 				    "--defaults-file=@SECRET@",
 				    host,
 				    port,
+				    plugins,
 				    "--single-transaction",
 				    "--all-databases",
 				    triggers ? "--no-data" : DUMP_ONLY_ACCOUNTS,
@@ -223,6 +250,29 @@ static int position_set(struct context *ctx, const char *position, struct error 
 	return context_do(ctx, STATEMENT_SET_BINLOG_STATE, err, "set", position, NULL);
 }
 
+/* The system tables are now those of the donor's series, and the file of mariadb-upgrade still names this server's. With the donor's
+ * version in it, that program is run. */
+static int series_note(const struct context *ctx, const char *donor_version, struct error *err)
+{
+	static const char *const names[] = {"mysql_upgrade_info", "mariadb_upgrade_info"};
+	struct server_version donor;
+	uid_t uid;
+	gid_t gid;
+	if (!server_version_parse(donor_version, &donor))
+		return error_set(err, OCF_ERR_GENERIC, "the donor does not say which version it is");
+	if (is_mysql(ctx) || donor.major * 100ull + donor.minor >= ctx->series)
+		return 0;
+	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err))
+		return -1;
+	_cleanup_free_ char *text = str_printf("%u.%u.%u-MariaDB", donor.major, donor.minor, donor.patch);
+	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
+		_cleanup_free_ char *path = str_printf("%s/%s", ctx->config.datadir, names[i]);
+		if (file_write_for(path, text, strlen(text) + 1, uid, gid, err))
+			return -1;
+	}
+	return 0;
+}
+
 int dump_load(struct context *ctx, const struct peer_facts *donor, struct error *err)
 {
 	_cleanup_(load_clear) struct load load = {
@@ -234,7 +284,9 @@ int dump_load(struct context *ctx, const struct peer_facts *donor, struct error 
 	if (dump_possible(ctx, err) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || loader_open(&load.root, err) ||
 	    snapshot_take(&load.snapshot, donor, err) || script_write(&load.root, donor, load.script, err) || script_run(&load, err))
 		return -1;
-	return position_set(ctx, load.snapshot.position, err);
+	if (position_set(ctx, load.snapshot.position, err))
+		return -1;
+	return series_note(ctx, sql_server_info(load.snapshot.donor), err);
 }
 
 int dump_from(struct context *ctx, const struct peer_facts *donor, struct error *err)

@@ -4,6 +4,7 @@ import re
 
 from suite import Trial, check, check_law, judge_lived_in
 from durabilitykit.look import others, wait_whole
+from labkit.resources import CREDENTIALS, LAB_CNF
 from rejoinkit.data import schema_is_there, wait_refilled, worker_log, write_on
 from rejoinkit.objects import GATE, dumps_only, nothing_prepared, replaced, switch_over, wait_until_said
 from versionskit.life import diverge_at_once
@@ -146,6 +147,37 @@ def saved_transactions(lab):
     wait_whole(lab)
 
 
+def older_donor(lab):
+    """The donor calls itself 10.6. Its system tables come with the dump, so the recipient has to upgrade them."""
+    name, donor = others(lab, wait_whole(lab))
+    lab.node(donor).run(f"echo version=10.6.9-MariaDB >> {LAB_CNF}", check=True)
+    lab.expect_restart(donor)
+    lab.expect_failure(donor)
+    lab.fault("kill-mysqld", donor)
+    lab.wait_until(lambda: lab.sql(donor, "SELECT @@version", check=False).stdout.startswith("10.6"), 90, f"{donor} to be restarted")
+    wait_whole(lab)
+    lab.sql(lab.primary(), "DROP TABLE site.sessions")      # a MEMORY table would be dumped from the primary
+    with by_dump(lab, name):
+        rebuild(lab, name)
+    check(f"copies from {donor}, as statements" in worker_log(lab, name), f"{name} was not copied from {donor}")
+    lab.wait_until(lambda: lab.node(name).run("grep -rq 'mariadb-upgrade is done' /var/lib/systole/db /var/log").ok, 90, "mariadb-upgrade to run")
+
+
+def ed25519_account(lab):
+    """The replication account logs in by a plugin that mariadb-dump must load. Debian's server cannot replicate with it, so only the dump is judged."""
+    primary = wait_whole(lab)
+    name = others(lab, primary)[0]
+    password = lab.node(name).run(f"sed -n '/^.replication/,/^$/s/^password *= *//p' {CREDENTIALS}", check=True).stdout.strip()
+    with by_dump(lab, name):
+        for node in lab.nodes:
+            lab.sql(node, "SET sql_log_bin = 0; INSTALL SONAME 'auth_ed25519'")
+        lab.sql(primary, f"ALTER USER systole_repl@'%' IDENTIFIED VIA ed25519 USING PASSWORD('{password}')")
+        lab.wait_in_sync()
+        schema = diverge_at_once(lab, name)
+        lab.wait_until(lambda: (schema_is_there(lab, name, schema) is False and not lab.node(name).run(["test", "-e", lab.datadir + "/.systole-filling"]).ok
+                                and lab.sql(name, "SELECT 1 FROM site.all_types", check=False).ok) or worker_log(lab, name)[-300:], 90, "the dump to be loaded")
+
+
 EMOJI = "CREATE TABLE lab.odd (id INT PRIMARY KEY, vote ENUM('?', '🍰') CHARACTER SET utf8mb4); INSERT INTO lab.odd VALUES (1, '🍰')"
 OPAQUE = "CREATE TABLE lab.odd (id INT PRIMARY KEY, notes JSON); INSERT INTO lab.odd VALUES (1, JSON_ARRAY('base64:type1:', X'00FF'))"
 DUMPED = [("a dump under writes keeps all values", dump_under_writes),
@@ -157,3 +189,6 @@ TESTS = [("a rebuilt node has all values, also as the primary", usual_method),
          ("bytes in JSON are named before a dump", named_first(OPAQUE, "lab.odd has binary values"), "mysql57"),
          ("a dump of a MyISAM table that was written meanwhile is made again", written_meanwhile, "mariadb"),
          ("saved transactions are repeated with their values", saved_transactions)]
+# Each leaves the cluster unfit for the tests above.
+DONOR_TESTS = [("the system tables of an older donor are upgraded after a dump", older_donor),
+               ("a dump logs in with an ed25519 account", ed25519_account)]
