@@ -199,6 +199,15 @@ static bool files_serve(struct context *ctx, const struct peer_facts *primary, c
 	return (!waits || ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL) && comes_as_files(ctx, donor);
 }
 
+/* Tells whether the donor's commits will wait for a replica while this node is provisioned, even if none waits yet. */
+static bool commits_will_wait(const struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
+			      const struct peer_facts *donor)
+{
+	uint64_t own = facts->server.receiver == THREAD_RUNNING ? 1 : 0;
+	return donor == primary && ctx->config.durability == DURABILITY_MAJORITY &&
+	       primary->clients < facts_acknowledgers(&ctx->config, facts) + own;
+}
+
 /* CLONE needs a plugin and one release on both sides: where it has failed, the other way is tried in turn. Of little data statements are the
  * quicker way, unless they have failed or are in doubt. A dump in doubt still gets its turn, because the donor may be unable to send files. */
 static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
@@ -212,6 +221,9 @@ static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, 
 		return COPY_STATEMENTS;
 	bool dump_is_quicker = bytes <= LITTLE && facts->copies_failed % 2 == 0;
 	bool is_first_attempt = facts->copies_failed == 0;
+	/* No commit waits as long as this node acknowledges. A dump gives up the data first, and the way is chosen again after that. */
+	if (commits_will_wait(ctx, facts, primary, donor))
+		return dump_is_quicker || facts->server.receiver == THREAD_RUNNING ? COPY_STATEMENTS : COPY_FILES;
 	return dump_is_quicker && !(is_first_attempt && dump_is_in_doubt(ctx, donor)) ? COPY_STATEMENTS : COPY_FILES;
 }
 

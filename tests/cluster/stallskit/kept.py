@@ -9,6 +9,7 @@ from commandkit.ask import plain, says, systole
 from durabilitykit.look import others, set_parameter
 from labkit.paths import PROJECT
 from labkit.shell import read_text
+from rejoinkit.objects import nothing_prepared
 from upkeepkit.command import ends, ready
 
 from .look import changed, wait_well
@@ -36,11 +37,15 @@ def orders_lose(lab, primary):
     lab.sql(primary, "INSERT INTO shop.orders VALUES (45, 1, NULL)")
 
 
-def wait_rebuilt(lab, query):
+def wait_equal(lab, query):
     def equal():
         results = [lab.sql(name, query, check=False) for name in lab.database_names()]
         return (all(result.ok for result in results) and len({result.stdout for result in results}) == 1) or systole(lab, 1)[1]
     lab.wait_until(equal, REBUILD_S, "the replicas to be rebuilt", interval=1, patience=1)
+
+
+def wait_rebuilt(lab, query):
+    wait_equal(lab, query)
     wait_well(lab)
 
 
@@ -207,9 +212,30 @@ def incident_under_writes(lab):
     return trial.note
 
 
+def only_acknowledger(lab):
+    """The only replica is rebuilt under writes, which wait for it from then on. A copy of files would wait for those writes without end."""
+    primary = ready(lab)
+    name = next(name for name in lab.database_names() if name != primary)
+    orders_make(lab, primary)
+    with nothing_prepared(lab):
+        set_parameter(lab, "durability", "majority")
+        try:
+            says(lab, primary, "A commit is acknowledged when 2 nodes have it")
+            lab.wait_until(lambda: int(lab.sql(primary, "SELECT @@rpl_semi_sync_master_timeout")[0][0]) > 3600000, 30, "commits to wait without end")
+            with lab.start_writers(writers=5, period_ms=50):
+                lab.sql(name, "SET sql_log_bin = 0; INSERT INTO shop.orders VALUES (101, 1, NULL)")
+                lab.sql(primary, "INSERT INTO shop.orders VALUES (101, 2, NULL)")
+                wait_equal(lab, "SELECT total FROM shop.orders WHERE id = 101")
+        finally:
+            set_parameter(lab, "durability", None)
+    wait_well(lab)
+    kept_remove(lab)
+
+
 TESTS = [("the primary lacks ten rows, and the runbook brings them back", primary_lacks_rows),
          ("each rebuild of one replica keeps its data", one_replica_differs),
          ("a write on a replica stays on the screen", written_on_replica),
          ("nothing is throttled for replicas that have stopped", stopped_not_throttled),
          ("one rebuild cures an incident under writes", incident_under_writes, "mariadb")]
-PAIR = [("the primary of a pair lacks ten rows, and the runbook brings them back", primary_lacks_rows)]
+PAIR = [("the primary of a pair lacks ten rows, and the runbook brings them back", primary_lacks_rows),
+        ("the replica for which all commits wait is rebuilt under writes", only_acknowledger, "mariadb")]
