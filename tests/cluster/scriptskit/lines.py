@@ -106,9 +106,11 @@ def for_lab(lab, line: str) -> str:
 
 
 def run_line(lab, release: str | None, line: str):
-    """Runs a line, and leaves node1 as the primary."""
+    """Runs a line, and leaves node1 as the primary, and no server that it has restored beside the cluster."""
     command = command_of(line)
     result = run(lab, release, line, "node1" if command == "accounts" else "node2")
+    if command == "restore" and look.BESIDE in line:
+        lab.node(2).run(f"kill -9 $(cat {look.BESIDE}/pid); rm -rf {look.BESIDE}")
     if command == "switchover" and wait_whole(lab) != "node1":
         lab.node(1).run("systole switchover node1", timeout=120, check=True)
         wait_whole(lab)
