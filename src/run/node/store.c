@@ -346,7 +346,7 @@ int store_write(const struct context *ctx, const char *path, const char *text, s
 
 int store_write_durably(const struct context *ctx, const char *path, const char *text, struct error *err)
 {
-	struct error own;
+	struct error own = {0};
 	struct error *why = err ? err : &own;
 	if (store_make(ctx, lifetime_of(ctx, path), why) == 0 && file_write_durably(path, text, 0600, why) == 0)
 		return 0;
