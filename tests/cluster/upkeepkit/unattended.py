@@ -1,5 +1,5 @@
 """What the nodes do by themselves, or name, after an upgrade or a trouble."""
-from suite import Trial, check
+from suite import Trial, check, check_law
 from durabilitykit.look import others
 from hiccupskit.advice import findings
 from hiccupskit.witness import screen, shows
@@ -47,7 +47,7 @@ def system_tables_of_copy(lab):
         for node in (current, older):
             node.run(f"rm -f {info} /var/lib/systole/db/series", check=True)
         lab.wait_until(lambda: older.run(f"grep -a MariaDB {info}").ok, 90, "mariadb-upgrade")
-        check(lab.sql(older, "SHOW TABLES FROM mysql LIKE 'table_stats'"), "the system tables were not upgraded")
+        check_law(lab.sql(older, "SHOW TABLES FROM mysql LIKE 'table_stats'"), "the system tables were not upgraded")
         check(not current.run(f"ls {info}").ok, "mariadb-upgrade has run on tables of this series")
     ready(lab)
 
