@@ -7,7 +7,7 @@
 core='binlog dialect config facts health replica election action report backup archive address setup clients cache'
 io='system log files net sql proc cluster'
 run='system node address cluster hook server binlog observe replication traffic rows provision storage backup archive restore contents guard clients cache action'
-cli='term view rules query job kept network setup check commands upkeep quorum restore find metrics report adopt site .'
+cli='term cib view rules query job kept network setup check commands upkeep quorum restore find metrics report adopt site .'
 # A set of GTIDs has a table of functions for each flavour. Parameters and options judge each other. A step starts the worker, which runs the loop.
 rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/action/apply,loop,worker'
 # The parts of the interface to processes share their helpers.
@@ -96,6 +96,16 @@ beside_the_door() { # FILES
 expect "only cli/job runs Pacemaker's tools to change something" "" "$(beside_the_door "$src"/src/cli/*.c "$src"/src/cli/*/*.c)"
 for tool in crm_ticket pcs /usr/sbin/stonith_admin; do
 	expect "found: $tool in a command" "1:WORDS(\"$tool\", x)" "$(echo "WORDS(\"$tool\", x)" | beside_the_door)"
+done
+
+# A comparison of texts that has a node's word of db-state, a constant for such a word, or what node_state() or node_word() returns.
+states_as_text() { # FILES
+	grep -nE '(str_(equal|starts|in_list)|str(n?cmp|str))\(([^()]|\([^()]*\))*(>state[,) ]|\.state[,) ]|STATE_[A-Z]|node_(state|state_shown|word)\(|[a-z_]*state, "(ok|degr|primary|replica))' "$@" |
+		grep -v '/cli/cib/state\.c:'
+}
+expect "the command compares no state as text outside of its table" "" "$(states_as_text "$src"/src/cli/*.c "$src"/src/cli/*/*.c)"
+for line in 'str_equal(node->state, "leaf")' 'str_starts(word, STATE_ALONE)' 'str_equal(node_word(node), x)' 'str_equal(state, "ok")'; do
+	expect "found: $line" "1:$line" "$(echo "$line" | states_as_text)"
 done
 
 # --- A rule that finds nothing may be blind: each must find what is planted among the real symbols, and nothing else ---

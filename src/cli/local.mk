@@ -27,6 +27,12 @@ libsystole_a_SOURCES = \
 	src/cli/check/check_site.h \
 	src/cli/check/check_upgrade.c \
 	src/cli/check/check_upgrade.h \
+	src/cli/cib/fencing.c \
+	src/cli/cib/fencing.h \
+	src/cli/cib/state.c \
+	src/cli/cib/state.h \
+	src/cli/cib/xpath.c \
+	src/cli/cib/xpath.h \
 	src/cli/commands.h \
 	src/cli/commands/accounts.c \
 	src/cli/commands/backup.c \
@@ -213,8 +219,6 @@ libsystole_a_SOURCES = \
 	src/cli/upkeep/tls_steps.h \
 	src/cli/upkeep/witness.c \
 	src/cli/upkeep/witness.h \
-	src/cli/view/fencing.c \
-	src/cli/view/fencing.h \
 	src/cli/view/finding.h \
 	src/cli/view/hook.c \
 	src/cli/view/hook.h \
@@ -235,9 +239,7 @@ libsystole_a_SOURCES = \
 	src/cli/view/summary.c \
 	src/cli/view/summary.h \
 	src/cli/view/virtual_ip.c \
-	src/cli/view/virtual_ip.h \
-	src/cli/view/xpath.c \
-	src/cli/view/xpath.h
+	src/cli/view/virtual_ip.h
 CLI_SHELL = \
 	src/cli/job/scripts/adopt.sh \
 	src/cli/job/scripts/certificates.sh \

@@ -124,7 +124,7 @@ static void row_add(struct libscols_table *table, bool json, const struct overvi
 	if (!json) {
 		state[strcspn(state, ":")] = '\0';
 		promotion[strcspn(promotion, ":")] = '\0';
-		if (str_equal(state, STATE_THROTTLED))
+		if (node_is_ok(node) && node->throttled)
 			str_set(&state, "ok, throttled");
 	}
 	const char *const data[] = {database->name,
@@ -255,9 +255,10 @@ static void summary_print(const struct overview *overview, const struct database
  * where 0 means a primary. */
 static bool database_is_well(const struct overview *overview, const struct database *database)
 {
-	_cleanup_free_ char *site_state = site_state_text(overview, database), *stall = why_not_catching_up(database),
+	_cleanup_free_ char *site_fault = why_not_standby_healthy(overview, database), *stall = why_not_catching_up(database),
 			    *other_nodes = other_site_nodes(overview, database);
-	return !stall && (database_is_served(overview, database) || (other_nodes && str_equal(site_state, "ok")));
+	bool healthy_standby = other_nodes && database_is_standby(database) && !site_fault;
+	return !stall && (database_is_served(overview, database) || healthy_standby);
 }
 
 int status_command(const struct request *request, struct overview *overview)

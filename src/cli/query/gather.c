@@ -68,7 +68,7 @@ static void lost_writes_store(struct node_view *node, const char *value)
 static void lost_writes_recall(const struct overview *overview, struct database *database)
 {
 	for (struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		if (node->lost_writes || (node->online && node->state))
+		if (node->lost_writes || (node->online && node_reported(node) != NODE_NO_WORD))
 			continue;
 		_cleanup_free_ char *kept = overview_find(
 		    overview, "string(//nodes/node[@uname='%s']//nvpair[@name='systole-%s-lost-writes']/@value)", node->name, database->name);
@@ -106,9 +106,8 @@ static void receives_store(struct node_view *node, const char *value)
 /* Stores why a node's last start failed, unless db-state or `receives` (read it first) shows a later monitor: it is stale then. */
 static void failure_store(struct node_view *node, const char *value)
 {
-	str_set(&node->failure,
-		str_empty(value) || node->receives || str_in_list("primary replica leaf witness", node->state ? node->state : "-") ? NULL
-																   : value);
+	bool monitored_since = node->receives || state_is_plain(node_reported(node));
+	str_set(&node->failure, str_empty(value) || monitored_since ? NULL : value);
 }
 
 static void certificate_store(struct node_view *node, const char *value)

@@ -4,7 +4,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "cli/view/fencing.h"
+#include "cli/cib/fencing.h"
 #include "cli/view/safety.h"
 #include "cluster.h"
 

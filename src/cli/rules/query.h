@@ -5,8 +5,8 @@
 #include <libxml/xpath.h>
 #include <stdbool.h>
 
+#include "cli/cib/xpath.h"
 #include "cli/rules/rules.h"
-#include "cli/view/xpath.h"
 #include "core/setup/setup_words.h"
 
 /* What a rule applies to. */

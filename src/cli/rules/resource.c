@@ -4,7 +4,7 @@
 
 #include "base/parse.h"
 #include "base/str.h"
-#include "cli/view/xpath.h"
+#include "cli/cib/xpath.h"
 #include "core/config/metadata.h"
 
 char *why_not_right_meta(struct rule_check *check)

@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "base/parse.h"
+#include "cli/cib/xpath.h"
 #include "cli/job/local_node.h"
 #include "cli/job/pacemaker.h"
 #include "cli/job/remote.h"
 #include "cli/job/wait.h"
 #include "cli/view/judge.h"
-#include "cli/view/xpath.h"
 #include "core/address/address.h"
 #include "core/setup/setup_words.h"
 #include "io/proc_program.h"

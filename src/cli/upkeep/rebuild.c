@@ -44,9 +44,9 @@ static void errant_print(const struct database *database, const struct node_view
 static char *why_not_rebuilt(const struct job *job, const struct node_view *node)
 {
 	(void)job;
-	if (node->published.worker != TRI_YES && !node_needs_data(node) &&
-	    (str_equal(node->state, STATE_ADOPTS) || str_equal(node->state, STATE_SECOND) ||
-	     str_in_list("replica leaf", node->state ? node->state : "-")))
+	enum node_state state = node_reported(node);
+	bool replicates = state == NODE_FOLLOWS_OLD_PRIMARY || state == NODE_FOLLOWS_SITE || state_is_healthy_replica(state);
+	if (replicates && node->published.worker != TRI_YES && !node_needs_data(node))
 		return NULL;
 	return node->published.worker == TRI_YES || str_empty(node->trouble) ? node_state(node)
 									     : agent_text_shorten(node->trouble, node->name);

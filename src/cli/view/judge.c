@@ -65,54 +65,82 @@ bool node_is_degraded(const struct node_view *node)
 	return !str_empty(node->trouble) && reason_severity(node->trouble_id) != SEVERITY_NOTE;
 }
 
-const char *node_word(const struct node_view *node)
+enum node_state node_state_now(const struct node_view *node)
 {
 	const struct peer_facts *published = &node->published;
-	bool of_primary = str_starts(node->state, STATE_PRIMARY);
-	if (str_empty(node->state) || str_starts(node->state, STATE_STARTING) || str_starts(node->state, STATE_PROMOTING))
+	enum node_state state = node_reported(node);
+	if (state == NODE_NO_WORD || state == NODE_STARTING || state == NODE_PROMOTING)
+		return state;
+	bool no_longer_alone = state == NODE_PRIMARY_ALONE && published->record.mode != RECORD_ALONE;
+	if (published->role == ROLE_PRIMARY && (!state_is_of_primary(state) || no_longer_alone))
+		return NODE_PRIMARY;
+	bool of_outside = state == NODE_FOLLOWS_SITE || state == NODE_FOLLOWS_OLD_PRIMARY;
+	bool healthy_again = node->receives == TRI_YES && str_empty(node->trouble) && !of_outside;
+	if (published->role == ROLE_REPLICA && (state_is_of_primary(state) || healthy_again))
+		return NODE_REPLICA;
+	return state;
+}
+
+const char *node_word(const struct node_view *node)
+{
+	if (node_state_now(node) == node_reported(node))
 		return node->state;
-	if (published->role == ROLE_PRIMARY &&
-	    (!of_primary || (str_equal(node->state, STATE_ALONE) && published->record.mode != RECORD_ALONE)))
-		return STATE_PRIMARY;
-	bool healthy = node->receives == TRI_YES && str_empty(node->trouble);
-	bool of_outside = str_equal(node->state, STATE_SECOND) || str_equal(node->state, STATE_ADOPTS);
-	return published->role == ROLE_REPLICA && (of_primary || (healthy && !of_outside)) ? "replica" : node->state;
+	return node_state_now(node) == NODE_PRIMARY ? STATE_PRIMARY : "replica";
+}
+
+/* Returns the state of a node whose instance is not up in a role, or NULL. */
+static const char *absence_word(const struct node_view *node)
+{
+	enum node_state state = node_reported(node);
+	if (!node->online)
+		return node->joining ? STATE_STARTING : "offline";
+	if (node->standby)
+		return "standby";
+	if (node->not_adopted)
+		return "not adopted yet";
+	if (node->failure)
+		return "start failed";
+	if (node->stopped || (state == NODE_NO_WORD && node->published.role == ROLE_UNKNOWN))
+		return "not running";
+	if (state == NODE_NO_WORD && node->published.role == ROLE_RECOVERING)
+		return "recovering";
+	return state == NODE_STARTING ? STATE_STARTING : NULL;
+}
+
+/* Tells whether a node's word of db-state would add nothing to its role. */
+static bool word_repeats_role(const struct node_view *node)
+{
+	return node_state_now(node) == NODE_NO_WORD || state_is_plain(node_state_now(node));
+}
+
+bool node_is_ok(const struct node_view *node)
+{
+	return !absence_word(node) && word_repeats_role(node) && !node_is_degraded(node);
 }
 
 char *node_state(const struct node_view *node)
 {
-	const char *word = node_word(node);
-	if (!node->online)
-		return str_dup(node->joining ? STATE_STARTING : "offline");
-	if (node->standby)
-		return str_dup("standby");
-	if (node->not_adopted)
-		return str_dup("not adopted yet");
-	if (node->failure || node->stopped)
-		return str_dup(node->failure ? "start failed" : "not running");
-	if (str_empty(node->state) && (node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_RECOVERING))
-		return str_dup(node->published.role == ROLE_RECOVERING ? "recovering" : "not running");
-	if (str_starts(node->state, STATE_STARTING))
-		return str_dup(STATE_STARTING);
-	/* These states would only repeat the role. */
-	if (str_empty(word) || str_in_list("primary replica leaf witness", word))
-		return str_dup(node_is_degraded(node) ? "degraded" : node->throttled ? STATE_THROTTLED : "ok");
-	return str_dup(str_starts(word, "primary, ") ? word + strlen("primary, ") : word);
+	if (absence_word(node))
+		return str_dup(absence_word(node));
+	if (node_is_ok(node))
+		return str_dup(node->throttled ? "ok, commits are slowed" : "ok");
+	if (word_repeats_role(node))
+		return str_dup("degraded");
+	return str_dup(node_word(node) + (state_is_of_primary(node_state_now(node)) ? strlen(STATE_PRIMARY ", ") : 0));
 }
 
 char *node_state_shown(const struct database *database, const struct node_view *node)
 {
-	char *state = node_state(node);
 	struct tally tally;
-	if (str_equal(state, "ok") && node->published.role == ROLE_REPLICA && !node->non_voting && tally_count(database, &tally) &&
-	    (tally.alone || !tally.replicas || !node_receives(database, node)))
-		str_set(&state, "not in sync");
-	return state;
+	bool healthy_voter = node_is_ok(node) && node->published.role == ROLE_REPLICA && !node->non_voting;
+	if (healthy_voter && tally_count(database, &tally) && (tally.alone || !tally.replicas || !node_receives(database, node)))
+		return str_dup("not in sync");
+	return node_state(node);
 }
 
 static bool has_started(const struct node_view *node)
 {
-	return !str_empty(node->state) && !str_starts(node->state, STATE_STARTING);
+	return node_reported(node) != NODE_NO_WORD && node_reported(node) != NODE_STARTING;
 }
 
 static bool should_vote(const struct node_view *node)
@@ -124,7 +152,8 @@ bool node_receives(const struct database *database, const struct node_view *node
 {
 	const struct node_view *primary = database_primary(database);
 	const struct peer_facts *published = &node->published;
-	bool reports_receiving = node->receives ? node->receives == TRI_YES : str_equal(node->state, "replica") && !node_is_degraded(node);
+	bool healthy = node_reported(node) == NODE_REPLICA && !node_is_degraded(node);
+	bool reports_receiving = node->receives ? node->receives == TRI_YES : healthy;
 	return reports_receiving && should_vote(node) && primary && node->online && !node->standby && !node->stopped && !node->failure &&
 	       published->role == ROLE_REPLICA && published->diverged != TRI_YES && published->ill != TRI_YES &&
 	       published->generation == primary->published.generation && published->promised == primary->published.epoch &&

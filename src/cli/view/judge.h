@@ -27,11 +27,14 @@ bool tally_count(const struct database *database, struct tally *ret);
 const char *node_role(const struct node_view *node);
 /* Tells whether a node runs as the witness, or has that attribute and does not run as a database node. */
 bool node_is_witness(const struct node_view *node);
-#define STATE_THROTTLED "ok, commits are slowed" /* a released value of the JSON */
 /* Tells whether a node's agent reports a problem or a warning. A note does not count, because it is not about the node itself. */
 bool node_is_degraded(const struct node_view *node);
-/* Returns a node's db-state, or the word for its role where its private attributes, which change sooner, show that to be out of date. */
+/* Returns a node's reported state, or that of its role where its private attributes, which change sooner, show it to be out of date. */
+enum node_state node_state_now(const struct node_view *node);
+/* Returns the word of db-state for node_state_now(), to be printed. NULL: there is none. */
 const char *node_word(const struct node_view *node);
+/* Tells whether a node runs in its role, and nothing is wrong with it. Its commits may be throttled. */
+bool node_is_ok(const struct node_view *node);
 /* Returns a node's state in a few words, such as "ok" or "start failed". The caller frees. */
 char *node_state(const struct node_view *node);
 /* Returns node_state() for the table, where a replica is ok only if the primary agrees. The caller frees. */

@@ -142,12 +142,19 @@ static char *witness_message(const struct database *database, const struct node_
 		   : NULL;
 }
 
+/* Returns what follows the colon in a word of db-state, or NULL. */
+static const char *word_details(const char *word)
+{
+	const char *colon = strstr(word, ": ");
+	return colon ? colon + 2 : NULL;
+}
+
 /* Returns the most important message about a node, or NULL. The agent's current trouble comes before the last failed action, which
  * explains only a server that is not up. The caller frees. */
 static char *node_message(const struct database *database, const struct node_view *node)
 {
 	_cleanup_free_ char *unfit = why_not_promotable(database, node);
-	if (str_starts(node->state, STATE_PROMOTING))
+	if (node_reported(node) == NODE_PROMOTING)
 		return str_dup(node->state);
 	if (node->unclean)
 		return unclean_message(node);
@@ -163,8 +170,8 @@ static char *node_message(const struct database *database, const struct node_vie
 		return str_dup(node->unfit);
 	if (!str_empty(node->trouble))
 		return str_dup(node->trouble);
-	if (str_starts(node->state, STATE_STARTING ": "))
-		return str_dup(node->state + strlen(STATE_STARTING ": "));
+	if (node_reported(node) == NODE_STARTING && word_details(node->state))
+		return str_dup(word_details(node->state));
 	if (!is_up(node) && !str_empty(node->result) && node->result_at > node->since) {
 		_cleanup_free_ char *result = node_result(node);
 		if (str_equal(result, unfit))

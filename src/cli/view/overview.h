@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "cli/cib/state.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
@@ -75,6 +76,12 @@ struct node_view {
 	char *version;			  /* of Systole on the node; NULL: unknown */
 	struct peer_facts published;
 };
+
+/* Returns the state that a node's db-state reports. */
+static inline enum node_state node_reported(const struct node_view *node)
+{
+	return state_parse(node->state);
+}
 
 /* The other site of a database, and the ticket that lets this one have a primary. */
 struct site_view {

@@ -185,8 +185,8 @@ static char *why_not_replaceable(const struct database *database, const struct n
 bool node_needs_data(const struct node_view *node)
 {
 	return node->published.diverged == TRI_YES || reason_condition(node->trouble_id) != CONDITION_NONE ||
-	       node->trouble_id == REASON_REPLICATION_STOPPED || str_starts(node->state, STATE_DIVERGED) ||
-	       str_starts(node->state, STATE_NOT_FILLED);
+	       node->trouble_id == REASON_REPLICATION_STOPPED || node_reported(node) == NODE_DIVERGED ||
+	       node_reported(node) == NODE_NOT_FILLED;
 }
 
 char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node, bool forced)

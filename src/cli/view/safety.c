@@ -177,7 +177,7 @@ static bool commits_are_unaffected(const struct snapshot *now, uint64_t gone)
 		return true;
 	if (!now->tally.may_go_alone)
 		return asked && !published->clients && !(gone & ~now->broken);
-	bool released = !blocked && str_equal(node_word(now->primary), STATE_ALONE);
+	bool released = !blocked && node_state_now(now->primary) == NODE_PRIMARY_ALONE;
 	return released || (now->database->managed && set_count(now->replicas & ~now->broken & ~gone) >= now->tally.voters / 2);
 }
 

@@ -102,7 +102,7 @@ static char *adoption_sentence(const struct database *database)
 	const char *old = env_get(database->parameters, "OCF_RESKEY_old_primary");
 	size_t following = 0, servers = 0;
 	for (size_t i = 0; i < database->count; i++) {
-		following += database->nodes[i].online && str_equal(database->nodes[i].state, STATE_ADOPTS);
+		following += database->nodes[i].online && node_reported(&database->nodes[i]) == NODE_FOLLOWS_OLD_PRIMARY;
 		servers += !node_is_witness(&database->nodes[i]);
 	}
 	return str_printf("%s is being adopted: %zu of %zu nodes replicate from the old primary %s%s. There is no failover before `systole "
@@ -118,7 +118,7 @@ static const char *node_activity(const struct node_view *node)
 		return "is joining";
 	if (!node->online || node->standby || node->stopped || node->failure || node->why_not_allowed)
 		return NULL;
-	if (str_starts(node->state, STATE_PROMOTING))
+	if (node_reported(node) == NODE_PROMOTING)
 		return "is being promoted";
 	return node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_RECOVERING ? "is not ready yet" : NULL;
 }

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "cli/view/xpath.h"
+#include "cli/cib/xpath.h"
 
 #define ADDRESSES                                                                             \
 	"(/cib/configuration/resources//primitive[" IS_ADDRESS "][ancestor-or-self::*/@id = " \

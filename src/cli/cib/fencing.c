@@ -1,11 +1,11 @@
-#include "cli/view/fencing.h"
+#include "cli/cib/fencing.h"
 
 #include <string.h>
 
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/cib/xpath.h"
 #include "cli/view/overview.h"
-#include "cli/view/xpath.h"
 
 #define PROPERTIES "/cib/configuration/crm_config//nvpair"
 #define DISABLED "ancestor-or-self::*/meta_attributes/nvpair[@name='target-role' and (@value='Stopped' or @value='stopped')]"

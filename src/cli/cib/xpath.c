@@ -1,4 +1,4 @@
-#include "cli/view/xpath.h"
+#include "cli/cib/xpath.h"
 
 #include <libxml/xpathInternals.h>
 
