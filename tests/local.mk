@@ -175,6 +175,7 @@ FAKED = cluster_quorum proc_help cluster_begin cluster_cib cluster_attr_query cl
 if HAVE_SMARTCOLS
 UNIT_TESTS += tests/unit/test_command_line tests/unit/test_commands tests/unit/test_kinds
 UNIT_TESTS += tests/unit/test_site
+UNIT_TESTS += tests/unit/test_virtual_ip
 endif
 tests_unit_test_commands_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/test_commands.c
 tests_unit_test_commands_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
@@ -189,6 +190,8 @@ tests_unit_test_command_line_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_command_line_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_site_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_site_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
+tests_unit_test_virtual_ip_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_virtual_ip_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_guard_LDADD = $(CORE_LDADD)
 tests_unit_test_progress_LDADD = $(CORE_LDADD)
 tests_unit_test_clients_LDADD = $(CORE_LDADD)

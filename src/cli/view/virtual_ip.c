@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cli/cib/xpath.h"
+#include "cli/view/judge.h"
 
 #define ADDRESSES                                                                             \
 	"(/cib/configuration/resources//primitive[" IS_ADDRESS "][ancestor-or-self::*/@id = " \
@@ -36,18 +37,37 @@ bool virtual_ip_has_provider(const struct overview *overview, const struct datab
 	return id;
 }
 
-/* Returns an online node on which the last action has left a resource running, or NULL. */
+/* Tells whether a node is online, and its last action has left a resource running. `condition` is an XPath predicate on that action. */
+static bool was_left_running(const struct overview *overview, const struct node_view *node, const char *resource, const char *condition)
+{
+	_cleanup_free_ char *action = overview_find(overview,
+						    "string(/cib/status/node_state[@uname='%s']//lrm_resource[@id='%s']/" LAST_ACTION
+						    "[@operation != 'stop'][@rc-code = 0 or @rc-code = 190]%s/@id)",
+						    node->name, resource, condition);
+	return action && node->online;
+}
+
+/* Returns the node on which a resource runs, or NULL. The primary comes first: a former primary that has booted is online for a moment
+ * before Pacemaker erases what it ran before the boot. */
 static const struct node_view *node_running(const struct overview *overview, const struct database *database, const char *resource)
 {
-	for (size_t i = 0; i < database->count; i++) {
-		_cleanup_free_ char *action =
-		    overview_find(overview,
-				  "string(/cib/status/node_state[@uname='%s']//lrm_resource[@id='%s']/" LAST_ACTION
-				  "[@operation != 'stop'][@rc-code = 0 or @rc-code = 190]/@id)",
-				  database->nodes[i].name, resource);
-		if (action && database->nodes[i].online)
-			return &database->nodes[i];
-	}
+	const struct node_view *primary = database_primary(database);
+	if (primary && was_left_running(overview, primary, resource, ""))
+		return primary;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (was_left_running(overview, node, resource, ""))
+			return node;
+	return NULL;
+}
+
+/* Returns a node besides `first` on which a probe has found a resource running, or NULL. Only a probe counts. Pacemaker starts no address
+ * that it believes to run elsewhere, so any other action there is older than the start on `first`. */
+static const struct node_view *second_node_running(const struct overview *overview, const struct database *database, const char *resource,
+						   const struct node_view *first)
+{
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node != first && was_left_running(overview, node, resource, "[@operation = 'monitor'][@interval = 0]"))
+			return node;
 	return NULL;
 }
 
@@ -79,8 +99,11 @@ char *virtual_ip_text(const struct overview *overview, const struct database *da
 		if (ip && !speaks_for(overview, database, nth, ip))
 			continue;
 		const struct node_view *node = node_running(overview, database, resource);
+		const struct node_view *second = second_node_running(overview, database, resource, node);
 		strbuf_addf(&out, "The %s %s is ", ip ? "virtual IP" : "address resource", ip ? ip : resource);
-		if (node)
+		if (node && second)
+			strbuf_addf(&out, "on both %s and %s.\n", node->name, second->name);
+		else if (node)
 			strbuf_addf(&out, "on %s%s.\n", node->name,
 				    ip && node->published.no_address == TRI_YES ? ", where it does not work" : "");
 		else
@@ -94,8 +117,13 @@ char *why_not_addressed(const struct overview *overview, const struct database *
 		_cleanup_free_ char *resource = address_field(overview, database, nth, "@id");
 		if (!resource)
 			return NULL;
-		if (node_running(overview, database, resource) == node)
+		if (was_left_running(overview, node, resource, "")) {
+			const struct node_view *second = second_node_running(overview, database, resource, node);
+			if (second)
+				return str_printf("the resource %s also runs on %s, which may get their connections", resource,
+						  second->name);
 			continue;
+		}
 		_cleanup_free_ char *failed = str_printf("/cib/status/node_state[@uname='%s']//lrm_resource[@id='%s']/lrm_rsc_op"
 							 "[@operation='start'][@call-id > 0][@rc-code != 0]",
 							 node->name, resource),

@@ -10,8 +10,8 @@ char *virtual_ip_text(const struct overview *overview, const struct database *da
 char *virtual_ip_nth(const struct overview *overview, const struct database *database, size_t nth);
 /* Tells whether one of those addresses has an agent that asks a provider, which takes seconds. */
 bool virtual_ip_has_provider(const struct overview *overview, const struct database *database);
-/* Returns which address resource does not run on the node, with the reason if its start has failed there; NULL if all run. The caller
- * frees. */
+/* Returns which address resource does not run on the node, with the reason if its start has failed there, or which runs on a second node
+ * too; NULL if all run there only. The caller frees. */
 char *why_not_addressed(const struct overview *overview, const struct database *database, const struct node_view *node);
 
 #endif
