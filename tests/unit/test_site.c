@@ -156,19 +156,59 @@ static void assert_says(const struct overview *overview, const char *role, const
 		fail_msg("%s", summary);
 }
 
-TEST(a_standby_site_is_healthy_while_enough_nodes_replicate_and_has_the_lag_of_its_best_node)
+TEST(a_standby_site_could_take_over_while_enough_nodes_replicate_and_has_the_lag_of_its_best_node)
 {
 	_cleanup_(overview_clear) struct overview well = site_of(TICKET, "", "not connected", STATE_SECOND),
 						  few = site_of(TICKET, "", STATE_SECOND, "not connected"),
 						  by_constraint = site_of("", "", STATE_SECOND, STATE_SECOND);
-	assert_says(&well, "standby", "db: standby site of far, healthy. Its lag is not known now.");
+	assert_says(&well, "standby", "db: standby site of far, degraded. It could take over. Its lag is not known now.");
 	well.databases->site.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-20");
-	assert_says(&well, "standby", "healthy and 3 transactions behind.");
+	assert_says(&well, "standby", "It could take over: its best node is 3 transactions behind.");
 	assert_says(&few, "standby", "not healthy: only 1 of the 2 nodes");
 	assert_says(&by_constraint, "standby", ", healthy");
 	well.outdated = true;
 	_cleanup_free_ char *why = why_not_standby_healthy(&well, well.databases);
 	assert_string_equal(why, "it has no quorum");
+}
+
+/* Sets the other site's position, which the nodes n2 and n3 have reached, and that of n1. */
+static void positions_set(struct database *database, const char *first)
+{
+	database->site.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, "0-1-9700");
+	for (size_t i = 0; i < database->count; i++) {
+		gtid_set_free(database->nodes[i].published.position);
+		database->nodes[i].published.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, i ? "0-1-9700" : first);
+	}
+}
+
+TEST(a_standby_site_is_healthy_and_in_sync_only_if_all_its_nodes_are)
+{
+	_cleanup_(overview_clear) struct overview well = site_of(TICKET, "", STATE_SECOND, STATE_SECOND),
+						  stopped = site_of(TICKET, "", STATE_SECOND, STATE_SECOND),
+						  behind = site_of(TICKET, "", STATE_SECOND, STATE_SECOND);
+	positions_set(well.databases, "0-1-9700");
+	assert_says(&well, "standby", "db: standby site of far, healthy and in sync.");
+	positions_set(stopped.databases, "0-1-41");
+	stopped.databases->nodes[0].receives = TRI_NO;
+	assert_says(&stopped, "standby",
+		    "db: standby site of far, degraded. It could take over: its best node is in sync.\n"
+		    "n1 is not known to replicate from the other site, and is 9659 transactions behind.");
+	positions_set(behind.databases, "0-1-41");
+	assert_says(&behind, "standby", "db: standby site of far, healthy. Its nodes are 0 to 9659 transactions behind.");
+	behind.databases->nodes[0].delayed = true;
+	assert_says(&behind, "standby", "healthy and in sync.");
+}
+
+TEST(a_diverged_standby_node_may_not_be_promoted_whatever_its_last_message_is_about)
+{
+	_cleanup_(overview_clear) struct overview by_word = site_of(TICKET, "", STATE_DIVERGED, STATE_SECOND),
+						  by_attribute = site_of(TICKET, "", STATE_SECOND, STATE_SECOND);
+	by_word.databases->nodes[0].trouble_id = REASON_SITE_UNREACHABLE;
+	by_attribute.databases->nodes[0].published.diverged = TRI_YES;
+	_cleanup_free_ char *word = why_not_promotable(by_word.databases, &by_word.databases->nodes[0]),
+			    *attribute = why_not_promotable(by_attribute.databases, &by_attribute.databases->nodes[0]);
+	assert_string_equal(word ? word : "it may be promoted", "it has diverged");
+	assert_string_equal(attribute ? attribute : "it may be promoted", "it has diverged");
 }
 
 TEST(a_diverged_standby_node_may_not_be_promoted)
@@ -253,7 +293,9 @@ int main(void)
 	    cmocka_unit_test(no_ticket_is_revoked_on_a_guess_or_for_another_database_or_at_a_standby),
 	    cmocka_unit_test(a_site_confirms_that_it_is_the_standby_only_if_it_knows_and_has_nothing_of_its_own),
 	    cmocka_unit_test(the_offset_keeps_server_ids_apart_and_in_their_range),
-	    cmocka_unit_test(a_standby_site_is_healthy_while_enough_nodes_replicate_and_has_the_lag_of_its_best_node),
+	    cmocka_unit_test(a_standby_site_could_take_over_while_enough_nodes_replicate_and_has_the_lag_of_its_best_node),
+	    cmocka_unit_test(a_standby_site_is_healthy_and_in_sync_only_if_all_its_nodes_are),
+	    cmocka_unit_test(a_diverged_standby_node_may_not_be_promoted_whatever_its_last_message_is_about),
 	    cmocka_unit_test(a_diverged_standby_node_may_not_be_promoted),
 	    cmocka_unit_test(a_site_that_should_have_a_primary_is_never_taken_for_a_standby),
 	    cmocka_unit_test(an_address_is_taken_as_people_type_it_or_refused),

@@ -287,6 +287,13 @@ static char *why_not_electable(const struct database *database, const struct nod
 				     : NULL;
 }
 
+/* Tells whether a node of a site without the ticket has diverged, whatever its last message is about. */
+static bool has_diverged_from_other_site(const struct database *database, const struct node_view *node)
+{
+	bool follows_other_site = database->site.address && !database->site.granted && !database_primary(database);
+	return follows_other_site && (node_state_now(node) == NODE_DIVERGED || node->published.diverged == TRI_YES);
+}
+
 char *why_not_promotable(const struct database *database, const struct node_view *node)
 {
 	if (!node->online)
@@ -303,7 +310,7 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup(node->failure ? "its start has failed" : "the server is not up");
 	if (!str_empty(node->unfit))
 		return str_dup(node->unfit);
-	if (node->trouble_id == REASON_ERRANT_TRANSACTIONS)
+	if (node->trouble_id == REASON_ERRANT_TRANSACTIONS || has_diverged_from_other_site(database, node))
 		return str_dup("it has diverged");
 	if (node->published.role == ROLE_UNKNOWN && has_started(node))
 		return str_dup("it has not reported its state");

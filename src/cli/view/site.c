@@ -83,6 +83,12 @@ char *other_site_nodes(const struct overview *overview, const struct database *d
 			     database->clone ? database->clone : "");
 }
 
+/* Returns how many transactions of the other site a node lacks, or UINT64_MAX if that is not known. */
+static uint64_t node_lag(const struct database *database, const struct node_view *node)
+{
+	return gtid_set_missing_count(database->site.position, node->published.position);
+}
+
 uint64_t site_lag(const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);
@@ -90,7 +96,7 @@ uint64_t site_lag(const struct database *database)
 	if (primary)
 		return gtid_set_missing_count(primary->published.position, database->site.position);
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		uint64_t missing = gtid_set_missing_count(database->site.position, node->published.position);
+		uint64_t missing = node_lag(database, node);
 		least = missing < least && node->published.diverged != TRI_YES ? missing : least;
 	}
 	return least;
@@ -124,18 +130,64 @@ static bool any_node_diverged(const struct database *database)
 	return false;
 }
 
+/* Returns a line for each database node that may not replicate from the other site, after a line break; or "". The caller frees. */
+static char *stopped_nodes_text(const struct database *database)
+{
+	struct strbuf out = {0};
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		/* A warning changes the word of a node that replicates well. */
+		bool receives = node->online && !node->stopped && node->receives == TRI_YES;
+		if (node_is_witness(node) || node_follows_site(node) || receives)
+			continue;
+		uint64_t lag = node_lag(database, node);
+		_cleanup_free_ char *behind = lag_text(lag);
+		strbuf_addf(&out, "\n%s is not known to replicate from the other site", node->name);
+		if (lag && lag != UINT64_MAX)
+			strbuf_addf(&out, ", and is %s", behind);
+		strbuf_add(&out, ".");
+	}
+	return strbuf_take(&out);
+}
+
+/* Returns the largest lag that is known of a node without a configured delay. */
+static uint64_t largest_lag(const struct database *database)
+{
+	uint64_t largest = 0;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		uint64_t lag = node_lag(database, node);
+		if (!node->delayed && lag != UINT64_MAX && lag > largest)
+			largest = lag;
+	}
+	return largest;
+}
+
+/* Returns the state of a standby site that could take over. "Healthy" and "in sync" are said only of all its nodes. The caller frees. */
+static char *ready_standby_text(const struct database *database)
+{
+	uint64_t least = site_lag(database), largest = largest_lag(database);
+	_cleanup_free_ char *stopped = stopped_nodes_text(database), *lag = lag_text(least);
+	if (*stopped && least == UINT64_MAX)
+		return str_printf("degraded. It could take over. Its lag is not known now.%s", stopped);
+	if (*stopped)
+		return str_printf("degraded. It could take over: its best node is %s.%s", lag, stopped);
+	if (least == UINT64_MAX)
+		return str_dup("healthy. Its lag is not known now.");
+	if (largest > least)
+		return str_printf("healthy. Its nodes are %llu to %llu transactions behind.", (unsigned long long)least,
+				  (unsigned long long)largest);
+	return str_printf("healthy and %s.", lag);
+}
+
 static char *standby_summary(const struct overview *overview, const struct database *database)
 {
 	const struct site_view *site = &database->site;
-	_cleanup_free_ char *why = why_not_standby_healthy(overview, database), *lag = lag_text(site_lag(database));
+	_cleanup_free_ char *why = why_not_standby_healthy(overview, database), *ready = ready_standby_text(database);
 	struct strbuf out = {0};
 	strbuf_addf(&out, "%s: standby site of %s, ", database->name, site->address);
 	if (why)
 		strbuf_addf(&out, "not healthy: %s.", why);
-	else if (site_lag(database) == UINT64_MAX)
-		strbuf_add(&out, "healthy. Its lag is not known now.");
 	else
-		strbuf_addf(&out, "healthy and %s.", lag);
+		strbuf_add(&out, ready);
 	if (other_site_is_later(database) && any_node_diverged(database))
 		strbuf_add(&out, "\nThis site has transactions that the other site lacks, and keeps them.\nTo save them as binary logs, and "
 				 "replicate from the other site:\n    systole site --rejoin");
