@@ -9,6 +9,7 @@ EXTRA_DIST += \
 	tests/layers \
 	tests/manual \
 	tests/order.sh \
+	tests/unit/monitors.h \
 	tests/unit/network.h \
 	tests/unit/ocf_names.h \
 	tests/unit/unit.h
@@ -169,7 +170,7 @@ tests_unit_test_decisions_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_decisions_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 # The commands run against fake_cluster.c, which takes the place of these functions.
 FAKED = cluster_quorum proc_help cluster_begin cluster_cib cluster_attr_query cluster_node_local cluster_nodes_query cluster_clone cluster_group_claim \
-	sql_load positions_gather server_open file_read file_read_secret path_exists clock_now_ms clock_left_ms clock_pause_ms getaddrinfo prompt_confirm \
+	sql_load servers_ask server_open file_read file_read_secret path_exists clock_now_ms clock_left_ms clock_pause_ms getaddrinfo prompt_confirm \
 	other_site_ask other_site_gather knock host_addresses_add corosync_quorum_status survivors_print context_find_dialect restoring_open archive_open \
 	provision_check
 if HAVE_SMARTCOLS

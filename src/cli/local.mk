@@ -27,8 +27,11 @@ libsystole_a_SOURCES = \
 	src/cli/check/check_site.h \
 	src/cli/check/check_upgrade.c \
 	src/cli/check/check_upgrade.h \
+	src/cli/cib/answer.h \
 	src/cli/cib/fencing.c \
 	src/cli/cib/fencing.h \
+	src/cli/cib/monitors.c \
+	src/cli/cib/monitors.h \
 	src/cli/cib/state.c \
 	src/cli/cib/state.h \
 	src/cli/cib/xpath.c \
@@ -102,6 +105,8 @@ libsystole_a_SOURCES = \
 	src/cli/query/other_site.h \
 	src/cli/query/probe.c \
 	src/cli/query/probe.h \
+	src/cli/query/servers.c \
+	src/cli/query/servers.h \
 	src/cli/query/settings.c \
 	src/cli/query/settings.h \
 	src/cli/query/variables.c \
@@ -219,6 +224,8 @@ libsystole_a_SOURCES = \
 	src/cli/upkeep/tls_steps.h \
 	src/cli/upkeep/witness.c \
 	src/cli/upkeep/witness.h \
+	src/cli/view/evidence.c \
+	src/cli/view/evidence.h \
 	src/cli/view/finding.h \
 	src/cli/view/hook.c \
 	src/cli/view/hook.h \

@@ -20,6 +20,7 @@
 #include "io/cluster_group.h"
 #include "io/files.h"
 #include "io/proc.h"
+#include "monitors.h"
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 #pragma GCC diagnostic ignored "-Wmissing-prototypes"
@@ -104,6 +105,16 @@ static void pair_add(struct strbuf *xml, bool wanted, const char *name, const ch
 		strbuf_addf(xml, "<nvpair name='%s' value='%s'/>", name, value);
 }
 
+static const char *operations_text(void)
+{
+	if (is("monitor-without-role"))
+		return "<operations><op name='monitor' interval='10s'/></operations>";
+	if (is("monitors-disabled"))
+		return "<operations><op name='monitor' interval='1s' role='Promoted' enabled='false'/>"
+		       "<op name='monitor' interval='2s' enabled='false'/></operations>";
+	return MONITOR_OPERATIONS;
+}
+
 static void resources_add(struct strbuf *xml)
 {
 	strbuf_add(xml,
@@ -114,7 +125,7 @@ static void resources_add(struct strbuf *xml)
 	pair_add(xml, is("old-node") || is("old-outside"), "old_primary", is("old-node") ? "node3" : "db1");
 	pair_add(xml, is("majority"), "durability", "majority");
 	pair_add(xml, has_other_site(), "other_site", "10.1.0.51");
-	strbuf_add(xml, "</instance_attributes></primitive><meta_attributes>");
+	strbuf_addf(xml, "</instance_attributes>%s</primitive><meta_attributes>", operations_text());
 	pair_add(xml, true, "notify", "true");
 	pair_add(xml, true, "promotable", "true");
 	pair_add(xml, is("unmanaged"), "is-managed", "No");
@@ -477,10 +488,53 @@ void __wrap_other_site_gather(struct database *database)
 	database->site.error = answer.position ? NULL : str_dup(answer.err.sentence);
 }
 
-void __wrap_positions_gather(struct database *database)
+/* Tells whether the situation has a word such as "node2-dead". */
+static bool node_is(int node, const char *what)
 {
-	if (!primary)
-		__wrap_other_site_gather(database);
+	_cleanup_free_ char *word = str_printf("node%d-%s", node, what);
+	return is(word);
+}
+
+static enum contact server_contact(int node)
+{
+	if (node_is(node, "dead") || node == down)
+		return CONTACT_REFUSED;
+	if (node_is(node, "hangs") || (!is_online(node) && !node_is(node, "runs")))
+		return CONTACT_TIMEOUT;
+	return node_is(node, "denies") ? CONTACT_REJECTED : CONTACT_ANSWERED;
+}
+
+static bool server_replicates(int node)
+{
+	bool has_source = primary ? server_contact(primary) == CONTACT_ANSWERED || node_is(primary, "denies") : !is("site-down");
+	bool runs = server_contact(node) == CONTACT_ANSWERED || node_is(node, "denies");
+	return has_source && runs && node != primary && !is_witness(node) && !node_is(node, "stopped");
+}
+
+static struct server_answer server_answer(int node)
+{
+	struct server_answer answer = {.contact = server_contact(node)};
+	if (answer.contact != CONTACT_ANSWERED)
+		return answer;
+	answer.writable = tri_of((node == primary && !node_is(node, "read-only")) || node_is(node, "writable"));
+	answer.replicates = tri_of(server_replicates(node));
+	answer.semi_sync = tri_of(node == primary && strstr(record_text(), "majority") && !node_is(node, "async"));
+	answer.acknowledgers_needed = answer.semi_sync == TRI_YES;
+	for (int other = 1; node == primary && other <= node_count; other++)
+		answer.acknowledgers += server_replicates(other);
+	answer.stuck_s = node_is(node, "stuck") ? 12 : 0;
+	return answer;
+}
+
+/* A server works, unless the situation has nodeN-dead, -hangs, -denies, -read-only, -writable, -async, -stuck or -stopped (its
+ * replication). That of an offline node does not answer, unless nodeN-runs. With "no-credentials", none is asked. */
+void __wrap_servers_ask(struct database *database)
+{
+	for (int node = 1; node <= (int)database->count && !is("no-credentials"); node++) {
+		struct node_view *view = &database->nodes[node - 1];
+		if (!is_witness(node) && (view->online || !database->managed || view->maintenance))
+			view->answer = server_answer(node);
+	}
 }
 
 int __wrap_knock(const char *host, const char *port, uint64_t deadline_ms, struct error *err)

@@ -11,6 +11,7 @@
 #include "cli/view/safety.h"
 #include "cli/view/summary.h"
 #include "core/facts/facts.h"
+#include "monitors.h"
 #include "unit.h"
 
 #define NOW 1800000000
@@ -25,11 +26,10 @@
 #define DID(operation, code, at) "<lrm_rsc_op operation='" operation "' rc-code='" code "' last-rc-change='" at "'/>"
 #define FAILED(operation, why, at) "<lrm_rsc_op operation='" operation "' rc-code='1' exit-reason='" why "' last-rc-change='" at "'/>"
 
-#define PRIMITIVE                                                                                                                       \
-	"<primitive id='db' class='ocf' provider='systole' type='mysql'><instance_attributes>" IS("port", "3307") IS("config",          \
-														     "/etc/a b.cnf")    \
-	    IS("credentials", "/etc/s/c") "</instance_attributes><instance_attributes><rule/>" IS("port", "1") "</instance_attributes>" \
-													       "</primitive>"
+#define PRIMITIVE                                                                                                               \
+	"<primitive id='db' class='ocf' provider='systole' type='mysql'><instance_attributes>" IS("port", "3307")               \
+	    IS("config", "/etc/a b.cnf") IS("credentials", "/etc/s/c") "</instance_attributes><instance_attributes><rule/>" IS( \
+		"port", "1") "</instance_attributes>" MONITOR_OPERATIONS "</primitive>"
 
 static char *cib(const char *clone, const char *more, const char *states)
 {
@@ -159,6 +159,7 @@ TEST(nobody_takes_over_in_maintenance_or_without_notifications)
 			deaf = overview_of(IS("notify", "false"), "", THREE);
 	roles_say(&resting, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
 	roles_say(&deaf, (const enum role[]){ROLE_PRIMARY, ROLE_REPLICA, ROLE_REPLICA});
+	resting.databases[0].nodes[0].sighting = SIGHTING_WORKS;
 	assert_sentence(&resting, sentence);
 	assert_sentence(&deaf, sentence);
 	overview_clear(&resting);

@@ -7,6 +7,7 @@
 #include "cli/view/safety.h"
 #include "cli/view/summary.h"
 #include "core/facts/verdict.h"
+#include "monitors.h"
 #include "unit.h"
 
 #define NOW 1800000000
@@ -35,7 +36,8 @@ static void cib_read(const char *kinds)
 	for (size_t id = 1; id <= strlen(kinds); id++)
 		strbuf_addf(&xml, "<node id='%zu' uname='n%zu'/>", id, id);
 	strbuf_add(&xml, "</nodes><resources><primitive id='fence' class='stonith'/><primitive id='vip' class='ocf' provider='heartbeat' "
-			 "type='IPaddr2'/><primitive id='db' class='ocf' provider='systole' type='mysql'/></resources><constraints>");
+			 "type='IPaddr2'/><primitive id='db' class='ocf' provider='systole' type='mysql'>" MONITOR_OPERATIONS
+			 "</primitive></resources><constraints>");
 	if (*kinds == 'V')
 		strbuf_add(&xml, "<rsc_colocation rsc='vip' with-rsc='db' with-rsc-role='Promoted'/>");
 	strbuf_add(&xml, "</constraints></configuration><status>");

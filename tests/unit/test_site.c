@@ -8,6 +8,7 @@
 #include "core/config/options.h"
 #include "core/facts/verdict.h"
 #include "core/replica/decide_site.h"
+#include "monitors.h"
 #include "unit.h"
 
 #define TERM ((uint64_t)SITE_TERM_EPOCHS)
@@ -130,7 +131,8 @@ static struct overview site_of(const char *constraint, const char *ticket, const
 	    "<cib have-quorum='1'><configuration><crm_config><nvpair name='systole-db' value='5.1:majority:3:n1'/></crm_config><nodes>"
 	    "<node uname='n1'/><node uname='n2'/><node uname='n3'/></nodes><resources><clone id='db-clone'><primitive id='db' "
 	    "class='ocf' provider='systole' type='mysql'><instance_attributes><nvpair name='other_site' value='far'/>"
-	    "</instance_attributes></primitive><meta_attributes><nvpair name='notify' value='true'/></meta_attributes></clone>"
+	    "</instance_attributes>" MONITOR_OPERATIONS
+	    "</primitive><meta_attributes><nvpair name='notify' value='true'/></meta_attributes></clone>"
 	    "</resources><constraints>%s</constraints></configuration><status><tickets>%s</"
 	    "tickets>",
 	    constraint, ticket);

@@ -1,6 +1,6 @@
 /* fencing.h - whether Pacemaker could fence a node now, by its CIB. */
-#ifndef SYSTOLE_CLI_VIEW_FENCING_H
-#define SYSTOLE_CLI_VIEW_FENCING_H
+#ifndef SYSTOLE_CLI_CIB_FENCING_H
+#define SYSTOLE_CLI_CIB_FENCING_H
 
 #include <libxml/xpath.h>
 #include <stdbool.h>

@@ -1,6 +1,6 @@
 /* xpath.h - XPath queries on the CIB, relative to one of its elements. */
-#ifndef SYSTOLE_CLI_VIEW_XPATH_H
-#define SYSTOLE_CLI_VIEW_XPATH_H
+#ifndef SYSTOLE_CLI_CIB_XPATH_H
+#define SYSTOLE_CLI_CIB_XPATH_H
 
 #include <libxml/xpath.h>
 #include <stdbool.h>
@@ -23,5 +23,11 @@ void xpath_each(xmlXPathContext *xpath, xmlNode *from, const char *expression, v
 #define VALUE_IS_NO "contains(' false no n off 0 ', concat(' ', translate(@value, 'FALSENO', 'falseno'), ' '))"
 
 #define PROMOTED(role) "(" role "='Promoted' or " role "='Master')"
+/* Of an element op: it is not disabled, and it runs on an instance that is not promoted. */
+#define IS_ENABLED "[not(contains(' false no n off 0 ', concat(' ', translate(@enabled, 'FALSENO', 'falseno'), ' ')))]"
+#define FOR_REPLICAS "not(@role) or @role='Started' or @role='Unpromoted' or @role='Slave'"
+/* At a primitive: the value of a meta attribute that it has, or inherits from its clone, or else from the defaults. */
+#define META_VALUE(name) \
+	"string((ancestor-or-self::* | /cib/configuration/rsc_defaults)/meta_attributes[not(rule)]/nvpair[@name='" name "']/@value)"
 
 #endif

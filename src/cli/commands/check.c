@@ -480,14 +480,14 @@ static void databases_check(struct report *report, const struct overview *chosen
 {
 	char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_credentials=" CREDENTIALS, NULL};
 	for (size_t i = 0; i < chosen->count; i++) {
+		if (chosen->cib)
+			positions_gather(&chosen->databases[i]);
 		node_check(report, &chosen->databases[i]);
 		versions_check(report, &chosen->databases[i]);
 		troubles_report(report, &chosen->databases[i]);
 		identity_print(report, &chosen->databases[i]);
 		if (!chosen->cib)
 			continue;
-		if (database_primary(&chosen->databases[i]))
-			positions_gather(&chosen->databases[i]);
 		safety_check(chosen, &chosen->databases[i], problem_report, report);
 		network_check(&chosen->databases[i], problem_report, report);
 		cluster_advise(&(struct adviser){&chosen->databases[i], advice_report, report}, chosen);

@@ -16,6 +16,7 @@
 #include "cli/query/other_site.h"
 #include "cli/rules/rules.h"
 #include "cli/term/prompt.h"
+#include "cli/view/evidence.h"
 #include "cli/view/finding.h"
 #include "cli/view/hook.h"
 #include "cli/view/judge.h"
@@ -45,6 +46,7 @@ enum column {
 	COLUMN_KEPT,
 	COLUMN_KEPT_BYTES,
 	COLUMN_PRIMARY_DOUBT,
+	COLUMN_EVIDENCE,
 	COLUMN_COUNT
 };
 
@@ -69,6 +71,7 @@ static const struct {
     [COLUMN_KEPT] = {NULL, "kept_data", 0},
     [COLUMN_KEPT_BYTES] = {NULL, "kept_bytes", 0},
     [COLUMN_PRIMARY_DOUBT] = {NULL, "primary_doubt", 0},
+    [COLUMN_EVIDENCE] = {NULL, "evidence", 0},
 };
 
 static struct libscols_table *table_new(bool json)
@@ -142,7 +145,8 @@ static void row_add(struct libscols_table *table, bool json, const struct overvi
 				    site_behind,
 				    kept,
 				    bytes,
-				    doubt};
+				    doubt,
+				    evidence_name(node)};
 	struct libscols_line *line = scols_table_new_line(table, NULL);
 	for (size_t i = 0, at = 0; line && i < COLUMN_COUNT; i++)
 		if (json || columns[i].heading)
@@ -222,7 +226,10 @@ static void summary_print(const struct overview *overview, const struct database
 	_cleanup_free_ char *summary = database_summary(overview, database, now), *copies = database_copies_text(database),
 			    *addresses = virtual_ip_text(overview, database), *crashes = database_crashes_text(overview, database, now);
 	bool current = overview->quorum && !overview->outdated && database_primary(database);
+	_cleanup_free_ char *evidence = evidence_text(database);
 	line_print(summary);
+	if (evidence)
+		line_print(evidence);
 	suspension_print(database->name);
 	lost_nodes_print(overview, database);
 	if (current && copies)

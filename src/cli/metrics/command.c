@@ -9,7 +9,6 @@
 #include "cli/metrics/metrics.h"
 #include "cli/query/gather.h"
 #include "cli/rules/rules.h"
-#include "cli/view/judge.h"
 #include "io/files.h"
 
 #define SERVERS_MS 10000 /* for all databases; systemd ends the timer's service after 20 s */
@@ -29,8 +28,7 @@ static void databases_measure(const struct request *request, struct overview *ov
 		if (!request_selects(request, database))
 			continue;
 		(void)rules_check(&(struct rules_texts){.command_runs = holder}, overview, finding_count, database);
-		if (database_primary(database))
-			positions_gather(database);
+		positions_gather(database);
 		database_measure(database, SERVERS_MS / overview->count);
 	}
 }

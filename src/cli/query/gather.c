@@ -8,12 +8,9 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "cli/query/other_site.h"
+#include "cli/view/evidence.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
-#include "core/binlog/gtid.h"
-#include "core/config/config.h"
-#include "core/dialect/dialect.h"
-#include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/report/peer_text.h"
@@ -22,11 +19,8 @@
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/sql.h"
-#include "run/cluster/peers.h"
 #include "run/guard/probe.h"
 #include "run/node/attributes.h"
-#include "run/node/context.h"
-#include "run/node/parameters.h"
 #include "run/node/store.h"
 #include "run/system/corosync.h"
 
@@ -34,7 +28,6 @@ enum {
 	CIB_MS = 1500,
 	ATTRIBUTES_MS = 1000,
 	QUORUM_MS = 1000,
-	SERVERS_MS = 1500, /* for all servers together */
 };
 
 static void state_store(struct node_view *node, const char *value)
@@ -251,71 +244,11 @@ struct database *database_gather_again(const struct database *database, struct o
 	return NULL;
 }
 
-static struct sql *server_connect(struct context *ctx, const struct node_view *node, enum sql_outcome *ret_outcome)
-{
-	struct sql *sql = NULL;
-	struct server_version version;
-	struct error ignored;
-	*ret_outcome = node->published.address
-			   ? context_connect_peer(ctx, &node->published, clock_now_ms() + ctx->answer_ms, &sql, &ignored)
-			   : SQL_UNKNOWN;
-	if (*ret_outcome != SQL_OK)
-		return NULL;
-	const char *info = sql_server_info(sql);
-	ctx->dialect = info && server_version_parse(info, &version) ? dialect_for(&version) : NULL;
-	if (ctx->dialect)
-		return sql;
-	sql_close(sql);
-	return NULL;
-}
-
-struct sql *server_open(struct context *ctx, const struct node_view *node)
-{
-	enum sql_outcome ignored;
-	return server_connect(ctx, node, &ignored);
-}
-
-/* Asks a node's server for its position, and records whether it answered or denied the login. A timeout leaves that unknown, because
- * the server may only be busy. */
-static void position_ask(struct context *ctx, struct node_view *node)
-{
-	struct error ignored;
-	enum sql_outcome outcome;
-	struct sql *sql = server_connect(ctx, node, &outcome);
-	if (outcome == SQL_UNREACHABLE)
-		node->published.asked = TRI_NO;
-	node->published.denied = tri_of(outcome == SQL_DENIED);
-	if (sql && peer_ask(ctx, sql, 0, &node->published, &ignored) == 0)
-		node->published.asked = TRI_YES;
-	sql_close(sql);
-}
-
-static void old_primary_ask(struct context *ctx, struct database *database)
-{
-	const struct follower *old = &ctx->config.old_primary;
-	struct node_view node = {.published = {.name = old->host, .address = old->host, .port = old->port}};
-	position_ask(ctx, &node);
-	gtid_set_free(database->old_position);
-	database->old_position = node.published.position;
-	gtid_set_free(node.published.purged);
-	free(node.published.uuid);
-}
-
 void positions_gather(struct database *database)
 {
-	struct context ctx;
-	struct error ignored;
 	/* The other site comes first, so that no node lacks a transaction only because it was asked earlier. */
 	if (!database_primary(database))
 		other_site_gather(database);
-	if (parameters_open(&ctx, database->parameters, &ignored))
-		return;
-	ctx.answer_ms = SERVERS_MS / (database->count ? database->count : 1);
-	if (context_read_credentials(&ctx, &ignored) == 0)
-		for (size_t i = 0; i < database->count; i++)
-			if (database->nodes[i].online)
-				position_ask(&ctx, &database->nodes[i]);
-	if (database->adopting)
-		old_primary_ask(&ctx, database);
-	context_close(&ctx);
+	servers_ask(database);
+	evidence_weigh(database);
 }

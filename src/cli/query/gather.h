@@ -5,8 +5,8 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "cli/query/servers.h"
 #include "cli/view/overview.h"
-#include "run/node/context.h"
 
 /* Builds the overview of all databases from the CIB, Corosync's votes and the private attributes that come within a second. Fails if
  * Pacemaker does not answer, or if `only` is given and names no database or clone; in that case *ret is still filled. */
@@ -15,9 +15,7 @@ int overview_gather(const char *only, struct overview *ret, struct error *err);
 void overview_confirm(struct overview *overview);
 /* Gathers a new overview into *ret, which the caller always clears, and returns the same database in it, or NULL on failure. */
 struct database *database_gather_again(const struct database *database, struct overview *ret);
-/* Asks each online node's server, and in an adoption the old primary, for its GTID position, and stores the answers in the database. */
+/* Asks the servers for their GTID positions and how they are, and corrects the nodes' states by the answers: see evidence.h. */
 void positions_gather(struct database *database);
-/* Connects to a node's server with the replication account, and sets ctx->dialect. Returns NULL on failure or after ctx->answer_ms. */
-struct sql *server_open(struct context *ctx, const struct node_view *node);
 
 #endif

@@ -33,7 +33,8 @@ char *why_not_cloned(struct rule_check *check)
 	return check->database->clone ? NULL : str_dup("a single resource");
 }
 
-#define MONITORS PRIMITIVE "/operations/op[@name='monitor'][not(@enabled='false' or @enabled='0')]"
+#define ALL_MONITORS PRIMITIVE "/operations/op[@name='monitor']"
+#define MONITORS ALL_MONITORS IS_ENABLED
 
 /* Counts the durations that equal wanted_ms. */
 static size_t intervals_count(const struct words *intervals, uint64_t wanted_ms)
@@ -49,7 +50,7 @@ static size_t intervals_count(const struct words *intervals, uint64_t wanted_ms)
  * runs no monitors that share an interval, whatever their roles. check->detail gets the first free interval of `unused`. */
 static char *why_not_two_monitors(struct rule_check *check, const char *own, const char *unused)
 {
-	_cleanup_(words_clear) struct words all = rule_query_words(check, MONITORS "/@interval"), mine = rule_query_words(check, own),
+	_cleanup_(words_clear) struct words all = rule_query_words(check, ALL_MONITORS "/@interval"), mine = rule_query_words(check, own),
 					    spare = {0};
 	size_t count = 0;
 	uint64_t ms;
@@ -69,7 +70,7 @@ char *why_not_primary_monitored(struct rule_check *check)
 
 char *why_not_replicas_monitored(struct rule_check *check)
 {
-	return why_not_two_monitors(check, MONITORS "[not(@role) or @role='Unpromoted' or @role='Slave']/@interval", "2s 11s 12s 13s 14s");
+	return why_not_two_monitors(check, MONITORS "[" FOR_REPLICAS "]/@interval", "2s 11s 12s 13s 14s");
 }
 
 char *why_not_long_timeouts(struct rule_check *check)

@@ -110,6 +110,16 @@ static const struct rule rules[] = {
 
 #define URGENT_RULES "maintenance-mode is-managed notify role fencing restart force-quorum" /* see `now` in struct finding */
 
+/* Tells whether the rule that is being checked, if it is broken, impairs failover now. One monitor of two that is missing does not. */
+static bool rule_is_urgent(const struct rule_check *check)
+{
+	if (check->rule->why_not == why_not_primary_monitored)
+		return check->database->gaps.of_primary;
+	if (check->rule->why_not == why_not_replicas_monitored)
+		return check->database->gaps.of_replicas;
+	return str_in_list(URGENT_RULES, check->rule->what);
+}
+
 static char *quote_nothing(void *context, const char *text)
 {
 	(void)context;
@@ -162,7 +172,7 @@ static size_t rules_apply(struct rule_check *check, void (*tell)(void *data, con
 						.why = rules[i].why,
 						.command = command,
 						.advice = rules[i].why_not == why_not_frozen_without_quorum,
-						.now = str_in_list(URGENT_RULES, rules[i].what)};
+						.now = rule_is_urgent(check)};
 		if (present)
 			tell(data, &finding);
 		right += !present;

@@ -88,7 +88,80 @@ const char *node_word(const struct node_view *node)
 	return node_state_now(node) == NODE_PRIMARY ? STATE_PRIMARY : "replica";
 }
 
-/* Returns the state of a node whose instance is not up in a role, or NULL. */
+bool node_has_server(const struct node_view *node)
+{
+	enum role role = node->published.role;
+	bool has_role = role == ROLE_PRIMARY || role == ROLE_REPLICA || role == ROLE_LEAF;
+	return node->online && !node->stopped && has_role && node->published.worker != TRI_YES;
+}
+
+bool node_is_monitored(const struct node_view *node)
+{
+	if (node->gaps.paused || node->maintenance)
+		return false;
+	return node->published.role == ROLE_PRIMARY ? !node->gaps.of_primary : !node->gaps.of_replicas;
+}
+
+bool node_is_unknown(const struct node_view *node)
+{
+	bool unseen = node->sighting == SIGHTING_NONE && node_has_server(node) && !node_is_monitored(node);
+	return unseen || node->sighting == SIGHTING_SILENT;
+}
+
+static const char *why_not_asked(const struct node_view *node)
+{
+	if (node->answer.contact == CONTACT_NOT_TRIED)
+		return "cannot be asked without the credentials file. Run systole as root on a database node";
+	return node->answer.contact == CONTACT_REJECTED ? "does not let the replication account in" : "does not say how it is";
+}
+
+char *why_not_seen_working(const struct node_view *node)
+{
+	const struct server_answer *answer = &node->answer;
+	switch (node->sighting) {
+	case SIGHTING_NONE:
+		return node_is_unknown(node) ? str_printf("no monitor runs, and the server %s", why_not_asked(node)) : NULL;
+	case SIGHTING_SILENT:
+		return str_dup(answer->contact == CONTACT_REFUSED ? "the server refuses connections from this node"
+								  : "the server does not answer this node: it hangs, or is cut off");
+	case SIGHTING_GONE:
+		return str_dup("the server is down, and its port refuses connections");
+	case SIGHTING_READ_ONLY:
+		return str_dup("the primary is read-only");
+	case SIGHTING_COMMITS_BLOCKED:
+		return str_printf("commits are blocked: %llu of %llu semi-sync replicas are connected",
+				  (unsigned long long)answer->acknowledgers, (unsigned long long)answer->acknowledgers_needed);
+	case SIGHTING_WRITES_STUCK:
+		return str_printf("a write has waited for its commit or a global lock for %llu s. See SHOW PROCESSLIST",
+				  (unsigned long long)answer->stuck_s);
+	case SIGHTING_SEMI_SYNC_OFF:
+		return str_dup("semi-sync is off: commits wait for no replica");
+	case SIGHTING_NOT_REPLICATING:
+		return str_dup("not replicating: the receiver is not connected, or the applier has stopped. See the server's error log");
+	case SIGHTING_WRITABLE_REPLICA:
+		return str_dup("this replica is writable: read_only is off");
+	case SIGHTING_WORKS:
+		break;
+	}
+	return NULL;
+}
+
+const char *node_sighted_word(const struct node_view *node)
+{
+	enum node_state state = node_state_now(node);
+	bool reports_replicating = state == NODE_NO_WORD || state_is_healthy_replica(state) || state == NODE_FOLLOWS_SITE ||
+				   state == NODE_FOLLOWS_OLD_PRIMARY || state == NODE_LAGGING;
+	/* A monitor that has found a fault names it better. */
+	if (node_is_monitored(node) && !reports_replicating && !state_is_plain(state) && state != NODE_PRIMARY_ALONE)
+		return NULL;
+	if (node_is_unknown(node))
+		return "unknown";
+	if (node->sighting == SIGHTING_GONE)
+		return "not running";
+	return node->sighting == SIGHTING_NOT_REPLICATING && reports_replicating ? "not connected" : NULL;
+}
+
+/* Returns the state of a node that is not known to be up in a role, or NULL. */
 static const char *absence_word(const struct node_view *node)
 {
 	enum node_state state = node_reported(node);
@@ -104,7 +177,7 @@ static const char *absence_word(const struct node_view *node)
 		return "not running";
 	if (state == NODE_NO_WORD && node->published.role == ROLE_RECOVERING)
 		return "recovering";
-	return state == NODE_STARTING ? STATE_STARTING : NULL;
+	return state == NODE_STARTING ? STATE_STARTING : node_sighted_word(node);
 }
 
 /* Tells whether a node's word of db-state would add nothing to its role. */
@@ -316,10 +389,14 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup("it has not reported its state");
 	if (node->published.role == ROLE_PRIMARY && node != database_primary(database))
 		return str_dup("it is a former primary, and has yet to be demoted");
-	if (node->published.role != ROLE_REPLICA)
-		return node->published.role == ROLE_PRIMARY ? NULL : str_dup("the server is not up");
+	if (node->sighting == SIGHTING_GONE || (node->published.role != ROLE_PRIMARY && node->published.role != ROLE_REPLICA))
+		return str_dup("the server is not up");
+	if (node->published.role == ROLE_PRIMARY)
+		return NULL;
 	if (node->published.no_address == TRI_YES)
 		return str_dup("the virtual IP cannot run there");
+	if (node->gaps.of_replicas)
+		return str_dup("no monitor is configured for replicas");
 	return node->why_not_allowed ? str_dup(node->why_not_allowed) : why_not_electable(database, node);
 }
 

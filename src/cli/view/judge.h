@@ -33,6 +33,16 @@ bool node_is_degraded(const struct node_view *node);
 enum node_state node_state_now(const struct node_view *node);
 /* Returns the word of db-state for node_state_now(), to be printed. NULL: there is none. */
 const char *node_word(const struct node_view *node);
+/* Tells whether a node's server is up as the primary or as a replica, by Pacemaker and by the node's agent. */
+bool node_has_server(const struct node_view *node);
+/* Tells whether Pacemaker is configured to run a monitor on a node in its present role. */
+bool node_is_monitored(const struct node_view *node);
+/* Tells whether nothing recent says how a node's server is. */
+bool node_is_unknown(const struct node_view *node);
+/* Returns the fault that a node's server has just shown, or why its state is unknown. NULL: neither. The caller frees. */
+char *why_not_seen_working(const struct node_view *node);
+/* Returns the state that a node's server has shown in place of the reported one, to be printed, or NULL. */
+const char *node_sighted_word(const struct node_view *node);
 /* Tells whether a node runs in its role, and nothing is wrong with it. Its commits may be throttled. */
 bool node_is_ok(const struct node_view *node);
 /* Returns a node's state in a few words, such as "ok" or "start failed". The caller frees. */

@@ -30,6 +30,12 @@ char *why_not_serving(const struct overview *overview, const struct database *da
 		return NULL;
 	if (trouble_blocks_writes(primary))
 		return str_dup(primary->trouble);
+	char *fault = primary->sighting == SIGHTING_SEMI_SYNC_OFF ? NULL : why_not_seen_working(primary);
+	/* The monitor's message about a stall names its cause. */
+	if (fault && primary->stall && node_is_monitored(primary))
+		str_set(&fault, primary->stall);
+	if (fault)
+		return fault;
 	if (primary->published.no_address == TRI_YES)
 		return str_printf("the virtual IP does not work on %s", primary->name);
 	char *unaddressed = why_not_addressed(overview, database, primary);

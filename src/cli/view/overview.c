@@ -123,6 +123,7 @@ static void node_read(xmlXPathContext *xpath, xmlNode *one, void *data)
 	node.witness = xpath_is(xpath, one, PERMANENT("-witness") "/@value");
 	node.delayed = xpath_is(xpath, one, "boolean(" PERMANENT("-delay") "[@value!='' and @value!='0'])");
 	node.not_adopted = xpath_is(xpath, one, "boolean(" LOCATION "[@id=$ban])");
+	node.gaps = database->gaps;
 	fencing_read(xpath, one, &node);
 	xpath_each(xpath, one, "/cib/status/node_state[@uname=$node][1]", state_read, &node);
 	database->nodes = mem_grow(database->nodes, database->count + 1, sizeof(*database->nodes));
@@ -171,6 +172,7 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	parameter_add(&database, "OCF_RESOURCE_INSTANCE", database.name);
 	xpath_each(xpath, primitive, "instance_attributes[not(rule)]/nvpair", parameter_read, &database);
 	durability_read(&database);
+	database.gaps = monitor_gaps_read(xpath, primitive);
 	site_read(xpath, primitive, &database);
 	xpath_each(xpath, primitive, "/cib/configuration/nodes/node[not(@type='remote')]", node_read, &database);
 	_cleanup_free_ char *most = xpath_text(xpath, primitive, "string(ancestor::*/meta_attributes/nvpair[@name='clone-max']/@value)"),

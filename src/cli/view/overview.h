@@ -9,6 +9,8 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "cli/cib/answer.h"
+#include "cli/cib/monitors.h"
 #include "cli/cib/state.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
@@ -75,6 +77,9 @@ struct node_view {
 	struct measure verified_at; /* the time of the newest verified backup */
 	char *version;			  /* of Systole on the node; NULL: unknown */
 	struct peer_facts published;
+	struct monitor_gaps gaps;    /* those of its database */
+	struct server_answer answer; /* to positions_gather() */
+	enum sighting sighting;	     /* see evidence.h */
 };
 
 /* Returns the state that a node's db-state reports. */
@@ -101,6 +106,7 @@ struct database {
 	struct gtid_set *old_position; /* of the old primary during an adoption; NULL: unknown */
 	struct site_view site;
 	bool managed;
+	struct monitor_gaps gaps;
 	bool notifies;		    /* the clone has notifications, in which elections run */
 	uint64_t instances;	    /* how many the clone should have */
 	char **parameters;	    /* as an action's environment has them */

@@ -137,6 +137,8 @@ static enum obstacle readiness_judge(const struct snapshot *now)
 		return OBSTACLE_ALONE;
 	if (!now->database->managed || !now->database->notifies || now->primary->maintenance)
 		return OBSTACLE_UNMANAGED;
+	if (now->database->gaps.of_primary || now->database->gaps.of_replicas)
+		return OBSTACLE_UNMONITORED;
 	if (now->tally.changes)
 		return OBSTACLE_CHANGES;
 	return published->asked == TRI_NO || published->denied == TRI_YES ? OBSTACLE_LOGIN : OBSTACLE_NONE;
@@ -249,6 +251,8 @@ static char *obstacle_text(const struct snapshot *now, enum obstacle obstacle, c
 		return str_dup("the primary has unreplicated writes, and no replica is in sync yet");
 	case OBSTACLE_UNMANAGED:
 		return str_dup("the database is in maintenance mode, unmanaged, or lacks notify=true");
+	case OBSTACLE_UNMONITORED:
+		return str_printf("no monitor runs on the %s", now->database->gaps.of_primary ? "primary" : "replicas");
 	case OBSTACLE_FENCING:
 		return str_dup("fencing does not work");
 	case OBSTACLE_VOTES:
@@ -349,6 +353,8 @@ static char *stop_verdict(const struct snapshot *now, const struct node_view *no
 		return str_dup("Not known: this part of the cluster has no quorum. Run this on a node in the other part.");
 	if (node_is_silent(node) || (!primary && !now->standby && node->published.role == ROLE_UNKNOWN))
 		return str_printf("Not known: %s has not reported its state. Try again in half a minute.", node->name);
+	if (primary && node != primary && node_is_unknown(primary))
+		return str_printf("Not known: the state of the primary %s is unknown. See systole why.", primary->name);
 	*ret_may = TRI_NO;
 	if (node == primary)
 		return primary_refusal(now, node);

@@ -6,6 +6,7 @@
 #include "cli/term/fold.h"
 #include "cli/view/judge.h"
 #include "cli/view/outage.h"
+#include "cli/view/refusals.h"
 #include "cli/view/safety.h"
 #include "cli/view/site.h"
 #include "core/config/param.h"
@@ -37,14 +38,21 @@ static char *results_text(const struct database *database)
 							   : "");
 }
 
+static const char *outage_lead(const struct node_view *primary, const char *outage)
+{
+	_cleanup_free_ char *unknown = node_is_unknown(primary) ? why_not_seen_working(primary) : NULL;
+	if (str_equal(outage, unknown))
+		return "It is not known whether clients can write";
+	return str_starts(outage, CONNECTIONS_FAIL) ? "Clients may be shut out, as the replicas are" : "Clients cannot write";
+}
+
 /* Returns the lines on whether clients can write, and how many nodes may fail. There must be a primary. The caller frees. */
 static char *tolerance_text(const struct overview *overview, const struct database *database)
 {
 	_cleanup_free_ char *why = NULL, *outage = why_not_serving(overview, database);
 	enum obstacle obstacle = database_obstacle(overview, database, &why);
 	if (outage) {
-		const char *lead =
-		    str_starts(outage, CONNECTIONS_FAIL) ? "Clients may be shut out, as the replicas are" : "Clients cannot write";
+		const char *lead = outage_lead(database_primary(database), outage);
 		_cleanup_free_ char *text = str_printf("%s: %s.%s", lead, outage, obstacle == OBSTACLE_ALONE ? "\n" UNREPLICATED : "");
 		return text_fold(text);
 	}
@@ -58,7 +66,7 @@ static char *tolerance_text(const struct overview *overview, const struct databa
 				   : "It is running without replicas: new commits exist only on that node.");
 	if (obstacle == OBSTACLE_UNMANAGED)
 		return str_dup("No failover is possible now.");
-	if (obstacle == OBSTACLE_FENCING)
+	if (obstacle == OBSTACLE_FENCING || obstacle == OBSTACLE_UNMONITORED)
 		return str_printf("The cluster cannot survive the loss of a node: %s.", why);
 	if (obstacle != OBSTACLE_ONLY_COPY && table_shows_cause(database))
 		return str_dup(NO_SPARE);
@@ -81,7 +89,10 @@ static const char *why_not_guaranteed(const struct node_view *primary)
 bool database_is_guaranteed(const struct database *database)
 {
 	struct tally tally;
-	return tally_count(database, &tally) && !tally.alone && tally.acknowledgers && !why_not_guaranteed(database_primary(database));
+	const struct node_view *primary = database_primary(database);
+	if (!tally_count(database, &tally) || node_is_unknown(primary))
+		return false;
+	return !tally.alone && tally.acknowledgers && !why_not_guaranteed(primary);
 }
 
 char *database_copies_text(const struct database *database)
@@ -89,6 +100,8 @@ char *database_copies_text(const struct database *database)
 	const struct node_view *primary = database_primary(database);
 	struct tally tally;
 	if (!tally_count(database, &tally) || tally.alone || primary->trouble_id == REASON_NO_REPLICA_ACKNOWLEDGES)
+		return NULL;
+	if (node_is_unknown(primary) || primary->sighting == SIGHTING_GONE)
 		return NULL;
 	uint64_t others = tally.acknowledgers;
 	if (others && why_not_guaranteed(primary))
@@ -123,9 +136,26 @@ static const char *node_activity(const struct node_view *node)
 	return node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_RECOVERING ? "is not ready yet" : NULL;
 }
 
+/* Returns the headline if maintenance may have left a primary running that Pacemaker does not know, or NULL. The caller frees. */
+static char *unlisted_primary_text(const struct database *database)
+{
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node->answer.writable == TRI_YES && (!node->online || !node_is_monitored(node)))
+			return str_printf("%s: Pacemaker knows no primary, but the server of %s is writable.", database->name, node->name);
+	const struct node_view *last = database_node(database, database_record(database)->primary);
+	bool left_running = last && !last->online && (!database->managed || last->maintenance);
+	if (!left_running || last->answer.contact == CONTACT_REFUSED || last->answer.writable == TRI_NO)
+		return NULL;
+	return str_printf("%s: the primary is not known. It was %s, where neither Pacemaker nor the server answers.", database->name,
+			  last->name);
+}
+
 static char *no_primary_text(const struct database *database)
 {
 	struct strbuf out = {0};
+	char *unlisted = unlisted_primary_text(database);
+	if (unlisted)
+		return unlisted;
 	strbuf_addf(&out, "%s: no primary, so nobody can write.", database->name);
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (node_activity(node)) {
@@ -212,7 +242,9 @@ static void service_check(const struct overview *overview, const struct database
 {
 	_cleanup_free_ char *why = NULL, *outage = why_not_serving(overview, database);
 	if (outage)
-		tell(data, &(struct finding){.what = "clients cannot write", .where = database->name, .present = outage});
+		tell(data, &(struct finding){.what = node_is_unknown(database_primary(database)) ? "primary" : "clients cannot write",
+					     .where = database->name,
+					     .present = outage});
 	_cleanup_free_ char *stall = why_not_catching_up(database);
 	if (stall)
 		tell(data, &(struct finding){.what = "replication", .where = database->name, .present = stall, .command = "systole why"});

@@ -1,0 +1,203 @@
+#include "cli/query/servers.h"
+
+#include <stdlib.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "cli/view/judge.h"
+#include "core/binlog/gtid.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "io/clock.h"
+#include "io/sql.h"
+#include "run/cluster/peers.h"
+#include "run/node/parameters.h"
+
+enum {
+	SERVERS_MS = 1500,    /* for all servers together */
+	SECOND_TRY_MS = 2000, /* for all that were late, because busy is not dead */
+	STUCK_S = 3,	      /* a write that has waited for so long may be stuck */
+	STUCK_AGAIN_MS = 500, /* it is, if it still waits after this time */
+};
+
+static struct sql *server_connect(struct context *ctx, const struct peer_facts *server, enum sql_outcome *ret_outcome)
+{
+	struct sql *sql = NULL;
+	struct server_version version;
+	struct error ignored;
+	*ret_outcome = server->address ? context_connect_peer(ctx, server, clock_now_ms() + ctx->answer_ms, &sql, &ignored) : SQL_UNKNOWN;
+	if (*ret_outcome != SQL_OK)
+		return NULL;
+	const char *info = sql_server_info(sql);
+	ctx->dialect = info && server_version_parse(info, &version) ? dialect_for(&version) : NULL;
+	if (ctx->dialect)
+		return sql;
+	sql_close(sql);
+	return NULL;
+}
+
+struct sql *server_open(struct context *ctx, const struct node_view *node)
+{
+	enum sql_outcome ignored;
+	return server_connect(ctx, &node->published, &ignored);
+}
+
+static bool rows_ask(struct context *ctx, struct sql *sql, enum statement statement, struct sql_rows *ret)
+{
+	struct error ignored;
+	return context_query(ctx, sql, statement, ret, &ignored, NULL) == SQL_OK;
+}
+
+/* Finds the statement that has waited longest for its commit or for a global lock, of one session or, with *session 0, of all.
+ * Returns its age in seconds, or 0, and stores its session. */
+static uint64_t longest_wait_s(struct context *ctx, struct sql *sql, uint64_t *session)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	uint64_t longest_s = 0, wanted = *session;
+	(void)rows_ask(ctx, sql, STATEMENT_WATCH, &rows);
+	for (size_t i = 0; i < rows.rows; i++) {
+		uint64_t id = number_or(sql_value(&rows, i, "id"), 0), seconds = number_or(sql_value(&rows, i, "seconds"), 0);
+		if (str_empty(sql_value(&rows, i, "awaited")) || (wanted && id != wanted) || seconds <= longest_s)
+			continue;
+		longest_s = seconds;
+		*session = id;
+	}
+	return longest_s;
+}
+
+/* Returns for how long a write has been stuck, or 0. The server tells only the age of the whole statement, which may have worked all that
+ * time and only just have begun to commit. So it must still wait at a second look. */
+static uint64_t stuck_ask_s(struct context *ctx, struct sql *sql)
+{
+	uint64_t session = 0;
+	if (longest_wait_s(ctx, sql, &session) < STUCK_S)
+		return 0;
+	clock_pause_ms(STUCK_AGAIN_MS);
+	uint64_t seconds = longest_wait_s(ctx, sql, &session);
+	return seconds < STUCK_S ? 0 : seconds;
+}
+
+static void commits_ask(struct context *ctx, struct sql *sql, struct server_answer *answer)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	bool enabled;
+	const char *text = rows_ask(ctx, sql, STATEMENT_SEMISYNC, &rows) ? sql_value(&rows, 0, "source_enabled") : NULL;
+	if (text && parse_bool(text, &enabled)) {
+		answer->semi_sync = tri_of(enabled);
+		answer->acknowledgers_needed = enabled ? number_or(sql_value(&rows, 0, "wait_count"), 1) : 0;
+	}
+	answer->stuck_s = stuck_ask_s(ctx, sql);
+}
+
+/* Asks for the position, and for what shows whether the server does its work. Returns false if it has not answered. */
+static bool session_ask(struct context *ctx, struct sql *sql, struct node_view *node)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows variables = {0}, stopped = {0};
+	struct server_answer *answer = &node->answer;
+	struct error ignored;
+	if (peer_ask(ctx, sql, 0, &node->published, &ignored) || !rows_ask(ctx, sql, STATEMENT_OBSERVE, &variables))
+		return false;
+	node->published.asked = TRI_YES;
+	answer->acknowledgers = node->published.clients;
+	answer->writable = tri_read_only(sql_value(&variables, 0, "read_only"));
+	if (answer->writable == TRI_YES)
+		commits_ask(ctx, sql, answer);
+	if (node->published.role != ROLE_PRIMARY && rows_ask(ctx, sql, STATEMENT_REPLICATION_STOPPED, &stopped))
+		answer->replicates = tri_of(stopped.rows == 0);
+	return true;
+}
+
+/* Classifies a failure. It is a timeout only if it has used up its time: a refused certificate, for example, fails at once. */
+static enum contact contact_of_failure(enum sql_outcome outcome, uint64_t deadline_ms)
+{
+	if (outcome == SQL_UNREACHABLE)
+		return CONTACT_REFUSED;
+	return clock_left_ms(deadline_ms) ? CONTACT_REJECTED : CONTACT_TIMEOUT;
+}
+
+static void server_ask(struct context *ctx, const struct peer_facts *server, struct node_view *node)
+{
+	uint64_t deadline_ms = clock_now_ms() + ctx->answer_ms;
+	enum sql_outcome outcome;
+	struct sql *sql = server_connect(ctx, server, &outcome);
+	if (outcome == SQL_UNREACHABLE)
+		node->published.asked = TRI_NO;
+	node->published.denied = tri_of(outcome == SQL_DENIED);
+	node->answer.contact = sql && session_ask(ctx, sql, node) ? CONTACT_ANSWERED : contact_of_failure(outcome, deadline_ms);
+	sql_close(sql);
+}
+
+/* Asks the server of a cluster of one node through its socket. It needs neither a replication account nor an open port. */
+static void socket_ask(struct context *ctx, struct node_view *node)
+{
+	uint64_t deadline_ms = clock_now_ms() + ctx->answer_ms;
+	struct error ignored;
+	enum sql_outcome outcome = context_connect(ctx, deadline_ms, &ignored);
+	bool answers = outcome == SQL_OK && context_find_dialect(ctx, &ignored) == 0 && session_ask(ctx, ctx->sql, node);
+	node->answer.contact = answers ? CONTACT_ANSWERED : contact_of_failure(outcome, deadline_ms);
+}
+
+static void node_ask(struct context *ctx, const struct database *database, struct node_view *node)
+{
+	/* What a node has published is gone with its Pacemaker, so its address is guessed. */
+	const struct peer_facts by_name = {.name = node->name, .address = node->name, .port = ctx->config.port};
+	bool may_be_left_running = !database->managed || node->maintenance;
+	if (node_is_witness(node))
+		return;
+	if (node->online && node->published.address)
+		server_ask(ctx, &node->published, node);
+	else if (may_be_left_running)
+		server_ask(ctx, &by_name, node);
+	if (database->count == 1 && node->answer.contact != CONTACT_ANSWERED)
+		socket_ask(ctx, node);
+}
+
+static bool deserves_second_try(const struct node_view *node)
+{
+	return node->online && !node->stopped && node->answer.contact == CONTACT_TIMEOUT;
+}
+
+static void nodes_ask(struct context *ctx, struct database *database)
+{
+	struct node_view *const end = database->nodes + database->count;
+	size_t late = 0;
+	for (struct node_view *node = database->nodes; node < end; node++) {
+		node_ask(ctx, database, node);
+		late += deserves_second_try(node);
+	}
+	if (late)
+		ctx->answer_ms = SECOND_TRY_MS / late;
+	for (struct node_view *node = database->nodes; node < end; node++)
+		if (deserves_second_try(node))
+			node_ask(ctx, database, node);
+}
+
+static void old_primary_ask(struct context *ctx, struct database *database)
+{
+	const struct follower *old = &ctx->config.old_primary;
+	struct peer_facts server = {.name = old->host, .address = old->host, .port = old->port};
+	enum sql_outcome outcome;
+	struct error ignored;
+	struct sql *sql = server_connect(ctx, &server, &outcome);
+	if (sql)
+		(void)peer_ask(ctx, sql, 0, &server, &ignored);
+	sql_close(sql);
+	gtid_set_free(database->old_position);
+	database->old_position = server.position;
+	gtid_set_free(server.purged);
+	free(server.uuid);
+}
+
+void servers_ask(struct database *database)
+{
+	struct context ctx;
+	struct error ignored;
+	if (parameters_open(&ctx, database->parameters, &ignored))
+		return;
+	ctx.answer_ms = SERVERS_MS / (database->count ? database->count : 1);
+	if (context_read_credentials(&ctx, &ignored) == 0)
+		nodes_ask(&ctx, database);
+	if (database->adopting)
+		old_primary_ask(&ctx, database);
+	context_close(&ctx);
+}
