@@ -30,6 +30,8 @@ libsystole_a_SOURCES = \
 	src/cli/cib/answer.h \
 	src/cli/cib/fencing.c \
 	src/cli/cib/fencing.h \
+	src/cli/cib/management.c \
+	src/cli/cib/management.h \
 	src/cli/cib/monitors.c \
 	src/cli/cib/monitors.h \
 	src/cli/cib/state.c \
@@ -231,6 +233,8 @@ libsystole_a_SOURCES = \
 	src/cli/view/hook.h \
 	src/cli/view/judge.c \
 	src/cli/view/judge.h \
+	src/cli/view/maintenance.c \
+	src/cli/view/maintenance.h \
 	src/cli/view/notes.c \
 	src/cli/view/notes.h \
 	src/cli/view/outage.c \

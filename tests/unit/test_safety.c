@@ -142,6 +142,22 @@ static void corosync_says(const char *status)
 	overview_votes_set(&overview, &votes);
 }
 
+static uint64_t tolerated_in_maintenance(const char *kinds, size_t node)
+{
+	cluster_make(kinds);
+	nodes[node].maintenance = true;
+	nodes[node].why_not_allowed = "in maintenance";
+	return database_failures_tolerated(&overview, database);
+}
+
+TEST(a_node_in_maintenance_does_not_count_in_an_election)
+{
+	assert_int_equal(tolerated_in_maintenance("PRR", 0), 0);
+	assert_int_equal(tolerated_in_maintenance("PRR", 2), 0);
+	assert_int_equal(tolerated_in_maintenance("PRW", 2), 0);
+	assert_stops("--m"); /* without the witness's consent, commits would wait for the replica */
+}
+
 TEST(the_last_working_replica_stays_unless_it_is_one_of_a_pair)
 {
 	assert_cluster_stops("PRR", "-mm");
@@ -323,6 +339,7 @@ TEST(the_primary_is_doubted_unless_a_replica_agrees_with_it)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_node_in_maintenance_does_not_count_in_an_election),
 	    cmocka_unit_test(the_last_working_replica_stays_unless_it_is_one_of_a_pair),
 	    cmocka_unit_test(a_node_whose_server_is_down_may_stop_while_quorum_stays),
 	    cmocka_unit_test(a_broken_replica_may_stop_unless_commits_need_it),

@@ -44,11 +44,10 @@ static bool any_runs(xmlXPathContext *xpath, xmlNode *primitive, const char *ope
 	return runs;
 }
 
-struct monitor_gaps monitor_gaps_read(xmlXPathContext *xpath, xmlNode *primitive)
+struct monitor_gaps monitor_gaps_read(xmlXPathContext *xpath, xmlNode *primitive, const struct maintenance_settings *maintenance)
 {
 	struct monitor_gaps gaps = {0};
-	gaps.paused = xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") ||
-		      xpath_is(xpath, primitive, META_VALUE("maintenance"));
+	gaps.paused = maintenance->count && maintenance->items[0].way != MAINTENANCE_UNMANAGED;
 	/* A monitor without a role does not run on a promoted instance. Outside of a clone, nothing is promoted. */
 	gaps.of_primary =
 	    !any_runs(xpath, primitive, MONITORS IS_ENABLED "[" PROMOTED("@role") " or not(ancestor::clone | ancestor::master)]");

@@ -8,6 +8,8 @@
 #include <libxml/xpath.h>
 #include <stdbool.h>
 
+#include "cli/cib/management.h"
+
 /* Why monitors do not run. An unmanaged resource has none of these gaps, because Pacemaker goes on monitoring it. */
 struct monitor_gaps {
 	bool paused;	 /* by the maintenance mode of the cluster, or of the resource */
@@ -15,6 +17,6 @@ struct monitor_gaps {
 	bool of_replicas;
 };
 
-struct monitor_gaps monitor_gaps_read(xmlXPathContext *xpath, xmlNode *primitive);
+struct monitor_gaps monitor_gaps_read(xmlXPathContext *xpath, xmlNode *primitive, const struct maintenance_settings *maintenance);
 
 #endif

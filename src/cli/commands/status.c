@@ -20,6 +20,7 @@
 #include "cli/view/finding.h"
 #include "cli/view/hook.h"
 #include "cli/view/judge.h"
+#include "cli/view/maintenance.h"
 #include "cli/view/notes.h"
 #include "cli/view/outage.h"
 #include "cli/view/safety.h"
@@ -190,11 +191,19 @@ static void kept_print(const struct database *database, const struct node_view *
 static void urgent_finding_print(void *data, const struct finding *finding)
 {
 	const char **before = data;
-	if (!finding->now)
+	if (!finding->now || finding_is_maintenance(finding))
 		return;
 	fputs(*before, stdout);
 	*before = "";
 	finding_show(finding);
+}
+
+/* Prints what Pacemaker will not do because of maintenance, after `before`. */
+static void maintenance_print(const struct database *database, const char *before)
+{
+	_cleanup_free_ char *text = maintenance_text(database, path_exists("/usr/sbin/pcs") == PRESENCE_YES);
+	if (text)
+		printf("%s%s", before, text);
 }
 
 /* Prints who holds the cluster lock, and the configuration's faults that impair failover now. `before` precedes each of both parts. */
@@ -298,6 +307,7 @@ int status_command(const struct request *request, struct overview *overview)
 		scols_unref_table(own);
 		notes_print(database, NULL, false);
 		kept_print(database, NULL);
+		maintenance_print(database, "\n");
 	}
 	if (!table && !holder)
 		configuration_show(overview, "\n");
@@ -357,6 +367,7 @@ int why_command(const struct request *request, struct overview *overview)
 		line_print(text);
 	}
 	kept_print(database, one);
+	maintenance_print(database, "");
 	configuration_show(overview, "");
 	return 0;
 }

@@ -20,14 +20,6 @@ char *why_not_promotable_clone(struct rule_check *check)
 	return rule_query_exists(check, CLONE "[self::master]") ? NULL : why_not_right_meta(check);
 }
 
-char *why_not_managed(struct rule_check *check)
-{
-	check->detail =
-	    rule_query_text(check, "string(" CONFIGURATION "/resources//*[(@id=$db or @id=$clone) and meta_attributes/nvpair[@name="
-				   "'is-managed' and " VALUE_IS_NO "]]/@id)");
-	return check->detail ? str_dup("false") : NULL;
-}
-
 char *why_not_cloned(struct rule_check *check)
 {
 	return check->database->clone ? NULL : str_dup("a single resource");

@@ -1,6 +1,7 @@
 #include "cli/rules/rules.h"
 
 #include "base/str.h"
+#include "cli/view/maintenance.h"
 #include "cluster.h"
 #include "constraints.h"
 #include "core/dialect/dialect.h"
@@ -16,10 +17,8 @@
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 
 static const struct rule rules[] = {
-    {"stonith-enabled", SCOPE_CLUSTER, why_not_pair_fenced, "true", "true",
-     "or two voting nodes have no safe failover", MENDS_PROPERTY},
-    {"fencing-enabled", SCOPE_CLUSTER, why_not_pair_fenced, "true", "true",
-     "or two voting nodes have no safe failover", MENDS_PROPERTY},
+    {"stonith-enabled", SCOPE_CLUSTER, why_not_pair_fenced, "true", "true", "or two voting nodes have no safe failover", MENDS_PROPERTY},
+    {"fencing-enabled", SCOPE_CLUSTER, why_not_pair_fenced, "true", "true", "or two voting nodes have no safe failover", MENDS_PROPERTY},
     {"stonith-enabled", SCOPE_CLUSTER, why_not_pair_witnessed, NULL, "a witness, a third database node, or fencing",
      "or there is no safe failover", "systole setup --apply --ssh --witness NODE", "systole setup --apply --ssh --witness NODE"},
     {FINDING_FENCING_DEVICE, SCOPE_CLUSTER, why_not_all_nodes_fenced, NULL, "one for each node",
@@ -60,9 +59,6 @@ static const struct rule rules[] = {
     {"clone", SCOPE_DATABASE, why_not_cloned, NULL, "a promotable clone", "because one node is the primary and the others are its replicas",
      "pcs resource promotable {db} notify=true interleave=true",
      "crm configure clone {db}-clone {db} meta promotable=true notify=true interleave=true"},
-    {"is-managed", SCOPE_DATABASE, why_not_managed, "true", "true", "or nothing is started, promoted or recovered",
-     "crm_resource --resource {detail} --meta --delete-parameter is-managed",
-     "crm_resource --resource {detail} --meta --delete-parameter is-managed"},
     {"promotable", SCOPE_CLONE, why_not_promotable_clone, "false", "true", "or there is no primary", MENDS_META},
     {"notify", SCOPE_CLONE, why_not_right_meta, "false", "true", "because elections run in notifications; set it on the clone", MENDS_META},
     {"interleave", SCOPE_CLONE, why_not_right_meta, "false", "true",
@@ -108,7 +104,7 @@ static const struct rule rules[] = {
      "crm_resource --clear --resource {clone} --node {detail}", "crm_resource --clear --resource {clone} --node {detail}"},
 };
 
-#define URGENT_RULES "maintenance-mode is-managed notify role fencing restart force-quorum" /* see `now` in struct finding */
+#define URGENT_RULES "maintenance-mode notify role fencing restart force-quorum" /* see `now` in struct finding */
 
 /* Tells whether the rule that is being checked, if it is broken, impairs failover now. One monitor of two that is missing does not. */
 static bool rule_is_urgent(const struct rule_check *check)
@@ -194,6 +190,7 @@ size_t rules_check(const struct rules_texts *texts, const struct overview *overv
 		xpath_variable_set(check.xpath, "clone", check.database->clone);
 		check.address = rule_address_find(&check);
 		xpath_variable_set(check.xpath, "address", check.address);
+		right += maintenance_check(check.database, tell, data);
 		right += rules_apply(&check, tell, data);
 		str_set(&check.address, NULL);
 	}

@@ -175,8 +175,10 @@ static const char *absence_word(const struct node_view *node)
 		return "start failed";
 	if (node->stopped || (state == NODE_NO_WORD && node->published.role == ROLE_UNKNOWN))
 		return "not running";
+	/* A monitor publishes that role for a dead server, which only Pacemaker would start. */
+	bool left_dead = node->unmanaged && node->published.worker != TRI_YES;
 	if (state == NODE_NO_WORD && node->published.role == ROLE_RECOVERING)
-		return "recovering";
+		return left_dead ? "not running" : "recovering";
 	return state == NODE_STARTING ? STATE_STARTING : node_sighted_word(node);
 }
 

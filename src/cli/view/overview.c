@@ -94,6 +94,8 @@ static void state_read(xmlXPathContext *xpath, xmlNode *state, void *data)
 {
 	struct node_view *node = data;
 	node->standby = node->standby || xpath_is(xpath, state, "string(transient_attributes/*/nvpair[@name='standby']/@value)");
+	node->maintenance_is_transient = xpath_is(xpath, state, "string(transient_attributes/*/nvpair[@name='maintenance']/@value)");
+	node->maintenance = node->maintenance || node->maintenance_is_transient;
 	node->online = controller_runs(xpath, state) && xpath_is(xpath, state, "@join='member'");
 	node->joining = controller_runs(xpath, state) && xpath_is(xpath, state, "not(@join='member' or @join='banned')");
 	node->state = xpath_text(xpath, state, TRANSIENT("-state") "/@value");
@@ -124,6 +126,7 @@ static void node_read(xmlXPathContext *xpath, xmlNode *one, void *data)
 	node.delayed = xpath_is(xpath, one, "boolean(" PERMANENT("-delay") "[@value!='' and @value!='0'])");
 	node.not_adopted = xpath_is(xpath, one, "boolean(" LOCATION "[@id=$ban])");
 	node.gaps = database->gaps;
+	node.unmanaged = !database->managed;
 	fencing_read(xpath, one, &node);
 	xpath_each(xpath, one, "/cib/status/node_state[@uname=$node][1]", state_read, &node);
 	database->nodes = mem_grow(database->nodes, database->count + 1, sizeof(*database->nodes));
@@ -172,7 +175,9 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 	parameter_add(&database, "OCF_RESOURCE_INSTANCE", database.name);
 	xpath_each(xpath, primitive, "instance_attributes[not(rule)]/nvpair", parameter_read, &database);
 	durability_read(&database);
-	database.gaps = monitor_gaps_read(xpath, primitive);
+	database.maintenance = management_read(xpath, primitive);
+	database.managed = !database.maintenance.count;
+	database.gaps = monitor_gaps_read(xpath, primitive, &database.maintenance);
 	site_read(xpath, primitive, &database);
 	xpath_each(xpath, primitive, "/cib/configuration/nodes/node[not(@type='remote')]", node_read, &database);
 	_cleanup_free_ char *most = xpath_text(xpath, primitive, "string(ancestor::*/meta_attributes/nvpair[@name='clone-max']/@value)"),
@@ -180,10 +185,6 @@ static void database_read(xmlXPathContext *xpath, xmlNode *primitive, void *data
 				xpath_text(xpath, primitive, "/cib/configuration/crm_config//nvpair[@name=concat('systole-', $db)]/@value");
 	database.pinned_to = xpath_text(xpath, primitive, LOCATION "[starts-with(@id, 'cli-prefer-') and (@rsc=$db or @rsc=$clone)]/@node");
 	database.restarting_node = xpath_text(xpath, primitive, LOCATION "[@id=concat('" RESTART_ID "', $db)]//@value");
-	database.managed =
-	    !xpath_is(xpath, primitive, "string(/cib/configuration/crm_config//nvpair[@name='maintenance-mode']/@value)") &&
-	    !xpath_is(xpath, primitive, "string(ancestor-or-self::*/meta_attributes/nvpair[@name='maintenance']/@value)") &&
-	    !xpath_is(xpath, primitive, "boolean(ancestor-or-self::*/meta_attributes/nvpair[@name='is-managed'][" VALUE_IS_NO "])");
 	database.notifies =
 	    !database.clone || xpath_is(xpath, primitive,
 					"string((ancestor::*[self::clone or self::master][1] | /cib/configuration/rsc_defaults)"
@@ -297,6 +298,7 @@ void overview_clear(struct overview *overview)
 		free(database->restarting_node);
 		gtid_set_free(database->old_position);
 		site_view_clear(&database->site);
+		maintenance_settings_clear(&database->maintenance);
 	}
 	free(overview->databases);
 	xmlFreeDoc(overview->document);

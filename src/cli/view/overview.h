@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "cli/cib/answer.h"
+#include "cli/cib/management.h"
 #include "cli/cib/monitors.h"
 #include "cli/cib/state.h"
 #include "core/config/config.h"
@@ -38,6 +39,8 @@ struct node_view {
 	bool online;		     /* Pacemaker runs on the node */
 	bool joining;		     /* it is not online yet, because Pacemaker is starting */
 	bool standby, maintenance;
+	bool unmanaged;			  /* its database is, on all nodes */
+	bool maintenance_is_transient;	  /* it ends when Pacemaker stops there */
 	bool unclean;			  /* the node is lost, and Pacemaker waits until it is fenced */
 	char *unclean_for;		  /* such as "12 s"; NULL: not unclean, or unknown */
 	bool stopped;			  /* by Pacemaker's last action there, no instance runs */
@@ -105,7 +108,8 @@ struct database {
 	bool adopting;		       /* `systole adopt` keeps all nodes from being promoted */
 	struct gtid_set *old_position; /* of the old primary during an adoption; NULL: unknown */
 	struct site_view site;
-	bool managed;
+	struct maintenance_settings maintenance;
+	bool managed;		    /* there is no such setting; single nodes may be in maintenance all the same */
 	struct monitor_gaps gaps;
 	bool notifies;		    /* the clone has notifications, in which elections run */
 	uint64_t instances;	    /* how many the clone should have */

@@ -25,6 +25,7 @@ struct snapshot {
 	uint64_t scored;     /* replicas that Pacemaker might choose */
 	uint64_t down;	     /* they run nothing, and will not by themselves */
 	uint64_t stopped;    /* they run nothing now */
+	uint64_t maintained; /* they are in maintenance, so they get no notification of an election, and agree to no change */
 	uint64_t faulty;     /* they do not count as receivers, and report why */
 	uint64_t broken;     /* those whose fault will not pass by itself */
 };
@@ -68,6 +69,7 @@ static void snapshot_add(struct snapshot *now, const struct node_view *node)
 	now->scored |= bit * (replica && str_empty(node->unfit) && !node->why_not_allowed);
 	now->down |= bit * (!node->online || banned || (node->stopped && (node->failure || node->standby)));
 	now->stopped |= bit * node->stopped;
+	now->maintained |= bit * (node->maintenance || !now->database->managed);
 	now->faulty |= bit * faulty;
 	now->broken |= bit * (faulty && broken);
 }
@@ -119,7 +121,7 @@ static uint64_t connected_count(const struct snapshot *now, uint64_t set)
 
 static bool witness_stays(const struct snapshot *now, uint64_t gone)
 {
-	return now->tally.witness && !(gone & now->witnesses & ~now->stopped & ~now->down);
+	return now->tally.witness && !((gone | now->maintained) & now->witnesses & ~now->stopped & ~now->down);
 }
 
 /* Tells whether commits end with so many replicas. Only a pair is meant to run without one. */
@@ -135,8 +137,10 @@ static enum obstacle readiness_judge(const struct snapshot *now)
 	const struct peer_facts *published = &now->primary->published;
 	if (now->tally.alone)
 		return OBSTACLE_ALONE;
-	if (!now->database->managed || !now->database->notifies || now->primary->maintenance)
+	if (!now->database->managed || !now->database->notifies)
 		return OBSTACLE_UNMANAGED;
+	if (now->primary->maintenance)
+		return OBSTACLE_PRIMARY_IN_MAINTENANCE;
 	if (now->database->gaps.of_primary || now->database->gaps.of_replicas)
 		return OBSTACLE_UNMONITORED;
 	if (now->tally.changes)
@@ -153,7 +157,7 @@ static enum obstacle obstacle_first(enum obstacle one, enum obstacle other)
 static enum obstacle failover_judge(const struct snapshot *now, uint64_t gone)
 {
 	const struct tally *tally = &now->tally;
-	uint64_t left = connected_count(now, now->receivers & ~now->unready & ~gone);
+	uint64_t left = connected_count(now, now->receivers & ~now->unready & ~now->maintained & ~gone);
 	if (tally->voters == 1)
 		return OBSTACLE_ONLY_COPY;
 	if (database_unfenced_node(now->database))
@@ -180,7 +184,9 @@ static bool commits_are_unaffected(const struct snapshot *now, uint64_t gone)
 	if (!now->tally.may_go_alone)
 		return asked && !published->clients && !(gone & ~now->broken);
 	bool released = !blocked && node_state_now(now->primary) == NODE_PRIMARY_ALONE;
-	return released || (now->database->managed && set_count(now->replicas & ~now->broken & ~gone) >= now->tally.voters / 2);
+	bool primary_asks = !(now->maintained & node_bit(now->database, now->primary));
+	uint64_t agreeing = set_count(now->replicas & ~now->broken & ~now->maintained & ~gone);
+	return released || (primary_asks && agreeing >= now->tally.voters / 2);
 }
 
 /* Judges the loss of a set without the primary. */
@@ -250,7 +256,11 @@ static char *obstacle_text(const struct snapshot *now, enum obstacle obstacle, c
 	case OBSTACLE_ALONE:
 		return str_dup("the primary has unreplicated writes, and no replica is in sync yet");
 	case OBSTACLE_UNMANAGED:
-		return str_dup("the database is in maintenance mode, unmanaged, or lacks notify=true");
+		if (now->database->managed)
+			return str_dup("no election is held without notify=true");
+		return str_printf("in maintenance, Pacemaker would not start the database on %s again", node->name);
+	case OBSTACLE_PRIMARY_IN_MAINTENANCE:
+		return str_printf("the primary %s is in maintenance, and would not go on without replicas", now->primary->name);
 	case OBSTACLE_UNMONITORED:
 		return str_printf("no monitor runs on the %s", now->database->gaps.of_primary ? "primary" : "replicas");
 	case OBSTACLE_FENCING:
@@ -324,6 +334,8 @@ enum obstacle database_obstacle(const struct overview *overview, const struct da
 
 static char *primary_refusal(const struct snapshot *now, const struct node_view *node)
 {
+	if (now->maintained)
+		return str_printf("No: %s is the primary. First end the maintenance, and then run: systole switchover", node->name);
 	if (now->successors)
 		return str_printf("No: %s is the primary. First: systole switchover", node->name);
 	return str_printf("No: %s is the primary, and no other node can be promoted%s", node->name,
@@ -362,7 +374,10 @@ static char *stop_verdict(const struct snapshot *now, const struct node_view *no
 	if (why)
 		return str_printf("No: %s.", why);
 	*ret_may = TRI_YES;
-	return permission_text(now, gone);
+	_cleanup_free_ char *permission = permission_text(now, gone);
+	if (gone & now->maintained)
+		return str_printf("%s\nPacemaker starts nothing on %s until the maintenance ends.", permission, node->name);
+	return str_dup(permission);
 }
 
 char *node_stop_verdict(const struct overview *overview, const struct database *database, const struct node_view *node, enum tri *ret_may)

@@ -13,7 +13,8 @@ enum obstacle {
 	OBSTACLE_UNKNOWN = 0, /* there is no quorum or no primary, or the parameters are invalid */
 	OBSTACLE_ONLY_COPY,
 	OBSTACLE_ALONE,
-	OBSTACLE_UNMANAGED,
+	OBSTACLE_UNMANAGED, /* or without notifications */
+	OBSTACLE_PRIMARY_IN_MAINTENANCE,
 	OBSTACLE_UNMONITORED,
 	OBSTACLE_FENCING,
 	OBSTACLE_VOTES,

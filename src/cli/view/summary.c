@@ -66,6 +66,8 @@ static char *tolerance_text(const struct overview *overview, const struct databa
 				   : "It is running without replicas: new commits exist only on that node.");
 	if (obstacle == OBSTACLE_UNMANAGED)
 		return str_dup("No failover is possible now.");
+	if (obstacle == OBSTACLE_PRIMARY_IN_MAINTENANCE)
+		return str_dup("No failover is possible if only its server fails.");
 	if (obstacle == OBSTACLE_FENCING || obstacle == OBSTACLE_UNMONITORED)
 		return str_printf("The cluster cannot survive the loss of a node: %s.", why);
 	if (obstacle != OBSTACLE_ONLY_COPY && table_shows_cause(database))
