@@ -175,7 +175,7 @@ FAKED = cluster_quorum proc_help cluster_begin cluster_cib cluster_attr_query cl
 	provision_check
 if HAVE_SMARTCOLS
 UNIT_TESTS += tests/unit/test_command_line tests/unit/test_commands tests/unit/test_kinds
-UNIT_TESTS += tests/unit/test_site
+UNIT_TESTS += tests/unit/test_maintenance tests/unit/test_site
 UNIT_TESTS += tests/unit/test_virtual_ip
 endif
 tests_unit_test_commands_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/test_commands.c
@@ -187,6 +187,10 @@ tests_unit_test_kinds_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_clust
 tests_unit_test_kinds_CPPFLAGS = $(tests_unit_test_commands_CPPFLAGS)
 tests_unit_test_kinds_LDFLAGS = $(tests_unit_test_commands_LDFLAGS)
 tests_unit_test_kinds_LDADD = $(tests_unit_test_commands_LDADD)
+tests_unit_test_maintenance_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/test_maintenance.c
+tests_unit_test_maintenance_CPPFLAGS = $(tests_unit_test_commands_CPPFLAGS)
+tests_unit_test_maintenance_LDFLAGS = $(tests_unit_test_commands_LDFLAGS)
+tests_unit_test_maintenance_LDADD = $(tests_unit_test_commands_LDADD)
 tests_unit_test_command_line_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_command_line_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_site_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)

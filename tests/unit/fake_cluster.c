@@ -51,6 +51,13 @@ bool fake_is(const char *word)
 	return is(word);
 }
 
+/* Tells whether the situation has a word such as "node2-dead". */
+static bool node_is(int node, const char *what)
+{
+	_cleanup_free_ char *word = str_printf("node%d-%s", node, what);
+	return is(word);
+}
+
 static bool has_other_site(void)
 {
 	return is("active-site") || is("standby-site");
@@ -60,7 +67,21 @@ static bool is_online(int node)
 {
 	if (is("minority"))
 		return node == 1;
+	if (node_is(node, "offline"))
+		return false;
 	return !(node == 3 && is("offline")) && !(node == 2 && (is("no-primary") || (is("dies") && down)));
+}
+
+/* Tells whether Pacemaker knows that no instance runs on an online node. With nodeN-rebooted, maintenance has kept it from starting one. */
+static bool is_down(int node)
+{
+	return node == down || node_is(node, "rebooted");
+}
+
+/* Tells whether a monitor has found the server dead, and Pacemaker leaves it so. */
+static bool is_left_dead(int node)
+{
+	return is("unmanaged") && node_is(node, "dead");
 }
 
 static bool has_quorum(void)
@@ -76,7 +97,8 @@ static bool is_witness(int node)
 static const char *record_text(void)
 {
 	static char text[64];
-	bool alone = primary && (is("alone") || is("single") || ((is("pair") || is("witness")) && down && !is_witness(down)));
+	bool alone =
+	    primary && (is("alone") || is("says-alone") || is("single") || ((is("pair") || is("witness")) && down && !is_witness(down)));
 	snprintf(text, sizeof(text), "5.1:%s:%d:node%d", alone ? "alone" : "majority", node_count, primary ? primary : 2);
 	return primary || is("was-active") ? text : "";
 }
@@ -89,6 +111,10 @@ static bool starts_fail(int node)
 
 static const char *node_state_word(int node)
 {
+	if (node_is(node, "rebooted") || is_left_dead(node))
+		return "";
+	if (node == primary && is("says-alone"))
+		return "primary, alone";
 	if (is("standby-site") && node != down && !is_witness(node))
 		return is("site-down") ? "not connected" : "replica of the other site";
 	return node == down		     ? ""
@@ -129,13 +155,14 @@ static void resources_add(struct strbuf *xml)
 	pair_add(xml, true, "notify", "true");
 	pair_add(xml, true, "promotable", "true");
 	pair_add(xml, is("unmanaged"), "is-managed", "No");
+	pair_add(xml, is("resource-maintenance"), "maintenance", "true");
 	pair_add(xml, has_other_site() && !is("by-hand"), "systole-other-site-nodes", "far1 far2");
 	strbuf_add(xml, "</meta_attributes></clone>");
 	if (is("fenced"))
 		strbuf_addf(xml,
 			    "<primitive id='fence' class='stonith'><instance_attributes><nvpair name='pcmk_host_list' "
-			    "value='node1 node2 %s'/></instance_attributes></primitive>",
-			    is("new-device") ? "node6" : "");
+			    "value='node1 node2 %s %s'/></instance_attributes></primitive>",
+			    is("third-fenced") ? "node3" : "", is("new-device") ? "node6" : "");
 }
 
 int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
@@ -151,8 +178,9 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 	for (int node = 1; node <= node_count; node++)
 		strbuf_addf(&xml,
 			    "<node id='%d' uname='node%d'><instance_attributes><nvpair name='standby' value='%d'/>"
-			    "<nvpair name='systole-db-witness' value='%d'/></instance_attributes></node>",
-			    node, node, node == 3 && is("standby"), is_witness(node));
+			    "<nvpair name='systole-db-witness' value='%d'/><nvpair name='maintenance' value='%d'/>"
+			    "</instance_attributes></node>",
+			    node, node, node == 3 && is("standby"), is_witness(node), node_is(node, "maintenance"));
 	strbuf_add(&xml, "</nodes><resources>");
 	if (!is("no-resource"))
 		resources_add(&xml);
@@ -178,11 +206,20 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 				    "value='%d'/></instance_attributes></transient_attributes>"
 				    "<lrm><lrm_resources><lrm_resource id='db'><lrm_rsc_op call-id='1' operation='%s' "
 				    "rc-code='%d' last-rc-change='%d'/></lrm_resource></lrm_resources></lrm></node_state>",
-				    node, node_state_word(node), node == 1 && is("scores") ? 10 : 100, node == down ? "stop" : "start",
+				    node, node_state_word(node), node == 1 && is("scores") ? 10 : 100, is_down(node) ? "stop" : "start",
 				    starts_fail(node), starts_fail(node) ? 1 + (int)(now_ms / 6000) : 0);
 	strbuf_add(&xml, "</status></cib>");
 	*ret_text = xml.text;
 	return 0;
+}
+
+static const char *role_published(int node)
+{
+	if (is_left_dead(node))
+		return "recovering";
+	if (node == primary)
+		return "primary";
+	return is_witness(node) ? "witness" : "replica";
 }
 
 int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_t deadline_ms, struct error *err)
@@ -200,16 +237,13 @@ int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_
 	if (is("edited") && str_equal(name, "systole-db:note"))
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("restart pending: its option file has changed")};
 	for (int node = 1; str_equal(name, "systole-db") && node <= node_count; node++)
-		if (is_online(node) && node != down)
+		if (is_online(node) && !is_down(node))
 			ret->items[ret->count++] = (struct attr_value){
 			    str_printf("node%d", node),
 			    str_printf("v=1 role=%s epoch=%d promised=5 address=%s%d port=3306 server_id=%d series=1011 data=yes "
 				       "flavour=mariadb identity=0000000000000007:0000000000000008 record=%s%s",
-				       node == primary	  ? "primary"
-				       : is_witness(node) ? "witness"
-							  : "replica",
-				       node == primary ? 5 : 0, is("networks") ? "10.0.1.1" : "node", node, node, record_text(),
-				       is("witness") ? " voters=node1,node2,witness:node3" : "")};
+				       role_published(node), node == primary ? 5 : 0, is("networks") ? "10.0.1.1" : "node", node, node,
+				       record_text(), is("witness") ? " voters=node1,node2,witness:node3" : "")};
 	return 0;
 }
 
@@ -488,16 +522,9 @@ void __wrap_other_site_gather(struct database *database)
 	database->site.error = answer.position ? NULL : str_dup(answer.err.sentence);
 }
 
-/* Tells whether the situation has a word such as "node2-dead". */
-static bool node_is(int node, const char *what)
-{
-	_cleanup_free_ char *word = str_printf("node%d-%s", node, what);
-	return is(word);
-}
-
 static enum contact server_contact(int node)
 {
-	if (node_is(node, "dead") || node == down)
+	if (node_is(node, "dead") || is_down(node))
 		return CONTACT_REFUSED;
 	if (node_is(node, "hangs") || (!is_online(node) && !node_is(node, "runs")))
 		return CONTACT_TIMEOUT;
@@ -521,13 +548,13 @@ static struct server_answer server_answer(int node)
 	answer.semi_sync = tri_of(node == primary && strstr(record_text(), "majority") && !node_is(node, "async"));
 	answer.acknowledgers_needed = answer.semi_sync == TRI_YES;
 	for (int other = 1; node == primary && other <= node_count; other++)
-		answer.acknowledgers += server_replicates(other);
+		answer.acknowledgers += server_replicates(other) || node_is(other, "counted");
 	answer.stuck_s = node_is(node, "stuck") ? 12 : 0;
 	return answer;
 }
 
 /* A server works, unless the situation has nodeN-dead, -hangs, -denies, -read-only, -writable, -async, -stuck or -stopped (its
- * replication). That of an offline node does not answer, unless nodeN-runs. With "no-credentials", none is asked. */
+ * replication). The primary has not noticed the loss of one that is nodeN-counted. That of an offline node does not answer, unless nodeN-runs. With "no-credentials", none is asked. */
 void __wrap_servers_ask(struct database *database)
 {
 	for (int node = 1; node <= (int)database->count && !is("no-credentials"); node++) {
@@ -596,7 +623,7 @@ static int command_line_run(const char *line)
 	situation = *line == '[' ? str_ndup(line + 1, strcspn(line + 1, "]")) : NULL;
 	down = is("interrupted") ? 3 : 0;
 	node_count += is("four") + 2 * is("five") - is("pair") - 2 * is("single");
-	primary -= is("single") + 2 * (is("standby-site") || is("adopting"));
+	primary -= is("single") + is("failed-over") + 2 * (is("standby-site") || is("adopting"));
 	if (words_split(strstr(line, "systole"), " ", &words, NULL) ||
 	    options_parse((int)words.count, words.items, &command, &request, NULL))
 		abort();

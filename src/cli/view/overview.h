@@ -109,7 +109,7 @@ struct database {
 	struct gtid_set *old_position; /* of the old primary during an adoption; NULL: unknown */
 	struct site_view site;
 	struct maintenance_settings maintenance;
-	bool managed;		    /* there is no such setting; single nodes may be in maintenance all the same */
+	bool managed; /* there is no such setting; single nodes may be in maintenance all the same */
 	struct monitor_gaps gaps;
 	bool notifies;		    /* the clone has notifications, in which elections run */
 	uint64_t instances;	    /* how many the clone should have */
