@@ -99,7 +99,9 @@ static bool session_ask(struct context *ctx, struct sql *sql, struct node_view *
 		return false;
 	node->published.asked = TRI_YES;
 	answer->acknowledgers = node->published.clients;
-	answer->writable = tri_read_only(sql_value(&variables, 0, "read_only"));
+	enum tri read_only = tri_read_only(sql_value(&variables, 0, "read_only"));
+	if (read_only != TRI_UNKNOWN)
+		answer->writable = tri_of(read_only == TRI_NO);
 	if (answer->writable == TRI_YES)
 		commits_ask(ctx, sql, answer);
 	if (node->published.role != ROLE_PRIMARY && rows_ask(ctx, sql, STATEMENT_REPLICATION_STOPPED, &stopped))
