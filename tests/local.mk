@@ -171,11 +171,11 @@ tests_unit_test_decisions_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 # The commands run against fake_cluster.c, which takes the place of these functions.
 FAKED = cluster_quorum proc_help cluster_begin cluster_cib cluster_attr_query cluster_node_local cluster_nodes_query cluster_clone cluster_group_claim \
 	sql_load servers_ask server_open file_read file_read_secret path_exists clock_now_ms clock_left_ms clock_pause_ms getaddrinfo prompt_confirm \
-	other_site_ask other_site_gather knock host_addresses_add corosync_quorum_status survivors_print context_find_dialect restoring_open archive_open \
+	other_site_ask other_site_gather knock host_addresses_add corosync_quorum_status corosync_is_unsettled survivors_print context_find_dialect restoring_open archive_open \
 	provision_check
 if HAVE_SMARTCOLS
 UNIT_TESTS += tests/unit/test_command_line tests/unit/test_commands tests/unit/test_kinds
-UNIT_TESTS += tests/unit/test_maintenance tests/unit/test_site
+UNIT_TESTS += tests/unit/test_maintenance tests/unit/test_node_view tests/unit/test_site
 UNIT_TESTS += tests/unit/test_virtual_ip
 endif
 tests_unit_test_commands_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/test_commands.c
@@ -193,6 +193,8 @@ tests_unit_test_maintenance_LDFLAGS = $(tests_unit_test_commands_LDFLAGS)
 tests_unit_test_maintenance_LDADD = $(tests_unit_test_commands_LDADD)
 tests_unit_test_command_line_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_command_line_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
+tests_unit_test_node_view_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
+tests_unit_test_node_view_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_site_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_site_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_virtual_ip_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)

@@ -28,12 +28,16 @@ libsystole_a_SOURCES = \
 	src/cli/check/check_upgrade.c \
 	src/cli/check/check_upgrade.h \
 	src/cli/cib/answer.h \
+	src/cli/cib/bars.c \
+	src/cli/cib/bars.h \
 	src/cli/cib/fencing.c \
 	src/cli/cib/fencing.h \
 	src/cli/cib/management.c \
 	src/cli/cib/management.h \
 	src/cli/cib/monitors.c \
 	src/cli/cib/monitors.h \
+	src/cli/cib/rule.c \
+	src/cli/cib/rule.h \
 	src/cli/cib/state.c \
 	src/cli/cib/state.h \
 	src/cli/cib/xpath.c \

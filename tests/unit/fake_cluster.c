@@ -89,6 +89,12 @@ static bool has_quorum(void)
 	return !is("minority") || node_count == 1;
 }
 
+/* Tells whether Pacemaker has stopped node3, for a reason that is not Systole's. */
+static bool is_kept_out(void)
+{
+	return is("ban") || is("ban-for-a-time") || is("fail-count");
+}
+
 static bool is_witness(int node)
 {
 	return node == 3 && is("witness");
@@ -154,6 +160,7 @@ static void resources_add(struct strbuf *xml)
 	strbuf_addf(xml, "</instance_attributes>%s</primitive><meta_attributes>", operations_text());
 	pair_add(xml, true, "notify", "true");
 	pair_add(xml, true, "promotable", "true");
+	pair_add(xml, is("fail-count"), "migration-threshold", "3");
 	pair_add(xml, is("unmanaged"), "is-managed", "No");
 	pair_add(xml, is("resource-maintenance"), "maintenance", "true");
 	pair_add(xml, has_other_site() && !is("by-hand"), "systole-other-site-nodes", "far1 far2");
@@ -163,6 +170,26 @@ static void resources_add(struct strbuf *xml)
 			    "<primitive id='fence' class='stonith'><instance_attributes><nvpair name='pcmk_host_list' "
 			    "value='node1 node2 %s %s'/></instance_attributes></primitive>",
 			    is("third-fenced") ? "node3" : "", is("new-device") ? "node6" : "");
+}
+
+#define BAN(attributes) "<rsc_location id='cli-ban-db-clone-on-node3' rsc='db-clone' " attributes
+#define BAN_UNTIL(end)                                                                                                             \
+	BAN("role='Started'><rule score='-INFINITY' boolean-op='and'><expression attribute='#uname' operation='eq' value='node3' " \
+	    "type='string'/><date_expression operation='lt' end='" end "'/></rule></rsc_location>")
+
+static void bans_add(struct strbuf *xml)
+{
+	static const char *const bans[][2] = {
+	    {"ban", BAN("role='Started' node='node3' score='-INFINITY'/>")},
+	    {"promotion-ban", BAN("role='Promoted' node='node3' score='-INFINITY'/>")},
+	    {"ban-for-a-time", BAN_UNTIL("2099-01-01 12:00:00 +01:00")},
+	    {"expired-ban", BAN_UNTIL("2020-01-01 12:00:00Z")},
+	    {"location-rule", "<rsc_location id='near' rsc='db-clone'><rule role='Promoted' score='-INFINITY'>"
+			      "<expression attribute='#id' operation='gt' value='2'/></rule></rsc_location>"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(bans); i++)
+		if (is(bans[i][0]))
+			strbuf_add(xml, bans[i][1]);
 }
 
 int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
@@ -187,13 +214,14 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 	strbuf_add(&xml, "</resources><constraints>");
 	if (has_other_site())
 		strbuf_add(&xml, "<rsc_ticket id='db-ticket' rsc='db-clone' ticket='db-primary' loss-policy='demote'/>");
-	if (down)
+	if (down && !is_kept_out())
 		strbuf_addf(&xml,
 			    "<rsc_location id='systole-restart-db'><rule id='systole-restart-db.by-certificates'><expression "
 			    "value='node%d'/></rule></rsc_location>",
 			    down);
 	if (is("adopting"))
 		strbuf_add(&xml, "<rsc_location id='" ADOPT_BAR_ID "db'/>");
+	bans_add(&xml);
 	strbuf_add(&xml, "</constraints></configuration><status>");
 	if (is("active-site") || (is("activated") && changes))
 		strbuf_add(&xml, "<tickets><ticket_state id='db-primary' granted='true'/></tickets>");
@@ -203,11 +231,12 @@ int __wrap_cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 				    "<node_state uname='node%d' in_ccm='true' crmd='online' "
 				    "join='member'><transient_attributes><instance_attributes>"
 				    "<nvpair name='db-state' value='%s'/><nvpair name='master-db' "
+				    "value='%d'/><nvpair name='fail-count-db#monitor_2000' "
 				    "value='%d'/></instance_attributes></transient_attributes>"
 				    "<lrm><lrm_resources><lrm_resource id='db'><lrm_rsc_op call-id='1' operation='%s' "
 				    "rc-code='%d' last-rc-change='%d'/></lrm_resource></lrm_resources></lrm></node_state>",
-				    node, node_state_word(node), node == 1 && is("scores") ? 10 : 100, is_down(node) ? "stop" : "start",
-				    starts_fail(node), starts_fail(node) ? 1 + (int)(now_ms / 6000) : 0);
+				    node, node_state_word(node), node == 1 && is("scores") ? 10 : 100, is("fail-count") ? node : 0,
+				    is_down(node) ? "stop" : "start", starts_fail(node), starts_fail(node) ? 1 + (int)(now_ms / 6000) : 0);
 	strbuf_add(&xml, "</status></cib>");
 	*ret_text = xml.text;
 	return 0;
@@ -234,6 +263,8 @@ int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("node2 has unreplicated writes")};
 	if (is("rebuilt") && now_ms < 2000 && str_equal(name, "systole-db:receives"))
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("no")};
+	if (is_kept_out() && str_equal(name, "systole-db:trouble"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("the server is recovering in the background")};
 	if (is("edited") && str_equal(name, "systole-db:note"))
 		ret->items[ret->count++] = (struct attr_value){str_dup("node3"), str_dup("restart pending: its option file has changed")};
 	for (int node = 1; str_equal(name, "systole-db") && node <= node_count; node++)
@@ -276,8 +307,15 @@ enum quorum __wrap_cluster_quorum(uint64_t deadline_ms)
 	return is("corosync-inquorate") || !has_quorum() ? QUORUM_NO : QUORUM_YES;
 }
 
+bool __wrap_corosync_is_unsettled(const char *status)
+{
+	return is("unsettled");
+}
+
 char *__wrap_corosync_quorum_status(void)
 {
+	if (is("primary-departed"))
+		return str_dup("Quorum: 2\n 1 1 node1\n 3 1 node3\n");
 	return str_dup(is("qdevice") && has_quorum() ? "Quorum: 2\n 1 1 A,V,NMW node1\n 2 1 A,V,NMW node2\n 0 1 Qdevice\n" : NULL);
 }
 
@@ -621,7 +659,7 @@ static int command_line_run(const char *line)
 	struct request request = {0};
 	const struct command *command;
 	situation = *line == '[' ? str_ndup(line + 1, strcspn(line + 1, "]")) : NULL;
-	down = is("interrupted") ? 3 : 0;
+	down = is("interrupted") || is_kept_out() ? 3 : 0;
 	node_count += is("four") + 2 * is("five") - is("pair") - 2 * is("single");
 	primary -= is("single") + is("failed-over") + 2 * (is("standby-site") || is("adopting"));
 	if (words_split(strstr(line, "systole"), " ", &words, NULL) ||

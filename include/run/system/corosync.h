@@ -14,6 +14,9 @@
 struct totem corosync_totem(void);
 /* Returns what `corosync-quorumtool -s` prints, or "". The caller frees. */
 char *corosync_quorum_status(void);
+/* Tells whether Corosync has formed a later membership than the one in `status`, the output of corosync_quorum_status(). It tells quorum
+ * and Pacemaker of a membership only when all members have confirmed it, so while it forms one after the other, both show the past. */
+bool corosync_is_unsettled(const char *status);
 /* Returns how long ago Corosync formed its last membership; UINT64_MAX: not known. */
 uint64_t corosync_membership_age_ms(void);
 /* Seconds since 1970, when a node last came or went; 0: not known. */

@@ -23,6 +23,8 @@ void xpath_each(xmlXPathContext *xpath, xmlNode *from, const char *expression, v
 #define VALUE_IS_NO "contains(' false no n off 0 ', concat(' ', translate(@value, 'FALSENO', 'falseno'), ' '))"
 
 #define PROMOTED(role) "(" role "='Promoted' or " role "='Master')"
+/* Selects the transient attributes of the node in the variable $node. */
+#define NODE_TRANSIENT "/cib/status/node_state[@uname=$node]/transient_attributes/instance_attributes/nvpair"
 /* Of an element op: it is not disabled, and it runs on an instance that is not promoted. */
 #define IS_ENABLED "[not(contains(' false no n off 0 ', concat(' ', translate(@enabled, 'FALSENO', 'falseno'), ' ')))]"
 #define FOR_REPLICAS "not(@role) or @role='Started' or @role='Unpromoted' or @role='Slave'"

@@ -352,13 +352,14 @@ int why_command(const struct request *request, struct overview *overview)
 	int64_t now = time(NULL);
 	if (!database || (request->node && !one))
 		return 2;
+	overview_confirm(overview);
 	positions_gather(database);
-	if (!one && (!database_primary(database) || !overview->quorum)) {
+	if (overview->outdated || (!one && (!database_primary(database) || !overview->quorum))) {
 		_cleanup_free_ char *sentence = database_summary(overview, database, now);
 		line_print(sentence);
 	}
 	for (size_t i = 0; i < database->count; i++)
-		if (!one || one == &database->nodes[i])
+		if (!overview->outdated && (!one || one == &database->nodes[i]))
 			readiness_print(database, &database->nodes[i], now);
 	notes_print(database, one, true);
 	if (one && one->online && one->published.role != ROLE_UNKNOWN && one->published.role != ROLE_RECOVERING && one->result) {

@@ -104,7 +104,7 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 {
 	switch (metric) {
 	case METRIC_QUORUM:
-		return overview->quorum;
+		return overview->quorum && !overview->outdated;
 	case METRIC_SPARE:
 		return database_failures_tolerated(overview, database);
 	case METRIC_GUARANTEE:

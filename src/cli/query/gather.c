@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/parse.h"
 #include "base/str.h"
+#include "cli/cib/bars.h"
 #include "cli/query/other_site.h"
 #include "cli/view/evidence.h"
 #include "cli/view/judge.h"
@@ -18,6 +19,7 @@
 #include "core/setup/nodelist.h"
 #include "io/clock.h"
 #include "io/cluster.h"
+#include "io/files.h"
 #include "io/sql.h"
 #include "run/guard/probe.h"
 #include "run/node/attributes.h"
@@ -28,6 +30,7 @@ enum {
 	CIB_MS = 1500,
 	ATTRIBUTES_MS = 1000,
 	QUORUM_MS = 1000,
+	SETTLE_MS = 500, /* an ordinary change of Corosync's membership is complete much sooner */
 };
 
 static void state_store(struct node_view *node, const char *value)
@@ -183,14 +186,45 @@ static void unclean_ages_set(struct database *database)
 	}
 }
 
-/* Asks Corosync for its votes. Its file tells of a quorum device that runs on no node. */
+static void outdated_set(struct overview *overview)
+{
+	overview->outdated = true;
+	for (size_t i = 0; i < overview->count; i++)
+		for (size_t n = 0; n < overview->databases[i].count; n++)
+			overview->databases[i].nodes[n].unheard = true;
+}
+
+/* Tells whether Pacemaker still shows a primary that Corosync has dropped from its members. */
+static bool has_departed_primary(const struct overview *overview, const struct quorum_votes *votes)
+{
+	for (size_t i = 0; votes->count && i < overview->count; i++) {
+		const struct node_view *primary = database_primary(&overview->databases[i]);
+		bool is_member = false;
+		for (size_t m = 0; primary && m < votes->count; m++)
+			is_member = is_member || votes->members[m].id == primary->member.id;
+		if (primary && !is_member)
+			return true;
+	}
+	return false;
+}
+
+/* Asks Corosync for its votes, and whether the overview is current. Its file tells of a quorum device that runs on no node. */
 static void votes_gather(struct overview *overview)
 {
 	_cleanup_free_ char *status = corosync_quorum_status(), *file = store_read(COROSYNC_CONF, COROSYNC_CONF_MAX);
+	bool unsettled = corosync_is_unsettled(status);
+	if (unsettled) {
+		clock_pause_ms(SETTLE_MS);
+		free(status);
+		status = corosync_quorum_status();
+		unsettled = corosync_is_unsettled(status);
+	}
 	struct quorum_votes votes = quorum_votes_parse(status);
 	if (corosync_facts(file).has_device && !votes.device)
 		votes.device = 1;
 	overview_votes_set(overview, &votes);
+	if (overview->quorum && (unsettled || has_departed_primary(overview, &votes)))
+		outdated_set(overview);
 }
 
 int overview_gather(const char *only, struct overview *ret, struct error *err)
@@ -215,6 +249,7 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 		known = known || str_equal(database->name, only) || str_equal(database->clone, only);
 		attributes_read(database, deadline_ms);
 		lost_writes_recall(ret, database);
+		bars_read(ret, database, clock_wall_s(), path_exists("/usr/sbin/pcs") == PRESENCE_YES);
 		unclean_ages_set(database);
 	}
 	cluster_close();
@@ -228,7 +263,8 @@ void overview_confirm(struct overview *overview)
 	enum quorum quorum = QUORUM_UNKNOWN;
 	while (overview->quorum && (quorum = cluster_quorum(deadline_ms)) == QUORUM_UNKNOWN && clock_left_ms(deadline_ms))
 		clock_pause_ms(50);
-	overview->outdated = overview->quorum && quorum != QUORUM_YES;
+	if (overview->quorum && quorum != QUORUM_YES)
+		outdated_set(overview);
 	cluster_close();
 }
 

@@ -110,6 +110,12 @@ static void trouble_correct(struct node_view *node)
 void evidence_weigh(struct database *database)
 {
 	for (struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		/* No monitor runs on a node that is kept out, so its last message is from before that. */
+		if (node->stopped && node_is_kept_out(node)) {
+			str_set(&node->trouble, NULL);
+			str_set(&node->unfit, NULL);
+			node->trouble_id = node->unfit_id = REASON_NONE;
+		}
 		if (!node_has_server(node))
 			continue;
 		node->sighting = answer_judge(database, node);
@@ -136,7 +142,7 @@ char *evidence_text(const struct database *database)
 	_cleanup_strbuf_ struct strbuf names = {0};
 	size_t count = 0, answered = 0;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		if (!node_has_server(node) || node_is_monitored(node))
+		if (!node_has_server(node) || node_is_monitored(node) || node->unheard)
 			continue;
 		strbuf_addf(&names, "%s%s", count++ ? ", " : "", node->name);
 		answered += !node_is_unknown(node);

@@ -92,14 +92,23 @@ bool node_has_server(const struct node_view *node)
 {
 	enum role role = node->published.role;
 	bool has_role = role == ROLE_PRIMARY || role == ROLE_REPLICA || role == ROLE_LEAF;
-	return node->online && !node->stopped && has_role && node->published.worker != TRI_YES;
+	bool is_being_rebuilt = role != ROLE_PRIMARY && node->published.worker == TRI_YES;
+	return node->online && !node->stopped && has_role && !is_being_rebuilt;
 }
 
 bool node_is_monitored(const struct node_view *node)
 {
-	if (node->gaps.paused || node->maintenance)
+	if (node->gaps.paused || node->maintenance || node->unheard)
 		return false;
 	return node->published.role == ROLE_PRIMARY ? !node->gaps.of_primary : !node->gaps.of_replicas;
+}
+
+bool node_is_kept_out(const struct node_view *node)
+{
+	for (size_t i = 0; i < node->bar_count; i++)
+		if (!node->bars[i].only_promotion)
+			return true;
+	return node->standby;
 }
 
 bool node_is_unknown(const struct node_view *node)
@@ -120,7 +129,10 @@ char *why_not_seen_working(const struct node_view *node)
 	const struct server_answer *answer = &node->answer;
 	switch (node->sighting) {
 	case SIGHTING_NONE:
-		return node_is_unknown(node) ? str_printf("no monitor runs, and the server %s", why_not_asked(node)) : NULL;
+		if (!node_is_unknown(node))
+			return NULL;
+		return str_printf("%s, and the server %s", node->unheard ? "its last report may be old" : "no monitor runs",
+				  why_not_asked(node));
 	case SIGHTING_SILENT:
 		return str_dup(answer->contact == CONTACT_REFUSED ? "the server refuses connections from this node"
 								  : "the server does not answer this node: it hangs, or is cut off");
@@ -379,6 +391,8 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return str_dup(WITNESS_NOT_PROMOTED);
 	if (node->not_adopted)
 		return str_dup(node->why_not_allowed);
+	if (node->bar_count)
+		return str_dup(node->bars[0].text);
 	if (node->published.role == ROLE_LEAF || (node->published.role == ROLE_REPLICA && !should_vote(node)))
 		return str_dup("it does not vote");
 	if (node->failure || node->stopped)
@@ -397,6 +411,8 @@ char *why_not_promotable(const struct database *database, const struct node_view
 		return NULL;
 	if (node->published.no_address == TRI_YES)
 		return str_dup("the virtual IP cannot run there");
+	if (node->unheard)
+		return str_dup("there is no election until Corosync has settled");
 	if (node->gaps.of_replicas)
 		return str_dup("no monitor is configured for replicas");
 	return node->why_not_allowed ? str_dup(node->why_not_allowed) : why_not_electable(database, node);

@@ -35,8 +35,10 @@ enum node_state node_state_now(const struct node_view *node);
 const char *node_word(const struct node_view *node);
 /* Tells whether a node's server is up as the primary or as a replica, by Pacemaker and by the node's agent. */
 bool node_has_server(const struct node_view *node);
-/* Tells whether Pacemaker is configured to run a monitor on a node in its present role. */
+/* Tells whether Pacemaker is configured to run a monitor on a node in its present role, and its reports can arrive here. */
 bool node_is_monitored(const struct node_view *node);
+/* Tells whether standby, a ban or a fail count lets a node run no instance. */
+bool node_is_kept_out(const struct node_view *node);
 /* Tells whether nothing recent says how a node's server is. */
 bool node_is_unknown(const struct node_view *node);
 /* Returns the fault that a node's server has just shown, or why its state is unknown. NULL: neither. The caller frees. */

@@ -197,12 +197,32 @@ static void note_add(struct notes *notes, const struct node_view *node, bool unf
 	    (struct note){.nodes = str_dup(node->name), .unfit = unfit, .text = str_dup(text), .advice = str_dup(advice)};
 }
 
-/* Adds a node's most important message, and then those that it must not hide. */
+/* Adds a note for each ban or fail count that keeps a node out. */
+static void bar_notes_add(struct notes *notes, const struct node_view *node)
+{
+	for (const struct bar *bar = node->bars; bar < node->bars + node->bar_count; bar++) {
+		_cleanup_free_ char *result = bar->by_failures && !str_empty(node->result) ? node_result(node) : NULL;
+		_cleanup_free_ char *text = result ? str_printf("%s. The last failure: %s", bar->text, result) : str_dup(bar->text);
+		note_add(notes, node, !node_is_witness(node), text, bar->cure);
+	}
+}
+
+/* Tells whether a node's bars say all: its message would repeat one, or only tell that the server is not up. */
+static bool bars_explain(const struct node_view *node, const char *message)
+{
+	if (!node->bar_count || node->standby || node->failure)
+		return false;
+	return str_equal(message, node->bars[0].text) || (node_is_kept_out(node) && !node_has_server(node));
+}
+
+/* Adds what keeps a node out, then its most important message, and then those that it must not hide. */
 static void node_notes_add(struct notes *notes, const struct database *database, const struct node_view *node)
 {
 	_cleanup_free_ char *message = node_message(database, node),
 			    *unfit = node_is_witness(node) ? NULL : why_not_promotable(database, node);
-	if (!str_empty(message)) {
+	if (node->bar_count)
+		bar_notes_add(notes, node);
+	if (!str_empty(message) && !bars_explain(node, message)) {
 		_cleanup_free_ char *text = agent_text_shorten(message, node->name), *advice = node_advice(database, node, text);
 		note_add(notes, node, unfit != NULL, text, advice);
 	}

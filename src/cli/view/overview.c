@@ -278,6 +278,11 @@ static void node_clear(struct node_view *node)
 			 node->hook,	 node->workers, node->kept,	   node->rebuilds};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
+	for (size_t i = 0; i < node->bar_count; i++) {
+		free(node->bars[i].text);
+		free(node->bars[i].cure);
+	}
+	free(node->bars);
 	/* Only facts_clear() knows how to free a peer's facts. */
 	struct facts owner = {.peers = mem_alloc(sizeof(node->published)), .peer_count = 1};
 	owner.peers[0] = node->published;

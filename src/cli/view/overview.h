@@ -32,6 +32,13 @@ struct measure {
 	uint64_t value;
 };
 
+/* Something of Pacemaker's that keeps a node out: see bars.h. */
+struct bar {
+	char *text, *cure;   /* a clause, and the command that ends it */
+	bool only_promotion; /* the node may run a replica */
+	bool by_failures;
+};
+
 struct node_view {
 	char *name;
 	struct measure lag_transactions, lag_ms;
@@ -80,6 +87,9 @@ struct node_view {
 	struct measure verified_at; /* the time of the newest verified backup */
 	char *version;			  /* of Systole on the node; NULL: unknown */
 	struct peer_facts published;
+	struct bar *bars;
+	size_t bar_count;
+	bool unheard;		     /* the overview is outdated, so what the node's monitors report may not have arrived */
 	struct monitor_gaps gaps;    /* those of its database */
 	struct server_answer answer; /* to positions_gather() */
 	enum sighting sighting;	     /* see evidence.h */
@@ -127,7 +137,7 @@ struct overview {
 	char *cib;	  /* the text of the CIB; NULL unless a running Pacemaker gave it */
 	char *cluster;	  /* a name that tells this cluster from others */
 	bool quorum;
-	bool outdated;		/* Corosync does not confirm the quorum that Pacemaker shows */
+	bool outdated;		/* Corosync does not confirm the quorum or the members that Pacemaker shows */
 	uint64_t members, size; /* nodes that are in the cluster now, and all */
 	uint64_t votes_needed;	/* for Corosync's quorum; 0: Corosync has not told its votes */
 	uint64_t device_votes;	/* of the quorum device; 0: there is none */

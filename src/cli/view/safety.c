@@ -360,8 +360,10 @@ static char *stop_verdict(const struct snapshot *now, const struct node_view *no
 	*ret_may = TRI_UNKNOWN;
 	if (!now->overview->members)
 		return str_dup("Not known: the cluster is starting. Try again in half a minute.");
+	if (now->overview->outdated)
+		return str_dup("Not known: Corosync has no quorum here, or has not settled. Run this on another node.");
 	/* A node that looks offline may be the primary in the other partition. */
-	if (!now->overview->quorum || now->overview->outdated)
+	if (!now->overview->quorum)
 		return str_dup("Not known: this part of the cluster has no quorum. Run this on a node in the other part.");
 	if (node_is_silent(node) || (!primary && !now->standby && node->published.role == ROLE_UNKNOWN))
 		return str_printf("Not known: %s has not reported its state. Try again in half a minute.", node->name);

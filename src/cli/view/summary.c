@@ -131,7 +131,7 @@ static const char *node_activity(const struct node_view *node)
 {
 	if (node->joining)
 		return "is joining";
-	if (!node->online || node->standby || node->stopped || node->failure || node->why_not_allowed)
+	if (!node->online || node_is_kept_out(node) || node->stopped || node->failure || node->why_not_allowed)
 		return NULL;
 	if (node_reported(node) == NODE_PROMOTING)
 		return "is being promoted";
@@ -276,6 +276,12 @@ void safety_check(const struct overview *overview, const struct database *databa
 					     .reason = REASON_NO_PRIMARY});
 	else if (database_is_standby(database))
 		standby_check(overview, database, tell, data);
+	else if (overview->outdated)
+		tell(data, &(struct finding){.what = "primary",
+					     .where = database->name,
+					     .present = "it is not known, because Corosync has not settled",
+					     .command = "corosync-quorumtool",
+					     .reason = REASON_NOT_KNOWN});
 	else if (!database_primary(database) || !overview->quorum)
 		tell(data, &(struct finding){.what = "primary",
 					     .where = database->name,

@@ -1,6 +1,9 @@
 #include "run/system/corosync.h"
 
 #include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "base/str.h"
 #include "core/setup/nodelist.h"
@@ -10,6 +13,7 @@
 #include "run/system/systemctl.h"
 
 #define ANSWER_MS 1000
+#define LATELY_MS 120000 /* an older file may be one that this Corosync does not use */
 #define CMAPCTL "/usr/sbin/corosync-cmapctl"
 
 /* Returns what a tool prints, whatever its exit status. The caller frees. */
@@ -47,6 +51,27 @@ uint64_t corosync_membership_age_ms(void)
 			newest_ms = age_ms;
 	globfree(&found);
 	return newest_ms;
+}
+
+/* Returns the number of the last membership that Corosync has lately formed on the node with this id, or 0. Its file has eight bytes. */
+static uint64_t formed_membership(const char *id)
+{
+	_cleanup_free_ char *path = str_printf("/var/lib/corosync/ringid_%s", id);
+	uint64_t number = 0, age_ms;
+	FILE *file = file_age_ms(path, &age_ms) && age_ms < LATELY_MS ? fopen(path, "re") : NULL;
+	if (!file)
+		return 0;
+	bool whole = fread(&number, sizeof(number), 1, file) == 1;
+	fclose(file);
+	return whole ? number : 0;
+}
+
+bool corosync_is_unsettled(const char *status)
+{
+	/* A ring id is "LEADER.NUMBER", in hexadecimal. */
+	_cleanup_free_ char *id = printed_value(status, "Node ID"), *ring = printed_value(status, "Ring ID");
+	const char *dot = ring ? strchr(ring, '.') : NULL;
+	return id && dot && formed_membership(id) > strtoull(dot + 1, NULL, 16);
 }
 
 int64_t corosync_changed_at(void)

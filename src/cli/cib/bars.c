@@ -1,0 +1,150 @@
+#include "cli/cib/bars.h"
+
+#include <regex.h>
+#include <stdlib.h>
+
+#include "base/str.h"
+#include "cli/cib/rule.h"
+#include "cli/cib/xpath.h"
+
+#define SCORE_INFINITY 1000000
+#define LOCATIONS "/cib/configuration/constraints/rsc_location[not(starts-with(@id, 'systole-'))]"
+#define FAIL_COUNTS \
+	NODE_TRANSIENT "[starts-with(@name, concat('fail-count-', $db, '#')) or starts-with(@name, concat('fail-count-', $db, ':'))]"
+
+struct reading {
+	const struct database *database;
+	struct node_view *node;
+	uint64_t now_s;
+	bool pcs;
+	long failures;
+};
+
+/* Evaluates an XPath expression that gives a score. Returns 0 if there is none. */
+static long score_read(xmlXPathContext *xpath, xmlNode *from, const char *expression)
+{
+	_cleanup_free_ char *text = xpath_text(xpath, from, expression);
+	if (!text)
+		return 0;
+	if (str_in_list("INFINITY +INFINITY", text))
+		return SCORE_INFINITY;
+	return str_equal(text, "-INFINITY") ? -SCORE_INFINITY : strtol(text, NULL, 10);
+}
+
+static void bar_add(struct node_view *node, struct bar bar)
+{
+	node->bars = mem_grow(node->bars, node->bar_count + 1, sizeof(*node->bars));
+	node->bars[node->bar_count++] = bar;
+}
+
+static bool pattern_matches(const char *pattern, const struct database *database)
+{
+	bool inverted = *pattern == '!';
+	regex_t regex;
+	if (regcomp(&regex, pattern + inverted, REG_EXTENDED | REG_NOSUB))
+		return false;
+	bool matches = regexec(&regex, database->clone ? database->clone : database->name, 0, NULL, 0) == 0;
+	regfree(&regex);
+	return matches != inverted;
+}
+
+static bool location_is_about(xmlXPathContext *xpath, xmlNode *location, const struct database *database)
+{
+	_cleanup_free_ char *pattern = xpath_text(xpath, location, "string(@rsc-pattern)");
+	if (pattern)
+		return pattern_matches(pattern, database);
+	return xpath_is(xpath, location, "boolean((@rsc | resource_set/resource_ref/@id)[. = $db or . = $clone])");
+}
+
+/* Returns the command that removes a constraint. `crm_resource --clear` removes only what `--ban` has made. The caller frees. */
+static char *removal_command(xmlXPathContext *xpath, xmlNode *location, const char *id, const struct reading *reading)
+{
+	_cleanup_free_ char *resource = xpath_text(xpath, location, "string(@rsc)");
+	bool is_counted = reading->database->instances >= reading->database->count;
+	if (resource && str_starts(id, "cli-ban-"))
+		return str_printf("crm_resource --clear --resource %s --node %s%s", resource, reading->node->name,
+				  is_counted ? "" : "     # and raise clone-max; not if the node was removed");
+	return str_printf("%s delete %s     # unless it is meant to stay", reading->pcs ? "pcs constraint" : "crm configure", id);
+}
+
+/* Adds a bar if `scored`, which is a location without a rule or one of a location's rules, keeps the node out. */
+static void score_judge(xmlXPathContext *xpath, xmlNode *scored, void *data)
+{
+	struct reading *reading = data;
+	struct node_view *node = reading->node;
+	bool is_rule = str_equal((const char *)scored->name, "rule");
+	/* Pacemaker takes a rule's role from the rule alone. */
+	bool of_promotion = xpath_is(xpath, scored, "boolean((. | resource_set)[" PROMOTED("@role") "])");
+	long score = score_read(xpath, scored, "string(@score)");
+	enum tri holds = is_rule ? rule_holds(xpath, scored, reading->now_s) : tri_of(xpath_is(xpath, scored, "@node=$node"));
+	if (score >= 0 || holds == TRI_NO || (of_promotion && (node->witness || node->non_voting)))
+		return;
+	/* Other scores can outweigh a finite one. Such a constraint, and a rule that may hold, only explain an instance that is stopped. */
+	bool certain = holds == TRI_YES && score <= -SCORE_INFINITY;
+	if (!certain && (of_promotion || !node->stopped))
+		return;
+	xmlNode *location = is_rule ? scored->parent : scored;
+	_cleanup_free_ char *id = xpath_text(xpath, location, "string(@id)");
+	_cleanup_free_ char *end = xpath_text(xpath, scored, "string(self::rule[not(@boolean-op='or')]/date_expression/@end)");
+	const char *effect = certain ? "bans it" : "may keep the database off it";
+	bar_add(node, (struct bar){.text = str_printf("the location constraint %s %s%s%s", id, of_promotion ? "bans its promotion" : effect,
+						      end ? " until " : "", end ? end : ""),
+				   .cure = removal_command(xpath, location, id, reading),
+				   .only_promotion = of_promotion});
+}
+
+static void location_judge(xmlXPathContext *xpath, xmlNode *location, void *data)
+{
+	struct reading *reading = data;
+	if (location_is_about(xpath, location, reading->database))
+		xpath_each(xpath, location, "self::*[@node] | rule", score_judge, reading);
+}
+
+static void failures_add(xmlXPathContext *xpath, xmlNode *fail_count, void *data)
+{
+	struct reading *reading = data;
+	reading->failures += score_read(xpath, fail_count, "string(@value)");
+}
+
+/* Adds a bar if the node's failures have reached migration-threshold. A start that has failed can count as infinitely many. */
+static void failures_judge(xmlXPathContext *xpath, xmlNode *primitive, void *data)
+{
+	struct reading *reading = data;
+	struct node_view *node = reading->node;
+	bool has_threshold = xpath_is(xpath, primitive, META_VALUE("migration-threshold") " != ''");
+	long threshold = has_threshold ? score_read(xpath, primitive, META_VALUE("migration-threshold")) : SCORE_INFINITY;
+	xpath_each(xpath, primitive, FAIL_COUNTS, failures_add, reading);
+	if (threshold <= 0 || reading->failures < threshold)
+		return;
+	struct bar bar = {.cure = str_printf("crm_resource --cleanup --resource %s --node %s     # after you have fixed the cause",
+					     reading->database->name, node->name),
+			  .by_failures = true};
+	if (reading->failures >= SCORE_INFINITY)
+		bar.text = str_dup("Pacemaker has given it up after a failed action");
+	else
+		bar.text = str_printf("Pacemaker has given it up: its fail count is %ld, and migration-threshold is %ld", reading->failures,
+				      threshold);
+	bar_add(node, bar);
+}
+
+void bars_read(const struct overview *overview, struct database *database, uint64_t now_s, bool pcs)
+{
+	xmlXPathContext *xpath = xmlXPathNewContext(overview->document);
+	xmlNode *root = xmlDocGetRootElement(overview->document);
+	if (!xpath)
+		abort();
+	xpath_variable_set(xpath, "db", database->name);
+	xpath_variable_set(xpath, "clone", database->clone);
+	for (struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		struct reading reading = {.database = database, .node = node, .now_s = now_s, .pcs = pcs};
+		/* A node that was removed, or declared lost, keeps a ban which nobody may be told to lift. */
+		if (!node->online)
+			continue;
+		xpath_variable_set(xpath, "node", node->name);
+		xpath_each(xpath, root, LOCATIONS, location_judge, &reading);
+		/* The agent's own message about a failed start says more, and has the same cure. */
+		if (!node->failure)
+			xpath_each(xpath, root, "/cib/configuration/resources//primitive[@id=$db]", failures_judge, &reading);
+	}
+	xmlXPathFreeContext(xpath);
+}
