@@ -147,7 +147,7 @@ static const struct server_answer faults[] = {
     {.contact = CONTACT_TIMEOUT},
     {.contact = CONTACT_ANSWERED, .writable = TRI_NO},
     {.contact = CONTACT_ANSWERED, .writable = TRI_YES, .semi_sync = TRI_YES, .acknowledgers = 1, .acknowledgers_needed = 2},
-    {.contact = CONTACT_ANSWERED, .writable = TRI_YES, .stuck_s = 5},
+    {.contact = CONTACT_ANSWERED, .writable = TRI_YES, .stuck_s = 15},
 };
 
 TEST(no_word_and_no_message_hides_a_fault_that_the_primary_shows)
@@ -191,6 +191,21 @@ TEST(a_replica_that_does_not_replicate_is_not_ok_and_does_not_count)
 			_cleanup_free_ char *unfit = why_not_promotable(database, replica);
 			assert_false(node_is_ok(replica) || node_receives(database, replica) || !unfit);
 		}
+}
+
+TEST(no_answer_hides_that_an_unmonitored_replica_has_diverged)
+{
+	for (enum contact contact = CONTACT_TIMEOUT; contact <= CONTACT_ANSWERED; contact++) {
+		cluster_make("", "", "");
+		str_set(&replica->state, "diverged");
+		str_set(&replica->trouble, "diverged: errant transaction 0-3-1");
+		replica->trouble_id = REASON_ERRANT_TRANSACTIONS;
+		replica->answer = (struct server_answer){.contact = contact, .replicates = TRI_NO};
+		evidence_weigh(database);
+		_cleanup_free_ char *state = node_state(replica);
+		assert_string_equal(state, "diverged");
+		assert_int_equal(replica->trouble_id, REASON_ERRANT_TRANSACTIONS);
+	}
 }
 
 TEST(an_old_outage_ends_when_the_unmonitored_server_works)
@@ -275,6 +290,7 @@ int main(void)
 	    cmocka_unit_test(no_word_and_no_message_hides_a_fault_that_the_primary_shows),
 	    cmocka_unit_test(without_an_answer_only_a_monitor_vouches),
 	    cmocka_unit_test(a_replica_that_does_not_replicate_is_not_ok_and_does_not_count),
+	    cmocka_unit_test(no_answer_hides_that_an_unmonitored_replica_has_diverged),
 	    cmocka_unit_test(an_old_outage_ends_when_the_unmonitored_server_works),
 	    cmocka_unit_test(a_constraint_is_named_if_it_holds_for_the_node_now),
 	    cmocka_unit_test(failures_are_named_when_they_reach_the_threshold),

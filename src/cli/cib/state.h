@@ -49,6 +49,12 @@ static inline bool state_is_healthy_replica(enum node_state state)
 	return state == NODE_REPLICA || state == NODE_NON_VOTING;
 }
 
+/* Tells whether a state is a fault of the node's data, which stays whatever its server answers. */
+static inline bool state_is_lasting_fault(enum node_state state)
+{
+	return state == NODE_DIVERGED || state == NODE_NOT_FILLED || state == NODE_BROKEN;
+}
+
 /* Tells whether a state says no more than the node's role. */
 static inline bool state_is_plain(enum node_state state)
 {

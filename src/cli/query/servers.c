@@ -48,6 +48,13 @@ static bool rows_ask(struct context *ctx, struct sql *sql, enum statement statem
 	return context_query(ctx, sql, statement, ret, &ignored, NULL) == SQL_OK;
 }
 
+/* Tells whether a session's state, the column `awaited`, is one in which all writes wait. MySQL's backup lock holds up only DDL. */
+static bool holds_up_writes(const struct context *ctx, const char *awaited)
+{
+	bool only_ddl = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL && str_equal(awaited, "Waiting for backup lock");
+	return !str_empty(awaited) && !only_ddl;
+}
+
 /* Finds the statement that has waited longest for its commit or for a global lock, of one session or, with *session 0, of all.
  * Returns its age in seconds, or 0, and stores its session. */
 static uint64_t longest_wait_s(struct context *ctx, struct sql *sql, uint64_t *session)
@@ -57,7 +64,7 @@ static uint64_t longest_wait_s(struct context *ctx, struct sql *sql, uint64_t *s
 	(void)rows_ask(ctx, sql, STATEMENT_WATCH, &rows);
 	for (size_t i = 0; i < rows.rows; i++) {
 		uint64_t id = number_or(sql_value(&rows, i, "id"), 0), seconds = number_or(sql_value(&rows, i, "seconds"), 0);
-		if (str_empty(sql_value(&rows, i, "awaited")) || (wanted && id != wanted) || seconds <= longest_s)
+		if (!holds_up_writes(ctx, sql_value(&rows, i, "awaited")) || (wanted && id != wanted) || seconds <= longest_s)
 			continue;
 		longest_s = seconds;
 		*session = id;
@@ -65,16 +72,26 @@ static uint64_t longest_wait_s(struct context *ctx, struct sql *sql, uint64_t *s
 	return longest_s;
 }
 
-/* Returns for how long a write has been stuck, or 0. The server tells only the age of the whole statement, which may have worked all that
- * time and only just have begun to commit. So it must still wait at a second look. */
+/* Returns the server's GTID position as text, or NULL. The caller frees. */
+static char *executed_ask(struct context *ctx, struct sql *sql)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	return rows_ask(ctx, sql, STATEMENT_OBSERVE, &rows) ? str_dup(sql_value(&rows, 0, "executed")) : NULL;
+}
+
+/* Returns for how long writes have been stuck, or 0. A statement that is old and waits is not enough:
+ *   1. It must still wait at a second look. The server tells only the age of the whole statement, which may have worked until now.
+ *   2. Nothing else may have been committed meanwhile. */
 static uint64_t stuck_ask_s(struct context *ctx, struct sql *sql)
 {
 	uint64_t session = 0;
 	if (longest_wait_s(ctx, sql, &session) < STUCK_S)
 		return 0;
+	_cleanup_free_ char *before = executed_ask(ctx, sql);
 	clock_pause_ms(STUCK_AGAIN_MS);
+	_cleanup_free_ char *after = executed_ask(ctx, sql);
 	uint64_t seconds = longest_wait_s(ctx, sql, &session);
-	return seconds < STUCK_S ? 0 : seconds;
+	return seconds >= STUCK_S && str_equal(before, after) ? seconds : 0;
 }
 
 static void commits_ask(struct context *ctx, struct sql *sql, struct server_answer *answer)

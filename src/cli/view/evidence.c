@@ -4,6 +4,8 @@
 #include "cli/view/judge.h"
 #include "core/facts/reason.h"
 
+#define MONITOR_NAMES_STALL_S 10 /* a monitor that runs has named a stall by then, with its cause */
+
 static bool is_unanswered(const struct node_view *node)
 {
 	return node->answer.contact == CONTACT_REFUSED || node->answer.contact == CONTACT_TIMEOUT;
@@ -40,7 +42,7 @@ static enum sighting primary_judge(const struct database *database, const struct
 		return answer->writable == TRI_NO ? SIGHTING_READ_ONLY : SIGHTING_NONE;
 	if (answer->acknowledgers < answer->acknowledgers_needed)
 		return SIGHTING_COMMITS_BLOCKED;
-	if (answer->stuck_s)
+	if (answer->stuck_s > (node_is_monitored(node) ? MONITOR_NAMES_STALL_S : 0))
 		return SIGHTING_WRITES_STUCK;
 	/* A monitor switches semi-sync off and on itself, a moment before the epoch record says so. */
 	bool should_wait = !node_is_monitored(node) && tally_count(database, &tally) && !tally.alone && tally.acknowledgers;
@@ -99,6 +101,8 @@ static void trouble_correct(struct node_view *node)
 	_cleanup_free_ char *fault = why_not_seen_working(node);
 	if (fault && node->published.role != ROLE_PRIMARY)
 		node->receives = TRI_NO;
+	if (node_is_degraded(node) && state_is_lasting_fault(node_state_now(node)))
+		return;
 	bool adds_to_monitor = fault && !node_is_degraded(node);
 	bool outdates_monitor = !monitored && (fault || is_refuted_by_work(node->trouble_id));
 	if (!adds_to_monitor && !outdates_monitor)

@@ -93,7 +93,7 @@ bool node_has_server(const struct node_view *node)
 	enum role role = node->published.role;
 	bool has_role = role == ROLE_PRIMARY || role == ROLE_REPLICA || role == ROLE_LEAF;
 	bool is_being_rebuilt = role != ROLE_PRIMARY && node->published.worker == TRI_YES;
-	return node->online && !node->stopped && has_role && !is_being_rebuilt;
+	return node->online && !node->stopped && !node->failure && has_role && !is_being_rebuilt;
 }
 
 bool node_is_monitored(const struct node_view *node)
@@ -166,7 +166,7 @@ const char *node_sighted_word(const struct node_view *node)
 	/* A monitor that has found a fault names it better. */
 	if (node_is_monitored(node) && !reports_replicating && !state_is_plain(state) && state != NODE_PRIMARY_ALONE)
 		return NULL;
-	if (node_is_unknown(node))
+	if (node_is_unknown(node) && !state_is_lasting_fault(state))
 		return "unknown";
 	if (node->sighting == SIGHTING_GONE)
 		return "not running";

@@ -209,6 +209,19 @@ def view_is_old(lab):
             lab.fault("clear-block-peer", primary, name)
 
 
+def single_node(lab):
+    """Its server need not let the replication account in, so the command asks through the socket."""
+    lab.resource()
+    name = lab.wait_settled(180)
+    with maintenance(lab):
+        with changed(lab, name, "RENAME USER systole_repl TO renamed", "RENAME USER renamed TO systole_repl"):
+            status, screen = shows(lab, name, "so systole has asked its server just now")
+            check(status == 0, f"systole ends with {status}: {screen}")
+        lab.fault("kill-mysqld", name)
+        expect_outage(lab, name, name, "Clients cannot write: the server is down")
+
+
+SINGLE = [("the only node of a cluster is ok in maintenance mode until its server dies", single_node)]
 TESTS = [
     ("a primary without a monitor is not vouched for, and the printed command adds one", primary_has_no_monitor),
     ("a primary that dies in maintenance mode is not ok", primary_dies_in_maintenance),
