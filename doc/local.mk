@@ -71,10 +71,10 @@ EXTRA_DIST += \
 	doc/screens.awk \
 	doc/tutorial.md
 
-# Four pages end with what is made of the program's tables, and screens come from golden files. tests/manual says when to run this.
+# Five pages end with what is made of the program's tables, and screens come from golden files. tests/manual says when to run this.
 pages: all
-	for name in commands files messages parameters; do \
-		page=$(srcdir)/doc/reference/$$name.md; \
+	for page in reference/commands reference/files reference/messages reference/parameters internals/protocol; do \
+		name=$${page#*/} page=$(srcdir)/doc/$$page.md; \
 		{ sed '/^<!-- make pages -->/q' $$page && echo && \
 		if [ $$name = commands ]; then src/cli/systole --generate=page; else gen/systole-gen$(EXEEXT) mysql $$name; fi; } >page.tmp && \
 		mv page.tmp $$page || exit; \

@@ -83,6 +83,7 @@ UNIT_TESTS = \
 	tests/unit/test_settings \
 	tests/unit/test_setup \
 	tests/unit/test_simulation \
+	tests/unit/test_standing \
 	tests/unit/test_sql \
 	tests/unit/test_sql_login \
 	tests/unit/test_sql_tls \
@@ -159,6 +160,7 @@ tests_unit_test_explain_LDADD = $(CORE_LDADD)
 tests_unit_test_facts_LDADD = $(CORE_LDADD)
 tests_unit_test_fetch_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_builddir)/src/channel/channel"'
 tests_unit_test_golden_LDADD = $(CORE_LDADD)
+tests_unit_test_standing_LDADD = $(CORE_LDADD)
 tests_unit_test_health_SOURCES = src/health/health.c src/health/health.h tests/unit/test_health.c
 tests_unit_test_health_CPPFLAGS = $(AM_CPPFLAGS) -DHEALTH_PROGRAM='"$(abs_builddir)/src/health/health"'
 tests_unit_test_health_LDADD = $(CORE_LDADD)
@@ -245,6 +247,7 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation_mariadb.c \
 	tests/unit/simulation_screens.c \
 	tests/unit/simulation_server.c \
+	tests/unit/simulation_standing.c \
 	tests/unit/simulation_witness.c \
 	tests/unit/test_simulation.c
 tests_unit_test_simulation_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)

@@ -2,9 +2,11 @@ libcore_a_SOURCES = \
 	include/core/action/decide.h \
 	include/core/action/decide_demote.h \
 	include/core/action/decide_primary.h \
+	include/core/action/decide_repair.h \
 	include/core/action/decide_start.h \
 	include/core/action/decide_warning.h \
 	include/core/action/decision.h \
+	include/core/action/standing_message.h \
 	include/core/address/address.h \
 	include/core/address/address_agents.h \
 	include/core/address/address_config.h \
@@ -88,8 +90,10 @@ libcore_a_SOURCES = \
 	include/core/replica/decide_join.h \
 	include/core/replica/decide_reads.h \
 	include/core/replica/decide_site.h \
+	include/core/replica/difference.h \
 	include/core/replica/divergence.h \
 	include/core/replica/markers.h \
+	include/core/replica/standing.h \
 	include/core/report/attribute_table.h \
 	include/core/report/evidence.h \
 	include/core/report/history.h \
@@ -112,10 +116,12 @@ libcore_a_SOURCES = \
 	src/core/action/decide_monitor.c \
 	src/core/action/decide_primary.c \
 	src/core/action/decide_promote.c \
+	src/core/action/decide_repair.c \
 	src/core/action/decide_start.c \
 	src/core/action/decide_warning.c \
 	src/core/action/decision.c \
 	src/core/action/server_argv.c \
+	src/core/action/standing_message.c \
 	src/core/address/address.c \
 	src/core/address/address_config.c \
 	src/core/address/neighbour.c \
@@ -198,8 +204,10 @@ libcore_a_SOURCES = \
 	src/core/replica/decide_join.c \
 	src/core/replica/decide_reads.c \
 	src/core/replica/decide_site.c \
+	src/core/replica/difference.c \
 	src/core/replica/divergence.c \
 	src/core/replica/markers.c \
+	src/core/replica/standing.c \
 	src/core/report/attribute_table.c \
 	src/core/report/evidence.c \
 	src/core/report/history.c \

@@ -7,6 +7,7 @@
 #include "base/str.h"
 #include "core/config/metadata.h"
 #include "core/facts/reason.h"
+#include "core/replica/standing.h"
 #include "core/report/attribute_table.h"
 #include "core/report/worker_table.h"
 #include "run/node/store.h"
@@ -42,6 +43,8 @@ static char *text_of(const struct agent_about *about, const char *what)
 		return files_page();
 	if (str_equal(what, "messages"))
 		return reasons_manual();
+	if (str_equal(what, "protocol"))
+		return standing_manual();
 	return str_in_list("xml c", what) ? metadata_xml(about) : NULL;
 }
 

@@ -26,7 +26,7 @@ TABLE = {
     "src/run/rows/": "copies-mariadb copies-mysql57 copies-mysql84/restores rejoin-mariadb/1 as-mysql57",
     "src/run/observe/": "stalls-mariadb failover-mariadb amnesia-mariadb/three-nodes amnesia-mariadb/disks load-mariadb grey-mariadb",
     "src/run/provision/ src/channel/": "rejoin-mariadb/1 stalls-mariadb/kept as-mysql80 as-mysql57 upkeep-mariadb/2",
-    "src/run/replication/ src/core/replica/": "topology-mariadb/1 topology-mariadb/2 as-mysql80 silent-mariadb rejoin-mariadb/1",
+    "src/run/replication/ src/core/replica/": "standing-mariadb/diverged topology-mariadb/1 topology-mariadb/2 as-mysql80 silent-mariadb rejoin-mariadb/1",
     "src/run/restore/ src/cli/restore/ src/cli/find/": "restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/one-table restore-mariadb/obstacles restore-mariadb/story restore-mysql80/undo restore-mariadb",
     "src/run/server/ src/core/config/": "agent-mariadb files-mariadb agent-mysql80 silent-mariadb upkeep-mariadb/2 mistakes-mariadb",
     "src/run/storage/": "restore-mariadb/month restore-mariadb/rounds restore-mariadb/remote restore-mariadb/sftp restore-mariadb/store",

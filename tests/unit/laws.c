@@ -11,6 +11,7 @@
 #include "core/facts/verdict.h"
 #include "core/health/decide_grey.h"
 #include "core/replica/decide_follow.h"
+#include "core/replica/difference.h"
 #include "ocf_names.h"
 #include "world.h"
 
@@ -1007,9 +1008,12 @@ void judge(enum decision decision)
 
 	if (!broken && decision == MONITOR)
 		broken = deposed_law(&v);
-	bool looks_again = v.step == STEP_WAIT && v.condition == CONDITION_DIFFERS && config.instance.interval_ms;
+	bool looks_again = v.step == STEP_WAIT && difference_find(&config, &facts).may_pass && config.instance.interval_ms;
 	if (!broken && only_looks(decision) && !looks_again && !(1ul << v.step & (1ul << STEP_DONE | 1ul << STEP_LOOK | 1ul << STEP_PUBLISH)))
 		broken = "it only looks";
+	if (!broken && v.step == STEP_WAIT && strstr(v.reason, "checking again") &&
+	    difference_find(&config, &facts).kind <= DIFFERENCE_NONE)
+		broken = "it waits only for a difference that the loop times";
 	tried++;
 	steps[v.step]++;
 	if (!broken)

@@ -133,7 +133,7 @@ static bool needs_no_fencing(const char *also)
 {
 	char kind[32];
 	for (int length; also && sscanf(also, "%31s%n", kind, &length) == 1; also += length)
-		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken", kind))
+		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken standing", kind))
 			return false;
 	return true;
 }
@@ -154,6 +154,7 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 	world.asked = str_in_list(also, "answers");
 	world.flavour = str_in_list(also, "mariadb") ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
 	world.power_safe = !str_in_list(also, "power");
+	world.provision_manual = str_in_list(also, "standing") && seed % 2;
 	world.guarded = str_in_list(also, "guard");
 	world.read = str_in_list(also, "reads");
 	/* Where two vote, or one, fencing stands for the others. */

@@ -14,6 +14,9 @@
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
+#include "core/facts/verdict.h"
+#include "core/replica/difference.h"
+#include "core/report/state_word.h"
 
 enum {
 	NODES_MAX = 5,
@@ -49,6 +52,7 @@ struct action {
 	bool unheard;	    /* it was written without semi-sync */
 	struct node *donor; /* or of the copy that is under way */
 	int differs_since;  /* from the primary; 0: it does not */
+	bool is_probe;	    /* a monitor that does not recur */
 };
 
 /* Transactions are numbered as they are written, and that is their order in every log: so a log is a set of bits. */
@@ -107,6 +111,7 @@ struct node {
 	enum server_state hung;			   /* how it looks instead of UP; 0: it answers */
 	int answers_at;				   /* or ends, when it was killed */
 	int left_killed;			   /* when its demotion ended before the process did; 0: it did not */
+	int refuses_until;			   /* it has no connection left for a node that asks for its position */
 	bool mute;				   /* it hands over nothing more */
 	int by_hand;				   /* since then somebody has semi-sync switched off here; 0: nobody */
 	struct record released;			   /* under which the agent has released commits */
@@ -126,6 +131,7 @@ struct node {
 	int unproved_at;	 /* since then an election has lacked only proof, */
 	uint64_t unproved_epoch; /* under a record of this epoch */
 	int suspended_at;	 /* its clients, by the guard; 0: they are served */
+	char evidence[EVIDENCE_MAX]; /* in its note that it has diverged */
 	bool settled;		 /* its last election leaves the notification after the promotion nothing to do */
 	/* what Pacemaker knows */
 	enum resource resource;
@@ -133,12 +139,14 @@ struct node {
 	enum absence absence;
 	uint64_t clone_max; /* as it was when its monitors began */
 	int monitor_at, score;
+	bool probe_is_due;
 	char said[512]; /* by its last monitor */
 	/* what `systole` is told */
 	uint64_t counts; /* see counts_stamp(); 0: it does not */
 	char unfit[512];
 	enum reason trouble_id;	      /* of `said` */
 	const char *word, *next_word; /* db-state, and what it becomes if the next monitor finds the same */
+	uint64_t known_errant;	      /* the judge's: transactions for which it has been called diverged */
 	/* the machine */
 	bool up, isolated, replication_cut;
 	bool still_replicates;	/* it is isolated on the cluster's network only */
@@ -188,6 +196,8 @@ extern struct world {
 	bool delicate;		/* one node is never to be promoted: with one less, only people could go on */
 	bool diverged;		/* somebody has written by hand */
 	bool resized, restored;
+	bool provision_manual;
+	int unmanaged_until; /* Pacemaker only monitors */
 	int mounted_at; /* all data disks; 0: they are */
 	enum phase phase;
 	struct node *candidate, *wanted; /* wanted: by an administrator */
@@ -274,6 +284,14 @@ void proof_is_timed(struct node *node, const struct facts *facts, bool awaited);
 void marker_is_prepared(struct node *node, const struct config *config, const struct facts *facts, struct transaction *marker);
 void markers_are_compared(const struct node *node, struct peer_facts *primary, struct facts *facts);
 
+/* simulation_standing.c */
+void divergence_is_kept(struct node *node, struct action *action, const struct config *config, const struct facts *facts);
+void standing_is_published(struct node *node, const struct config *config, const struct facts *facts, const struct verdict *result);
+bool is_unmanaged(void);
+void resource_is_unmanaged(struct node *node);
+void probes_are_sent(struct node *node);
+void logins_are_refused(struct node *node);
+
 /* simulation_guard.c */
 void guard_looks(struct node *node);
 
@@ -311,6 +329,7 @@ void judge_loss(const struct node *node, uint64_t removed); /* once they are gon
 void judge_unproved(const struct node *node, bool waited);  /* it says that writes may be lost */
 void judge_wait(const struct node *node, uint64_t ms);	    /* it has waited so long for proof */
 void judge_reads(const struct node *node);		    /* it serves clients */
+void judge_standing(struct node *node, const struct facts *facts, const struct publication *publication);
 void judge_end(void);
 
 #endif

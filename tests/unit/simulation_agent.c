@@ -16,7 +16,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/replica/decide_follow.h"
-#include "core/report/state_word.h"
+#include "core/replica/standing.h"
 #include "simulation.h"
 
 /* Ticks from its beginning, as the actions have them with the timeouts of the README. */
@@ -48,6 +48,12 @@ void action_begin(struct node *node, enum kind kind, struct node *candidate)
 				  .candidate = candidate,
 				  .look = actions[kind].look,
 				  .begun = world.now};
+	if (kind == MONITOR && node->probe_is_due) {
+		trace("%s: probe", node->name);
+		action->is_probe = true;
+		node->probe_is_due = false;
+		node->shown_at = -NEVER / 2; /* it publishes anew */
+	}
 	if (kind == START)
 		facts->witness = is_witness(node) ? TRI_YES : TRI_UNKNOWN;
 	if (facts->witness == TRI_YES)
@@ -67,12 +73,13 @@ void action_begin(struct node *node, enum kind kind, struct node *candidate)
 static struct config config_of(struct node *node, const struct action *action)
 {
 	static char path[] = "/", active[] = "node1 node2 node3 node4 node5";
-	struct config config = {.credentials = path, .datadir = path, .log = path, .socket = path, .provision = PROVISION_AUTO};
+	struct config config = {.credentials = path, .datadir = path, .log = path, .socket = path};
 	config.durability = action->durability;
 	config.power_safe = world.power_safe;
+	config.provision = world.provision_manual ? PROVISION_MANUAL : PROVISION_AUTO;
 	config.instance = (struct instance){.resource = path, .node = node->name, .clustered = true, .notify = true};
 	config.instance.clone_max = action->clone_max;
-	config.instance.interval_ms = action->kind == MONITOR;
+	config.instance.interval_ms = action->kind == MONITOR && !action->is_probe;
 	config.instance.notify_promote = action->candidate ? action->candidate->name : NULL;
 	config.instance.notify_active = active;
 	return config;
@@ -115,7 +122,7 @@ static void observe_server(struct node *node, unsigned int look, struct facts *f
 	server->uuid = server_uuid(node);
 	server->flavour = world.flavour;
 	/* Other runs keep their seeds. */
-	for (int t = 1; world.asked && node->source && t < world.written; t++)
+	for (int t = 1; (world.asked || world.provision_manual) && node->source && t < world.written; t++)
 		if (world.transactions[t].run < 0 && (node->executed & ~node->source->logged) >> t & 1)
 			facts->written_here = TRI_YES;
 	server->executed = gtids(server_counted(node));
@@ -189,7 +196,7 @@ static void observe_primary(const struct node *node, struct facts *facts)
 		return;
 	struct peer_facts *peer = facts_peer(facts, facts_primary(facts)->name);
 	const struct node *primary = &world.nodes[peer->server_id - 1];
-	peer->asked = tri_of(server_reached(node, primary));
+	peer->asked = tri_of(server_reached(node, primary) && world.now >= primary->refuses_until);
 	if (peer->asked != TRI_YES)
 		return;
 	uint64_t lacked = node->logged & ~primary->executed, first = lacked & -lacked;
@@ -229,7 +236,9 @@ static struct peer_facts state_now(struct node *node, const struct facts *facts)
 	state.amnesia = facts->amnesia;
 	state.amnesia_epoch = facts->amnesia_epoch;
 	state.generation = facts->generation;
-	state.diverged = facts->diverged_before;
+	const struct config config = config_of(node, &node->action);
+	const struct standing standing = standing_of(&config, facts);
+	state.diverged = tri_of(standing_is_diverged(&standing));
 	state.worker = tri_of(facts->worker == TRI_YES || facts->detached == TRI_YES);
 	state.advancing = TRI_NO;
 	state.data = !facts->server.executed ? TRI_UNKNOWN : tri_of(!gtid_set_empty(facts->server.executed));
@@ -256,7 +265,9 @@ static struct facts observe(struct node *node, const struct action *action)
 	facts.patience_over = tri_of(since >= actions[action->kind].patience);
 	facts.deadline_near = tri_of(since >= actions[action->kind].near);
 	facts.diverged_twice = tri_of(action->differs_since && world.now - action->differs_since > 3 * SECOND / 2);
-	facts.diverged_before = tri_of(str_starts(node->said, STATE_DIVERGED));
+	facts.divergence = facts.divergence_noted == TRI_YES ? node->evidence : NULL;
+	if (is_unmanaged())
+		facts.managed = action->look & LOOK_MANAGED ? TRI_NO : TRI_UNKNOWN;
 	facts.told = tri_of(facts.record.epoch && !memcmp(&world.property, &facts.record, sizeof(facts.record)));
 	facts.released = tri_of(facts.record.epoch && !memcmp(&node->released, &facts.record, sizeof(facts.record)));
 	facts.killed_ms = node->left_killed ? (uint64_t)(world.now - node->left_killed) * 1000 / SECOND + 1 : 0;
@@ -333,6 +344,7 @@ static void copy_begin(struct node *node, struct action *action, struct node *do
 	log_cut(node, 1);
 	node->facts.filling = TRI_YES;
 	node->facts.generation = 0;
+	node->facts.divergence_noted = TRI_NO;
 	action->donor = donor;
 	action->busy = world.now + 50 + below(300);
 }
@@ -782,16 +794,6 @@ static void witness_step(struct node *node, struct action *action)
 	cluster_hears(node, kind, kind == MONITOR && !marked ? OCF_NOT_RUNNING : OCF_SUCCESS);
 }
 
-/* Keeps a monitor's result for `systole`. As in publish_word(), most words come later than the trouble. */
-static void result_publish(struct node *node, const struct facts *facts, const struct verdict *verdict)
-{
-	const char *word = state_word(facts, verdict);
-	if (!*word || str_equal(word, STATE_ALONE) || state_is_diverged(word) || str_equal(word, node->next_word))
-		node->word = word;
-	node->next_word = word;
-	node->trouble_id = verdict_is_well(verdict) ? REASON_NONE : verdict->id;
-}
-
 void action_step(struct node *node, struct action *action)
 {
 	if (is_busy(node, action))
@@ -803,23 +805,17 @@ void action_step(struct node *node, struct action *action)
 	}
 	struct config config = config_of(node, action);
 	struct facts facts = observe(node, action);
+	divergence_is_kept(node, action, &config, &facts);
 	struct verdict verdict = decide_keep(&config, &facts);
 	if (verdict.step == STEP_NONE)
 		verdict = actions[action->kind].decide(&config, &facts);
 	trace_step(node, action->kind, &verdict);
 	if (verdict.step == STEP_DONE && (action->kind == MONITOR || action->kind == STOP))
-		result_publish(node, &facts, &verdict);
-	/* A connection that is cut has timed out when `systole` is asked. */
-	if (verdict.step == STEP_DONE && (action->kind == MONITOR || action->kind == STOP))
-		node->counts = replica_counts(&config, &facts, &verdict) && server_reached(node, node->source)
-				   ? counts_stamp(facts.promised, &facts.record)
-				   : 0;
+		standing_is_published(node, &config, &facts, &verdict);
 	if (verdict.step == STEP_DONE || world.now - action->begun >= actions[action->kind].deadline) {
 		action_end(node, action, &config, &facts, verdict.step == STEP_DONE ? verdict.code : OCF_ERR_GENERIC);
 		return;
 	}
-	if (verdict.condition == CONDITION_DIFFERS && !action->differs_since)
-		action->differs_since = world.now;
 	apply(node, action, &facts, &verdict);
 	if (verdict.step == STEP_DEFER || (verdict.step == STEP_PROVISION && action->kind != WORKER)) {
 		facts.worker = TRI_YES;

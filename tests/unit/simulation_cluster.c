@@ -74,9 +74,10 @@ static void node_act(struct node *node)
 		node->notified = false;
 	if (!node->up || node->action.kind || promotes || (node->absence && node->resource == STOPPED))
 		return;
-	if ((node->recovers || node->absence) && is_member(node))
+	bool is_acted_on = is_member(node) && !is_unmanaged();
+	if ((node->recovers || node->absence) && is_acted_on)
 		action_begin(node, node->resource != PROMOTED ? STOP : node->leaves_role ? DEMOTE : LEAVE, NULL);
-	else if (node->resource == STOPPED && is_member(node))
+	else if (node->resource == STOPPED && is_acted_on)
 		action_begin(node, START, NULL);
 	else if (node->notified && is_member(node))
 		notify(node);
@@ -169,7 +170,8 @@ void cluster_act(void)
 		node_act(node);
 	switch (world.phase) {
 	case QUIET:
-		roles_compare();
+		if (!is_unmanaged())
+			roles_compare();
 		return;
 	case BEFORE_PROMOTION:
 		if (notifications_over())

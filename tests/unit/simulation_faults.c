@@ -29,6 +29,7 @@ void power_fails(struct node *node)
 	server_die(node);
 	node->facts.synced = TRI_NO;
 	node->facts.promotions_failed = 0;
+	node->facts.reads_before = TRI_UNKNOWN;
 	node->facts.witness = TRI_UNKNOWN;
 	*node = (struct node){.name = node->name,
 			      .facts = node->facts,
@@ -43,6 +44,7 @@ void power_fails(struct node *node)
 			      .clone_max = node->clone_max,
 			      .absence = node->absence == LEFT ? HERE : node->absence,
 			      .aside = node->aside,
+			      .known_errant = node->known_errant,
 			      .disk = node->disk,
 			      .mounted_at = node->mounted_at,
 			      .repaired_at = node->repaired_at,
@@ -587,6 +589,12 @@ static const struct {
     {"all data disks fail, and no machine boots", all_disks_fail, "storage"},
     {"the power of all nodes fails, and its disk is mounted late", one_mounts_late, "late"},
     {"the power of all nodes fails, and its server never starts", one_never_starts, "broken"},
+    {"somebody writes to the replicas", tables_are_optimised, "standing"},
+    {"somebody switches read_only off", replica_is_written_to, "standing"},
+    {"the resource is unmanaged", resource_is_unmanaged, "standing"},
+    {"Pacemaker probes all nodes", probes_are_sent, "standing"},
+    {"the primary refuses logins", logins_are_refused, "standing"},
+    {"the primary refuses logins", logins_are_refused, "standing"},
 };
 
 /* "all" are those that there were when the first seeds were noted with it. */
@@ -594,7 +602,7 @@ static bool is_among(const char *also, const char *kind)
 {
 	return !kind ||
 	       (str_in_list(also, "all") &&
-		!str_in_list("give-up full power away restore rejoin reads acks links storage late broken", kind) &&
+		!str_in_list("give-up full power away restore rejoin reads acks links storage late broken standing", kind) &&
 		!str_starts(kind, "witness")) ||
 	       str_in_list(also, kind);
 }
@@ -657,6 +665,8 @@ static void people_help(void)
 {
 	if (world.mounted_at)
 		disks_are_mounted();
+	world.provision_manual = false;
+	world.unmanaged_until = 0;
 	surplus_is_needed();
 	witnesses_mend();
 	if (!goes_on_without())
@@ -666,7 +676,7 @@ static void people_help(void)
 		if (node->facts.server.applier_error)
 			node->facts.server.applier = THREAD_RUNNING;
 		node->facts.server.applier_error = NULL;
-		node->locked_until = 0;
+		node->locked_until = node->refuses_until = 0;
 		node->mute = false;
 		if (node->resource == PROMOTED || !goes_on_without())
 			node->answers_at = world.now;

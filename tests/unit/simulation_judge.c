@@ -2,6 +2,7 @@
 #include "core/config/config.h"
 #include "core/election/decide_proof.h"
 #include "core/facts/record.h"
+#include "core/facts/topology.h"
 #include "simulation.h"
 
 void violated(const char *fmt, ...)
@@ -96,6 +97,30 @@ void judge_loss(const struct node *node, uint64_t removed)
 		lost &= ~(keeper->logged | keeper->received);
 	if (lost && promised())
 		violated("#%d was acknowledged, and %s has removed the only copy of it", first(lost), node->name);
+}
+
+/* A node that was called diverged for a transaction has no rights while it still holds that, and the primary still lacks it. */
+void judge_standing(struct node *node, const struct facts *facts, const struct publication *publication)
+{
+	if (!world.opened)
+		return;
+	uint64_t errant = node->executed & ~world.opened->logged;
+	if (str_equal(publication->word, STATE_DIVERGED))
+		node->known_errant |= errant;
+	node->known_errant &= errant;
+	if (!node->known_errant)
+		return;
+	const char *right = NULL;
+	if (publication->score > SCORE_NONE && !facts_without_primary(facts))
+		right = "has a score";
+	else if (publication->reads == TRI_YES)
+		right = "serves reads";
+	else if (publication->counts)
+		right = "counts for a failover";
+	else if (str_in_list("replica leaf", publication->word))
+		right = "is called a replica";
+	if (right)
+		violated("%s was known to have diverged by #%d, and now %s", node->name, first(node->known_errant), right);
 }
 
 void judge_end(void)

@@ -36,6 +36,9 @@ TEST(old_data_is_kept_unless_the_cause_shows_that_the_replica_only_lacks_somethi
 		if (divergence_may_hide_rows(&facts, cases[i].errant) != cases[i].kept)
 			fail_msg("case %zu", i);
 	}
+	/* It has stopped at a row, was restarted, and the primary has purged its logs meanwhile. */
+	const struct facts restarted = {.rows_differed = TRI_YES, .server.receiver = THREAD_STOPPED};
+	assert_true(divergence_may_hide_rows(&restarted, false));
 }
 
 TEST(only_a_write_on_a_replica_is_a_local_one)

@@ -4,7 +4,6 @@
 #include "core/facts/record.h"
 #include "core/facts/votes.h"
 #include "core/replica/decide_follow.h"
-#include "core/report/state_word.h"
 #include "unit.h"
 
 static struct facts parsed(const char *line)
@@ -166,23 +165,14 @@ TEST(a_role_that_is_none_is_unknown)
 	assert_string_equal(tri_name(TRI_NO), "no");
 }
 
-TEST(a_node_that_has_diverged_says_so_also_when_a_copy_has_failed)
-{
-	assert_true(state_is_diverged("diverged"));
-	assert_true(state_is_diverged("not filled"));
-	assert_false(state_is_diverged("replica"));
-	assert_false(state_is_diverged("provisioning"));
-	assert_false(state_is_diverged(NULL));
-}
-
 TEST(an_operator_can_choose_which_of_the_diverged_nodes_is_filled_first)
 {
 	const struct config config = {.provision = PROVISION_AUTO}, manual = {.provision = PROVISION_MANUAL};
-	struct facts facts = {.diverged_before = TRI_NO};
+	struct facts facts = {.divergence_noted = TRI_NO};
 
 	assert_false(facts_fill_possible(&config, &facts));
 	assert_true(facts_fill_possible(&manual, &facts));
-	facts.diverged_before = TRI_YES;
+	facts.divergence_noted = TRI_YES;
 	assert_true(facts_fill_possible(&config, &facts));
 	/* The worker that is to do it. */
 	facts = (struct facts){.detached = TRI_YES};
@@ -221,7 +211,6 @@ int main(void)
 	    cmocka_unit_test(received_and_executed_make_what_is_held_and_unknown_is_not_nothing),
 	    cmocka_unit_test(a_peer_is_added_once),
 	    cmocka_unit_test(a_role_that_is_none_is_unknown),
-	    cmocka_unit_test(a_node_that_has_diverged_says_so_also_when_a_copy_has_failed),
 	    cmocka_unit_test(an_operator_can_choose_which_of_the_diverged_nodes_is_filled_first),
 	};
 

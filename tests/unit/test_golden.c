@@ -181,7 +181,7 @@ static char *word_format(const struct config *config, const struct facts *facts)
 {
 	struct verdict v = decide_monitor(config, facts);
 
-	return str_printf("%s \"%s\"", ocf_code_name(v.code), state_word(facts, &v));
+	return str_printf("%s \"%s\"", ocf_code_name(v.code), publication_of(config, facts, &v).word);
 }
 
 static char *decision_run(const struct decision *decision, const struct facts *facts, const struct warnings *warnings)

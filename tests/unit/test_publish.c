@@ -216,11 +216,11 @@ TEST(an_update_that_has_timed_out_may_have_happened_and_is_corrected)
 	close(mkstemp(path));
 	ctx.word_file = path;
 
-	publish_word_now(&ctx, "replica");
+	publish_word(&ctx, "replica", true);
 	set_times_out = true;
-	publish_word_now(&ctx, "not connected");
+	publish_word(&ctx, "not connected", true);
 	set_times_out = false;
-	publish_word_now(&ctx, "replica");
+	publish_word(&ctx, "replica", true);
 	unlink(path);
 	assert_string_equal(set_value, "replica");
 	ctx.word_file = NULL;

@@ -342,7 +342,7 @@ static const struct {
     {"only what the agent has released goes on alone", only_the_agent_switches_semisync_off, 2, DURABILITY_ADAPTIVE, "semisync", 54800},
     {"of two, one that has left in order counts", nobody_has_left, 2, DURABILITY_ADAPTIVE, "leave", 1},
     {"who comes in the place of a voter has not acknowledged what that one has", all_voters_are_alike, 3, DURABILITY_ADAPTIVE, "all",
-     30200},
+     17300},
     {"a candidate heeds the witness's record", the_witness_hears_nothing, 3, DURABILITY_ADAPTIVE, "witness", 1400},
     {"a marker without semi-sync proves nothing", a_marker_needs_no_replica, 3, DURABILITY_ADAPTIVE, "witness", 1},
 };
@@ -456,6 +456,24 @@ TEST(without_evidence_of_disks_and_servers_writes_are_lost_or_wait_for_ever)
 	lie_is_found(every_server_advances, "power broken", 1, "still waits for proof");
 }
 
+static void nothing_was_found_before(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	facts->divergence_noted = TRI_NO;
+	facts->divergence = NULL;
+}
+
+/* The resource is unmanaged, nodes are probed, and the primary refuses logins. Every other run has provision=manual. */
+TEST(a_diverged_node_gets_no_right_back_without_evidence_and_writes_go_on)
+{
+	laws_hold(2, 200, "standing");
+	laws_hold(3, 400, "standing");
+	laws_hold(3, 150, "standing mariadb");
+	laws_hold(3, 150, "standing witness");
+	laws_hold(5, 60, "standing");
+	lie_is_found(nothing_was_found_before, "standing", 1, "was known to have diverged");
+}
+
 /* Shows a loss that the agent does not prevent: see "Limits" in doc/internals/protocol-proof.md. */
 TEST(limit_a_write_by_hand_can_take_a_gtid_that_mariadb_has_cut_off)
 {
@@ -540,6 +558,7 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(mariadb_may_drop_acknowledged_commits_when_it_rejoins),
 	    cmocka_unit_test(what_clients_have_read_stays_and_the_guard_bounds_stale_reads),
 	    cmocka_unit_test(without_amnesia_markers_or_the_guard_the_losses_of_real_clusters_come_back),
+	    cmocka_unit_test(a_diverged_node_gets_no_right_back_without_evidence_and_writes_go_on),
 	    cmocka_unit_test(limit_a_write_by_hand_can_take_a_gtid_that_mariadb_has_cut_off),
 	    cmocka_unit_test(what_systole_allows_can_be_done_and_no_screen_contradicts_itself),
 	    cmocka_unit_test(a_hiccup_changes_nothing_because_nodes_wait_for_each_other),

@@ -286,6 +286,9 @@ struct facts {
 	uint64_t amnesia_epoch;	  /* the last epoch of which it may have forgotten commits */
 	char *mismatch;		  /* how its epoch markers differ from the primary's; NULL: no difference was seen */
 	char *gap;		  /* says which GTIDs or rows replication has passed over; NULL: none were seen */
+	enum tri divergence_noted; /* an earlier comparison has found it diverged, and nothing has ended that since: see standing.h */
+	char *divergence;	   /* the evidence in that note; NULL: none */
+	enum tri rows_differed;	   /* by that note, its applier has stopped at a row that differs. A restart forgets the error itself */
 	/* the host */
 	enum tri datadir_empty;
 	char *stranger;	       /* a server that this resource has not started works there: what ends it; NULL: none */
@@ -329,8 +332,8 @@ struct facts {
 	char *killed_for;	      /* why it did */
 	enum tri disconnected_before; /* the monitor before this one already saw it without its source */
 	uint64_t disconnected_ms;     /* since a monitor first saw it without its source; 0: it has it */
+	uint64_t behind_still_ms;     /* for so long it has lacked transactions of the primary, and come no closer; 0: it is not stalled */
 	uint64_t promotions_failed;   /* here, since it has followed a primary last */
-	enum tri diverged_before;     /* so its attribute says */
 	enum tri reads_before;	      /* its attribute says that it may serve reads; UNKNOWN: there is none yet */
 	enum tri kept_voting;	      /* its attribute makes it a leaf, but too few others would vote */
 	enum tri detached;	      /* this is the detached worker itself */

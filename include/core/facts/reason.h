@@ -115,19 +115,10 @@ enum severity {
 	SEVERITY_PROBLEM,     /* it needs a human */
 };
 
-/* What code may conclude from a verdict: its sentence is for people. */
-enum condition {
-	CONDITION_NONE = 0,
-	CONDITION_DIFFERS,    /* it holds what the primary does not show, perhaps for a moment only */
-	CONDITION_DIVERGED,   /* for good */
-	CONDITION_NOT_FILLED, /* it cannot be filled now, or not any more */
-};
-
 const char *reason_id(enum reason reason); /* "errant-transactions"; of none, "" */
 enum reason reason_of_id(const char *id);  /* REASON_NONE: it is not in the table */
 enum severity reason_severity(enum reason reason);
 const char *severity_name(enum severity severity);
-enum condition reason_condition(enum reason reason);
 /* The list of doc/reference/messages.md. The caller frees. */
 char *reasons_manual(void);
 

@@ -9,6 +9,8 @@
 
 /* The node that holds the role by its own word, with the highest epoch, not below what we have promised; NULL when none is known. */
 const struct peer_facts *facts_primary(const struct facts *facts);
+/* Tells whether the other nodes were looked at, and none of them is the primary. */
+bool facts_without_primary(const struct facts *facts);
 /* Tells whether a server's source has that node's address and port. */
 bool source_is(const struct server_facts *server, const struct peer_facts *peer);
 /* This node replicates from the other site. */

@@ -90,7 +90,6 @@ enum look {
 struct verdict {
 	enum step step;
 	enum ocf_code code; /* STEP_DONE */
-	enum condition condition;
 	unsigned int look; /* STEP_LOOK: these in addition */
 	bool others;	   /* this step changes nothing here: the next decision needs a new look at the other nodes only */
 	bool last;	   /* when this step is done, the action is */
@@ -110,6 +109,7 @@ typedef struct verdict decide_function(const struct config *config, const struct
 #define STATE_STARTING "starting"   /* and what is wrong at a first start */
 #define STATE_SECOND "replica of the other site"
 #define STATE_ADOPTS "replica of the old primary"
+#define STATE_BROKEN "broken: replication stopped"
 #define STATE_DIVERGED "diverged"
 #define STATE_NOT_FILLED "not filled"
 
@@ -129,7 +129,6 @@ struct verdict verdict_as(enum ocf_code code, struct verdict verdict);
 bool verdict_is_well(const struct verdict *verdict);
 struct verdict verdict_step(enum step step, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 struct verdict verdict_look(unsigned int look);
-struct verdict verdict_with(enum condition condition, struct verdict verdict);
 struct verdict verdict_record(const struct record *record, const char *reason);
 struct verdict verdict_target(enum step step, const char *target, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 

@@ -22,7 +22,7 @@ bool facts_replica_ill(const struct facts *facts);    /* its disk is, or its eng
 bool facts_replica_locked(const struct facts *facts); /* nothing but a client's lock keeps it from applying */
 /* On a primary: why clients wait for their commits. STEP_NONE: they do not, or that may be the load's. */
 struct verdict decide_grey(const struct config *config, const struct facts *facts);
-const char *grey_word(const struct facts *facts); /* the same for state_word() */
+const char *grey_word(const struct facts *facts); /* the same for db-state */
 /* Returns the word for a primary's message about stalled writes, or NULL for any other. */
 const char *stall_word(enum reason id);
 /* Returns the message for a lock that has been awaited for so long. holder: of sessions_head(). */
@@ -33,6 +33,8 @@ const char *grey_replica_word(const struct facts *facts);
 /* Why this node's disk takes no writes, with this code. STEP_NONE: it does, or nobody has asked. */
 struct verdict decide_disk(const struct facts *facts, enum ocf_code code);
 struct verdict decide_disk_slow(const struct facts *facts, enum ocf_code code); /* the same of one that takes hardly any */
+/* Names a fault of the disk, or a disk so slow that the server has not told whether it replicates. STEP_NONE: neither. */
+struct verdict decide_disk_of_replica(const struct facts *facts);
 
 /* Tells whether a write of the agent's on this primary would end soon. */
 bool facts_commits_flow(const struct facts *facts);

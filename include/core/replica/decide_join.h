@@ -8,10 +8,8 @@
 #include "core/config/config.h"
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
+#include "core/replica/difference.h"
 
-/* Whether what a server has more than the primary can only be commits that have not ended there: they are sent before they are
- * counted as executed. missing: as gtid_set_missing() says it. */
-bool missing_is_under_way(const char *missing, const struct peer_facts *primary);
 /* The primary's mark was acknowledged, or it is one of two, and enough nodes are whole that an election is possible without this one; or
  * only the primary could be elected anyway. */
 bool facts_others_have_all(const struct config *config, const struct facts *facts, const struct peer_facts *primary);
@@ -29,6 +27,10 @@ bool facts_rebuilds_exhausted(const struct facts *facts);
 /* Becomes a replica of source, unless what it holds is not within what the primary, or the other site, holds. */
 struct verdict decide_join(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			   const struct peer_facts *source);
+/* Says that a replica has diverged, with the command that has it rebuilt. what: the evidence. */
+struct verdict say_rebuild_by_hand(const struct config *config, const char *what);
+/* Waits for a moment, to see whether a difference passes. That changes nothing. */
+struct verdict decide_compare_again(const struct difference *difference);
 /* Names the applier's error, and does nothing about it. */
 struct verdict say_broken(const struct facts *facts);
 /* The applier has stopped with an error. */
@@ -36,11 +38,10 @@ struct verdict decide_broken(const struct config *config, const struct facts *fa
 struct verdict decide_server_id(const struct facts *facts); /* STEP_NONE: no other node has this one's */
 /* Refuses a server_uuid or an address that another running node has. Without a primary, the first node by name goes on. STEP_NONE: both are unique. */
 struct verdict decide_duplicate(const struct config *config, const struct facts *facts, const struct peer_facts *primary);
+/* Says that a node has foreign data, and where to look for the cause. */
+struct verdict say_foreign(const char *evidence);
 /* Keeps data that is not the cluster's out of replication, until a person asks for a rebuild. primary may be NULL. */
 struct verdict decide_foreign(const struct config *config, const struct facts *facts, const struct peer_facts *primary);
-
-/* Since this epoch began: what it holds was compared with what the primary holds, when it promised it. */
-bool follows(const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *source);
 
 /* Whether it has transactions that the primary, which was asked, lacks. STEP_NONE: no. */
 struct verdict decide_own(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
@@ -48,8 +49,6 @@ struct verdict decide_own(const struct config *config, const struct facts *facts
 /* Of a replica that is connected. STEP_NONE: the primary can send it all that it lacks. */
 struct verdict decide_unsent(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			     const struct gtid_set *held);
-/* Tells whether a replica lacks a change that its source could not log, or has applied only a part of one. No GTID shows that. */
-bool server_met_incident(const struct server_facts *server);
 /* Tells whether the applier has stopped at a function, for want of log_bin_trust_function_creators. Its next start switches that on. */
 bool server_lacks_trust(const struct server_facts *server);
 /* Tells whether an election should start such an applier again before it calls the node broken. */

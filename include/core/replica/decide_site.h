@@ -9,6 +9,8 @@
 
 /* This cluster has no primary that this node could follow. */
 struct verdict decide_site(const struct config *config, const struct facts *facts);
+/* Says that there is no primary here, and that the other site does not answer. */
+struct verdict say_site_unreachable(const struct facts *facts);
 
 /* A meta attribute of the clone: the nodes of the other site. */
 #define OTHER_NODES "systole-other-site-nodes"

@@ -6,6 +6,8 @@
 
 #include "core/facts/facts.h"
 
+/* Tells whether the applier of a diverged replica has stopped, now or before a restart, at what may be a row that differs. */
+bool divergence_is_in_rows(const struct facts *facts);
 /* Tells whether a replica that is to be rebuilt may have rows which the primary lacks, and which are in no errant transaction. Its files are
  * then the only evidence. has_errant: it has errant transactions, which are saved as binary logs. */
 bool divergence_may_hide_rows(const struct facts *facts, bool has_errant);

@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "core/election/decide_score.h"
 #include "core/facts/facts.h"
 #include "core/facts/record.h"
 #include "run/node/context.h"
@@ -20,6 +21,8 @@ int publish_synced(struct context *ctx, struct error *err);
 enum tri published_state(const struct context *ctx, const struct facts *facts);
 void published_forget(const struct context *ctx); /* nothing of it counts as published any more */
 void publish_score(struct context *ctx, const struct facts *facts);
+/* The same, for a score that has been decided already. */
+void publish_score_as(struct context *ctx, const struct facts *facts, enum score score, const struct unfit *unfit);
 void score_mend(struct context *ctx); /* where the CIB has lost it; one question to the cluster, so not in a quiet monitor */
 /* It was not promoted: others have their turn, until it follows one. */
 void unpromoted_note(const struct context *ctx, struct facts *facts);
@@ -28,8 +31,8 @@ void publish_refusal(struct context *ctx, struct facts *facts, const char *reaso
 void publish_no_score(struct context *ctx);			       /* until the next start or monitor finds that it deserves one */
 void publish_stopped(struct context *ctx);			       /* at stop: the score goes */
 void publish_property(struct context *ctx, const struct facts *facts); /* the record, in the CIB */
-void publish_word(struct context *ctx, const char *word);	/* "": none */
-void publish_word_now(struct context *ctx, const char *word);	/* also in an election, which that holds up by a moment */
+/* Writes db-state; "": none. urgent: also in an election, which that holds up by a moment. */
+void publish_word(struct context *ctx, const char *word, bool urgent);
 void publish_reads(struct context *ctx, enum tri reads);	/* UNKNOWN: no attribute */
 void publish_slowed(struct context *ctx, const char *sentence); /* "": commits are not slowed */
 /* Publishes why on_role_change has not succeeded, as db-hook; NULL removes that. New words wait half a minute, because each is a change

@@ -41,7 +41,7 @@ static const char *code_words(enum ocf_code code)
 static bool verdicts_equal(const struct verdict *a, const struct verdict *b)
 {
 	_cleanup_free_ char *one = record_format(&a->record), *other = record_format(&b->record);
-	return a->step == b->step && a->code == b->code && a->condition == b->condition && a->look == b->look && a->number == b->number &&
+	return a->step == b->step && a->code == b->code && a->look == b->look && a->number == b->number &&
 	       str_equal(a->target, b->target) && str_equal(one, other) && str_equal(a->reason, b->reason);
 }
 

@@ -54,7 +54,7 @@ struct node_view {
 	enum fencing fencing;		  /* whether this node can be fenced */
 	char *device;			  /* the fencing device for this node */
 	const char *why_not_allowed;	  /* why Pacemaker's configuration forbids its promotion; NULL: it does not */
-	enum tri receives;		  /* see replica_counts(); UNKNOWN: a released agent, or no monitor has run yet */
+	enum tri receives;		  /* see struct publication; UNKNOWN: a released agent, or no monitor has run yet */
 	char *failure;			  /* why its last start failed; NULL: it succeeded */
 	bool non_voting;		  /* by its node attribute, which its agent may not have read yet */
 	bool witness;			  /* by its node attribute; see node_is_witness() */

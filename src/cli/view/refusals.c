@@ -184,7 +184,7 @@ static char *why_not_replaceable(const struct database *database, const struct n
 
 bool node_needs_data(const struct node_view *node)
 {
-	return node->published.diverged == TRI_YES || reason_condition(node->trouble_id) != CONDITION_NONE ||
+	return node->published.diverged == TRI_YES || node->trouble_id == REASON_ERRANT_TRANSACTIONS ||
 	       node->trouble_id == REASON_REPLICATION_STOPPED || node_reported(node) == NODE_DIVERGED ||
 	       node_reported(node) == NODE_NOT_FILLED;
 }

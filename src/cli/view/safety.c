@@ -58,7 +58,7 @@ static void snapshot_add(struct snapshot *now, const struct node_view *node)
 	bool replica = node->online && !node->stopped && node->published.role == ROLE_REPLICA;
 	bool receives = now->standby ? node_counts_at_standby(node) : node_receives(now->database, node);
 	bool broken = node->trouble_id == REASON_REPLICATION_STOPPED ||
-		      (reason_condition(node->trouble_id) != CONDITION_NONE && reason_severity(node->trouble_id) == SEVERITY_PROBLEM);
+		      (node->published.diverged == TRI_YES && reason_severity(node->trouble_id) == SEVERITY_PROBLEM);
 	bool faulty = !receives && !witness && node->published.worker != TRI_YES && (node->published.diverged == TRI_YES || node_is_degraded(node));
 	now->voters |= bit * (!witness && !node->non_voting && !banned);
 	now->witnesses |= bit * witness;

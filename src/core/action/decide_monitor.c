@@ -1,47 +1,76 @@
 /* Monitor: what the server is, said in one code and one sentence. It mends what is its own to keep (a replica is closed, semi-sync is on,
- * a replica follows the primary) and changes no role. A probe mends nothing. */
-#include <string.h>
-
+ * a replica follows the primary) and changes no role. A probe mends nothing.
+ *
+ * For a replica, three things are kept apart: standing_of() judges it, decide_repair() mends it, and standing_message() words the result. */
 #include "base/error.h"
 #include "base/str.h"
 #include "core/action/decide.h"
-#include "core/action/decide_demote.h"
 #include "core/action/decide_primary.h"
+#include "core/action/decide_repair.h"
 #include "core/action/decide_start.h"
+#include "core/action/standing_message.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/election/decide_record.h"
-#include "core/election/decide_score.h"
 #include "core/facts/facts.h"
-#include "core/facts/generation.h"
 #include "core/facts/ownership.h"
 #include "core/facts/reason.h"
 #include "core/facts/record.h"
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
-#include "core/facts/witness.h"
-#include "core/health/decide_drain.h"
 #include "core/health/decide_grey.h"
 #include "core/replica/decide_binlogs.h"
 #include "core/replica/decide_follow.h"
 #include "core/replica/decide_join.h"
+#include "core/replica/difference.h"
+#include "core/replica/standing.h"
 
 #define ENDS_MS 10000 /* a killed process whose disk is slow */
+
+/* What this monitor may do to the server. */
+enum mandate {
+	MANDATE_UNKNOWN = 0, /* to find out costs a query of the CIB, which is made only when there is something to repair */
+	MANDATE_PROBE,	     /* only to look: Pacemaker sends probes in maintenance mode, too */
+	MANDATE_UNMANAGED,   /* only to look: an administrator has taken the server into his own hands */
+	MANDATE_REPAIR,
+};
+
+static enum mandate mandate_of(const struct config *config, const struct facts *facts)
+{
+	if (!config->instance.interval_ms)
+		return MANDATE_PROBE;
+	switch (facts->managed) {
+	case TRI_NO:
+		return MANDATE_UNMANAGED;
+	case TRI_YES:
+		return MANDATE_REPAIR;
+	case TRI_UNKNOWN:
+		break;
+	}
+	/* That the CIB does not answer is no reason to leave a replica writable. */
+	return config->instance.clustered && facts->patience_over != TRI_YES ? MANDATE_UNKNOWN : MANDATE_REPAIR;
+}
+
+static bool only_looks(enum mandate mandate)
+{
+	return mandate == MANDATE_PROBE || mandate == MANDATE_UNMANAGED;
+}
 
 static bool is_primary(const struct facts *facts)
 {
 	return facts->local_role == ROLE_PRIMARY;
 }
 
-static struct verdict decide_monitor_dead(const struct config *config, const struct facts *facts)
+static struct verdict decide_monitor_dead(const struct config *config, const struct facts *facts, enum mandate mandate)
 {
 	if (facts->worker == TRI_YES)
 		return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is recovering in the background");
 	/* The primary may be about to go on alone, and Pacemaker's next action here may be seconds away. */
 	if (config->instance.interval_ms && config->instance.clustered && !is_primary(facts) && facts->patience_over != TRI_YES) {
 		struct verdict linger = facts->published == TRI_NO ? verdict_step(STEP_PUBLISH, "%s", "") : decide_linger(config, facts);
-		if (linger.step != STEP_DONE)
+		bool is_withheld = only_looks(mandate) && linger.step != STEP_PUBLISH && linger.step != STEP_LOOK;
+		if (linger.step != STEP_DONE && !is_withheld)
 			return linger;
 	}
 	if (config->instance.interval_ms && facts->stranger) {
@@ -73,172 +102,50 @@ static struct verdict decide_monitor_killed(const struct facts *facts)
 			       "%s", KILLED_NOT_ENDED);
 }
 
-static bool follows_the_primary(const struct config *config, const struct facts *facts)
-{
-	const struct peer_facts *primary = facts_primary(facts), *source = facts_source(config, facts);
-	/* A node that was demoted keeps its replicas, although the primary is outside of the cluster now. */
-	if (!primary)
-		return !facts->site.name || facts->peers_known != TRI_YES || facts_on_site(facts);
-	return facts_delays_rightly(facts) && facts->promised == primary->epoch && source_is(&facts->server, source);
-}
-
-/* Where packets are dropped the server has no error for a long time. */
-static struct verdict say_unconnected(const struct facts *facts)
+/* Gathers what the standing of a replica rests on, for a monitor that repairs nothing. STEP_NONE: nothing more can be seen. */
+static struct verdict decide_looking(const struct config *config, const struct facts *facts, enum mandate mandate)
 {
 	const struct server_facts *server = &facts->server;
-	if (facts->source_set != TRI_YES && !server->receiver_error && server->receiver == THREAD_CONNECTING && server->source_host)
-		return verdict_because(REASON_NOT_CONNECTED, OCF_DEGRADED,
-				       "not connected to the primary: port %llu of %.128s does not answer. Check the firewalls",
-				       (unsigned long long)server->source_port, server->source_host);
-	return verdict_because(server->receiver_denied == TRI_YES ? REASON_REPLICATION_DENIED : REASON_NOT_CONNECTED, OCF_DEGRADED,
-			       "not connected to the primary: %.400s", server->receiver_error ? server->receiver_error : "connecting");
+	bool has_others = config->instance.clustered && !facts_lone(config);
+	if (!has_others || decide_disk_of_replica(facts).step != STEP_NONE)
+		return (struct verdict){0};
+	if (server->user_data == TRI_UNKNOWN && gtid_set_empty(server->executed))
+		return verdict_look(LOOK_USER_DATA);
+	bool compares = facts_comparison_is_due(facts) || server->applier_error;
+	/* The score of a replica without its source depends on the other nodes. */
+	if (facts->peers_known != TRI_YES && facts->patience_over != TRI_YES && (compares || !facts_receives(facts)))
+		return verdict_look(LOOK_PEERS);
+	const struct peer_facts *primary = difference_reference(facts);
+	if (compares && primary && primary->asked == TRI_UNKNOWN)
+		return verdict_look(LOOK_PRIMARY);
+	/* Other actions wait for a probe, so it leaves a difference to the next monitor. */
+	const struct difference difference = difference_find(config, facts);
+	return difference.may_pass && mandate != MANDATE_PROBE ? decide_compare_again(&difference) : (struct verdict){0};
 }
 
-/* Whether this monitor compares the replica with its primary. One that has diverged stays so until it is seen to be well: its word and its
- * score would come and go. */
-static bool comparison_is_due(const struct facts *facts)
+static struct verdict decide_monitor_replica(const struct config *config, const struct facts *facts, enum mandate mandate)
 {
-	return facts->published == TRI_NO || facts->diverged_before == TRI_YES || facts->written_here == TRI_YES || facts->amnesia;
-}
-
-static struct verdict decide_monitor_replica(const struct config *config, const struct facts *facts)
-{
-	const struct server_facts *server = &facts->server;
 	if (facts->worker == TRI_YES)
 		return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is recovering in the background");
-	if (server->writable == TRI_UNKNOWN)
+	if (facts->server.writable == TRI_UNKNOWN)
 		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "whether clients can write is not known");
 	if (facts->local_role != ROLE_REPLICA)
 		return verdict_because(REASON_NOT_KNOWN, OCF_ERR_GENERIC, "its role is not known: its state file cannot be read");
-	if (server->writable == TRI_NO && server->agent_writable == TRI_YES)
-		return verdict_step(STEP_CLOSE_WRITES, "a replica must be read-only for administrators, too");
-	if (server->writable == TRI_YES)
-		return verdict_step(STEP_CLOSE_WRITES, "a replica must not be writable: somebody has switched read_only off");
-	struct verdict cut = decide_sessions_left(facts);
-	/* MariaDB logs the DROP of a killed session's temporary tables, which would wait for a replica for ever. */
-	if (cut.step != STEP_NONE && server->source_on == TRI_YES && gtid_set_flavour(server->executed) == GTID_FLAVOUR_MARIADB)
-		return verdict_step(STEP_SEMISYNC_SOURCE_OFF, "%s", "");
-	if (cut.step != STEP_NONE)
-		return cut;
-	struct verdict disk = decide_disk(facts, OCF_DEGRADED);
-	/* The question about replication waits for a slow one, too: what was not seen is not to be mended. */
-	if (disk.step == STEP_NONE && server->has_source == TRI_UNKNOWN)
-		disk = decide_disk_slow(facts, OCF_DEGRADED);
-	if (disk.step != STEP_NONE)
-		return disk;
-	if (config->manage_events && server->scheduler == TRI_YES && facts->patience_over != TRI_YES)
-		return verdict_step(STEP_STOP_SCHEDULER, "events run on the primary only");
-	if (!ownership_admits(facts))
-		return decide_foreign(config, facts, facts_primary(facts));
-	if (facts_lone(config) || !config->instance.clustered)
-		return verdict_done(OCF_SUCCESS, "%s", "");
-	/* A server without any transaction says to the others whether it has data all the same. */
-	if (server->user_data == TRI_UNKNOWN && gtid_set_empty(server->executed))
-		return verdict_look(LOOK_USER_DATA);
-	if (facts_acknowledges(config, facts) == TRI_UNKNOWN && facts->patience_over != TRI_YES)
-		return verdict_look(LOOK_PEERS);
-	/* An election would wait for what a late voter has not applied: the delay goes first. */
-	if (facts_acknowledging_wrongly(config, facts) && (facts->source || facts_delays_rightly(facts)))
-		return verdict_step(STEP_SEMISYNC_REPLICA,
-				    facts_on_site(facts) && !facts_adopts(facts) ? "a replica of the other site acknowledges nothing"
-				    : !facts->source				 ? "semi-sync was switched off on this replica"
-				    : server->replica_on == TRI_YES
-					? "a non-voting replica acknowledges nothing"
-					: "too few other replicas acknowledge, and the epoch record still counts this non-voting replica");
-	if (facts->rewrite > REWRITE_NONE && server->receiver == THREAD_RUNNING && !facts_on_site(facts))
-		return verdict_step(STEP_NEW_GENERATION, "%s", rewrite_cause(facts->rewrite));
-	if (facts_outdated(facts) && (facts->peers_known != TRI_YES || facts_primary(facts))) {
-		struct verdict join = decide_follow(config, facts);
-		return join.step == STEP_DONE ? verdict_as(OCF_DEGRADED, join) : join;
-	}
-	/* Also after an error: the others would wait for ever to end. */
-	if (facts->grey.tangled == TRI_YES)
-		return verdict_step(STEP_UNTANGLE, "its applier threads are deadlocked");
-	/* An applier that has come to the torn end of an old relay log has applied all that is there: it may follow. */
-	if (server->applier_error && !(server->receiver == THREAD_STOPPED && server_drained(server) == TRI_YES))
-		return decide_broken(config, facts);
-	/* Now and then, whether it is the primary that it receives from; and as long as its record binds it to a primary that is alone. */
-	bool unsettled =
-	    facts->record.mode == RECORD_ALONE || facts->record.mode == RECORD_UNMARKED || witness_is_unrecorded(config, facts);
-	bool compared = comparison_is_due(facts);
-	if ((compared || unsettled) && facts->peers_known != TRI_YES)
-		return facts->patience_over == TRI_YES ? verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "%s", ATTRIBUTES_UNREADABLE)
-						       : verdict_look(LOOK_PEERS);
-	/* Its marks say whether the record still binds it: see facts_bound(). */
-	if (facts->peers_known == TRI_YES && !facts_primary(facts) && facts_bound(config, facts) && server->data_epoch_known != TRI_YES &&
-	    facts->patience_over != TRI_YES)
-		return verdict_look(LOOK_MARK);
-	bool follows = server->receiver == THREAD_RUNNING && server->applier == THREAD_RUNNING && follows_the_primary(config, facts);
-	/* Now and then: MySQL replicates on, whatever it holds beside that. */
-	if (follows && compared) {
-		struct verdict errant = decide_errant(config, facts);
-		if (errant.step != STEP_NONE)
-			return errant;
-	}
-	/* The copy has proved itself. */
-	bool replaced = follows && facts->aside == TRI_YES && facts->filling == TRI_NO && !config->keep_old_data;
-	if (replaced && server->lagging == TRI_NO)
-		return verdict_step(STEP_DROP_ASIDE, "the node is in sync, and no longer needs its old data");
-	if (replaced && facts->crowded == TRI_YES)
-		return verdict_step(STEP_DROP_ASIDE, "the node replicates without its old data, and its disk is nearly full");
-	struct verdict grey = decide_grey_replica(facts);
-	/* Its lock has been named before: whoever has asked for a switchover waits for the answer. */
-	if (follows && grey.step != STEP_NONE && !(facts->switchover_refused && facts_replica_locked(facts)))
-		return grey;
-	_cleanup_free_ char *delay = failover_delay_text(facts);
-	if (follows && server->lagging == TRI_YES)
-		return verdict_because(REASON_REPLICATION_LAG, OCF_DEGRADED, "catching up: replication lag is %llu s%s%s",
-				       (unsigned long long)server->lag_s, delay ? "; " : "", delay ? delay : "");
-	if (follows && server->filter)
-		return verdict_because(REASON_REPLICATION_FILTER, OCF_DEGRADED, "%s: %.256s", HAS_A_FILTER, server->filter);
-	if (follows && server->delay_s && !facts_leaf(facts))
-		return verdict_because(
-		    REASON_REPLICA_DELAYED, OCF_DEGRADED,
-		    "this voting replica has a replication delay of %llu s, which would hold up a failover. Set the delay to 0",
-		    (unsigned long long)server->delay_s);
-	if (follows && facts_source_loops(config, facts))
-		return verdict_because(REASON_REPLICATION_LOOP, OCF_DEGRADED,
-				       "replicates from the primary instead: the node attributes systole-%s-source form a loop with %s",
-				       config->instance.resource, facts->source);
-	if (follows && facts->kept_voting == TRI_YES)
-		return verdict_because(
-		    REASON_TOO_FEW_VOTERS, OCF_DEGRADED,
-		    "votes, although its node attribute systole-%s-source makes it a non-voting replica: at least two nodes must vote",
-		    config->instance.resource);
-	if (follows && facts->switchover_refused)
-		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_DEGRADED, "a switchover to this node was refused: %.400s",
-				       facts->switchover_refused);
-	if (follows)
-		return verdict_done(OCF_SUCCESS, "%s", "");
-	struct verdict follow = decide_follow(config, facts);
-	if (follow.step != STEP_DONE || follow.code != OCF_SUCCESS)
-		return follow.step == STEP_DONE ? verdict_as(OCF_DEGRADED, follow) : follow;
-	/* Nobody is the primary, and this one will not be: for once the reason is for everybody to see. */
-	struct unfit unfit;
-	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts->peers_known == TRI_YES &&
-	    decide_score(config, facts, &unfit) == SCORE_NONE)
-		return unfit.id == REASON_REPLICATION_STOPPED
-			   ? decide_broken(config, facts)
-			   : verdict_because(REASON_NOT_PROMOTABLE, OCF_DEGRADED, "not to be promoted: %s", unfit.text);
-	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts_on_site(facts))
-		return verdict_because(REASON_SITE_UNREACHABLE, OCF_DEGRADED, "not connected to %s: %.400s", facts_site_words(facts),
-				       server->receiver_error ? server->receiver_error : "connecting");
-	if (!facts_primary(facts) && facts->disconnected_before == TRI_YES && facts->site.asked == TRI_NO)
-		return verdict_as(OCF_DEGRADED, follow);
-	/* A primary that has just died looks like this too, and every change of a result makes Pacemaker calculate anew: it must have lasted. */
-	if (facts_primary(facts) && facts->disconnected_before == TRI_YES)
-		return say_unconnected(facts);
-	return verdict_done(OCF_SUCCESS, "%s", "");
+	const struct standing standing = standing_of(config, facts);
+	const struct verdict next = only_looks(mandate) ? decide_looking(config, facts, mandate) : decide_repair(config, facts, &standing);
+	if (next.step != STEP_NONE)
+		return next;
+	return standing_message(config, facts, &standing, mandate == MANDATE_UNMANAGED);
 }
 
-static struct verdict decide_monitor_up(const struct config *config, const struct facts *facts)
+static struct verdict decide_monitor_up(const struct config *config, const struct facts *facts, enum mandate mandate)
 {
 	/* Also a former primary, which is one by the local file until the worker comes to that. */
 	if (facts->worker == TRI_YES && config->instance.interval_ms && facts->server.writable != TRI_YES)
 		return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is recovering in the background");
-	if (facts->server.copy_wanted == TRI_YES && facts->donating == TRI_NO && config->instance.interval_ms)
+	if (facts->server.copy_wanted == TRI_YES && facts->donating == TRI_NO && !only_looks(mandate))
 		return verdict_step(STEP_DONATE, "another node asks for a copy");
-	struct verdict v = is_primary(facts) ? decide_monitor_primary(config, facts) : decide_monitor_replica(config, facts);
+	struct verdict v = is_primary(facts) ? decide_monitor_primary(config, facts) : decide_monitor_replica(config, facts, mandate);
 	/* Rule 8: whatever keeps a replica from acknowledging, the primary may wait for it to store a record. */
 	bool hindered = facts->server.receiver != THREAD_RUNNING || facts_disk_ill(facts) || facts->grey.still_ms;
 	if (v.step == STEP_DONE && v.code == OCF_DEGRADED && hindered && facts->peers_known == TRI_UNKNOWN &&
@@ -252,6 +159,8 @@ static struct verdict decide_monitor_up(const struct config *config, const struc
 	struct verdict grey = is_primary(facts) ? decide_grey(config, facts) : (struct verdict){0};
 	if (grey.step != STEP_NONE && config->instance.interval_ms)
 		return grey;
+	if (only_looks(mandate))
+		return v;
 	/* With nothing more urgent to do. */
 	if (facts->server.accounts_lapse == TRI_YES && !facts_disk_ill(facts))
 		return verdict_step(STEP_KEEP_ACCOUNTS, "one of Systole's accounts is locked, or its password would expire");
@@ -259,7 +168,7 @@ static struct verdict decide_monitor_up(const struct config *config, const struc
 	return binlogs.step == STEP_NONE ? v : binlogs;
 }
 
-static struct verdict decide_monitor_state(const struct config *config, const struct facts *facts)
+static struct verdict decide_monitor_state(const struct config *config, const struct facts *facts, enum mandate mandate)
 {
 	bool primary = is_primary(facts) && config->instance.interval_ms;
 	/* Also for a probe: one that is taken for a replica is not demoted when another is promoted. */
@@ -279,11 +188,11 @@ static struct verdict decide_monitor_state(const struct config *config, const st
 		return grey;
 	switch (facts->server.state) {
 	case SERVER_DEAD:
-		return decide_monitor_dead(config, facts);
+		return decide_monitor_dead(config, facts, mandate);
 	case SERVER_KILLED:
 		return decide_monitor_killed(facts);
 	case SERVER_UP:
-		return decide_monitor_up(config, facts);
+		return decide_monitor_up(config, facts, mandate);
 	case SERVER_STARTING:
 		if (facts->worker == TRI_YES || !config->instance.interval_ms)
 			return verdict_because(REASON_RECOVERING, OCF_DEGRADED, "the server is starting or recovering");
@@ -319,65 +228,16 @@ struct verdict decide_leave(const struct config *config, const struct facts *fac
 		   : verdict_done(OCF_SUCCESS, "%s", "");
 }
 
-/* Whether the primary, or at a standby site the other site, has told its position. */
-static bool primary_has_answered(const struct facts *facts)
-{
-	const struct peer_facts *primary = facts_primary(facts) || !facts_on_site(facts) ? facts_primary(facts) : &facts->site;
-	return primary && primary->asked == TRI_YES && primary->position;
-}
-
-#define DIVERGED "diverged: "
-
-/* Says that a diverged replica is not rebuilt. cause: the rest of a rebuild's sentence, of which the last clause is left out; or "". */
-static struct verdict say_kept(const char *cause)
-{
-	const char *end = strstr(cause, "; this node is rebuilt");
-	return verdict_remedy(verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, DIVERGED "%.*skept while the resource is unmanaged",
-					      end ? (int)(end - cause) + 2 : 0, cause),
-			      "To rebuild this node, manage the resource");
-}
-
-/* Judges an unmanaged replica, which does not get the step `withheld`. That step may hide an applier's error or an errant transaction, so
- * both are looked for. A divergence stays until the primary has answered, and no difference is left. */
-static struct verdict decide_unmanaged_replica(const struct config *config, const struct facts *facts, const struct verdict *withheld)
-{
-	const struct server_facts *server = &facts->server;
-	bool up = server->state == SERVER_UP && !facts_lone(config);
-	bool compared = up && (comparison_is_due(facts) || facts->diverged_twice == TRI_YES);
-	/* Without its source, its score depends on the others. */
-	if ((compared || (up && !facts_receives(facts))) && facts->peers_known != TRI_YES && facts->patience_over != TRI_YES)
-		return verdict_look(LOOK_PEERS);
-	struct verdict found = {0};
-	if (withheld->step == STEP_PROVISION)
-		found = *withheld;
-	else if (up && server->applier_error)
-		found = decide_broken(config, facts);
-	else if (compared)
-		found = decide_errant(config, facts);
-	if (found.step == STEP_DONE || found.step == STEP_LOOK || found.condition == CONDITION_DIFFERS)
-		return found;
-	if (found.step == STEP_PROVISION && str_starts(found.reason, DIVERGED))
-		return say_kept(found.reason + strlen(DIVERGED));
-	if (server->applier_error)
-		return say_broken(facts);
-	if (found.step == STEP_NEW_GENERATION || (facts->diverged_before == TRI_YES && !primary_has_answered(facts)))
-		return say_kept("");
-	return verdict_done(OCF_SUCCESS, "%s", "");
-}
-
-/* A probe only finds out: in maintenance mode Pacemaker sends them, too. And what an administrator has taken into his own hands is his. That
- * nobody knows whether he has is no reason to leave a replica open. */
 struct verdict decide_monitor(const struct config *config, const struct facts *facts)
 {
-	struct verdict v = decide_monitor_state(config, facts);
+	enum mandate mandate = mandate_of(config, facts);
+	struct verdict v = decide_monitor_state(config, facts, mandate);
 	if (v.step == STEP_DONE || v.step == STEP_LOOK || v.step == STEP_PUBLISH)
 		return v;
-	if (config->instance.interval_ms && config->instance.clustered && facts->managed == TRI_UNKNOWN && facts->patience_over != TRI_YES)
+	if (mandate == MANDATE_UNKNOWN)
 		return verdict_look(LOOK_MANAGED);
-	/* To compare once more changes nothing. */
-	if (config->instance.interval_ms && (facts->managed != TRI_NO || v.condition == CONDITION_DIFFERS))
-		return v;
-	if (config->instance.interval_ms && !is_primary(facts))
-		return decide_unmanaged_replica(config, facts, &v);
-	return verdict_done(is_primary(facts) && facts->server.writable == TRI_YES ? OCF_RUNNING_PROMOTED : OCF_SUCCESS, "%s", "");
+	/* The primary's monitor does not know its mandate, so its steps are withheld here. */
+	if (only_looks(mandate) && is_primary(facts))
+		return verdict_done(facts->server.writable == TRI_YES ? OCF_RUNNING_PROMOTED : OCF_SUCCESS, "%s", "");
+	return v;
 }

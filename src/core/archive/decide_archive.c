@@ -4,6 +4,7 @@
 
 #include "base/parse.h"
 #include "core/facts/topology.h"
+#include "core/replica/standing.h"
 
 enum {
 	SUPPLY_MS = 30000, /* replicas get this time, and twice archive_within, to supply what the primary lacks */
@@ -16,8 +17,9 @@ enum archiver_mode decide_archiver_mode(const struct config *config, const struc
 {
 	if (!config->archive || facts_on_site(facts))
 		return ARCHIVER_OFF;
+	const struct standing standing = standing_of(config, facts);
 	bool replicates =
-	    facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO && facts->diverged_before != TRI_YES && facts_receives(facts);
+	    facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO && facts_receives(facts) && standing_rights(&standing).archives;
 	return primary || replicates ? ARCHIVER_ON : ARCHIVER_PAUSED;
 }
 

@@ -19,6 +19,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_grey.h"
+#include "core/replica/standing.h"
 
 static enum score none(struct unfit *reason, enum reason id, const char *why)
 {
@@ -128,35 +129,38 @@ static enum score score_election(const struct config *config, const struct facts
 	return behind || failed ? (enum score)(SCORE_BEHIND - (failed < most ? failed : most)) : SCORE_GOOD;
 }
 
-/* Of the data alone. */
-static enum score score_server(const struct config *config, const struct facts *facts, struct unfit *reason)
+static enum score objected(const struct facts *facts, const struct objection *objection, struct unfit *reason)
 {
-	const struct server_facts *server = &facts->server;
-	if (facts->worker == TRI_YES)
-		return none(reason, REASON_RECOVERING, "the server is recovering in the background");
-	if (facts->filling == TRI_YES)
-		return none(reason, REASON_PROVISIONING, "provisioning is not complete");
+	if (objection->cause == REASON_DISK_FAULT) {
+		struct verdict disk = decide_disk(facts, OCF_DEGRADED);
+		return none(reason, disk.id, disk.reason);
+	}
+	return none(reason, objection->cause, objection->text);
+}
+
+/* Tells whether a primary keeps its score although its server has not been seen to be well. */
+static bool keeps_the_role(const struct facts *facts, const struct standing *standing)
+{
+	if (standing->host == HOST_RECOVERING || standing->data == DATA_INCOMPLETE)
+		return false;
 	/* The first primary of all, before those that are filled from it: a better score of theirs would move the role at once. */
 	if (facts->opened_now == TRI_YES)
+		return true;
+	return (facts->server.state == SERVER_BUSY || facts->server.refuses == TRI_YES) && facts->local_role == ROLE_PRIMARY;
+}
+
+/* Of the data alone. */
+static enum score score_server(const struct config *config, const struct facts *facts, const struct standing *standing,
+			       struct unfit *reason)
+{
+	const struct server_facts *server = &facts->server;
+	if (keeps_the_role(facts, standing))
 		return SCORE_GOOD;
-	if ((server->state == SERVER_BUSY || server->refuses == TRI_YES) && facts->local_role == ROLE_PRIMARY)
-		return SCORE_GOOD;
-	if (server->state != SERVER_UP || !server->executed)
-		return none(reason, REASON_NOT_KNOWN, "the server does not answer");
-	if (!ownership_admits(facts)) {
-		struct verdict refusal = ownership_refusal(facts, NULL, OCF_DEGRADED);
-		return none(reason, refusal.id, refusal.reason);
-	}
+	struct objection objection = standing_objection(standing, true);
+	if (objection.cause)
+		return objected(facts, &objection, reason);
 	if (facts->local_role == ROLE_PRIMARY)
 		return SCORE_GOOD;
-	struct verdict disk = decide_disk(facts, OCF_DEGRADED);
-	if (disk.step != STEP_NONE)
-		return none(reason, disk.id, disk.reason);
-	if (server->applier_error)
-		return none(reason, REASON_REPLICATION_STOPPED, "replication stopped with an error");
-	if (server->filter)
-		return none(reason, REASON_REPLICATION_FILTER, HAS_A_FILTER);
-	const struct peer_facts *primary = facts_primary(facts);
 	const struct record *bound = facts_bound(config, facts);
 	if (bound && !gtid_set_empty(server->executed)) {
 		reason->id = REASON_PRIMARY_RAN_ALONE;
@@ -164,18 +168,17 @@ static enum score score_server(const struct config *config, const struct facts *
 			 bound->primary, (unsigned long long)bound->epoch);
 		return SCORE_NONE;
 	}
-	if (facts_outdated(facts))
-		return none(reason, REASON_LACKS_TRANSACTIONS, why_outdated(facts));
 	if (facts_lone(config)) {
 		struct verdict first = decide_first(facts);
 		return first.step == STEP_NONE ? SCORE_GOOD : none(reason, first.id, first.reason);
 	}
 	if (facts->peers_known != TRI_YES && server->receiver != THREAD_RUNNING)
 		return none(reason, REASON_NOT_KNOWN, "the state of the other nodes is not known");
-	if (primary && (gtid_set_empty(server->executed) || facts->diverged_twice == TRI_YES))
-		return none(reason, REASON_LACKS_TRANSACTIONS, "its data differs from the primary's");
-	if (!primary && facts->peers_known == TRI_YES)
+	if (facts_without_primary(facts))
 		return score_election(config, facts, reason);
+	objection = standing_objection(standing, false);
+	if (objection.cause)
+		return objected(facts, &objection, reason);
 	return server->lagging == TRI_YES ? SCORE_BEHIND : SCORE_GOOD;
 }
 
@@ -189,6 +192,22 @@ static enum score avoided(const struct facts *facts)
 	return in_vain ? SCORE_BEHIND - 1 : SCORE_AVOID;
 }
 
+/* Returns the highest score that a standing allows. One that forbids a promotion has been dealt with by score_server(). */
+static enum score score_ceiling(const struct config *config, const struct facts *facts, const struct standing *standing)
+{
+	const struct rights rights = standing_rights(standing);
+	switch (facts_without_primary(facts) || facts_lone(config) ? rights.promotion_by_election : rights.promotion) {
+	case PROMOTION_LAST:
+		return avoided(facts);
+	case PROMOTION_AFTER_OTHERS:
+		return SCORE_BEHIND;
+	case PROMOTION_NO:
+	case PROMOTION_YES:
+		break;
+	}
+	return SCORE_GOOD;
+}
+
 enum score decide_score(const struct config *config, const struct facts *facts, struct unfit *reason)
 {
 	*reason = (struct unfit){0};
@@ -198,17 +217,17 @@ enum score decide_score(const struct config *config, const struct facts *facts, 
 	if (facts->switchover_refused && facts->local_role == ROLE_REPLICA &&
 	    (facts->server.receiver == THREAD_RUNNING || facts_primary(facts) || facts->promotions_failed))
 		return SCORE_BARRED;
-	enum score score = score_server(config, facts, reason);
+	const struct standing standing = standing_of(config, facts);
+	enum score score = score_server(config, facts, &standing, reason);
 	if (score == SCORE_NONE)
 		return score;
 	if (grey_hands_over(config, facts))
 		return SCORE_AVOID;
-	if (facts_replica_ill(facts) && score > avoided(facts))
-		score = avoided(facts);
+	enum score ceiling = score_ceiling(config, facts, &standing);
+	if (score > ceiling)
+		score = ceiling;
 	if (facts->address_fault && facts->local_role != ROLE_PRIMARY && score > SCORE_NO_ADDRESS)
 		score = SCORE_NO_ADDRESS;
-	if (facts_replica_locked(facts) && score > SCORE_BEHIND)
-		score = SCORE_BEHIND;
 	if (facts->source)
 		return facts->local_role == ROLE_PRIMARY ? SCORE_AVOID : none(reason, REASON_EXCLUDED, LEAF_DOES_NOT_VOTE);
 	switch (facts->preference) {

@@ -25,6 +25,11 @@ const struct peer_facts *facts_primary(const struct facts *facts)
 	return best && best->epoch >= facts->promised ? best : NULL;
 }
 
+bool facts_without_primary(const struct facts *facts)
+{
+	return facts->peers_known == TRI_YES && !facts_primary(facts);
+}
+
 bool facts_source_loops(const struct config *config, const struct facts *facts)
 {
 	const char *name = facts->source;

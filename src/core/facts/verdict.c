@@ -95,7 +95,7 @@ struct verdict verdict_done(enum ocf_code code, const char *fmt, ...)
 
 struct verdict verdict_because(enum reason id, enum ocf_code code, const char *fmt, ...)
 {
-	struct verdict v = {.step = STEP_DONE, .code = code, .id = id, .condition = reason_condition(id)};
+	struct verdict v = {.step = STEP_DONE, .code = code, .id = id};
 	va_list args;
 	va_start(args, fmt);
 	vsnprintf(v.reason, sizeof(v.reason), fmt, args);
@@ -169,12 +169,6 @@ struct verdict verdict_target(enum step step, const char *target, const char *fm
 struct verdict verdict_look(unsigned int look)
 {
 	return (struct verdict){.step = STEP_LOOK, .look = look};
-}
-
-struct verdict verdict_with(enum condition condition, struct verdict verdict)
-{
-	verdict.condition = condition;
-	return verdict;
 }
 
 struct verdict verdict_record(const struct record *record, const char *reason)

@@ -47,7 +47,7 @@ enum cause {
 #define WORDS(text) STATE_PRIMARY ", " text, text
 
 static const struct {
-	const char *word, *replica_word; /* of the node attribute, see state_word() */
+	const char *word, *replica_word; /* of the node attribute, see state_word.h */
 	/* Another node takes over when there are so many voters: it need not have that, and it is none of a load's. 0: never. A server that lives may hand
 	 * over nothing of what it holds, and of two each waits for the other's. */
 	uint64_t voters;
@@ -271,6 +271,14 @@ struct verdict decide_disk(const struct facts *facts, enum ocf_code code)
 struct verdict decide_disk_slow(const struct facts *facts, enum ocf_code code)
 {
 	return say_disk(facts, cause_of_disk(&facts->disk) == CAUSE_SLOW ? CAUSE_SLOW : CAUSE_NONE, code);
+}
+
+struct verdict decide_disk_of_replica(const struct facts *facts)
+{
+	struct verdict disk = decide_disk(facts, OCF_DEGRADED);
+	if (disk.step == STEP_NONE && facts->server.has_source == TRI_UNKNOWN)
+		return decide_disk_slow(facts, OCF_DEGRADED);
+	return disk;
 }
 
 struct verdict lock_verdict(const char *who_waits, const char *holder, uint64_t ms, enum ocf_code code)

@@ -15,6 +15,28 @@
 #include "core/facts/votes.h"
 #include "core/replica/decide_join.h"
 #include "core/replica/decide_site.h"
+#include "core/replica/standing.h"
+
+static bool follows_the_primary(const struct config *config, const struct facts *facts)
+{
+	const struct peer_facts *primary = facts_primary(facts), *source = facts_source(config, facts);
+	/* A node that was demoted keeps its replicas, although the primary is outside of the cluster now. */
+	if (!primary)
+		return !facts->site.name || facts->peers_known != TRI_YES || facts_on_site(facts);
+	return facts_delays_rightly(facts) && facts->promised == primary->epoch && source_is(&facts->server, source);
+}
+
+bool facts_follows_now(const struct config *config, const struct facts *facts)
+{
+	return facts->server.receiver == THREAD_RUNNING && facts->server.applier == THREAD_RUNNING && follows_the_primary(config, facts);
+}
+
+bool facts_comparison_is_due(const struct facts *facts)
+{
+	bool is_routine = facts->published == TRI_NO; /* the node's attributes are renewed twice a minute */
+	bool is_in_doubt = facts->divergence_noted == TRI_YES || facts->written_here == TRI_YES || facts->amnesia;
+	return is_routine || is_in_doubt;
+}
 
 struct verdict decide_errant(const struct config *config, const struct facts *facts)
 {
@@ -34,8 +56,8 @@ struct verdict decide_errant(const struct config *config, const struct facts *fa
 
 bool facts_fill_possible(const struct config *config, const struct facts *facts)
 {
-	/* The worker has taken the place of the word that says that it has diverged. */
-	return config->provision == PROVISION_MANUAL || facts->copies_failed || facts->site.name || facts->diverged_before == TRI_YES ||
+	const struct standing standing = standing_of(config, facts);
+	return config->provision == PROVISION_MANUAL || facts->copies_failed || facts->site.name || standing_is_diverged(&standing) ||
 	       facts->detached == TRI_YES || facts->server.applier_error;
 }
 

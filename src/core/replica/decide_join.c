@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -20,53 +19,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
-
-/* Every part of "uuid:1-2,uuid:4" is of this uuid. */
-static bool missing_is_all_of(const char *missing, const char *uuid)
-{
-	if (str_empty(uuid))
-		return false;
-	size_t length = strlen(uuid);
-	for (const char *at = missing; *at;) {
-		if (strncmp(at, uuid, length) != 0 || at[length] != ':')
-			return false;
-		at += strcspn(at, ",");
-		at += *at == ',';
-	}
-	return true;
-}
-
-/* Of "error 1062: Duplicate entry ..."; 0: none. */
-static uint64_t error_number(const char *text)
-{
-	uint64_t number = 0;
-	if (text && (text = strpbrk(text, "0123456789")) != NULL)
-		(void)parse_digits(&text, &number);
-	return number;
-}
-
-bool missing_is_under_way(const char *missing, const struct peer_facts *primary)
-{
-	return primary->committing == TRI_YES && missing_is_all_of(missing, primary->uuid);
-}
-
-/* The account's password is another one now, and the credentials file may have it already: that is tried once an action. */
-#define ACCESS_DENIED 1045
-
-static bool replicates_from(const struct facts *facts, const struct peer_facts *source)
-{
-	const struct server_facts *server = &facts->server;
-	bool receives =
-	    server->receiver == THREAD_RUNNING || (server->receiver == THREAD_CONNECTING &&
-						   (facts->source_set == TRI_YES || error_number(server->receiver_error) != ACCESS_DENIED));
-	return server->has_source == TRI_YES && source_is(server, source) && receives && server->applier == THREAD_RUNNING &&
-	       !server_met_incident(server);
-}
-
-bool follows(const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *source)
-{
-	return facts->promised == primary->epoch && !facts_outdated(facts) && replicates_from(facts, source) && facts_delays_rightly(facts);
-}
+#include "core/replica/difference.h"
 
 static char *fill_command(const struct config *config)
 {
@@ -115,6 +68,12 @@ static struct verdict provision(const struct config *config, const struct facts 
 	return verdict_target(STEP_PROVISION, primary->name, "%s", why);
 }
 
+struct verdict say_foreign(const char *evidence)
+{
+	return verdict_remedy(verdict_because(REASON_FOREIGN_DATA, OCF_DEGRADED, "%s", evidence),
+			      "Check the parameter datadir and its disk, or see \"Foreign data\" in the guide");
+}
+
 struct verdict decide_foreign(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
 {
 	struct verdict refusal = ownership_refusal(facts, primary, OCF_DEGRADED);
@@ -123,7 +82,7 @@ struct verdict decide_foreign(const struct config *config, const struct facts *f
 	if (facts->server.has_source == TRI_YES && facts->server.receiver != THREAD_STOPPED)
 		return verdict_step(STEP_STOP_RECEIVER, "%s", refusal.reason);
 	if (!primary)
-		return verdict_remedy(refusal, "Check the parameter datadir and its disk, or see \"Foreign data\" in the guide");
+		return say_foreign(refusal.reason);
 	if (facts->fill_asked == TRI_YES && !facts_forgetful(config, facts))
 		return provision(config, facts, primary, refusal.reason);
 	_cleanup_free_ char *command = fill_command(config);
@@ -136,21 +95,11 @@ struct verdict decide_foreign(const struct config *config, const struct facts *f
 /* Refuses a source that has another database. STEP_NONE: it has this one, as far as both have an identity. */
 static struct verdict decide_same_database(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
 {
-	uint64_t data = facts->server.identity.database, own = facts->identity.database ? facts->identity.database : data;
-	uint64_t theirs = primary->data_identity.database;
-	if (primary != &facts->site)
-		return !facts->identity.database && identity_conflicts(data, theirs) ? decide_foreign(config, facts, primary)
-										     : (struct verdict){0};
-	if (identity_conflicts(own, theirs))
-		return verdict_remedy(verdict_because(REASON_FOREIGN_DATA, OCF_DEGRADED,
-						      "foreign data: %s, %.128s, has database " IDENTITY_FORMAT
-						      ", and this cluster has database " IDENTITY_FORMAT,
-						      facts_site_words(facts), primary->address, (unsigned long long)theirs,
-						      (unsigned long long)own),
+	const struct difference found = difference_of_database(facts, primary);
+	if (found.kind == DIFFERENCE_OTHER_SITE)
+		return verdict_remedy(verdict_because(REASON_FOREIGN_DATA, OCF_DEGRADED, "%s", found.evidence),
 				      "Correct the parameter %s, or see \"Foreign data\" in the guide", primary->name);
-	/* A replica that is adopted may have yet to apply the old primary's first marker. */
-	bool unproved = theirs && !data && !gtid_set_empty(facts->server.executed) && facts->filling != TRI_YES && !facts_adopts(facts);
-	return unproved ? decide_foreign(config, facts, primary) : (struct verdict){0};
+	return found.kind == DIFFERENCE_FOREIGN ? decide_foreign(config, facts, primary) : (struct verdict){0};
 }
 
 /* It holds all its data, whatever that is: it can report. */
@@ -248,6 +197,13 @@ static struct verdict replace(const struct config *config, const struct facts *f
 	return provision(config, facts, primary, why);
 }
 
+struct verdict say_rebuild_by_hand(const struct config *config, const char *what)
+{
+	_cleanup_free_ char *command = fill_command(config);
+	return verdict_remedy(verdict_because(REASON_ERRANT_TRANSACTIONS, OCF_DEGRADED, "diverged: %.280s", what),
+			      "To rebuild this node: %.200s", command);
+}
+
 /* Its data is not the primary's, or can no longer become it. what: as the end of "diverged: ". */
 static struct verdict give_up(const struct config *config, const struct facts *facts, const struct peer_facts *primary, const char *what)
 {
@@ -258,42 +214,21 @@ static struct verdict give_up(const struct config *config, const struct facts *f
 		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: %.300s; kept until others are in sync", what);
 	if ((config->provision == PROVISION_AUTO && !elsewhere) || facts->fill_asked == TRI_YES)
 		return replace(config, facts, primary, what);
-	_cleanup_free_ char *command = fill_command(config);
-	return verdict_remedy(verdict_because(REASON_ERRANT_TRANSACTIONS, OCF_DEGRADED, "diverged: %.280s", what),
-			      "To rebuild this node: %.200s", command);
+	return say_rebuild_by_hand(config, what);
 }
 
-static struct verdict decide_diverged(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
-				      const char *missing)
+struct verdict decide_compare_again(const struct difference *difference)
 {
-	if (facts->diverged_twice != TRI_YES)
-		return verdict_with(CONDITION_DIFFERS,
-				    verdict_step(STEP_WAIT, "has %.120s which %s does not show; checking again", missing, primary->name));
-	_cleanup_free_ char *what = str_printf("errant transaction %.160s is not on the primary %s", missing,
-					       str_equal(primary->name, SITE_NAME) ? "of the other site" : primary->name);
-	return give_up(config, facts, primary, what);
+	return verdict_step(STEP_WAIT, "%s; checking again", difference->evidence);
 }
 
-/* What an applier says when the data is not what its source's was. The numbers are the same in all servers. */
-static bool is_divergence(uint64_t number)
+/* Gives up the data of a replica for a difference that has lasted. STEP_NONE: there is no difference. */
+static struct verdict decide_difference(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
+					const struct difference *difference)
 {
-	static const unsigned int numbers[] = {
-	    1007, 1008,		     /* the schema is there already, or is not */
-	    1032,		     /* no such row */
-	    1049, 1050,	 1051,	     /* no such schema; the table is there already, or is not */
-	    1054, 1060,	 1061, 1091, /* columns and indexes */
-	    1062,		     /* the row is there already */
-	    1146,		     /* no such table */
-	    1396,		     /* accounts */
-	    1397, 1440,		     /* no such XA transaction; it is prepared already */
-	    1590, 13119,	     /* the source has logged an incident in the place of changes */
-	    1942,		     /* MariaDB: a dump has replaced mysql.gtid_slave_pos */
-	    1950,		     /* MariaDB: out of the order of GTIDs */
-	};
-	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
-		if (numbers[i] == number)
-			return true;
-	return false;
+	if (difference->kind == DIFFERENCE_NONE)
+		return (struct verdict){0};
+	return difference->may_pass ? decide_compare_again(difference) : give_up(config, facts, primary, difference->evidence);
 }
 
 /* The relay log cannot be read: 1594 on MariaDB and MySQL 5.7, 13121 since 8.0. */
@@ -309,11 +244,6 @@ static bool is_aftermath(uint64_t number)
 	return number == 1964 || number == 3030 || number == 1927;
 }
 
-bool server_met_incident(const struct server_facts *server)
-{
-	return error_number(server->applier_error) == 1590;
-}
-
 /* Gives up the data of a replica whose applier has stopped. A copy from the position of an incident would meet that again. */
 static struct verdict give_up_broken(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
 {
@@ -326,8 +256,8 @@ static struct verdict give_up_broken(const struct config *config, const struct f
 		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED,
 				       "diverged: %.64s could not log a change (error 1590); this node is rebuilt after the next write there",
 				       primary->name);
-	_cleanup_free_ char *what = str_printf("transactions from %s do not fit this node's data: %.200s", primary->name, server->applier_error);
-	return give_up(config, facts, primary, what);
+	const struct difference rows = difference_of_error(facts, primary);
+	return give_up(config, facts, primary, rows.evidence);
 }
 
 bool server_lacks_trust(const struct server_facts *server)
@@ -340,10 +270,11 @@ bool applier_retry_is_due(const struct facts *facts)
 	return server_lacks_trust(&facts->server) && facts->server.applier == THREAD_STOPPED && facts->applier_tried == TRI_NO;
 }
 
+#define BROKEN STATE_BROKEN ": "
+
 struct verdict say_broken(const struct facts *facts)
 {
-	return verdict_because(REASON_REPLICATION_STOPPED, OCF_DEGRADED, "broken: replication stopped: %.400s",
-			       facts->server.applier_error);
+	return verdict_because(REASON_REPLICATION_STOPPED, OCF_DEGRADED, BROKEN "%.400s", facts->server.applier_error);
 }
 
 struct verdict decide_broken(const struct config *config, const struct facts *facts)
@@ -354,7 +285,7 @@ struct verdict decide_broken(const struct config *config, const struct facts *fa
 	if (is_aftermath(number) && server->applier == THREAD_STOPPED)
 		return verdict_step(STEP_START_APPLIER, "replication stopped without an error: the applier is restarted");
 	/* Any other error may pass, and a copy is the way out if it does not. */
-	bool copies = is_divergence(number) || facts->fill_asked == TRI_YES;
+	bool copies = error_shows_divergence(server->applier_error) || facts->fill_asked == TRI_YES;
 	if (!copies && !is_torn_relay_log(number) && server->applier == THREAD_STOPPED && facts->applier_tried != TRI_YES)
 		return verdict_step(STEP_START_APPLIER, "replication stopped, and the cause may have passed: %.300s",
 				    server->applier_error);
@@ -367,8 +298,9 @@ struct verdict decide_broken(const struct config *config, const struct facts *fa
 	bool outside = !facts_primary(facts) && facts_on_site(facts) && copies;
 	const struct peer_facts *primary = outside ? &facts->site : facts_primary(facts);
 	if (!primary && !copies && !facts->site.name)
-		return verdict_remedy(verdict_because(broken.id, broken.code, "%.*s", (int)strcspn(broken.reason, "."), broken.reason),
-				      "Start the last primary, or else see \"The relay log cannot be applied\" in the guide");
+		return verdict_remedy(
+		    verdict_because(broken.id, broken.code, BROKEN "%.*s", (int)strcspn(server->applier_error, "."), server->applier_error),
+		    "Start the last primary, or else see \"The relay log cannot be applied\" in the guide");
 	if (!primary || !(outside || facts_others_have_all(config, facts, primary) || (copies && is_next(config, facts, primary))))
 		return broken;
 	if (copies)
@@ -381,29 +313,14 @@ struct verdict decide_broken(const struct config *config, const struct facts *fa
 	return broken;
 }
 
-/* What comes next is in no binary log of the source any more. MariaDB says that only to a replica that asks for it. */
-static bool is_purged(const struct facts *facts, const struct peer_facts *source, const struct gtid_set *held)
-{
-	const struct server_facts *server = &facts->server;
-	bool told = error_number(server->receiver_error) == 1236 && strstr(server->receiver_error, "purged") &&
-		    source_is(server, source);
-	return told || (source->purged && !gtid_set_contains(held, source->purged));
-}
-
 static struct verdict decide_empty(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
 {
-	switch (facts->server.user_data) {
-	case TRI_UNKNOWN:
+	if (facts->server.user_data == TRI_UNKNOWN)
 		return verdict_look(LOOK_USER_DATA);
-	case TRI_YES:
-		return verdict_remedy(
-		    verdict_because(REASON_DATA_WITHOUT_GTID, OCF_DEGRADED,
-				    "diverged: has schemas of its own but no GTID, so it cannot be compared with the primary %s",
-				    primary->name),
-		    "Save them and empty the data directory");
-	case TRI_NO:
-		break;
-	}
+	const struct difference schemas = difference_of_schemas(facts, primary);
+	if (schemas.kind != DIFFERENCE_NONE)
+		return verdict_remedy(verdict_because(REASON_DATA_WITHOUT_GTID, OCF_DEGRADED, "diverged: %s", schemas.evidence),
+				      "Save them and empty the data directory");
 	_cleanup_free_ char *why = str_printf("empty: it is provisioned from the primary %s", primary->name);
 	return provision(config, facts, primary, why);
 }
@@ -446,12 +363,6 @@ static struct verdict decide_attach(const struct config *config, const struct fa
 	return verdict_step(STEP_WAIT, "applies what it has received, before it follows %s", source->name);
 }
 
-/* A leaf's source must have what the leaf has, and what comes next; else it would be refused there. */
-static bool serves(const struct facts *facts, const struct peer_facts *source, const struct gtid_set *held)
-{
-	return source->asked == TRI_YES && source->position && gtid_set_contains(source->position, held) && !is_purged(facts, source, held);
-}
-
 /* Of two servers with one number, each takes the other's transactions for its own and skips them. */
 struct verdict decide_server_id(const struct facts *facts)
 {
@@ -492,38 +403,25 @@ struct verdict decide_duplicate(const struct config *config, const struct facts 
 /* Rule 19: takes a node out whose history is not the primary's, although its position fits. STEP_NONE: no difference is seen. */
 static struct verdict decide_history(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
 {
-	if (!facts->mismatch && !facts->gap)
-		return (struct verdict){0};
-	if (facts->diverged_twice != TRI_YES)
-		return verdict_with(CONDITION_DIFFERS, verdict_step(STEP_WAIT, "%s; checking again", why_outdated(facts)));
-	if (primary == &facts->site || facts_outdated(facts))
-		return give_up(config, facts, primary, why_outdated(facts));
-	return verdict_step(STEP_NEW_GENERATION, "%s", why_outdated(facts));
+	const struct difference history = difference_of_history(facts);
+	bool has_lasted = history.kind != DIFFERENCE_NONE && !history.may_pass;
+	if (has_lasted && primary != &facts->site && !facts_outdated(facts))
+		return verdict_step(STEP_NEW_GENERATION, "%s", history.evidence);
+	return decide_difference(config, facts, primary, &history);
 }
 
 struct verdict decide_own(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			  const struct gtid_set *held)
 {
-	/* On MariaDB what it has received may continue the primary's chain, and hide what it has executed beside that. */
-	_cleanup_free_ char *executed = gtid_set_missing(facts->server.executed, primary->position),
-			    *received = gtid_set_missing(held, primary->position);
-	const char *missing = executed && !*executed ? received : executed;
-	/* A commit that waits, for an acknowledgement or a disk, is not yet in the primary's executed set, but this replica may have it. */
-	if (missing && (!*missing || missing_is_under_way(missing, primary)))
-		return decide_history(config, facts, primary);
-	return decide_diverged(config, facts, primary, missing ? missing : "an unknown position");
+	const struct difference errant = difference_of_position(facts, primary, held);
+	return errant.kind == DIFFERENCE_NONE ? decide_history(config, facts, primary) : decide_difference(config, facts, primary, &errant);
 }
 
-/* A server compares that with what a replica has only when it connects. */
 struct verdict decide_unsent(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
 			     const struct gtid_set *held)
 {
-	_cleanup_free_ char *unsent = gtid_set_missing(primary->purged, held);
-	if (str_empty(unsent) || server_drained(&facts->server) != TRI_YES || !replicates_from(facts, primary))
-		return (struct verdict){0};
-	_cleanup_free_ char *what = str_printf("lacks %.160s, which is in no binary log of %s", unsent, primary->name);
-	return facts->diverged_twice == TRI_YES ? give_up(config, facts, primary, what)
-						: verdict_with(CONDITION_DIFFERS, verdict_step(STEP_WAIT, "%s; checking again", what));
+	const struct difference unsent = difference_of_unsent(facts, primary, held);
+	return decide_difference(config, facts, primary, &unsent);
 }
 
 struct verdict decide_join(const struct config *config, const struct facts *facts, const struct peer_facts *primary,
@@ -558,7 +456,7 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 		return verdict_look(LOOK_PRIMARY);
 	if (primary->asked == TRI_NO || !primary->position)
 		return cannot_ask(primary);
-	if (source != primary && !serves(facts, source, held))
+	if (source != primary && !source_serves(facts, source, held))
 		source = primary;
 	if (follows(facts, primary, source))
 		return verdict_done(OCF_SUCCESS, "%s", "");
@@ -570,13 +468,11 @@ struct verdict decide_join(const struct config *config, const struct facts *fact
 	/* A leaf whose source is the same in the new epoch has only to promise that. */
 	if (facts_leaf(facts) && replicates_from(facts, source) && facts_delays_rightly(facts))
 		return verdict_target(STEP_FOLLOW, source->name, "goes on with %s", source->name);
-	if (is_purged(facts, source, held)) {
-		_cleanup_free_ char *what =
-		    str_printf("it was away for too long, and %s has purged the binary logs that it needs", primary->name);
-		/* Nothing of this node's own is given away for it. */
-		if (primary == &facts->site && config->provision == PROVISION_AUTO)
-			return replace(config, facts, primary, what);
-		return give_up(config, facts, primary, what);
-	}
-	return decide_attach(config, facts, source);
+	const struct difference purged = difference_of_purged(facts, source, held);
+	if (purged.kind == DIFFERENCE_NONE)
+		return decide_attach(config, facts, source);
+	/* Nothing of this node's own is given away for it. */
+	if (primary == &facts->site && config->provision == PROVISION_AUTO)
+		return replace(config, facts, primary, purged.evidence);
+	return give_up(config, facts, primary, purged.evidence);
 }

@@ -3,10 +3,8 @@
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
 #include "core/facts/facts.h"
-#include "core/facts/generation.h"
-#include "core/facts/ownership.h"
 #include "core/facts/topology.h"
-#include "core/health/decide_grey.h"
+#include "core/replica/standing.h"
 
 /* One that was refused has made up half of it before it is taken again: at the threshold it would come and go. */
 static enum tri within(const struct config *config, const struct facts *facts, uint64_t lag_ms)
@@ -39,19 +37,19 @@ static enum tri unconnected_reads(const struct config *config, const struct fact
 	return within(config, facts, facts->disconnected_ms);
 }
 
-static enum tri replica_reads(const struct config *config, const struct facts *facts)
+/* Tells whether a replica's data is recent enough to be read. */
+static enum tri is_recent(const struct config *config, const struct facts *facts, const struct standing *standing)
 {
 	const struct server_facts *server = &facts->server;
-	if (!server->executed)
-		return facts->reads_before;
-	if (server->applier == THREAD_STOPPED || server->applier_error || server->filter || gtid_set_empty(server->executed))
-		return TRI_NO;
-	if (facts->diverged_twice == TRI_YES || facts_outdated(facts) || !ownership_admits(facts) || facts->amnesia >= AMNESIA_DATA)
-		return TRI_NO;
 	if (config->max_lag_ms == 0)
 		return TRI_YES;
-	if (facts_replica_locked(facts))
+	/* The lag that the server reports does not show for how long a lock or a stall has held it up. */
+	if (standing->host == HOST_LOCKED)
 		return TRI_NO;
+	if (facts->behind_still_ms && (facts->behind_still_ms > config->max_lag_ms || facts->reads_before != TRI_YES))
+		return TRI_NO;
+	if (!server->executed)
+		return facts->reads_before;
 	if (server->receiver != THREAD_RUNNING)
 		return unconnected_reads(config, facts);
 	return server->lagging == TRI_UNKNOWN ? facts->reads_before : within(config, facts, server_lag_ms(server));
@@ -59,22 +57,14 @@ static enum tri replica_reads(const struct config *config, const struct facts *f
 
 enum tri decide_reads(const struct config *config, const struct facts *facts)
 {
+	const struct standing standing = standing_of(config, facts);
+	enum reads_right right = standing_rights(&standing).reads;
 	/* Without quorum it may be stale, and the majority starts the address for reads elsewhere. */
-	if (facts_replica_ill(facts) || facts->rejoining == TRI_YES)
+	if (right == READS_NO || facts->rejoining == TRI_YES)
 		return TRI_NO;
-	switch (facts->server.state) {
-	case SERVER_UP:
-		break;
-	case SERVER_UNKNOWN:
-	case SERVER_BUSY:
+	if (facts->server.state == SERVER_UP && facts->worker != TRI_NO)
+		return TRI_NO;
+	if (right == READS_AS_BEFORE && facts->reads_before != TRI_YES)
 		return facts->reads_before;
-	case SERVER_DEAD:
-	case SERVER_STARTING:
-	case SERVER_FROZEN:
-	case SERVER_KILLED:
-		return TRI_NO;
-	}
-	if (facts->worker != TRI_NO || facts->filling == TRI_YES)
-		return TRI_NO;
-	return facts->local_role == ROLE_PRIMARY ? TRI_YES : replica_reads(config, facts);
+	return standing.link == LINK_PRIMARY ? TRI_YES : is_recent(config, facts, &standing);
 }

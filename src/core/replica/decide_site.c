@@ -29,6 +29,13 @@ static bool source_has_diverged(const struct facts *facts)
 	return false;
 }
 
+struct verdict say_site_unreachable(const struct facts *facts)
+{
+	const struct peer_facts *site = &facts->site;
+	return verdict_because(REASON_SITE_UNREACHABLE, OCF_SUCCESS, "there is no primary, and %s, %s, cannot be asked: %.300s",
+			       facts_site_words(facts), site->address, site->ask_error ? site->ask_error : "no answer");
+}
+
 struct verdict decide_site(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -47,8 +54,7 @@ struct verdict decide_site(const struct config *config, const struct facts *fact
 	if (site->asked == TRI_UNKNOWN)
 		return verdict_look(LOOK_PRIMARY);
 	if (site->asked == TRI_NO || !site->position || site->data_epoch_known != TRI_YES)
-		return verdict_because(REASON_SITE_UNREACHABLE, OCF_SUCCESS, "there is no primary, and %s, %s, cannot be asked: %.300s",
-				       facts_site_words(facts), site->address, site->ask_error ? site->ask_error : "no answer");
+		return say_site_unreachable(facts);
 	/* Else this cluster's own last primary was the last one of both. */
 	const struct record *own = facts_record(facts);
 	if (site->data_epoch <= own->epoch && gtid_set_empty(server->executed))

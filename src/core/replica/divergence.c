@@ -31,12 +31,18 @@ static bool error_spares_rows(const char *error)
 	return false;
 }
 
+bool divergence_is_in_rows(const struct facts *facts)
+{
+	const char *error = facts->server.applier_error;
+	return facts->rows_differed == TRI_YES || (error && !error_spares_rows(error));
+}
+
 bool divergence_may_hide_rows(const struct facts *facts, bool has_errant)
 {
 	const struct server_facts *server = &facts->server;
 	if (facts->filling == TRI_YES)
 		return false;
-	if (server->applier_error && !error_spares_rows(server->applier_error))
+	if (divergence_is_in_rows(facts))
 		return true;
 	/* A dump that has bypassed the binary log may have replaced any table. A gap only means that transactions were passed over. */
 	if (facts_outdated(facts))

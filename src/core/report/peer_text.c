@@ -15,6 +15,7 @@
 #include "core/facts/witness.h"
 #include "core/health/decide_grey.h"
 #include "core/replica/decide_join.h"
+#include "core/replica/standing.h"
 
 #define VERSION_MAX 40 /* characters */
 
@@ -106,6 +107,7 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 		return witness_text(facts);
 	const char *address = config_address(config);
 	enum role role = role_now(facts, leaves_known);
+	const struct standing standing = standing_of(config, facts);
 	/* Who has stored a record confirms it, which is for voters only, and for those that know what they have promised. */
 	bool confirms = facts->local_role == ROLE_PRIMARY || (leaves_known && !facts_leaf(facts) && facts->promised > 0);
 	/* Its last one as the primary may have reached nobody before it became a leaf. */
@@ -120,7 +122,7 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 			  (unsigned long long)facts->promised, address, (unsigned long long)config->port,
 			  (unsigned long long)facts->server.server_id, (unsigned long long)facts->server.series, tri_name(data_now(facts)),
 			  facts->reads_before == TRI_YES ? " reads=yes" : "",
-			  facts->diverged_before == TRI_YES || server_met_incident(&facts->server) ? " diverged=yes" : "",
+			  standing_is_diverged(&standing) || server_met_incident(&facts->server) ? " diverged=yes" : "",
 			  facts->worker == TRI_YES || facts->detached == TRI_YES ? " worker=yes" : "",
 			  is_ill(config, facts) ? " ill=yes" : "", rare, record ? record : "");
 }

@@ -1,72 +1,89 @@
 #include "core/report/state_word.h"
 
-#include <stdio.h>
-#include <string.h>
-
-#include "base/error.h"
 #include "base/str.h"
-#include "core/config/config.h"
-#include "core/facts/facts.h"
-#include "core/facts/generation.h"
 #include "core/facts/reason.h"
-#include "core/facts/record.h"
 #include "core/facts/topology.h"
-#include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 #include "core/health/decide_grey.h"
+#include "core/replica/decide_reads.h"
+#include "core/replica/standing.h"
 
-bool state_is_diverged(const char *word)
+static bool runs_alone(const struct facts *facts)
 {
-	return str_equal(word, STATE_DIVERGED) || str_equal(word, STATE_NOT_FILLED);
+	return facts->record.mode == RECORD_ALONE && facts->server.source_on == TRI_NO;
 }
 
-const char *state_word(const struct facts *facts, const struct verdict *verdict)
+static const char *degraded_primary_word(const struct facts *facts, const struct verdict *result)
 {
-	if (facts->worker == TRI_YES)
-		return "provisioning";
-	switch (verdict->code) {
-	case OCF_RUNNING_PROMOTED:
-		return STATE_PRIMARY;
-	case OCF_DEGRADED_PROMOTED:
-		if (facts->record.mode == RECORD_ALONE && facts->server.source_on == TRI_NO)
-			return STATE_ALONE;
-		return stall_word(verdict->id) ? stall_word(verdict->id) : grey_word(facts);
-	case OCF_SUCCESS:
-		if (facts->server.state != SERVER_UP)
-			return "";
-		if (facts_on_site(facts) && facts_adopts(facts))
-			return STATE_ADOPTS;
-		return facts_on_site(facts) ? STATE_SECOND : facts_leaf(facts) ? "leaf" : "replica";
-	case OCF_DEGRADED:
-		break;
-	default:
-		return "";
-	}
-	if (verdict->condition == CONDITION_DIVERGED)
-		return STATE_DIVERGED;
-	if (verdict->condition == CONDITION_NOT_FILLED)
+	if (runs_alone(facts))
+		return STATE_ALONE;
+	return stall_word(result->id) ? stall_word(result->id) : grey_word(facts);
+}
+
+/* Tells whether a replica's lost connection is worth a word. That of a candidate is not: its primary has died, and the write to the CIB
+ * would fall into its own election. */
+static bool is_shown_disconnected(const struct facts *facts, enum score score)
+{
+	const struct peer_facts *primary = facts_primary(facts);
+	if (facts_receives(facts))
+		return false;
+	bool never_began = primary && primary->asked == TRI_NO && facts->server.has_source == TRI_NO;
+	bool should_have_a_source = primary || facts_on_site(facts) || facts->site.asked == TRI_NO;
+	return never_began || (facts->disconnected_before == TRI_YES && (should_have_a_source || score == SCORE_NONE));
+}
+
+/* Returns the word for the gravest of a replica's states: that of its data, then of its applier, its server, its connection and its lag. */
+static const char *replica_word(const struct facts *facts, const struct standing *standing, enum score score)
+{
+	if (standing->not_filled)
 		return STATE_NOT_FILLED;
-	if (facts->server.applier_error)
-		return "broken: replication stopped";
+	if (standing_is_diverged(standing))
+		return STATE_DIVERGED;
+	if (standing->link == LINK_BROKEN)
+		return STATE_BROKEN;
 	if (grey_replica_word(facts))
 		return grey_replica_word(facts);
-	const struct peer_facts *primary = facts_primary(facts);
-	bool never_began = primary && primary->asked == TRI_NO && facts->server.has_source == TRI_NO;
-	if ((facts->disconnected_before == TRI_YES || never_began) && !facts_receives(facts))
+	if (is_shown_disconnected(facts, score))
 		return "not connected";
-	return facts->server.lagging == TRI_YES ? "catching up" : facts_leaf(facts) ? "leaf" : "replica";
+	if (facts->server.lagging == TRI_YES)
+		return "catching up";
+	if (facts_on_site(facts))
+		return facts_adopts(facts) ? STATE_ADOPTS : STATE_SECOND;
+	return facts_leaf(facts) ? "leaf" : "replica";
 }
 
-bool replica_counts(const struct config *config, const struct facts *facts, const struct verdict *verdict)
+/* Sets the word. That of a server which has failed is empty, because Pacemaker shows that itself. */
+static void word_set(const struct facts *facts, const struct standing *standing, const struct verdict *result,
+		     struct publication *publication)
 {
-	const struct server_facts *server = &facts->server;
-	bool applies = server->applier == THREAD_RUNNING && !server->applier_error && !server->filter && !facts_replica_ill(facts);
-	/* It has yet to hear that another one does not vote. */
-	if (facts->record.epoch && facts_members(config, facts) > facts->record.voters)
-		return false;
-	return facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO && server->receiver == THREAD_RUNNING && applies &&
-	       verdict->condition == CONDITION_NONE && verdict->id != REASON_REPLICATION_STALLED && !facts_outdated(facts) &&
-	       !facts->amnesia;
+	bool runs_as_replica = result->code == OCF_DEGRADED || (result->code == OCF_SUCCESS && facts->server.state == SERVER_UP);
+	if (standing->host == HOST_RECOVERING) {
+		publication->word = "provisioning";
+	} else if (result->code == OCF_RUNNING_PROMOTED) {
+		publication->word = STATE_PRIMARY;
+	} else if (result->code == OCF_DEGRADED_PROMOTED) {
+		publication->word = degraded_primary_word(facts, result);
+		publication->word_is_urgent = runs_alone(facts);
+	} else if (runs_as_replica) {
+		publication->word = replica_word(facts, standing, publication->score);
+		publication->word_is_urgent = standing_is_diverged(standing);
+	} else {
+		publication->word = "";
+		publication->word_is_urgent = true;
+	}
+}
+
+struct publication publication_of(const struct config *config, const struct facts *facts, const struct verdict *result)
+{
+	const struct standing standing = standing_of(config, facts);
+	struct publication publication = {.reads = decide_reads(config, facts)};
+	publication.score = decide_score(config, facts, &publication.unfit);
+	word_set(facts, &standing, result, &publication);
+	/* It has yet to hear that another node does not vote. */
+	bool record_is_old = facts->record.epoch && facts_members(config, facts) > facts->record.voters;
+	bool is_known_replica = facts->local_role == ROLE_REPLICA && facts->worker == TRI_NO;
+	publication.counts = is_known_replica && standing_rights(&standing).counts && !record_is_old;
+	return publication;
 }
 
 uint64_t counts_stamp(uint64_t promised, const struct record *record)

@@ -214,7 +214,7 @@ static struct verdict promote(struct context *ctx)
 		ctx->deadline_ms = clock_now_ms() + SCORE_MS;
 	_cleanup_free_ char *word = store_read(ctx->word_file, 1024);
 	if (str_starts(word, STATE_PROMOTING))
-		publish_word_now(ctx, verdict.code == OCF_SUCCESS ? STATE_PRIMARY : "");
+		publish_word(ctx, verdict.code == OCF_SUCCESS ? STATE_PRIMARY : "", true);
 	/* So that another node is chosen now, and not this one again. */
 	if (verdict.code != OCF_SUCCESS) {
 		publish_no_score(ctx);

@@ -124,7 +124,7 @@ void first_foresee(struct context *ctx)
 	_cleanup_free_ char *word = str_printf(STATE_STARTING ": %.400s", why.sentence);
 	str_plain(word, ' ');
 	log_warning("%s", word);
-	publish_word_now(ctx, word);
+	publish_word(ctx, word, true);
 }
 
 void first_greet(struct context *ctx)

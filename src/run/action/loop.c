@@ -20,6 +20,7 @@
 #include "run/cluster/trouble.h"
 #include "run/node/context.h"
 #include "run/observe/observe.h"
+#include "run/observe/position.h"
 #include "run/replication/site_watch.h"
 
 #define STARTS_MAX 3
@@ -67,13 +68,6 @@ static struct verdict timed_out(const struct verdict *last, const struct error *
 	return verdict_because(REASON_TIMEOUT, OCF_ERR_GENERIC, "not done in time: %.400s", why);
 }
 
-/* A difference from the primary counts once it has lasted: a commit that is under way looks the same. */
-static void divergence_note(struct context *ctx, const struct verdict *verdict)
-{
-	if (verdict->condition == CONDITION_DIFFERS && !ctx->diverged_since_ms)
-		ctx->diverged_since_ms = clock_now_ms();
-}
-
 /* These steps are the action's last: what follows is another process's work. */
 static bool step_hands_over(const struct context *ctx, enum step step)
 {
@@ -92,7 +86,7 @@ void wait_tell(struct context *ctx, const char *reason)
 		_cleanup_free_ char *others = ctx->shut_out ? str_dup(ctx->contradiction) : explain_others(ctx),
 				    *word =
 					str_printf(STATE_PROMOTING ": %.200s%s%.300s", reason, others ? "; " : "", others ? others : "");
-		publish_word_now(ctx, word);
+		publish_word(ctx, word, true);
 	}
 	ctx->tell_ms = clock_now_ms() + TELL_MS;
 }
@@ -114,6 +108,7 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 		}
 		others = false;
 		site_yield(ctx, &facts);
+		divergence_keep(ctx, &facts);
 		verdict = decide_keep(&ctx->config, &facts);
 		bool kept = verdict.step != STEP_NONE;
 		if (!kept)
@@ -129,7 +124,6 @@ struct verdict run_loop(struct context *ctx, decide_function *decide, unsigned i
 			verdict = seen ? timed_out(&before, &last) : timed_out(&verdict, &ctx->last);
 			break;
 		}
-		divergence_note(ctx, &verdict);
 		if (verdict.step == STEP_WAIT)
 			wait_tell(ctx, verdict.reason);
 		if (verdict.step == STEP_LOOK) {

@@ -14,7 +14,6 @@
 #include "core/health/decide_grey.h"
 #include "core/health/decide_progress.h"
 #include "core/replica/decide_follow.h"
-#include "core/replica/decide_reads.h"
 #include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/files.h"
@@ -154,12 +153,13 @@ static struct verdict monitor_loop(struct context *ctx, struct facts *facts)
 	return verdict;
 }
 
-/* word: in place of the state that the facts give; NULL: none. */
+/* verdict: before any warning. word: the progress of a copy, in place of the standing's word; NULL: none. */
 static void monitor_publish(struct context *ctx, struct facts *facts, const struct verdict *verdict, const char *word)
 {
+	const struct publication publication = publication_of(&ctx->config, facts, verdict);
 	struct error err = {0};
 	/* A start may follow a probe without a stop, and must not find that the node serves reads. */
-	if (!ctx->config.instance.interval_ms && decide_reads(&ctx->config, facts) != TRI_YES) {
+	if (!ctx->config.instance.interval_ms && publication.reads != TRI_YES) {
 		reads_forget(ctx);
 		facts->reads_before = TRI_UNKNOWN;
 		facts->published = published_state(ctx, facts);
@@ -169,7 +169,7 @@ static void monitor_publish(struct context *ctx, struct facts *facts, const stru
 		facts->published = TRI_YES;
 	/* The score goes before the result does: then one transition moves the role, instead of a recovery in place. */
 	if (verdict->code != OCF_NOT_RUNNING || ctx->config.instance.interval_ms) {
-		publish_score(ctx, facts);
+		publish_score_as(ctx, facts, publication.score, &publication.unfit);
 		if (ctx->config.instance.clustered && facts->published != TRI_YES && publish_state(ctx, facts, &err))
 			log_warning("node attributes: %s", err.sentence);
 	}
@@ -181,13 +181,10 @@ static void monitor_publish(struct context *ctx, struct facts *facts, const stru
 		score_mend(ctx);
 	if (ctx->config.instance.interval_ms) {
 		publish_property(ctx, facts);
-		publish_word(ctx, word ? word : state_word(facts, verdict));
-		bool stale = verdict->id == REASON_REPLICATION_STALLED && ctx->config.max_lag_ms &&
-			     (verdict->number > ctx->config.max_lag_ms || facts->reads_before != TRI_YES);
-		bool diverged = state_is_diverged(state_word(facts, verdict));
+		publish_word(ctx, word ? word : publication.word, publication.word_is_urgent);
 		/* A primary that has failed moves at once; its address for reads with the instance. */
 		if (verdict->code != OCF_FAILED_PROMOTED && verdict->code != OCF_NOT_RUNNING)
-			publish_reads(ctx, stale || diverged ? TRI_NO : decide_reads(&ctx->config, facts));
+			publish_reads(ctx, publication.reads);
 	}
 }
 
@@ -238,12 +235,14 @@ static void contents_tend(struct context *ctx, const struct facts *facts, struct
 }
 
 /* Returns the message for a stall of a running server, or STEP_NONE. It replaces a result that would hide it. */
-static struct verdict stall_find(struct context *ctx, const struct facts *facts, struct verdict *found)
+static struct verdict stall_find(struct context *ctx, struct facts *facts, struct verdict *found)
 {
 	bool runs = verdict_is_well(found) || found->code == OCF_DEGRADED || found->code == OCF_DEGRADED_PROMOTED;
 	if (!runs || !ctx->config.instance.interval_ms)
 		return (struct verdict){0};
 	const struct verdict seen = progress_observe(ctx, facts);
+	if (seen.id == REASON_REPLICATION_STALLED)
+		facts->behind_still_ms = seen.number;
 	/* The receiver has forgotten its error, and is about to meet it again. */
 	if (*ctx->receiver_error && (found->id == REASON_NOT_CONNECTED || (seen.step != STEP_NONE && verdict_is_well(found))))
 		*found = verdict_remedy(
@@ -287,7 +286,7 @@ struct verdict action_monitor(struct context *ctx)
 	const struct verdict stall = stall_find(ctx, &facts, &found);
 	_cleanup_free_ char *word = warnings_of_loop(ctx, &facts, &warnings);
 	const struct verdict so_far = decide_warning(&ctx->config, &facts, &warnings, found);
-	monitor_publish(ctx, &facts, &so_far, word);
+	monitor_publish(ctx, &facts, &found, word);
 	monitor_tend(ctx, &facts, &so_far);
 	warnings_gather(ctx, &facts, &so_far, &warnings);
 	bool open = found.code == OCF_RUNNING_PROMOTED || found.code == OCF_DEGRADED_PROMOTED;

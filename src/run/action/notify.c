@@ -85,7 +85,7 @@ static void promotion_postpone(struct context *ctx, const char *why)
 	char now[17];
 	clock_stamp(now);
 	_cleanup_free_ char *word = str_printf(STATE_PROMOTING ": %.300s (at %.2s:%.2s:%.2s UTC)", why, now + 9, now + 11, now + 13);
-	publish_word_now(ctx, word);
+	publish_word(ctx, word, true);
 	cib_await(ctx, strrchr(word, '('));
 }
 

@@ -122,7 +122,7 @@ static struct verdict witness_monitor(struct context *ctx)
 	_cleanup_free_ char *unready = rehearsal_tend(ctx, &facts);
 	if (unready && verdict_is_well(&verdict))
 		verdict = verdict_because(REASON_REHEARSAL_FAILED, OCF_DEGRADED, "%s", unready);
-	publish_word_now(ctx, STATE_WITNESS);
+	publish_word(ctx, STATE_WITNESS, true);
 	guard_tend(ctx, false);
 	explain(ctx, &facts, &verdict);
 	if (witness_is_needed_soon(&ctx->config, &facts))

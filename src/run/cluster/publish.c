@@ -13,7 +13,6 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/report/peer_text.h"
-#include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -147,14 +146,12 @@ static bool waits_for_primary(const struct facts *facts, const struct published 
 	return primary && primary->ill == TRI_YES && before->state && strstr(before->state, " ill=yes");
 }
 
-void publish_score(struct context *ctx, const struct facts *facts)
+void publish_score_as(struct context *ctx, const struct facts *facts, enum score score, const struct unfit *unfit)
 {
-	struct unfit unfit;
 	struct error err;
 	struct published p;
 	if (!ctx->config.instance.clustered)
 		return;
-	enum score score = decide_score(&ctx->config, facts, &unfit);
 	_cleanup_free_ char *text = score == SCORE_NONE ? str_dup("none") : str_printf("%d", (int)score);
 	published_read(ctx, &p);
 	if (!str_equal(p.score, text) && (score == SCORE_NONE || !waits_for_primary(facts, &p))) {
@@ -162,11 +159,18 @@ void publish_score(struct context *ctx, const struct facts *facts)
 			attribute_update_failed(ctx, "for the promotion score", ctx->published_file, &err);
 		} else {
 			if (p.score && score == SCORE_NONE)
-				log_info("no promotion score: %s", unfit.text);
+				log_info("no promotion score: %s", unfit->text);
 			published_write(ctx, p.when_ms, text, p.state);
 		}
 	}
 	published_clear(&p);
+}
+
+void publish_score(struct context *ctx, const struct facts *facts)
+{
+	struct unfit unfit;
+	enum score score = decide_score(&ctx->config, facts, &unfit);
+	publish_score_as(ctx, facts, score, &unfit);
 }
 
 void publish_refusal(struct context *ctx, struct facts *facts, const char *reason)
@@ -221,7 +225,7 @@ void publish_stopped(struct context *ctx)
 	uint64_t deadline = clock_now_ms() + 3000;
 	if (cluster_score_set(ctx->config.instance.resource, NULL, deadline, &err))
 		log_warning("promotion score: %s", err.sentence);
-	publish_word(ctx, "");
+	publish_word(ctx, "", true);
 	publish_slowed(ctx, "");
 	explain_no_more(ctx);
 	publish_reads(ctx, TRI_UNKNOWN);
@@ -341,14 +345,9 @@ static void publish_attr(struct context *ctx, const char *suffix, const char *fi
 		attribute_update_failed(ctx, name, file, &err);
 }
 
-void publish_word(struct context *ctx, const char *word)
+void publish_word(struct context *ctx, const char *word, bool urgent)
 {
-	publish_attr(ctx, "state", ctx->word_file, word, !*word || strcmp(word, STATE_ALONE) == 0 || state_is_diverged(word));
-}
-
-void publish_word_now(struct context *ctx, const char *word)
-{
-	publish_attr(ctx, "state", ctx->word_file, word, true);
+	publish_attr(ctx, "state", ctx->word_file, word, urgent);
 }
 
 void publish_reads(struct context *ctx, enum tri reads)

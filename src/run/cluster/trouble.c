@@ -93,13 +93,14 @@ static void notes_say(struct context *ctx, const struct facts *facts, bool renew
 
 void explain(struct context *ctx, const struct facts *facts, const struct verdict *verdict)
 {
-	struct unfit unfit;
 	bool renew = facts->published != TRI_YES;
 	/* What is wrong with the cluster's configuration is not the node's, and `systole` finds it by itself. */
 	bool well = verdict_is_well(verdict) || verdict->id == REASON_NOTIFY_OFF || verdict->id == REASON_ADDRESS_NOT_COLOCATED;
 	if (!ctx->config.instance.clustered)
 		return;
-	if (decide_score(&ctx->config, facts, &unfit) == SCORE_BARRED)
+	const struct publication publication = publication_of(&ctx->config, facts, verdict);
+	struct unfit unfit = publication.unfit;
+	if (publication.score == SCORE_BARRED)
 		snprintf(unfit.text, sizeof(unfit.text), "%.511s", facts->switchover_refused);
 	/* Before the sentences, so that nobody finds one without its id. */
 	_cleanup_free_ char *ids = str_printf("%s%s%s", well ? "" : reason_id(verdict->id), unfit.id ? "," : "", reason_id(unfit.id));
@@ -112,7 +113,7 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	_cleanup_free_ char *warmth = warmth_text(ctx, facts), *untracked = note_get(ctx, NOTE_TRACKER);
 	attribute_publish(ctx, ATTRIBUTE_WARMTH, warmth, renew);
 	attribute_publish(ctx, ATTRIBUTE_UNTRACKED, untracked, renew);
-	bool counts = replica_counts(&ctx->config, facts, verdict) && note_exists(ctx, NOTE_DENIED) == PRESENCE_NO;
+	bool counts = publication.counts && note_exists(ctx, NOTE_DENIED) == PRESENCE_NO;
 	_cleanup_free_ char *stamp = counts ? str_printf("%llu", (unsigned long long)counts_stamp(facts->promised, &facts->record))
 					    : str_dup("no"),
 			    *before = attribute_published(ctx, ATTRIBUTE_RECEIVES);

@@ -4,8 +4,8 @@
 
 #include "base/str.h"
 #include "core/facts/facts.h"
+#include "core/facts/verdict.h"
 #include "core/report/evidence.h"
-#include "core/report/state_word.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/store.h"
@@ -104,7 +104,8 @@ char *word_published(const struct context *ctx)
 
 void attributes_reset(const struct context *ctx)
 {
-	_cleanup_free_ char *word = word_published(ctx), *due = str_printf("%c%s", WORD_DUE, state_is_diverged(word) ? word : "");
+	/* The health routes quote the copy, and a probe does not end a divergence. */
+	_cleanup_free_ char *due = str_printf("%c%s", WORD_DUE, note_exists(ctx, NOTE_DIVERGED) == PRESENCE_YES ? STATE_DIVERGED : "");
 	/* A probe where nothing has run makes no directory for these. */
 	(void)file_write(ctx->word_file, due, 0600, NULL);
 	(void)file_write(ctx->reads_file, reads_published(ctx) == TRI_YES ? READS_DUE : "?", 0600, NULL);

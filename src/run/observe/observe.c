@@ -11,7 +11,6 @@
 #include "core/facts/verdict.h"
 #include "core/health/decide_grey.h"
 #include "core/report/peer_text.h"
-#include "core/report/state_word.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -98,7 +97,7 @@ static void observe_local(struct context *ctx, struct facts *facts)
 {
 	struct local_state local;
 	struct error ignored;
-	_cleanup_free_ char *round = NULL, *word = NULL, *failed = NULL, *released = NULL, *told = NULL;
+	_cleanup_free_ char *round = NULL, *failed = NULL, *released = NULL, *told = NULL;
 	uint64_t age_ms, promised;
 	/* Before the file that it writes: a worker that is gone has written all that it will. */
 	facts->worker = ctx->detached ? TRI_NO : is_alive(ctx->worker_marker);
@@ -125,8 +124,7 @@ static void observe_local(struct context *ctx, struct facts *facts)
 	facts->reads_before = reads_published(ctx);
 	if (file_read(ctx->unpromoted_file, 32, &failed, &ignored) == 0 && failed)
 		(void)parse_u64(failed, 0, UINT64_MAX, &facts->promotions_failed);
-	word = word_published(ctx);
-	facts->diverged_before = tri_of(state_is_diverged(word));
+	divergence_observe(ctx, facts);
 	if (file_age_ms(ctx->refused_file, &age_ms) && age_ms < REFUSED_MS)
 		(void)file_read(ctx->refused_file, 512, &facts->switchover_refused, &ignored);
 	if (str_empty(facts->switchover_refused))

@@ -11,6 +11,10 @@
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
 #include "core/facts/topology.h"
+#include "core/replica/difference.h"
+#include "core/replica/divergence.h"
+#include "core/replica/standing.h"
+#include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/sql.h"
@@ -145,9 +149,61 @@ int generation_store(const struct context *ctx, uint64_t generation, struct erro
 	return 0;
 }
 
+/* The note is the evidence. This line stands before it if rows differ: see divergence_is_in_rows(). */
+#define ROWS_DIFFER "rows differ\n"
+
+void divergence_observe(const struct context *ctx, struct facts *facts)
+{
+	_cleanup_free_ char *text = note_get(ctx, NOTE_DIVERGED_UNTIL_BOOT);
+	bool is_readable = text || note_read(ctx, NOTE_DIVERGED, &text, NULL) == 0;
+	/* A note that cannot be read counts, and the next comparison replaces or removes it. */
+	facts->divergence_noted = tri_of(text || !is_readable);
+	if (!text)
+		return;
+	facts->rows_differed = tri_of(str_starts(text, ROWS_DIFFER));
+	facts->divergence = str_dup(facts->rows_differed == TRI_YES ? text + strlen(ROWS_DIFFER) : text);
+}
+
+void divergence_note_remove(const struct context *ctx)
+{
+	note_remove(ctx, NOTE_DIVERGED);
+	note_remove(ctx, NOTE_DIVERGED_UNTIL_BOOT);
+}
+
+static void divergence_note_write(const struct context *ctx, const struct facts *facts, const char *evidence)
+{
+	_cleanup_free_ char *text = str_printf("%s%s", divergence_is_in_rows(facts) ? ROWS_DIFFER : "", evidence);
+	if (store_write_durably(ctx, note_path(ctx, NOTE_DIVERGED), text, NULL) == 0)
+		note_remove(ctx, NOTE_DIVERGED_UNTIL_BOOT);
+	else
+		(void)note_set(ctx, NOTE_DIVERGED_UNTIL_BOOT, text, NULL);
+}
+
+void divergence_keep(struct context *ctx, const struct facts *facts)
+{
+	const struct difference difference = difference_find(&ctx->config, facts);
+	if (difference.kind == DIFFERENCE_NONE)
+		ctx->diverged_since_ms = 0;
+	else if (difference.kind != DIFFERENCE_UNKNOWN && !ctx->diverged_since_ms)
+		ctx->diverged_since_ms = clock_now_ms();
+
+	const struct standing standing = standing_of(&ctx->config, facts);
+	switch (standing_note(facts, &standing)) {
+	case DIVERGENCE_NOTE_WRITE:
+		divergence_note_write(ctx, facts, standing.evidence);
+		break;
+	case DIVERGENCE_NOTE_REMOVE:
+		divergence_note_remove(ctx);
+		break;
+	case DIVERGENCE_NOTE_STAYS:
+		break;
+	}
+}
+
 int divergence_forget(const struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *text = note_get(ctx, NOTE_GENERATION);
 	note_remove(ctx, NOTE_GAP);
+	divergence_note_remove(ctx);
 	return number_or(text, 0) == GENERATION_SPOILT ? generation_store(ctx, 0, err) : 0;
 }

@@ -296,8 +296,10 @@ static bool server_is_empty(const struct facts *facts)
 static int generation_take(const struct context *ctx, const struct facts *facts, const struct peer_facts *primary, struct error *err)
 {
 	bool gone = server_is_empty(facts) || filling_says(ctx, FILLING_WHOLE) || filling_says(ctx, FILLING_PLACED);
-	if (gone)
+	if (gone) {
 		note_remove(ctx, NOTE_GAP);
+		divergence_note_remove(ctx);
+	}
 	return gone && primary != &facts->site && primary->generation != facts->generation ? generation_store(ctx, primary->generation, err)
 											   : 0;
 }
