@@ -394,6 +394,7 @@ static void writes_open(struct node *node, const struct verdict *verdict)
 	if (verdict->record.epoch && record_newer(&node->facts.record, &verdict->record))
 		return;
 	node->facts.local_role = ROLE_PRIMARY;
+	node->known_errant = 0;
 	node->facts.same_boot = TRI_YES;
 	node->facts.primary_epoch = verdict->number;
 	if (verdict->record.epoch)

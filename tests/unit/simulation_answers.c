@@ -145,9 +145,10 @@ static bool writes_go_on_as_it_is(void)
 static void try_out(const char *answer, unsigned int nodes, bool (*happens)(struct node *node))
 {
 	const struct world before = world;
-	/* A broken replica may stop while commits wait in any case. */
-	if (happens != fails && world.durability == DURABILITY_MAJORITY &&
-	    str_starts(world.nodes[__builtin_ctz(nodes)].said, "broken") && !writes_go_on_as_it_is())
+	/* A broken or diverged replica may stop while commits wait in any case. */
+	const struct node *first = &world.nodes[__builtin_ctz(nodes)];
+	bool is_broken = str_starts(first->said, "broken") || first->shown.diverged == TRI_YES;
+	if (happens != fails && world.durability == DURABILITY_MAJORITY && is_broken && !writes_go_on_as_it_is())
 		return;
 	trace("? %s: nodes %#x", answer, nodes);
 	if (!writes_go_on(nodes, happens)) {

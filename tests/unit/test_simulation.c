@@ -471,6 +471,7 @@ TEST(a_diverged_node_gets_no_right_back_without_evidence_and_writes_go_on)
 	laws_hold(3, 150, "standing mariadb");
 	laws_hold(3, 150, "standing witness");
 	laws_hold(5, 60, "standing");
+	laws_hold(3, 25, "standing answers");
 	lie_is_found(nothing_was_found_before, "standing", 1, "was known to have diverged");
 }
 

@@ -101,6 +101,7 @@ static const char *const hosts[] = {
 };
 
 #define EVIDENCE "errant_transaction_7-1-1"
+#define WRITTEN_UNASKED "written_here=yes node2.asked=no node2.position"
 #define NOTED "diverged_before=yes divergence=" EVIDENCE
 
 /* Returns a right that a diverged node must not have, or NULL. */
@@ -189,6 +190,8 @@ TEST(each_lasting_difference_is_noted)
 {
 	expect_standing("", DATA_SOUND, DIVERGENCE_NOTE_STAYS);
 	expect_standing("server.executed=0-2-20,7-1-1 diverged_twice=no", DATA_SUSPECT, DIVERGENCE_NOTE_STAYS);
+	expect_standing(WRITTEN_UNASKED, DATA_SUSPECT, DIVERGENCE_NOTE_STAYS);
+	expect_standing("written_here=yes", DATA_SOUND, DIVERGENCE_NOTE_STAYS);
 	expect_standing("server.executed=0-2-20,7-1-1", DATA_DIVERGED, DIVERGENCE_NOTE_WRITE);
 	expect_standing("server.applier=stopped server.applier_error=error_1062", DATA_DIVERGED, DIVERGENCE_NOTE_WRITE);
 	expect_standing("server.applier=stopped server.applier_error=error_1205", DATA_SOUND, DIVERGENCE_NOTE_STAYS);
@@ -275,6 +278,7 @@ static const struct trouble {
     TROUBLE(REASON_SITE_UNREACHABLE, LOST_SOURCE " node2.role=replica other_site.address=node2 other_site.port=3306 other_site.asked=no"),
     TROUBLE(REASON_REPLICATION_DENIED, LOST_SOURCE " server.receiver_error=error_1045 server.receiver_denied=yes"),
     TROUBLE(REASON_NOT_CONNECTED, LOST_SOURCE),
+    TROUBLE(REASON_PRIMARY_UNREACHABLE, WRITTEN_UNASKED),
     TROUBLE(REASON_REPLICATION_LOCKED, "grey.still_ms=20000 grey.lock_ms=20000 switchover_refused"),
     TROUBLE(REASON_APPLIER_HANGS, "grey.still_ms=20000 grey.idle=yes disk.state=writes"),
     TROUBLE(REASON_REPLICATION_LAG, "server.lagging=yes server.lag_s=400"),

@@ -12,7 +12,8 @@
 /* Read before the server is asked, for two monitors may run at once. The caller frees; NULL: there is none. */
 char *position_noted(const struct context *ctx);
 void position_compare(struct context *ctx, const char *noted, struct facts *facts);
-/* For the next monitor. A rewrite stays to be seen until a step has dealt with it, and released commits until they are stored. */
+/* For the next monitor. A rewrite stays to be seen until a step has dealt with it, released commits until they are stored, and a
+ * write on a replica until that has been compared with the primary. */
 void position_note(const struct context *ctx, const struct facts *facts);
 /* Returns what the server had executed at the monitor before, or NULL. The caller frees. */
 struct gtid_set *position_before(const struct context *ctx, const struct facts *facts);

@@ -46,6 +46,11 @@ static struct verdict say_lag(const struct facts *facts)
 static struct verdict say_following(const struct config *config, const struct facts *facts, const struct standing *standing)
 {
 	const struct server_facts *server = &facts->server;
+	const struct peer_facts *primary = difference_reference(facts);
+	if (standing->data == DATA_SUSPECT && primary && primary->asked == TRI_NO)
+		return verdict_because(REASON_PRIMARY_UNREACHABLE, OCF_DEGRADED,
+				       "may have been written to, and cannot be compared with %.64s: %.300s", primary->name,
+				       primary->ask_error ? primary->ask_error : "no answer");
 	/* The lock has been named before, and whoever has asked for a switchover waits for the answer. */
 	bool refusal_comes_first = standing->host == HOST_LOCKED && facts->switchover_refused;
 	if ((standing->host == HOST_ILL || standing->host == HOST_LOCKED) && !refusal_comes_first)

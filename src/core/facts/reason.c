@@ -326,9 +326,9 @@ static const struct {
 	"The message ends with the server's error. Check the password (both accounts must be the same on all nodes), firewalls "
 	"on the port, bind-address, the resolution of the node's name (`replication_address`), and TLS."},
     [REASON_PRIMARY_UNREACHABLE] = {"primary-unreachable", SEVERITY_PROBLEM, TOPIC_REPLICATION,
-	"\"the primary NODE cannot be asked for its position: ...\"",
-	"The replica cannot connect to the primary, and has not started replication. Check the password, firewalls, "
-	"bind-address, name resolution and TLS."},
+	"\"the primary NODE cannot be asked for its position: ...\", \"may have been written to, and cannot be compared with NODE: ...\"",
+	"The replica cannot connect to the primary, to start replication or to compare its transactions. Check the password, firewalls, "
+	"max_connections, bind-address, name resolution and TLS."},
     [REASON_REPLICATION_LAG] = {"replication-lag", SEVERITY_WARNING, TOPIC_REPLICATION,
 	"\"catching up: replication lag is N s\"",
 	"The replica is applying what it has received. It is promoted only when there is no better candidate."},

@@ -48,8 +48,8 @@ static const struct row data_rows[] = {
 			   {NO,  YES,   READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, DIFFERS}},
     [DATA_FORGETFUL]    = {"forgetful", "It holds less than it did, and has not caught up",
 			   {YES, AFTER, READS_NO,        false, true},  {0}},
-    [DATA_SUSPECT]      = {"suspect", "It differs from the primary, perhaps only by a commit that is under way",
-			   {YES, YES,   READS_AS_BEFORE, false, true},  {0}},
+    [DATA_SUSPECT]      = {"suspect", "It may differ from the primary, and no comparison has settled that yet",
+			   {AFTER, YES, READS_AS_BEFORE, false, true},  {0}},
     [DATA_UNSYNCED]     = {"unsynced", "It may have lost the end of its relay log, and has not caught up",
 			   {YES, YES,   READS_YES,       false, true},  {0}},
     [DATA_SOUND]        = {"sound", "Nothing is known against it",
@@ -169,6 +169,14 @@ static bool divergence_is_disproved(const struct facts *facts, const struct diff
 	return is_empty || (difference->kind == DIFFERENCE_NONE && applies);
 }
 
+/* Tells whether somebody seems to have written on this replica, and it could not be compared since. That proves no divergence, because it
+ * looks the same just after a change of the source. */
+static bool write_is_unexplained(const struct config *config, const struct facts *facts, const struct difference *difference)
+{
+	bool has_reference = !facts_lone(config) || facts_on_site(facts);
+	return facts->written_here == TRI_YES && has_reference && difference->kind == DIFFERENCE_UNKNOWN;
+}
+
 /* Judges the data of a node that is not the primary. The first rule that applies counts. */
 static enum data_state replica_data(const struct config *config, const struct facts *facts, struct standing *standing)
 {
@@ -186,7 +194,7 @@ static enum data_state replica_data(const struct config *config, const struct fa
 	if (facts->divergence_noted == TRI_YES && !divergence_is_disproved(facts, &difference))
 		return because(standing, DATA_DIVERGED, facts->divergence);
 
-	/* 3. What it lacks, or may lack. */
+	/* 3. What it lacks, or is not sure of. */
 	if (!executed)
 		return DATA_UNKNOWN;
 	if (gtid_set_empty(executed))
@@ -195,6 +203,8 @@ static enum data_state replica_data(const struct config *config, const struct fa
 		return DATA_FORGETFUL;
 	if (differs)
 		return because(standing, DATA_SUSPECT, difference.evidence);
+	if (write_is_unexplained(config, facts, &difference))
+		return because(standing, DATA_SUSPECT, "it has executed a transaction that it has not received");
 	return facts->amnesia ? DATA_UNSYNCED : DATA_SOUND;
 }
 

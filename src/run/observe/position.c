@@ -90,6 +90,8 @@ void position_note(const struct context *ctx, const struct facts *facts)
 	if (facts->worker != TRI_NO || !facts->server.executed || (primary && facts->server.waiting_known != TRI_YES) ||
 	    (facts->rewrite > REWRITE_NONE && (primary || facts->managed == TRI_NO)) || !released_commits_store(ctx, facts))
 		return;
+	if (facts->written_here == TRI_YES && standing_of(&ctx->config, facts).data == DATA_SUSPECT)
+		return;
 	_cleanup_free_ char *head = heading(ctx, facts), *set = gtid_set_format(facts->server.executed), *before = position_noted(ctx),
 			    *text = str_printf("%s%llu\n%s", head, (unsigned long long)facts->server.unheard, set);
 	if (!str_equal(text, before))

@@ -70,6 +70,12 @@ def connections_used_up(lab, primary):
             control.execute(f"SET GLOBAL max_connections = {limit}")
 
 
+def is_suspect(lab, name):
+    """Returns whether the node says, over several monitors, that it has been written to and cannot be compared."""
+    time.sleep(WATCHED_S)       # the first monitor after the write is over by then, and later ones must still know
+    return "may have been written to" in systole(lab, name, "why", name)[1]
+
+
 def primary_is_full(lab):
     primary = wait_whole(lab)
     name = others(lab, primary)[0]
@@ -77,8 +83,10 @@ def primary_is_full(lab):
     set_parameters(lab, provision="manual")
     lab.expect_failure(name)
     lab.expect_failure(primary)
-    write_errant(lab, name, 1)
     try:
+        with connections_used_up(lab, primary):
+            write_errant(lab, name, 1)
+            unsure = is_suspect(lab, name)
         wait_for_rights(lab, name, DIVERGED)
         with connections_used_up(lab, primary):
             stays_diverged(lab, name, "while the primary has no connection left")
@@ -96,6 +104,7 @@ def primary_is_full(lab):
     wait_for_rights(lab, name, SOUND)
     set_parameter(lab, "provision", None)
     wait_whole(lab)
+    check(unsure, f"{name} was written to while the primary was full, and has not said so")
     check(copies(lab, name) == before, f"{name} was rebuilt after its repair")
 
 
