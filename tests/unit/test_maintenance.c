@@ -110,7 +110,7 @@ static void after_check(struct result *result, const struct row *row, const char
 	_cleanup_free_ char *status = screen_take(result, row, situation.text, "status", name);
 	bool says_outage = strstr(status, "nobody can write") || strstr(status, "Clients cannot write");
 	expect(result, row, name, !strstr(status, "can survive"), "no spare node");
-	expect(result, row, name, strstr(status, "maintenance:\n    ") || strstr(status, "failover:\n    "), "a command");
+	expect(result, row, name, strstr(status, "maintenance:\n    ") || strstr(status, "    # on node2\n("), "a command");
 	if (writes_end(writes))
 		expect(result, row, name, strstr(status, "(status 1)"), "status 1");
 	else

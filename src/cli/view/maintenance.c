@@ -77,11 +77,17 @@ bool maintenance_check(const struct database *database, void (*tell)(void *data,
 	return none;
 }
 
-/* Returns the node of the last epoch's primary, if it has left the cluster and no other node has taken over. Otherwise NULL. */
-static const struct node_view *absent_primary(const struct database *database)
+/* Returns the primary, or else the node that the last epoch names as such. NULL: there never was one, or it was removed. */
+static const struct node_view *last_primary(const struct database *database)
 {
 	const struct node_view *primary = database_primary(database);
-	const struct node_view *last = primary ? primary : database_node(database, database_record(database)->primary);
+	return primary ? primary : database_node(database, database_record(database)->primary);
+}
+
+/* Returns the last primary if it has left the cluster, and no other node has taken over. Otherwise NULL. */
+static const struct node_view *absent_primary(const struct database *database)
+{
+	const struct node_view *last = last_primary(database);
 	return last && !last->online ? last : NULL;
 }
 
@@ -107,15 +113,8 @@ static void down_add(struct strbuf *text, const struct node_view *nodes, size_t 
 		strbuf_addf(text, " The database is down on %s, and stays down.", names.text);
 }
 
-/* Adds the way back for a primary that runs without its Pacemaker. */
-static void pacemaker_start_add(struct strbuf *text, const struct node_view *node)
-{
-	strbuf_addf(
-	    text,
-	    " The primary's server runs on %s without Pacemaker. Start Pacemaker before you end the maintenance, or there is a failover:\n"
-	    "    systemctl start pacemaker     # on %s",
-	    node->name, node->name);
-}
+#define RUNS_WITHOUT_PACEMAKER " The primary's server runs on %s without Pacemaker."
+#define PACEMAKER_START "\n    systemctl start pacemaker     # on %s"
 
 static void way_add(struct strbuf *text, const struct database *database, enum maintenance_way way)
 {
@@ -136,7 +135,9 @@ static char *database_paragraph(const struct database *database, bool pcs)
 	way_add(&text, database, database->maintenance.items[0].way);
 	down_add(&text, database->nodes, database->count);
 	if (absent && server_may_serve(absent)) {
-		pacemaker_start_add(&text, absent);
+		strbuf_addf(&text, RUNS_WITHOUT_PACEMAKER, absent->name);
+		strbuf_addf(&text, " Start Pacemaker before you end the maintenance, or there is a failover:" PACEMAKER_START,
+			    absent->name);
 		return strbuf_take(&text);
 	}
 	if (absent)
@@ -154,12 +155,25 @@ static char *database_paragraph(const struct database *database, bool pcs)
 static void primary_node_add(struct strbuf *text, const struct node_view *node)
 {
 	strbuf_add(text, " If its server fails, Pacemaker neither restarts it nor promotes another node. " COMMITS_MAY_WAIT);
-	strbuf_addf(text, " But Pacemaker may fail over if %s %s.", node->name,
-		    node->fencing == FENCING_OFF ? "leaves the cluster, even if you only stop its Pacemaker" : "is lost or rebooted");
+	if (node->fencing == FENCING_OFF)
+		strbuf_addf(text, " But Pacemaker may fail over if %s leaves the cluster, even if you only stop its Pacemaker.",
+			    node->name);
+	else
+		strbuf_addf(text, " But Pacemaker may fail over if %s is lost or rebooted. To restart its Pacemaker, use maintenance mode.",
+			    node->name);
+}
+
+/* Adds the way back for a primary in maintenance that was not replaced when its Pacemaker stopped. When the node joins, Pacemaker forgets
+ * its resources, and begins an election before it has probed them. That ends this primary, and Pacemaker then promotes no other. */
+static void primary_return_add(struct strbuf *text, const struct node_view *node, bool pcs)
+{
+	strbuf_addf(text, RUNS_WITHOUT_PACEMAKER, node->name);
+	strbuf_addf(text, " Switch maintenance mode on before you start Pacemaker, or writes stop:\n    %s" PACEMAKER_START,
+		    pcs ? "pcs property set maintenance-mode=true" : "crm_attribute --name maintenance-mode --update true", node->name);
 }
 
 /* Returns the paragraph on the maintenance of one node. The caller frees. */
-static char *node_paragraph(const struct database *database, const struct node_view *node)
+static char *node_paragraph(const struct database *database, const struct node_view *node, bool pcs)
 {
 	_cleanup_free_ char *command = node_command(node);
 	struct strbuf text = {0};
@@ -169,10 +183,11 @@ static char *node_paragraph(const struct database *database, const struct node_v
 		return strbuf_take(&text);
 	}
 	if (node == absent_primary(database) && server_may_serve(node)) {
-		pacemaker_start_add(&text, node);
+		primary_return_add(&text, node, pcs);
 		return strbuf_take(&text);
 	}
-	if (node->online && node == database_primary(database))
+	bool holds_role = node->online && !node->stopped && node == last_primary(database);
+	if (holds_role)
 		primary_node_add(&text, node);
 	else
 		strbuf_add(&text, " Pacemaker starts nothing there, not even after a reboot, and the node takes no part in an election.");
@@ -195,6 +210,6 @@ char *maintenance_text(const struct database *database, bool pcs)
 		paragraph_add(&text, database_paragraph(database, pcs));
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (node->maintenance)
-			paragraph_add(&text, node_paragraph(database, node));
+			paragraph_add(&text, node_paragraph(database, node, pcs));
 	return text.text;
 }

@@ -99,6 +99,8 @@ static char *node_advice(const struct database *database, const struct node_view
 	enum reason reason = node_reason(node);
 	if (node->unclean)
 		return str_printf("stonith_admin --confirm %s     # only when you have seen that it is off", node->name);
+	if (!node->online && node->answer.writable == TRI_YES)
+		return NULL; /* maintenance has left it running, and maintenance_text() has the steps in their order */
 	if (!node->online && !node->joining)
 		return str_printf("systemctl start pacemaker     # on %s; if it runs, check the network", node->name);
 	if (node->standby)
