@@ -96,7 +96,8 @@ int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_
 int cluster_score_mend(const char *resource, const char *node, uint64_t deadline_ms, struct error *err);
 /* Whether Pacemaker is to act on this primitive, by its meta attributes, those of the resources around it, or their defaults: *ret_managed is
  * false when an administrator has said that he does it himself, or has just switched maintenance on, for all or for this node, which ends the
- * recurring monitors a moment later. Where Pacemaker does not run, by the configuration that it has stored. */
+ * recurring monitors a moment later. With node NULL, the maintenance of single nodes does not count.
+ * Where Pacemaker does not run, by the configuration that it has stored. */
 int cluster_managed(const char *resource, const char *node, bool *ret_managed, uint64_t deadline_ms, struct error *err);
 /* Corosync itself is asked. Never fails: what cannot be known is QUORUM_UNKNOWN. */
 enum quorum cluster_quorum(uint64_t deadline_ms);

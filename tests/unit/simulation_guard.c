@@ -7,7 +7,7 @@
 
 static struct guard_facts guard_observe(const struct node *node)
 {
-	struct guard_facts facts = {.managed = TRI_YES, .fenced = world.fencing, .freezes = true, .primary = true};
+	struct guard_facts facts = {.management = MANAGEMENT_HERE, .fenced = world.fencing, .freezes = true, .primary = true};
 	uint64_t following = 0, voters = node->facts.record.voters;
 	facts.quorum = tri_of(has_quorum(node));
 	facts.doubted = node->inquorate_at && world.now - node->inquorate_at < DOUBT;

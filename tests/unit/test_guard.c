@@ -5,7 +5,7 @@
 
 #define CUT_OFF .primary = true, .quorum = TRI_NO, .freezes = true
 
-TEST(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenance)
+TEST(it_does_the_mildest_that_bounds_stale_reads)
 {
 	static const struct {
 		struct guard_facts facts;
@@ -17,6 +17,7 @@ TEST(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenan
 	    {{.primary = true, .unsure_ms = 30000}, GUARD_SERVE, false},
 	    {{.primary = true, .frozen_ms = 60000}, GUARD_SERVE, false},
 	    {{CUT_OFF}, GUARD_SUSPEND, false},
+	    {{CUT_OFF, .irreplaceable = true}, GUARD_SUSPEND, false},
 	    {{CUT_OFF, .followed = true, .suspended_ms = 90000}, GUARD_SERVE, false},
 	    {{CUT_OFF, .suspended_ms = 70000}, GUARD_SUSPEND, false},
 	    {{CUT_OFF, .suspended_ms = 75000}, GUARD_REFUSE, false},
@@ -41,16 +42,70 @@ TEST(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenan
 	    {{.primary = true, .quorum = TRI_YES, .pacemaker_gone = true}, GUARD_STEP_DOWN, false},
 	    {{.primary = true, .quorum = TRI_YES, .frozen_ms = 20000}, GUARD_STEP_DOWN, true},
 	};
-	static const enum tri managed[] = {TRI_UNKNOWN, TRI_YES, TRI_NO};
+	static const enum management managed[] = {MANAGEMENT_UNKNOWN, MANAGEMENT_HERE};
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
 		for (size_t n = 0; n < ARRAY_LENGTH(managed); n++) {
 			struct guard_facts facts = rows[i].facts;
-			facts.managed = managed[n];
+			facts.management = managed[n];
 			struct guard_verdict verdict = decide_guard(&facts);
-			/* Maintenance mode that is set on a cut-off node has not stopped the others' election. */
-			assert_int_equal(verdict.action, managed[n] == TRI_NO && !facts.suspended_ms ? GUARD_SERVE : rows[i].action);
+			assert_int_equal(verdict.action, rows[i].action);
 			assert_int_equal(verdict.why != NULL, verdict.action != GUARD_SERVE);
-			assert_int_equal(verdict.ends_pacemaker, rows[i].ends_pacemaker && managed[n] != TRI_NO);
+			assert_int_equal(verdict.ends_pacemaker, rows[i].ends_pacemaker);
+		}
+}
+
+#define STOPPED .primary = true, .quorum = TRI_YES, .pacemaker_gone = true
+
+TEST(in_maintenance_it_keeps_a_primary_until_another_may_have_been_elected)
+{
+	static const struct {
+		struct guard_facts facts;
+		enum guard_action node, cluster; /* in the maintenance of this node, and of the whole cluster */
+	} rows[] = {
+	    {{.primary = true, .quorum = TRI_YES}, GUARD_SERVE, GUARD_SERVE},
+	    {{.primary = true, .quorum = TRI_YES, .frozen_ms = 20000}, GUARD_SERVE, GUARD_SERVE},
+	    /* An administrator has stopped Pacemaker, and in some rows Corosync too. */
+	    {{STOPPED, .followed = true}, GUARD_SERVE, GUARD_SERVE},
+	    {{STOPPED}, GUARD_SUSPEND, GUARD_SERVE},
+	    {{STOPPED, .irreplaceable = true}, GUARD_SERVE, GUARD_SERVE},
+	    {{STOPPED, .fenced = true, .freezes = true}, GUARD_SERVE, GUARD_SERVE},
+	    {{.primary = true, .pacemaker_gone = true, .unsure_ms = 90000}, GUARD_SUSPEND, GUARD_SERVE},
+	    {{.primary = true, .pacemaker_gone = true, .unsure_ms = 90000, .followed = true}, GUARD_SERVE, GUARD_SERVE},
+	    /* He has stopped them on the other nodes, or the network is cut. */
+	    {{CUT_OFF, .followed = true}, GUARD_SERVE, GUARD_SERVE},
+	    {{CUT_OFF, .irreplaceable = true}, GUARD_SERVE, GUARD_SERVE},
+	    {{CUT_OFF}, GUARD_SUSPEND, GUARD_SUSPEND},
+	    {{CUT_OFF, .fenced = true}, GUARD_SUSPEND, GUARD_SUSPEND},
+	    {{CUT_OFF, .suspended_ms = 75000}, GUARD_REFUSE, GUARD_REFUSE},
+	    {{.primary = true, .corosync_hangs = true}, GUARD_SUSPEND, GUARD_SUSPEND},
+	    /* The server has died, and the virtual IP is still here. */
+	    {{.quorum = TRI_NO}, GUARD_STEP_DOWN, GUARD_STEP_DOWN},
+	    {{.quorum = TRI_YES, .pacemaker_gone = true}, GUARD_STEP_DOWN, GUARD_SERVE},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		struct guard_facts node = rows[i].facts, cluster = rows[i].facts;
+		node.management = MANAGEMENT_ELSEWHERE;
+		cluster.management = MANAGEMENT_NOWHERE;
+		assert_int_equal(decide_guard(&node).action, rows[i].node);
+		assert_int_equal(decide_guard(&cluster).action, rows[i].cluster);
+		assert_false(decide_guard(&node).ends_pacemaker || decide_guard(&cluster).ends_pacemaker);
+	}
+}
+
+TEST(in_maintenance_a_later_epoch_ends_the_primary_whatever_else_is_so)
+{
+	for (enum management management = MANAGEMENT_ELSEWHERE; management <= MANAGEMENT_NOWHERE; management++)
+		for (unsigned int bits = 0; bits < 64; bits++) {
+			const struct guard_facts facts = {.management = management,
+							  .primary = true,
+							  .superseded = true,
+							  .quorum = tri_of(bits & 1),
+							  .fenced = bits & 2,
+							  .pacemaker_gone = bits & 4,
+							  .followed = bits & 8,
+							  .irreplaceable = bits & 16,
+							  .suspended_ms = bits & 32};
+			assert_int_equal(decide_guard(&facts).action, GUARD_STEP_DOWN);
 		}
 }
 
@@ -95,7 +150,9 @@ TEST(local_clients_are_stopped_only_where_another_primary_can_run_meanwhile)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(it_does_the_mildest_that_bounds_stale_reads_and_begins_nothing_in_maintenance),
+	    cmocka_unit_test(it_does_the_mildest_that_bounds_stale_reads),
+	    cmocka_unit_test(in_maintenance_it_keeps_a_primary_until_another_may_have_been_elected),
+	    cmocka_unit_test(in_maintenance_a_later_epoch_ends_the_primary_whatever_else_is_so),
 	    cmocka_unit_test(the_times_are_those_of_corosync),
 	    cmocka_unit_test(a_random_file_gives_no_time_beyond_a_day),
 	    cmocka_unit_test(local_clients_are_stopped_only_where_another_primary_can_run_meanwhile),

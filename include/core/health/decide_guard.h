@@ -7,10 +7,18 @@
 
 #include "core/facts/facts.h"
 
+/* Where Pacemaker manages the resource. tests/golden/maintenance/table.txt has what follows from each way to turn that off. */
+enum management {
+	MANAGEMENT_UNKNOWN = 0, /* counts as MANAGEMENT_HERE */
+	MANAGEMENT_HERE,
+	MANAGEMENT_ELSEWHERE, /* this node is in maintenance: if it leaves the cluster, Pacemaker promotes another */
+	MANAGEMENT_NOWHERE,   /* maintenance mode, or an unmanaged resource: no node is promoted until an administrator ends that */
+};
+
 struct guard_facts {
-	enum tri managed; /* Pacemaker manages the resource, by the CIB that was last read */
-	bool fenced;	  /* the others switch this node off before they promote, or quorum is to be ignored */
-	bool freezes;	  /* Pacemaker leaves the primary running without quorum */
+	enum management management; /* by the CIB that was last read, which is outdated on a node outside of the cluster */
+	bool fenced;		    /* the others switch this node off before they promote, or quorum is to be ignored */
+	bool freezes;		    /* Pacemaker leaves the primary running without quorum */
 	enum tri quorum;
 	bool corosync_hangs;   /* Corosync has not answered for as long as other nodes take to give a node up */
 	uint64_t unsure_ms;    /* for how long Corosync has not said whether there is quorum */
@@ -20,6 +28,7 @@ struct guard_facts {
 	bool primary;	       /* the local server runs, and was made writable */
 	bool superseded;       /* other nodes have promised a later epoch than this primary's (rule 10) */
 	bool followed;	       /* half of the voters replicate from it now, so the others are too few for an election */
+	bool irreplaceable;    /* it is the only voter, or has unreplicated writes (rule 5), so no other node can be elected */
 	uint64_t suspended_ms; /* for how long its clients have been suspended; 0: they are not */
 	bool filter_failed;    /* they cannot be suspended */
 	uint64_t local_failed_ms; /* for how long the guard has failed to stop local clients and events */
@@ -47,6 +56,8 @@ struct guard_verdict {
 	enum guard_local_action local;
 };
 
+/* Tells whether this node is in maintenance, in whichever way. Then no monitor here acts on what it finds. */
+bool guard_in_maintenance(const struct guard_facts *facts);
 /* Returns why the other nodes may be deciding without this one now, or NULL. */
 const char *why_not_in_cluster(const struct guard_facts *facts);
 /* Decides whether clients may reach the local server, and whether that server or Pacemaker must be killed. */

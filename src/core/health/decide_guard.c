@@ -10,18 +10,35 @@ enum {
 	SUSPENDED_MS = 75000, /* longer than spanning tree takes to open a port; then clients must not hang any longer */
 };
 
+bool guard_in_maintenance(const struct guard_facts *facts)
+{
+	return facts->management == MANAGEMENT_ELSEWHERE || facts->management == MANAGEMENT_NOWHERE;
+}
+
 const char *why_not_in_cluster(const struct guard_facts *facts)
 {
 	/* With fencing and another policy, Pacemaker stops the server itself, or has been told to ignore quorum. */
 	if (facts->quorum == TRI_NO && (!facts->fenced || facts->freezes))
 		return "this node has lost quorum";
-	return !facts->fenced && (facts->corosync_hangs || facts->unsure_ms >= UNSURE_MS) ? "Corosync does not answer" : NULL;
+	if (facts->fenced)
+		return NULL;
+	/* Where no node is promoted, administrators stop Pacemaker and Corosync on purpose. */
+	bool corosync_missed = facts->unsure_ms >= UNSURE_MS && facts->management != MANAGEMENT_NOWHERE;
+	if (facts->corosync_hangs || corosync_missed)
+		return "Corosync does not answer";
+	/* Without fencing, Pacemaker takes all resources of a node that has left for stopped, even if that node is in maintenance. */
+	if (facts->pacemaker_gone && facts->management == MANAGEMENT_ELSEWHERE)
+		return "Pacemaker has stopped on this node, which is in maintenance";
+	return NULL;
 }
 
-/* Decides for a primary that does not know whether an election was held. */
+/* Decides for a primary that does not know whether an election was held. Maintenance is no proof that there was none: an administrator
+ * can end it on the other nodes, and this one would not hear of that. */
 static struct guard_verdict decide_in_doubt(const struct guard_facts *facts, const char *why)
 {
-	if (facts->followed || (facts->fenced && (!facts->freezes || facts->filter_failed)))
+	bool election_impossible = facts->followed || (facts->irreplaceable && guard_in_maintenance(facts));
+	bool left_to_fencing = facts->fenced && (!facts->freezes || facts->filter_failed);
+	if (election_impossible || left_to_fencing)
 		return (struct guard_verdict){0};
 	if (facts->filter_failed || facts->local_failed_ms >= LOCAL_FAILED_MS)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = why};
@@ -35,15 +52,14 @@ static struct guard_verdict decide_in_doubt(const struct guard_facts *facts, con
 struct guard_verdict decide_guard(const struct guard_facts *facts)
 {
 	const char *outside = why_not_in_cluster(facts);
-	/* In maintenance mode no node is promoted, and administrators stop the cluster's daemons on purpose. A suspension that
-	 * began before goes on, because the other nodes may not know of the mode. */
-	if (facts->managed == TRI_NO && !facts->suspended_ms)
-		return (struct guard_verdict){0};
+	bool maintenance = guard_in_maintenance(facts);
 	if (facts->lost && facts->primary)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = "this node was declared lost"};
-	if (facts->superseded && (!facts->fenced || facts->suspended_ms))
+	/* With fencing, the monitor ends a superseded primary that is still in the cluster, unless maintenance keeps it from that. */
+	bool left_to_monitor = facts->fenced && !facts->suspended_ms && !maintenance;
+	if (facts->superseded && !left_to_monitor)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = "the other nodes have held an election"};
-	bool watches_pacemaker = !facts->fenced && facts->managed != TRI_NO;
+	bool watches_pacemaker = !facts->fenced && !maintenance;
 	if (watches_pacemaker && facts->pacemaker_gone)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = "Pacemaker has crashed"};
 	if (watches_pacemaker && facts->quorum == TRI_YES && facts->frozen_ms >= FROZEN_MS)

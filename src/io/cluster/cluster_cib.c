@@ -220,7 +220,7 @@ bool cib_managed(xmlNode *configuration, const char *resource, const char *node)
 
 	return meta_is(configuration, primitive, "is-managed", true) && !meta_is(configuration, primitive, "maintenance", false) &&
 	       !pair_is(xml_child(configuration, "crm_config"), "cluster_property_set", "maintenance-mode") &&
-	       !node_in_maintenance(configuration, node);
+	       (node == NULL || !node_in_maintenance(configuration, node));
 }
 
 bool cib_unfenced(xmlNode *configuration, const char *resource)

@@ -11,7 +11,7 @@ char *xml_attribute(xmlNode *xml, const char *name);
 
 /* cib: all of it. resource: NULL, or the one that a clean node does not run. Remote and guest nodes are none of the cluster's members. */
 void cib_nodes(xmlNode *cib, const char *resource, struct cluster_nodes *nodes);
-/* configuration: of the CIB. The node: on which the question is asked. */
+/* configuration: of the CIB. The node: on which the question is asked; NULL: on one that is not in maintenance. */
 bool cib_managed(xmlNode *configuration, const char *resource, const char *node);
 /* See struct cluster_clone; false also when the resource is gone. */
 bool cib_unfenced(xmlNode *configuration, const char *resource);

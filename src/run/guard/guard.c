@@ -69,7 +69,7 @@ struct guard {
 	uint64_t settled_ms;		   /* when to read a changed CIB; 0: it has not changed */
 	uint64_t quorate_ms, suspended_ms; /* since when that is so; 0: it is not */
 	uint64_t local_failed_ms;	   /* likewise */
-	uint64_t lost_ms, peers_ms, controller_ms, totem_ms, revived_ms, address_ms, filter_ms, probes_ms;
+	uint64_t lost_ms, peers_ms, epoch_ms, controller_ms, totem_ms, revived_ms, address_ms, filter_ms, probes_ms;
 };
 
 /* Tells whether the time *next_ms has come, and if so schedules the next one. */
@@ -86,7 +86,23 @@ static bool is_alive(const struct proc *proc)
 	return proc->pid && proc_state(proc) != PROC_DEAD;
 }
 
-/* Reads from a changed CIB whether the resource is managed, whether a guard is needed, and the virtual IPs. A value that cannot be read
+static int management_read(const struct instance *in, enum management *ret, uint64_t deadline_ms)
+{
+	struct error ignored;
+	bool here, elsewhere;
+	if (cluster_managed(in->resource, in->node, &here, deadline_ms, &ignored))
+		return -1;
+	if (here) {
+		*ret = MANAGEMENT_HERE;
+		return 0;
+	}
+	if (cluster_managed(in->resource, NULL, &elsewhere, deadline_ms, &ignored))
+		return -1;
+	*ret = elsewhere ? MANAGEMENT_ELSEWHERE : MANAGEMENT_NOWHERE;
+	return 0;
+}
+
+/* Reads from a changed CIB where the resource is managed, whether a guard is needed, and the virtual IPs. A value that cannot be read
  * stays as it was. */
 static void configuration_observe(struct guard *guard)
 {
@@ -95,10 +111,8 @@ static void configuration_observe(struct guard *guard)
 	uint64_t deadline_ms = clock_now_ms() + ANSWER_MS;
 	struct cluster_clone clone;
 	struct error ignored;
-	bool managed;
-	if (str_equal(state, guard->cib_state) || cluster_managed(in->resource, in->node, &managed, deadline_ms, &ignored))
+	if (str_equal(state, guard->cib_state) || management_read(in, &guard->facts.management, deadline_ms))
 		return;
-	guard->facts.managed = tri_of(managed);
 	if (cluster_clone(in->resource, &clone, deadline_ms, &ignored))
 		return;
 	guard->needed = clone.instances != 1;
@@ -120,8 +134,8 @@ static bool configuration_is_due(struct guard *guard)
 		guard->settled_ms = 0;
 	else if (!guard->settled_ms)
 		guard->settled_ms = clock_now_ms() + SETTLE_MS;
-	bool well =
-	    facts->managed == TRI_YES && facts->quorum == TRI_YES && !facts->pacemaker_gone && !facts->frozen_ms && !facts->superseded;
+	bool well = facts->management == MANAGEMENT_HERE && facts->quorum == TRI_YES && !facts->pacemaker_gone && !facts->frozen_ms &&
+		    !facts->superseded;
 	return !well || !guard->cib_state || clock_now_ms() >= guard->settled_ms;
 }
 
@@ -154,6 +168,15 @@ static bool quorum_times_out(uint64_t limit_ms, enum quorum *ret)
 	return *ret == QUORUM_UNKNOWN && clock_left_ms(deadline_ms) == 0;
 }
 
+/* Begins the doubt if the node is outside of the cluster. peers_observe_due() ends it. */
+static void doubt_observe(struct guard *guard)
+{
+	if (why_not_in_cluster(&guard->facts)) {
+		guard->facts.doubted = true;
+		(void)note_set(guard->ctx, NOTE_OUTSIDE, "", NULL);
+	}
+}
+
 /* Records whether the node has quorum, for how long that is unknown, and whether Corosync hangs. It may wait for Corosync's token and
  * consensus times. A hang takes two timeouts, because the guard itself may have been stalled during the first. */
 static void quorum_observe(struct guard *guard)
@@ -166,10 +189,7 @@ static void quorum_observe(struct guard *guard)
 	guard->facts.unsure_ms = quorum == QUORUM_UNKNOWN ? guard->facts.unsure_ms + POLL_MS : 0;
 	if (quorum != QUORUM_YES || !guard->quorate_ms)
 		guard->quorate_ms = quorum == QUORUM_YES ? clock_now_ms() : 0;
-	if (why_not_in_cluster(&guard->facts)) {
-		guard->facts.doubted = true;
-		(void)note_set(guard->ctx, NOTE_OUTSIDE, "", NULL);
-	}
+	doubt_observe(guard);
 }
 
 /* Tells whether Pacemaker's controller shows a sign of life: it has used the processor since the last call, waits for it, or answers. One
@@ -221,6 +241,16 @@ static void peers_observe_due(struct guard *guard, struct facts *others)
 	}
 }
 
+/* Tells whether a primary should ask another node's server for its epoch now, because no node attribute would tell it of an election. */
+static bool epoch_question_is_due(struct guard *guard)
+{
+	if (!guard->facts.primary)
+		return false;
+	if (guard->suspended_ms)
+		return true;
+	return guard->facts.pacemaker_gone && guard_in_maintenance(&guard->facts) && is_due(&guard->epoch_ms, PEERS_MS);
+}
+
 /* Records whether the local server is the primary, and whether a later election has superseded it. The peers are read before the local
  * role, because in a switchover they promise only after this node has given up the role. */
 static void role_observe(struct guard *guard)
@@ -229,7 +259,7 @@ static void role_observe(struct guard *guard)
 	_cleanup_(facts_clear) struct facts others = {0};
 	struct error ignored;
 	peers_observe_due(guard, &others);
-	bool elected = guard->facts.primary && guard->suspended_ms && guard_peers_have_elected(&guard->peers, ctx, &guard->local);
+	bool elected = epoch_question_is_due(guard) && guard_peers_have_elected(&guard->peers, ctx, &guard->local);
 	bool known = local_read(ctx, &guard->local, &ignored) == 0;
 	if (known && guard->local.role != ROLE_PRIMARY)
 		guard->primary_server.pid = 0;
@@ -251,14 +281,15 @@ static void replication_tend(struct guard *guard)
 {
 	struct guard_facts *facts = &guard->facts;
 	uint64_t voters = guard->local.record.voters;
-	bool doubted = facts->doubted && (facts->managed != TRI_NO || guard->suspended_ms);
-	facts->followed = doubted && facts->primary && voters > 1 &&
+	bool unreplicated = guard->local.record.mode == RECORD_ALONE && guard->ctx->config.durability != DURABILITY_ASYNC;
+	facts->irreplaceable = voters == 1 || unreplicated;
+	facts->followed = facts->doubted && facts->primary && voters > 1 &&
 			  guard_peers_following(&guard->peers, guard->ctx, &guard->primary_server) >= voters / 2;
 	if (facts->followed)
 		(void)note_set(guard->ctx, NOTE_FOLLOWED, "", NULL);
 	facts->suspended_ms = guard->suspended_ms ? clock_now_ms() - guard->suspended_ms + 1 : 0;
 	facts->filter_failed = facts->filter_failed && facts->doubted;
-	if (doubted && !facts->primary)
+	if (facts->doubted && !facts->primary)
 		guard_peers_reconnect(&guard->peers, guard->ctx);
 }
 
@@ -367,8 +398,8 @@ static void verdict_apply(struct guard *guard, struct guard_verdict verdict)
 	if (verdict.ends_pacemaker)
 		pacemaker_kill();
 	/* Corosync's systemd unit does not restart it after a crash, and Pacemaker waits for Corosync. */
-	if (verdict.action == GUARD_STEP_DOWN && guard->facts.unsure_ms >= CRASHED_MS && is_due(&guard->revived_ms, REVIVE_MS) &&
-	    corosync_revive())
+	bool corosync_missed = guard->facts.unsure_ms >= CRASHED_MS && !guard_in_maintenance(&guard->facts);
+	if (verdict.action == GUARD_STEP_DOWN && corosync_missed && is_due(&guard->revived_ms, REVIVE_MS) && corosync_revive())
 		log_warning("Corosync has crashed, and there is no fencing: has started it again");
 }
 
@@ -413,8 +444,9 @@ static int guard_main(void *data)
 			configuration_observe(guard);
 		if (!guard->needed)
 			break;
-		if (guard->facts.pacemaker_gone && guard->facts.managed != TRI_NO)
+		if (guard->facts.pacemaker_gone && !guard_in_maintenance(&guard->facts))
 			maintenance_observe(guard);
+		doubt_observe(guard); /* again, because what a stopped Pacemaker means depends on the configuration */
 		replication_tend(guard);
 		verdict_apply(guard, decide_guard(&guard->facts));
 		const struct totem none = {0};
