@@ -9,7 +9,8 @@ TESTS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
 # How the paths begin that a result depends on. Of the manual, those are the pages that tests take commands from.
 CODE = (*build.PRODUCT, "tests/lab/", "tests/cluster/", "tests/agent/", "tests/golden/situations/", "tests/golden/setup/", "tests/golden/commands/",
-        "tests/bench/benchkit/", "doc/how-to/dumps.md", "doc/how-to/migrate.md", "doc/reference/archive.md", "doc/reference/messages.md", "doc/runbooks/dropped-table.md")
+        "tests/golden/maintenance/", "tests/bench/benchkit/",
+        "doc/how-to/dumps.md", "doc/how-to/migrate.md", "doc/reference/archive.md", "doc/reference/messages.md", "doc/runbooks/dropped-table.md")
 EVERYTHING = ("",)
 
 
@@ -147,6 +148,7 @@ IN_LABS = [
     *on("mariadb mysql80", "database", "data and state of other clusters are refused and kept, and events follow the primary", suite("cluster/database"), 9),
     *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 13),
     *on("mysql", "fencing", "what Pacemaker 3 and MySQL do differently then", suite("cluster/fencing", *only("Corosync", "Pacemaker", "a drill crashes", "durability=")), 6),
+    *on("mariadb", "maintenance", "faults in each way of maintenance, also on a pair and on Pacemaker 3", suite("cluster/maintenance"), 8),
     *on("mariadb", "hiccups", "short outages and bad links restart nothing, and what a failover needs is there",
         suite("cluster/hiccups", "--minutes", "1", "--times", "1", "--pairs", "5"), 31),
     *on("mysql80", "hiccups", "what MySQL does differently then", suite("cluster/hiccups", "--times", "1", *parts("silences acknowledgements needs")), 10),

@@ -7,7 +7,7 @@ import time
 from suite import PATIENCE, LabError, Trial, check, check_law, check_time
 from chaoskit.address import BOUND_S, AddressWatch, holders
 from commandkit.ask import plain, says
-from durabilitykit.look import others, wait_whole
+from durabilitykit.look import expect_silence, others, wait_whole
 from labkit.paths import PYTHON
 from topologykit.maintenance import START, STOP
 
@@ -113,12 +113,10 @@ class Walk:
             check_law(False, str(two))
 
     def expect_writes(self, application, wanted: str) -> None:
-        began = time.monotonic()
         if wanted in ("stop", "hang"):
-            time.sleep(SILENCE_S)
-            check(not application.log().times(after=began), "writes go on, against the table")
+            expect_silence(application, SILENCE_S, "where the table has none")
             return
-        moves = wanted == "moves"
+        began, moves = time.monotonic(), wanted == "moves"
         self.lab.wait_until(lambda: any(at > began and (server != self.primary) == moves for at, server in application.log().acked.values()),
                             20, "a write on another node" if moves else "a write on the same primary")
 
