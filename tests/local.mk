@@ -165,6 +165,7 @@ tests_unit_test_health_SOURCES = src/health/health.c src/health/health.h tests/u
 tests_unit_test_health_CPPFLAGS = $(AM_CPPFLAGS) -DHEALTH_PROGRAM='"$(abs_builddir)/src/health/health"'
 tests_unit_test_health_LDADD = $(CORE_LDADD)
 tests_unit_test_history_LDADD = $(CORE_LDADD)
+tests_unit_test_watch_LDADD = $(CORE_LDADD)
 tests_unit_test_lag_SOURCES = src/cli/metrics/lag.c tests/unit/test_lag.c
 tests_unit_test_lag_LDADD = $(CORE_LDADD)
 tests_unit_test_options_LDADD = $(CORE_LDADD)
@@ -179,6 +180,7 @@ if HAVE_SMARTCOLS
 UNIT_TESTS += tests/unit/test_command_line tests/unit/test_commands tests/unit/test_kinds
 UNIT_TESTS += tests/unit/test_maintenance tests/unit/test_node_view tests/unit/test_site
 UNIT_TESTS += tests/unit/test_virtual_ip
+UNIT_TESTS += tests/unit/test_watch
 endif
 tests_unit_test_commands_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/test_commands.c
 tests_unit_test_commands_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)

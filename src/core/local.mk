@@ -90,6 +90,7 @@ libcore_a_SOURCES = \
 	include/core/replica/decide_join.h \
 	include/core/replica/decide_reads.h \
 	include/core/replica/decide_site.h \
+	include/core/replica/decide_watch.h \
 	include/core/replica/difference.h \
 	include/core/replica/divergence.h \
 	include/core/replica/markers.h \
@@ -204,6 +205,7 @@ libcore_a_SOURCES = \
 	src/core/replica/decide_join.c \
 	src/core/replica/decide_reads.c \
 	src/core/replica/decide_site.c \
+	src/core/replica/decide_watch.c \
 	src/core/replica/difference.c \
 	src/core/replica/divergence.c \
 	src/core/replica/markers.c \

@@ -3,8 +3,10 @@
 #define SYSTOLE_CLI_HEALTH_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "core/facts/facts.h"
+#include "core/replica/decide_watch.h"
 
 enum health_question {
 	HEALTH_NONE = 0,
@@ -32,10 +34,16 @@ struct health_facts {
 	enum tri quorum;   /* of a primary only */
 	enum tri reads;	   /* db-reads */
 	const char *state; /* db-state; "": none */
+	/* How old all that is, and what was seen since. An age is UINT64_MAX where nobody has ever looked. */
+	uint64_t overdue_ms;	   /* of the monitors; 0: they run */
+	struct watch_result watch; /* of the last look after the last monitor; all UNKNOWN: there was none */
+	uint64_t watch_age_ms;
+	bool watch_fails; /* the newest look has got no answer. Its error may name accounts and paths, and is not for strangers */
 };
 
 enum {
-	HEALTH_WHY_MAX = 256
+	HEALTH_WHY_MAX = 256,
+	HEALTH_EVIDENCE_MS = 20000, /* a yes rests on nothing older. A monitor of a busy server may take so long */
 };
 /* The status, 200 or 503, and why. */
 int health_judge(enum health_question question, const struct health_facts *facts, char ret_why[static HEALTH_WHY_MAX]);

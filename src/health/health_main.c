@@ -1,5 +1,6 @@
 /* health - answers one request of a load balancer: may clients write, or read, on this node? systemd gives it the connection as standard input
  * and output. It reads what the agent has noted of this node and asks Corosync for the quorum, and no server: it has no password.
+ * While no monitor runs, run/replication/server_watch.c asks the server at a pace of its own, whatever the number of requests.
  *
  *   GET /primary, /replica, /reads       200 or 503, and one line that says why; for another database than the first, /NAME/primary */
 #include <poll.h>
@@ -19,6 +20,7 @@
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
+#include "run/node/workers.h"
 
 enum {
 	REQUEST_MAX = 4096,
@@ -60,6 +62,18 @@ static int request_read(char text[static REQUEST_MAX])
 	return 200;
 }
 
+/* Finds out whether monitors run, and if not, what was seen of the server since the last one. */
+static void evidence_read(const struct context *ctx, struct health_facts *facts)
+{
+	facts->overdue_ms = monitors_overdue_ms(ctx, facts->role);
+	if (facts->overdue_ms < MONITORS_LATE_MS)
+		return;
+	facts->watch_fails = note_age_ms(ctx, NOTE_WATCH_FAILURE) < note_age_ms(ctx, NOTE_TELLER);
+	facts->watch_age_ms = note_age_ms(ctx, NOTE_WATCH);
+	_cleanup_free_ char *text = facts->watch_age_ms < facts->overdue_ms ? note_get(ctx, NOTE_WATCH) : NULL;
+	facts->watch = watch_result_parse(text);
+}
+
 static int database_judge(const char *name, enum health_question question, char ret_why[static HEALTH_WHY_MAX])
 {
 	struct context ctx = {0};
@@ -78,6 +92,7 @@ static int database_judge(const char *name, enum health_question question, char 
 		facts.role = local.role;
 		facts.latest = tri_of(local.record.epoch <= local.primary_epoch);
 	}
+	evidence_read(&ctx, &facts);
 	/* Replicas that follow this primary prove as much as quorum does: no other was elected. */
 	if (note_age_ms(&ctx, NOTE_FOLLOWED) < FOLLOWED_MS)
 		facts.quorum = TRI_YES;

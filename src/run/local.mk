@@ -105,7 +105,6 @@ librun_a_SOURCES = \
 	include/run/provision/scratch_server.h \
 	include/run/replication/acknowledgement.h \
 	include/run/replication/cause.h \
-	include/run/replication/filter_watch.h \
 	include/run/replication/followers.h \
 	include/run/replication/marker.h \
 	include/run/replication/recovery.h \
@@ -113,6 +112,7 @@ librun_a_SOURCES = \
 	include/run/replication/rewrite.h \
 	include/run/replication/site_grant.h \
 	include/run/replication/site_resume.h \
+	include/run/replication/server_watch.h \
 	include/run/replication/site_watch.h \
 	include/run/replication/trust.h \
 	include/run/restore/applier.h \
@@ -267,7 +267,6 @@ librun_a_SOURCES = \
 	src/run/provision/scratch_server.c \
 	src/run/replication/acknowledgement.c \
 	src/run/replication/cause.c \
-	src/run/replication/filter_watch.c \
 	src/run/replication/followers.c \
 	src/run/replication/marker.c \
 	src/run/replication/recovery.c \
@@ -275,6 +274,7 @@ librun_a_SOURCES = \
 	src/run/replication/rewrite.c \
 	src/run/replication/site_grant.c \
 	src/run/replication/site_resume.c \
+	src/run/replication/server_watch.c \
 	src/run/replication/site_watch.c \
 	src/run/replication/trust.c \
 	src/run/restore/applier.c \

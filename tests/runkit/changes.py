@@ -47,7 +47,7 @@ TABLE = {
     "src/cli/report/": "report-mariadb report-mysql80",
     "src/cli/site/": "sites-mariadb",
     "src/cli/ src/core/report/ tests/golden/situations/": "situations-mariadb command-mariadb silent-mariadb",
-    "src/health/": "topology-mariadb/1",
+    "src/health/": "standing-mariadb/routes topology-mariadb/1",
     "src/plugin/": "silent-mariadb/1a silent-mariadb/2",
     "src/packages/ src/gen/": "packages-bookworm",
     "configure.ac Makefile.am m4/": "portable unit-unstable",

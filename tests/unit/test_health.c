@@ -60,9 +60,10 @@ TEST(what_is_not_known_is_no_permission)
 		facts.reads = (enum tri)(mask / 27 % 3);
 		facts.role = (enum role)(mask / 81);
 		bool primary = facts.role == ROLE_PRIMARY && facts.latest == TRI_YES && facts.quorum == TRI_YES;
+		bool reads = facts.reads == TRI_YES && !(facts.role == ROLE_PRIMARY && facts.latest == TRI_NO);
 		const bool wanted[] = {[HEALTH_PRIMARY] = facts.runs == TRI_YES && primary,
-				       [HEALTH_REPLICA] = facts.runs == TRI_YES && facts.role == ROLE_REPLICA && facts.reads == TRI_YES,
-				       [HEALTH_READS] = facts.runs == TRI_YES && facts.reads == TRI_YES};
+				       [HEALTH_REPLICA] = facts.runs == TRI_YES && facts.role == ROLE_REPLICA && reads,
+				       [HEALTH_READS] = facts.runs == TRI_YES && reads};
 		for (int question = HEALTH_PRIMARY; question <= HEALTH_READS; question++) {
 			int status = health_judge((enum health_question)question, &facts, why);
 			assert_int_equal(status, wanted[question] ? 200 : 503);
@@ -71,6 +72,75 @@ TEST(what_is_not_known_is_no_permission)
 		}
 	}
 	assert_true(yes[HEALTH_PRIMARY] && yes[HEALTH_REPLICA] && yes[HEALTH_READS]);
+}
+
+/* Returns a node in this role that may serve clients, by a monitor that ran a minute ago and by a look just now. */
+static struct health_facts watched(enum role role)
+{
+	return (struct health_facts){.runs = TRI_YES,
+				     .role = role,
+				     .latest = TRI_YES,
+				     .quorum = TRI_YES,
+				     .reads = TRI_YES,
+				     .state = "",
+				     .overdue_ms = 60000,
+				     .watch = {.role = role, .writes = tri_of(role == ROLE_PRIMARY), .reads = TRI_YES},
+				     .watch_age_ms = 1000};
+}
+
+static void assert_answer(enum health_question question, const struct health_facts *facts, const char *wanted)
+{
+	char why[HEALTH_WHY_MAX];
+	int status = health_judge(question, facts, why);
+	_cleanup_free_ char *answer = str_printf("%d %s", status, why);
+	assert_string_equal(answer, wanted);
+}
+
+#define UNKNOWN "503 unknown: no monitor runs on this node, and "
+
+TEST(without_a_monitor_a_yes_needs_a_recent_look_in_the_same_role)
+{
+	struct health_facts facts = watched(ROLE_PRIMARY);
+	assert_answer(HEALTH_PRIMARY, &facts, "200 this node is the primary: no monitor runs, and its server was asked 1 s ago");
+	facts.watch_age_ms = HEALTH_EVIDENCE_MS;
+	assert_answer(HEALTH_PRIMARY, &facts, UNKNOWN "systole-syncer has ended or hangs");
+	facts.watch_fails = true;
+	assert_answer(HEALTH_READS, &facts, UNKNOWN "the server does not answer Systole, or refuses its login");
+	facts.overdue_ms = HEALTH_EVIDENCE_MS - 1; /* a busy server makes its monitors slow */
+	assert_answer(HEALTH_PRIMARY, &facts, "200 this node is the primary");
+
+	facts = watched(ROLE_REPLICA);
+	facts.watch.role = ROLE_PRIMARY;
+	assert_answer(HEALTH_REPLICA, &facts, UNKNOWN "systole-syncer has ended or hangs");
+	facts = watched(ROLE_PRIMARY); /* it has just been promoted */
+	facts.overdue_ms = 3000;
+	facts.watch = (struct watch_result){ROLE_REPLICA, TRI_NO, TRI_NO, .fault = "replication is stopped"};
+	assert_answer(HEALTH_PRIMARY, &facts, "200 this node is the primary");
+}
+
+TEST(a_primary_whose_corosync_is_stopped_serves_while_it_is_seen_to_have_its_replicas)
+{
+	struct health_facts facts = watched(ROLE_PRIMARY);
+	facts.quorum = TRI_UNKNOWN;
+	assert_answer(HEALTH_PRIMARY, &facts, "503 this node is the primary, and Corosync does not say whether it has quorum");
+	facts.watch.followed = true;
+	assert_answer(HEALTH_PRIMARY, &facts, "200 this node is the primary: no monitor runs, and its server was asked 1 s ago");
+	facts.quorum = TRI_NO;
+	assert_answer(HEALTH_PRIMARY, &facts, "503 this node is the primary, and has no quorum");
+}
+
+TEST(a_look_takes_rights_away_and_gives_none_that_the_last_monitor_has_refused)
+{
+	struct health_facts facts = watched(ROLE_REPLICA);
+	facts.state = "diverged";
+	for (facts.reads = TRI_UNKNOWN; facts.reads <= TRI_NO; facts.reads++)
+		assert_answer(HEALTH_READS, &facts, "503 this node may not serve reads now: diverged");
+
+	facts = watched(ROLE_PRIMARY);
+	facts.overdue_ms = 3000;
+	facts.watch = (struct watch_result){ROLE_PRIMARY, TRI_NO, TRI_YES, .fault = "the primary is read-only"};
+	assert_answer(HEALTH_PRIMARY, &facts, "503 the primary is read-only, and no monitor runs on this node");
+	assert_answer(HEALTH_READS, &facts, "200 this node may serve reads: no monitor runs, and its server was asked 1 s ago");
 }
 
 /* The program's answer to these bytes; "" when it ends without one. The other end says nothing more, and stays. The caller frees. */
@@ -158,6 +228,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_request_names_a_question_and_perhaps_a_database),
 	    cmocka_unit_test(what_is_not_known_is_no_permission),
+	    cmocka_unit_test(without_a_monitor_a_yes_needs_a_recent_look_in_the_same_role),
+	    cmocka_unit_test(a_primary_whose_corosync_is_stopped_serves_while_it_is_seen_to_have_its_replicas),
+	    cmocka_unit_test(a_look_takes_rights_away_and_gives_none_that_the_last_monitor_has_refused),
 	    cmocka_unit_test(the_program_answers_and_ends),
 	    cmocka_unit_test(who_says_nothing_or_not_all_is_not_waited_for),
 	    cmocka_unit_test(a_request_without_an_end_has_a_limit),

@@ -13,7 +13,9 @@
 int parameters_open(struct context *ctx, char *const *env, struct error *err);
 /* A server runs with them. */
 void parameters_keep(const struct context *ctx);
-/* The same of the option file, which somebody may edit. */
+/* Returns max_lag as the last monitor had it. A resident worker's own parameters are as old as the worker. */
+uint64_t parameters_max_lag_ms(const struct context *ctx);
+/* Like parameters_keep(), of the option file, which somebody may edit. */
 void parameters_keep_options(const struct context *ctx);
 /* ctx->server was launched just now. */
 void parameters_launched(const struct context *ctx);

@@ -24,6 +24,12 @@ int worker_abort(struct context *ctx, enum worker_id id, struct error *err);
 /* Returns a message about the first worker that cannot start, keeps crashing or hangs, or NULL. The caller frees. */
 char *workers_trouble(const struct context *ctx);
 
+/* A monitor that is overdue for so long is taken to have ended, as in maintenance mode. */
+#define MONITORS_LATE_MS 2000
+/* Returns for how long the next monitor of a node in this role has been overdue: 0 while monitors run at their interval, and UINT64_MAX if
+ * none has ever run. A promotion counts as the primary's first monitor. */
+uint64_t monitors_overdue_ms(const struct context *ctx, enum role role);
+
 /* Gives the calling process its row's name, log and priority. Only a worker that worker_start() has not started calls this. */
 void worker_enter(struct context *ctx, enum worker_id id);
 /* Tells a worker whether it is still wanted, and no upgrade has replaced its program. After an upgrade, the next monitor starts a new one. */

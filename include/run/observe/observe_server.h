@@ -24,5 +24,7 @@ bool session_is_due(const struct context *ctx, const struct sql_rows *rows, size
 struct gtid_set *executed_now(struct context *ctx, struct error *err);
 /* Of the server that the context is connected to, which need not be this node's. The caller clears. */
 enum sql_outcome follower_observe(struct context *ctx, struct server_facts *ret);
+/* Asks the connected local server the few questions that tell whether it replicates, or as the primary whether its commits end. */
+enum sql_outcome server_glance(struct context *ctx, struct facts *facts);
 
 #endif

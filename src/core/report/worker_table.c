@@ -27,7 +27,7 @@ const struct worker_row worker_rows[] = {
     [WORKER_PURGE] = {"purge", "purges expired binary logs", .marker = NULL},
     [WORKER_FOLLOWER] = {"follow", "points an external replica to the primary", .marker = NULL},
     [WORKER_PROBE] = {"probe", "connects to the primary through the virtual IP", .marker = NULL},
-    [WORKER_FILTER] = {"filter", "looks for replication filters while no monitor runs", .marker = NULL},
+    [WORKER_WATCH] = {"watch", "queries the server while no monitor runs, for the health endpoint and to find replication filters", .marker = NULL},
     [WORKER_LOST] = {"lost", "asks missing nodes whether this one was declared lost", .marker = NULL},
     [WORKER_THROTTLE] = {"pace", "throttles commits", .marker = NULL},
     [WORKER_HISTORY] = {"history", "records a change of the primary", .marker = NULL},

@@ -45,8 +45,8 @@
 #include "run/node/parameters.h"
 #include "run/node/store.h"
 #include "run/observe/observe.h"
-#include "run/replication/filter_watch.h"
 #include "run/replication/replication.h"
+#include "run/replication/server_watch.h"
 #include "run/replication/site_watch.h"
 #include "run/server/disk.h"
 #include "run/server/initialise.h"
@@ -128,7 +128,7 @@ static struct verdict start_server(struct context *ctx)
 	if (verdict.code == OCF_SUCCESS && facts.server.state == SERVER_UP && server_secure(ctx, &err))
 		verdict = action_failed(&err);
 	if (verdict.code == OCF_SUCCESS)
-		syncer_start(ctx, &facts, filter_watch);
+		syncer_start(ctx, &facts, server_watch);
 	facts_clear(&facts);
 	return verdict;
 }
@@ -164,7 +164,7 @@ static struct verdict stop(struct context *ctx)
 		ctx->near_ms = clock_now_ms() + timeout;
 	ctx->answer_ms = ctx->answer_ms < 2000 ? ctx->answer_ms : 2000;
 	(void)context_read_credentials(ctx, &ignored);
-	syncer_attend(ctx, filter_watch);
+	syncer_attend(ctx, server_watch);
 	struct verdict verdict = run_loop(ctx, decide_stop, LOOK_SERVER, NULL);
 	if (verdict.code == OCF_SUCCESS) {
 		guard_end(ctx);

@@ -50,7 +50,7 @@
 #include "run/observe/progress.h"
 #include "run/provision/provision.h"
 #include "run/replication/acknowledgement.h"
-#include "run/replication/filter_watch.h"
+#include "run/replication/server_watch.h"
 #include "run/replication/site_watch.h"
 #include "run/server/certificates.h"
 #include "run/server/server.h"
@@ -257,7 +257,7 @@ static struct verdict stall_find(struct context *ctx, struct facts *facts, struc
 /* Starts and stops the workers. That may close the connections. open: this is a primary that takes writes. */
 static void workers_tend(struct context *ctx, const struct facts *facts, bool open, struct warnings *warnings)
 {
-	syncer_tend(ctx, facts, filter_watch);
+	syncer_tend(ctx, facts, server_watch);
 	tracker_tend(ctx);
 	warmer_tend(ctx, facts);
 	if (ownership_of(facts) == OWNERSHIP_FOREIGN)

@@ -21,7 +21,7 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
-#include "run/replication/filter_watch.h"
+#include "run/replication/server_watch.h"
 
 /* Longer than a copy. */
 #define WORKER_MS (7ull * 86400 * 1000)
@@ -58,7 +58,7 @@ static int worker_run(struct context *ctx)
 		if (*said.reason)
 			said.code = OCF_DEGRADED;
 		explain(ctx, &facts, &said);
-		syncer_start(ctx, &facts, filter_watch);
+		syncer_start(ctx, &facts, server_watch);
 	}
 	facts_clear(&facts);
 	return verdict.code == OCF_SUCCESS ? 0 : 1;

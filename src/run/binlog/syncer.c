@@ -106,6 +106,15 @@ static void end_attest(const struct context *ctx)
 		(void)note_set(ctx, NOTE_SYNCED, process, NULL);
 }
 
+/* Tells whether the syncer goes on. After an upgrade it ends only when a monitor is there to start the new one, because the health endpoint
+ * depends on its watch until then. */
+static bool syncer_goes_on(const struct context *ctx)
+{
+	if (worker_goes_on(ctx, WORKER_SYNCER))
+		return true;
+	return worker_process(ctx, WORKER_SYNCER).pid == getpid() && note_age_ms(ctx, NOTE_TELLER) >= MONITORS_LATE_MS;
+}
+
 static int syncer_main(void *data)
 {
 	const struct syncer *syncer = data;
@@ -113,7 +122,7 @@ static int syncer_main(void *data)
 	_cleanup_free_ char *process = context_process(ctx);
 	bool holds_disk = disk_hold(ctx);
 	pid_t child = 0;
-	for (bool failed_before = false; worker_goes_on(ctx, WORKER_SYNCER);) {
+	for (bool failed_before = false; syncer_goes_on(ctx);) {
 		struct error err = {0};
 		/* The position is kept a second later, because MariaDB counts a commit before its binary log is synced. */
 		_cleanup_free_ char *position = note_get(ctx, NOTE_HOLDING);

@@ -77,6 +77,17 @@ void parameters_keep(const struct context *ctx)
 		(void)file_write(note_path(ctx, NOTE_PARAMETERS), now, 0600, &ignored);
 }
 
+uint64_t parameters_max_lag_ms(const struct context *ctx)
+{
+	_cleanup_free_ char *kept = note_get(ctx, NOTE_PARAMETERS);
+	_cleanup_free_ char *text = str_printf("OCF_RESOURCE_INSTANCE=%s\n%s", ctx->config.instance.resource, kept ? kept : "");
+	_cleanup_free_ char **env = lines_of(text);
+	_cleanup_(config_clear) struct config config = {0};
+	if (!kept || config_load(env, &config, &(struct error){0}))
+		return ctx->config.max_lag_ms;
+	return config.max_lag_ms;
+}
+
 void parameters_keep_options(const struct context *ctx)
 {
 	struct error err;

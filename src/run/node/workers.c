@@ -81,6 +81,28 @@ bool worker_goes_on(const struct context *ctx, enum worker_id id)
 	return named.pid == getpid() && !proc_is_replaced(&named);
 }
 
+/* Returns the interval of the monitor that has run last, or 0 if that was in another role. Its note is "INTERVAL ROLE". */
+static uint64_t monitor_interval_ms(const struct context *ctx, enum role role)
+{
+	_cleanup_free_ char *text = note_get(ctx, NOTE_TELLER);
+	const char *rest = text;
+	uint64_t interval_ms;
+	if (!rest || !parse_digits(&rest, &interval_ms) || *rest != ' ')
+		return 0;
+	return str_equal(rest + 1, role_name(role)) ? interval_ms : 0;
+}
+
+uint64_t monitors_overdue_ms(const struct context *ctx, enum role role)
+{
+	uint64_t age_ms = note_age_ms(ctx, NOTE_TELLER);
+	if (age_ms < MONITORS_LATE_MS)
+		return 0;
+	uint64_t interval_ms = monitor_interval_ms(ctx, role);
+	uint64_t overdue_ms = age_ms > interval_ms ? age_ms - interval_ms : 0;
+	uint64_t promoted_ms = role == ROLE_PRIMARY ? note_age_ms(ctx, NOTE_LOCAL) : UINT64_MAX;
+	return promoted_ms < overdue_ms ? promoted_ms : overdue_ms;
+}
+
 static char *purpose_text(const struct context *ctx, enum worker_id id, const char *purpose)
 {
 	return str_printf("%s %u", purpose, worker_rows[id].parameters ? ctx->config.checksum : 0);

@@ -207,6 +207,18 @@ enum sql_outcome follower_observe(struct context *ctx, struct server_facts *ret)
 	return outcome;
 }
 
+enum sql_outcome server_glance(struct context *ctx, struct facts *facts)
+{
+	if (facts->local_role != ROLE_PRIMARY)
+		return follower_observe(ctx, &facts->server);
+	enum sql_outcome outcome = observe_variables(ctx, &facts->server);
+	if (outcome != SQL_OK)
+		return outcome;
+	observe_semisync(ctx, &facts->server, true);
+	stall_observe(ctx, facts);
+	return SQL_OK;
+}
+
 /* Of the server that runs: another one counts its sessions anew. */
 uint64_t sessions_left(const struct context *ctx, uint64_t ago_ms)
 {

@@ -91,10 +91,10 @@ def watch_ends(lab):
     name = others(lab, wait_whole(lab))[0]
     hands_off(lab, True)
     try:
-        lab.wait_until(lambda: lab.node(name).run("pgrep -x systole-filter").ok, 30, "the watch to begin")
+        lab.wait_until(lambda: lab.node(name).run("pgrep -x systole-watch").ok, 30, "the watch to begin")
     finally:
         hands_off(lab, False)
-    lab.wait_until(lambda: lab.node(name).run("pgrep -x systole-filter").returncode == 1, 30, "the watch to end")
+    lab.wait_until(lambda: lab.node(name).run("pgrep -x systole-watch").returncode == 1, 30, "the watch to end")
 
 
 def on_the_primary(lab):
