@@ -128,12 +128,56 @@ TEST(a_stalled_target_gives_the_role_back_if_another_node_can_take_it)
 	assert_true(gives_back(2, BEHIND "server.still_ms=2500"));
 }
 
+/* Returns the message after so many looks, 3 s apart, between each two of which the server's counters grow by these numbers. */
+static char *after_looks(size_t looks, uint64_t inserts, uint64_t handler_rollbacks, uint64_t rollbacks, uint64_t cache_uses)
+{
+	struct failing_writes series = {0};
+	struct write_counts counts = {700, 9000, 50};
+	for (size_t i = 0; i < looks; i++) {
+		write_counts_add(&counts, "Com_insert", inserts);
+		write_counts_add(&counts, "Handler_rollback", handler_rollbacks);
+		write_counts_add(&counts, "Com_rollback", rollbacks);
+		write_counts_add(&counts, "Binlog_cache_use", cache_uses);
+		failing_writes_add(&series, &counts, 100000 + 3000 * i);
+	}
+	return failing_writes_text(&series);
+}
+
+/* The numbers are those of MariaDB 10.11, MySQL 5.7 and MySQL 8.4 for ten writes. */
+TEST(writes_that_end_with_an_error_are_named_and_those_that_only_commit_nothing_are_not)
+{
+	_cleanup_free_ char *alone = after_looks(4, 10, 10, 0, 0), *in_transactions = after_looks(4, 10, 20, 10, 0);
+	assert_non_null(strstr(alone, "writes fail: for 6 s the primary has rolled back every write, 30 in all"));
+	assert_string_equal(in_transactions, alone);
+	assert_null(after_looks(3, 10, 10, 0, 0));   /* not for long enough */
+	assert_null(after_looks(9, 10, 0, 0, 0));    /* they find no row, or belong to one long transaction */
+	assert_null(after_looks(9, 10, 10, 10, 0));  /* the same, beside a pool that rolls back after each read */
+	assert_null(after_looks(9, 10, 20, 10, 10)); /* they succeed, and the client rolls back */
+	assert_null(after_looks(9, 0, 10, 0, 0));    /* only reads fail */
+}
+
+TEST(a_series_of_failed_writes_outlasts_a_short_pause_and_ends_with_a_write_that_succeeds)
+{
+	const struct failing_writes failing = {{5, 5, 0}, .looked_ms = 110000, .failed = 5, .first_ms = 100000, .last_ms = 110000};
+	static const struct {
+		struct write_counts counts;
+		uint64_t now_ms, failed;
+	} rows[] = {{{5, 5, 0}, 113000, 5}, {{6, 6, 0}, 113000, 6}, {{6, 5, 0}, 113000, 0}, {{6, 6, 0}, 130000, 0}, {{1, 1, 0}, 113000, 0}};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		struct failing_writes series = failing;
+		failing_writes_add(&series, &rows[i].counts, rows[i].now_ms);
+		assert_int_equal(series.failed, rows[i].failed);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_head_of_a_queue_is_no_session_that_waits_itself),
 	    cmocka_unit_test(a_schema_change_in_a_deadlock_is_named_and_no_bystander),
 	    cmocka_unit_test(slow_statements_are_no_stall_and_waiting_ones_are),
+	    cmocka_unit_test(writes_that_end_with_an_error_are_named_and_those_that_only_commit_nothing_are_not),
+	    cmocka_unit_test(a_series_of_failed_writes_outlasts_a_short_pause_and_ends_with_a_write_that_succeeds),
 	    cmocka_unit_test(a_heartbeat_hides_no_queue_and_a_busy_server_has_none),
 	    cmocka_unit_test(a_replica_is_stalled_unless_it_works_or_serves_a_backup),
 	    cmocka_unit_test(a_stalled_target_gives_the_role_back_if_another_node_can_take_it),

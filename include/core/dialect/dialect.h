@@ -72,6 +72,7 @@ enum statement {
 	STATEMENT_ROW_QUEUE,	  /* one row: Value, sessions that wait for a row; 0 where they do not make the one before slow */
 	STATEMENT_ROW_BLOCKERS,	  /* id, strong: who has a row for which another waits; 0: a prepared transaction */
 	STATEMENT_TABLE_BLOCKERS, /* id: who holds a metadata lock that may be awaited; strong: one that bars writes */
+	STATEMENT_WRITE_COUNTS,	  /* Variable_name, Value: statements that write, and rollbacks; see write_counts_add() */
 	STATEMENT_PROBE,	  /* one row: server_id, executed; barring: the variable that makes new sessions read-only */
 	STATEMENT_REPLICATION_STOPPED, /* a row if the receiver or the applier does not run; for the replication account */
 	STATEMENT_FAILED_COUNTS,  /* a row if a transaction on which an applier has failed counts as executed; MySQL */

@@ -13,6 +13,7 @@
 /* So long without progress is a stall. With the monitors' intervals, it is reported within ten seconds. */
 #define STALL_MS 4500
 #define CONNECTIONS_FAIL "connections through the virtual IP" /* begins the message of a failed probe */
+#define WRITES_FAIL "writes fail"			      /* begins that of a probe which has found that all writes end with an error */
 
 /* Tells whether writes stand in a queue, although others commit: a heartbeat, or another application. */
 bool writes_are_queued(const struct pending *pending, uint64_t commits, uint64_t ms);
@@ -20,6 +21,27 @@ bool writes_are_queued(const struct pending *pending, uint64_t commits, uint64_t
 bool writes_are_blocked(const struct facts *facts, const struct pending *pending, bool idle);
 /* Returns the message for writes that have been queued or blocked for so long. head: of sessions_head(). */
 struct verdict decide_stalled_writes(const struct facts *facts, const struct pending *pending, uint64_t ms, const char *head);
+
+/* A server's global counts of statements. No probe may write, so only these show writes that fail at once. */
+struct write_counts {
+	uint64_t writes;    /* INSERT, REPLACE, UPDATE and DELETE, however they have ended */
+	uint64_t rollbacks; /* of statements and transactions, in the engine and in the binary log */
+	uint64_t excused;   /* how many of those need no error as their cause */
+};
+/* Adds a status variable of STATEMENT_WRITE_COUNTS to the counts. */
+void write_counts_add(struct write_counts *counts, const char *name, uint64_t value);
+
+/* A series of looks at a primary that commits nothing. */
+struct failing_writes {
+	struct write_counts counts; /* at the last look */
+	uint64_t looked_ms;	    /* when that was; 0: there was none */
+	uint64_t failed;	    /* writes in a row that have failed */
+	uint64_t first_ms, last_ms; /* the first and the last look that found such writes */
+};
+/* Adds a look to the series. */
+void failing_writes_add(struct failing_writes *series, const struct write_counts *now, uint64_t now_ms);
+/* Returns the message for a series in which all writes have failed for STALL_MS, or NULL. The caller frees. */
+char *failing_writes_text(const struct failing_writes *series);
 
 /* What a replica lacks of a position that the primary once had. */
 struct distance {

@@ -1,4 +1,5 @@
-/* probe.h - logs in to the primary through its virtual IPs, as a client would, and reads its position. It writes nothing there. */
+/* probe.h - logs in to the primary through its virtual IPs, as a client would, and reads its position. It writes nothing there, so it
+ * learns from the server's counters whether the writes of clients fail. */
 #ifndef SYSTOLE_RUN_GUARD_PROBE_H
 #define SYSTOLE_RUN_GUARD_PROBE_H
 

@@ -43,6 +43,8 @@ static const char *outage_lead(const struct node_view *primary, const char *outa
 	_cleanup_free_ char *unknown = node_is_unknown(primary) ? why_not_seen_working(primary) : NULL;
 	if (str_equal(outage, unknown))
 		return "It is not known whether clients can write";
+	if (str_starts(outage, WRITES_FAIL))
+		return "Clients may be unable to write";
 	return str_starts(outage, CONNECTIONS_FAIL) ? "Clients may be shut out, as the replicas are" : "Clients cannot write";
 }
 

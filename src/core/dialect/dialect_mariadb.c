@@ -72,7 +72,8 @@ const struct dialect dialect_mariadb_105 = {
 	    /* SUPER and READ_ONLY ADMIN pass read_only, and any role may bring them. */
 	    [STATEMENT_SESSIONS] = SESSIONS_WITH(", user AS user, user IN (SELECT User FROM mysql.global_priv WHERE CAST(JSON_VALUE(Priv, "
 						 "'$.access') AS UNSIGNED) & (1 << 33 | 1 << 15)) OR user IN (SELECT User FROM "
-						 "mysql.roles_mapping) AS privileged", ""),
+						 "mysql.roles_mapping) AS privileged",
+						 ""),
 	    [STATEMENT_HOLDERS] = HOLDERS,
 	    [STATEMENT_DUMPS] = "SELECT id AS id, user AS user, host AS host FROM information_schema.processlist WHERE " DUMPS,
 	    [STATEMENT_AS_SEMISYNC_REPLICA] =
@@ -82,14 +83,17 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_LOCKERS] = LOCKERS,
 	    [STATEMENT_REPLICATION_STOPPED] =
 		"SELECT 1 AS found FROM information_schema.global_status WHERE variable_name = 'SLAVE_RUNNING' AND variable_value = 'OFF'",
-	    [STATEMENT_LACKS_ROLLBACK] = "SELECT 1 AS found FROM information_schema.tables WHERE table_schema = {schema} AND table_name = "
-					 "{table} AND engine NOT IN (SELECT engine FROM information_schema.engines WHERE transactions = 'YES')",
+	    [STATEMENT_LACKS_ROLLBACK] =
+		"SELECT 1 AS found FROM information_schema.tables WHERE table_schema = {schema} AND table_name = "
+		"{table} AND engine NOT IN (SELECT engine FROM information_schema.engines WHERE transactions = 'YES')",
 	    /* Refused without the plugin metadata_lock_info. The agent does not load it, because it shows all locks to every account. */
-	    [STATEMENT_TABLE_BLOCKERS] = "SELECT thread_id AS id, lock_mode REGEXP 'NO_WRITE|NO_READ_WRITE|READ_ONLY|^MDL_EXCLUSIVE|FTWRL|WAIT_' "
-					 "AS strong FROM information_schema.metadata_lock_info WHERE lock_type <> 'User lock' HAVING strong",
+	    [STATEMENT_TABLE_BLOCKERS] =
+		"SELECT thread_id AS id, lock_mode REGEXP 'NO_WRITE|NO_READ_WRITE|READ_ONLY|^MDL_EXCLUSIVE|FTWRL|WAIT_' "
+		"AS strong FROM information_schema.metadata_lock_info WHERE lock_type <> 'User lock' HAVING strong",
 	    [STATEMENT_PROBE] = PROBE("@@GLOBAL.gtid_binlog_pos", "tx_read_only"),
 	    /* HARD is MariaDB's default word for KILL, by which a session that waits for an acknowledgement would commit. */
 	    [STATEMENT_KILL_SESSION] = "KILL SOFT {id:raw}",
+	    [STATEMENT_WRITE_COUNTS] = WRITE_COUNTS,
 	    [STATEMENT_SESSION_LIST] = "SHOW PROCESSLIST",
 	    [STATEMENT_ENGINE] = "SHOW ENGINE INNODB STATUS",
 	    [STATEMENT_CLOSE_WRITES] = "SET GLOBAL read_only = ON",

@@ -111,6 +111,7 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_FAILED_COUNTS] = FAILED_COUNTS("last_seen_transaction"),
 	    [STATEMENT_PROBE] = PROBE("@@GLOBAL.gtid_executed", "tx_read_only"),
 	    [STATEMENT_KILL_SESSION] = "KILL {id:raw}",
+	    [STATEMENT_WRITE_COUNTS] = WRITE_COUNTS,
 	    [STATEMENT_SESSION_LIST] = "SHOW PROCESSLIST",
 	    [STATEMENT_ENGINE] = "SHOW ENGINE INNODB STATUS",
 	    [STATEMENT_CLOSE_WRITES] = "SET GLOBAL super_read_only = ON", /* sets read_only too */

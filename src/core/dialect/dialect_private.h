@@ -32,6 +32,9 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 #define ROW_BLOCKERS(ids)                                                                                                         \
 	"SELECT trx_mysql_thread_id AS id, 1 AS strong FROM information_schema.innodb_trx WHERE trx_lock_structs > 0 AND trx_id " \
 	"IN (" ids ")"
+#define WRITE_COUNTS                                                                                                          \
+	"SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_insert', 'Com_insert_select', 'Com_replace', 'Com_replace_select', " \
+	"'Com_update', 'Com_update_multi', 'Com_delete', 'Com_delete_multi', 'Com_rollback', 'Handler_rollback', 'Binlog_cache_use')"
 #define PROBE(executed, read_only) \
 	"SELECT @@GLOBAL.server_id AS server_id, " executed " AS executed, IF(@@GLOBAL." read_only ", '" read_only "', NULL) AS barring"
 

@@ -5,6 +5,7 @@
 #include "core/health/decide_grey.h"
 
 #define BATCH_JOBS 3 /* so many slow statements may be all that a server has to do */
+#define FAILURES_APART_MS 15000 /* a series of failed writes ends after so long without one */
 
 bool writes_are_queued(const struct pending *pending, uint64_t commits, uint64_t ms)
 {
@@ -29,6 +30,49 @@ struct verdict decide_stalled_writes(const struct facts *facts, const struct pen
 	    "writes are stalled for %llu s, %s: the first of %llu is session %s, in state \"%s\"", (unsigned long long)ms / 1000,
 	    facts->server.waiting ? "waiting for a replica" : "cause unknown", (unsigned long long)pending->count, name, state);
 	return facts->server.waiting ? stalled : verdict_remedy(stalled, "See SHOW PROCESSLIST, and end or KILL that session");
+}
+
+void write_counts_add(struct write_counts *counts, const char *name, uint64_t value)
+{
+	/* A client's ROLLBACK counts once in the engine. If the transaction has changed rows, it counts again in the binary log, whose cache
+	 * it has used. Pools and health checks roll back all the time. */
+	if (str_equal(name, "Handler_rollback"))
+		counts->rollbacks += value;
+	else if (str_equal(name, "Com_rollback") || str_equal(name, "Binlog_cache_use"))
+		counts->excused += value;
+	else
+		counts->writes += value;
+}
+
+void failing_writes_add(struct failing_writes *series, const struct write_counts *now, uint64_t now_ms)
+{
+	const struct write_counts before = series->counts;
+	bool recent = series->looked_ms && now_ms - series->looked_ms < FAILURES_APART_MS;
+	bool restarted = now->writes < before.writes || now->rollbacks < before.rollbacks || now->excused < before.excused;
+	uint64_t writes = now->writes - before.writes, excused = now->excused - before.excused;
+	/* A write may commit nothing and be well: it finds no row, or its transaction is long. Only one that fails is rolled back. */
+	bool all_failed = now->rollbacks - before.rollbacks >= excused + writes;
+
+	if (!recent || restarted || (writes && !all_failed) || now_ms - series->last_ms >= FAILURES_APART_MS)
+		series->failed = 0;
+	if (recent && !restarted && writes && all_failed) {
+		if (!series->failed)
+			series->first_ms = now_ms;
+		series->failed += writes;
+		series->last_ms = now_ms;
+	}
+	series->counts = *now;
+	series->looked_ms = now_ms;
+}
+
+char *failing_writes_text(const struct failing_writes *series)
+{
+	uint64_t ms = series->last_ms - series->first_ms;
+	if (!series->failed || ms < STALL_MS)
+		return NULL;
+	return str_printf(WRITES_FAIL ": for %llu s the primary has rolled back every write, %llu in all, and committed none. See the "
+				      "application's errors, and the primary's error log",
+			  (unsigned long long)ms / 1000, (unsigned long long)series->failed);
 }
 
 struct verdict decide_distance(const struct facts *facts, const struct distance *distance)

@@ -19,6 +19,7 @@ enum {
 	FAILS_MS = 3500, /* without one success */
 	AGAIN_MS = 500,
 	DENIED_MS = 30000, /* wrong passwords may lock the account */
+	COUNTS_MS = 10000, /* for so long the last counts say something. Without a virtual IP they are of the probe before */
 	POSITION_BYTES = 4096,
 };
 
@@ -27,6 +28,7 @@ struct visit {
 	const struct probe_order *order;
 	char *address;
 	bool doubts_commits; /* the position counts only if no commit is under way */
+	const char *position_before; /* at the last visit; NULL: not known */
 };
 
 struct visit_result {
@@ -34,6 +36,8 @@ struct visit_result {
 	struct error err;
 	char primary_seen;	       /* 0 or 1; no bool, because the other process may write any value */
 	char position[POSITION_BYTES]; /* of the primary; "": not known */
+	char counted;		       /* 0 or 1: the position has not changed, and the counts were read */
+	struct write_counts counts;
 };
 
 /* Tells whether a commit has been under way for a while. MariaDB counts a transaction before it is written, and so before it is sent. */
@@ -56,6 +60,21 @@ static void position_take(const struct visit *visit, struct sql *sql, const char
 	snprintf(result->position, sizeof(result->position), "%s", usable ? position : "");
 }
 
+/* Reads the counts of a primary that has committed nothing since the last visit. A busy one is spared the question. */
+static void counts_take(const struct visit *visit, struct sql *sql, struct visit_result *result)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct context *ctx = visit->order->ctx;
+	result->counts = (struct write_counts){0};
+	result->counted = 0;
+	if (!str_equal(result->position, visit->position_before) ||
+	    context_query(ctx, sql, STATEMENT_WRITE_COUNTS, &rows, &ctx->last, NULL) != SQL_OK)
+		return;
+	for (size_t i = 0; i < rows.rows; i++)
+		write_counts_add(&result->counts, sql_value(&rows, i, "Variable_name"), number_or(sql_value(&rows, i, "Value"), 0));
+	result->counted = 1;
+}
+
 /* Checks that a session is on the primary, and would let a client write. */
 static enum sql_outcome session_check(const struct visit *visit, struct sql *sql, struct visit_result *result)
 {
@@ -74,8 +93,10 @@ static enum sql_outcome session_check(const struct visit *visit, struct sql *sql
 		return SQL_UNREACHABLE;
 	}
 	position_take(visit, sql, sql_value(&rows, 0, "executed"), result);
-	if (!sql_value(&rows, 0, "barring"))
+	if (!sql_value(&rows, 0, "barring")) {
+		counts_take(visit, sql, result);
 		return SQL_OK;
+	}
 	_cleanup_free_ char *remedy = str_printf("Run on the primary: SET GLOBAL %.32s = OFF", sql_value(&rows, 0, "barring"));
 	error_set(err, OCF_ERR_GENERIC, "new sessions cannot write");
 	error_remedy(err, remedy);
@@ -99,11 +120,45 @@ static void visit_run(void *data, void *answer)
 	}
 }
 
-/* Visits the address as the server's user, who can read the CA's certificate, and stores the primary's position. */
+#define SERIES_NUMBERS(series)                                                                                                        \
+	{                                                                                                                             \
+		&(series).counts.writes, &(series).counts.rollbacks, &(series).counts.excused, &(series).looked_ms, &(series).failed, \
+		    &(series).first_ms, &(series).last_ms                                                                             \
+	}
+
+/* Returns the series of the last visits, which is empty if the primary has committed something since. */
+static struct failing_writes series_read(const struct context *ctx)
+{
+	_cleanup_free_ char *text = note_get(ctx, NOTE_WRITE_COUNTS);
+	struct failing_writes series = {0};
+	uint64_t *const numbers[] = SERIES_NUMBERS(series);
+	const char *at = text;
+	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+		if (!at || !parse_digits(&at, numbers[i]) || *at++ != ' ')
+			return (struct failing_writes){0};
+	return series;
+}
+
+static void series_extend(const struct context *ctx, const struct write_counts *counts)
+{
+	struct failing_writes series = series_read(ctx);
+	uint64_t *const numbers[] = SERIES_NUMBERS(series);
+	_cleanup_strbuf_ struct strbuf text = {0};
+	failing_writes_add(&series, counts, clock_now_ms());
+	for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++)
+		strbuf_addf(&text, "%llu ", (unsigned long long)*numbers[i]);
+	(void)note_set(ctx, NOTE_WRITE_COUNTS, text.text, NULL);
+}
+
+/* Visits the address as the server's user, who can read the CA's certificate, and stores the primary's position and counts. */
 static enum sql_outcome address_try(const struct probe_order *order, char *address, struct error *err)
 {
 	const struct context *ctx = order->ctx;
-	struct visit visit = {.order = order, .address = address, .doubts_commits = note_exists(ctx, NOTE_DISTANCE) == PRESENCE_YES};
+	_cleanup_free_ char *position_before = note_get(ctx, NOTE_PROBED);
+	struct visit visit = {.order = order,
+			      .address = address,
+			      .doubts_commits = note_exists(ctx, NOTE_DISTANCE) == PRESENCE_YES,
+			      .position_before = position_before};
 	struct unprivileged_call call = {.work = visit_run, .data = &visit, .answer_size = sizeof(struct visit_result)};
 	struct visit_result result;
 	if (sql_load(err) || account_ids(ctx->config.user, ctx->config.group, &call.uid, &call.gid, err) ||
@@ -115,6 +170,10 @@ static enum sql_outcome address_try(const struct probe_order *order, char *addre
 		(void)note_set(ctx, NOTE_PROBED, result.position, NULL);
 	else if (result.primary_seen)
 		note_remove(ctx, NOTE_PROBED);
+	if (result.counted)
+		series_extend(ctx, &result.counts);
+	else if (result.primary_seen)
+		note_remove(ctx, NOTE_WRITE_COUNTS);
 	*err = result.err;
 	return result.outcome;
 }
@@ -156,6 +215,18 @@ static char *address_probe(const struct probe_order *order, char *address)
 			  proved || outcome == SQL_BUSY || outcome == SQL_REFUSED ? PROBE_FAILED : PROBE_UNPROVED, address, err.sentence);
 }
 
+/* Stores the probe's result: that of the addresses, unless the primary is reached and all its writes fail. */
+static void result_store(const struct probe_order *order, const char *of_addresses)
+{
+	const struct failing_writes series = series_read(order->ctx);
+	bool current = note_age_ms(order->ctx, NOTE_WRITE_COUNTS) < COUNTS_MS && !str_starts(of_addresses, PROBE_FAILED);
+	_cleanup_free_ char *failing = current ? failing_writes_text(&series) : NULL;
+	unsigned long long epoch = order->primary->epoch;
+	_cleanup_free_ char *text =
+	    failing ? str_printf("%llu " PROBE_FAILED "%s", epoch, failing) : str_printf("%llu %s", epoch, of_addresses);
+	(void)note_set(order->ctx, NOTE_PROBE, text, NULL);
+}
+
 void probe_run(void *data)
 {
 	const struct probe_order *order = data;
@@ -171,8 +242,7 @@ void probe_run(void *data)
 		if (result && (!*worst || !str_equal(result, PROBE_OK)))
 			str_set(&worst, result);
 	}
-	_cleanup_free_ char *text = str_printf("%llu %s", (unsigned long long)order->primary->epoch, worst);
-	(void)note_set(ctx, NOTE_PROBE, text, NULL);
+	result_store(order, worst);
 	if (!denied && !reached && !str_starts(worst, PROBE_FAILED))
 		denied = address_try(order, order->primary->address, &ctx->last) == SQL_DENIED;
 	credentials_clear(&ctx->credentials);

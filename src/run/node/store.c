@@ -69,6 +69,7 @@ static const struct {
     [NOTE_DISTANCE] = {STORE_BOOT, "distance", .meaning = "what a replica lacks, and since when"},
     [NOTE_PROBE] = {STORE_BOOT, "probe", .meaning = "whether this node has reached the primary through the virtual IP"},
     [NOTE_PROBED] = {STORE_BOOT, "probed", .meaning = "the primary's position at that time"},
+    [NOTE_WRITE_COUNTS] = {STORE_BOOT, "write-counts", .meaning = "the primary's counts of writes and rollbacks, while that position stands"},
     [NOTE_WATCH] = {STORE_BOOT, "watch", .meaning = "whether clients should be sent here, as last seen while no monitor ran"},
     [NOTE_WATCH_FAILURE] = {STORE_BOOT, "watch-failure", .meaning = "why the server has not said that since"},
     [NOTE_UNREACHED] = {STORE_BOOT, "unreached", .meaning = "why no other node reaches this primary through the virtual IP"},

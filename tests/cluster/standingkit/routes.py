@@ -1,9 +1,12 @@
-"""What load balancers are told while no monitor runs."""
+"""What load balancers are told while no monitor runs, and that `systole` names writes that fail at once."""
 import contextlib
 import threading
 import time
 
+import pymysql
+
 from suite import check
+from commandkit.ask import plain, systole
 from durabilitykit.look import others, set_parameter, wait_whole
 from topologykit.maintenance import REPLACE, START, STOP, wait_online
 from topologykit.probe import unmonitored
@@ -11,6 +14,7 @@ from topologykit.probe import unmonitored
 SOON_S = 7              # on an idle machine: 4.5 s of patience with a fault, and one look
 EVIDENCE_S = 20         # for so long a look counts
 MAX_LAG_S = 3
+TOO_LARGE = "INSERT INTO lab.routes VALUES " + ", ".join(f"({row}, REPEAT('x', 100000))" for row in range(10, 15))
 STOP_COROSYNC = "corosync=$(pidof corosync); kill $corosync; while kill -0 $corosync 2> /dev/null; do sleep 0.05; done"
 START_COROSYNC = """setsid corosync -f >> /var/log/corosync/corosync.stdout 2>&1 < /dev/null &
 until corosync-cfgtool -s > /dev/null 2>&1; do sleep 0.1; done"""
@@ -190,7 +194,60 @@ def replica_fails(lab):
         set_parameter(lab, "max_lag", None)
 
 
-TESTS = [("without a monitor, no route leads to a primary that takes no writes", primary_fails),
+@contextlib.contextmanager
+def application(lab, primary, *statements):
+    """Repeats the statements five times a second, and yields the list of its errors."""
+    errors, ended = [], threading.Event()
+
+    def run():
+        with lab.session(primary) as session, session.cursor() as cursor:
+            while not ended.wait(0.2):
+                for statement in statements:
+                    try:
+                        cursor.execute(statement)
+                    except pymysql.MySQLError as error:
+                        errors.append(error.args[0])
+    thread = threading.Thread(target=run)
+    thread.start()
+    try:
+        yield errors
+    finally:
+        ended.set()
+        thread.join()
+
+
+def writes_fail(lab):
+    """Each write is larger than max_binlog_cache_size, while reads go on. Writes that find no row, or are rolled back, are no fault."""
+    table_create(lab)
+    primary = wait_whole(lab)
+    limit = lab.sql(primary, "SELECT @@max_binlog_cache_size")[0][0]
+    read = "SELECT COUNT(*) FROM lab.routes"
+
+    def shown(wanted):
+        status, screen = systole(lab, primary)
+        return (status, "writes fail" in plain(screen)) == wanted or screen
+
+    with application(lab, primary, "UPDATE lab.routes SET filling = 'x' WHERE id = -1", "BEGIN", read, "ROLLBACK",
+                     "BEGIN", "INSERT INTO lab.routes VALUES (5, '')", "ROLLBACK"):
+        end = time.monotonic() + 2 * SOON_S
+        while time.monotonic() < end:
+            check("writes fail" not in plain(systole(lab, primary)[1]), "writes that change no row were taken for failures")
+            time.sleep(1)
+    lab.sql(primary, "SET GLOBAL max_binlog_cache_size = 65536")
+    try:
+        with application(lab, primary, "BEGIN", read, TOO_LARGE, "ROLLBACK") as errors:
+            lab.wait_until(lambda: shown((1, True)), 2 * SOON_S, "`systole` to say that writes fail")
+            screen = systole(lab, primary)[1]
+        check(set(errors) == {1197}, f"the application's errors: {set(errors)}")
+    finally:
+        lab.sql(primary, f"SET GLOBAL max_binlog_cache_size = {limit}")
+    lab.sql(primary, "REPLACE INTO lab.routes VALUES (4, UUID())")
+    lab.wait_until(lambda: shown((0, False)), 2 * SOON_S, "`systole` to take that back")
+    return "\n" + screen
+
+
+TESTS = [("writes that fail at once are named", writes_fail),
+         ("without a monitor, no route leads to a primary that takes no writes", primary_fails),
          ("without a monitor, no route leads to a replica that has stopped, lags or differs", replica_fails),
          ("without a monitor, routes say yes only of what was seen lately, and requests cause no logins", only_what_was_seen),
          ("without a monitor and Corosync, a primary serves while it has its replicas", cluster_stopped)]
