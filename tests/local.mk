@@ -215,7 +215,7 @@ tests_unit_test_silent_LDADD = $(CORE_LDADD)
 tests_unit_test_survivors_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_survivors_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_overview_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-tests_unit_test_overview_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_overview_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_pace_LDADD = $(CORE_LDADD)
 tests_unit_test_record_LDADD = $(CORE_LDADD)
 tests_unit_test_redact_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
@@ -235,7 +235,7 @@ tests_unit_test_restore_CPPFLAGS = $(AM_CPPFLAGS) -DCHANNEL_PROGRAM='"$(abs_buil
 tests_unit_test_rules_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_rules_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
 tests_unit_test_safety_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-tests_unit_test_safety_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_safety_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation.c \
 	tests/unit/simulation.h \
@@ -253,7 +253,7 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation_witness.c \
 	tests/unit/test_simulation.c
 tests_unit_test_simulation_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
-tests_unit_test_simulation_LDADD = libsystole.a $(CORE_LDADD) $(XML_LIBS)
+tests_unit_test_simulation_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_instances_SOURCES = src/io/cluster/cluster_instances.c tests/unit/test_instances.c
 tests_unit_test_instances_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_test_instances_LDADD = $(LDADD) $(XML_LIBS)

@@ -100,11 +100,11 @@ done
 
 # A comparison of texts that has a node's word of db-state, a constant for such a word, or what node_state() or node_word() returns.
 states_as_text() { # FILES
-	grep -nE '(str_(equal|starts|in_list)|str(n?cmp|str))\(([^()]|\([^()]*\))*(>state[,) ]|\.state[,) ]|STATE_[A-Z]|node_(state|state_shown|word)\(|[a-z_]*state, "(ok|degr|primary|replica))' "$@" |
-		grep -v '/cli/cib/state\.c:'
+	grep -nE '(str_(equal|starts|in_list)|str(n?cmp|str))\(([^()]|\([^()]*\))*(>word[,) ]|\.word[,) ]|STATE_[A-Z]|node_(state|state_shown|word)\(|[a-z_]*state, "(ok|degr|primary|replica))' "$@" |
+		grep -v '/cli/query/gather\.c:'
 }
-expect "the command compares no state as text outside of its table" "" "$(states_as_text "$src"/src/cli/*.c "$src"/src/cli/*/*.c)"
-for line in 'str_equal(node->state, "leaf")' 'str_starts(word, STATE_ALONE)' 'str_equal(node_word(node), x)' 'str_equal(state, "ok")'; do
+expect "the command compares no state as text outside of gather.c" "" "$(states_as_text "$src"/src/cli/*.c "$src"/src/cli/*/*.c)"
+for line in 'str_equal(node->word, "leaf")' 'str_starts(word, STATE_ALONE)' 'str_equal(node_word(node), x)' 'str_equal(state, "ok")'; do
 	expect "found: $line" "1:$line" "$(echo "$line" | states_as_text)"
 done
 

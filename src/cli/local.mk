@@ -38,7 +38,6 @@ libsystole_a_SOURCES = \
 	src/cli/cib/monitors.h \
 	src/cli/cib/rule.c \
 	src/cli/cib/rule.h \
-	src/cli/cib/state.c \
 	src/cli/cib/state.h \
 	src/cli/cib/xpath.c \
 	src/cli/cib/xpath.h \

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/str.h"
+#include "cli/query/gather.h"
 #include "cli/view/judge.h"
 #include "cli/view/safety.h"
 #include "cli/view/summary.h"
@@ -41,7 +42,8 @@ static struct node_view view_of(struct node *node)
 	view.non_voting = leaves_of(world.leaves, world.clone_max) >> (node - world.nodes) & 1;
 	view.unfit = node->unfit;
 	if (node->resource != STOPPED && node->shown.role != ROLE_WITNESS) {
-		view.state = (char *)node->word;
+		view.word = (char *)node->word;
+		view.state = node_state_parse(node->word);
 		view.trouble_id = node->trouble_id;
 		view.trouble = node->trouble_id ? node->said : NULL;
 	}

@@ -24,7 +24,7 @@ static void begin(const char *alone)
 	database.record = record("5.1:majority:3:db1");
 	overview = (struct overview){.quorum = true, .members = 2, .size = 3, .databases = &database, .count = 1};
 	for (size_t i = 0; i < 3; i++) {
-		nodes[i] = (struct node_view){.name = names[i], .online = i > 0, .state = (char *)(i > 0 ? "replica" : NULL)};
+		nodes[i] = (struct node_view){.name = names[i], .online = i > 0, .state = i > 0 ? NODE_REPLICA : NODE_NO_WORD};
 		if (i > 0)
 			nodes[i].published = (struct peer_facts){
 			    .name = names[i], .role = ROLE_REPLICA, .data = TRI_YES, .promised = 5, .record = record(alone)};
@@ -117,10 +117,10 @@ static void begin_diverged(void)
 	begin("5.3:majority:3:db1");
 	database.record = record("5.3:majority:3:db1");
 	nodes[0].online = true;
-	nodes[0].state = (char *)"primary";
+	nodes[0].state = NODE_PRIMARY;
 	nodes[0].published = (struct peer_facts){
 	    .name = names[0], .role = ROLE_PRIMARY, .epoch = 5, .promised = 5, .data = TRI_YES, .record = database.record};
-	nodes[2].state = (char *)"diverged";
+	nodes[2].state = NODE_DIVERGED;
 	nodes[2].published.diverged = TRI_YES;
 }
 
@@ -153,7 +153,7 @@ TEST(a_diverged_node_is_filled_again_when_the_others_have_everything)
 TEST(a_node_has_diverged_as_soon_as_it_says_so_in_any_way)
 {
 	begin_diverged();
-	nodes[2].state = (char *)"replica";
+	nodes[2].state = NODE_REPLICA;
 	nodes[2].published.diverged = TRI_UNKNOWN;
 	assert_not_rebuilt(2, "nothing wrong");
 	nodes[2].trouble = (char *)"diverged: has 0-3-50 which the primary db1 lacks";

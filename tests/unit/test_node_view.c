@@ -1,6 +1,7 @@
 /* What `systole` takes a node for: by db-state's word, by whether a monitor runs, by the server's answer, and by what keeps it out. */
 #include "cli/cib/bars.h"
 #include "cli/metrics/metrics.h"
+#include "cli/query/gather.h"
 #include "cli/view/evidence.h"
 #include "cli/view/judge.h"
 #include "cli/view/outage.h"
@@ -17,6 +18,12 @@ static struct overview overview;
 static struct database *database;
 static struct node_view *primary, *replica;
 
+static void word_set(struct node_view *node, const char *word)
+{
+	str_set(&node->word, word);
+	node->state = node_state_parse(word);
+}
+
 static void role_give(struct node_view *node, enum role role)
 {
 	node->published =
@@ -28,7 +35,7 @@ static void role_give(struct node_view *node, enum role role)
 					      .semi_sync = tri_of(role == ROLE_PRIMARY),
 					      .acknowledgers = 2,
 					      .acknowledgers_needed = 1};
-	str_set(&node->state, role_name(role));
+	word_set(node, role_name(role));
 }
 
 /* Makes a healthy cluster of the primary n1, n2 and n3. `inside` is XML in the primitive, and `transient` has attributes of n3. */
@@ -100,9 +107,9 @@ TEST(each_released_word_has_its_state)
 	};
 	cluster_make(MONITOR_OPERATIONS, "", "");
 	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-		str_set(&replica->state, rows[i].word);
-		if (node_reported(replica) != rows[i].state)
-			fail_msg("%s is state %d", rows[i].word, node_reported(replica));
+		word_set(replica, rows[i].word);
+		if (replica->state != rows[i].state)
+			fail_msg("%s is state %d", rows[i].word, replica->state);
 	}
 }
 
@@ -197,7 +204,7 @@ TEST(no_answer_hides_that_an_unmonitored_replica_has_diverged)
 {
 	for (enum contact contact = CONTACT_TIMEOUT; contact <= CONTACT_ANSWERED; contact++) {
 		cluster_make("", "", "");
-		str_set(&replica->state, "diverged");
+		word_set(replica, "diverged");
 		str_set(&replica->trouble, "diverged: errant transaction 0-3-1");
 		replica->trouble_id = REASON_ERRANT_TRANSACTIONS;
 		replica->answer = (struct server_answer){.contact = contact, .replicates = TRI_NO};

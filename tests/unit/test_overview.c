@@ -3,6 +3,7 @@
 
 #include "cli/commands/backup_source.h"
 #include "cli/metrics/metrics.h"
+#include "cli/query/gather.h"
 #include "cli/term/fold.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
@@ -50,6 +51,7 @@ static struct overview overview_of(const char *clone, const char *more, const ch
 	if (overview_read(text, &overview, &err))
 		fail_msg("%s", err.sentence);
 	assert_int_equal(overview.count, 1);
+	overview_states_parse(&overview);
 	return overview;
 }
 

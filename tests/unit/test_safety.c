@@ -1,6 +1,7 @@
 /* What `systole` answers to "what if this node goes?", for each kind of cluster. */
 #include "cli/kept/kept.h"
 #include "cli/metrics/metrics.h"
+#include "cli/query/gather.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
 #include "cli/view/outage.h"
@@ -52,9 +53,15 @@ static void cib_read(const char *kinds)
 	nodes = database->nodes;
 }
 
+static void word_set(struct node_view *node, const char *word)
+{
+	str_set(&node->word, word);
+	node->state = node_state_parse(word);
+}
+
 static void reports(struct node_view *node, const char *state, enum reason reason, const char *trouble)
 {
-	str_set(&node->state, state);
+	word_set(node, state);
 	str_set(&node->trouble, trouble);
 	node->trouble_id = reason;
 }
@@ -73,7 +80,7 @@ static void node_make(struct node_view *node, char kind)
 	}
 	if (kind == 'W')
 		node->published.role = ROLE_WITNESS;
-	str_set(&node->state, kind == 'S' ? STATE_SECOND : node_role(node));
+	word_set(node, kind == 'S' ? STATE_SECOND : node_role(node));
 	if (kind == 'A')
 		reports(node, STATE_ALONE, REASON_NO_REPLICA_ACKNOWLEDGES, "running without replicas");
 	if (kind == 'b')
@@ -233,10 +240,10 @@ TEST(votes_are_those_that_corosync_counts)
 TEST(a_state_that_is_out_of_date_is_not_shown)
 {
 	cluster_make("PRR");
-	str_set(&nodes[0].state, STATE_ALONE);
+	word_set(&nodes[0], STATE_ALONE);
 	assert_shows("can survive", "alone");
-	str_set(&nodes[0].state, "not connected");
-	str_set(&nodes[1].state, "not connected");
+	word_set(&nodes[0], "not connected");
+	word_set(&nodes[1], "not connected");
 	assert_shows("can survive", "not connected");
 }
 

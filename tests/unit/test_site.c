@@ -1,4 +1,5 @@
 /* Two sites: the terms of their epochs, what `systole` says of a standby, and what `systole site` parses. */
+#include "cli/query/gather.h"
 #include "cli/site/describe.h"
 #include "cli/site/link.h"
 #include "cli/view/judge.h"
@@ -143,6 +144,7 @@ static struct overview site_of(const char *constraint, const char *ticket, const
 			    node, node == 1 ? first : others);
 	strbuf_add(&cib, "</status></cib>");
 	assert_int_equal(overview_read(cib.text, &overview, NULL), 0);
+	overview_states_parse(&overview);
 	for (size_t i = 0; i < 3; i++) {
 		overview.databases->nodes[i].published.role = ROLE_REPLICA;
 		overview.databases->nodes[i].published.position = gtid_set_parse(GTID_FLAVOUR_MARIADB, i ? "0-1-17" : "0-1-12");

@@ -2,6 +2,7 @@
 #include "cli/view/outage.h"
 #include "cli/view/overview.h"
 #include "cli/view/virtual_ip.h"
+#include "monitors.h"
 #include "unit.h"
 
 #define ACTION(operation, interval, call, code)                                                                                            \
@@ -20,7 +21,8 @@ static struct overview cluster_of(const char *first, const char *primary, const 
 	strbuf_add(&cib, "<cib have-quorum='1'><configuration><crm_config/><nodes><node uname='n1'/><node uname='n2'/><node uname='n3'/>"
 			 "</nodes><resources><primitive id='vip' class='ocf' provider='heartbeat' type='IPaddr2'><instance_attributes>"
 			 "<nvpair name='ip' value='10.0.0.50'/></instance_attributes></primitive><clone id='db-clone'><primitive id='db' "
-			 "class='ocf' provider='systole' type='mysql'/></clone></resources><constraints><rsc_colocation rsc='vip' "
+			 "class='ocf' provider='systole' type='mysql'>" MONITOR_OPERATIONS
+			 "</primitive></clone></resources><constraints><rsc_colocation rsc='vip' "
 			 "with-rsc='db-clone' with-rsc-role='Promoted' score='INFINITY'/></constraints></configuration><status>");
 	for (size_t i = 0; i < ARRAY_LENGTH(actions); i++)
 		strbuf_addf(&cib,

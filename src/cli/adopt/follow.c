@@ -119,9 +119,9 @@ static char *why_not_following(const struct job *job, const struct node_view *no
 	(void)job;
 	if (node->failure || node_is_troubled(node))
 		return str_dup(node->failure ? node->failure : node->trouble);
-	if (node_reported(node) == NODE_FOLLOWS_OLD_PRIMARY)
+	if (node->state == NODE_FOLLOWS_OLD_PRIMARY)
 		return NULL;
-	return node_reported(node) == NODE_PROVISIONING ? node_state(node) : str_dup("it does not replicate yet");
+	return node->state == NODE_PROVISIONING ? node_state(node) : str_dup("it does not replicate yet");
 }
 
 static int node_follow(const struct job_step *step)

@@ -1,4 +1,5 @@
-/* state.h - the released words of the node attribute db-state, as an enum. The command decides by the enum, and only prints the word. */
+/* state.h - the released words of the node attribute db-state, as an enum. The command decides by the enum, and only prints the word.
+ * The table of the words is in query/gather.c. */
 #ifndef SYSTOLE_CLI_CIB_STATE_H
 #define SYSTOLE_CLI_CIB_STATE_H
 
@@ -34,9 +35,6 @@ enum node_state {
 	NODE_NOT_FILLED,
 	NODE_PROVISIONING,
 };
-
-/* Returns the state that a word of db-state, which may be NULL, stands for. */
-enum node_state state_parse(const char *word);
 
 static inline bool state_is_of_primary(enum node_state state)
 {

@@ -94,7 +94,7 @@ char *why_not_in_sync(const struct job *job, const struct node_view *node)
 		return str_dup("the primary does not wait for it yet");
 	if (node_is_witness(node))
 		return runs && node->published.role == ROLE_WITNESS ? NULL : node_state(node);
-	bool non_voting = runs && node->published.role == ROLE_LEAF && node_reported(node) == NODE_NON_VOTING;
+	bool non_voting = runs && node->published.role == ROLE_LEAF && node->state == NODE_NON_VOTING;
 	bool follows_site = database_is_standby(job->database) && node_follows_site(node) && node->published.worker != TRI_YES;
 	if (non_voting || follows_site || node == database_primary(job->database) || node_receives(job->database, node))
 		return NULL;

@@ -157,7 +157,7 @@ static uint64_t metric_value(enum metric metric, const struct overview *overview
 /* Returns a node's state as a label's value, to be freed, without details and numbers: each number would make a new time series. */
 static char *state_label(const struct node_view *node)
 {
-	bool word_holds = node->online && !node->failure && node_reported(node) != NODE_NO_WORD && !node_sighted_word(node);
+	bool word_holds = node->online && !node->failure && node->state != NODE_NO_WORD && !node_sighted_word(node);
 	char *state = word_holds ? str_dup(node_word(node)) : node_state(node);
 	size_t n = strcspn(state, ":0123456789");
 	while (n && state[n - 1] == ' ')

@@ -12,8 +12,10 @@
 #include "cli/view/evidence.h"
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
+#include "core/election/decide_witness.h"
 #include "core/facts/facts.h"
 #include "core/facts/reason.h"
+#include "core/facts/verdict.h"
 #include "core/report/peer_text.h"
 #include "core/report/state_word.h"
 #include "core/setup/nodelist.h"
@@ -32,6 +34,55 @@ enum {
 	QUORUM_MS = 1000,
 	SETTLE_MS = 500, /* an ordinary change of Corosync's membership is complete much sooner */
 };
+
+/* The released words of db-state. The first row that fits counts. With `goes_on`, details may follow the word. */
+static const struct {
+	const char *word;
+	enum node_state state;
+	bool goes_on;
+} state_words[] = {
+    {STATE_STARTING, NODE_STARTING, true},
+    {STATE_PROMOTING, NODE_PROMOTING, true},
+    {STATE_WITNESS, NODE_WITNESS, false},
+    {STATE_PRIMARY, NODE_PRIMARY, false},
+    {STATE_ALONE, NODE_PRIMARY_ALONE, false},
+    {"primary, a client holds a lock", NODE_PRIMARY_LOCKED, false},
+    {"primary, its disk is slow", NODE_PRIMARY_DISK_SLOW, false},
+    {"primary, its disk ", NODE_PRIMARY_DISK_FAILS, true},
+    {"primary, it ends no commit", NODE_PRIMARY_STALLED, false},
+    {"primary, ", NODE_PRIMARY_UNKNOWN_FAULT, true},
+    {"replica", NODE_REPLICA, false},
+    {"leaf", NODE_NON_VOTING, false},
+    {STATE_SECOND, NODE_FOLLOWS_SITE, false},
+    {STATE_ADOPTS, NODE_FOLLOWS_OLD_PRIMARY, false},
+    {"catching up", NODE_LAGGING, false},
+    {"a client holds a lock", NODE_LOCKED, false},
+    {"its disk is slow", NODE_DISK_SLOW, false},
+    {"its disk ", NODE_DISK_FAILS, true},
+    {"it ends no commit", NODE_STALLED, false},
+    {"not connected", NODE_NOT_CONNECTED, false},
+    {"broken", NODE_BROKEN, true},
+    {STATE_DIVERGED, NODE_DIVERGED, true},
+    {STATE_NOT_FILLED, NODE_NOT_FILLED, true},
+    {"provisioning", NODE_PROVISIONING, true},
+};
+
+enum node_state node_state_parse(const char *word)
+{
+	if (str_empty(word))
+		return NODE_NO_WORD;
+	for (size_t i = 0; i < ARRAY_LENGTH(state_words); i++)
+		if (state_words[i].goes_on ? str_starts(word, state_words[i].word) : str_equal(word, state_words[i].word))
+			return state_words[i].state;
+	return NODE_UNKNOWN_WORD;
+}
+
+void overview_states_parse(struct overview *overview)
+{
+	for (struct database *database = overview->databases; database < overview->databases + overview->count; database++)
+		for (struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+			node->state = node_state_parse(node->word);
+}
 
 static void state_store(struct node_view *node, const char *value)
 {
@@ -64,7 +115,7 @@ static void lost_writes_store(struct node_view *node, const char *value)
 static void lost_writes_recall(const struct overview *overview, struct database *database)
 {
 	for (struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		if (node->lost_writes || (node->online && node_reported(node) != NODE_NO_WORD))
+		if (node->lost_writes || (node->online && node->state != NODE_NO_WORD))
 			continue;
 		_cleanup_free_ char *kept = overview_find(
 		    overview, "string(//nodes/node[@uname='%s']//nvpair[@name='systole-%s-lost-writes']/@value)", node->name, database->name);
@@ -102,7 +153,7 @@ static void receives_store(struct node_view *node, const char *value)
 /* Stores why a node's last start failed, unless db-state or `receives` (read it first) shows a later monitor: it is stale then. */
 static void failure_store(struct node_view *node, const char *value)
 {
-	bool monitored_since = node->receives || state_is_plain(node_reported(node));
+	bool monitored_since = node->receives || state_is_plain(node->state);
 	str_set(&node->failure, str_empty(value) || monitored_since ? NULL : value);
 }
 
@@ -243,6 +294,7 @@ int overview_gather(const char *only, struct overview *ret, struct error *err)
 	if (overview_read(cib, ret, err))
 		return -1;
 	str_set(&ret->cib, cib);
+	overview_states_parse(ret);
 	uint64_t deadline_ms = clock_now_ms() + ATTRIBUTES_MS;
 	for (size_t i = 0; i < ret->count; i++) {
 		struct database *database = &ret->databases[i];

@@ -8,6 +8,10 @@
 #include "cli/query/servers.h"
 #include "cli/view/overview.h"
 
+/* Returns the state that a word of db-state, which may be NULL, stands for. */
+enum node_state node_state_parse(const char *word);
+/* Sets each node's state from the word that overview_read() has stored. */
+void overview_states_parse(struct overview *overview);
 /* Builds the overview of all databases from the CIB, Corosync's votes and the private attributes that come within a second. Fails if
  * Pacemaker does not answer, or if `only` is given and names no database or clone; in that case *ret is still filled. */
 int overview_gather(const char *only, struct overview *ret, struct error *err);

@@ -44,7 +44,7 @@ static void errant_print(const struct database *database, const struct node_view
 static char *why_not_rebuilt(const struct job *job, const struct node_view *node)
 {
 	(void)job;
-	enum node_state state = node_reported(node);
+	enum node_state state = node->state;
 	bool replicates = state == NODE_FOLLOWS_OLD_PRIMARY || state == NODE_FOLLOWS_SITE || state_is_healthy_replica(state);
 	if (replicates && node->published.worker != TRI_YES && !node_needs_data(node))
 		return NULL;

@@ -52,7 +52,7 @@ static enum sighting primary_judge(const struct database *database, const struct
 static enum sighting replica_judge(const struct database *database, const struct node_view *node)
 {
 	const struct server_answer *answer = &node->answer;
-	enum node_state state = node_reported(node);
+	enum node_state state = node->state;
 	bool has_source = database_primary(database) || state == NODE_FOLLOWS_SITE || state == NODE_FOLLOWS_OLD_PRIMARY;
 	/* A promotion stops replication and opens writes, and publishes the new role only afterwards. */
 	if (node_is_monitored(node) && (!has_source || answer->writable == TRI_YES))

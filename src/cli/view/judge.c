@@ -68,7 +68,7 @@ bool node_is_degraded(const struct node_view *node)
 enum node_state node_state_now(const struct node_view *node)
 {
 	const struct peer_facts *published = &node->published;
-	enum node_state state = node_reported(node);
+	enum node_state state = node->state;
 	if (state == NODE_NO_WORD || state == NODE_STARTING || state == NODE_PROMOTING)
 		return state;
 	bool no_longer_alone = state == NODE_PRIMARY_ALONE && published->record.mode != RECORD_ALONE;
@@ -83,8 +83,8 @@ enum node_state node_state_now(const struct node_view *node)
 
 const char *node_word(const struct node_view *node)
 {
-	if (node_state_now(node) == node_reported(node))
-		return node->state;
+	if (node_state_now(node) == node->state)
+		return node->word;
 	return node_state_now(node) == NODE_PRIMARY ? STATE_PRIMARY : "replica";
 }
 
@@ -176,7 +176,7 @@ const char *node_sighted_word(const struct node_view *node)
 /* Returns the state of a node that is not known to be up in a role, or NULL. */
 static const char *absence_word(const struct node_view *node)
 {
-	enum node_state state = node_reported(node);
+	enum node_state state = node->state;
 	if (!node->online)
 		return node->joining ? STATE_STARTING : "offline";
 	if (node->standby)
@@ -227,7 +227,7 @@ char *node_state_shown(const struct database *database, const struct node_view *
 
 static bool has_started(const struct node_view *node)
 {
-	return node_reported(node) != NODE_NO_WORD && node_reported(node) != NODE_STARTING;
+	return node->state != NODE_NO_WORD && node->state != NODE_STARTING;
 }
 
 static bool should_vote(const struct node_view *node)
@@ -239,7 +239,7 @@ bool node_receives(const struct database *database, const struct node_view *node
 {
 	const struct node_view *primary = database_primary(database);
 	const struct peer_facts *published = &node->published;
-	bool healthy = node_reported(node) == NODE_REPLICA && !node_is_degraded(node);
+	bool healthy = node->state == NODE_REPLICA && !node_is_degraded(node);
 	bool reports_receiving = node->receives ? node->receives == TRI_YES : healthy;
 	return reports_receiving && should_vote(node) && primary && node->online && !node->standby && !node->stopped && !node->failure &&
 	       published->role == ROLE_REPLICA && published->diverged != TRI_YES && published->ill != TRI_YES &&

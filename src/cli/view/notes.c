@@ -156,8 +156,8 @@ static const char *word_details(const char *word)
 static char *node_message(const struct database *database, const struct node_view *node)
 {
 	_cleanup_free_ char *unfit = why_not_promotable(database, node);
-	if (node_reported(node) == NODE_PROMOTING)
-		return str_dup(node->state);
+	if (node->state == NODE_PROMOTING)
+		return str_dup(node->word);
 	if (node->unclean)
 		return unclean_message(node);
 	if (node->online && node->stopped && str_equal(node->name, database->restarting_node))
@@ -172,8 +172,8 @@ static char *node_message(const struct database *database, const struct node_vie
 		return str_dup(node->unfit);
 	if (!str_empty(node->trouble))
 		return str_dup(node->trouble);
-	if (node_reported(node) == NODE_STARTING && word_details(node->state))
-		return str_dup(word_details(node->state));
+	if (node->state == NODE_STARTING && word_details(node->word))
+		return str_dup(word_details(node->word));
 	if (!is_up(node) && !str_empty(node->result) && node->result_at > node->since) {
 		_cleanup_free_ char *result = node_result(node);
 		if (str_equal(result, unfit))

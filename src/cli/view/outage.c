@@ -18,9 +18,9 @@ static bool trouble_blocks_writes(const struct node_view *primary)
 		if (primary->trouble_id == blocking[i])
 			return true;
 	if (primary->trouble_id == REASON_HISTORY_REWRITTEN)
-		return node_reported(primary) != NODE_PRIMARY_ALONE;
+		return primary->state != NODE_PRIMARY_ALONE;
 	/* This id also stands for a slow disk, and for a full one that the server does not use. */
-	return primary->trouble_id == REASON_DISK_FAULT && node_reported(primary) == NODE_PRIMARY_DISK_FAILS;
+	return primary->trouble_id == REASON_DISK_FAULT && primary->state == NODE_PRIMARY_DISK_FAILS;
 }
 
 char *why_not_serving(const struct overview *overview, const struct database *database)

@@ -98,7 +98,7 @@ static void state_read(xmlXPathContext *xpath, xmlNode *state, void *data)
 	node->maintenance = node->maintenance || node->maintenance_is_transient;
 	node->online = controller_runs(xpath, state) && xpath_is(xpath, state, "@join='member'");
 	node->joining = controller_runs(xpath, state) && xpath_is(xpath, state, "not(@join='member' or @join='banned')");
-	node->state = xpath_text(xpath, state, TRANSIENT("-state") "/@value");
+	node->word = xpath_text(xpath, state, TRANSIENT("-state") "/@value");
 	node->throttled = xpath_text(xpath, state, TRANSIENT("-slowed") "/@value");
 	node->unclean = node->fencing != FENCING_OFF && xpath_is(xpath, state, "@expected='member' and (@in_ccm='false' or @in_ccm='0')");
 	node->stopped = xpath_is(xpath, state,
@@ -272,7 +272,7 @@ char *overview_find(const struct overview *overview, const char *xpath_format, .
 
 static void node_clear(struct node_view *node)
 {
-	char *owned[] = {node->name,	 node->state,	node->throttled,   node->trouble, node->unfit,	     node->note,
+	char *owned[] = {node->name,	 node->word,	node->throttled,   node->trouble, node->unfit,	     node->note,
 			 node->saved_at, node->result,	node->device,	   node->failure, node->unclean_for, node->version,
 			 node->unready,	 node->links,	node->lost_writes, node->warmth,  node->untracked,   node->stall,
 			 node->hook,	 node->workers, node->kept,	   node->rebuilds};

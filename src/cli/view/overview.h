@@ -60,7 +60,8 @@ struct node_view {
 	bool witness;			  /* by its node attribute; see node_is_witness() */
 	bool not_adopted;		  /* `systole adopt` has yet to let an instance run there */
 	bool delayed;			  /* its node attribute sets a replication delay */
-	char *state;			  /* the attribute db-state; NULL: it runs no instance, or not yet */
+	char *word;			  /* the attribute db-state, only to be printed; NULL: it runs no instance, or not yet */
+	enum node_state state;		  /* what `word` means. It is as old as the last monitor: see evidence.h */
 	char *throttled;		  /* the attribute db-slowed */
 	char *trouble;			  /* what is wrong with it now; NULL: nothing, or it does not say */
 	char *unfit;			  /* why it is not to be promoted; NULL: it may be */
@@ -94,12 +95,6 @@ struct node_view {
 	struct server_answer answer; /* to positions_gather() */
 	enum sighting sighting;	     /* see evidence.h */
 };
-
-/* Returns the state that a node's db-state reports. */
-static inline enum node_state node_reported(const struct node_view *node)
-{
-	return state_parse(node->state);
-}
 
 /* The other site of a database, and the ticket that lets this one have a primary. */
 struct site_view {
@@ -150,7 +145,8 @@ struct overview {
 #define RESTART_ID "systole-restart-"
 #define RESTART_BY ".by-" /* in the id of their rules, before the name of the command */
 
-/* Parses a CIB, as `cibadmin --query` prints it, into an overview. What the nodes publish privately is added by overview_gather(). */
+/* Parses a CIB, as `cibadmin --query` prints it, into an overview. The nodes' states, and what they publish privately, are added by
+ * overview_gather(). */
 int overview_read(const char *cib, struct overview *ret, struct error *err);
 /* Adds Corosync's votes to the overview and its nodes. */
 void overview_votes_set(struct overview *overview, const struct quorum_votes *votes);

@@ -185,8 +185,7 @@ static char *why_not_replaceable(const struct database *database, const struct n
 bool node_needs_data(const struct node_view *node)
 {
 	return node->published.diverged == TRI_YES || node->trouble_id == REASON_ERRANT_TRANSACTIONS ||
-	       node->trouble_id == REASON_REPLICATION_STOPPED || node_reported(node) == NODE_DIVERGED ||
-	       node_reported(node) == NODE_NOT_FILLED;
+	       node->trouble_id == REASON_REPLICATION_STOPPED || node->state == NODE_DIVERGED || node->state == NODE_NOT_FILLED;
 }
 
 char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node, bool forced)

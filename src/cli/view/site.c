@@ -29,10 +29,10 @@ bool database_is_standby(const struct database *database)
 	if (!database->site.address || database->site.granted || database->adopting || database_primary(database))
 		return false;
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
-		if (node->online && node_reported(node) == NODE_FOLLOWS_SITE)
+		if (node->online && node->state == NODE_FOLLOWS_SITE)
 			return true;
 		/* Its agent has found that the other site holds nothing later, or has yet to ask. */
-		idle = idle || (node->online && state_is_healthy_replica(node_reported(node)) && str_empty(node->trouble));
+		idle = idle || (node->online && state_is_healthy_replica(node->state) && str_empty(node->trouble));
 	}
 	return database->site.ticket && (!idle || !newest_epoch(database));
 }
@@ -46,7 +46,7 @@ const char *site_role(const struct database *database)
 
 bool node_follows_site(const struct node_view *node)
 {
-	return node->online && !node->standby && !node->stopped && !node->failure && node_reported(node) == NODE_FOLLOWS_SITE &&
+	return node->online && !node->standby && !node->stopped && !node->failure && node->state == NODE_FOLLOWS_SITE &&
 	       node->published.diverged != TRI_YES && node->receives != TRI_NO;
 }
 

@@ -119,7 +119,7 @@ static char *adoption_sentence(const struct database *database)
 	const char *old = env_get(database->parameters, "OCF_RESKEY_old_primary");
 	size_t following = 0, servers = 0;
 	for (size_t i = 0; i < database->count; i++) {
-		following += database->nodes[i].online && node_reported(&database->nodes[i]) == NODE_FOLLOWS_OLD_PRIMARY;
+		following += database->nodes[i].online && database->nodes[i].state == NODE_FOLLOWS_OLD_PRIMARY;
 		servers += !node_is_witness(&database->nodes[i]);
 	}
 	return str_printf("%s is being adopted: %zu of %zu nodes replicate from the old primary %s%s. There is no failover before `systole "
@@ -135,7 +135,7 @@ static const char *node_activity(const struct node_view *node)
 		return "is joining";
 	if (!node->online || node_is_kept_out(node) || node->stopped || node->failure || node->why_not_allowed)
 		return NULL;
-	if (node_reported(node) == NODE_PROMOTING)
+	if (node->state == NODE_PROMOTING)
 		return "is being promoted";
 	return node->published.role == ROLE_UNKNOWN || node->published.role == ROLE_RECOVERING ? "is not ready yet" : NULL;
 }

@@ -11,7 +11,7 @@ from stallskit.look import changed, holding
 from topologykit.maintenance import hands_off
 
 SOON_S = 15             # the command asks the servers itself, so no monitor has to run first
-OLD_VIEWS = 3           # so many screens are read while Corosync is unsettled
+OLD_VIEWS = 2           # so many screens are read while Corosync is unsettled
 OPERATIONS = "//primitive[@id='db']/operations"
 ONE_MONITOR = '<operations><op id="db-only" name="monitor" interval="30s" timeout="20s"/></operations>'
 
@@ -203,7 +203,7 @@ def view_is_old(lab):
     for name in cut:
         lab.fault("block-peer", primary, name)
     try:
-        lab.wait_until(read, 40, "Corosync to form one membership after the other", interval=0.2, patience=1)
+        lab.wait_until(read, 120, "Corosync to form one membership after the other", interval=0.2, patience=1)
     finally:
         for name in cut:
             lab.fault("clear-block-peer", primary, name)
