@@ -46,7 +46,7 @@ TABLE = {
     "src/cli/quorum/": "survivor-mariadb",
     "src/cli/report/": "report-mariadb report-mysql80",
     "src/cli/site/": "sites-mariadb",
-    "src/cli/ src/core/report/ tests/golden/situations/": "situations-mariadb command-mariadb silent-mariadb",
+    "src/cli/ src/core/report/ tests/golden/situations/": "situations-mariadb standing-mariadb/age command-mariadb silent-mariadb",
     "src/health/": "standing-mariadb/routes topology-mariadb/1",
     "src/plugin/": "silent-mariadb/1a silent-mariadb/2",
     "src/packages/ src/gen/": "packages-bookworm",
