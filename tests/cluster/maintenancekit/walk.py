@@ -127,7 +127,7 @@ class Walk:
     def obey(self, screen: str) -> None:
         """Runs the commands of the paragraphs on maintenance. The lab's nodes have no systemd to start Pacemaker."""
         printed = commands("".join(re.split(r"^(?=The (?:cluster|resource|node) .*(?:maintenance|unmanaged))", screen, flags=re.MULTILINE)[1:]))
-        check(printed, f"the screen has no command for the maintenance:\n{screen}")
+        check(printed, "\n".join(self.differences) or f"the screen has no paragraph on the maintenance:\n{screen}")
         for command in printed:
             if command.split() == f"systemctl start pacemaker # on {self.victim.name}".split():
                 self.start_pacemaker()
