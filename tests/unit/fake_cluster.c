@@ -121,6 +121,8 @@ static const char *node_state_word(int node)
 		return "";
 	if (node == primary && is("says-alone"))
 		return "primary, alone";
+	if (node == primary && is("says-stalled"))
+		return "primary, it ends no commit";
 	if (is("standby-site") && node != down && !is_witness(node))
 		return is("site-down") ? "not connected" : "replica of the other site";
 	return node == down		     ? ""
@@ -251,9 +253,17 @@ static const char *role_published(int node)
 	return is_witness(node) ? "witness" : "replica";
 }
 
+#define STALL "writes are stalled for 12 s, waiting for a replica: the first of 5 is session 73 (app@client), in state \"Commit\""
+
 int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_t deadline_ms, struct error *err)
 {
 	*ret = (struct attr_values){.items = mem_alloc((size_t)node_count * sizeof(*ret->items))};
+	if (is("says-stalled") && str_equal(name, "systole-db:stall"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node2"), str_dup("primary " STALL)};
+	if (is("says-stalled") && str_equal(name, "systole-db:trouble"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node2"), str_dup(STALL)};
+	if (is("says-stalled") && str_equal(name, "systole-db:reason"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node2"), str_dup("writes-stalled,")};
 	if (is("cold") && now_ms < 3000000 && str_equal(name, "systole-db:warmth")) /* one percent in half a minute */
 		ret->items[ret->count++] = (struct attr_value){str_dup("node1"), str_printf("cold %d", (int)(now_ms / 30000))};
 	bool stale = is("stale") || (is("rejoined") && now_ms < 2000); /* node3's monitor has not seen the newest record */

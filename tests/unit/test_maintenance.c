@@ -62,6 +62,8 @@ static void fault_add(struct strbuf *situation, const struct row *row, enum faul
 		strbuf_addf(situation, " node%d-%s", victim(row), moves ? "dead" : "runs");
 	if (silent && str_equal(writes, "hang"))
 		strbuf_addf(situation, " node%d-counted node2-stuck", victim(row));
+	if (str_equal(row->way, "unmanaged") && str_equal(writes, "hang")) /* monitors run, and name the stall */
+		strbuf_add(situation, " says-stalled");
 	bool monitored_pair = str_equal(row->kind, "pair") && str_equal(row->way, "node");
 	if (monitored_pair && (moves || str_equal(writes, "on")))
 		strbuf_add(situation, " says-alone");

@@ -22,7 +22,7 @@ def gist(screen: str, node: str) -> set[str]:
     """Returns what must be equal: the lines above the table, the role and state of one node, the paragraphs on maintenance, all commands
     and the exit status. Times and the servers' own messages differ from run to run, and the cluster in memory has no virtual IP."""
     unfolded = re.sub(r"\n  (?=\S)", " ", screen)
-    steady = re.sub(r", promoted \d+ \w+ ago|(?<=for )\d+ s|The virtual IP [\d.]+ is on node\d\.\n", "", unfolded)
+    steady = re.sub(r", promoted \d+ \w+ ago|(?<=for )\d+ s|: the first of .*|The virtual IP [\d.]+ is on node\d\.\n", "", unfolded)
     steady = re.sub(r"node\d(, node\d)+", lambda names: ", ".join(sorted(names[0].split(", "))), steady)
     head, _, rest = steady.partition("\n\n")
     row = re.findall(rf"^{node} +(\S+) +([a-z ]*[a-z]) +[-?\d]", rest, re.MULTILINE)
