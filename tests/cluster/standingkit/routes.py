@@ -1,5 +1,6 @@
 """What load balancers are told while no monitor runs, and that `systole` names writes that fail at once."""
 import contextlib
+import re
 import threading
 import time
 
@@ -53,13 +54,18 @@ def in_maintenance(lab):
 def stopped(lab, thread, *names):
     """Stops a replication thread on these nodes for a while."""
     replica = "SLAVE" if lab.facts["server"] in ("mariadb", "mariadb11", "mysql57") else "REPLICA"
+    login = ""
+    if lab.flavour.name == "mysql" and thread == "IO_THREAD":       # the server does not store the account
+        credentials = lab.node(1).run("cat /etc/systole/credentials", check=True).stdout
+        user, password = re.search(r"\[replication\]\nuser=(.*)\npassword=(.*)", credentials).groups()
+        login = f"USER = '{user}' PASSWORD = '{password}'"
     try:
         for name in names:
             lab.sql(name, f"STOP {replica} {thread}")
         yield
     finally:
         for name in names:
-            lab.sql(name, f"START {replica}")
+            lab.sql(name, f"START {replica} {thread} {login}")
 
 
 @contextlib.contextmanager
