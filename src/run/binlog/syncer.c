@@ -142,6 +142,12 @@ static int syncer_main(void *data)
 	return 0;
 }
 
+static void syncer_launch(struct context *ctx, syncer_watch *watch)
+{
+	(void)note_set(ctx, NOTE_WATCHER, "", NULL);
+	(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, &(struct syncer){ctx, watch});
+}
+
 static bool syncer_is_wanted(const struct context *ctx, const struct facts *facts)
 {
 	const struct instance *in = &ctx->config.instance;
@@ -155,7 +161,7 @@ void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *
 	if (note_exists(ctx, NOTE_RELAY_LIST) == PRESENCE_NO)
 		syncer_prepare(ctx);
 	if (!worker_runs(ctx, WORKER_SYNCER))
-		(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, &(struct syncer){ctx, watch});
+		syncer_launch(ctx, watch);
 }
 
 void syncer_tend(struct context *ctx, const struct facts *facts, syncer_watch *watch)
@@ -171,7 +177,7 @@ void syncer_attend(struct context *ctx, syncer_watch *watch)
 	const struct instance *in = &ctx->config.instance;
 	if (!in->clustered || in->by_hand || worker_runs(ctx, WORKER_SYNCER) || context_find_server(ctx, &ctx->last) || !ctx->server.pid)
 		return;
-	(void)worker_start(ctx, WORKER_SYNCER, "", syncer_main, &(struct syncer){ctx, watch});
+	syncer_launch(ctx, watch);
 }
 
 static uint64_t finish_deadline_ms(const struct context *ctx)

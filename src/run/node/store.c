@@ -72,6 +72,7 @@ static const struct {
     [NOTE_WRITE_COUNTS] = {STORE_BOOT, "write-counts", .meaning = "the primary's counts of writes and rollbacks, while that position stands"},
     [NOTE_WATCH] = {STORE_BOOT, "watch", .meaning = "whether clients should be sent here, as last seen while no monitor ran"},
     [NOTE_WATCH_FAILURE] = {STORE_BOOT, "watch-failure", .meaning = "why the server has not said that since"},
+    [NOTE_WATCHER] = {STORE_BOOT, "watcher", .meaning = "a syncer was started that looks at the server while no monitor runs"},
     [NOTE_UNREACHED] = {STORE_BOOT, "unreached", .meaning = "why no other node reaches this primary through the virtual IP"},
     [NOTE_ALERTED] = {STORE_BOOT, "alerted", .meaning = "what it has told alert agents of that"},
     [NOTE_READING] = {STORE_BOOT, "reading", .meaning = "a backup or a copy reads this server's files"},

@@ -3,9 +3,11 @@ import filecmp
 import functools
 import os
 import shutil
+import time
 
 from durabilitykit.look import wait_acknowledging
 from labkit.lab import prepare
+from standingkit.routes import EVIDENCE_S, answer
 from topologykit.maintenance import START, STOP, hands_off, servers, wait_online
 from suite import check
 
@@ -57,11 +59,17 @@ def in_maintenance(lab, node, package, filling=False):
     def left_alone():
         return {name: who for name, who in servers(lab).items() if not (filling and name == node.name)}
     before = left_alone()
+    is_primary = lab.primary() == node.name
     hands_off(lab, True)
+    monitors_are_stale = time.monotonic() + EVIDENCE_S + 5
     node.run(STOP, timeout=90, check=True)
     package.install(node)
     node.run(START, check=True)
     wait_online(lab)
+    if is_primary:
+        time.sleep(max(0, monitors_are_stale - time.monotonic()))
+        said = answer(lab, node.name, "primary")
+        check(said.startswith("200"), f"load balancers are told: {said}")
     hands_off(lab, False)
     wait_acknowledging(lab)
     check(left_alone() == before, f"servers: {before} before, {left_alone()} after")
