@@ -32,7 +32,7 @@ enum {
 	CIB_MS = 1500,
 	ATTRIBUTES_MS = 1000,
 	QUORUM_MS = 1000,
-	SETTLE_MS = 500, /* an ordinary change of Corosync's membership is complete much sooner */
+	SETTLE_MS = 200, /* an ordinary change of Corosync's membership is complete much sooner */
 };
 
 /* The released words of db-state. The first row that fits counts. With `goes_on`, details may follow the word. */

@@ -15,7 +15,6 @@
 
 enum {
 	SERVERS_MS = 1500,    /* for all servers together */
-	SECOND_TRY_MS = 2000, /* for all that were late, because busy is not dead */
 	STUCK_S = 3,	      /* a write that has waited for so long may be stuck */
 	STUCK_AGAIN_MS = 500, /* it is, if it still waits after this time */
 };
@@ -171,24 +170,29 @@ static void node_ask(struct context *ctx, const struct database *database, struc
 		socket_ask(ctx, node);
 }
 
-static bool deserves_second_try(const struct node_view *node)
+/* Asks a server that was late once more, with all the time that is left, because busy is not dead. */
+static void late_node_ask(struct context *ctx, const struct database *database, struct node_view *node, uint64_t end_ms)
 {
-	return node->online && !node->stopped && node->answer.contact == CONTACT_TIMEOUT;
+	bool was_late = node->online && !node->stopped && node->answer.contact == CONTACT_TIMEOUT;
+	uint64_t share_ms = ctx->answer_ms;
+	if (!was_late || clock_left_ms(end_ms) < share_ms)
+		return;
+	ctx->answer_ms = clock_left_ms(end_ms);
+	node_ask(ctx, database, node);
+	ctx->answer_ms = share_ms;
 }
 
 static void nodes_ask(struct context *ctx, struct database *database)
 {
 	struct node_view *const end = database->nodes + database->count;
-	size_t late = 0;
-	for (struct node_view *node = database->nodes; node < end; node++) {
-		node_ask(ctx, database, node);
-		late += deserves_second_try(node);
-	}
-	if (late)
-		ctx->answer_ms = SECOND_TRY_MS / late;
+	uint64_t end_ms = clock_now_ms() + SERVERS_MS;
 	for (struct node_view *node = database->nodes; node < end; node++)
-		if (deserves_second_try(node))
-			node_ask(ctx, database, node);
+		node_ask(ctx, database, node);
+	for (struct node_view *node = database->nodes; node < end; node++)
+		if (node->published.role == ROLE_PRIMARY)
+			late_node_ask(ctx, database, node, end_ms);
+	for (struct node_view *node = database->nodes; node < end; node++)
+		late_node_ask(ctx, database, node, end_ms);
 }
 
 static void old_primary_ask(struct context *ctx, struct database *database)
