@@ -215,6 +215,16 @@ TEST(no_answer_hides_that_an_unmonitored_replica_has_diverged)
 	}
 }
 
+TEST(an_old_stall_does_not_hide_that_the_primary_is_read_only)
+{
+	cluster_make(MONITOR_OPERATIONS, "", "");
+	str_set(&primary->stall, "connections fail");
+	primary->answer.writable = TRI_NO;
+	evidence_weigh(database);
+	_cleanup_free_ char *outage = why_not_serving(&overview, database);
+	assert_string_equal(outage, "the primary is read-only");
+}
+
 TEST(an_old_outage_ends_when_the_unmonitored_server_works)
 {
 	cluster_make("", "", "");
@@ -233,9 +243,9 @@ TEST(an_old_outage_ends_when_the_unmonitored_server_works)
 static void assert_bar(const char *wanted, const char *of)
 {
 	bars_read(&overview, database, NOW, true);
-	const char *found = replica->bar_count ? replica->bars[0].text : NULL;
-	if (wanted ? !found || !strstr(found, wanted) : found != NULL)
-		fail_msg("%s: %s", of, found ? found : "no bar");
+	const char *found = replica->bar_count ? replica->bars[0].text : "no bar";
+	if (!strstr(found, wanted ? wanted : "no bar"))
+		fail_msg("%s: %s", of, found);
 }
 
 TEST(a_constraint_is_named_if_it_holds_for_the_node_now)
@@ -298,6 +308,7 @@ int main(void)
 	    cmocka_unit_test(without_an_answer_only_a_monitor_vouches),
 	    cmocka_unit_test(a_replica_that_does_not_replicate_is_not_ok_and_does_not_count),
 	    cmocka_unit_test(no_answer_hides_that_an_unmonitored_replica_has_diverged),
+	    cmocka_unit_test(an_old_stall_does_not_hide_that_the_primary_is_read_only),
 	    cmocka_unit_test(an_old_outage_ends_when_the_unmonitored_server_works),
 	    cmocka_unit_test(a_constraint_is_named_if_it_holds_for_the_node_now),
 	    cmocka_unit_test(failures_are_named_when_they_reach_the_threshold),

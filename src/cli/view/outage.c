@@ -31,8 +31,10 @@ char *why_not_serving(const struct overview *overview, const struct database *da
 	if (trouble_blocks_writes(primary))
 		return str_dup(primary->trouble);
 	char *fault = primary->sighting == SIGHTING_SEMI_SYNC_OFF ? NULL : why_not_seen_working(primary);
-	/* The monitor's message about a stall names its cause. */
-	if (fault && primary->stall && node_is_monitored(primary))
+	/* The monitor's message about a stall may name its cause. It may also be old, so it hides no other fault. */
+	bool stands_still = primary->sighting == SIGHTING_SILENT || primary->sighting == SIGHTING_WRITES_STUCK ||
+			    primary->sighting == SIGHTING_COMMITS_BLOCKED;
+	if (stands_still && primary->stall && node_is_monitored(primary))
 		str_set(&fault, primary->stall);
 	if (fault)
 		return fault;
