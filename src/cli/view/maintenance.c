@@ -168,6 +168,8 @@ static void primary_node_add(struct strbuf *text, const struct node_view *node)
 static void primary_return_add(struct strbuf *text, const struct node_view *node, bool pcs)
 {
 	strbuf_addf(text, RUNS_WITHOUT_PACEMAKER, node->name);
+	if (node->fencing == FENCING_OFF) /* the scheduler has not run since */
+		strbuf_add(text, " Another node may be promoted at any moment.");
 	strbuf_addf(text, " Switch maintenance mode on before you start Pacemaker, or writes stop:\n    %s" PACEMAKER_START,
 		    pcs ? "pcs property set maintenance-mode=true" : "crm_attribute --name maintenance-mode --update true", node->name);
 }

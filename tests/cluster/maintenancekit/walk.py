@@ -95,6 +95,9 @@ class Walk:
             self.lab.wait_until(node.alive, 30, f"{node.name} to be fenced")
         else:
             self.wait_online(node, False)
+        if fault == "stopped":
+            # A node that leaves in order may not start the scheduler. Any change of a node attribute does, sooner or later.
+            self.observer.run(f"attrd_updater --name lab-change --update {time.monotonic_ns()}", check=True)
         if fault == "reboot":
             node.power_on()
             self.wait_online(node, True)
