@@ -37,7 +37,7 @@ TEST(old_data_is_kept_unless_the_cause_shows_that_the_replica_only_lacks_somethi
 			fail_msg("case %zu", i);
 	}
 	/* It has stopped at a row, was restarted, and the primary has purged its logs meanwhile. */
-	const struct facts restarted = {.rows_differed = TRI_YES, .server.receiver = THREAD_STOPPED};
+	const struct facts restarted = {.differing_row_until = 21, .server.receiver = THREAD_STOPPED};
 	assert_true(divergence_may_hide_rows(&restarted, false));
 }
 

@@ -7,6 +7,7 @@
 #include "core/action/decision.h"
 #include "core/facts/facts.h"
 #include "core/facts/topology.h"
+#include "core/replica/divergence.h"
 #include "core/replica/standing.h"
 #include "core/report/peer_text.h"
 #include "core/report/state_word.h"
@@ -215,6 +216,43 @@ TEST(a_divergence_ends_only_by_a_comparison_a_rebuild_or_a_promotion)
 	expect_standing(NOTED " node2.role=replica", DATA_DIVERGED, DIVERGENCE_NOTE_STAYS);
 }
 
+TEST(a_restarted_applier_proves_nothing_until_it_is_past_the_row)
+{
+	expect_standing(NOTED " differing_row_until=25 node2.position=0-2-30", DATA_DIVERGED, DIVERGENCE_NOTE_STAYS);
+	expect_standing(NOTED " differing_row_until=20 node2.position=0-2-30", DATA_SOUND, DIVERGENCE_NOTE_REMOVE);
+	expect_standing(NOTED " differing_row_until=25", DATA_SOUND, DIVERGENCE_NOTE_REMOVE); /* the primary has no more */
+
+	const char *stopped = "server.applier=stopped server.applier_error=error_1062 server.received=0-2-25";
+	struct facts facts = facts_with(&stopped, 1);
+	assert_int_equal(differing_row_until(&facts), 25);
+	facts_clear(&facts);
+}
+
+TEST(a_transaction_in_the_relay_log_hides_no_missing_one)
+{
+	expect_standing(NOTED " node2.position=0-2-90 node2.purged=0-2-50 server.received=0-2-21", DATA_DIVERGED, DIVERGENCE_NOTE_STAYS);
+}
+
+TEST(an_outdated_node_stays_so_when_the_only_newer_one_has_diverged)
+{
+#define NEWER_HAS_DIVERGED NOTED " node2.role=recovering node3.generation=2000 node3.diverged=yes"
+	expect_standing(NEWER_HAS_DIVERGED " was_outdated=yes", DATA_OUTDATED, DIVERGENCE_NOTE_WRITE);
+	expect_standing(NEWER_HAS_DIVERGED, DATA_DIVERGED, DIVERGENCE_NOTE_STAYS);
+}
+
+TEST(a_suspect_node_gains_no_score_when_the_primary_dies)
+{
+	const char *const moments[] = {WRITTEN_UNASKED, WRITTEN_UNASKED " node2.role=replica server.receiver=connecting"};
+	struct decision decision = decision_of("monitor mariadb interval=2000");
+	for (size_t i = 0; i < ARRAY_LENGTH(moments); i++) {
+		struct facts facts = facts_with(&moments[i], 1);
+		const struct verdict result = decide_monitor(&decision.config, &facts);
+		assert_int_equal(publication_of(&decision.config, &facts, &result).score, SCORE_BEHIND);
+		facts_clear(&facts);
+	}
+	decision_clear(&decision);
+}
+
 TEST(without_a_primary_the_election_decides_and_a_diverged_node_still_serves_no_reads)
 {
 	const char *changes = NOTED " node2.role=replica server.receiver=connecting";
@@ -222,7 +260,7 @@ TEST(without_a_primary_the_election_decides_and_a_diverged_node_still_serves_no_
 	struct facts facts = facts_with(&changes, 1);
 	const struct verdict result = decide_monitor(&decision.config, &facts);
 	const struct publication publication = publication_of(&decision.config, &facts, &result);
-	assert_int_equal(publication.score, SCORE_GOOD);
+	assert_int_equal(publication.score, SCORE_BEHIND);
 	assert_int_equal(publication.reads, TRI_NO);
 	assert_string_equal(publication.word, STATE_DIVERGED);
 	facts_clear(&facts);
@@ -380,6 +418,10 @@ int main(void)
 	    cmocka_unit_test(without_its_note_it_would),
 	    cmocka_unit_test(each_lasting_difference_is_noted),
 	    cmocka_unit_test(a_divergence_ends_only_by_a_comparison_a_rebuild_or_a_promotion),
+	    cmocka_unit_test(a_restarted_applier_proves_nothing_until_it_is_past_the_row),
+	    cmocka_unit_test(a_transaction_in_the_relay_log_hides_no_missing_one),
+	    cmocka_unit_test(an_outdated_node_stays_so_when_the_only_newer_one_has_diverged),
+	    cmocka_unit_test(a_suspect_node_gains_no_score_when_the_primary_dies),
 	    cmocka_unit_test(without_a_primary_the_election_decides_and_a_diverged_node_still_serves_no_reads),
 	    cmocka_unit_test(no_state_that_is_unknown_gives_a_right),
 	    cmocka_unit_test(every_standing_that_forbids_a_promotion_says_why),

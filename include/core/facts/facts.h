@@ -288,7 +288,10 @@ struct facts {
 	char *gap;		  /* says which GTIDs or rows replication has passed over; NULL: none were seen */
 	enum tri divergence_noted; /* an earlier comparison has found it diverged, and nothing has ended that since: see standing.h */
 	char *divergence;	   /* the evidence in that note; NULL: none */
-	enum tri rows_differed;	   /* by that note, its applier has stopped at a row that differs. A restart forgets the error itself */
+	/* By that note, its applier has stopped at a row that differs, and is past it when it has executed this many transactions; 0: it has
+	 * not stopped. A restart forgets the error itself. */
+	uint64_t differing_row_until;
+	enum tri was_outdated; /* by that note, it is of an earlier generation than the primary was */
 	/* the host */
 	enum tri datadir_empty;
 	char *stranger;	       /* a server that this resource has not started works there: what ends it; NULL: none */

@@ -28,6 +28,7 @@ enum difference_kind {
 struct difference {
 	enum difference_kind kind;
 	bool may_pass; /* a commit that is under way looks the same, so it counts only once it has lasted */
+	bool may_be_hidden; /* of DIFFERENCE_NONE: the positions do not fit, but a commit or a transfer under way would explain that */
 	char evidence[EVIDENCE_MAX];
 };
 

@@ -8,6 +8,8 @@
 
 /* Tells whether the applier of a diverged replica has stopped, now or before a restart, at what may be a row that differs. */
 bool divergence_is_in_rows(const struct facts *facts);
+/* Returns how many transactions such a replica has executed when it is past that row; 0 for any other replica. */
+uint64_t differing_row_until(const struct facts *facts);
 /* Tells whether a replica that is to be rebuilt may have rows which the primary lacks, and which are in no errant transaction. Its files are
  * then the only evidence. has_errant: it has errant transactions, which are saved as binary logs. */
 bool divergence_may_hide_rows(const struct facts *facts, bool has_errant);

@@ -130,7 +130,7 @@ struct verdict standing_message(const struct config *config, const struct facts 
 	/* Without a primary, an outdated node says instead why it is not promoted. */
 	if (standing->data == DATA_DIVERGED || (standing->data == DATA_OUTDATED && !facts_without_primary(facts)))
 		return say_diverged(config, facts, standing, is_unmanaged);
-	if (server_is_broken(&facts->server))
+	if (server_is_broken(&facts->server) || (is_unmanaged && facts->server.applier_error))
 		return say_broken(facts);
 	if (facts_follows_now(config, facts))
 		return say_following(config, facts, standing);

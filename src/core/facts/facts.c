@@ -241,7 +241,8 @@ static const struct fact_row own_rows[] = {
     {"promotions_failed", FACT_NUMBER, OWN(promotions_failed), NULL},
     {"diverged_before", FACT_NAMES, OWN(divergence_noted), tri_names}, /* the name that released traces have */
     {"divergence", FACT_TEXT, OWN(divergence), NULL},
-    {"rows_differed", FACT_NAMES, OWN(rows_differed), tri_names},
+    {"differing_row_until", FACT_NUMBER, OWN(differing_row_until), NULL},
+    {"was_outdated", FACT_NAMES, OWN(was_outdated), tri_names},
     {"behind_still_ms", FACT_NUMBER, OWN(behind_still_ms), NULL},
     {"reads_before", FACT_NAMES, OWN(reads_before), tri_names},
     {"kept_voting", FACT_NAMES, OWN(kept_voting), tri_names},

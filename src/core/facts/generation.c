@@ -75,8 +75,10 @@ bool facts_outdated(const struct facts *facts)
 		return primary->generation != facts->generation;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
+		/* A diverged node's generation may never have been the cluster's, unless this node has seen a primary with a later one. */
+		bool is_credible = peer->diverged != TRI_YES || facts->was_outdated == TRI_YES;
 		if (peer->generation > facts->generation && peer->generation != GENERATION_SPOILT && peer->role == ROLE_REPLICA &&
-		    peer->data == TRI_YES && peer->diverged != TRI_YES)
+		    peer->data == TRI_YES && is_credible)
 			return true;
 	}
 	return false;

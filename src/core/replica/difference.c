@@ -244,6 +244,8 @@ static struct difference positions_compare(const struct config *config, const st
 		found = difference_of_unsent(facts, primary, held);
 	if (found.kind == DIFFERENCE_NONE && !is_attached(config, facts, primary) && needs_logs_of(config, facts, primary, held))
 		found = difference_of_purged(facts, primary, held);
+	bool positions_fit = gtid_set_contains(primary->position, facts->server.executed) && !is_purged(facts, primary, held);
+	found.may_be_hidden = found.kind == DIFFERENCE_NONE && !positions_fit;
 	return found;
 }
 

@@ -34,7 +34,19 @@ static bool error_spares_rows(const char *error)
 bool divergence_is_in_rows(const struct facts *facts)
 {
 	const char *error = facts->server.applier_error;
-	return facts->rows_differed == TRI_YES || (error && !error_spares_rows(error));
+	return facts->differing_row_until || (error && !error_spares_rows(error));
+}
+
+uint64_t differing_row_until(const struct facts *facts)
+{
+	if (!divergence_is_in_rows(facts))
+		return 0;
+	if (!facts->server.applier_error)
+		return facts->differing_row_until;
+	/* The row is in one of the transactions that it has received, or in the next one, of which it has only a part. */
+	_cleanup_gtid_ struct gtid_set *held = server_held(&facts->server);
+	uint64_t received = gtid_set_count(held), next = gtid_set_count(facts->server.executed) + 1;
+	return received > next ? received : next;
 }
 
 bool divergence_may_hide_rows(const struct facts *facts, bool has_errant)

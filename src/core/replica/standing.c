@@ -29,7 +29,8 @@ struct row {
 /* The rights are, in this order: promotion, promotion by election, reads, counts, archives.
  *
  * An empty or diverged node may be promoted by an election. Without a primary there is nothing that it could differ from, and the election
- * compares all nodes itself. If the standing forbade that, a cluster whose replicas have all diverged would never have a primary again. */
+ * compares all nodes itself. If the standing forbade that, a cluster whose replicas have all diverged would never have a primary again.
+ * A sound node comes first. */
 /* clang-format off */
 static const struct row data_rows[] = {
     [DATA_UNKNOWN]      = {"unknown", "The server has not told its position",
@@ -45,11 +46,11 @@ static const struct row data_rows[] = {
     [DATA_OUTDATED]     = {"outdated", "Its GTIDs prove nothing, after RESET MASTER, a dump, a gap or other epoch markers",
 			   {NO,  NO,    READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, NULL}},
     [DATA_DIVERGED]     = {"diverged", "A comparison with the primary has found a lasting difference",
-			   {NO,  YES,   READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, DIFFERS}},
+			   {NO,  AFTER, READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, DIFFERS}},
     [DATA_FORGETFUL]    = {"forgetful", "It holds less than it did, and has not caught up",
 			   {YES, AFTER, READS_NO,        false, true},  {0}},
     [DATA_SUSPECT]      = {"suspect", "It may differ from the primary, and no comparison has settled that yet",
-			   {AFTER, YES, READS_AS_BEFORE, false, true},  {0}},
+			   {AFTER, AFTER, READS_AS_BEFORE, false, true},  {0}},
     [DATA_UNSYNCED]     = {"unsynced", "It may have lost the end of its relay log, and has not caught up",
 			   {YES, YES,   READS_YES,       false, true},  {0}},
     [DATA_SOUND]        = {"sound", "Nothing is known against it",
@@ -157,16 +158,21 @@ static enum data_state because(struct standing *standing, enum data_state data, 
 /* Tells whether a node that was diverged has been shown to be so no longer. There are two ways:
  *
  * 1. Its data is gone: it has neither a transaction nor a schema.
- * 2. The primary has answered, the comparison has found no difference, and the applier runs without an error. Positions alone are not
- *    enough: a replica that has stopped at a missing row has the right GTIDs, and a restart makes it forget the error.
+ * 2. The primary has answered, the comparison has ruled out a difference, and the applier runs and is past any row at which it had
+ *    stopped. Positions alone are not enough: such a replica has the right GTIDs, and a restart makes it forget the error.
  *
  * A primary that is full, frozen, cut off or gone proves neither. */
 static bool divergence_is_disproved(const struct facts *facts, const struct difference *difference)
 {
 	const struct server_facts *server = &facts->server;
 	bool is_empty = server->executed && gtid_set_empty(server->executed) && server->user_data == TRI_NO;
+	if (is_empty)
+		return true;
+	if (difference->kind != DIFFERENCE_NONE || difference->may_be_hidden)
+		return false;
 	bool applies = server->applier == THREAD_RUNNING && !server->applier_error;
-	return is_empty || (difference->kind == DIFFERENCE_NONE && applies);
+	bool has_caught_up = gtid_set_contains(server->executed, difference_reference(facts)->position);
+	return applies && (has_caught_up || gtid_set_count(server->executed) >= facts->differing_row_until);
 }
 
 /* Tells whether somebody seems to have written on this replica, and it could not be compared since. That proves no divergence, because it

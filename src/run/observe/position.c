@@ -151,8 +151,19 @@ int generation_store(const struct context *ctx, uint64_t generation, struct erro
 	return 0;
 }
 
-/* The note is the evidence. This line stands before it if rows differ: see divergence_is_in_rows(). */
-#define ROWS_DIFFER "rows differ\n"
+/* The note is a line of fields, and then the evidence. */
+static void divergence_parse(const char *text, struct facts *facts)
+{
+	size_t length = strcspn(text, "\n");
+	_cleanup_free_ char *line = str_ndup(text, length);
+	struct fields fields = {0};
+	if (fields_parse(line, &fields)) {
+		facts->differing_row_until = number_or(fields_get(&fields, "differing_row_until"), 0);
+		facts->was_outdated = tri_of(str_equal(fields_get(&fields, "outdated"), "yes"));
+	}
+	fields_clear(&fields);
+	facts->divergence = str_dup(text[length] ? text + length + 1 : "");
+}
 
 void divergence_observe(const struct context *ctx, struct facts *facts)
 {
@@ -160,10 +171,8 @@ void divergence_observe(const struct context *ctx, struct facts *facts)
 	bool is_readable = text || note_read(ctx, NOTE_DIVERGED, &text, NULL) == 0;
 	/* A note that cannot be read counts, and the next comparison replaces or removes it. */
 	facts->divergence_noted = tri_of(text || !is_readable);
-	if (!text)
-		return;
-	facts->rows_differed = tri_of(str_starts(text, ROWS_DIFFER));
-	facts->divergence = str_dup(facts->rows_differed == TRI_YES ? text + strlen(ROWS_DIFFER) : text);
+	if (text)
+		divergence_parse(text, facts);
 }
 
 void divergence_note_remove(const struct context *ctx)
@@ -172,9 +181,11 @@ void divergence_note_remove(const struct context *ctx)
 	note_remove(ctx, NOTE_DIVERGED_UNTIL_BOOT);
 }
 
-static void divergence_note_write(const struct context *ctx, const struct facts *facts, const char *evidence)
+static void divergence_note_write(const struct context *ctx, const struct facts *facts, const struct standing *standing)
 {
-	_cleanup_free_ char *text = str_printf("%s%s", divergence_is_in_rows(facts) ? ROWS_DIFFER : "", evidence);
+	unsigned long long row_until = differing_row_until(facts);
+	_cleanup_free_ char *text = str_printf("differing_row_until=%llu outdated=%s\n%s", row_until,
+					       standing->data == DATA_OUTDATED ? "yes" : "no", standing->evidence);
 	if (store_write_durably(ctx, note_path(ctx, NOTE_DIVERGED), text, NULL) == 0)
 		note_remove(ctx, NOTE_DIVERGED_UNTIL_BOOT);
 	else
@@ -192,9 +203,11 @@ void divergence_keep(struct context *ctx, const struct facts *facts)
 	const struct standing standing = standing_of(&ctx->config, facts);
 	switch (standing_note(facts, &standing)) {
 	case DIVERGENCE_NOTE_WRITE:
-		divergence_note_write(ctx, facts, standing.evidence);
+		divergence_note_write(ctx, facts, &standing);
 		break;
 	case DIVERGENCE_NOTE_REMOVE:
+		if (facts->local_role == ROLE_PRIMARY)
+			log_warning("this node was promoted although it had diverged: %s", facts->divergence ? facts->divergence : "");
 		divergence_note_remove(ctx);
 		break;
 	case DIVERGENCE_NOTE_STAYS:
