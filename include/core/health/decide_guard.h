@@ -28,6 +28,8 @@ struct guard_facts {
 	bool primary;	       /* the local server runs, and was made writable */
 	bool superseded;       /* other nodes have promised a later epoch than this primary's (rule 10) */
 	bool followed;	       /* half of the voters replicate from it now, so the others are too few for an election */
+	bool followers_unknown; /* its server has not once let the guard in, to see who replicates from it */
+	bool unchallenged;	/* the servers of half of the voters have just answered, and know of no later epoch */
 	bool irreplaceable;    /* it is the only voter, or has unreplicated writes (rule 5), so no other node can be elected */
 	uint64_t suspended_ms; /* for how long its clients have been suspended; 0: they are not */
 	bool filter_failed;    /* they cannot be suspended */
@@ -58,6 +60,10 @@ struct guard_verdict {
 
 /* Tells whether this node is in maintenance, in whichever way. Then no monitor here acts on what it finds. */
 bool guard_in_maintenance(const struct guard_facts *facts);
+/* Tells whether an administrator has stopped Pacemaker on a node in maintenance, which still has quorum. */
+bool guard_lacks_only_pacemaker(const struct guard_facts *facts);
+/* Tells whether a primary that is outside of the cluster can be sure that no other one serves. */
+bool primary_is_the_only_one(const struct guard_facts *facts);
 /* Returns why the other nodes may be deciding without this one now, or NULL. */
 const char *why_not_in_cluster(const struct guard_facts *facts);
 /* Decides whether clients may reach the local server, and whether that server or Pacemaker must be killed. */

@@ -15,6 +15,19 @@ bool guard_in_maintenance(const struct guard_facts *facts)
 	return facts->management == MANAGEMENT_ELSEWHERE || facts->management == MANAGEMENT_NOWHERE;
 }
 
+bool guard_lacks_only_pacemaker(const struct guard_facts *facts)
+{
+	return guard_in_maintenance(facts) && facts->pacemaker_gone && facts->quorum == TRI_YES && !facts->corosync_hangs;
+}
+
+bool primary_is_the_only_one(const struct guard_facts *facts)
+{
+	if (facts->followed || (facts->irreplaceable && guard_in_maintenance(facts)))
+		return true;
+	/* The answers show an election only once it is over. That is soon enough where an administrator must first allow one. */
+	return facts->unchallenged && facts->management == MANAGEMENT_NOWHERE;
+}
+
 const char *why_not_in_cluster(const struct guard_facts *facts)
 {
 	/* With fencing and another policy, Pacemaker stops the server itself, or has been told to ignore quorum. */
@@ -36,9 +49,9 @@ const char *why_not_in_cluster(const struct guard_facts *facts)
  * can end it on the other nodes, and this one would not hear of that. */
 static struct guard_verdict decide_in_doubt(const struct guard_facts *facts, const char *why)
 {
-	bool election_impossible = facts->followed || (facts->irreplaceable && guard_in_maintenance(facts));
+	bool cannot_tell = facts->followers_unknown && guard_in_maintenance(facts) && !facts->suspended_ms;
 	bool left_to_fencing = facts->fenced && (!facts->freezes || facts->filter_failed);
-	if (election_impossible || left_to_fencing)
+	if (primary_is_the_only_one(facts) || cannot_tell || left_to_fencing)
 		return (struct guard_verdict){0};
 	if (facts->filter_failed || facts->local_failed_ms >= LOCAL_FAILED_MS)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = why};
@@ -64,7 +77,10 @@ struct guard_verdict decide_guard(const struct guard_facts *facts)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = "Pacemaker has crashed"};
 	if (watches_pacemaker && facts->quorum == TRI_YES && facts->frozen_ms >= FROZEN_MS)
 		return (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = "Pacemaker is frozen", .ends_pacemaker = true};
-	if (facts->primary && (outside || facts->doubted))
-		return decide_in_doubt(facts, outside ? outside : "this node has only just regained quorum");
+	if (facts->primary && outside)
+		return decide_in_doubt(facts, outside);
+	if (facts->primary && facts->doubted)
+		return decide_in_doubt(facts,
+				       facts->quorum == TRI_YES ? "this node has only just regained quorum" : "this node has lost quorum");
 	return outside && !facts->fenced ? (struct guard_verdict){.action = GUARD_STEP_DOWN, .why = outside} : (struct guard_verdict){0};
 }

@@ -69,7 +69,7 @@ struct guard {
 	uint64_t settled_ms;		   /* when to read a changed CIB; 0: it has not changed */
 	uint64_t quorate_ms, suspended_ms; /* since when that is so; 0: it is not */
 	uint64_t local_failed_ms;	   /* likewise */
-	uint64_t lost_ms, peers_ms, epoch_ms, controller_ms, totem_ms, revived_ms, address_ms, filter_ms, probes_ms;
+	uint64_t lost_ms, peers_ms, epoch_ms, followers_ms, controller_ms, totem_ms, revived_ms, address_ms, filter_ms, probes_ms;
 };
 
 /* Tells whether the time *next_ms has come, and if so schedules the next one. */
@@ -171,10 +171,12 @@ static bool quorum_times_out(uint64_t limit_ms, enum quorum *ret)
 /* Begins the doubt if the node is outside of the cluster. peers_observe_due() ends it. */
 static void doubt_observe(struct guard *guard)
 {
-	if (why_not_in_cluster(&guard->facts)) {
-		guard->facts.doubted = true;
+	if (!why_not_in_cluster(&guard->facts))
+		return;
+	guard->facts.doubted = true;
+	/* The note keeps a replica from serving reads until its next monitor, and in maintenance none comes. */
+	if (!guard_lacks_only_pacemaker(&guard->facts))
 		(void)note_set(guard->ctx, NOTE_OUTSIDE, "", NULL);
-	}
 }
 
 /* Records whether the node has quorum, for how long that is unknown, and whether Corosync hangs. It may wait for Corosync's token and
@@ -276,17 +278,37 @@ static void role_observe(struct guard *guard)
 	guard->facts.superseded = guard->epoch && guard->facts.primary && (elected || facts_superseding(&others));
 }
 
-/* Records whether enough replicas follow a primary that is in doubt. On a replica it hastens the reconnection instead. */
-static void replication_tend(struct guard *guard)
+/* Records whether a primary that is in doubt is still the only one. In maintenance a doubt may last for hours, so the replicas'
+ * connections are looked up beforehand: the server may be full by then. */
+static void followers_observe(struct guard *guard)
 {
 	struct guard_facts *facts = &guard->facts;
 	uint64_t voters = guard->local.record.voters;
 	bool unreplicated = guard->local.record.mode == RECORD_ALONE && guard->ctx->config.durability != DURABILITY_ASYNC;
 	facts->irreplaceable = voters == 1 || unreplicated;
-	facts->followed = facts->doubted && facts->primary && voters > 1 &&
-			  guard_peers_following(&guard->peers, guard->ctx, &guard->primary_server) >= voters / 2;
-	if (facts->followed)
+	facts->followed = facts->unchallenged = facts->followers_unknown = false;
+	if (!facts->primary || (!facts->doubted && !guard_in_maintenance(facts))) {
+		guard->peers.ports_known = false;
+		guard->peers.port_count = 0;
+		return;
+	}
+	if (voters > 1 && (facts->doubted || is_due(&guard->followers_ms, PEERS_RARELY_MS))) {
+		facts->followed = guard_peers_following(&guard->peers, guard->ctx, &guard->primary_server) >= voters / 2;
+		facts->followers_unknown = !guard->peers.ports_known;
+	}
+	if (!facts->doubted)
+		return;
+	if (facts->management == MANAGEMENT_NOWHERE && !primary_is_the_only_one(facts))
+		facts->unchallenged = voters > 1 && guard_peers_keep_epoch(&guard->peers, guard->ctx, &guard->local, voters / 2);
+	if (primary_is_the_only_one(facts))
 		(void)note_set(guard->ctx, NOTE_FOLLOWED, "", NULL);
+}
+
+/* Looks after a node that is in doubt: a primary's followers are counted, and a replica's reconnection is hastened. */
+static void replication_tend(struct guard *guard)
+{
+	struct guard_facts *facts = &guard->facts;
+	followers_observe(guard);
 	facts->suspended_ms = guard->suspended_ms ? clock_now_ms() - guard->suspended_ms + 1 : 0;
 	facts->filter_failed = facts->filter_failed && facts->doubted;
 	if (facts->doubted && !facts->primary)
@@ -352,7 +374,8 @@ static void step_down(struct guard *guard, const char *why)
 {
 	struct error ignored;
 	bool primary = is_alive(&guard->primary_server) && !proc_is_killed(&guard->primary_server);
-	(void)note_set(guard->ctx, NOTE_OUTSIDE, "", &ignored);
+	if (primary || !guard_lacks_only_pacemaker(&guard->facts))
+		(void)note_set(guard->ctx, NOTE_OUTSIDE, "", &ignored);
 	if (primary) {
 		(void)note_set(guard->ctx, NOTE_KILLED, why, &ignored);
 		(void)proc_signal(&guard->primary_server, SIGKILL, &ignored);

@@ -92,21 +92,32 @@ static void waiting_commits_tend(const struct guard_peers *peers, struct context
 	acknowledgement_repeat(ctx, &facts);
 }
 
-uint64_t guard_peers_following(const struct guard_peers *peers, struct context *ctx, const struct proc *server)
+static void ports_store(struct guard_peers *peers, const struct context *ctx, const struct sql_rows *sessions)
+{
+	peers->ports_known = true;
+	peers->port_count = 0;
+	for (size_t i = 0; i < sessions->rows && peers->port_count < FOLLOWERS_MAX; i++) {
+		const char *host = sql_value(sessions, i, "Host"), *colon = host ? strrchr(host, ':') : NULL;
+		bool is_replica = str_starts(sql_value(sessions, i, "Command"), "Binlog Dump") &&
+				  str_equal(sql_value(sessions, i, "User"), ctx->credentials.replication.user);
+		uint64_t port;
+		if (is_replica && colon && parse_u64(colon + 1, 1, UINT16_MAX, &port))
+			peers->ports[peers->port_count++] = (unsigned int)port;
+	}
+}
+
+uint64_t guard_peers_following(struct guard_peers *peers, struct context *ctx, const struct proc *server)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	uint64_t count = 0, port;
-	if (peers->voters && question_begin(ctx) == 0 && context_connect(ctx, ctx->deadline_ms, &ctx->last) == SQL_OK)
-		(void)context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, NULL);
-	for (size_t i = 0; i < rows.rows; i++) {
-		const char *host = sql_value(&rows, i, "Host"), *colon = host ? strrchr(host, ':') : NULL;
-		if (!str_starts(sql_value(&rows, i, "Command"), "Binlog Dump") ||
-		    !str_equal(sql_value(&rows, i, "User"), ctx->credentials.replication.user) || !colon ||
-		    !parse_u64(colon + 1, 1, UINT16_MAX, &port))
-			continue;
-		if (proc_connection_silence(peers->addresses, (unsigned int)port) >= REPLICATION_SILENT_MS)
-			proc_end_silent_connections(server, peers->addresses, (unsigned int)port, REPLICATION_SILENT_MS);
-		count += proc_connection_silence(peers->voters, (unsigned int)port) < REPLICATION_SILENT_MS;
+	uint64_t count = 0;
+	if (peers->voters && question_begin(ctx) == 0 && context_connect(ctx, ctx->deadline_ms, &ctx->last) == SQL_OK &&
+	    context_query(ctx, ctx->sql, STATEMENT_SESSION_LIST, &rows, &ctx->last, NULL) == SQL_OK)
+		ports_store(peers, ctx, &rows);
+	for (size_t i = 0; i < peers->port_count; i++) {
+		unsigned int port = peers->ports[i];
+		if (proc_connection_silence(peers->addresses, port) >= REPLICATION_SILENT_MS)
+			proc_end_silent_connections(server, peers->addresses, port, REPLICATION_SILENT_MS);
+		count += proc_connection_silence(peers->voters, port) < REPLICATION_SILENT_MS;
 	}
 	waiting_commits_tend(peers, ctx, &rows, count);
 	context_disconnect(ctx);
@@ -114,19 +125,38 @@ uint64_t guard_peers_following(const struct guard_peers *peers, struct context *
 	return count;
 }
 
-bool guard_peers_have_elected(struct guard_peers *peers, struct context *ctx, const struct local_state *local)
+/* Returns the epoch in the data of a node's server, or 0 if that does not answer or has another database. */
+static uint64_t epoch_ask(const struct peer_facts *peer, struct context *ctx, const struct local_state *local)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	const struct peer_facts *peer = peers->known.peer_count ? &peers->known.peers[peers->asked++ % peers->known.peer_count] : NULL;
 	struct identity identity = {0};
 	struct sql *sql = NULL;
-	if (peer && peer->address && ctx->dialect && question_begin(ctx) == 0 &&
+	if (peer->address && ctx->dialect && question_begin(ctx) == 0 &&
 	    context_connect_peer(ctx, peer, ctx->deadline_ms, &sql, &ctx->last) == SQL_OK &&
 	    marks_identity_read(ctx, sql, &identity, &ctx->last) == 0 && identity_equal(&identity, &local->identity))
 		(void)context_query(ctx, sql, STATEMENT_DATA_EPOCH, &rows, &ctx->last, NULL);
 	sql_close(sql);
 	credentials_clear(&ctx->credentials);
-	return number_or(sql_value(&rows, 0, "epoch"), 0) > local->primary_epoch;
+	return number_or(sql_value(&rows, 0, "epoch"), 0);
+}
+
+bool guard_peers_have_elected(struct guard_peers *peers, struct context *ctx, const struct local_state *local)
+{
+	size_t count = peers->known.peer_count;
+	return count && epoch_ask(&peers->known.peers[peers->asked++ % count], ctx, local) > local->primary_epoch;
+}
+
+bool guard_peers_keep_epoch(const struct guard_peers *peers, struct context *ctx, const struct local_state *local, uint64_t needed)
+{
+	uint64_t found = 0;
+	for (size_t i = 0; i < peers->known.peer_count; i++) {
+		const struct peer_facts *peer = &peers->known.peers[i];
+		uint64_t epoch = peer->role == ROLE_LEAF ? 0 : epoch_ask(peer, ctx, local);
+		if (epoch > local->primary_epoch)
+			return false;
+		found += epoch > 0;
+	}
+	return found >= needed;
 }
 
 void guard_peers_reconnect(const struct guard_peers *peers, struct context *ctx)

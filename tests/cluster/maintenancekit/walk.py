@@ -9,6 +9,8 @@ from chaoskit.address import BOUND_S, AddressWatch, holders
 from commandkit.ask import plain, says
 from durabilitykit.look import expect_silence, others, wait_whole
 from labkit.paths import PYTHON
+from standingkit.diverged import connections_used_up
+from standingkit.routes import expect, stopped, wait_for
 from topologykit.maintenance import START, STOP
 
 from .screens import commands, gist, renamed, screen_of
@@ -236,6 +238,24 @@ def ended_too_soon(lab) -> str:
     return this.note
 
 
+def expect_unsuspended(node, when: str) -> None:
+    for _ in range(2 * SILENCE_S):
+        time.sleep(1)
+        check(not node.run("test -e /run/systole/db/suspended").ok, f"the guard has suspended the clients of {node.name} {when}")
+
+
+def reads_outlast_pacemaker(lab) -> str:
+    """Pacemaker is restarted on a replica in maintenance. No monitor follows that could give it its reads back."""
+    this = Walk(lab, Cell("three", "node", "replica", "stopped", "on"))
+    wait_for(lab, this.victim.name, "reads", "200", 30)
+    with this.trial():
+        this.break_node(this.victim)
+        this.start_pacemaker()
+        expect(lab, this.victim.name, "reads", "200")
+        this.obey(screen_of(lab, this.observer))
+    return this.note
+
+
 def all_daemons_stopped(lab) -> str:
     """In maintenance mode, Pacemaker and then Corosync are stopped on all nodes, the primary's last. The primary serves all the time."""
     this = Walk(lab, Cell("three", "cluster", "primary", "stopped", "on"))
@@ -246,6 +266,11 @@ def all_daemons_stopped(lab) -> str:
         for node in nodes:
             node.run(STOP.replace("pacemakerd", "corosync"), timeout=90, check=True)
         time.sleep(BOUND_S)
+        this.expect_writes(trial.application, "on")
+        with connections_used_up(lab, this.primary):
+            expect_unsuspended(nodes[-1], "while its server lets nobody in")
+        with stopped(lab, "IO_THREAD", *this.replicas):
+            expect_unsuspended(nodes[-1], "while the replicas' servers answer, and do not replicate")
         this.expect_writes(trial.application, "on")
         for node in nodes:
             node.run("setsid corosync -f >> /var/log/corosync/corosync.stdout 2>&1 < /dev/null &", check=True)
