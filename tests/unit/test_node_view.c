@@ -120,10 +120,12 @@ TEST(a_node_is_monitored_only_if_pacemaker_runs_a_monitor_for_its_role)
 		bool primary, replica;
 	} rows[] = {
 	    {MONITOR_OPERATIONS, true, true},
+	    {OPERATIONS("<op name='monitor' interval='PT1S' role='Promoted'/><op name='monitor' interval='PT2S'/>"), true, true},
 	    {MONITOR_OPERATIONS META("is-managed", "false"), true, true},
 	    {MONITOR_OPERATIONS META("maintenance", "true"), false, false},
 	    {"", false, false},
 	    {OPERATIONS("<op name='monitor' interval='10s'/>"), false, true},
+	    {OPERATIONS("<op name='monitor' interval='PT0S'/>"), false, false},
 	    {OPERATIONS("<op name='monitor' interval='10' role='Master'/><op name='monitor' interval='0'/>"), true, false},
 	    {OPERATIONS("<op name='monitor' interval='1min' role='Promoted'/><op name='monitor' interval='60s'/>"), false, false},
 	    {OPERATIONS("<op name='monitor' interval='1s' role='Promoted' enabled='No'/><op name='monitor' interval='2s' role='Slave'/>"),
@@ -135,7 +137,7 @@ TEST(a_node_is_monitored_only_if_pacemaker_runs_a_monitor_for_its_role)
 			fail_msg("%s", rows[i].inside);
 		evidence_weigh(database);
 		assert_true(database_is_served(&overview, database));
-		assert_int_equal(database_failures_tolerated(&overview, database), i == 0);
+		assert_int_equal(database_failures_tolerated(&overview, database), i < 2);
 	}
 }
 

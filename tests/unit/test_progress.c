@@ -128,8 +128,8 @@ TEST(a_stalled_target_gives_the_role_back_if_another_node_can_take_it)
 	assert_true(gives_back(2, BEHIND "server.still_ms=2500"));
 }
 
-/* Returns the message after so many looks, 3 s apart, between each two of which the server's counters grow by these numbers. */
-static char *after_looks(size_t looks, uint64_t inserts, uint64_t handler_rollbacks, uint64_t rollbacks, uint64_t cache_uses)
+/* Tells whether writes seem to fail after so many looks, 3 s apart, between each two of which the server's counters grow by these numbers. */
+static bool after_looks(size_t looks, uint64_t inserts, uint64_t handler_rollbacks, uint64_t rollbacks, uint64_t cache_uses)
 {
 	struct failing_writes series = {0};
 	struct write_counts counts = {700, 9000, 50};
@@ -140,20 +140,19 @@ static char *after_looks(size_t looks, uint64_t inserts, uint64_t handler_rollba
 		write_counts_add(&counts, "Binlog_cache_use", cache_uses);
 		failing_writes_add(&series, &counts, 100000 + 3000 * i);
 	}
-	return failing_writes_text(&series);
+	return writes_seem_to_fail(&series);
 }
 
 /* The numbers are those of MariaDB 10.11, MySQL 5.7 and MySQL 8.4 for ten writes. */
 TEST(writes_that_end_with_an_error_are_named_and_those_that_only_commit_nothing_are_not)
 {
-	_cleanup_free_ char *alone = after_looks(4, 10, 10, 0, 0), *in_transactions = after_looks(4, 10, 20, 10, 0);
-	assert_non_null(strstr(alone, "writes fail: for 6 s the primary has rolled back every write, 30 in all"));
-	assert_string_equal(in_transactions, alone);
-	assert_null(after_looks(3, 10, 10, 0, 0));   /* not for long enough */
-	assert_null(after_looks(9, 10, 0, 0, 0));    /* they find no row, or belong to one long transaction */
-	assert_null(after_looks(9, 10, 10, 10, 0));  /* the same, beside a pool that rolls back after each read */
-	assert_null(after_looks(9, 10, 20, 10, 10)); /* they succeed, and the client rolls back */
-	assert_null(after_looks(9, 0, 10, 0, 0));    /* only reads fail */
+	assert_true(after_looks(4, 10, 10, 0, 0));
+	assert_true(after_looks(4, 10, 20, 10, 0));   /* in transactions */
+	assert_false(after_looks(3, 10, 10, 0, 0));   /* not for long enough */
+	assert_false(after_looks(9, 10, 0, 0, 0));    /* they find no row, or belong to one long transaction */
+	assert_false(after_looks(9, 10, 10, 10, 0));  /* the same, beside a pool that rolls back after each read */
+	assert_false(after_looks(9, 10, 20, 10, 10)); /* they succeed, and the client rolls back */
+	assert_false(after_looks(9, 0, 10, 0, 0));    /* only reads fail */
 }
 
 TEST(a_series_of_failed_writes_outlasts_a_short_pause_and_ends_with_a_write_that_succeeds)

@@ -13,7 +13,6 @@
 /* So long without progress is a stall. With the monitors' intervals, it is reported within ten seconds. */
 #define STALL_MS 4500
 #define CONNECTIONS_FAIL "connections through the virtual IP" /* begins the message of a failed probe */
-#define WRITES_FAIL "writes fail"			      /* begins that of a probe which has found that all writes end with an error */
 
 /* Tells whether writes stand in a queue, although others commit: a heartbeat, or another application. */
 bool writes_are_queued(const struct pending *pending, uint64_t commits, uint64_t ms);
@@ -40,8 +39,8 @@ struct failing_writes {
 };
 /* Adds a look to the series. */
 void failing_writes_add(struct failing_writes *series, const struct write_counts *now, uint64_t now_ms);
-/* Returns the message for a series in which all writes have failed for STALL_MS, or NULL. The caller frees. */
-char *failing_writes_text(const struct failing_writes *series);
+/* Tells whether a series has lasted. That is no proof of an error: a client that disconnects in a transaction counts as a rollback too. */
+bool writes_seem_to_fail(const struct failing_writes *series);
 
 /* What a replica lacks of a position that the primary once had. */
 struct distance {

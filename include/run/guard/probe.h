@@ -8,6 +8,7 @@
 
 /* The results, which follow the primary's epoch in probe_file and in the node's attribute. */
 #define PROBE_OK "ok"
+#define PROBE_ROLLED_BACK "rolled-back" /* it is reached, and all its writes seem to fail */
 #define PROBE_FAILED "failed "	   /* and a message */
 #define PROBE_UNPROVED "unproved " /* the same, of an address that this node has never reached: it may have no route there */
 

@@ -2,11 +2,15 @@
 
 #include <stdint.h>
 
+#include <string.h>
+
 #include "base/parse.h"
 #include "base/str.h"
 #include "cli/cib/xpath.h"
 
 #define MONITORS "operations/op[@name='monitor']"
+
+#define INTERVAL_UNREAD UINT64_MAX /* it recurs, and is written in a form that only Pacemaker reads, such as PT10S */
 
 struct search {
 	uint64_t interval_ms;
@@ -18,7 +22,9 @@ static uint64_t interval_read_ms(xmlXPathContext *xpath, xmlNode *operation)
 {
 	_cleanup_free_ char *text = xpath_text(xpath, operation, "string(@interval)");
 	uint64_t ms;
-	return text && parse_duration_ms(text, &ms) ? ms : 0;
+	if (parse_duration_ms(text, &ms))
+		return ms;
+	return text && strpbrk(text, "123456789") ? INTERVAL_UNREAD : 0;
 }
 
 static void same_interval_count(xmlXPathContext *xpath, xmlNode *operation, void *data)
@@ -33,7 +39,7 @@ static void running_note(xmlXPathContext *xpath, xmlNode *operation, void *data)
 	struct search search = {.interval_ms = interval_read_ms(xpath, operation)};
 	bool *runs = data;
 	xpath_each(xpath, operation->parent->parent, MONITORS, same_interval_count, &search);
-	if (search.interval_ms && search.count == 1)
+	if (search.interval_ms == INTERVAL_UNREAD || (search.interval_ms && search.count == 1))
 		*runs = true;
 }
 

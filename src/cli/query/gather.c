@@ -135,6 +135,7 @@ static void probe_store(struct node_view *node, const char *value)
 {
 	const char *result = value ? value + strspn(value, "0123456789 ") : "";
 	node->reaches = *result ? tri_of(!str_starts(result, PROBE_UNPROVED)) : TRI_UNKNOWN;
+	node->sees_rollbacks = str_equal(result, PROBE_ROLLED_BACK);
 }
 
 static void hears_store(struct node_view *node, const char *value)

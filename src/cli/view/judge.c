@@ -121,7 +121,7 @@ static const char *why_not_asked(const struct node_view *node)
 {
 	if (node->answer.contact == CONTACT_NOT_TRIED)
 		return "cannot be asked without the credentials file. Run systole as root on a database node";
-	return node->answer.contact == CONTACT_REJECTED ? "does not let the replication account in" : "does not say how it is";
+	return node->answer.contact == CONTACT_REJECTED ? "is full, or refuses the replication account" : "does not say how it is";
 }
 
 char *why_not_seen_working(const struct node_view *node)

@@ -72,3 +72,11 @@ bool virtual_ip_is_unproved(const struct database *database)
 			reached = node->reaches;
 	return reached == TRI_NO;
 }
+
+bool primary_rolls_back_writes(const struct database *database)
+{
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node->online && node->sees_rollbacks)
+			return true;
+	return false;
+}

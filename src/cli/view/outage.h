@@ -13,5 +13,7 @@ bool database_is_served(const struct overview *overview, const struct database *
 char *why_not_catching_up(const struct database *database);
 /* Tells whether nodes have tried the virtual IP, and none has ever reached a primary there. That may be their routes' fault. */
 bool virtual_ip_is_unproved(const struct database *database);
+/* Tells whether a replica sees the primary commit nothing, and roll back every write. Healthy clients can cause that, so it is no outage. */
+bool primary_rolls_back_writes(const struct database *database);
 
 #endif

@@ -76,6 +76,7 @@ struct node_view {
 	char *workers;			  /* its message that a worker does not run, whatever else is wrong; NULL: none */
 	char *stall;			  /* its message that writes, connections or replication are stalled; NULL: none */
 	enum tri reaches;		  /* the primary through the virtual IP; NO: it never has */
+	bool sees_rollbacks;		  /* by the primary's counters, it rolls back every write */
 	char *hook;			  /* how its call of on_role_change stands, a line of core/report/role_call.h; NULL: none */
 	char *saved_at;			  /* the time stamps of the saved data on the node; NULL: none, or unknown */
 	char *kept, *rebuilds;		  /* the lists of core/report/evidence.h; NULL: none, or unknown */

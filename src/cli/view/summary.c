@@ -28,12 +28,14 @@ static bool table_shows_cause(const struct database *database)
 	return false;
 }
 
-/* Returns the lines on a stalled replica and an unproved virtual IP, each after a line break. The caller frees. */
+#define ROLLED_BACK "\nThe primary rolls back every write. If clients get errors, see its error log."
+
+/* Returns the lines on a stalled replica, failing writes and an unproved virtual IP, each after a line break. The caller frees. */
 static char *results_text(const struct database *database)
 {
 	_cleanup_free_ char *stall = why_not_catching_up(database), *sentence = stall ? str_printf("%s.", stall) : NULL,
 			    *folded = sentence ? text_fold(sentence) : str_dup("");
-	return str_printf("%s%s%s", stall ? "\n" : "", folded,
+	return str_printf("%s%s%s%s", stall ? "\n" : "", folded, primary_rolls_back_writes(database) ? ROLLED_BACK : "",
 			  virtual_ip_is_unproved(database) ? "\nNo other node has ever reached the virtual IP. Test it from a client."
 							   : "");
 }
@@ -43,8 +45,6 @@ static const char *outage_lead(const struct node_view *primary, const char *outa
 	_cleanup_free_ char *unknown = node_is_unknown(primary) ? why_not_seen_working(primary) : NULL;
 	if (str_equal(outage, unknown))
 		return "It is not known whether clients can write";
-	if (str_starts(outage, WRITES_FAIL))
-		return "Clients may be unable to write";
 	return str_starts(outage, CONNECTIONS_FAIL) ? "Clients may be shut out, as the replicas are" : "Clients cannot write";
 }
 

@@ -215,11 +215,6 @@ static const struct {
     [REASON_WRITES_STALLED] = {"writes-stalled", SEVERITY_WARNING, TOPIC_SERVERS,
 	"\"writes are stalled for N s, cause unknown: the first of N is session N, in state ...\"",
 	"Writes have begun, and none ends. Look at that session. If it commits a large transaction, wait. There is no failover for this."},
-    [REASON_WRITES_FAIL] = {"writes-fail", SEVERITY_WARNING, TOPIC_SERVERS,
-	"\"writes fail: for N s the primary has rolled back every write, N in all, and committed none\"",
-	"The server's counters show it, and they do not say why. The application gets the error. Look for a full tablespace or a damaged table in "
-	"the primary's error log. On a database that nobody else writes to, one client that repeats a faulty statement also causes this. There is "
-	"no failover for this."},
     [REASON_CONNECTIONS_FAIL] = {"connections-fail", SEVERITY_WARNING, TOPIC_SERVERS,
 	"\"connections through the virtual IP ADDRESS fail: ...\"",
 	"No other node can log in to the primary as clients do. The message has the error. There is no failover for this."},

@@ -65,14 +65,9 @@ void failing_writes_add(struct failing_writes *series, const struct write_counts
 	series->looked_ms = now_ms;
 }
 
-char *failing_writes_text(const struct failing_writes *series)
+bool writes_seem_to_fail(const struct failing_writes *series)
 {
-	uint64_t ms = series->last_ms - series->first_ms;
-	if (!series->failed || ms < STALL_MS)
-		return NULL;
-	return str_printf(WRITES_FAIL ": for %llu s the primary has rolled back every write, %llu in all, and committed none. See the "
-				      "application's errors, and the primary's error log",
-			  (unsigned long long)ms / 1000, (unsigned long long)series->failed);
+	return series->failed && series->last_ms - series->first_ms >= STALL_MS;
 }
 
 struct verdict decide_distance(const struct facts *facts, const struct distance *distance)

@@ -39,13 +39,14 @@ void guard_probes_collect(struct context *ctx, uint64_t epoch)
 {
 	_cleanup_(attr_values_clear) struct attr_values results = {0};
 	_cleanup_free_ char *ok = str_printf("%llu " PROBE_OK, (unsigned long long)epoch),
+			    *rolled_back = str_printf("%llu " PROBE_ROLLED_BACK, (unsigned long long)epoch),
 			    *failed = str_printf("%llu " PROBE_FAILED, (unsigned long long)epoch);
 	const char *failure = NULL;
 	bool reached = false;
 	if (attribute_query(ctx->config.instance.resource, ATTRIBUTE_PROBE, clock_now_ms() + ANSWER_MS, &results))
 		return;
 	for (size_t i = 0; i < results.count; i++) {
-		reached = reached || str_equal(results.items[i].value, ok);
+		reached = reached || str_equal(results.items[i].value, ok) || str_equal(results.items[i].value, rolled_back);
 		if (str_starts(results.items[i].value, failed))
 			failure = results.items[i].value + strlen(failed);
 	}

@@ -219,11 +219,10 @@ static char *address_probe(const struct probe_order *order, char *address)
 static void result_store(const struct probe_order *order, const char *of_addresses)
 {
 	const struct failing_writes series = series_read(order->ctx);
-	bool current = note_age_ms(order->ctx, NOTE_WRITE_COUNTS) < COUNTS_MS && !str_starts(of_addresses, PROBE_FAILED);
-	_cleanup_free_ char *failing = current ? failing_writes_text(&series) : NULL;
-	unsigned long long epoch = order->primary->epoch;
+	bool is_reached = !*of_addresses || str_equal(of_addresses, PROBE_OK);
+	bool writes_fail = is_reached && note_age_ms(order->ctx, NOTE_WRITE_COUNTS) < COUNTS_MS && writes_seem_to_fail(&series);
 	_cleanup_free_ char *text =
-	    failing ? str_printf("%llu " PROBE_FAILED "%s", epoch, failing) : str_printf("%llu %s", epoch, of_addresses);
+	    str_printf("%llu %s", (unsigned long long)order->primary->epoch, writes_fail ? PROBE_ROLLED_BACK : of_addresses);
 	(void)note_set(order->ctx, NOTE_PROBE, text, NULL);
 }
 

@@ -108,8 +108,7 @@ static struct verdict primary_progress(struct context *ctx, const struct facts *
 		return stall;
 	stall = facts->server.writable == TRI_YES && !facts_disk_ill(facts) ? writes_observe(ctx, facts) : (struct verdict){0};
 	_cleanup_free_ char *unreached = stall.step == STEP_NONE ? recent_read(note_path(ctx, NOTE_UNREACHED), PROBE_MS) : NULL;
-	enum reason id = str_starts(unreached, WRITES_FAIL) ? REASON_WRITES_FAIL : REASON_CONNECTIONS_FAIL;
-	return unreached ? verdict_because(id, OCF_DEGRADED_PROMOTED, "%s", unreached) : stall;
+	return unreached ? verdict_because(REASON_CONNECTIONS_FAIL, OCF_DEGRADED_PROMOTED, "%s", unreached) : stall;
 }
 
 /* The numbers of distance_file, which the target follows: what was missing of it, and since when; how many transactions the server held,

@@ -231,18 +231,18 @@ def writes_fail(lab):
 
     def shown(wanted):
         status, screen = systole(lab, primary)
-        return (status, "writes fail" in plain(screen)) == wanted or screen
+        return (status, "rolls back every write" in plain(screen)) == wanted or screen
 
     with application(lab, primary, "UPDATE lab.routes SET filling = 'x' WHERE id = -1", "BEGIN", read, "ROLLBACK",
                      "BEGIN", "INSERT INTO lab.routes VALUES (5, '')", "ROLLBACK"):
         end = time.monotonic() + 2 * SOON_S
         while time.monotonic() < end:
-            check("writes fail" not in plain(systole(lab, primary)[1]), "writes that change no row were taken for failures")
+            check("rolls back every write" not in plain(systole(lab, primary)[1]), "writes that change no row were taken for failures")
             time.sleep(1)
     lab.sql(primary, "SET GLOBAL max_binlog_cache_size = 65536")
     try:
         with application(lab, primary, "BEGIN", read, TOO_LARGE, "ROLLBACK") as errors:
-            lab.wait_until(lambda: shown((1, True)), 2 * SOON_S, "`systole` to say that writes fail")
+            lab.wait_until(lambda: shown((0, True)), 2 * SOON_S, "`systole` to say that writes fail")
             screen = systole(lab, primary)[1]
         check(set(errors) == {1197}, f"the application's errors: {set(errors)}")
     finally:
