@@ -142,7 +142,7 @@ static char *database_paragraph(const struct database *database, bool pcs)
 	}
 	if (absent)
 		strbuf_addf(&text, " %s, the last primary, has left the cluster, and is not replaced.", absent->name);
-	if (absent && absent->fencing == FENCING_OFF && absent->answer.contact != CONTACT_REFUSED)
+	if (absent && absent->fencing == FENCING_OFF)
 		strbuf_add(&text, " If you have stopped Corosync there, first make sure that its server is down.");
 	strbuf_add(&text, " To end the maintenance:");
 	for (size_t i = 0; i < database->maintenance.count; i++) {
