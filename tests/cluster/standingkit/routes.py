@@ -104,7 +104,8 @@ def logins(lab, name):
 
 def only_what_was_seen(lab):
     """The primary and one replica go on serving, also after an upgrade of the agent. Nobody looks at the other replica."""
-    with in_maintenance(lab) as (primary, watched, unwatched), frozen(lab, unwatched, "syncer"):
+    with in_maintenance(lab) as (primary, watched, unwatched), contextlib.ExitStack() as undoing:
+        undoing.enter_context(frozen(lab, unwatched, "syncer"))
         lab.node(watched).run(REPLACE, check=True)
         lab.node(watched).run("readlink /proc/$(cut -d' ' -f1 /run/systole/db/syncer)/exe | grep deleted", check=True)
         end = time.monotonic() + EVIDENCE_S + 5
