@@ -232,6 +232,22 @@ TEST(the_example_of_the_manual_page_is_that_of_the_guide)
 	assert_non_null(at);
 }
 
+/* The README's commands are the ones that are tested on machines. */
+TEST(the_description_creates_the_resource_as_the_readme_does)
+{
+	const char *source = getenv("srcdir");
+	_cleanup_free_ char *path = str_printf("%s/README.md", source ? source : "."), *readme = NULL;
+	assert_int_equal(file_read(path, 1 << 20, &readme, NULL), 0);
+	const char *const commands[] = {"pcs resource create db ", "pcs resource meta db-clone "};
+	for (size_t i = 0; i < ARRAY_LENGTH(commands); i++) {
+		const char *start = strstr(readme, commands[i]);
+		assert_non_null(start);
+		_cleanup_free_ char *command = str_ndup(start, strcspn(start, "\n"));
+		if (!strstr(about_mysql.longdesc, command))
+			fail_msg("the agent's description lacks this command: %s", command);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -244,6 +260,7 @@ int main(void)
 	    cmocka_unit_test(the_metadata_has_the_actions_that_the_agent_has),
 	    cmocka_unit_test(the_manual_page_has_every_parameter_and_action),
 	    cmocka_unit_test(the_example_of_the_manual_page_is_that_of_the_guide),
+	    cmocka_unit_test(the_description_creates_the_resource_as_the_readme_does),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 

@@ -52,7 +52,7 @@ const struct agent_about about_mysql = {
 	"Before you create it, on each node: mask the server's own systemd units (systemctl mask --now mariadb mysql mysqld mariadb.socket "
 	"mariadb-extra.socket), and enter two passwords in /etc/systole/credentials, the same on all nodes. Then: pcs resource create db "
 	"ocf:systole:mysql additional_parameters='--bind-address=*' promotable --disabled; "
-	"pcs resource meta db-clone notify=true target-role=Started. "
+	"pcs resource meta db-clone notify=true failure-timeout=60s target-role=Started. "
 	"The parameter opens the server to the network, which replication needs. Keep the default operations. Three nodes are safe with "
 	"stonith-enabled=false; two need fencing or a witness. crm_resource --validate --resource db names all that a node lacks. "
 	"The manual page ocf_systole_mysql(7) has a whole cluster with a virtual IP.",
