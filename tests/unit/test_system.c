@@ -160,6 +160,17 @@ TEST(a_profile_with_a_short_name_is_found_in_either_file)
 	assert_non_null(strstr(by_name, ">> /etc/apparmor.d/local/mariadbd && apparmor_parser -r /etc/apparmor.d/mariadbd"));
 }
 
+TEST(a_profile_that_does_not_read_its_local_file_is_named)
+{
+	put("/sys/kernel/security/apparmor/profiles", "mariadbd (enforce)\n");
+	assert_null(confinement_apparmor_obstacle(root, "/opt/sbin/mariadbd"));
+	put("/etc/apparmor.d/mariadbd", "profile mariadbd /opt/sbin/mariadbd {\n  # include <local/mariadbd>\n}\n");
+	_cleanup_free_ char *obstacle = confinement_apparmor_obstacle(root, "/opt/sbin/mariadbd");
+	assert_string_equal(obstacle, "first put the line `include if exists <local/mariadbd>` between the braces of /etc/apparmor.d/mariadbd");
+	put("/etc/apparmor.d/mariadbd", "profile mariadbd /opt/sbin/mariadbd {\n  #include <local/mariadbd>\n}\n");
+	assert_null(confinement_apparmor_obstacle(root, "/opt/sbin/mariadbd"));
+}
+
 TEST(selinux_counts_when_it_enforces)
 {
 	put("/sys/fs/selinux/enforce", "0");
@@ -210,6 +221,7 @@ int main(void)
 	    IN_ROOT(an_enforced_profile_is_named_until_it_has_the_rules),
 	    IN_ROOT(a_comment_is_no_include_and_the_new_line_is_joined_to_no_other),
 	    IN_ROOT(a_profile_with_a_short_name_is_found_in_either_file),
+	    IN_ROOT(a_profile_that_does_not_read_its_local_file_is_named),
 	    IN_ROOT(selinux_counts_when_it_enforces),
 	    IN_ROOT(the_sandbox_leaves_out_what_the_server_needs),
 	    cmocka_unit_test(what_a_connection_has_sent_is_known_without_its_socket),

@@ -11,6 +11,8 @@
 
 /* The shell command that adds Systole's rules to the profile which is enforced for this program; NULL: none is, or it has them. The caller frees. */
 char *confinement_apparmor_remedy(const char *root, const char *binary);
+/* What to do before that command, if the profile does not read its file in /etc/apparmor.d/local; else NULL. The caller frees. */
+char *confinement_apparmor_obstacle(const char *root, const char *binary);
 /* Returns the first of the server's files that its enforced profile denies: option file, data, log, PID file, socket or certificates.
  * NULL: there is none, or the kernel does not say. The caller frees. */
 char *confinement_apparmor_denied(const struct config *config);

@@ -201,11 +201,12 @@ static void confinement_check(struct report *report, const struct database *data
 		_cleanup_free_ char *present = str_printf("the server's profile denies %s. To allow it, see " CONFINEMENT_GUIDE, denied);
 		problem_report(report, &(struct finding){.what = "AppArmor", .where = database->name, .present = present});
 	}
-	if (remedy)
-		problem_report(report, &(struct finding){.what = "AppArmor",
-							 .where = database->name,
-							 .present = "the server's profile is enforced, and does not allow Systole's files",
-							 .command = remedy});
+	if (remedy) {
+		_cleanup_free_ char *obstacle = confinement_apparmor_obstacle("", ctx->config.binary),
+				    *present = str_printf("the server's profile is enforced, and does not allow Systole's files%s%s",
+							  obstacle ? ": " : "", obstacle ? obstacle : "");
+		problem_report(report, &(struct finding){.what = "AppArmor", .where = database->name, .present = present, .command = remedy});
+	}
 	if (confinement_selinux_enforces(""))
 		note_report(report, database, "SELinux", "it is enforcing, which is untested: see \"AppArmor and SELinux\" in the guide");
 }

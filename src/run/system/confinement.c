@@ -97,13 +97,13 @@ static char *profile_file(const char *root, const char *profile, const char *pro
 	return str_dup(*profile != '/' && path_exists(short_named) == PRESENCE_YES ? profile : file);
 }
 
-/* Tells whether one of the lines includes Systole's rules. "#include" does, and is no comment. */
-static bool includes_rules(const char *lines)
+/* Tells whether one of the lines includes a file. "#include" does, and is no comment. */
+static bool includes_file(const char *lines, const char *file)
 {
 	for (const char *line = lines; line; line = strchr(line, '\n')) {
 		line += strspn(line, "\n \t");
 		bool includes = str_starts(line, "include") || str_starts(line, "#include");
-		if (includes && memmem(line, strcspn(line, "\n"), RULES, strlen(RULES)))
+		if (includes && memmem(line, strcspn(line, "\n"), file, strlen(file)))
 			return true;
 	}
 	return false;
@@ -116,7 +116,7 @@ char *confinement_apparmor_remedy(const char *root, const char *binary)
 		return NULL;
 	_cleanup_free_ char *file = profile_file(root, profile, program), *local = lines_read(root, PROFILES "/local", file);
 	enum permission loaded = permission_ask(root, profile, RULES_WITNESS, ACCESS_READ);
-	bool included = includes_rules(local);
+	bool included = includes_file(local, RULES);
 	if (loaded == PERMISSION_GIVEN || (loaded == PERMISSION_UNKNOWN && included))
 		return NULL;
 	if (included)
@@ -124,6 +124,19 @@ char *confinement_apparmor_remedy(const char *root, const char *binary)
 	_cleanup_free_ char *line_end = str_printf("echo >> " PROFILES "/local/%s && ", file);
 	return str_printf("%secho '" INCLUDE_LINE "' >> " PROFILES "/local/%s && apparmor_parser -r " PROFILES "/%s",
 			  local[strlen(local) - 1] == '\n' ? "" : line_end, file, file);
+}
+
+char *confinement_apparmor_obstacle(const char *root, const char *binary)
+{
+	_cleanup_free_ char *program = path_resolved(binary), *profile = profile_enforced(root, program);
+	if (!profile)
+		return NULL;
+	_cleanup_free_ char *file = profile_file(root, profile, program), *lines = lines_read(root, PROFILES, file),
+			    *local = str_printf("local/%s", file);
+	bool is_unknown = str_equal(lines, "\n");
+	if (is_unknown || includes_file(lines, local))
+		return NULL;
+	return str_printf("first put the line `include if exists <%s>` between the braces of " PROFILES "/%s", local, file);
 }
 
 char *confinement_apparmor_denied(const struct config *config)
