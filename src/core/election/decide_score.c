@@ -55,6 +55,14 @@ static bool may_have_a_tail(const struct config *config, const struct facts *fac
 	       facts->server.has_source == TRI_NO;
 }
 
+/* At the very first start, an empty node that has reported has a worker that waits for the primary. Unless there is data to copy, the node
+ * ends that worker to report again: see waits_in_vain(). */
+static bool awaits_first_primary(const struct facts *facts, const struct peer_facts *peer)
+{
+	bool nothing_to_copy = !facts_record(facts)->epoch && facts->server.user_data != TRI_YES;
+	return nothing_to_copy && peer->role == ROLE_RECOVERING && peer->worker == TRI_YES && gtid_set_empty(peer->held);
+}
+
 /* Nodes that are up and could report. */
 static uint64_t reporters(const struct config *config, const struct facts *facts)
 {
@@ -62,7 +70,8 @@ static uint64_t reporters(const struct config *config, const struct facts *facts
 	uint64_t known = 1, without = 0;
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		known += facts->peers[i].role == ROLE_REPLICA || facts->peers[i].role == ROLE_PRIMARY ||
-			 (empty && (facts->peers[i].role == ROLE_LEAF || facts->peers[i].role == ROLE_WITNESS));
+			 (empty && (facts->peers[i].role == ROLE_LEAF || facts->peers[i].role == ROLE_WITNESS ||
+				    awaits_first_primary(facts, &facts->peers[i])));
 		without += facts->peers[i].role == ROLE_REPLICA &&
 			   (facts->peers[i].data == TRI_NO || facts->peers[i].generation == GENERATION_SPOILT);
 	}
