@@ -39,7 +39,7 @@ class Suite:
     minutes: float                  # of all of it: a guess, until it has passed once
     tier: Tier = Tier.ALL
     part: tuple[str, ...] = ()      # titles, or parts of them, of what the short run has; none: all
-    labs: int = 1                   # how many it has at once
+    labs: int = 1                   # how many it has at once; 2 also for one that needs the machine for itself
     inputs: tuple[str, ...] = CODE
     one_test: bool = False          # it counts as one, because it counts files or faults, or repeats the tests of another
     build: str = ""                 # its SYSTOLE_BUILD
@@ -219,7 +219,8 @@ IN_LABS = [
     *on("mysql57 mysql80", "as", "the same as on Linux 4.18", suite("cluster/versions", "--old-kernel"), 4),
     Suite("machines-bookworm", "README's steps on machines with a real systemd, and an administrator's first month", suite("cluster/machines"), 120, inputs=EVERYTHING),
     Suite("machines-trixie", "the same with Pacemaker 3", suite("cluster/machines", "--debian", "trixie", *parts("readme pcs described", "--story")), 21, inputs=EVERYTHING),
-    *on("mariadb mysql", "apparmor", "a node under qemu, with Debian's AppArmor profile of its server enforced", suite("cluster/apparmor"), 28, inputs=EVERYTHING),
+    *on("mariadb mysql", "apparmor", "a node under qemu, with Debian's AppArmor profile of its server enforced", suite("cluster/apparmor"), 28, inputs=EVERYTHING,
+        labs=2),
     *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", suite("packages/run", "--debian", debian), 8, labs=0,
             inputs=EVERYTHING) for debian in ("bookworm", "trixie", "sid")),
 ]

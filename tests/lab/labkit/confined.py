@@ -56,6 +56,7 @@ def root_with(server: str) -> str:
 
 class ConfinedNode(VirtualNode):
     MEMORY_MB = 3072        # a backup of MySQL starts a second server
+    CPUS = 2                # the monitors of a primary alone keep one emulated CPU busy
 
 
 class Confined(Machines):

@@ -28,6 +28,7 @@ mount --bind / /media; mke2fs -q -t ext4 -d /media /mnt/disk 6G"""
 
 class VirtualNode(SystemdNode):
     MEMORY_MB = 1536
+    CPUS = 1
 
     @property
     def hardware(self):
@@ -37,15 +38,18 @@ class VirtualNode(SystemdNode):
         return next(filter(None, map(process.identity, read_text(self.group + "/cgroup.procs", "").split())), None)
 
     def boot(self):
-        """Emulated, which works on any machine. What it writes outlives a reset, and not its power."""
+        """Emulated, which works on any machine. What it writes outlives a reset, and not its power.
+
+        With norandmaps a program has the same addresses at each start, so that qemu can use its translated code again."""
         os.makedirs(self.group, exist_ok=True)
         self.lab.network.ip(f"tuntap add {self.port} mode tap")
         self.lab.network.connect(self.port)
         with open(self.directory + "/boot.log", "a") as log:
             subprocess.Popen(["sh", "-c", 'echo 0 > "$0" && exec "$@"', self.group + "/cgroup.procs", "nsenter", f"--net={self.lab.network.switch}",
-                              "qemu-system-x86_64", "-accel", "tcg", "-m", str(self.MEMORY_MB), "-nodefaults", "-display", "none", "-serial", "stdio",
+                              "qemu-system-x86_64", "-accel", "tcg", "-m", str(self.MEMORY_MB), "-smp", str(self.CPUS),
+                              "-nodefaults", "-display", "none", "-serial", "stdio",
                               "-kernel", "vmlinuz", "-initrd", "initrd.img", "-drive", "file=disk,format=raw,if=virtio,snapshot=on",
-                              "-append", f"root=/dev/vda rw console=ttyS0 quiet mitigations=off systemd.hostname={self.name}",
+                              "-append", f"root=/dev/vda rw console=ttyS0 quiet mitigations=off norandmaps systemd.hostname={self.name}",
                               "-device", "i6300esb", "-device", "virtio-rng-pci", "-netdev", f"tap,id=cable,ifname={self.port},script=no,downscript=no",
                               "-device", f"virtio-net-pci,netdev=cable,mac={self.hardware}"],
                              stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.lab.disks, start_new_session=True,
