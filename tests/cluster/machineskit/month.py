@@ -184,9 +184,11 @@ def health(lab):
 
 
 def metrics(lab):
-    node = lab.node(1)
-    typed(node, commands("doc/how-to/monitoring.md", "## With Prometheus"))
+    node, page = lab.node(1), "doc/how-to/monitoring.md"
+    typed(node, commands(page, "## The metrics timer"))
     lab.wait_until(lambda: "systole_primary" in node.run(f"cat {METRICS}/systole.prom").stdout, 20, "metrics where no node_exporter is yet")
+    typed(node, commands(page, "## With Prometheus"))
+    lab.wait_until(lambda: "systole_up 1" in node.run(commands(page, "Check that it has the metrics")).stdout, 40, "node_exporter to serve the metrics")
 
 
 def metrics_follow_no_link(lab):
@@ -271,7 +273,7 @@ TESTS = [("the server has a scope of its own, and what the distribution's unit g
          ("all machines lose their power", all_lose_power),
          ("logs are rotated", logs_rotated),
          ("the health socket answers without privileges, also beside a crowd", health),
-         ("the timer writes metrics", metrics),
+         ("the timer writes metrics, and node_exporter serves them", metrics),
          ("the metrics follow no link of the directory's owner", metrics_follow_no_link),
          ("the delivery of a notification goes on when the metrics service has ended", delivery_outlives_metrics),
          ("`systole check` sees AppArmor, and the rules that it advises compile", apparmor_rules),

@@ -12,7 +12,7 @@ from durabilitykit.look import wait_whole
 from labkit.shell import LabError, read_text
 
 LONG_S = 900
-LATER = ["pacemaker-cli-utils", "nftables", "needrestart", "ansible-core", "apparmor", "sudo",
+LATER = ["pacemaker-cli-utils", "nftables", "needrestart", "ansible-core", "apparmor", "sudo", "prometheus-node-exporter",
          "keepalived", "corosync-qnetd", "corosync-qdevice"]       # of apt, beside what README names
 LISTENING, PORT = "0A", ":0CEA"
 
