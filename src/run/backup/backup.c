@@ -88,6 +88,10 @@ static struct gtid_set *backup_files(struct context *ctx, const struct backup_or
 				     struct error *err)
 {
 	const struct peer_facts *donor = order->donor;
+	if (!order->here && !donor->series) {
+		error_set(err, OCF_ERR_GENERIC, "the server of %.200s is busy, and has not said its version: try again", donor->name);
+		return NULL;
+	}
 	if (!order->here && donor->series != ctx->series) {
 		error_set(err, OCF_ERR_GENERIC, "the server of %.200s is of another version than this node's: run it there", donor->name);
 		return NULL;

@@ -88,13 +88,17 @@ static enum sql_outcome session_check(const struct visit *visit, struct sql *sql
 	if (ctx->dialect && context_query(ctx, sql, STATEMENT_PROBE, &rows, err, NULL) != SQL_OK)
 		return SQL_UNKNOWN;
 	uint64_t id = number_or(sql_value(&rows, 0, "server_id"), 0);
-	if (!id || id != order->primary->server_id) {
+	/* A busy primary publishes no server_id. Then the session shows that clients get in, but not whose position this is. */
+	bool is_known = order->primary->server_id != 0;
+	if (!id || (is_known && id != order->primary->server_id)) {
 		error_set(err, OCF_ERR_GENERIC, "another server answers there, with server_id %llu", (unsigned long long)id);
 		return SQL_UNREACHABLE;
 	}
-	position_take(visit, sql, sql_value(&rows, 0, "executed"), result);
+	if (is_known)
+		position_take(visit, sql, sql_value(&rows, 0, "executed"), result);
 	if (!sql_value(&rows, 0, "barring")) {
-		counts_take(visit, sql, result);
+		if (is_known)
+			counts_take(visit, sql, result);
 		return SQL_OK;
 	}
 	_cleanup_free_ char *remedy = str_printf("Run on the primary: SET GLOBAL %.32s = OFF", sql_value(&rows, 0, "barring"));

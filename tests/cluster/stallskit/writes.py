@@ -1,6 +1,7 @@
 """Writes that do not end, and clients that do not get in."""
 import concurrent.futures
 import contextlib
+import re
 import resource
 import subprocess
 import time
@@ -144,6 +145,25 @@ def quiet(lab):
         check(lab.position(primary) == before, "the checks have written to the binary log")
 
 
+def unknown_server_id(lab):
+    """A primary whose monitor gets no answer publishes server_id=0. Here it goes on answering the replicas, as a busy one does at times."""
+    wait_well(lab)
+    primary = lab.node(lab.primary())
+    state = re.search(r'value="(.*)"', primary.run(["attrd_updater", "--query", "--node", primary.name, "--name", "systole-db"]).stdout)[1]
+    publish = ["attrd_updater", "--private", "--name", "systole-db", "--update"]
+
+    def probes():
+        return primary.run(["attrd_updater", "--query", "--all", "--name", "systole-db:probe"]).stdout
+    lab.wait_until(lambda: (said := probes()).count(' ok"') == 2 or said or "nothing", 60, "both replicas to reach the virtual IP")
+    end = time.monotonic() + 15
+    try:
+        while time.monotonic() < end:
+            primary.run([*publish, re.sub(r"server_id=\d+", "server_id=0", state)], check=True)
+            check((said := probes()).count(' ok"') == 2, f"a false alarm: {said}")
+    finally:
+        primary.run([*publish, state], check=True)
+
+
 TESTS = [("an idle database and one slow statement are no stall", quiet),
          ("a forgotten transaction locks the rows", stalled(rows_locked)),
          ("the same among 2,000 connections", stalled(in_a_crowd), "mariadb"),
@@ -152,5 +172,6 @@ TESTS = [("an idle database and one slow statement are no stall", quiet),
          ("a table is locked, and a heartbeat goes on", stalled(beside_heartbeat)),
          ("writes stall for an unknown cause", stalled(unknown)),
          ("a firewall closes the virtual IP", stalled(firewalled)),
+         ("a primary that has not said its server_id is not taken for another server", unknown_server_id),
          ("new sessions are read-only", stalled(sessions_read_only)),
          ("a plain dump is named", dump, "mariadb")]
