@@ -120,7 +120,7 @@ def stale_turn(lab):
 def is_taken_out(lab, name, words):
     """Checks that a node says how it has diverged, and serves neither reads nor backups. Then it is rebuilt."""
     says(lab, name, f"diverged: {words}")
-    lab.wait_until(lambda: 'value="0"' in lab.node(name).run("attrd_updater --query --name db-reads").stdout, 30, "reads to be refused")
+    lab.wait_until(lambda: 'value="0"' in lab.node(name).run(f"attrd_updater --query --node {name} --name db-reads").stdout, 30, "reads to be refused")
     code, text = systole(lab, name, "backup", f"/var/tmp/backup-{time.time_ns()}")
     check(code == 0 and f"from {name}" not in text, text)
     must(lab, name, "rebuild", name, "--yes")

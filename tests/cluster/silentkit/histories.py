@@ -148,7 +148,7 @@ def errant(lab):
     set_parameters(lab, provision="manual")
     schema = diverge(lab, name, noticed_at_once=False)
     says(lab, name, f"systole rebuild {name}")
-    lab.wait_until(lambda: 'value="0"' in lab.node(name).run("attrd_updater --query --name db-reads").stdout, 10, "it to serve no reads")
+    lab.wait_until(lambda: 'value="0"' in lab.node(name).run(f"attrd_updater --query --node {name} --name db-reads").stdout, 10, "it to serve no reads")
     set_parameter(lab, "provision", None)
     wait_refilled(lab, name, schema)
 

@@ -75,7 +75,7 @@ def still_diverged(lab):
         lab.node(name).run(["attrd_updater", "--delete", "--name", "db-state"], check=True)
         probe(lab)
         state, said = published(lab, name), answer(lab, name)
-    lab.wait_until(lambda: "diverged" in lab.node(name).run("attrd_updater --query --name db-state").stdout, 60, "db-state to be written again")
+    lab.wait_until(lambda: "diverged" in lab.node(name).run(f"attrd_updater --query --node {name} --name db-state").stdout, 60, "db-state to be written again")
     set_parameter(lab, "provision", None)
     wait_refilled(lab, name, schema)
     check("diverged=yes" in state, f"after the probe the others read: {state}")

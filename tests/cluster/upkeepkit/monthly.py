@@ -79,7 +79,7 @@ def preferred(lab):
     avoided, other = others(lab, ready(lab))
     attribute = f"crm_attribute --node {avoided} --name systole-db-preference"
     lab.on_live_node(attribute + " --update avoid")
-    lab.wait_until(lambda: 'value="10"' in lab.node(avoided).run("attrd_updater --query --name master-db").stdout, 60, "the score to fall")
+    lab.wait_until(lambda: 'value="10"' in lab.node(avoided).run(f"attrd_updater --query --node {avoided} --name master-db").stdout, 60, "the score to fall")
     ends(lab, 1, 0, f"{other} is the primary now", "switchover")
     lab.on_live_node(attribute + " --delete")
     ready(lab)
