@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "cli/commands/backup_source.h"
+#include "cli/job/wait.h"
 #include "cli/metrics/metrics.h"
 #include "cli/query/gather.h"
 #include "cli/term/fold.h"
@@ -308,6 +309,20 @@ TEST(a_node_may_be_stopped_only_when_it_is_known_what_it_is)
 	overview_clear(&overview);
 }
 
+#define START(call, code) "<lrm_rsc_op operation='start' interval='0' call-id='" call "' rc-code='" code "'/>"
+
+/* A node's published state outlasts its stop. */
+TEST(a_start_is_awaited_until_pacemaker_has_its_result)
+{
+	struct overview overview = overview_of("", "", MEMBER("db1", "", START("9", "0")) MEMBER("db2", "", START("-1", "193")));
+	roles_say(&overview, (const enum role[]){ROLE_REPLICA, ROLE_REPLICA, ROLE_UNKNOWN});
+	assert_null(why_not_started(NULL, database_node(&overview.databases[0], "db1")));
+	_cleanup_free_ char *why = why_not_started(NULL, database_node(&overview.databases[0], "db2"));
+	assert_non_null(why);
+	assert_string_equal(why, "its server is starting");
+	overview_clear(&overview);
+}
+
 TEST(prometheus_reads_what_each_node_is)
 {
 	struct overview overview = overview_of("", "",
@@ -423,6 +438,7 @@ int main(void)
 	    cmocka_unit_test(a_text_is_folded_and_a_long_word_stays_whole),
 	    cmocka_unit_test(a_node_may_be_stopped_only_when_it_is_known_what_it_is),
 	    cmocka_unit_test(a_backup_is_taken_from_a_replica_in_sync_and_from_the_primary_where_there_is_none),
+	    cmocka_unit_test(a_start_is_awaited_until_pacemaker_has_its_result),
 	    cmocka_unit_test(prometheus_reads_what_each_node_is),
 	    cmocka_unit_test(what_is_no_cib_is_an_error),
 	    cmocka_unit_test(of_five_nodes_two_may_fail_with_mysql_and_one_with_mariadb),

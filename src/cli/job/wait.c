@@ -41,6 +41,12 @@ static int starts_check(struct job *job, const struct node_view *node, struct fa
 			node->result_at == starts->last_at ? node->result : "see Pacemaker's log there");
 }
 
+/* Tells whether the node does something that may take longer than a wait's limit. A start has Pacemaker's timeout. */
+static bool is_at_work(const struct node_view *node)
+{
+	return !node->failure && (node->starting || node->published.worker == TRI_YES || node->trouble_id == REASON_REPLICATION_LAG);
+}
+
 int job_wait(struct job *job, const char *name, job_why_not *why_not, uint64_t limit_ms)
 {
 	_cleanup_free_ char *shown = NULL;
@@ -59,7 +65,7 @@ int job_wait(struct job *job, const char *name, job_why_not *why_not, uint64_t l
 			job_say("Waiting: %s", job->err.sentence);
 			str_set(&shown, why);
 		}
-		if (node && !node->failure && (node->published.worker == TRI_YES || node->trouble_id == REASON_REPLICATION_LAG))
+		if (node && is_at_work(node))
 			wait.since_ms = clock_now_ms();
 	}
 	return -1;
@@ -121,7 +127,9 @@ char *why_not_stoppable(const struct job *job, const struct node_view *node)
 char *why_not_started(const struct job *job, const struct node_view *node)
 {
 	(void)job;
-	return node->failure || (!node->stopped && node->published.role != ROLE_UNKNOWN) ? NULL : str_dup("its server is starting");
+	/* The published role may be from before its stop. */
+	bool has_started = !node->stopped && !node->starting && node->published.role != ROLE_UNKNOWN;
+	return node->failure || has_started ? NULL : str_dup("its server is starting");
 }
 
 char *why_not_stopped(const struct job *job, const struct node_view *node)

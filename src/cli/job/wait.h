@@ -24,7 +24,7 @@ bool wait_more(struct wait *wait);
 /* Returns NULL if the node is in the awaited state, else the reason why not, which the caller frees. */
 typedef char *job_why_not(const struct job *job, const struct node_view *node);
 /* Calls job_refresh() until why_not returns NULL for the node, which may be NULL. Prints its reason in a long wait, and fails with it after
- * limit_ms, a cancellation or several failed starts. The limit begins anew while the node recovers, is provisioned or catches up. */
+ * limit_ms, a cancellation or several failed starts. The limit begins anew while the node starts, recovers, is provisioned or catches up. */
 int job_wait(struct job *job, const char *node, job_why_not *why_not, uint64_t limit_ms);
 /* Returns whether the node reports a trouble that bears on replication, and so holds a command up. */
 bool node_is_troubled(const struct node_view *node);

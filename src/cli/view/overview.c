@@ -104,6 +104,7 @@ static void state_read(xmlXPathContext *xpath, xmlNode *state, void *data)
 	node->stopped = xpath_is(xpath, state,
 				 INSTANCE "/" LAST_ACTION "[@operation='stop' or (@operation='start' and @rc-code != 0) or @rc-code = 7]"
 					  " and not(" INSTANCE "/lrm_rsc_op[@call-id < 0][not(@interval > 0)])");
+	node->starting = node->online && xpath_is(xpath, state, "boolean(" INSTANCE "/lrm_rsc_op[@operation='start'][@call-id < 0])");
 	xpath_each(xpath, state, INSTANCE "/lrm_rsc_op", action_result_read, node);
 }
 

@@ -51,6 +51,7 @@ struct node_view {
 	bool unclean;			  /* the node is lost, and Pacemaker waits until it is fenced */
 	char *unclean_for;		  /* such as "12 s"; NULL: not unclean, or unknown */
 	bool stopped;			  /* by Pacemaker's last action there, no instance runs */
+	bool starting;			  /* it is online, and Pacemaker has begun a start there that has not ended */
 	enum fencing fencing;		  /* whether this node can be fenced */
 	char *device;			  /* the fencing device for this node */
 	const char *why_not_allowed;	  /* why Pacemaker's configuration forbids its promotion; NULL: it does not */
