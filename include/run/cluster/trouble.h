@@ -8,6 +8,8 @@
 
 /* After a monitor: what is wrong, why this node is not to be promoted, and what it has set aside, for `systole` to show anywhere. */
 void explain(struct context *ctx, const struct facts *facts, const struct verdict *verdict);
+/* Tells whether the last call of explain() has published this reason. */
+bool is_explained(const struct context *ctx, enum reason id);
 /* Publishes that writes, connections or replication are stalled, for `systole` and for alert agents. message "": they are not. */
 void explain_stall(struct context *ctx, const struct facts *facts, const char *message);
 /* What another node says is wrong there: "node2: SENTENCE"; NULL: nothing. The caller frees. */

@@ -277,6 +277,15 @@ static void workers_tend(struct context *ctx, const struct facts *facts, bool op
 	warnings->of[WARNING_WORKER] = workers_trouble(ctx);
 }
 
+/* Tells whether a replica finds for the first time that the primary does not answer. That may have died with the DC. Publishing then waits
+ * until Corosync has noticed, so a degraded result would come just before the promotion, and delay it by half a minute: see tell.c. */
+static bool primary_may_have_died(const struct context *ctx, const struct verdict *verdict)
+{
+	const struct instance *instance = &ctx->config.instance;
+	bool is_recurring = instance->clustered && instance->interval_ms && !instance->by_hand;
+	return is_recurring && verdict->code == OCF_DEGRADED && verdict->id == REASON_PRIMARY_UNREACHABLE && !is_explained(ctx, verdict->id);
+}
+
 struct verdict action_monitor(struct context *ctx)
 {
 	if (let_address_start(ctx)) {
@@ -303,13 +312,14 @@ struct verdict action_monitor(struct context *ctx)
 	if (ctx->config.instance.interval_ms)
 		workers_tend(ctx, &facts, open, &warnings);
 	const struct verdict last = decide_warning(&ctx->config, &facts, &warnings, found);
+	bool is_left_to_next_monitor = primary_may_have_died(ctx, &last);
 	if (ctx->config.instance.interval_ms) {
 		explain(ctx, &facts, &last);
 		explain_stall(ctx, &facts, stall.reason);
 		kept_data_publish(ctx, &facts);
 		publish_hook(ctx, warnings.of[WARNING_HOOK]);
 	}
-	const struct verdict told = tell(ctx, facts.local_role, last);
+	const struct verdict told = tell(ctx, facts.local_role, is_left_to_next_monitor ? verdict_done(OCF_SUCCESS, "%s", "") : last);
 	if (ctx->config.instance.interval_ms)
 		lost_writes_tend(ctx);
 	warnings_clear(&warnings);

@@ -131,6 +131,13 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	attribute_publish(ctx, ATTRIBUTE_ASIDE, asides, renew);
 }
 
+bool is_explained(const struct context *ctx, enum reason id)
+{
+	_cleanup_free_ char *ids = attribute_published(ctx, ATTRIBUTE_REASON);
+	ids[strcspn(ids, ",")] = '\0';
+	return str_equal(ids, reason_id(id));
+}
+
 #define ALERT_MS 30000
 #define ELECTION_MS 10000
 

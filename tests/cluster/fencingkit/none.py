@@ -90,14 +90,39 @@ def stalls(lab):
     return [node.run("grep -c 'did not send cancel result' /var/log/pacemaker/pacemaker.log").stdout for node in lab.nodes]
 
 
-def rejoined(lab):
-    """Its monitors were begun by a DC that is none any more."""
-    dc, before = lab.state().dc, stalls(lab)
+def promote_dc(lab):
+    """Makes the DC the primary, and returns its name."""
+    dc = lab.state().dc
     if wait_whole(lab) != dc:
         lab.move(dc)
         lab.wait_until(lambda: lab.primary() == dc, 30, "the DC to be the primary")
         lab.clear()
     wait_whole(lab)
+    return dc
+
+
+def asked_when_dead(lab):
+    """The replicas want to connect anew to a primary that has just died with the DC, and Corosync has not noticed that yet.
+    A degraded result would then hold the promotion up whenever it came before the next DC has asked for the results."""
+    def degraded_results():
+        return [lab.node(name).run("grep -c 'Result of monitor.*cannot be asked' /var/log/pacemaker/pacemaker.log").stdout for name in others(lab, dc)]
+    dc = promote_dc(lab)
+    before, results_before = stalls(lab), degraded_results()
+    stop = "STOP SLAVE IO_THREAD" if lab.flavour.name == "mariadb" else "STOP REPLICA IO_THREAD"
+    with Trial(lab, expect_move=True) as trial:
+        for name in others(lab, dc):
+            lab.sql(name, stop)
+        lab.fault("kill-node", dc)
+        lab.wait_until(lambda: lab.primary() in others(lab, dc), 90, "another node to be promoted")
+        lab.node(dc).power_on()
+    check(degraded_results() == results_before, "a replica's monitor has ended degraded for the dead primary")
+    check(stalls(lab) == before, "Pacemaker has waited for the end of a monitor until its timeout")
+    return trial.note
+
+
+def rejoined(lab):
+    """Its monitors were begun by a DC that is none any more."""
+    dc, before = promote_dc(lab), stalls(lab)
     with Trial(lab, expect_move=True) as trial, contextlib.contextmanager(corosync_frozen)(lab, lab.node(dc)):
         time.sleep(27)          # a monitor ends by then, without Corosync
     check(stalls(lab) == before, "Pacemaker has waited for the end of a monitor until its timeout")
@@ -195,6 +220,7 @@ TESTS = [("no fencing is no problem", no_problem),
          ("no other node hears it", replaced(cut_off("out"))),
          ("the machine is paused for a minute", replaced(paused)),
          ("an old primary that rejoins does not hold Pacemaker up", rejoined),
+         ("replicas that find the primary dead before Corosync do not hold Pacemaker up", asked_when_dead),
          ("the history names a lost node that is back at once", back_at_once),
          ("a neighbour that has learnt the wrong machine is corrected", misled),
          ("a stop that fails on a hung disk blocks no promotion", hung),
