@@ -47,7 +47,7 @@
 
 enum {
 	CONNECTIONS_MS = 2000, /* to all the others together */
-	ALL_S = 10,	       /* only a disk or a daemon that hangs takes so long */
+	STEP_S = 10,	       /* only a disk or a daemon that hangs takes so long */
 	CIB_MAX = 64 << 20,
 	NEW_DATA = 256 << 20, /* bytes of a new data directory, at least */
 };
@@ -65,6 +65,12 @@ struct report {
 	uint64_t fenced_ms; /* see forecast_make() */
 	bool grants_seen;   /* of the replication account of the database at hand */
 };
+
+/* Ends the program unless the next step begins in time. The whole check has no limit: it grows with the nodes, the databases and the load. */
+static void step_begin(void)
+{
+	signals_time_limit(STEP_S, "Not checked: the rest, because a disk or a daemon hangs on this node");
+}
 
 static struct libscols_table *table_new(void)
 {
@@ -300,6 +306,7 @@ static void connection_check(struct report *report, const struct database *datab
 	_cleanup_free_ char *what = str_printf(WAY_TO "%s", node->name);
 	struct sql *sql = NULL;
 	struct error err = {0};
+	step_begin();
 	switch (context_connect_peer(ctx, &peer, clock_now_ms() + ctx->answer_ms, &sql, &err)) {
 	case SQL_OK:
 		report->passed++;
@@ -376,6 +383,7 @@ static void troubles_report(struct report *report, const struct database *databa
 static void site_finding(void *data, enum site_result outcome, const struct finding *finding)
 {
 	struct report *report = data;
+	step_begin();
 	switch (outcome) {
 	case SITE_UNSEEN:
 		unseen(report, finding->what, finding->present);
@@ -396,6 +404,7 @@ static void servers_check(struct report *report, const struct database *database
 {
 	uint64_t bytes = 0;
 	struct error err = {0};
+	step_begin();
 	if (!ctx->credentials.replication.user) /* validation has stopped before it came to them */
 		(void)context_read_credentials(ctx, &err);
 	ctx->answer_ms = CONNECTIONS_MS / (database->count ? database->count : 1);
@@ -423,6 +432,7 @@ static void node_check(struct report *report, const struct database *database)
 	struct context ctx;
 	struct error err = {0};
 	char **env = environment_make(database);
+	step_begin();
 	if (context_open(&ctx, env, &err)) {
 		error_report(report, database, "parameters", &err);
 	} else if (witness_is_here(database)) {
@@ -431,6 +441,7 @@ static void node_check(struct report *report, const struct database *database)
 	} else {
 		/* The agent's own validate-all. */
 		result(report, database, "this node", server_foresee(&ctx, &err) == 0, &err);
+		step_begin();
 		supervisor_check(report, database, &ctx);
 		confinement_check(report, database, &ctx);
 		if (site_environment_audit(&err))
@@ -497,9 +508,11 @@ static void databases_check(struct report *report, const struct overview *chosen
 {
 	char *parameters[] = {(char *)"OCF_RESOURCE_INSTANCE=db", (char *)"OCF_RESKEY_credentials=" CREDENTIALS, NULL};
 	for (size_t i = 0; i < chosen->count; i++) {
+		step_begin();
 		if (chosen->cib)
 			positions_gather(&chosen->databases[i]);
 		node_check(report, &chosen->databases[i]);
+		step_begin();
 		versions_check(report, &chosen->databases[i]);
 		troubles_report(report, &chosen->databases[i]);
 		identity_print(report, &chosen->databases[i]);
@@ -552,13 +565,14 @@ static int local_check(const struct request *request, struct overview *overview)
 	struct report report = {.table = request->json ? table_new() : NULL, .fenced_ms = PHASE_UNKNOWN};
 	struct error err = {0};
 	_cleanup_free_ char *corosync = NULL, *holder = request->file ? NULL : lock_holder();
-	signals_time_limit(ALL_S, "Not checked: the rest, because a disk or a daemon hangs on this node");
+	step_begin();
 	_cleanup_free_ char *cib = request->file ? file_take(request->file, overview, &err) : cib_take(&report, overview, &err);
 	const struct overview chosen = databases_select(request, overview);
 	if ((request->file && !cib) || (request->database && !chosen.count)) {
 		fprintf(stderr, "%s\n", cib ? "There is no such resource of type ocf:systole:mysql." : err.sentence);
 		return 2;
 	}
+	step_begin();
 	if (!cib)
 		unseen(&report, "configuration of the cluster", err.sentence);
 	if (file_read(COROSYNC_CONF, COROSYNC_CONF_MAX, &corosync, &err))
