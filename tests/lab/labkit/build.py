@@ -65,7 +65,9 @@ class Tree:
             # All private copies look alike to a compiler's cache: what another checkout has compiled already is there.
             cached = ["CC=ccache gcc", "CCACHE_NOHASHDIR=1"] if shutil.which("ccache") and "CC" not in os.environ else []
             return ["env", *cached, *script, self.work, *self.arguments]
-        enter = 'mount --bind "$1" "$0/mnt" && mount --rbind /dev "$0/dev" && mount -t proc proc "$0/proc" && shift && exec chroot "$0" "$@"'
+        # The root is made a mount point, because a unit test makes the mounts below "/" private.
+        enter = ('mount --bind "$0" "$0" && mount --bind "$1" "$0/mnt" && mount --rbind /dev "$0/dev" && mount -t proc proc "$0/proc" && '
+                 'shift && exec chroot "$0" "$@"')
         return ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--", "sh", "-c", enter, self.base, self.work,
                 "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8", *script, "/mnt", *self.arguments]
 
