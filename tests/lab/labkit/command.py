@@ -81,7 +81,7 @@ def show(lab):
         state = "off" if not node.alive() else "frozen" if node.cgroup.is_frozen() else "on"
         print(f"  {node.name} {node.address} {state}" + (f", server's pid {pid}" if pid else ""))
     live = lab.answering_nodes()
-    if live and facts["in_cluster"]:
+    if live and facts.get("in_cluster", True):      # machines with systemd have no such fact
         print(live[0].run(["crm_mon", "-1", "-A", "-r"]).stdout.strip())
 
 
