@@ -221,7 +221,7 @@ IN_LABS = [
     Suite("machines-trixie", "the same with Pacemaker 3", suite("cluster/machines", "--debian", "trixie", *parts("readme pcs described", "--story")), 21, inputs=EVERYTHING),
     *on("mariadb mysql", "apparmor", "a node under qemu, with Debian's AppArmor profile of its server enforced", suite("cluster/apparmor"), 28, inputs=EVERYTHING,
         labs=2),
-    *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", suite("packages/run", "--debian", debian), 8, labs=0,
+    *(Suite("packages-" + debian, "made on a clean Debian, and installed, upgraded and removed on another", suite("packages/run", "--debian", debian), 15,
             inputs=EVERYTHING) for debian in ("bookworm", "trixie", "sid")),
 ]
 
