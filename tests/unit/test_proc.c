@@ -47,9 +47,27 @@ static gid_t server_gid(void)
 	return geteuid() == 0 ? 65534 : getegid();
 }
 
+enum {
+	EVENT_MS = 30000, /* for what must happen, also on an overloaded machine */
+};
+
 static uint64_t in_ms(uint64_t ms)
 {
 	return clock_now_ms() + ms;
+}
+
+/* Waits until a child has written a whole line to the file, and returns the text, to be freed. */
+static char *line_await(const char *path)
+{
+	for (uint64_t deadline_ms = in_ms(EVENT_MS);; clock_pause_ms(10)) {
+		char *text = NULL;
+
+		assert_int_equal(file_read(path, 1000, &text, NULL), 0);
+		if (text && strchr(text, '\n'))
+			return text;
+		free(text);
+		assert_true(clock_left_ms(deadline_ms) > 0);
+	}
 }
 
 static int shell(const char *script, uint64_t ms, int *status, char **out, char **errors, struct error *err)
@@ -344,13 +362,12 @@ static void the_lock_lasts_as_long_as_the_server(void **state)
 	assert_int_equal(proc_lock_directory(dir, &second, &err), -1);
 	assert_int_equal(err.code, OCF_ERR_GENERIC);
 	assert_non_null(strstr(err.sentence, "is locked by another process"));
-	clock_pause_ms(100);
+	text = line_await(log);
 	assert_int_equal(proc_signal(&proc, SIGKILL, &err), 0);
 	assert_true(proc_wait_dead(&proc, in_ms(2000)));
 	assert_int_equal(proc_lock_directory(dir, &second, &err), 0);
 	close(second);
 	waitpid(proc.pid, NULL, 0);
-	assert_int_equal(file_read(log, 1000, &text, &err), 0);
 	assert_string_equal(text, "0 1 2 3 env=\n");
 	file_remove(log, NULL);
 	file_remove(marker, NULL);
@@ -526,13 +543,7 @@ static void ending_a_worker_ends_its_helpers(void **state)
 	struct proc worker = started_worker(marker, log, script), grandchild;
 
 	(void)state;
-	for (int i = 0; i < 100 && (!text || !*text); i++) {
-		clock_pause_ms(20);
-		str_freep(&text);
-		text = NULL;
-		assert_int_equal(file_read(pids, 100, &text, NULL), 0);
-	}
-	assert_non_null(text);
+	text = line_await(pids);
 	assert_int_equal(proc_of_pid((pid_t)strtol(text, NULL, 10), &grandchild, NULL), 0);
 	assert_int_equal(proc_signal_group(&worker, SIGTERM, NULL), 0);
 	assert_true(proc_wait_dead(&worker, in_ms(2000)));
