@@ -25,10 +25,14 @@ libsystole_a_SOURCES = \
 	src/cli/check/check_address.h \
 	src/cli/check/check_alerts.c \
 	src/cli/check/check_alerts.h \
+	src/cli/check/check_local.c \
+	src/cli/check/check_local.h \
 	src/cli/check/check_network.c \
 	src/cli/check/check_network.h \
 	src/cli/check/check_nodes.c \
 	src/cli/check/check_nodes.h \
+	src/cli/check/check_report.c \
+	src/cli/check/check_report.h \
 	src/cli/check/check_site.c \
 	src/cli/check/check_site.h \
 	src/cli/check/check_upgrade.c \

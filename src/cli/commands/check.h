@@ -3,10 +3,7 @@
 #define SYSTOLE_CLI_COMMANDS_CHECK_H
 
 #include "cli/job/request.h"
-#include "cli/view/finding.h"
 
-/* Prints a finding as a sentence, with the command that fixes it below. */
-void finding_show(const struct finding *finding);
 int check_command(const struct request *request);
 
 #endif

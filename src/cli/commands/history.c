@@ -51,19 +51,6 @@ char *history_pause(const struct database *database, const char *to)
 	return last && str_equal(last->to, to) ? change_pause_text(last) : NULL;
 }
 
-uint64_t history_fencing(struct context *ctx, struct sql *sql)
-{
-	struct history changes;
-	struct error ignored;
-	uint64_t ms = PHASE_UNKNOWN;
-	(void)history_read(ctx, sql, &changes, &ignored);
-	for (size_t i = 0; i < changes.count; i++)
-		if (change_fencing(&changes.items[i]) != PHASE_UNKNOWN)
-			ms = change_fencing(&changes.items[i]);
-	history_clear(&changes);
-	return ms;
-}
-
 static void cell(struct libscols_line *line, size_t *column, char *text)
 {
 	scols_line_set_data(line, (*column)++, text ? text : "");

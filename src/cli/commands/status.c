@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "cli/commands/check.h"
+#include "cli/check/check_report.h"
 #include "cli/compare/equality.h"
 #include "cli/job/lock.h"
 #include "cli/kept/kept.h"

@@ -1,0 +1,286 @@
+#include "cli/check/check_local.h"
+
+#include <stdlib.h>
+
+#include "base/parse.h"
+#include "cli/check/check_site.h"
+#include "cli/check/check_upgrade.h"
+#include "cli/job/local_node.h"
+#include "cli/job/remote.h"
+#include "cli/view/judge.h"
+#include "core/config/options.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_grants.h"
+#include "core/report/history.h"
+#include "io/clock.h"
+#include "io/files.h"
+#include "io/files_environment.h"
+#include "io/sql.h"
+#include "run/action/history.h"
+#include "run/hook/hook.h"
+#include "run/node/context.h"
+#include "run/node/room.h"
+#include "run/provision/provision.h"
+#include "run/server/origins.h"
+#include "run/server/preflight.h"
+#include "run/system/confinement.h"
+#include "run/system/units.h"
+
+enum {
+	CONNECTIONS_MS = 2000, /* to all the others together */
+	NEW_DATA = 256 << 20,  /* bytes of a new data directory, at least */
+};
+
+static void supervisor_check(struct check_report *report, const struct database *database, struct context *ctx)
+{
+	struct error err;
+	if (context_find_server(ctx, &err)) {
+		unseen_report(report, "second supervisor", err.sentence);
+		return;
+	}
+	bool enabled;
+	_cleanup_free_ char *options = origins_lines(&ctx->config), *service = units_remedy_by_options("", &ctx->config, options, &enabled);
+	const struct finding finding = {.what = "second supervisor",
+					.where = database->name,
+					.present = ctx->stranger ? "a server that this resource did not start is using the data directory"
+						   : enabled	 ? "systemd starts the system's own server at the next boot"
+								 : "`systemctl start` can start the system's own server",
+					.right = "none",
+					.why = "because both resources would start and stop the same server",
+					.command = ctx->stranger ? ctx->stranger : service};
+	if (ctx->stranger || enabled)
+		problem_report(report, &finding);
+	else if (service)
+		finding_print(report, "note", &finding);
+	else
+		report->passed++;
+}
+
+static void confinement_check(struct check_report *report, const struct database *database, const struct context *ctx)
+{
+	_cleanup_free_ char *remedy = confinement_apparmor_remedy("", ctx->config.binary),
+			    *denied = remedy ? NULL : confinement_apparmor_denied(&ctx->config);
+	if (denied) {
+		_cleanup_free_ char *present = str_printf("the server's profile denies %s. To allow it, see " CONFINEMENT_GUIDE, denied);
+		problem_report(report, &(struct finding){.what = "AppArmor", .where = database->name, .present = present});
+	}
+	if (remedy) {
+		_cleanup_free_ char *obstacle = confinement_apparmor_obstacle("", ctx->config.binary),
+				    *present = str_printf("the server's profile is enforced, and does not allow Systole's files%s%s",
+							  obstacle ? ": " : "", obstacle ? obstacle : "");
+		problem_report(report,
+			       &(struct finding){.what = "AppArmor", .where = database->name, .present = present, .command = remedy});
+	}
+	if (confinement_selinux_enforces(""))
+		note_report(report, database, "SELinux", "it is enforcing, which is untested: see \"AppArmor and SELinux\" in the guide");
+}
+
+/* Returns the bytes of data that a server says it has, or 0 if it does not answer. */
+static uint64_t data_size(struct context *ctx, struct sql *sql)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	uint64_t bytes = 0;
+	if (sql && ctx->dialect && context_query(ctx, sql, STATEMENT_DATA_SIZE, &rows, &(struct error){0}, NULL) == SQL_OK)
+		(void)parse_u64(OR_EMPTY(sql_value(&rows, 0, "bytes")), 0, UINT64_MAX / 4, &bytes);
+	return bytes;
+}
+
+static void grants_check(struct check_report *report, const struct database *database, struct context *ctx, struct sql *sql,
+			 const char *user, const char *const *grants)
+{
+	_cleanup_free_ char *lacks = context_lacks(ctx, sql, grants), *present = str_printf("%s lacks %s", user, lacks ? lacks : "");
+	if (lacks)
+		problem_report(report, &(struct finding){.what = "grants",
+							 .where = database->name,
+							 .present = present,
+							 .command = "systole accounts     # on the primary",
+							 .reason = REASON_GRANTS_MISSING});
+}
+
+/* Reports what on this node's server would matter at a failover: a missing plugin, large tables without a key, accounts that can write
+ * on a replica, and missing grants. */
+static void contents_check(struct check_report *report, const struct database *database, struct context *ctx)
+{
+	_cleanup_free_ char
+	    *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED),
+	    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS), *accounts = context_found(ctx, ctx->sql, STATEMENT_PASS_READ_ONLY),
+	    *command = str_printf(
+		"restart the server here, with systole_kill.so in %s. If its error log says \"API version\", upgrade Systole first",
+		directory ? directory : "");
+	if (directory && ctx->config.durability != DURABILITY_ASYNC)
+		problem_report(report,
+			       &(struct finding){.what = "plugin systole_kill",
+						 .where = database->name,
+						 .present = "it is not loaded: a client's KILL can release a commit that no replica has",
+						 .command = command,
+						 .reason = REASON_PLUGIN_MISSING});
+	/* Programs take each row of the JSON for a finding, and a cluster that has had none must get none. */
+	if (ctx->dialect && ctx->dialect->hides_prepared_kill && ctx->config.durability != DURABILITY_ASYNC && !report->table)
+		finding_print(report, "note",
+			      &(struct finding){
+				  .what = "MariaDB 10.5",
+				  .where = database->name,
+				  .present = "a KILL that was prepared earlier can release a commit that no replica has, and a failover "
+					     "can then lose it. A primary that crashes with unacknowledged commits is rebuilt in full",
+				  .right = "MariaDB 10.6 or newer",
+				  .why = "and until then KILL SOFT in prepared statements"});
+	if (tables)
+		finding_print(report, "note",
+			      &(struct finding){.what = "large tables without a key",
+						.where = database->name,
+						.present = tables,
+						.right = "a primary key",
+						.why = "or a failover waits while replicas search for each changed row"});
+	if (accounts)
+		finding_print(report, "note",
+			      &(struct finding){.what = "accounts that can write on a replica",
+						.where = database->name,
+						.present = accounts,
+						.right = "no application account, and none left from an adoption",
+						.why = "or a switchover may leave errant transactions, and cost a rebuild",
+						.command = "REVOKE READ_ONLY ADMIN, SUPER ON *.* FROM ACCOUNT_OR_ROLE"});
+	if (ctx->credentials.administration.user)
+		grants_check(report, database, ctx, ctx->sql, ctx->credentials.administration.user,
+			     dialect_administration_grants(ctx->dialect));
+}
+
+/* Returns whether the node's agent says that its server runs with data. */
+static bool is_up(const struct node_view *node)
+{
+	return node->published.role == ROLE_PRIMARY ||
+	       (node->published.data == TRI_YES && (node->published.role == ROLE_REPLICA || node->published.role == ROLE_LEAF));
+}
+
+/* Reports whether the replication account can connect to the node's server, and raises *bytes to its data size. A busy server passes; a
+ * denied login or a closed port passes while the server is not up. The first connection also checks the account's grants. */
+static void connection_check(struct check_report *report, const struct database *database, struct context *ctx,
+			     const struct node_view *node, uint64_t *bytes)
+{
+	struct peer_facts peer = {.name = node->name,
+				  .address = node->published.address ? node->published.address : node->name,
+				  .port = node->published.address ? node->published.port : ctx->config.port};
+	_cleanup_free_ char *what = str_printf(WAY_TO "%s", node->name);
+	struct sql *sql = NULL;
+	struct error err = {0};
+	check_step_begin();
+	switch (context_connect_peer(ctx, &peer, clock_now_ms() + ctx->answer_ms, &sql, &err)) {
+	case SQL_OK:
+		report->passed++;
+		/* All have the same accounts. */
+		if (ctx->dialect && !report->grants_seen)
+			grants_check(report, database, ctx, sql, ctx->credentials.replication.user,
+				     dialect_replication_grants(ctx->dialect));
+		report->grants_seen = true;
+		uint64_t its = data_size(ctx, sql);
+		*bytes = its > *bytes ? its : *bytes;
+		sql_close(sql);
+		return;
+	case SQL_DENIED:
+	case SQL_UNREACHABLE: /* the machine has answered */
+		result_report(report, database, what, !is_up(node), &err);
+		return;
+	case SQL_BUSY:
+	case SQL_REFUSED:
+		report->passed++;
+		return;
+	case SQL_UNKNOWN:
+		break;
+	}
+	if (node->online)
+		error_report(report, database, what, &err);
+	else
+		unseen_report(report, what, err.sentence);
+}
+
+static void site_finding(void *data, enum site_result outcome, const struct finding *finding)
+{
+	struct check_report *report = data;
+	check_step_begin();
+	switch (outcome) {
+	case SITE_UNSEEN:
+		unseen_report(report, finding->what, finding->present);
+		break;
+	case SITE_PASSED:
+		report->passed++;
+		break;
+	case SITE_NOTE:
+		finding_print(report, "note", finding);
+		break;
+	case SITE_PROBLEM:
+		problem_report(report, finding);
+		break;
+	}
+}
+
+/* Returns the milliseconds that the last fencing of a primary took, by this server's history, or PHASE_UNKNOWN if there was none. */
+static uint64_t last_fencing_ms(struct context *ctx, struct sql *sql)
+{
+	struct history changes;
+	struct error ignored;
+	uint64_t ms = PHASE_UNKNOWN;
+	(void)history_read(ctx, sql, &changes, &ignored);
+	for (size_t i = 0; i < changes.count; i++)
+		if (change_fencing(&changes.items[i]) != PHASE_UNKNOWN)
+			ms = change_fencing(&changes.items[i]);
+	history_clear(&changes);
+	return ms;
+}
+
+static void servers_check(struct check_report *report, const struct database *database, struct context *ctx)
+{
+	uint64_t bytes = 0;
+	struct error err = {0};
+	check_step_begin();
+	if (!ctx->credentials.replication.user) /* validation has stopped before it came to them */
+		(void)context_read_credentials(ctx, &err);
+	ctx->answer_ms = CONNECTIONS_MS / (database->count ? database->count : 1);
+	if (ctx->server.pid && context_connect(ctx, clock_now_ms() + ctx->answer_ms, &err) == SQL_DENIED)
+		error_report(report, database, "account", &err);
+	else
+		bytes = data_size(ctx, ctx->sql);
+	if (ctx->sql)
+		contents_check(report, database, ctx);
+	if (ctx->sql && report->fenced_ms == PHASE_UNKNOWN)
+		report->fenced_ms = last_fencing_ms(ctx, ctx->sql);
+	report->grants_seen = false;
+	for (size_t i = 0; i < database->count && ctx->credentials.replication.user; i++)
+		if (!str_equal(database->nodes[i].name, ctx->config.instance.node) && !node_is_witness(&database->nodes[i]))
+			connection_check(report, database, ctx, &database->nodes[i], &bytes);
+	if (ctx->sql)
+		site_check(ctx, database, site_finding, report);
+	result_report(
+	    report, database, "disk space",
+	    space_check(ctx->config.datadir, bytes ? bytes : NEW_DATA, bytes ? "a copy of the data" : "a new data directory", &err) == 0,
+	    &err);
+}
+
+void local_node_check(struct check_report *report, const struct database *database)
+{
+	struct context ctx;
+	struct error err = {0};
+	char **env = environment_make(database);
+	check_step_begin();
+	if (context_open(&ctx, env, &err)) {
+		error_report(report, database, "parameters", &err);
+	} else if (witness_is_here(database)) {
+		result_report(report, database, "disk space", room_check(ctx.state_dir, &err) == 0, &err);
+		context_close(&ctx);
+	} else {
+		/* The agent's own validate-all. */
+		result_report(report, database, "this node", server_foresee(&ctx, &err) == 0, &err);
+		check_step_begin();
+		supervisor_check(report, database, &ctx);
+		confinement_check(report, database, &ctx);
+		if (site_environment_audit(&err))
+			error_report(report, database, "environment", &err);
+		if (ctx.config.on_role_change)
+			result_report(report, database, "on_role_change", hook_check(&ctx.config, &err) == 0, &err);
+		if (ctx.dialect && provision_foresee(&ctx, &err))
+			error_report(report, database, "provisioning", &err);
+		if (path_exists(ctx.config.datadir) == PRESENCE_YES)
+			servers_check(report, database, &ctx);
+		node_advise(&(struct adviser){database, advice_report, report}, &ctx);
+		context_close(&ctx);
+	}
+	argv_free(env);
+}

@@ -1,0 +1,126 @@
+#include "cli/check/check_report.h"
+
+#include <libsmartcols.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/job/remote.h"
+#include "cli/job/signals.h"
+#include "cli/term/fold.h"
+
+enum {
+	STEP_S = 10, /* only a disk or a daemon that hangs takes so long */
+};
+
+void check_step_begin(void)
+{
+	signals_time_limit(STEP_S, "Not checked: the rest, because a disk or a daemon hangs on this node");
+}
+
+struct libscols_table *findings_table_new(void)
+{
+	static const char *const keys[] = {"result", "database", "check", "present", "right", "why", "command", "reason"};
+	struct libscols_table *table = scols_new_table();
+	if (!table)
+		abort();
+	scols_table_enable_json(table, true);
+	scols_table_set_name(table, "findings");
+	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++)
+		scols_table_new_column(table, keys[i], 0, 0);
+	return table;
+}
+
+static void row_add(struct libscols_table *table, const char *result, const struct finding *finding)
+{
+	const char *const data[] = {result,	    finding->where, finding->what,    finding->present,
+				    finding->right, finding->why,   finding->command, reason_id(finding->reason)};
+	struct libscols_line *line = scols_table_new_line(table, NULL);
+	for (size_t i = 0; line && i < ARRAY_LENGTH(data); i++)
+		scols_line_set_data(line, i, data[i] ? data[i] : "");
+}
+
+/* Returns the name of a check as people read it. The caller frees. */
+static char *heading_of(const char *what)
+{
+	return str_starts(what, WAY_TO) ? str_printf("connection to %s", what + strlen(WAY_TO)) : str_dup(what);
+}
+
+static void labelled_show(const char *label, const struct finding *finding)
+{
+	_cleanup_free_ char *heading = heading_of(finding->what);
+	_cleanup_free_ char *sentence =
+				str_printf("%s%s%s%s: %s%s%s%s%s", label, OR_EMPTY(finding->where), finding->where ? ", " : "", heading,
+					   finding->present, finding->right ? ". Expected: " : "", finding->right ? finding->right : "",
+					   finding->right ? ", " : "", finding->right ? finding->why : ""),
+			    *folded = text_fold(sentence);
+	puts(folded);
+	if (finding->command)
+		printf("    %s\n", finding->command);
+}
+
+void finding_show(const struct finding *finding)
+{
+	labelled_show("", finding);
+}
+
+void finding_print(struct check_report *report, const char *result, const struct finding *finding)
+{
+	if (report->table)
+		row_add(report->table, result, finding);
+	else
+		labelled_show(str_equal(result, "note") && (finding->right || finding->command) ? "Advice only: " : "", finding);
+}
+
+void advice_report(void *data, const struct finding *finding)
+{
+	finding_print(data, "note", finding);
+}
+
+void problem_report(void *data, const struct finding *finding)
+{
+	struct check_report *report = data;
+	report->problems += !finding->advice;
+	finding_print(report, finding->advice ? "note" : "problem", finding);
+}
+
+void error_report(struct check_report *report, const struct database *database, const char *what, const struct error *err)
+{
+	problem_report(
+	    report, &(struct finding){.what = what, .where = database->name, .present = err->sentence, .reason = (enum reason)err->reason});
+}
+
+void unseen_report(struct check_report *report, const char *what, const char *why)
+{
+	_cleanup_free_ char *heading = heading_of(what), *sentence = str_printf("Not checked: %s: %s", heading, why),
+			    *folded = text_fold(sentence);
+	report->unseen++;
+	if (report->table)
+		row_add(report->table, "not checked", &(struct finding){.what = what, .present = why});
+	else
+		puts(folded);
+}
+
+void result_report(struct check_report *report, const struct database *database, const char *what, bool right, const struct error *err)
+{
+	if (right)
+		report->passed++;
+	else
+		error_report(report, database, what, err);
+}
+
+void note_report(struct check_report *report, const struct database *database, const char *what, const char *sentence)
+{
+	finding_print(report, "note", &(struct finding){.what = what, .where = database->name, .present = sentence});
+}
+
+int report_end(const struct check_report *report)
+{
+	if (report->table)
+		scols_print_table(report->table);
+	else
+		printf("%zu check%s passed, %zu problem%s%s\n", report->passed, report->passed == 1 ? "" : "s", report->problems,
+		       report->problems == 1 ? "" : "s", report->unseen ? "; not all could be checked" : "");
+	scols_unref_table(report->table);
+	return report->problems ? 1 : report->unseen ? 2 : 0;
+}
