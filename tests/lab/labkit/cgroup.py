@@ -71,6 +71,10 @@ class Cgroup:
         else:
             raise LabError("this machine has no blkio or io control group, so a disk cannot be slowed")
 
+    def limits_writes(self):
+        directory = self.directory("blkio") or "/nonexistent"
+        return bool(read_text(directory + "/blkio.throttle.write_iops_device") or read_text(directory + "/io.max"))
+
     def limit_reads(self, device, per_second):
         """The same for reads."""
         directory = self.directory("blkio") or ""

@@ -355,8 +355,9 @@ class Lab:
 
     def tear_down(self):
         if self.facts_readable():
-            for node in self.live_nodes():          # what waits for a disk that hangs cannot be killed
+            for node in self.live_nodes():          # what waits for a disk that hangs or is slow cannot be killed
                 with contextlib.suppress(LabError, OSError):
+                    node.lift_write_limit()
                     node.hang_disk(False)
         self.end_processes()
         self.remove_cgroups()

@@ -142,6 +142,7 @@ class Node:
             for disk in disks.values() if powercut else ():                 # after the signals: no program sees its disk fail
                 shut_down(disk)
             thaw(disks[self.faulty])            # what waits for it has the signal already
+            self.lift_write_limit()
         if self.cgroup.is_frozen():             # a frozen process of version 1 does not die
             self.cgroup.freeze(False)
         if not process.kill(init):
@@ -178,6 +179,11 @@ class Node:
                 fcntl.ioctl(disk, FIFREEZE, 0)
             else:
                 thaw(disk)
+
+    def lift_write_limit(self):
+        """Ends a slow disk, if the node has one. A killed process dies only when its writes have ended."""
+        if self.cgroup.limits_writes():
+            self.cgroup.limit_writes(self.disk_device(), 0)
 
     def wait_for_disk(self, image):
         """A disk is mounted once only: waits until the node's previous life has let go of it."""
