@@ -1,14 +1,10 @@
 """Two labs as two sites: each has its own Corosync ring and subnet, and a long link joins their switches."""
-import os
-import subprocess
-
-from . import process
-from .install import install
+from .delay import lay_wire
 from .lab import Lab
 from .network import BRIDGE
 from .shell import run
 
-LINK = "wan"        # a tap in each switch; vde's wirefilter delays the frames between the two
+LINK = "wan"        # a tap in each switch; wire.py delays the frames between the two
 
 
 class Sites:
@@ -21,7 +17,6 @@ class Sites:
         return self.west if lab is self.east else self.east
 
     def up(self, nodes=3, round_trip_ms=20, **kind):
-        install(["vdeplug", "vde-wirefilter"])
         for lab, name in zip(self.labs, ("east", "west")):
             lab.up(nodes=nodes, names=[f"{name}{number}" for number in range(1, nodes + 1)], **kind)
         for number, lab in enumerate(self.labs, 1):
@@ -33,10 +28,7 @@ class Sites:
                 with open(node.path("/etc/hosts"), "a") as hosts:
                     hosts.writelines(f"{far.address} {far.name}\n" for far in self.other(lab).nodes)
                 node.run(self.route(lab), check=True)
-        east, west = (f"nsenter --net={lab.network.switch} vde_plug tap://{LINK}" for lab in self.labs)
-        quiet = {name: subprocess.DEVNULL for name in ("stdin", "stdout", "stderr")}
-        subprocess.Popen(f"nice -n -10 dpipe {east} = wirefilter -d {round_trip_ms / 2} = {west}".split(),
-                         env={**os.environ, process.MARK: self.east.name}, **quiet)
+        lay_wire(self.east, str(round_trip_ms / 2), "0", *(f"{lab.network.switch}:{LINK}" for lab in self.labs))
         self.east.wait_until(lambda: self.round_trip_ms() is not None, 20, "the link between the sites")
 
     def route(self, lab):
