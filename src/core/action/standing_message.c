@@ -3,6 +3,7 @@
 #include "core/action/standing_message.h"
 
 #include "base/str.h"
+#include "core/binlog/gtid.h"
 #include "core/election/decide_score.h"
 #include "core/facts/reason.h"
 #include "core/facts/topology.h"
@@ -105,6 +106,9 @@ static struct verdict say_disconnected(const struct config *config, const struct
 {
 	if (facts_primary(facts))
 		return say_not_connected(facts);
+	bool waits_for_copy = gtid_set_empty(facts->server.executed);
+	if (waits_for_copy && facts->site.asked == TRI_NO)
+		return verdict_as(OCF_DEGRADED, say_site_unreachable(facts));
 	/* Nobody is the primary, and this node will not be. Only then is the reason for its score worth a line in crm_mon. */
 	struct unfit unfit;
 	if (facts_without_primary(facts) && decide_score(config, facts, &unfit) == SCORE_NONE)
