@@ -333,7 +333,7 @@ static char **argv_of(const struct dialect *d, const char *printed, const char *
 }
 
 /* Expects these paths, joined by spaces, from a table with these values of log-bin, log-bin-index, relay-log and relay-log-index. */
-static void assert_log_files(enum gtid_flavour flavour, const char *binlog, const char *binlog_index, const char *relay,
+static void assert_log_files(const struct log_owner *server, const char *binlog, const char *binlog_index, const char *relay,
 			     const char *relay_index, const char *expected)
 {
 	_cleanup_(log_files_clear) struct log_files files = {0};
@@ -343,34 +343,48 @@ static void assert_log_files(enum gtid_flavour flavour, const char *binlog, cons
 		       "relay-log         %s\nrelay-log-index   %s\nrelay-log-purge   TRUE\n",
 		       binlog, binlog_index, relay, relay_index);
 
-	assert_true(log_files_parse(flavour, help, "/data", &files));
+	assert_true(log_files_parse(server, help, &files));
 	_cleanup_free_ char *found = str_printf("%s %s %s", files.binlog_index, files.binlog_state, files.relay_index);
 	assert_string_equal(found, expected);
 }
 
 #define UNSET "(No default value)"
 
+static const struct log_owner ANY_MARIADB = {.flavour = GTID_FLAVOUR_MARIADB, .datadir = "/data"};
+static const struct log_owner PLAIN_MYSQL = {.flavour = GTID_FLAVOUR_MYSQL, .datadir = "/data"};
+static const struct log_owner MYSQL_WITH_INDEXES = {
+    .flavour = GTID_FLAVOUR_MYSQL, .datadir = "/data", .names_binlog_index = true, .names_relay_index = true};
+
 /* The values are those that MariaDB 10.11 and MySQL 5.7 to 8.4 have printed, and the paths those of the files that they then made. */
 TEST(the_indexes_of_the_logs_are_where_the_server_has_them)
 {
-	assert_log_files(GTID_FLAVOUR_MARIADB, "p-bin", UNSET, "relay-bin", UNSET,
+	assert_log_files(&ANY_MARIADB, "p-bin", UNSET, "relay-bin", UNSET,
 			 "/data/p-bin.index /data/p-bin.state /data/relay-bin.index");
-	assert_log_files(GTID_FLAVOUR_MARIADB, "master1-bin", "master1-bin.index", "relay-bin", "master1-relay-bin.index",
+	assert_log_files(&ANY_MARIADB, "master1-bin", "master1-bin.index", "relay-bin", "master1-relay-bin.index",
 			 "/data/master1-bin.index /data/master1-bin.state /data/master1-relay-bin.index");
-	assert_log_files(GTID_FLAVOUR_MYSQL, "a.b", UNSET, "r.s.t", UNSET, "/data/a.index /data/a.state /data/r.index");
-	assert_log_files(GTID_FLAVOUR_MARIADB, "/logs/bin", "list.idx", "r", "rl", "/data/list.idx /logs/bin.state /data/rl.index");
-	assert_log_files(GTID_FLAVOUR_MARIADB, "x", "l.m.n", "/logs.d/r.log", UNSET, "/data/l.m.n /data/x.state /logs.d/r.index");
-	assert_log_files(GTID_FLAVOUR_MARIADB, "b", "b.list", "r", "r.list", "/data/b.list /data/b.state /data/r.list");
-	assert_log_files(GTID_FLAVOUR_MYSQL, "b", "b.list", "r", "r.list", "/data/b.list /data/b.state /data/r.index");
-	assert_log_files(GTID_FLAVOUR_MYSQL, "b", UNSET, "r", "q.b.c", "/data/b.index /data/b.state /data/q.b");
+	assert_log_files(&PLAIN_MYSQL, "a.b", UNSET, "r.s.t", UNSET, "/data/a.index /data/a.state /data/r.index");
+	assert_log_files(&ANY_MARIADB, "/logs/bin", "list.idx", "r", "rl", "/data/list.idx /logs/bin.state /data/rl.index");
+	assert_log_files(&ANY_MARIADB, "x", "l.m.n", "/logs.d/r.log", UNSET, "/data/l.m.n /data/x.state /logs.d/r.index");
+	assert_log_files(&ANY_MARIADB, "b", "b.list", "r", "r.list", "/data/b.list /data/b.state /data/r.list");
+	assert_log_files(&MYSQL_WITH_INDEXES, "b", "b.list", "r", "r.list", "/data/b.list /data/b.state /data/r.index");
+	assert_log_files(&MYSQL_WITH_INDEXES, "b", UNSET, "r", "q.b.c", "/data/b.index /data/b.state /data/q.b");
+}
+
+/* MySQL 8.0 prints the same table in both cases. */
+TEST(an_index_of_mysql_8_lies_beside_its_log_unless_the_options_name_it)
+{
+	assert_log_files(&PLAIN_MYSQL, "/logs/bin", "bin.index", "/logs/relay", "relay.index",
+			 "/logs/bin.index /logs/bin.state /logs/relay.index");
+	assert_log_files(&MYSQL_WITH_INDEXES, "/logs/bin", "bin.index", "/logs/relay", "relay.index",
+			 "/data/bin.index /logs/bin.state /data/relay.index");
 }
 
 TEST(a_server_that_names_no_logs_gets_none_made_up)
 {
 	struct log_files files = {0};
 
-	assert_false(log_files_parse(GTID_FLAVOUR_MYSQL, "", "/data", &files));
-	assert_false(log_files_parse(GTID_FLAVOUR_MYSQL, "\nlog-bin " UNSET "\nrelay-log relay-bin\n", "/data", &files));
+	assert_false(log_files_parse(&PLAIN_MYSQL, "", &files));
+	assert_false(log_files_parse(&PLAIN_MYSQL, "\nlog-bin " UNSET "\nrelay-log relay-bin\n", &files));
 }
 
 static void assert_elsewhere(const char *printed, const char *expected)
@@ -673,6 +687,7 @@ int main(void)
 	    cmocka_unit_test(a_server_that_may_miss_a_member_purges_nothing_when_it_starts),
 	    cmocka_unit_test(the_server_id_is_the_users_or_the_clusters_node_number),
 	    cmocka_unit_test(the_indexes_of_the_logs_are_where_the_server_has_them),
+	    cmocka_unit_test(an_index_of_mysql_8_lies_beside_its_log_unless_the_options_name_it),
 	    cmocka_unit_test(a_server_that_names_no_logs_gets_none_made_up),
 	    cmocka_unit_test(data_that_stands_outside_of_the_data_directory_is_found),
 	    cmocka_unit_test(a_server_starts_read_only_and_with_what_the_laws_need),

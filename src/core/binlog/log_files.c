@@ -18,6 +18,13 @@ static char *value_of(const char *help, const char *option)
 	return length && !str_starts(value, "(No default value)") ? str_ndup(value, length) : NULL;
 }
 
+/* Returns the name that an index has of its own, or NULL. From 8.0 on, MySQL prints one also where no option has given it: that of the
+ * file beside the log, without its directory. */
+static char *index_name(const struct log_owner *server, const char *help, const char *option, bool named)
+{
+	return named || server->flavour != GTID_FLAVOUR_MYSQL ? value_of(help, option) : NULL;
+}
+
 /* Returns where the extension of a file's name begins, or its end. For the servers that is the name's first dot. */
 static const char *extension_of(const char *path)
 {
@@ -43,19 +50,20 @@ static char *index_path(const char *datadir, const char *log, const char *index)
 	return path_make(datadir, index, *extension ? extension : ".index");
 }
 
-bool log_files_parse(enum gtid_flavour flavour, const char *help, const char *datadir, struct log_files *ret)
+bool log_files_parse(const struct log_owner *server, const char *help, struct log_files *ret)
 {
-	_cleanup_free_ char *binlog = value_of(help, "log-bin"), *binlog_index = value_of(help, "log-bin-index"),
-			    *relay = value_of(help, "relay-log"), *relay_index = value_of(help, "relay-log-index");
+	_cleanup_free_ char *binlog = value_of(help, "log-bin"), *relay = value_of(help, "relay-log"),
+			    *binlog_index = index_name(server, help, "log-bin-index", server->names_binlog_index),
+			    *relay_index = index_name(server, help, "relay-log-index", server->names_relay_index);
 	if (!binlog || !relay)
 		return false;
 	/* MySQL drops the last extension of the relay log's index, and only of that. */
 	char *last_dot = relay_index ? strrchr(relay_index, '.') : NULL;
-	if (flavour == GTID_FLAVOUR_MYSQL && last_dot && !strchr(last_dot, '/'))
+	if (server->flavour == GTID_FLAVOUR_MYSQL && last_dot && !strchr(last_dot, '/'))
 		*last_dot = '\0';
-	*ret = (struct log_files){.binlog_index = index_path(datadir, binlog, binlog_index),
-				  .relay_index = index_path(datadir, relay, relay_index),
-				  .binlog_state = path_make(datadir, binlog, ".state")};
+	*ret = (struct log_files){.binlog_index = index_path(server->datadir, binlog, binlog_index),
+				  .relay_index = index_path(server->datadir, relay, relay_index),
+				  .binlog_state = path_make(server->datadir, binlog, ".state")};
 	return true;
 }
 

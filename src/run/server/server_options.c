@@ -231,20 +231,19 @@ static char **help_argv(const struct context *ctx, const struct user_options *op
 }
 
 /* A server that refuses some other option, or cannot load a plugin, fails and has printed its table all the same. */
-static int help_read(const struct context *ctx, char *const *argv, struct log_files *ret, struct error *err)
+static int help_read(const struct context *ctx, const struct log_owner *server, char *const *argv, struct log_files *ret, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf options = {0};
 	_cleanup_free_ char *help = NULL, *errors = NULL;
-	enum gtid_flavour flavour = ctx->dialect->from.flavour;
 	int status = 0;
 	strbuf_add(&options, ctx->options_said);
 	for (size_t i = 0; argv[i]; i++)
 		strbuf_addf(&options, "%s\n", argv[i]);
-	if (str_equal(options.text, last_options) && log_files_parse(flavour, last_help, ctx->config.datadir, ret))
+	if (str_equal(options.text, last_options) && log_files_parse(server, last_help, ret))
 		return 0;
 	if (proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, &status, &help, &errors, err))
 		return -1;
-	if (!help || !log_files_parse(flavour, help, ctx->config.datadir, ret)) {
+	if (!help || !log_files_parse(server, help, ret)) {
 		_cleanup_free_ char *cause = text_cause(errors);
 		return error_set(err, OCF_ERR_GENERIC, "%.300s: %s --help --verbose does not name its logs", cause ? cause : "no message",
 				 ctx->config.binary);
@@ -254,13 +253,23 @@ static int help_read(const struct context *ctx, char *const *argv, struct log_fi
 	return 0;
 }
 
+static bool has_value(const struct user_options *options, const char *name)
+{
+	const char *value = user_options_get(options, name);
+	return value && *value;
+}
+
 int log_files_ask(struct context *ctx, struct log_files *ret, struct error *err)
 {
 	_cleanup_(user_options_clear) struct user_options options = {0};
 	if (context_find_dialect(ctx, err) || server_options(ctx, &options, err))
 		return -1;
+	const struct log_owner server = {.flavour = ctx->dialect->from.flavour,
+					 .datadir = ctx->config.datadir,
+					 .names_binlog_index = has_value(&options, "log_bin_index"),
+					 .names_relay_index = has_value(&options, "relay_log_index")};
 	char **argv = help_argv(ctx, &options);
-	int rc = help_read(ctx, argv, ret, err);
+	int rc = help_read(ctx, &server, argv, ret, err);
 	argv_free(argv);
 	return rc;
 }
