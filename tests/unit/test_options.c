@@ -358,8 +358,7 @@ static const struct log_owner MYSQL_WITH_INDEXES = {
 /* The values are those that MariaDB 10.11 and MySQL 5.7 to 8.4 have printed, and the paths those of the files that they then made. */
 TEST(the_indexes_of_the_logs_are_where_the_server_has_them)
 {
-	assert_log_files(&ANY_MARIADB, "p-bin", UNSET, "relay-bin", UNSET,
-			 "/data/p-bin.index /data/p-bin.state /data/relay-bin.index");
+	assert_log_files(&ANY_MARIADB, "p-bin", UNSET, "relay-bin", UNSET, "/data/p-bin.index /data/p-bin.state /data/relay-bin.index");
 	assert_log_files(&ANY_MARIADB, "master1-bin", "master1-bin.index", "relay-bin", "master1-relay-bin.index",
 			 "/data/master1-bin.index /data/master1-bin.state /data/master1-relay-bin.index");
 	assert_log_files(&PLAIN_MYSQL, "a.b", UNSET, "r.s.t", UNSET, "/data/a.index /data/a.state /data/r.index");
