@@ -88,7 +88,8 @@ def given_up(lab):
     says(lab, promoted, '"writes_may_be_lost": true', "history", "--json")
     boot(lab, primary)
     wait_whole(lab)
-    saved = lab.node(primary).run(f"mysqlbinlog --no-defaults -v $(dirname {STATE}/set-aside-*/lost)/*.0* | tr -cd '[:print:]\\n'", check=True).stdout
+    read = f"{lab.flavour.binlog_reader} --no-defaults -v $(dirname {STATE}/set-aside-*/lost)/*.0*"
+    saved = lab.node(primary).run(f"{read} > /tmp/saved && tr -cd '[:print:]\\n' < /tmp/saved", check=True).stdout
     check_law(not log.lost(lab.rows(promoted) | set(map(int, re.findall(r"\d+", saved)))), "not all lost writes are saved")
     lab.wait_until(lambda: lab.node(promoted).run(f"crm_attribute --node {primary} --name systole-db-lost-writes").ok, 30, "the CIB to tell of the loss")
     lab.node(primary).power_off()

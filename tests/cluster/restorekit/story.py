@@ -162,9 +162,8 @@ def put_back(lab):
 
 def plain_logs(lab):
     """The server's own program reads them, and `systole find` shows no password."""
-    program = os.path.dirname(lab.flavour.daemon) + "/mysqlbinlog"
     lab.node(1).run(f"mkdir /tmp/pieces && cp {ARCHIVE}/history-000001/*/*.binlog* /tmp/pieces && zstd -qd /tmp/pieces/*.zst", check=True)
-    read = lab.node(1).run(f"$(command -v {program} || command -v mysqlbinlog) --no-defaults --verify-binlog-checksum -v "
+    read = lab.node(1).run(f"{lab.flavour.binlog_reader} --no-defaults --verify-binlog-checksum -v "
                            "/tmp/pieces/*.binlog > /tmp/read && grep -a -c '^### INSERT INTO `lab`.`writes`\\|^INSERT INTO lab.writes' /tmp/read",
                            timeout=120)
     check_law(read.ok and int(read.stdout) >= len(lab.had) and not read.stderr, f"{read.stdout} {read.stderr}")

@@ -351,7 +351,7 @@ def merged_after_grant(sites):
 
 def saved_rows(lab, node):
     """Returns the ids of the rows in the binary logs that the node has saved."""
-    program = "mariadb-binlog" if lab.flavour.name == "mariadb" else lab.flavour.client + "binlog"
+    program = lab.flavour.binlog_reader
     text = node.run(f"for file in $(find /var/lib/systole/db/set-aside-* -type f -name '*.[0-9]*'); do {program} -v $file; done", timeout=120).stdout
     return {int(row) for row in re.findall(r"(?:@1=|VALUES \()(\d+)", text)}
 

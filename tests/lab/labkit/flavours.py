@@ -27,6 +27,11 @@ class Flavour:
     options: str = ""       # lines that its option file needs
     older: tuple = ()       # packages of OLDER_DEBIAN, whose files lie over this machine's in the nodes
 
+    @property
+    def binlog_reader(self) -> str:
+        """The program that reads its binary logs. Beside a MySQL of conda-forge, mysqlbinlog is MariaDB's, which fails on some of them."""
+        return "mariadb-binlog" if self.name == "mariadb" else self.client + "binlog"
+
 
 FORGE = CACHE + "/forge"
 OLDER_DEBIAN = "bullseye"
