@@ -67,12 +67,12 @@ def hash_now(prefixes: tuple[str, ...]) -> str:
 
 
 def jobs_of(suite: Suite, only: tuple[str, ...] = ()) -> list[Job]:
-    """Asks a suite for its groups."""
+    """Asks a suite for its groups. It has Python's own modules only, as on a new machine, where no lab has installed others yet."""
     hash_of(suite.inputs)       # now, so that no result counts for an edit that came after its start
     if not suite.command.has_groups:
         return [Job(suite)]
-    listed = subprocess.run([PYTHON, "-E", "-X", "pycache_prefix=" + COMPILED.name, *suite.command.line(), *selection(only), "--list", "--report", "/dev/stdout"],
-                            capture_output=True, text=True, check=False)
+    python = [PYTHON, "-E", "-S", "-X", "pycache_prefix=" + COMPILED.name]
+    listed = subprocess.run([*python, *suite.command.line(), *selection(only), "--list", "--report", "/dev/stdout"], capture_output=True, text=True, check=False)
     groups = [] if listed.returncode else [json.loads(line) for line in listed.stdout.splitlines()]
     if not groups:
         raise LabError(f"{suite.name} lists no tests: {listed.stdout}{listed.stderr}".strip())

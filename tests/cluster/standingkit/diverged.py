@@ -2,8 +2,6 @@
 import contextlib
 import time
 
-import pymysql
-
 from suite import check
 from commandkit.ask import systole
 from durabilitykit.hands import copies
@@ -55,6 +53,7 @@ def write_errant(lab, name, sequence):
 @contextlib.contextmanager
 def connections_used_up(lab, primary):
     """Opens sessions until the primary refuses one. It goes on replicating."""
+    import pymysql      # the lab installs it
     with contextlib.ExitStack() as sessions:
         control = sessions.enter_context(lab.session(primary, 600)).cursor()
         control.execute("SELECT @@max_connections")

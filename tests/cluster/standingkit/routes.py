@@ -4,8 +4,6 @@ import re
 import threading
 import time
 
-import pymysql
-
 from suite import check
 from commandkit.ask import plain, systole
 from durabilitykit.look import others, set_parameter, wait_whole
@@ -204,6 +202,7 @@ def replica_fails(lab):
 @contextlib.contextmanager
 def application(lab, primary, *statements):
     """Repeats the statements five times a second, and yields the list of its errors."""
+    import pymysql      # the lab installs it
     errors, ended = [], threading.Event()
 
     def run():
