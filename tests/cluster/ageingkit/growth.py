@@ -27,15 +27,21 @@ COUNTS = {"files in /run": ("find /run -xdev -path /run/systole-lab -prune -o -p
 LEAK_KB = math.inf if os.environ.get("SYSTOLE_BUILD") == "sanitizers" else 128      # they hold freed memory back
 MARGINS = {name: margin for name, (_, margin) in COUNTS.items()} | {"kB of one process": 16 * LEAK_KB, "descriptors of one process": 4}
 QUIET_S = 90
+WORKERS = ("systole-guard", "systole-tracker", "systole-syncer", "systole-archive")
 
 
 def processes(node):
-    """Returns the private memory in kB and the descriptors of Systole's lasting processes, by name and identity."""
+    """Returns the private memory in kB and the descriptors of Systole's lasting processes, by name and identity.
+
+    A systole-cluster lasts if its parent does, or if it has lost its parent. Others end with their action or comparison."""
     found = {}
-    for name in ("systole-guard", "systole-cluster", "systole-tracker", "systole-syncer", "systole-archive"):
+    lasting_parents = {who[0] for who in (node.init(), *node.processes(*WORKERS)) if who}
+    for name in (*WORKERS, "systole-cluster"):
         for who in node.processes(name):
             with contextlib.suppress(OSError, TypeError):       # it has ended
-                found[name, who] = int(re.search(r"RssAnon:\s*(\d+)", read_text(f"/proc/{who[0]}/status", ""))[1]), len(os.listdir(f"/proc/{who[0]}/fd"))
+                status = read_text(f"/proc/{who[0]}/status", "")
+                if name in WORKERS or int(re.search(r"PPid:\s*(\d+)", status)[1]) in lasting_parents:
+                    found[name, who] = int(re.search(r"RssAnon:\s*(\d+)", status)[1]), len(os.listdir(f"/proc/{who[0]}/fd"))
     return found
 
 
