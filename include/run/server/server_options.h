@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_RUN_SERVER_SERVER_OPTIONS_H
 #define SYSTOLE_RUN_SERVER_SERVER_OPTIONS_H
 
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "base/error.h"
@@ -12,6 +13,10 @@
 
 char **argv_append(char **argv, const char *option);				      /* Grows it by a copy */
 int server_options(struct context *ctx, struct user_options *ret, struct error *err); /* the caller clears */
+/* Runs the server's program with --help or --validate-config, as the server's user. Even so, MySQL creates a missing keyring file, before it
+ * heeds --user. If root owned that file, the server could not open it. The caller frees the output. */
+int server_program_ask(const struct config *config, char *const *argv, uint64_t limit_ms, int *ret_status, char **ret_stdout,
+		       char **ret_stderr, struct error *err);
 /* Makes those that the server needs; the data directory is given to its user. */
 int server_directories(const struct context *ctx, uid_t uid, gid_t gid, struct error *err);
 /* Checks binary, user, directories, the option file. */

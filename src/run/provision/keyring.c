@@ -9,12 +9,10 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/config/options.h"
-#include "io/clock.h"
 #include "io/files.h"
 #include "io/files_environment.h"
 #include "io/files_links.h"
 #include "io/log.h"
-#include "io/proc.h"
 #include "io/proc_program.h"
 #include "run/node/context.h"
 #include "run/server/datadir.h"
@@ -39,9 +37,7 @@ static char *default_of(const struct context *ctx, const struct user_options *op
 		argv = option ? argv_append(argv, option) : argv;
 	}
 	argv = argv_append(argv_append(argv, "--verbose"), "--help");
-	struct proc_helper helper = {.argv = argv, .input = -1};
-	bool failed = account_ids(ctx->config.user, ctx->config.group, &helper.uid, &helper.gid, err) ||
-		      proc_help(&helper, clock_now_ms() + HELP_MS, NULL, &help, NULL, err);
+	bool failed = server_program_ask(&ctx->config, argv, HELP_MS, NULL, &help, NULL, err) != 0;
 	argv_free(argv);
 	for (char *underscore = label; (underscore = strchr(underscore, '_'));)
 		*underscore = '-';

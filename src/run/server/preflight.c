@@ -11,9 +11,7 @@
 #include "core/config/options.h"
 #include "core/config/options_check.h"
 #include "core/facts/reason.h"
-#include "io/clock.h"
 #include "io/files.h"
-#include "io/proc.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/server/origins.h"
@@ -63,8 +61,7 @@ static int program_foresee(struct context *ctx, const struct user_options *optio
 			str_set(&argv[i], ctx->dialect->says_source ? "--validate-config" : "--help");
 	if (!ctx->dialect->says_source)
 		argv = argv_append(argv, "--verbose");
-	const struct proc_helper helper = {.argv = argv, .input = -1};
-	int rc = proc_help(&helper, clock_now_ms() + 10000, &status, NULL, &errors, err);
+	int rc = server_program_ask(&ctx->config, argv, 10000, &status, NULL, &errors, err);
 	argv_free(argv);
 	if (rc || status == 0)
 		return rc;

@@ -53,6 +53,15 @@ int server_options(struct context *ctx, struct user_options *ret, struct error *
 	return 0;
 }
 
+int server_program_ask(const struct config *config, char *const *argv, uint64_t limit_ms, int *ret_status, char **ret_stdout,
+		       char **ret_stderr, struct error *err)
+{
+	struct proc_helper helper = {.argv = argv, .input = -1};
+	if (account_ids(config->user, config->group, &helper.uid, &helper.gid, err))
+		return -1;
+	return proc_help(&helper, clock_now_ms() + limit_ms, ret_status, ret_stdout, ret_stderr, err);
+}
+
 static int user_options_accept(struct context *ctx, const struct user_options *options, struct error *err)
 {
 	static char parameter[] = "parameter additional_parameters";
@@ -241,7 +250,7 @@ static int help_read(const struct context *ctx, const struct log_owner *server, 
 		strbuf_addf(&options, "%s\n", argv[i]);
 	if (str_equal(options.text, last_options) && log_files_parse(server, last_help, ret))
 		return 0;
-	if (proc_help(&(struct proc_helper){.argv = argv, .input = -1}, clock_now_ms() + ANSWER_MS, &status, &help, &errors, err))
+	if (server_program_ask(&ctx->config, argv, ANSWER_MS, &status, &help, &errors, err))
 		return -1;
 	if (!help || !log_files_parse(server, help, ret)) {
 		_cleanup_free_ char *cause = text_cause(errors);

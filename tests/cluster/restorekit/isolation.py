@@ -112,6 +112,9 @@ def keyrings_set_up(lab):
     for node in lab.nodes:
         standby(lab, node.name, True)
         node.run(f"install -d -o mysql {os.path.dirname(KEYRING)}; {component if node.name == lab.node(1).name else plugin}", check=True)
+        node.run("systole check", timeout=120)      # it has the server's program read the options, and so does the start
+        of_root = node.run(["find", os.path.dirname(KEYRING), "-user", "root"], check=True).stdout
+        check(not of_root, f"`systole check` has left a keyring that the server cannot open: {of_root}")
         standby(lab, node.name, False)
         wait_whole(lab)
     lab.sql(lab.primary(), "CREATE TABLE lab.secret (id INT PRIMARY KEY) ENCRYPTION='Y'")
