@@ -110,12 +110,16 @@ AC_ARG_WITH([sanitizers],
 	[], [with_sanitizers=no])
 AC_ARG_ENABLE([fuzzers], [AS_HELP_STRING([--enable-fuzzers], [build the libFuzzer targets; needs CC=clang])], [], [enable_fuzzers=no])
 
-SYSTOLE_ADD_FLAGS([WARN_CFLAGS], [-std=gnu11 -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wold-style-definition
+# Systole is developed with GCC 16. Packages are built with each distribution's own compiler, so that version is not required.
+SYSTOLE_C23([WARN_CFLAGS])
+SYSTOLE_ADD_FLAGS([WARN_CFLAGS], [-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wold-style-definition
 	-Wmissing-declarations -Wredundant-decls -Wpointer-arith -Wwrite-strings -Wundef -Wformat=2 -Wformat-signedness -Wvla
 	-Wswitch -Wimplicit-fallthrough -Wnull-dereference -Wlogical-op -Wduplicated-cond -Wduplicated-branches -Walloca -Wdouble-promotion])
 AS_IF([test "x$enable_werror" = xyes], [WARN_CFLAGS="$WARN_CFLAGS -Werror"])
 
 SYSTOLE_ADD_FLAGS([HARDEN_CFLAGS], [-fstack-protector-strong -fstack-clash-protection -fcf-protection -fno-strict-overflow])
+# Since GCC 15, an initialiser no longer clears a union beyond the member that it names. Such unions go to the kernel.
+SYSTOLE_ADD_FLAGS([HARDEN_CFLAGS], [-fzero-init-padding-bits=all])
 # Not "-z now": binding everything at once costs a monitor as much again as its queries.
 SYSTOLE_ADD_FLAGS([HARDEN_LDFLAGS], [-Wl,-z,relro -Wl,-z,noexecstack -Wl,--as-needed])
 SYSTOLE_ADD_FLAGS([PIE_CFLAGS], [-fPIE])

@@ -72,7 +72,7 @@ static int neighbours_open(const struct net_link *link, const struct ip *ip, con
 /* All of them; those who would have an IPv6 address hear questions for it at an address that is made of its end. */
 static socklen_t all_of_them(const struct net_link *link, const struct ip *ip, enum saying saying, union to *ret)
 {
-	*ret = (union to){0};
+	*ret = (union to){};
 	if (ip->length == 4) {
 		ret->packet = (struct sockaddr_ll){.sll_family = AF_PACKET,
 						   .sll_protocol = htons(ETH_P_ARP),
