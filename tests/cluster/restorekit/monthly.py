@@ -17,7 +17,7 @@ from .s3_stand_in import StandIn
 
 ENVIRONMENT, LOG = "/etc/systole/environment", "/var/log/rclone.log"
 BOX = "box:" + ARCHIVE + "-box"         # a remote that shows a file while it is written, as SFTP does
-WITH_ARCHIVE = releases.RELEASES[2:]
+WITH_ARCHIVE = releases.RELEASES[2:6]       # from 0.3.0 on, and without monthly backups of their own
 
 
 def up(lab, server: str) -> None:
