@@ -91,7 +91,7 @@ def for_lab(lab, line: str) -> str:
     subnet = lab.vip.rsplit(".", 1)[0]
     for pattern, text in ((r'"fence_ipmilan[^"]*"', "fence_lab"), (r"\b10\.\d+\.\d+(?=\.)", subnet), (r"\b(NODE|node4)\b", "node3"),
                           (r"\b(HOST|db1)\b", "node1"), ("COMMAND --help", "why --help"), ("/srv/archive", look.ARCHIVE), ("0-1-4711", gtid),
-                          ("/var/tmp/rehearsal.backup", "FILE"),
+                          ("/var/tmp/rehearsal.backup", "FILE"), ("/var/tmp/(rehearsal|kept)", look.BESIDE),
                           (r"TIME|'[-\d ]*14:32[:\d]*'|'10 minutes ago'", moment), (r"(restore|--verify)( .*)? (FILE|/backup/monday)", r"\1\2 " + BACKUP),
                           (r".* check FILE", "cibadmin --query > cib; systole check cib"), (r"FILE|/backup/\w+|\S+\.prom", "/tmp/script/file"),
                           ("backup -$", "backup - > file"), (r"systole (status )?--watch$", r"timeout 3 \g<0>"),
