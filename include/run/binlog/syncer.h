@@ -13,8 +13,8 @@ typedef void syncer_watch(struct context *ctx, pid_t *child);
 void syncer_prepare(struct context *ctx);
 /* Hands the server's position over, to be noted in the file `had` once the node is known to have no gap. */
 void syncer_note(const struct context *ctx, const struct server_facts *server);
-/* Starts the process if it is missing. It ends with the server, and so also runs in maintenance mode, which may begin before the first
- * monitor. No position is handed over: a monitor must first compare it with the file `had`. */
+/* Starts the process if it is missing, or is from before an upgrade. It ends with the server, and so also runs in maintenance mode, which
+ * may begin before the first monitor. No position is handed over: a monitor must first compare it with the file `had`. */
 void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *watch);
 /* Hands the position over and starts the process, for a monitor. */
 void syncer_tend(struct context *ctx, const struct facts *facts, syncer_watch *watch);

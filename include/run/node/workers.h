@@ -32,6 +32,10 @@ uint64_t monitors_overdue_ms(const struct context *ctx, enum role role);
 
 /* Gives the calling process its row's name, log and priority. Only a worker that worker_start() has not started calls this. */
 void worker_enter(struct context *ctx, enum worker_id id);
+/* Tells whether an upgrade has replaced the program of a worker that runs. */
+bool worker_is_outdated(const struct context *ctx, enum worker_id id);
+/* Tells a worker whether its marker still names it: nobody has stopped it or started a successor. The call is its sign of life. */
+bool worker_is_wanted(const struct context *ctx, enum worker_id id);
 /* Tells a worker whether it is still wanted, and no upgrade has replaced its program. After an upgrade, the next monitor starts a new one. */
 bool worker_goes_on(const struct context *ctx, enum worker_id id);
 

@@ -106,15 +106,8 @@ static void end_attest(const struct context *ctx)
 		(void)note_set(ctx, NOTE_SYNCED, process, NULL);
 }
 
-/* Tells whether the syncer goes on. After an upgrade it ends only when a monitor is there to start the new one, because the health endpoint
- * depends on its watch until then. */
-static bool syncer_goes_on(const struct context *ctx)
-{
-	if (worker_goes_on(ctx, WORKER_SYNCER))
-		return true;
-	return worker_process(ctx, WORKER_SYNCER).pid == getpid() && note_age_ms(ctx, NOTE_TELLER) >= MONITORS_LATE_MS;
-}
-
+/* An upgrade does not end the syncer: the next monitor replaces it. In maintenance mode no monitor comes, and the health endpoint depends
+ * on the syncer's watch. */
 static int syncer_main(void *data)
 {
 	const struct syncer *syncer = data;
@@ -122,7 +115,7 @@ static int syncer_main(void *data)
 	_cleanup_free_ char *process = context_process(ctx);
 	bool holds_disk = disk_hold(ctx);
 	pid_t child = 0;
-	for (bool failed_before = false; syncer_goes_on(ctx);) {
+	for (bool failed_before = false; worker_is_wanted(ctx, WORKER_SYNCER);) {
 		struct error err = {0};
 		/* The position is kept a second later, because MariaDB counts a commit before its binary log is synced. */
 		_cleanup_free_ char *position = note_get(ctx, NOTE_HOLDING);
@@ -137,7 +130,8 @@ static int syncer_main(void *data)
 		failed_before = failed;
 		syncer->watch(syncer->ctx, &child);
 	}
-	if (holds_disk && proc_state(&ctx->server) == PROC_DEAD)
+	/* Of two syncers, only one would hear of a failed write. So one that was replaced leaves the last sync to its successor. */
+	if (holds_disk && proc_state(&ctx->server) == PROC_DEAD && worker_is_wanted(ctx, WORKER_SYNCER))
 		end_attest(ctx);
 	return 0;
 }
@@ -160,7 +154,7 @@ void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *
 		return;
 	if (note_exists(ctx, NOTE_RELAY_LIST) == PRESENCE_NO)
 		syncer_prepare(ctx);
-	if (!worker_runs(ctx, WORKER_SYNCER))
+	if (!worker_runs(ctx, WORKER_SYNCER) || worker_is_outdated(ctx, WORKER_SYNCER))
 		syncer_launch(ctx, watch);
 }
 

@@ -72,13 +72,23 @@ bool worker_runs(const struct context *ctx, enum worker_id id)
 	return named.pid && proc_state(&named) != PROC_DEAD;
 }
 
-bool worker_goes_on(const struct context *ctx, enum worker_id id)
+bool worker_is_outdated(const struct context *ctx, enum worker_id id)
+{
+	const struct proc named = worker_process(ctx, id);
+	return named.pid && proc_is_replaced(&named);
+}
+
+bool worker_is_wanted(const struct context *ctx, enum worker_id id)
 {
 	_cleanup_free_ char *marker = path_of(ctx, id, "");
-	const struct proc named = worker_process(ctx, id);
 	if (worker_rows[id].beats)
 		(void)utimensat(AT_FDCWD, marker, NULL, 0);
-	return named.pid == getpid() && !proc_is_replaced(&named);
+	return worker_process(ctx, id).pid == getpid();
+}
+
+bool worker_goes_on(const struct context *ctx, enum worker_id id)
+{
+	return worker_is_wanted(ctx, id) && !proc_is_replaced(&(struct proc){.pid = getpid()});
 }
 
 /* Returns the interval of the monitor that has run last, or 0 if that was in another role. Its note is "INTERVAL ROLE". */

@@ -1,4 +1,4 @@
-"""A worker's log is rotated, or it cannot start, crashes, hangs, or gets new parameters."""
+"""A worker's log is rotated, or it cannot start, crashes, hangs, or gets new parameters or a new program."""
 import re
 import signal
 
@@ -6,6 +6,8 @@ from suite import Trial, check
 from commandkit.ask import plain, says, systole
 from durabilitykit.look import others, set_parameter
 from labkit import process
+from topologykit.maintenance import REPLACE
+from topologykit.probe import unmonitored
 from upkeepkit.command import ready
 
 LOG, MARKER = "/var/lib/systole/db/worker.log", "/run/systole/db/guard"
@@ -102,9 +104,22 @@ def before_a_monitor(lab):
     ready(lab)
 
 
+def upgraded_after_a_monitor(lab):
+    """The agent is replaced just after the last monitor before maintenance. A syncer touches its marker each second."""
+    node = lab.node(ready(lab))
+    with unmonitored(lab):
+        syncer = running(lab, node, "systole-syncer")
+        replaced_s = int(node.run(f"touch /run/systole/db/teller; {REPLACE} && date +%s", check=True).stdout)
+        lab.wait_until(lambda: int(node.run("stat -c %Y /run/systole/db/syncer").stdout or 0) > replaced_s + 3, 20, "the syncer to go on")
+        check(process.is_alive(syncer), "the syncer has ended")
+    running(lab, node, "systole-syncer", but=syncer)
+    ready(lab)
+
+
 TESTS = [("the guard's line is in worker.log after two rotations", rotated),
          ("a guard that cannot start is on the screen", cannot_start),
          ("a guard starts without its log", without_log),
          ("the guard learns of new parameters", new_parameters),
          ("a worker that keeps crashing or hangs is on the screen", crashes_and_hangs),
-         ("the syncer runs before the first monitor", before_a_monitor)]
+         ("the syncer runs before the first monitor", before_a_monitor),
+         ("after an upgrade the syncer goes on until a monitor replaces it", upgraded_after_a_monitor)]
