@@ -1,5 +1,5 @@
 AC_PREREQ([2.69])
-AC_INIT([systole], [0.6.0])
+AC_INIT([systole], [0.7.0])
 AC_CONFIG_SRCDIR([include/base/error.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
