@@ -117,6 +117,7 @@ struct proc_server {
 	const char *directory; /* working directory */
 	const char *zone;      /* "TZ=..."; NULL: the system's */
 	int lock_fd;
+	bool owns_filter; /* it keeps a netfilter socket open that it never uses: see proc_filter_owner() */
 	const char *marker;
 	/* Where systemd runs. scope: how the name of a unit of its own begins; NULL: it stays in ours. */
 	const char *scope;
@@ -150,6 +151,11 @@ int proc_relay(const char *path, const char *server, uid_t uid, struct error *er
 /* Ends the TCP connections that this process tries to open to a port and that nobody has answered yet: they fail as if refused. Connections
  * that stand are not touched. Returns how many. Linux 5.6: pidfd_getfd. */
 unsigned int proc_end_connects(const struct proc *proc, unsigned int port);
+/* Has the connections of this process to a port end with a reset when it closes them or dies, so that the kernel sends none of their
+ * data afterwards. That includes those which nobody has answered yet. Linux 5.6. */
+void proc_reset_on_close(const struct proc *proc, unsigned int port);
+/* Returns a copy of the netfilter socket of a server that was launched with owns_filter. The caller closes it. Linux 5.6. */
+int proc_filter_owner(const struct proc *proc, int *ret_fd, struct error *err);
 /* Has the kernel ask, on the connections that this process has to a port, whether the other end is there. Returns on how many. */
 unsigned int proc_watch_connections(const struct proc *proc, unsigned int port);
 /* Until then the kernel leaves unanswered who wants a new TCP connection to one of these addresses, and has spaces between them, from this

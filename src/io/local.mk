@@ -18,6 +18,7 @@ libio_a_SOURCES = \
 	include/io/module.h \
 	include/io/net.h \
 	include/io/net_packets.h \
+	include/io/net_queue.h \
 	include/io/proc.h \
 	include/io/proc_clients.h \
 	include/io/proc_filter.h \
@@ -45,6 +46,8 @@ libio_a_SOURCES = \
 	src/io/net/net.c \
 	src/io/net/net_neighbours.c \
 	src/io/net/net_packets.c \
+	src/io/net/net_queue.c \
+	src/io/net/net_queue_rules.c \
 	src/io/net/net_silence.c \
 	src/io/net/proc_filter.c \
 	src/io/proc/proc.c \

@@ -28,8 +28,10 @@ librun_a_SOURCES = \
 	include/run/backup/backup_place.h \
 	include/run/backup/backup_size.h \
 	include/run/binlog/binlogs.h \
+	include/run/binlog/holder.h \
 	include/run/binlog/relay.h \
 	include/run/binlog/relay_end.h \
+	include/run/binlog/relay_sync.h \
 	include/run/binlog/replica_status.h \
 	include/run/binlog/skipped.h \
 	include/run/binlog/syncer.h \
@@ -207,8 +209,10 @@ librun_a_SOURCES = \
 	src/run/backup/backup_place.c \
 	src/run/backup/backup_size.c \
 	src/run/binlog/binlogs.c \
+	src/run/binlog/holder.c \
 	src/run/binlog/relay.c \
 	src/run/binlog/relay_end.c \
+	src/run/binlog/relay_sync.c \
 	src/run/binlog/replica_status.c \
 	src/run/binlog/skipped.c \
 	src/run/binlog/syncer.c \

@@ -186,6 +186,8 @@ IN_LABS = [
         suite("cluster/sites", *parts("ports ports-ipv6 replication-network replication-network-crmsh")), 6),
     *on("mysql80", "networks", "CLONE uses the replication network", suite("cluster/sites", *parts("replication-network")), 2),
     *on("mariadb mysql80", "report", "a report for a bug has no secret and no row", suite("cluster/sites", *parts("report")), 2),
+    *on("mariadb mysql84", "power", "a replica acknowledges only what its disk has, whatever happens to its processes, rules and disk",
+        suite("cluster/power", "--cuts", "3"), 14),
     *on("mariadb mysql80", "amnesia", "nodes forget commits in power cuts, crash recoveries and restores",
         suite("cluster/amnesia", *parts("boot-orders three-nodes witness-pair torn log-names pair-given-up disks disks-pair")), 22),
     *on("mariadb", "failpoints", "a second fault at steps of the agent", program("cluster/failpoints", "--shape", "witness-majority", "--pairs", "8", "--name", "steps"), 6),
@@ -234,7 +236,7 @@ SOAK = [
     *on("mariadb mysql", "soak-switchover", "a hundred switchovers in a row", suite("cluster/switchover", *only("in a row", "for each request", "stay open")), 30),
     *on("mariadb", "soak-command", "the same by the command", suite("cluster/command", "--switchovers", "100", *only("in a row")), 8),
     *on("mariadb", "soak-asking", "no false answer in ten minutes under load", suite("cluster/silent", *only("no false no")), 11),
-    *on("mariadb", "soak-amnesia", "the wait for a lost primary ends after five minutes", suite("cluster/amnesia", *parts("five-minutes")), 6),
+    *on("mariadb mysql84", "soak-power", "twenty power cuts of all nodes", suite("cluster/power", *parts("cuts")), 12),
     *on("mariadb mysql80", "soak-remote", "S3 is away for five minutes", suite("cluster/restore", *parts("remote")), 12),
     *on("mariadb mysql", "soak-cnf", "a cluster starts and fails over with every option file", suite("cluster/files"), 18),
 ]

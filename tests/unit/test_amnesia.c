@@ -38,8 +38,8 @@ TEST(a_replica_vouches_only_for_a_relay_log_that_was_synced)
 	assert_int_equal(cause_of(REPLICA, after_boot), AMNESIA_POWER);
 	assert_int_equal(cause_of(REPLICA, without_boot), AMNESIA_POWER);
 	assert_int_equal(cause_of(REPLICA, (struct disk_evidence){.holds_noted_position = true, .relay_log_synced = true}), AMNESIA_NONE);
-	assert_int_equal(cause_of(REPLICA, (struct disk_evidence){.holds_noted_position = true, .synced_each_event = true}), AMNESIA_NONE);
-	assert_int_equal(cause_of(REPLICA, (struct disk_evidence){.relay_log_synced = true, .synced_each_event = true}), AMNESIA_DATA);
+	assert_int_equal(cause_of(REPLICA, (struct disk_evidence){.holds_noted_position = true, .synced_before_acknowledging = true}), AMNESIA_NONE);
+	assert_int_equal(cause_of(REPLICA, (struct disk_evidence){.relay_log_synced = true, .synced_before_acknowledging = true}), AMNESIA_DATA);
 }
 
 TEST(a_running_receiver_is_evidence_only_where_no_position_was_ever_noted)

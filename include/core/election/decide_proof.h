@@ -45,7 +45,7 @@ struct disk_evidence {
 	bool holds_noted_position; /* the server has all that the node had noted */
 	bool never_noted;	   /* no position was ever noted */
 	bool relay_log_synced;	   /* the last server's relay log was synced after its end, and no sync of it has failed */
-	bool synced_each_event;	   /* the last server ran with power_safe */
+	bool synced_before_acknowledging; /* the last server ran with power_safe */
 	bool checked_since_boot;   /* this agent has seen a server here since the boot */
 };
 

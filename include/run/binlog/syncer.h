@@ -1,5 +1,6 @@
 /* syncer.h - the process that syncs the relay log and notes the position once a second. No commit and no monitor waits for it.
- * When the server ends, the syncer attests that the disk has kept the whole relay log, if it has seen that. */
+ * It keeps the holder of holder.h running. When the server ends, the syncer attests that the disk has kept the whole relay log, if it
+ * has seen that. */
 #ifndef SYSTOLE_RUN_BINLOG_SYNCER_H
 #define SYSTOLE_RUN_BINLOG_SYNCER_H
 
@@ -13,8 +14,9 @@ typedef void syncer_watch(struct context *ctx, pid_t *child);
 void syncer_prepare(struct context *ctx);
 /* Hands the server's position over, to be noted in the file `had` once the node is known to have no gap. */
 void syncer_note(const struct context *ctx, const struct server_facts *server);
-/* Starts the process if it is missing, or is from before an upgrade. It ends with the server, and so also runs in maintenance mode, which
- * may begin before the first monitor. No position is handed over: a monitor must first compare it with the file `had`. */
+/* Starts the process and the holder, if they are missing or from before an upgrade. They end with the server, and so also run in
+ * maintenance mode, which may begin before the first monitor.
+ * No position is handed over: a monitor must first compare it with the file `had`. */
 void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *watch);
 /* Hands the position over and starts the process, for a monitor. */
 void syncer_tend(struct context *ctx, const struct facts *facts, syncer_watch *watch);

@@ -123,6 +123,17 @@ static struct verdict decide_looking(const struct config *config, const struct f
 	return difference.may_pass && mandate != MANDATE_PROBE ? decide_compare_again(&difference) : (struct verdict){0};
 }
 
+/* After a failed sync, nothing shows which parts of the relay log the disk has, so the replica acknowledges nothing more. A restarted
+ * server applies that log and begins a new one. The restart waits until the disk was seen to work. */
+static struct verdict decide_failed_sync(const struct facts *facts, enum mandate mandate)
+{
+	if (mandate == MANDATE_UNKNOWN)
+		return verdict_look(LOOK_MANAGED);
+	bool restarts = mandate == MANDATE_REPAIR && facts->disk.state == DISK_WRITES;
+	return verdict_because(REASON_RELAY_SYNC_FAILED, restarts ? OCF_ERR_GENERIC : OCF_DEGRADED,
+			       "a sync of the relay log has failed, so this replica acknowledges no commit until its server is restarted");
+}
+
 static struct verdict decide_monitor_replica(const struct config *config, const struct facts *facts, enum mandate mandate)
 {
 	if (facts->worker == TRI_YES)
@@ -131,6 +142,8 @@ static struct verdict decide_monitor_replica(const struct config *config, const 
 		return verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED, "whether clients can write is not known");
 	if (facts->local_role != ROLE_REPLICA)
 		return verdict_because(REASON_NOT_KNOWN, OCF_ERR_GENERIC, "its role is not known: its state file cannot be read");
+	if (facts->server.sync_failed == TRI_YES && !facts_disk_ill(facts))
+		return decide_failed_sync(facts, mandate);
 	const struct standing standing = standing_of(config, facts);
 	const struct verdict next = only_looks(mandate) ? decide_looking(config, facts, mandate) : decide_repair(config, facts, &standing);
 	if (next.step != STEP_NONE)

@@ -96,11 +96,12 @@ const struct param param_table[] = {
 		 "writes. async: no guarantee; a failover may lose the last commits."},
     {.name = "power_safe",
      .type = PARAM_BOOL,
-     .fallback = "false",
+     .fallback = "true",
      .offset = FIELD(power_safe),
      .shortdesc = "Acknowledged commits survive a power cut of all nodes",
-     .longdesc = "A replica writes what it acknowledges to its disk first (sync_relay_log=1), so that acknowledged commits survive a power "
-		 "cut of all nodes of which a minority never returns. It makes commits slower."},
+     .longdesc = "A replica acknowledges a commit only when its disk has it, with one sync for each group of commits. With false, commits "
+		 "are a little faster. After a power cut of all nodes the cluster then waits for the last primary, and without that "
+		 "node's disk about a second of writes is lost."},
     {.name = "promoted_sysvars",
      .type = PARAM_SYSVARS,
      .fallback = "",

@@ -135,7 +135,7 @@ enum amnesia amnesia_cause(const struct facts *facts, const struct disk_evidence
 {
 	if (!evidence->holds_noted_position)
 		return AMNESIA_DATA;
-	if (evidence->relay_log_synced || evidence->synced_each_event)
+	if (evidence->relay_log_synced || evidence->synced_before_acknowledging)
 		return AMNESIA_NONE;
 	/* A primary has applied its whole relay log, and syncs each commit to its binary log. Beside a successor the node catches up first
 	 * all the same: that holds nobody up, and the role in the local file may have come back with a snapshot of the machine. */

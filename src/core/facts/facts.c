@@ -115,6 +115,7 @@ static const struct fact_row own_rows[] = {
     {"server.identity_known", FACT_NAMES, SERVER(identity_known), tri_names},
     {"server.admitted", FACT_NAMES, SERVER(admitted), tri_names},
     {"server.scheduler", FACT_NAMES, SERVER(scheduler), tri_names},
+    {"server.sync_failed", FACT_NAMES, SERVER(sync_failed), tri_names},
     {"server.advancing", FACT_NAMES, SERVER(advancing), tri_names},
     {"server.unguarded", FACT_NAMES, SERVER(unguarded), tri_names},
     {"server.executed", FACT_SET, SERVER(executed), NULL},

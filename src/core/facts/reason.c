@@ -235,6 +235,19 @@ static const struct {
 	"\"the disk of DIRECTORY does not answer\", \"... is very slow\", \"... is full\", \"... is read-only\", \"... gives "
 	"errors\", \"the server has lost its tmpdir\"",
 	"Check the storage. [Failure detection](../explanation/failure-detection.md) says when another node takes over."},
+    [REASON_RELAY_SYNC_FAILED] = {"relay-sync-failed", SEVERITY_PROBLEM, TOPIC_SERVERS,
+	"\"a sync of the relay log has failed, so this replica acknowledges no commit\"",
+	"The disk has failed a write, and may lack what the server has received since. Systole restarts the server when the disk works "
+	"again. In maintenance mode, that waits for the end of the maintenance. Check the storage."},
+    [REASON_NOT_POWER_SAFE] = {"not-power-safe", SEVERITY_WARNING, TOPIC_SERVERS,
+	"\"this replica may have acknowledged commits before its disk had them\"",
+	"Its server was started by an earlier Systole or by hand, or somebody has changed sync_relay_log. After a power cut of all nodes, "
+	"the cluster would wait for the last primary. Run `systole restart`."},
+    [REASON_ACKNOWLEDGEMENTS_SLOW] = {"acknowledgements-slow", SEVERITY_WARNING, TOPIC_SERVERS,
+	"\"commits are slow: this replica syncs each event, and not each group, because ...\", \"this replica acknowledges no commit, "
+	"because ...\"",
+	"Systole cannot use the kernel's packet queue, or cannot find the relay log. No write is at risk. "
+	"[Power cuts](../explanation/durability.md#power-cuts) says what the queue needs."},
     [REASON_DISK_NEARLY_FULL] = {"disk-nearly-full", SEVERITY_PROBLEM, TOPIC_SERVERS,
 	"\"the disk of DIRECTORY is N % full: N MB are left. Free some space\"",
 	"Nothing has stopped yet. Systole [frees the space that it holds](../explanation/failure-detection.md#before-a-disk-is-full). You must free "

@@ -272,6 +272,8 @@ static enum host_state answering_host(const struct facts *facts)
 		return HOST_UP;
 	if (facts_disk_ill(facts) && decide_disk(facts, OCF_DEGRADED).step != STEP_NONE)
 		return HOST_DISK_FAULT;
+	if (facts->server.sync_failed == TRI_YES)
+		return HOST_DISK_FAULT;
 	if (facts_replica_ill(facts))
 		return HOST_ILL;
 	return facts_replica_locked(facts) ? HOST_LOCKED : HOST_UP;

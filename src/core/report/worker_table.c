@@ -10,6 +10,8 @@ const struct worker_row worker_rows[] = {
 		      .resident = true, .beats = true, .urgent = true, .no_passwords = true},
     [WORKER_SYNCER] = {"syncer", "syncs the relay log every second", .marker = "syncer",
 		      .resident = true, .beats = true, .no_passwords = true},
+    [WORKER_HOLDER] = {"holder", "releases a replica's acknowledgements when its disk has the commits", .marker = "holder",
+		      .resident = true, .beats = true, .urgent = true, .no_passwords = true},
     [WORKER_ARCHIVER] = {"archive", "archives binary logs", .marker = "archiver",
 		      .resident = true, .expendable = true, .parameters = true},
     [WORKER_BACKUP] = {"backup", "takes and verifies an automatic backup", .marker = "backup-automatic",

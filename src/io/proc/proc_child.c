@@ -6,11 +6,13 @@
 #include <limits.h>
 #include <poll.h>
 #include <pwd.h>
+#include <linux/netlink.h>
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -207,6 +209,19 @@ static void confine(const struct child *child)
 	prctl(PR_SET_KEEPCAPS, 1);
 }
 
+/* Opens the server's netfilter socket. That comes after the change of user: the server could misuse a socket that root has opened, by
+ * having a set-user-ID program write to it. A failure is no reason not to start, and proc_filter_owner() names it later. */
+static void filter_owner_open(void)
+{
+	const struct sockaddr_nl any = {.nl_family = AF_NETLINK};
+	int fd = socket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER);
+
+	if (fd >= 0 && bind(fd, (const struct sockaddr *)&any, sizeof(any)) == 0)
+		(void)dup2(fd, CHILD_FILTER_OWNER_FD);
+	if (fd >= 0 && fd != CHILD_FILTER_OWNER_FD)
+		close(fd);
+}
+
 __attribute__((noreturn)) static void run_child(const struct child *child, pid_t parent)
 {
 	const char *const environment[] = {ENVIRONMENT, child->zone, NULL};
@@ -243,6 +258,8 @@ __attribute__((noreturn)) static void run_child(const struct child *child, pid_t
 		raise_files();
 		unit_allow_memory_locks();
 	}
+	if (child->owns_filter)
+		filter_owner_open();
 	report.step = STEP_EXEC;
 	execve(child->argv[0], child->argv, (char *const *)(child->environment ? child->environment : environment));
 failed:

@@ -17,6 +17,9 @@ enum child_kind {
 	CHILD_SERVER,	  /* session of its own; outlives us */
 };
 
+/* Where a server has its netfilter socket: behind `fds`, and the child's own status_fd. */
+#define CHILD_FILTER_OWNER_FD 5
+
 struct child {
 	enum child_kind kind;
 	char *const *argv; /* argv[0] is an absolute path */
@@ -32,6 +35,7 @@ struct child {
 	int group_count;
 	bool gated;    /* waits for child_release(), and ends when we end before that */
 	bool no_core;  /* it will hold a secret */
+	bool owns_filter; /* see struct proc_server */
 	pid_t pid;     /* set by child_start() */
 	int status_fd; /* where the child says what failed; closed by exec */
 	int gate_fd;

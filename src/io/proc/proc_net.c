@@ -2,8 +2,10 @@
 
 #include <arpa/inet.h>
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <linux/filter.h>
+#include <linux/netlink.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -18,6 +20,7 @@
 #include "io/kernel.h"
 #include "io/proc_clients.h"
 #include "io/proc_filter.h"
+#include "proc_child.h"
 #include "proc_diag.h"
 
 #define INODES_MAX 16
@@ -160,6 +163,45 @@ unsigned int proc_end_connects(const struct proc *proc, unsigned int port)
 unsigned int proc_watch_connections(const struct proc *proc, unsigned int port)
 {
 	return each_connection(proc, port, STATE_CONNECTED, socket_watch, NULL);
+}
+
+static bool socket_reset_on_close(int fd, void *with)
+{
+	const unsigned int *port = with;
+	const struct linger at_once = {.l_onoff = 1, .l_linger = 0};
+	struct sockaddr_in6 other = {0}; /* an IPv4 address has its port in the same place */
+	int domain = 0;
+	if (getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &domain, &(socklen_t){sizeof(domain)}) || (domain != AF_INET && domain != AF_INET6))
+		return false;
+	/* Unlike getpeername(), this answers for a connection that is still being made. It wants the exact size. */
+	socklen_t size = domain == AF_INET ? sizeof(struct sockaddr_in) : sizeof(other);
+	if (getsockopt(fd, SOL_SOCKET, SO_PEERNAME, &other, &size) || ntohs(other.sin6_port) != *port)
+		return false;
+	return setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once)) == 0;
+}
+
+void proc_reset_on_close(const struct proc *proc, unsigned int port)
+{
+	_cleanup_close_ int pidfd = kernel_pidfd_open(proc->pid);
+	if (pidfd >= 0 && proc_state(proc) != PROC_DEAD)
+		(void)each_socket(proc, pidfd, NULL, 0, socket_reset_on_close, &port);
+}
+
+int proc_filter_owner(const struct proc *proc, int *ret_fd, struct error *err)
+{
+	_cleanup_close_ int pidfd = kernel_pidfd_open(proc->pid);
+	_cleanup_close_ int fd = pidfd < 0 ? -1 : kernel_pidfd_getfd(pidfd, CHILD_FILTER_OWNER_FD);
+	int domain = 0, protocol = 0;
+	if (fd < 0 && errno != EBADF)
+		return error_set(err, OCF_ERR_INSTALLED, "the kernel lends no socket of the server: %s", strerror(errno));
+	(void)getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &domain, &(socklen_t){sizeof(domain)});
+	(void)getsockopt(fd, SOL_SOCKET, SO_PROTOCOL, &protocol, &(socklen_t){sizeof(protocol)});
+	if (domain != AF_NETLINK || protocol != NETLINK_NETFILTER || proc_state(proc) == PROC_DEAD)
+		return error_set(err, OCF_ERR_INSTALLED,
+				 "the server has no netfilter socket: an earlier Systole has started it, or AppArmor or SELinux denies that");
+	*ret_fd = fd;
+	fd = -1;
+	return 0;
 }
 
 unsigned int proc_hold_connects(const struct proc *proc, const char *addresses, uint64_t until_ms)

@@ -73,6 +73,7 @@ int proc_launch(const struct proc_server *server, struct proc *ret, struct error
 	child.fds[0] = null;
 	child.fds[1] = child.fds[2] = log;
 	child.fds[3] = server->lock_fd;
+	child.owns_filter = server->owns_filter;
 	child.gated = true;
 	if (child_start(&child, err) < 0)
 		return -1;

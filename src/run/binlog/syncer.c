@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/str.h"
@@ -13,7 +14,8 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
-#include "run/binlog/tail.h"
+#include "run/binlog/holder.h"
+#include "run/binlog/relay_sync.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
@@ -23,7 +25,7 @@ enum {
 	SYNC_EVERY_MS = 1000,
 	FINISH_MS = 3000,
 	FILES_RECENT = 2, /* the server may have rotated since the last time */
-	FILES_MAX = 100000,
+	REVIVE_MS = 50,	  /* between two starts of a holder that ends at once */
 };
 
 struct syncer {
@@ -53,21 +55,6 @@ void syncer_note(const struct context *ctx, const struct server_facts *server)
 		(void)note_set(ctx, NOTE_HOLDING, now, NULL);
 }
 
-/* Syncs the newest files of the relay log, and the files without which the server would drop them. */
-static int relay_sync(const struct context *ctx, size_t files, struct error *err)
-{
-	_cleanup_free_ char *list = note_get(ctx, NOTE_RELAY_LIST), *source = str_printf("%s/master.info", ctx->config.datadir),
-			    *info = str_printf("%s/relay-log.info", ctx->config.datadir);
-	if (!list)
-		return error_set(err, OCF_ERR_GENERIC, "the server has not said where its relay log is");
-	char **paths = binlogs_in_list(ctx, list, files, err);
-	bool synced = paths != NULL;
-	for (size_t i = 0; synced && paths[i]; i++)
-		synced = file_sync(paths[i], err) == 0;
-	argv_free(paths);
-	return !synced || file_sync(list, err) || file_sync(source, err) || file_sync(info, err) ? -1 : 0;
-}
-
 static int position_keep(const struct context *ctx, const char *position, struct error *err)
 {
 	_cleanup_free_ char *before = note_get(ctx, NOTE_HAD);
@@ -95,15 +82,29 @@ static bool disk_hold(const struct context *ctx)
  *  3. this server was checked for amnesia. Otherwise the note would hide what the server before it has lost. */
 static void end_attest(const struct context *ctx)
 {
-	_cleanup_free_ char *process = context_process(ctx), *checked = note_get(ctx, NOTE_CHECKED),
-			    *failed = note_get(ctx, NOTE_SYNC_FAILED), *directory = relay_directory(ctx);
+	_cleanup_free_ char *process = context_process(ctx), *checked = note_get(ctx, NOTE_CHECKED), *directory = relay_directory(ctx);
 	struct error err;
-	if (str_equal(failed, process) || !str_equal(checked, process))
+	if (relay_sync_has_failed(ctx) || !str_equal(checked, process))
 		return;
-	if (relay_sync(ctx, FILES_MAX, &err) || file_sync(".", &err))
+	if (relay_files_sync(ctx, RELAY_FILES_ALL, &err) || file_sync(".", &err))
 		log_warning("the end of the relay log may be lost: %s", err.sentence);
 	else if (path_same(".", directory) == PRESENCE_YES)
 		(void)note_set(ctx, NOTE_SYNCED, process, NULL);
+}
+
+/* Waits for the end of the server, and meanwhile starts its holder again as soon as that dies. A holder ends with its server. */
+static bool server_ends_before(struct context *ctx, uint64_t end_ms)
+{
+	for (uint64_t next_ms = 0; clock_left_ms(end_ms); next_ms = clock_now_ms() + REVIVE_MS) {
+		if (proc_wait_dead(&ctx->server, next_ms))
+			return true;
+		const struct proc holder = holder_revive(ctx);
+		if (!holder.pid)
+			break;
+		if (proc_wait_dead(&holder, end_ms))
+			(void)waitpid(holder.pid, NULL, WNOHANG);
+	}
+	return proc_wait_dead(&ctx->server, end_ms);
 }
 
 /* An upgrade does not end the syncer: the next monitor replaces it. In maintenance mode no monitor comes, and the health endpoint depends
@@ -112,18 +113,17 @@ static int syncer_main(void *data)
 {
 	const struct syncer *syncer = data;
 	const struct context *ctx = syncer->ctx;
-	_cleanup_free_ char *process = context_process(ctx);
 	bool holds_disk = disk_hold(ctx);
 	pid_t child = 0;
 	for (bool failed_before = false; worker_is_wanted(ctx, WORKER_SYNCER);) {
 		struct error err = {0};
 		/* The position is kept a second later, because MariaDB counts a commit before its binary log is synced. */
 		_cleanup_free_ char *position = note_get(ctx, NOTE_HOLDING);
-		if (proc_wait_dead(&ctx->server, clock_now_ms() + SYNC_EVERY_MS))
+		if (server_ends_before(syncer->ctx, clock_now_ms() + SYNC_EVERY_MS))
 			break;
-		bool unsynced = relay_sync(ctx, FILES_RECENT, &err);
+		bool unsynced = relay_files_sync(ctx, FILES_RECENT, &err);
 		if (unsynced && note_exists(ctx, NOTE_RELAY_LIST) == PRESENCE_YES)
-			(void)note_set(ctx, NOTE_SYNC_FAILED, process, NULL);
+			relay_sync_failure_note(ctx);
 		bool failed = unsynced || position_keep(ctx, position, &err);
 		if (failed && !failed_before)
 			log_warning("the relay log or its position is not synced: %s", err.sentence);
@@ -154,6 +154,7 @@ void syncer_start(struct context *ctx, const struct facts *facts, syncer_watch *
 		return;
 	if (note_exists(ctx, NOTE_RELAY_LIST) == PRESENCE_NO)
 		syncer_prepare(ctx);
+	holder_tend(ctx, facts);
 	if (!worker_runs(ctx, WORKER_SYNCER) || worker_is_outdated(ctx, WORKER_SYNCER))
 		syncer_launch(ctx, watch);
 }

@@ -12,6 +12,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "run/binlog/holder.h"
 #include "run/binlog/syncer.h"
 #include "run/binlog/tail.h"
 #include "run/node/store.h"
@@ -58,6 +59,11 @@ char *position_forgotten(const struct context *ctx, const struct gtid_set *held)
 	return gtid_set_missing(had, held);
 }
 
+bool amnesia_is_power_safe(const struct context *ctx)
+{
+	return note_exists(ctx, NOTE_POWER_SAFE) == PRESENCE_YES && note_exists(ctx, NOTE_NOT_POWER_SAFE) == PRESENCE_NO;
+}
+
 /* Collects what is known of the last server's disk, at the first look at the next server. clean: the file clean-stop is there. checked:
  * the last server of this boot that was checked; NULL: none. */
 static struct disk_evidence evidence_collect(const struct context *ctx, const struct gtid_set *held, bool clean, const char *checked)
@@ -67,17 +73,29 @@ static struct disk_evidence evidence_collect(const struct context *ctx, const st
 	    .holds_noted_position = str_equal(forgotten, ""),
 	    .never_noted = note_exists(ctx, NOTE_HAD) == PRESENCE_NO,
 	    .relay_log_synced = clean || syncer_has_attested(ctx, checked),
-	    .synced_each_event = ctx->config.power_safe && note_exists(ctx, NOTE_NOT_POWER_SAFE) == PRESENCE_NO,
+	    .synced_before_acknowledging = amnesia_is_power_safe(ctx),
 	    .checked_since_boot = checked != NULL,
 	};
 }
 
-/* Notes whether this server syncs each event. The parameter may have been changed by the time the next server is judged. */
-static void power_safety_note(const struct context *ctx)
+/* Keeps the evidence for the next server that this one acknowledges only what its disk has. A server that was once seen not to never gets
+ * it back. Both files are needed: an agent before 0.6.0 writes neither, and a full disk takes no new file, but lets one be removed. */
+static void power_safety_note(const struct context *ctx, const struct server_facts *server, bool is_new)
 {
-	if (ctx->config.power_safe)
+	enum tri is_safe = holder_is_power_safe(ctx, server);
+	if (is_safe == TRI_YES && is_new)
 		note_remove(ctx, NOTE_NOT_POWER_SAFE);
-	else if (note_exists(ctx, NOTE_NOT_POWER_SAFE) != PRESENCE_YES)
+	bool was_safe = note_exists(ctx, NOTE_NOT_POWER_SAFE) == PRESENCE_NO;
+	bool is_noted = note_exists(ctx, NOTE_POWER_SAFE) == PRESENCE_YES;
+	if (is_safe == TRI_YES && was_safe && !is_noted)
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_POWER_SAFE), "", NULL);
+	if (is_safe == TRI_YES || (is_safe == TRI_UNKNOWN && !is_new))
+		return;
+	if (is_noted) {
+		note_remove(ctx, NOTE_POWER_SAFE);
+		(void)file_sync(ctx->state_dir, NULL);
+	}
+	if (was_safe)
 		(void)store_write_durably(ctx, note_path(ctx, NOTE_NOT_POWER_SAFE), "", NULL);
 }
 
@@ -126,8 +144,9 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 	if (is_new && noted) {
 		syncer_prepare(ctx);
 		(void)note_set(ctx, NOTE_CHECKED, process, NULL);
-		power_safety_note(ctx);
 	}
+	if (!is_new || noted)
+		power_safety_note(ctx, &facts->server, is_new);
 	if (clean && (file_remove(note_path(ctx, NOTE_CLEAN_STOP), &ctx->last) || file_sync(ctx->state_dir, &ctx->last)))
 		log_warning("a power cut would pass for a clean stop: %s", ctx->last.sentence);
 }

@@ -20,7 +20,9 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
+#include "run/binlog/holder.h"
 #include "run/binlog/relay.h"
+#include "run/binlog/relay_sync.h"
 #include "run/binlog/replica_status.h"
 #include "run/binlog/uncommitted.h"
 #include "run/node/context.h"
@@ -89,6 +91,7 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 	server->series = ctx->series;
 	server->flavour = ctx->dialect->from.flavour;
 	server->scheduler = tri_on(sql_value(&rows, 0, "scheduler"));
+	server->syncs_each_event = tri_on(sql_value(&rows, 0, "syncs_each_event"));
 	server->executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	server->purged = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "purged"));
 	server->domain = number_or(sql_value(&rows, 0, "domain"), 0);
@@ -478,7 +481,8 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 		ctx->answer_ms = PROMPT_MS;
 	bool answered = look_once(ctx, facts);
 	ctx->answer_ms = patient_ms;
-	disk_suspect(ctx, facts, !answered || clock_now_ms() - since_ms >= HELD_UP_MS);
+	server->sync_failed = tri_of(relay_sync_has_failed(ctx) && holder_port(ctx));
+	disk_suspect(ctx, facts, !answered || clock_now_ms() - since_ms >= HELD_UP_MS || server->sync_failed == TRI_YES);
 	if (!answered && hurries && !facts_disk_ill(facts))
 		look_patiently(ctx, facts);
 	/* The connection of one that dies breaks a moment before its process is gone. */

@@ -143,6 +143,7 @@ static char **scratch_argv(const struct scratch_server *scratch, const struct us
 	config.socket = scratch->socket;
 	config.log = log;
 	config.pid = pid;
+	config.power_safe = false; /* it acknowledges nothing */
 	char **argv = server_argv(&config, ctx->dialect, options, LAUNCH_PLAIN);
 	for (size_t i = 0; i < ARRAY_LENGTH(always); i++)
 		argv = argv_append(argv, always[i]);

@@ -10,7 +10,8 @@
 
 #define ANSWER_MS 500
 
-/* Tells whether a peer's server has executed a set, and still runs a semi-sync receiver. */
+/* Tells whether a peer's server has executed a set, and still runs a semi-sync receiver. What it has only received would not do: that may
+ * be unsynced. An applier moves its position after the commit, which has synced the peer's own binary log. */
 static bool peer_holds(struct context *ctx, const struct peer_facts *peer, const struct gtid_set *logged)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows state = {0}, status = {0};

@@ -20,7 +20,9 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/sql.h"
+#include "run/binlog/holder.h"
 #include "run/binlog/relay.h"
+#include "run/binlog/relay_sync.h"
 #include "run/binlog/uncommitted.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
@@ -245,12 +247,15 @@ int replication_follow(struct context *ctx, const struct facts *facts, const cha
 	if (facts_leaf(facts) && facts->server.delay_s == facts->delay_s && facts->server.receiver != THREAD_STOPPED &&
 	    facts->server.applier == THREAD_RUNNING && source_is(&facts->server, peer))
 		return 0;
+	if (holder_prepare_source(ctx, peer->port, err))
+		return -1;
 	if (!(applier_stays(ctx, facts, delay_s) && receiver_move(ctx, facts, peer, err) == 0) &&
 	    replication_move(ctx, facts, peer, delay_s, err))
 		return -1;
 	ctx->source_set = true;
 	/* The names of the new relay log's files, too. */
-	return ctx->config.power_safe ? dir_sync_all(ctx->config.datadir, err) : 0;
+	bool syncs_by_itself = ctx->config.power_safe && holder_port(ctx) != peer->port;
+	return syncs_by_itself ? relay_files_sync(ctx, RELAY_FILES_ALL, err) : 0;
 }
 
 #define TARGET_MS 60000 /* a demotion is over by then */

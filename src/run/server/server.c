@@ -75,6 +75,13 @@ static int replica_side_on(struct context *ctx, struct error *err)
 	return context_do(ctx, STATEMENT_SEMISYNC_REPLICA, err, "on", "ON", NULL);
 }
 
+/* SET PERSIST beats the command line, which has this value too. If this fails, the monitors say that the server is not power-safe. */
+static void event_sync_on(struct context *ctx)
+{
+	if (ctx->config.power_safe && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
+		(void)context_do(ctx, STATEMENT_SET_VARIABLE, &(struct error){0}, "name", "sync_relay_log", "value", "1", NULL);
+}
+
 /* A time zone with a name stands in tables of the server's, which are empty in new data until somebody fills them, and no server starts without.
  * The system knows it, too: NULL if not. */
 static char *zone_of(const struct user_options *options)
@@ -148,6 +155,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 					   .directory = ctx->config.datadir,
 					   .zone = ctx->zone_missing ? zone : NULL,
 					   .lock_fd = lock,
+					   .owns_filter = ctx->config.power_safe,
 					   .marker = ctx->server_marker,
 					   .scope = scope,
 					   .read_only = ctx->config.sandbox ? sandbox.read_only : NULL,
@@ -190,6 +198,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 			ctx->starts_failed = 0;
 			ctx->zone_missing = false;
 			parameters_keep_options(ctx);
+			event_sync_on(ctx);
 			return replica_side_on(ctx, err) || server_secure(ctx, err) ? -1 : 0;
 		}
 		/* A worker has a week. It may take hours to recover, and works then. */

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from .paths import CACHE
 
 OUTSIDE = """corosync-qnetd debootstrap e2fsprogs iproute2 iputils-ping iputils-arping nftables procps
-    python3-pymysql tini util-linux""".split()
+    python3-pymysql strace tini util-linux""".split()
 
 CLUSTER = """corosync corosync-qdevice pacemaker pacemaker-cli-utils pacemaker-resource-agents pcs crmsh resource-agents
     iproute2 iputils-arping iputils-ping nftables tini procps psmisc python3 python3-pymysql""".split()

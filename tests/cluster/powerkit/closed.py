@@ -1,0 +1,140 @@
+"""Without a holder that has synced, no acknowledgement leaves a replica. Writes go on by themselves afterwards."""
+import contextlib
+import time
+
+from suite import Trial, check, check_law, judge_data
+from amnesiakit.look import STATE, whole
+from commandkit.ask import says
+from durabilitykit.look import expect_silence, wait_whole
+from topologykit.maintenance import hands_off
+
+from .look import TABLE, holder, syncs_answer, syncs_each_event, wait_held
+
+UNDER_WAY_S = 0.5       # acknowledgements that were released before a fault have reached the clients by then
+
+
+@contextlib.contextmanager
+def maintenance(lab):
+    hands_off(lab, True)
+    try:
+        lab.wait_until(lambda: lab.is_idle(lab.state().dc), 30, "the monitors to be cancelled")
+        yield
+    finally:
+        hands_off(lab, False)
+
+
+def held_cluster(lab):
+    primary, *replicas = whole(lab)
+    wait_held(lab, replicas)
+    return primary, replicas
+
+
+def holders_come_back(lab):
+    """Kills the holders of all replicas, three times, while no monitor runs. Writes go on each time, and no server restarts."""
+    _, replicas = held_cluster(lab)
+    with Trial(lab, expect_move=False, longest=1) as trial, maintenance(lab):
+        for _ in range(3):
+            for name in replicas:
+                lab.node(name).run(["pkill", "-KILL", "systole-holder"], check=True)
+            trial.application.wait_for_ack(after=time.monotonic() + UNDER_WAY_S)
+    return trial.note
+
+
+def nothing_passes(lab):
+    """Kills all of Systole's processes on the replicas while no monitor runs, flushes the rules, and then kills the servers. The kernel
+    would repeat the last packets of a dead server, whose rules have gone with it. Nothing is acknowledged until the maintenance ends."""
+    _, replicas = held_cluster(lab)
+    with lab.start_writers() as application:
+        application.wait_for_ack()
+        with maintenance(lab):
+            for name in replicas:
+                lab.node(name).run("pkill -STOP systole-; pkill -KILL systole-; nft flush ruleset", check=True)
+            time.sleep(UNDER_WAY_S)
+            expect_silence(application, 2, "although no holder runs")
+            killed = time.monotonic()
+            for name in replicas:
+                lab.fault("kill-mysqld", name)
+            time.sleep(3)
+            check_law(not application.log().times(after=killed), "writes were acknowledged by servers that are dead")
+        application.wait_for_ack(after=time.monotonic(), timeout=120)
+        log = application.stop()
+    wait_whole(lab)
+    judge_data(lab, log)
+
+
+def sync_has_failed(lab, name):
+    node = lab.node(name)
+    return node.run(["cat", "/run/systole/db/relay-sync-failed"]).stdout.startswith(node.run(["pgrep", "-x", "mysqld|mariadbd"]).stdout.strip() + ".")
+
+
+def failed_sync(lab):
+    """One sync fails on each replica while no monitor runs. Nothing is acknowledged afterwards, not by a new holder either. The first
+    monitors restart the servers, and writes go on."""
+    _, replicas = held_cluster(lab)
+    before = [lab.node(name).mysqld() for name in replicas]
+    with lab.start_writers() as application:
+        application.wait_for_ack()
+        with maintenance(lab):
+            with contextlib.ExitStack() as stack:
+                for name in replicas:
+                    stack.enter_context(syncs_answer(lab, name, "error=EIO:when=1"))
+                for name in replicas:
+                    lab.wait_until(lambda name=name: sync_has_failed(lab, name), 10, f"the sync of {name} to fail")
+            time.sleep(UNDER_WAY_S)
+            for name in replicas:
+                lab.node(name).run(["pkill", "-KILL", "systole-holder"], check=True)
+            expect_silence(application, 3, "after a sync has failed on each replica")
+        application.wait_for_ack(after=time.monotonic(), timeout=120)
+        log = application.stop()
+    lab.wait_until(lambda: all(lab.node(name).mysqld() != old for name, old in zip(replicas, before)), 60, "both servers to be restarted")
+    wait_whole(lab)
+    judge_data(lab, log)
+    lab.cleanup()
+
+
+def one_disk_hangs(lab):
+    """A replica's disk answers no write. The other replica acknowledges meanwhile."""
+    _, replicas = held_cluster(lab)
+    with Trial(lab, expect_move=False, longest=1) as trial:
+        lab.fault("hang-disk", replicas[0])
+        try:
+            trial.application.wait_for_ack(after=time.monotonic() + 2)
+        finally:
+            lab.node(replicas[0]).hang_disk(False)
+    return trial.note
+
+
+def roles_change(lab):
+    """After a switchover the new primary has neither holder nor rules, and the old one has both."""
+    primary, replicas = held_cluster(lab)
+    with Trial(lab, expect_move=True):
+        lab.move(replicas[0])
+        lab.wait_until(lambda: lab.primary() == replicas[0], 90, f"{replicas[0]} to be promoted")
+        lab.clear()
+    wait_held(lab, [primary])
+    lab.wait_until(lambda: not holder(lab, replicas[0]), 30, "the holder of the new primary to end")
+    check(TABLE not in lab.node(replicas[0]).run(["nft", "list", "tables"], check=True).stdout, "the new primary still has the rules")
+    check(syncs_each_event(lab, replicas[0]), "the new primary would acknowledge unsynced, if it were made a replica by hand")
+
+
+def set_by_hand(lab):
+    """Somebody tells a server without rules not to sync. Its node no longer vouches after a power cut, and says what to do."""
+    primary, replicas = held_cluster(lab)
+    lab.wait_until(lambda: syncs_each_event(lab, primary), 30, "the primary to have no rules")
+    lab.sql(primary, "SET GLOBAL sync_relay_log = 10000")
+    lab.wait_until(lambda: not lab.node(primary).run(["test", "-e", f"{STATE}/power-safe"]).ok, 30, "the evidence to be removed")
+    lab.move(replicas[0])
+    lab.wait_until(lambda: lab.primary() == replicas[0], 90, f"{replicas[0]} to be promoted")
+    lab.clear()
+    says(lab, primary, f"systole restart {primary}")
+    lab.node(primary).run(["systole", "restart", primary, "--yes"], timeout=240, check=True)
+    wait_held(lab, [primary])
+    check(lab.node(primary).run(["test", "-e", f"{STATE}/power-safe"]).ok, "the restarted server has left no evidence")
+
+
+TESTS = [("a killed holder is back at once, also in maintenance mode", holders_come_back),
+         ("a hanging disk holds only its own replica's acknowledgements", one_disk_hangs),
+         ("the rules follow the roles", roles_change),
+         ("without Systole's processes nothing is acknowledged, not by a dead server either", nothing_passes),
+         ("after a failed sync nothing is acknowledged until the server is restarted", failed_sync),
+         ("a server that was told not to sync does not vouch", set_by_hand)]
