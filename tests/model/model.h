@@ -229,8 +229,9 @@ enum guard {
 	WITNESS_PLACE_IS_STORED,
 	POWER_CUT_IS_AMNESIA,
 	DISK_FAILURE_IS_AMNESIA,
-	EMPTY_IS_MISSING,
-	WAIT_NEEDS_PROGRESS,
+	ACK_IS_SYNCED,
+	CATCH_UP_IS_SYNCED,
+	ONLY_PEOPLE_GIVE_UP,
 	TRUNCATION_IS_AMNESIA,
 	RESTORE_IS_AMNESIA,
 	CATCHES_UP_FULLY,
@@ -291,7 +292,8 @@ struct config {
 	bool accepts_ahead; /* as MySQL: a source serves replicas that hold what it lacks; MariaDB refuses them */
 	bool truncates;	    /* as MariaDB: a crashed primary that starts as a replica drops its prepared commits */
 	bool numbers;	    /* as MariaDB: GTIDs are numbered by the log, see gtids.c */
-	bool waives;	    /* an election may go on without proof */
+	bool power_safe;    /* a replica syncs before it acknowledges, and so vouches after a power cut */
+	bool waives;	    /* a person may let an election go on without proof */
 	bool reads;	    /* what a client has read on a primary must stay, like what was acknowledged */
 	bool loses_acks;    /* and the agent repeats them */
 	bool any_links;	    /* each link may fail at any time and in one direction, see propose() */
@@ -464,10 +466,6 @@ void rules_stop_server(struct state *state, unsigned node);
 void rules_stop_node(struct state *state, unsigned node);
 /* Tells whether the reports of these nodes prove that they hold all that was acknowledged (rule 18). `record` is their newest. */
 bool amnesia_proof(unsigned reporters, unsigned reports, unsigned record);
-/* Tells whether an election without proof waits for the nodes that have not reported. If not, it goes on at once. */
-bool amnesia_waits(const struct state *state, unsigned reporters);
-/* Tells whether that wait never ends. */
-bool amnesia_waits_for_ever(const struct state *state, unsigned record);
 
 /* --- gtids.c --- */
 void gtids_assign(struct state *state, unsigned node, unsigned entry);

@@ -93,6 +93,8 @@ static void receive(struct expansion *x, unsigned v)
 	}
 	if (acks)
 		entry->acks |= 1U << v;
+	if (acks && model.config->power_safe && !dropped(ACK_IS_SYNCED))
+		next.pasts[v].relayed = 0;
 	enum action action = acks && replica->promise < entry->epoch ? ACT_RECEIVE_UNASKED : ACT_RECEIVE;
 	x->found(x, &(struct step){.action = action, .node = v, .peer = source, .id = entry->id, .value = entry->epoch}, &next, violation);
 }

@@ -40,7 +40,7 @@ static void lose_power(struct expansion *x, unsigned n)
 	next.faults--;
 	rules_stop_node(&next, n);
 	next.pasts[n].relayed = 0;
-	if (x->from->nodes[n].role != PRIMARY && !dropped(POWER_CUT_IS_AMNESIA))
+	if (x->from->nodes[n].role != PRIMARY && !model.config->power_safe && !dropped(POWER_CUT_IS_AMNESIA))
 		amnesia_begin(&next.pasts[n], 0, epoch_known(&next.nodes[n]));
 	lose_each_end(x, &next, (struct step){.action = ACT_LOSE_POWER, .node = n}, x->from->pasts[n].relayed);
 }
@@ -54,7 +54,7 @@ static void lose_disk(struct expansion *x, unsigned n)
 	next.faults--;
 	rules_stop_server(&next, n);
 	next.pasts[n].relayed = 0;
-	if (x->from->nodes[n].role != PRIMARY && !dropped(DISK_FAILURE_IS_AMNESIA))
+	if (x->from->nodes[n].role != PRIMARY && !model.config->power_safe && !dropped(DISK_FAILURE_IS_AMNESIA))
 		amnesia_begin(&next.pasts[n], 0, epoch_known(&next.nodes[n]));
 	lose_each_end(x, &next, (struct step){.action = ACT_LOSE_DISK, .node = n}, x->from->pasts[n].relayed);
 }
@@ -130,6 +130,8 @@ static void amnesia_end(struct expansion *x, unsigned n)
 		return;
 	struct state next = *s;
 	next.pasts[n].amnesia = 0;
+	if (model.config->power_safe && !dropped(CATCH_UP_IS_SYNCED))
+		next.pasts[n].relayed = 0;
 	x->found(x, &(struct step){.action = ACT_VOUCH_AGAIN, .node = n}, &next, SAFE);
 }
 
@@ -148,22 +150,6 @@ bool amnesia_proof(unsigned reporters, unsigned reports, unsigned record)
 	if (record_alone(record) && !has_last && !dropped(ALONE_NEEDS_ITS_DATA))
 		return false;
 	return vouching >= (databases > 2 ? model.sets : 1) || (has_last && bits(reporters) == databases);
-}
-
-bool amnesia_waits(const struct state *s, unsigned reporters)
-{
-	for (unsigned n = 0; n < model.voters - model.config->witnesses; n++) {
-		bool passes_for_present = s->pasts[n].unmounted && dropped(EMPTY_IS_MISSING);
-		if (!(reporters >> n & 1) && !passes_for_present)
-			return true;
-	}
-	return false;
-}
-
-bool amnesia_waits_for_ever(const struct state *s, unsigned record)
-{
-	unsigned last = record_primary(record);
-	return s->nodes[last].up && s->pasts[last].broken && dropped(WAIT_NEEDS_PROGRESS);
 }
 
 void rules_amnesia(struct expansion *x)

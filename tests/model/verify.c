@@ -56,13 +56,12 @@ static enum violation elects(const struct state *s, unsigned set)
 	if (record_alone(newest) && !(set >> record_primary(newest) & 1) && !dropped(ALONE_BINDS))
 		return record_early(newest) ? STUCK : SAFE;
 	if (model.forgets && !amnesia_proof(set, reports, newest)) {
-		/* Rule 18: they say that writes may be lost. With all nodes and all their disks, that would be a false alarm. */
-		if (model.config->kinds & FAULT_RESTORE)
-			return SAFE;
-		if (bits(set) == model.voters || amnesia_waits_for_ever(s, newest))
+		/* Rule 18: they wait, and ask a person. That must not happen with all nodes and all their disks, nor after mere power
+		 * cuts of replicas that sync before they acknowledge. */
+		bool data_goes_back = model.config->kinds & FAULT_RESTORE;
+		if (!data_goes_back && (bits(set) == model.voters || (model.config->power_safe && !model.config->truncates)))
 			return STUCK;
-		/* Before that they wait. Whatever a waiting cluster would have got back is lost if they do not. */
-		if (amnesia_waits(s, set))
+		if (!dropped(ONLY_PEOPLE_GIVE_UP))
 			return SAFE;
 	}
 	if (holder == NOBODY)

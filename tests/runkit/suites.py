@@ -236,6 +236,7 @@ SOAK = [
     *on("mariadb mysql", "soak-switchover", "a hundred switchovers in a row", suite("cluster/switchover", *only("in a row", "for each request", "stay open")), 30),
     *on("mariadb", "soak-command", "the same by the command", suite("cluster/command", "--switchovers", "100", *only("in a row")), 8),
     *on("mariadb", "soak-asking", "no false answer in ten minutes under load", suite("cluster/silent", *only("no false no")), 11),
+    *on("mariadb", "soak-amnesia", "the wait for a lost primary never ends by itself", suite("cluster/amnesia", *parts("wait")), 7),
     *on("mariadb mysql84", "soak-power", "twenty power cuts of all nodes", suite("cluster/power", *parts("cuts")), 12),
     *on("mariadb mysql80", "soak-remote", "S3 is away for five minutes", suite("cluster/restore", *parts("remote")), 12),
     *on("mariadb mysql", "soak-cnf", "a cluster starts and fails over with every option file", suite("cluster/files"), 18),

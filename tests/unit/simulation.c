@@ -135,12 +135,12 @@ static bool needs_no_fencing(const char *also)
 {
 	char kind[32];
 	for (int length; also && sscanf(also, "%31s%n", kind, &length) == 1; also += length)
-		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken standing", kind))
+		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken standing synced", kind))
 			return false;
 	return true;
 }
 
-/* Returns how long after the last fault writes must be acknowledged again. A disk that is gone for good is awaited for five minutes. */
+/* Returns how long after the last fault writes must be acknowledged again. People wait five minutes for a disk that is gone for good. */
 static int patience(void)
 {
 	bool awaits_disk = false;
@@ -165,7 +165,8 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 	world.also = also;
 	world.asked = str_in_list(also, "answers");
 	world.flavour = str_in_list(also, "mariadb") ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
-	world.power_safe = !str_in_list(also, "power");
+	world.loses_cache = str_in_list(also, "power");
+	world.power_safe = !world.loses_cache || str_in_list(also, "synced");
 	world.provision_manual = str_in_list(also, "standing") && seed % 2;
 	world.guarded = str_in_list(also, "guard");
 	world.read = str_in_list(also, "reads");

@@ -68,6 +68,7 @@ struct transaction {
 struct memory {
 	enum amnesia unnoted; /* what has happened since a server was last checked */
 	bool booted;	      /* in that time */
+	uint64_t synced;      /* what it has received, and had on its disk at its last acknowledgement */
 	uint64_t truncated;   /* the last sequence number before MariaDB cut its log */
 };
 
@@ -175,7 +176,11 @@ extern struct world {
 	bool notes_no_amnesia;				  /* set by a lie */
 	bool only_boots_count;				  /* the same: without a boot, a relay log counts as synced */
 	bool reuses_gtids, seems_followed;		  /* the same: no marker skips a number; a guard counts replicas that are gone */
-	bool power_safe, guarded, read;			  /* by the kinds of faults: no "power", "guard", "reads" */
+	bool holds_nothing;				  /* the same: acknowledgements do not wait for the disk */
+	bool gives_up_itself;				  /* the same: no election waits for proof */
+	bool loses_cache, guarded, read;		  /* by the kinds of faults: "power", "guard", "reads" */
+	bool power_safe;				  /* unless there is "power" without "synced" */
+	bool given_up;					  /* people have ended a wait for proof */
 	int count;
 	enum durability durability;
 	bool fencing;
@@ -238,7 +243,7 @@ void trace(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* simulation_faults.c */
 void faults_come(void);
 void fault_at_rejoin(void);	     /* a superseded primary has just been launched */
-void power_fails(struct node *node); /* without power_safe, the end of its relay log is lost */
+void power_fails(struct node *node); /* with "power", the unsynced end of its relay log is lost */
 
 bool may_change_voters(void);
 void data_is_lost(struct node *node);
@@ -307,7 +312,7 @@ void mariadb_truncate(struct node *node); /* as --init-rpl-role=SLAVE does */
 /* simulation_amnesia.c */
 void amnesia_begins(struct node *node, enum amnesia cause, uint64_t epoch);
 void amnesia_is_observed(struct node *node, struct facts *facts);
-void proof_is_timed(struct node *node, const struct facts *facts, bool awaited);
+void proof_is_awaited(struct node *node, const struct facts *facts, bool awaited); /* people give up after five minutes */
 void marker_is_prepared(struct node *node, const struct config *config, const struct facts *facts, struct transaction *marker);
 void markers_are_compared(const struct node *node, struct peer_facts *primary, struct facts *facts);
 
@@ -353,8 +358,8 @@ void violated(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 void judge_commit(const struct node *node, int transaction);
 void judge_opening(const struct node *node);
 void judge_loss(const struct node *node, uint64_t removed); /* once they are gone */
-void judge_unproved(const struct node *node, bool waited);  /* it says that writes may be lost */
-void judge_wait(const struct node *node, uint64_t ms);	    /* it has waited so long for proof */
+void judge_unproved(const struct node *node);		    /* it says that writes may be lost */
+void judge_giving_up(const struct node *node);		    /* people are needed to end its wait for proof */
 void judge_reads(const struct node *node);		    /* it serves clients */
 void judge_standing(struct node *node, const struct facts *facts, const struct publication *publication);
 void judge_end(void);

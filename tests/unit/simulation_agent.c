@@ -240,7 +240,6 @@ static struct peer_facts state_now(struct node *node, const struct facts *facts)
 	const struct standing standing = standing_of(&config, facts);
 	state.diverged = tri_of(standing_is_diverged(&standing));
 	state.worker = tri_of(facts->worker == TRI_YES || facts->detached == TRI_YES);
-	state.advancing = TRI_NO;
 	state.data = !facts->server.executed ? TRI_UNKNOWN : tri_of(!gtid_set_empty(facts->server.executed));
 	state.released = tri_of(facts->released == TRI_YES && facts->record.mode == RECORD_ALONE && witness_count(facts));
 	return state;
@@ -748,7 +747,7 @@ static void action_end(struct node *node, struct action *action, const struct co
 	if (kind == ROUND)
 		node->settled = is_settled(config, facts);
 	if (kind == MONITOR)
-		proof_is_timed(node, facts, unfit.id == REASON_PROOF_AWAITED);
+		proof_is_awaited(node, facts, unfit.id == REASON_PROOF_AWAITED);
 	if (kind == MONITOR && (code == OCF_RUNNING_PROMOTED || code == OCF_DEGRADED_PROMOTED))
 		acknowledgements_repeat(node, facts);
 	cluster_hears(node, kind, code);

@@ -39,6 +39,7 @@ static enum amnesia cause_find(const struct node *node, const struct facts *fact
 	const struct disk_evidence evidence = {
 	    .holds_noted_position = memory->unnoted < AMNESIA_DATA && !node->mounted_at,
 	    .relay_log_synced = !memory->unnoted || (world.only_boots_count && !memory->booted),
+	    .synced_before_acknowledging = world.power_safe,
 	    .checked_since_boot = !memory->booted,
 	};
 	return world.notes_no_amnesia ? AMNESIA_NONE : amnesia_cause(facts, &evidence);
@@ -46,8 +47,6 @@ static enum amnesia cause_find(const struct node *node, const struct facts *fact
 
 void amnesia_is_observed(struct node *node, struct facts *facts)
 {
-	if (node->unproved_at && node->unproved_epoch == facts_record(facts)->epoch)
-		facts->unproved_ms = (uint64_t)(world.now - node->unproved_at) * 1000 / SECOND + 1;
 	if (facts->server.state != SERVER_UP || !(node->memory.unnoted || node->mounted_at || facts->amnesia))
 		return;
 	uint64_t recorded = facts_record(facts)->epoch, epoch = node->facts.promised > recorded ? node->facts.promised : recorded;
@@ -64,22 +63,38 @@ void amnesia_is_observed(struct node *node, struct facts *facts)
 	facts->amnesia_epoch = node->facts.amnesia_epoch;
 	if (amnesia_is_over(facts, target_is_reached(node, facts))) {
 		trace("  %s vouches again", node->name);
+		node->memory.synced = world.power_safe ? node->received : 0;
 		node->facts.amnesia = AMNESIA_NONE;
 		node->facts.amnesia_epoch = facts->amnesia_epoch = 0;
 	}
 	facts->amnesia = node->facts.amnesia;
 }
 
-void proof_is_timed(struct node *node, const struct facts *facts, bool awaited)
+/* Stores the record of `systole give-up`. This node's monitor has just read it in the cluster property. */
+static void people_give_up(struct node *node, const struct facts *facts)
 {
-	if (facts->unproved_ms && facts_primary(facts))
+	struct record record = *facts_record(facts);
+	judge_giving_up(node);
+	record.version += VERSION_GIVEN_UP;
+	world.property = node->facts.record = record;
+	world.given_up = true;
+}
+
+void proof_is_awaited(struct node *node, const struct facts *facts, bool awaited)
+{
+	uint64_t epoch = facts_record(facts)->epoch;
+	if (facts_primary(facts))
 		node->unproved_at = 0;
-	if (awaited)
-		judge_wait(node, facts->unproved_ms);
-	if (facts->unproved_ms || !awaited)
+	if (!awaited)
 		return;
-	node->unproved_at = world.now;
-	node->unproved_epoch = facts_record(facts)->epoch;
+	if (!node->unproved_at || node->unproved_epoch != epoch) {
+		node->unproved_at = world.now;
+		node->unproved_epoch = epoch;
+	}
+	if (world.gives_up_itself)
+		node->facts.record.version += VERSION_GIVEN_UP;
+	else if (world.now - node->unproved_at >= 300 * SECOND)
+		people_give_up(node, facts);
 }
 
 void marker_is_prepared(struct node *node, const struct config *config, const struct facts *facts, struct transaction *marker)
@@ -89,7 +104,7 @@ void marker_is_prepared(struct node *node, const struct config *config, const st
 	snprintf(marker->reason, sizeof(marker->reason), "%s", reason);
 	marker->sequence = mariadb_sequence_of_marker(node, facts, unproved);
 	if (unproved)
-		judge_unproved(node, facts->unproved_ms >= PROOF_WAIT_MS);
+		judge_unproved(node);
 }
 
 /* Returns the rows of the promotions among these transactions. */

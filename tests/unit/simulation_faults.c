@@ -14,14 +14,14 @@ static uint64_t without_end(uint64_t log, uint64_t losable)
 
 static void page_cache_is_lost(struct node *node)
 {
-	node->received = without_end(node->received, ~node->logged);
+	node->received = without_end(node->received, ~node->logged & ~node->memory.synced);
 	if (!node->memory.unnoted)
 		node->memory.unnoted = AMNESIA_POWER;
 }
 
 void power_fails(struct node *node)
 {
-	if (!world.power_safe && node->up) {
+	if (world.loses_cache && node->up) {
 		page_cache_is_lost(node);
 		node->facts.same_boot = TRI_NO;
 		node->memory.booted = true;
@@ -434,7 +434,7 @@ static void all_power_fails(struct node *node)
 		power_fails(node);
 }
 
-/* Keeps one node off for longer than an election waits for proof. */
+/* Keeps one node off for longer than people wait for it. */
 static void one_stays_away(struct node *node)
 {
 	all_power_fails(node);

@@ -58,20 +58,24 @@ void judge_opening(const struct node *node)
 	world.opened_at = world.now;
 }
 
-void judge_unproved(const struct node *node, bool waited)
+void judge_unproved(const struct node *node)
 {
 	trace("%s says that writes may be lost", node->name);
-	if (!waited && !world.data_gone)
-		violated("%s says that writes may be lost, although every disk is there and it has waited for nobody", node->name);
+	if (!world.given_up)
+		violated("%s has given up writes by itself", node->name);
 	world.unproved++;
 	world.acknowledged &= node->logged;
 }
 
-/* No simulated server takes long to recover, so nothing extends the wait. */
-void judge_wait(const struct node *node, uint64_t ms)
+/* Replicas that sync before they acknowledge need nobody after a power cut, and no cluster does while all its disks are there. */
+void judge_giving_up(const struct node *node)
 {
-	if (ms >= PROOF_WAIT_MS)
-		violated("%s still waits for proof after five minutes, although no server is recovering", node->name);
+	bool is_missing = false;
+	for (const struct node *other = world.nodes; other < world.end; other++)
+		is_missing = is_missing || other->facts.server.state != SERVER_UP || other->mounted_at;
+	trace("people end the wait of %s for proof", node->name);
+	if (!world.data_gone && (!is_missing || (world.power_safe && !is_mariadb())))
+		violated("%s has waited for a person, although no data is gone", node->name);
 }
 
 /* What clients read through the virtual IP must stay, like what was acknowledged. It starts when the promotion's notifications are over. */

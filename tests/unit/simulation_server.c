@@ -134,6 +134,9 @@ static void receive(struct node *node)
 	if (!missing)
 		return;
 	node->received |= missing & -missing;
+	node->memory.synced &= ~(missing & -missing);
+	if (world.power_safe && acknowledges(node) && !world.holds_nothing)
+		node->memory.synced = node->received;
 	for (int transaction = acknowledges(node) && !node->source->acks_lost ? __builtin_ctzll(missing) : -1; transaction >= 0;
 	     transaction--)
 		node->source->acknowledged_by[transaction] |= (uint8_t)(1 << (node - world.nodes));

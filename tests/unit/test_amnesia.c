@@ -71,27 +71,6 @@ TEST(an_empty_server_is_not_held_against_the_disk_until_a_rebuild_may_begin)
 	assert_false(is_provisional(REPLICA));
 }
 
-/* Returns what another node reads of `advancing` in the state that these facts publish. */
-static enum tri advancing_as_read(const char *line)
-{
-	static char name[] = "node1";
-	const struct config config = {.port = 3306, .instance.node = name};
-	_cleanup_(facts_clear) struct facts facts = facts_of(line), other = {0};
-	_cleanup_free_ char *text = state_text(&config, &facts, true);
-	_cleanup_(fields_clear) struct fields fields = {0};
-	assert_true(fields_parse(text, &fields));
-	peer_state(facts_peer(&other, name), &fields);
-	return other.peers[0].advancing;
-}
-
-TEST(a_node_with_a_worker_says_whether_its_server_advances)
-{
-	assert_int_equal(advancing_as_read("worker=yes server.state=starting server.advancing=yes"), TRI_YES);
-	assert_int_equal(advancing_as_read("worker=yes server.state=starting server.advancing=no"), TRI_NO);
-	assert_int_equal(advancing_as_read("worker=yes server.state=dead"), TRI_NO);
-	assert_int_equal(advancing_as_read("worker=no server.state=dead"), TRI_UNKNOWN);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -100,7 +79,6 @@ int main(void)
 	    cmocka_unit_test(a_primary_has_synced_everything),
 	    cmocka_unit_test(a_copy_needs_no_earlier_relay_log),
 	    cmocka_unit_test(an_empty_server_is_not_held_against_the_disk_until_a_rebuild_may_begin),
-	    cmocka_unit_test(a_node_with_a_worker_says_whether_its_server_advances),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

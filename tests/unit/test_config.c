@@ -65,7 +65,7 @@ TEST(without_any_parameter_everything_has_its_default)
 	assert_string_equal(config.socket, "/run/mysqld/mysqld.sock");
 	assert_int_equal(config.port, 3306);
 	assert_int_equal(config.durability, DURABILITY_ADAPTIVE);
-	assert_false(config.power_safe);
+	assert_true(config.power_safe);
 	assert_int_equal(config.provision, PROVISION_AUTO);
 	assert_int_equal(config.max_lag_ms, 60000);
 	assert_int_equal(config.binlog_keep_ms, 604800000);
@@ -84,7 +84,7 @@ TEST(the_parameters_of_a_cluster_are_read)
 {
 	const char *env[] = {USUAL,
 			     "OCF_RESKEY_durability=async",
-			     "OCF_RESKEY_power_safe=true",
+			     "OCF_RESKEY_power_safe=false",
 			     "OCF_RESKEY_provision=manual",
 			     "OCF_RESKEY_port=3307",
 			     "OCF_RESKEY_max_lag=500ms",
@@ -101,7 +101,7 @@ TEST(the_parameters_of_a_cluster_are_read)
 	struct config config = loaded(env);
 
 	assert_int_equal(config.durability, DURABILITY_ASYNC);
-	assert_true(config.power_safe);
+	assert_false(config.power_safe);
 	assert_int_equal(config.provision, PROVISION_MANUAL);
 	assert_int_equal(config.port, 3307);
 	assert_int_equal(config.max_lag_ms, 500);

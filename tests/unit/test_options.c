@@ -564,8 +564,8 @@ TEST(what_a_power_cut_of_all_nodes_must_not_take_is_on_the_disk_when_it_is_ackno
 	const struct dialect *const all[] = {MYSQL57, MYSQL84, MARIADB};
 
 	for (size_t i = 0; i < ARRAY_LENGTH(all); i++) {
-		char **usual = argv_of(all[i], "", NULL, LAUNCH_PLAIN);
-		char **safe = argv_with(all[i], "--sync-relay-log=10000", "--sync-relay-log=0", LAUNCH_PLAIN, "OCF_RESKEY_power_safe=true");
+		char **usual = argv_with(all[i], "", NULL, LAUNCH_PLAIN, "OCF_RESKEY_power_safe=false");
+		char **safe = argv_of(all[i], "--sync-relay-log=10000", "--sync-relay-log=0", LAUNCH_PLAIN);
 		size_t theirs = 0, ours = 0;
 
 		assert_false(has(usual, "--sync-relay-log=1") || has(usual, "--sync-master-info=1"));

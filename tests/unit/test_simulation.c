@@ -5,7 +5,8 @@
  *   tests/unit/test_simulation 1-100000 3 majority  as many, until a law is broken
  *   tests/unit/test_simulation 17 2 adaptive "hang leaves"   also with these kinds of faults, or "all" (simulation_faults.c)
  *   tests/unit/test_simulation 17 5 adaptive "answers mariadb"   what `systole` allows is done, too; the servers are MariaDB
- *   tests/unit/test_simulation 17 3 majority "power reads guard"   relay logs are not synced; what was read must stay; guards run */
+ *   tests/unit/test_simulation 17 3 majority "power reads guard"   relay logs are not synced; what was read must stay; guards run
+ *   tests/unit/test_simulation 17 3 majority "power synced"        they are synced before each acknowledgement */
 #include "base/parse.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -116,6 +117,16 @@ TEST(a_power_cut_or_older_data_loses_nothing_unless_that_is_said)
 	laws_hold(3, 80, "power witness");
 	laws_hold(5, 40, "power");
 	laws_hold(3, 20, "power away");
+}
+
+TEST(replicas_that_sync_before_they_acknowledge_lose_nothing_and_need_nobody)
+{
+	laws_hold(3, 100, "power synced");
+	laws_hold(3, 30, "power synced away broken");
+	laws_hold(3, 60, "power synced storage late");
+	laws_hold(3, 60, "power synced witness");
+	laws_hold(3, 60, "power synced restore mariadb");
+	laws_hold(5, 30, "power synced");
 }
 
 TEST(disks_may_fail_without_a_boot_come_late_or_start_no_server)
@@ -408,18 +419,18 @@ static void only_a_boot_forgets(enum kind kind, struct facts *facts)
 	world.only_boots_count = true;
 }
 
-/* An empty node passes for one with older data, for which nobody waits. */
-static void an_empty_node_is_present(enum kind kind, struct facts *facts)
+static void acknowledgements_pass(enum kind kind, struct facts *facts)
 {
-	for (size_t i = 0; i < facts->peer_count && kind != IDLE; i++)
-		if (facts->peers[i].data == TRI_NO && facts->peers[i].amnesia == AMNESIA_DATA)
-			facts->peers[i].data = TRI_YES;
+	(void)kind;
+	(void)facts;
+	world.holds_nothing = true;
 }
 
-static void every_server_advances(enum kind kind, struct facts *facts)
+static void no_election_waits(enum kind kind, struct facts *facts)
 {
-	for (size_t i = 0; i < facts->peer_count && kind != IDLE; i++)
-		facts->peers[i].advancing = TRI_YES;
+	(void)kind;
+	(void)facts;
+	world.gives_up_itself = true;
 }
 
 /* Finds a run of three voters that ends in this violation with the lie, and keeps all laws without it. */
@@ -449,11 +460,11 @@ TEST(without_amnesia_markers_or_the_guard_the_losses_of_real_clusters_come_back)
 	lie_is_found(another_was_the_primary, "reads witness", 1, "takes writes without it");
 }
 
-TEST(without_evidence_of_disks_and_servers_writes_are_lost_or_wait_for_ever)
+TEST(without_evidence_of_disks_or_the_wait_for_a_person_writes_are_lost)
 {
 	lie_is_found(only_a_boot_forgets, "power storage", 1, "takes writes without it");
-	lie_is_found(an_empty_node_is_present, "power late", 1, "it has waited for nobody");
-	lie_is_found(every_server_advances, "power broken", 1, "still waits for proof");
+	lie_is_found(acknowledgements_pass, "power synced", 1, "takes writes without it");
+	lie_is_found(no_election_waits, "power late", 1, "has given up writes by itself");
 }
 
 static void nothing_was_found_before(enum kind kind, struct facts *facts)
@@ -618,8 +629,9 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(a_server_that_hands_over_nothing_holds_nobody_up),
 	    cmocka_unit_test(without_any_one_of_these_rules_a_law_is_broken),
 	    cmocka_unit_test(a_power_cut_or_older_data_loses_nothing_unless_that_is_said),
+	    cmocka_unit_test(replicas_that_sync_before_they_acknowledge_lose_nothing_and_need_nobody),
 	    cmocka_unit_test(disks_may_fail_without_a_boot_come_late_or_start_no_server),
-	    cmocka_unit_test(without_evidence_of_disks_and_servers_writes_are_lost_or_wait_for_ever),
+	    cmocka_unit_test(without_evidence_of_disks_or_the_wait_for_a_person_writes_are_lost),
 	    cmocka_unit_test(mariadb_may_drop_acknowledged_commits_when_it_rejoins),
 	    cmocka_unit_test(what_clients_have_read_stays_and_the_guard_bounds_stale_reads),
 	    cmocka_unit_test(without_amnesia_markers_or_the_guard_the_losses_of_real_clusters_come_back),

@@ -9,15 +9,12 @@
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
 
-/* An election without proof waits so long for the missing nodes. */
-#define PROOF_WAIT_MS 300000
-
-/* `systole give-up` ends that wait with a record of at least this version, which no primary reaches. */
+/* An election without proof waits, until a person accepts the loss. That is a record of at least this version, which no primary reaches. */
 #define VERSION_GIVEN_UP 1000000000
 
 enum proof {
 	PROOF_AWAITED = 0, /* a missing node may have it */
-	PROOF_NONE,	   /* the election goes on without it: acknowledged writes may be lost */
+	PROOF_WAIVED,	   /* by a person: the election goes on, and acknowledged writes may be lost */
 	PROOF_GIVEN,
 };
 
@@ -27,7 +24,6 @@ struct vouchers {
 	uint64_t vouching; /* have forgotten nothing */
 	uint64_t covered;  /* have forgotten at most what the last primary had */
 	uint64_t replaced; /* are empty, or restored from a backup */
-	uint64_t empty;	   /* their disks may only not be mounted yet */
 	enum tri last;	   /* the last primary has all its data; UNKNOWN: it is missing */
 };
 
@@ -37,7 +33,7 @@ void vouchers_add(struct vouchers *vouchers, const struct facts *facts, const st
 enum proof proof_of(const struct config *config, const struct facts *facts, const struct vouchers *vouchers);
 /* Returns what the nodes that are up would prove, if they reported. */
 enum proof proof_expected(const struct config *config, const struct facts *facts);
-/* Says which node is awaited, for how long, and what follows. */
+/* Says which node is awaited, and how a person ends the wait. */
 struct verdict proof_refusal(const struct config *config, const struct facts *facts);
 
 /* What a node knows of its disk when a new server process has started on it. */

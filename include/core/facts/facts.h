@@ -74,7 +74,6 @@ struct server_facts {
 	enum server_state state;
 	enum tri denied;	 /* YES: it lets in neither the administration account nor root */
 	enum tri refuses;	 /* YES: that, or it answers the agent with another error: it does not hang */
-	enum tri advancing;	 /* YES: it does not answer yet, and its process has used processor or disk of late */
 	enum tri writable;	 /* clients may write */
 	enum tri agent_writable; /* MySQL: the agent may, super_read_only is off */
 	uint64_t server_id;	 /* of a server that is to be launched: the one that it will get */
@@ -177,7 +176,6 @@ struct peer_facts {
 	enum tri reads;	      /* it may serve reads */
 	enum tri diverged;    /* so it says, and keeps what it has */
 	enum tri worker;      /* its server is being brought back, or its data copied */
-	enum tri advancing;   /* see struct server_facts; said only with a worker, and not by an older agent */
 	enum tri ill;	      /* a primary that is to hand over, for it ends no commits; see also facts_replica_ill() */
 	enum tri stopped;     /* its applier has an error, so it is no candidate */
 	enum tri damaged;     /* one of its pages is */
@@ -374,7 +372,6 @@ struct facts {
 	char *source;		  /* its node attribute: it is to be a leaf of that node, or of SOURCE_PRIMARY; NULL: it votes */
 	enum tri witness;	  /* this node runs as one */
 	uint64_t rebooted_ms;	  /* decides nothing: traces of release 0.4.0 have it */
-	uint64_t unproved_ms;	  /* for so long an election has lacked only proof, see decide_proof.h */
 	enum preference preference;
 	enum tri preferred_elsewhere; /* another node is to be preferred */
 	enum tri peers_known;	      /* the others' attributes were read; UNKNOWN: nobody has tried */

@@ -38,7 +38,7 @@ struct context {
 	    *expiry_file, *rotated_file, *relay_file, *binlog_list_file, *killed_file, *listener_file, *outsider_file, *preference_file,
 	    *promoted_file, *claimed_file, *unpromoted_file, *property_file, *published_file, *reads_file, *released_file, *rewritten_file,
 	    *reserve_file, *outside_file, *address_fault_file, *heard_file, *hook_said_file, *peers_file, *witnesses_file, *preceding_file,
-	    *unproved_file, *lines_file, *edited_file, *remedy_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file,
+	    *lines_file, *edited_file, *remedy_file, *round_file, *said_file, *server_marker, *sessions_file, *settled_file,
 	    *silent_file, *slowed_file, *sources_file, *refused_file, *sysvars_file, *guarded_file, *resumed_file, *teller_file, *word_file,
 	    *worker_marker, *donor_notes_dir, *follower_prefix, *errand_prefix, *stopped_prefix, *aside_file, *escaped_file,
 	    *truncated_file, *failures_file, *replaced_file, *rebuilds_file, *accept_file, *foreign_file, *local_file, *worker_log,

@@ -18,9 +18,5 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 bool amnesia_is_power_safe(const struct context *ctx);
 /* Returns what a server lacks of the position that it had before its start; "": nothing. NULL: that cannot be told. The caller frees. */
 char *position_forgotten(const struct context *ctx, const struct gtid_set *held);
-/* Returns how long the election after the newest record has lacked proof, by the monotonic clock. */
-uint64_t unproved_ms(const struct context *ctx, const struct facts *facts);
-/* Starts that time when only proof is lacking, and forgets it when there is a primary. */
-void unproved_tend(const struct context *ctx, const struct facts *facts);
 
 #endif

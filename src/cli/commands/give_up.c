@@ -61,7 +61,7 @@ static void loss_print(const struct database *database, const char *name)
 	if (lost && lost->online && lost->published.data == TRI_NO)
 		job_say("%s is up, and its data directory is empty. If its disk is only not mounted, mount it, and nothing is lost.",
 			lost->name);
-	else
+	else if (!lost || !lost->online || lost->published.data != TRI_YES)
 		job_say("If the disk of %s can be recovered, start that node instead, and nothing is lost. If the node returns later, its "
 			"errant transactions are saved there.",
 			name);
@@ -127,7 +127,10 @@ int give_up_command(struct job *job)
 		return -1;
 	struct record record = *database_record(job->database);
 	const char *name = job->request->node;
-	if (database_awaited(job->database))
+	const struct node_view *named = database_node(job->database, name);
+	if (database_awaited(job->database) && named && named->online && named->published.data == TRI_YES)
+		job_say("Each node may have forgotten the last commits of %s. No disk is left to wait for.", name);
+	else if (database_awaited(job->database))
 		job_say("The nodes that are up may have forgotten their last commits. Only %s may still have them.", name);
 	else
 		since_print(job, &record);

@@ -5,6 +5,7 @@
 
 #include "base/str.h"
 #include "cli/view/judge.h"
+#include "core/election/decide_proof.h"
 #include "core/facts/forced.h"
 #include "core/facts/witness.h"
 #include "core/setup/nodelist.h"
@@ -142,6 +143,9 @@ struct record record_forced(const struct database *database, const char *self, c
 		if (node_survives(node) && !node->non_voting) {
 			next.voters++;
 			(void)record_name(&next, node->name);
+			/* Whoever forces the quorum has accepted the loss, so the election must not wait for proof. */
+			if (node->published.amnesia)
+				next.version = VERSION_GIVEN_UP;
 		}
 	bool bound = next.voters == 1 || (record->mode == RECORD_ALONE && str_equal(record->primary, self));
 	next.mode = bound ? RECORD_ALONE : RECORD_MAJORITY;

@@ -111,7 +111,7 @@ static char *node_advice(const struct database *database, const struct node_view
 	if (reason == REASON_PRIMARY_RAN_ALONE && data_may_be_lost(database_node(database, record->primary)))
 		return str_printf("systole give-up %s     # only if its disk is lost; otherwise start that node", record->primary);
 	if (reason == REASON_PROOF_AWAITED && database_awaited(database))
-		return str_printf("systole give-up %s     # only if it will not come back in time", database_awaited(database));
+		return str_printf("systole give-up %s     # only if its data will not come back", database_awaited(database));
 	if (reason == REASON_REPLICATION_STOPPED && (database_primary(database) || database_source_position(database)))
 		return str_printf("systole rebuild %s     # if the cause cannot be fixed", node->name);
 	if (reason == REASON_REPLICATION_STALLED || reason == REASON_APPLIER_HANGS)

@@ -62,7 +62,9 @@ const char *database_awaited(const struct database *database)
 		if (!missing && is_missing(node) && record_names(record, node->name))
 			missing = node->name;
 	}
-	return waits ? missing : NULL;
+	if (!waits)
+		return NULL;
+	return missing ? missing : record->primary;
 }
 
 char *why_not_give_up(const struct overview *overview, const struct database *database, const char *name, enum tri clean)
@@ -73,7 +75,7 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 		return str_dup(NO_QUORUM ". If those nodes are gone for good, see \"The majority is lost\" in the guide");
 	if (primary)
 		return str_printf("%s is the primary: there is nothing to give up", primary->name);
-	/* It need not be fenced: the election goes by the usual rules, as it does when the time is over. */
+	/* It need not be fenced: the election goes by the usual rules. */
 	const char *awaited = database_awaited(database);
 	if (awaited)
 		return str_equal(awaited, name) ? NULL : str_printf("the node that the election waits for is %s", awaited);

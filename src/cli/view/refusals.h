@@ -17,7 +17,7 @@ char *why_not_give_up(const struct overview *overview, const struct database *da
 struct record record_given_up(const struct record *record);
 /* Returns the record that `systole give-up` writes. It also ends a wait for proof, where one has begun or would follow. */
 struct record database_given_up(const struct database *database);
-/* Returns the missing node that an election without proof waits for, or NULL. */
+/* Returns the missing node that an election without proof waits for; the last primary if none is missing. NULL: no election waits. */
 const char *database_awaited(const struct database *database);
 /* Returns the first online voting replica whose epoch record is older than `record`, or NULL. It skips a node that is recovering. */
 const struct node_view *node_lacking_record(const struct database *database, const struct record *record);

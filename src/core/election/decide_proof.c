@@ -12,8 +12,6 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 
-#define COUNTDOWN_STEP_S 10 /* each change of the message is logged on every node */
-
 void vouchers_add(struct vouchers *vouchers, const struct facts *facts, const struct peer_facts *peer)
 {
 	const struct record *newest = facts_record(facts);
@@ -24,7 +22,6 @@ void vouchers_add(struct vouchers *vouchers, const struct facts *facts, const st
 	vouchers->vouching += has_data && !peer->amnesia;
 	vouchers->covered += has_data && peer->amnesia && of_last_epoch;
 	vouchers->replaced += !has_data || peer->amnesia == AMNESIA_RESTORE;
-	vouchers->empty += peer->data == TRI_NO;
 	if (str_equal(peer->name, newest->primary))
 		vouchers->last = tri_of(has_data && peer->amnesia < AMNESIA_DATA);
 }
@@ -44,17 +41,6 @@ static bool proof_is_needed(const struct config *config, const struct facts *fac
 	       !gtid_set_empty(facts->server.executed) && facts->accept_data != TRI_YES;
 }
 
-/* Tells whether the last primary is back, and its server advances in its crash recovery. One plain server would be waited for, too.
- * The role alone says nothing: a node whose server is stopped, or fails at every start, is "recovering" as well. */
-static bool last_primary_recovers(const struct facts *facts)
-{
-	const struct peer_facts *last = facts_find(facts, facts_record(facts)->primary);
-	if (!last || last->role != ROLE_RECOVERING || last->data != TRI_UNKNOWN)
-		return false;
-	/* An older agent does not say whether its server advances. Its worker gives up a server that fails or hangs. */
-	return last->advancing == TRI_UNKNOWN ? last->worker == TRI_YES : last->advancing == TRI_YES;
-}
-
 enum proof proof_of(const struct config *config, const struct facts *facts, const struct vouchers *vouchers)
 {
 	const struct record *newest = facts_record(facts);
@@ -70,12 +56,7 @@ enum proof proof_of(const struct config *config, const struct facts *facts, cons
 	/* A person who restores the whole cluster has chosen what is lost. */
 	if (all && vouchers->replaced == vouchers->present)
 		return PROOF_GIVEN;
-	/* No disk is left to wait for. An empty node counts as missing, because its disk may be mounted late. */
-	if (all && !vouchers->empty)
-		return PROOF_NONE;
-	if (last_primary_recovers(facts) && newest->version < VERSION_GIVEN_UP)
-		return PROOF_AWAITED;
-	return facts->unproved_ms >= PROOF_WAIT_MS || newest->version >= VERSION_GIVEN_UP ? PROOF_NONE : PROOF_AWAITED;
+	return newest->version >= VERSION_GIVEN_UP ? PROOF_WAIVED : PROOF_AWAITED;
 }
 
 /* Tells whether a node can report, or has done so. An empty node begins to recover as soon as it has reported. */
@@ -101,7 +82,8 @@ static bool is_missing(const struct config *config, const struct facts *facts, c
 	return !peer || !takes_part(facts, peer) || peer->data == TRI_NO;
 }
 
-/* Returns the name of a missing database node, the last primary first. The caller frees. */
+/* Returns the name of a missing database node, the last primary first, or NULL. An empty node counts as missing, because its disk may be
+ * mounted late. The caller frees. */
 static char *awaited_name(const struct config *config, const struct facts *facts)
 {
 	const struct record *newest = facts_record(facts);
@@ -112,23 +94,29 @@ static char *awaited_name(const struct config *config, const struct facts *facts
 			return str_dup(name);
 		at += strlen(name);
 	}
-	return str_dup("another node");
+	return NULL;
+}
+
+/* Returns what brings a missing node back, or ends the wait for it. The caller frees. */
+static char *awaited_remedy(const struct facts *facts, const char *name)
+{
+	const struct peer_facts *awaited = facts_find(facts, name);
+	if (awaited && awaited->data == TRI_NO)
+		return str_dup("its data directory is empty. Mount its disk, and restart it");
+	if (awaited && awaited->role == ROLE_RECOVERING && awaited->worker == TRI_YES)
+		return str_dup("the cluster waits until its server has recovered");
+	return str_printf("start it, or lose them: systole give-up %.64s", name);
 }
 
 struct verdict proof_refusal(const struct config *config, const struct facts *facts)
 {
 	_cleanup_free_ char *name = awaited_name(config, facts);
-	if (last_primary_recovers(facts))
+	if (!name)
 		return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
-				       "only %.64s may have the last acknowledged writes: the cluster waits until its server has recovered",
-				       name);
-	uint64_t left_s = PROOF_WAIT_MS / 1000 - facts->unproved_ms / 1000 / COUNTDOWN_STEP_S * COUNTDOWN_STEP_S;
-	const struct peer_facts *awaited = facts_find(facts, name);
-	bool is_empty = awaited && awaited->data == TRI_NO;
-	const char *remedy = is_empty ? "its data directory is empty. Mount its disk, and restart it" : "start it";
-	return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC,
-			       "only %.64s may have the last acknowledged writes: %s. In %llu s the cluster goes on without them", name,
-			       remedy, (unsigned long long)left_s);
+				       "each node may have forgotten the last acknowledged writes. To lose them: systole give-up %.64s",
+				       facts_record(facts)->primary);
+	_cleanup_free_ char *remedy = awaited_remedy(facts, name);
+	return verdict_because(REASON_PROOF_AWAITED, OCF_ERR_GENERIC, "only %.64s may have the last acknowledged writes: %s", name, remedy);
 }
 
 enum amnesia amnesia_cause(const struct facts *facts, const struct disk_evidence *evidence)

@@ -240,7 +240,7 @@ static const struct {
 	"The disk has failed a write, and may lack what the server has received since. Systole restarts the server when the disk works "
 	"again. In maintenance mode, that waits for the end of the maintenance. Check the storage."},
     [REASON_NOT_POWER_SAFE] = {"not-power-safe", SEVERITY_WARNING, TOPIC_SERVERS,
-	"\"this replica may have acknowledged commits before its disk had them\"",
+	"\"this replica may acknowledge commits before its disk has them: systole restart NODE\"",
 	"Its server was started by an earlier Systole or by hand, or somebody has changed sync_relay_log. After a power cut of all nodes, "
 	"the cluster would wait for the last primary. Run `systole restart`."},
     [REASON_ACKNOWLEDGEMENTS_SLOW] = {"acknowledgements-slow", SEVERITY_WARNING, TOPIC_SERVERS,
@@ -286,10 +286,11 @@ static const struct {
 	"NODE was running without replicas. Start NODE again. If its disk is lost for good: "
 	"[The primary is destroyed](../runbooks/primary-destroyed.md)."},
     [REASON_PROOF_AWAITED] = {"waits-for-last-writes", SEVERITY_NOTE, TOPIC_ELECTIONS,
-	"\"only NODE may have the last acknowledged writes: start it. In N s the cluster goes on without them\"",
+	"\"only NODE may have the last acknowledged writes: start it, or lose them: systole give-up NODE\", \"each node may have "
+	"forgotten the last acknowledged writes\"",
 	"A node that is up may have forgotten commits, in a power cut, a disk failure, a crash recovery or a restore. "
 	"Start NODE with its disk, and nothing is lost. "
-	"`systole give-up NODE` ends the wait: [After a power cut](../runbooks/no-primary.md#after-a-power-cut)."},
+	"Only `systole give-up NODE` ends the wait without it: [After a power cut](../runbooks/no-primary.md#after-a-power-cut)."},
     [REASON_NOT_PROMOTABLE] = {"not-promotable", SEVERITY_NOTE, TOPIC_ELECTIONS,
 	"\"not to be promoted: ...\"",
 	"There is no primary, and the message says why this node cannot be promoted. `systole why` shows all nodes."},

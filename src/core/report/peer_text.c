@@ -83,8 +83,6 @@ static char *rare_fields(const struct facts *facts)
 		strbuf_add(&out, " released=yes");
 	if (facts->amnesia)
 		strbuf_addf(&out, " amnesia=%s amnesia_epoch=%llu", amnesia_name(facts->amnesia), (unsigned long long)facts->amnesia_epoch);
-	if (facts->worker == TRI_YES || facts->detached == TRI_YES)
-		strbuf_addf(&out, " advancing=%s", facts->server.advancing == TRI_YES ? "yes" : "no");
 	if (facts->loading == TRI_YES)
 		strbuf_add(&out, " loading=yes");
 	if (facts->server.channels)
@@ -189,8 +187,6 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->reads = tri_of(str_equal(fields_get(fields, "reads"), "yes"));
 	peer->diverged = tri_of(str_equal(fields_get(fields, "diverged"), "yes"));
 	peer->worker = tri_of(str_equal(fields_get(fields, "worker"), "yes"));
-	const char *advancing = fields_get(fields, "advancing");
-	peer->advancing = advancing ? tri_of(str_equal(advancing, "yes")) : TRI_UNKNOWN;
 	peer->ill = tri_of(str_equal(fields_get(fields, "ill"), "yes"));
 	peer->stopped = tri_of(str_equal(fields_get(fields, "stopped"), "yes"));
 	peer->damaged = tri_of(str_equal(fields_get(fields, "pages"), "damaged"));

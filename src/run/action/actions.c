@@ -182,7 +182,6 @@ static struct verdict stop(struct context *ctx)
 		page_checker_end(ctx);
 		archiver_end(ctx);
 		syncer_finish(ctx);
-		store_remove(ctx->unproved_file);
 		store_remove(ctx->server_marker);
 		store_remove(ctx->binlog_list_file);
 		parameters_try_anew(ctx);

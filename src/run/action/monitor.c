@@ -6,6 +6,7 @@
 #include "base/str.h"
 #include "core/action/decide.h"
 #include "core/action/decide_warning.h"
+#include "core/election/decide_proof.h"
 #include "core/facts/facts.h"
 #include "core/facts/ownership.h"
 #include "core/facts/record.h"
@@ -45,7 +46,6 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
-#include "run/observe/amnesia.h"
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
 #include "run/observe/progress.h"
@@ -127,8 +127,8 @@ static struct verdict monitor_unseen(struct context *ctx)
 static void hear_of_giving_up(struct context *ctx, const struct facts *facts)
 {
 	struct error err;
-	bool waits = (facts->record.mode == RECORD_ALONE || facts->unproved_ms) && facts->local_role == ROLE_REPLICA &&
-		     facts->peers_known != TRI_NO;
+	bool lacks_proof = facts->peers_known == TRI_YES && proof_expected(&ctx->config, facts) == PROOF_AWAITED;
+	bool waits = (facts->record.mode == RECORD_ALONE || lacks_proof) && facts->local_role == ROLE_REPLICA && facts->peers_known != TRI_NO;
 	if (ctx->config.instance.interval_ms && waits && !facts_primary(facts) && property_keep(ctx, &err))
 		log_warning("the cluster property that accepts the loss of the unreplicated writes of %s: %s", facts->record.primary,
 			    err.sentence);
@@ -194,7 +194,6 @@ static void monitor_publish(struct context *ctx, struct facts *facts, const stru
 static void monitor_tend(struct context *ctx, const struct facts *facts, const struct verdict *verdict)
 {
 	hear_of_giving_up(ctx, facts);
-	unproved_tend(ctx, facts);
 	if (facts->replaced && facts_in_sync(facts, verdict))
 		note_remove(ctx, NOTE_REPLACED);
 	/* It has been compared with the primary since. */

@@ -156,8 +156,7 @@ static void acknowledgements_gather(const struct context *ctx, const struct fact
 	bool acknowledges = ctx->config.instance.clustered && server->has_source == TRI_YES && server->replica_on == TRI_YES;
 	if (!ctx->config.power_safe || !acknowledges || gtid_set_empty(server->executed) || amnesia_is_power_safe(ctx))
 		return;
-	warnings->of[WARNING_UNSYNCED] = str_printf("this replica may have acknowledged commits before its disk had them, because "
-						    "power_safe takes effect when Systole starts the server: systole restart %s",
+	warnings->of[WARNING_UNSYNCED] = str_printf("this replica may acknowledge commits before its disk has them: systole restart %s",
 						    ctx->config.instance.node);
 }
 

@@ -108,7 +108,7 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	_cleanup_free_ char *ids = str_printf("%s%s%s", well ? "" : reason_id(verdict->id), unfit.id ? "," : "", reason_id(unfit.id));
 	attribute_publish(ctx, ATTRIBUTE_REASON, ids, renew);
 	attribute_publish(ctx, ATTRIBUTE_TROUBLE, well ? "" : verdict->reason, renew);
-	attribute_publish(ctx, ATTRIBUTE_UNFIT, unfit.text, renew || unfit.id == REASON_PROOF_AWAITED);
+	attribute_publish(ctx, ATTRIBUTE_UNFIT, unfit.text, renew);
 	_cleanup_free_ char *lost = lost_writes_text(ctx), *workers = workers_trouble(ctx);
 	attribute_publish(ctx, ATTRIBUTE_WORKERS, workers, renew);
 	attribute_publish(ctx, ATTRIBUTE_LOST, lost, renew);

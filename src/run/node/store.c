@@ -153,8 +153,6 @@ static const struct {
     [NOTE_TARGET] = {STORE_BOOT, "target", "a position of the primary that this node has yet to reach", .max = 2 * GTID_TEXT_MAX},
     [NOTE_PRECEDING] = {STORE_BOOT, "preceding",
 	"a primary's epoch, and the saved transactions that this node is to get back from it", .member = OWN(preceding_file)},
-    [NOTE_UNPROVED] = {STORE_BOOT, "unproved",
-	"the epoch after which an election lacks proof, and when its wait ends", .member = OWN(unproved_file)},
     [NOTE_RELAY_LIST] = {STORE_BOOT, "received-list", .meaning = "where the server lists the files of its relay log"},
     [NOTE_LINES] = {STORE_BOOT, "option-lines",
 	"the option files as the server was started with them", .max = 1 << 20, .member = OWN(lines_file)},

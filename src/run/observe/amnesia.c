@@ -6,13 +6,12 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/election/decide_proof.h"
-#include "core/election/decide_score.h"
 #include "core/facts/members.h"
 #include "core/facts/topology.h"
-#include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/binlog/holder.h"
+#include "run/binlog/relay_sync.h"
 #include "run/binlog/syncer.h"
 #include "run/binlog/tail.h"
 #include "run/node/store.h"
@@ -107,6 +106,17 @@ static void whole_note(const struct context *ctx, const struct gtid_set *held)
 		(void)note_set(ctx, NOTE_HOLDING, text, NULL);
 }
 
+/* Syncs what a replica has got back. Its source asks for no acknowledgement of old commits, so nothing else has synced them yet, and a
+ * power cut would take them from a node that vouches. */
+static bool regained_is_synced(struct context *ctx, const struct server_facts *server)
+{
+	if (server_drained(server) == TRI_YES || server->has_source == TRI_NO || !amnesia_is_power_safe(ctx))
+		return true;
+	if (relay_files_sync(ctx, RELAY_FILES_ALL, &ctx->last))
+		return false;
+	return !relay_sync_has_failed(ctx);
+}
+
 void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, struct facts *facts)
 {
 	/* These are read in the reverse order of their writing, because a monitor and a worker may look at once. */
@@ -131,7 +141,7 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 		note_raise(&note, cause, epoch);
 		noted = held && amnesia_note(ctx, note.cause, note.epoch, &ctx->last) == 0;
 	}
-	if (note.cause && amnesia_is_over(facts, caught_up)) {
+	if (note.cause && amnesia_is_over(facts, caught_up) && regained_is_synced(ctx, &facts->server)) {
 		note_remove(ctx, NOTE_AMNESIA);
 		preceding_drop(ctx, caught_up ? facts_record(facts)->epoch : 0);
 		note = (struct note){0};
@@ -149,29 +159,4 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 		power_safety_note(ctx, &facts->server, is_new);
 	if (clean && (file_remove(note_path(ctx, NOTE_CLEAN_STOP), &ctx->last) || file_sync(ctx->state_dir, &ctx->last)))
 		log_warning("a power cut would pass for a clean stop: %s", ctx->last.sentence);
-}
-
-uint64_t unproved_ms(const struct context *ctx, const struct facts *facts)
-{
-	_cleanup_free_ char *text = note_get(ctx, NOTE_UNPROVED);
-	const char *at = text;
-	uint64_t epoch, end_ms;
-	if (!at || !parse_digits(&at, &epoch) || epoch != facts_record(facts)->epoch || *at != ' ' ||
-	    !parse_u64(at + 1, 0, clock_now_ms() + PROOF_WAIT_MS, &end_ms))
-		return 0;
-	return PROOF_WAIT_MS - clock_left_ms(end_ms);
-}
-
-void unproved_tend(const struct context *ctx, const struct facts *facts)
-{
-	struct unfit unfit;
-	(void)decide_score(&ctx->config, facts, &unfit);
-	if (facts->unproved_ms && facts_primary(facts))
-		note_remove(ctx, NOTE_UNPROVED);
-	if (facts->unproved_ms || unfit.id != REASON_PROOF_AWAITED)
-		return;
-	_cleanup_free_ char *text =
-	    str_printf("%llu %llu", (unsigned long long)facts_record(facts)->epoch, (unsigned long long)clock_now_ms() + PROOF_WAIT_MS);
-	log_warning("%s", unfit.text);
-	(void)note_set(ctx, NOTE_UNPROVED, text, NULL);
 }

@@ -246,7 +246,6 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		primary_observe(ctx, look, &facts);
 	if (ctx->config.instance.clustered && facts.server.state == SERVER_UP)
 		amnesia_observe(ctx, promised, target_observe(ctx, &facts), &facts);
-	facts.unproved_ms = unproved_ms(ctx, &facts);
 	if (facts.server.state == SERVER_DEAD && (look & LOOK_TAIL))
 		tail_observe(ctx, &facts);
 	if (ctx->config.instance.clustered && (look & LOOK_CLEAN))

@@ -456,16 +456,6 @@ static void look_patiently(struct context *ctx, struct facts *facts)
 	}
 }
 
-/* Tells whether a server that does not answer has done something within the last minute, as it does in a crash recovery. */
-static bool server_advances(const struct context *ctx, enum server_state state)
-{
-	struct proc_usage usage;
-	struct error ignored;
-	if (state != SERVER_STARTING && state != SERVER_BUSY)
-		return false;
-	return proc_usage(&ctx->server, &usage, &ignored) == 0 && !is_idle(ctx, &usage, SILENT_MS);
-}
-
 void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 {
 	struct server_facts *server = &facts->server;
@@ -488,8 +478,6 @@ void server_observe(struct context *ctx, unsigned int look, struct facts *facts)
 	/* The connection of one that dies breaks a moment before its process is gone. */
 	if (server->state == SERVER_UNKNOWN && ctx->config.instance.interval_ms && proc_wait_dead(&ctx->server, clock_now_ms() + DIES_MS))
 		server->state = SERVER_DEAD;
-	if (facts->worker == TRI_YES || facts->detached == TRI_YES)
-		server->advancing = tri_of(server_advances(ctx, server->state));
 	if (server->state != SERVER_UP)
 		return;
 	if (server->has_source == TRI_YES)

@@ -8,7 +8,7 @@ from commandkit.ask import says
 from durabilitykit.look import set_parameters, wait_whole
 from labkit.shell import run
 
-from .look import AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, wait_is_over, whole
+from .look import AWAITS, STATE, is_writable, loss_is_told, person_gives_up, some_writes, wait_for_verdict, whole
 from .older import standby
 from .power import SYNCER, boot, power_cut
 
@@ -90,15 +90,14 @@ def mounted_late(lab):
 
 
 def never_starts(lab):
-    """After a power cut of all, the primary's machine is back, but its server fails at every start. The wait for it ends."""
+    """After a power cut of all, the primary's machine is back, but its server fails at every start. A person ends the wait for it."""
     primary, *replicas = whole(lab)
     lab.node(primary).run(f"cd {lab.datadir}; head -c 12M /dev/urandom > damaged; chown mysql: damaged; mv damaged ibdata1; sync -f .", check=True)
     power_cut(lab, replicas)
     boot(lab, *lab.nodes)
     lab.wait_until(lambda: any("start" in failure for failure in lab.state().failures), 120, f"the start of {primary} to fail")
     check(not wait_for_verdict(lab, replicas), "the replicas have not waited for the primary")
-    wait_is_over(lab, replicas)
-    lab.wait_until(lambda: any(is_writable(lab, name) for name in replicas), 60, "the wait to end")
+    person_gives_up(lab, replicas[0], primary)
     some_writes(lab)
     loss_is_told(lab, next(name for name in replicas if is_writable(lab, name)), "acknowledged writes may be lost")
 
@@ -122,7 +121,7 @@ def primary_had_synced(lab):
     judge_data(lab, later)
 
 
-NEVER_STARTS = ("the wait ends for a primary whose server never starts", never_starts)       # it leaves that node broken
+NEVER_STARTS = ("give-up ends the wait for a primary whose server never starts", never_starts)       # it leaves that node broken
 TESTS = [("disks that fail without a boot lose nothing", storage_fails),
          ("the replicas wait for a primary whose disk is mounted late", mounted_late),
          ("a node that lost its power as the primary vouches", primary_had_synced),

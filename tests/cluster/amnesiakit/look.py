@@ -29,10 +29,11 @@ def wait_for_verdict(lab, names, refusal=AWAITS):
     return any(is_writable(lab, name) for name in names)
 
 
-def wait_is_over(lab, names):
-    """Moves the end of these nodes' five minutes into the past."""
-    for name in names:
-        lab.wait_until(lambda node=lab.node(name): node.run("sed -i 's/ .*/ 1/' /run/systole/db/unproved").ok, 30, f"{name} to count down")
+def person_gives_up(lab, name, lost):
+    """Types the command that a waiting node prints."""
+    says(lab, name, f"systole give-up {lost}")
+    code, text = systole(lab, name, "give-up", lost, "--yes")
+    check(code == 0, text)
 
 
 def some_writes(lab):

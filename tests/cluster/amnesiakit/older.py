@@ -9,7 +9,7 @@ from durabilitykit.look import set_parameters, wait_whole
 from labkit import lived_in
 from rejoinkit.data import diverge, wait_refilled
 
-from .look import STATE, loss_is_told, some_writes, wait_for_verdict, wait_is_over, whole
+from .look import STATE, loss_is_told, person_gives_up, some_writes, wait_for_verdict, whole
 
 
 def must(lab, name, *words):
@@ -93,7 +93,7 @@ def seeded_survivor(lab):
         lab.wait_until(lambda: primary not in lab.state().online, 30, f"{primary} to be missed")
         lab.node(primary).power_on()
     says(lab, replica, "its data directory is empty")
-    wait_is_over(lab, [replica])
+    person_gives_up(lab, replica, primary)
     says(lab, replica, "set durability=adaptive until")
     set_parameters(lab, durability="adaptive")
     wait_whole(lab)

@@ -1,4 +1,4 @@
-"""All nodes lose their power while the appliers lag, with default parameters."""
+"""All nodes lose their power while the appliers lag, and no replica syncs before it acknowledges."""
 import concurrent.futures
 import contextlib
 import itertools
@@ -12,9 +12,10 @@ from durabilitykit.look import wait_whole
 from siteskit.witness import run_alone
 from upkeepkit.command import ends
 
-from .look import ALERT, AWAITS, STATE, is_writable, loss_is_told, some_writes, wait_for_verdict, wait_is_over, whole
+from .look import ALERT, STATE, is_writable, loss_is_told, person_gives_up, some_writes, wait_for_verdict, whole
 
 BETWEEN_S = 20
+WAIT_S = 330
 ROLES = ("primary", "first replica", "second replica")
 SYNCER = "$(grep -o '[0-9]*' /run/systole/db/syncer | head -n 1)"
 SLOW = """#!/bin/bash
@@ -163,27 +164,26 @@ def long_recovery(lab):
     log = power_cut(lab, replicas, synced=False)
     boot(lab, primary, *replicas)
     says(lab, replicas[0], "waits until its server has recovered")
-    wait_is_over(lab, replicas)
     time.sleep(6)       # three monitors
-    check(not wait_for_verdict(lab, replicas, "waits until its server has recovered"), "the five minutes have ended the wait")
+    check(not wait_for_verdict(lab, replicas, "waits until its server has recovered"), "the replicas have not waited for the recovery")
     lab.node(primary).run("rm /etc/slow", check=True)
     whole(lab)
     judge_data(lab, log)
     check(not any("start" in failure for failure in lab.state().failures), f"the recovery was killed: {lab.state().failures}")
 
 
-def wait_ends(lab):
-    """The new primary runs without replicas, which must not hide the loss."""
-    _, replica = whole(lab)
+def wait_lasts(lab):
+    """The replica waits for longer than any release has. Then a person gives up. The new primary runs without
+    replicas, which must not hide the loss."""
+    primary, replica = whole(lab)
     power_cut(lab, [replica])
     boot(lab, replica, lab.witness)
-    shown = []
-
-    def promoted():
-        shown.extend(map(int, re.findall(AWAITS + r".*? In (\d+) s", plain(systole(lab, replica)[1]))))
-        return is_writable(lab, replica)
-    lab.wait_until(promoted, 360, "the wait to end", interval=5)
-    check(shown and shown == sorted(shown, reverse=True) and shown[0] > 200 and shown[-1] < 100, f"the countdown was {shown}")
+    check(not wait_for_verdict(lab, [replica]), "the replica has not waited for the primary")
+    end = time.monotonic() + WAIT_S
+    while time.monotonic() < end:
+        check_law(not is_writable(lab, replica), "the cluster has given up writes by itself")
+        time.sleep(5)
+    person_gives_up(lab, replica, primary)
     some_writes(lab)
     loss_is_told(lab, replica, "acknowledged writes may be lost")
 
@@ -197,4 +197,4 @@ TORN = [("relay logs that end in zeros are applied without the primary", torn_by
 OF_PAIR = [("give-up ends the wait of a pair with a witness", TORN[0][1]),
            ("give-up lets a pair go on without unreplicated writes", alone_given_up)]
 LAST = [("the replicas wait for a crash recovery that outlasts the start", long_recovery, "mariadb")]       # it leaves the script there
-LONG = [("the wait is counted down, and ends by itself", wait_ends)]
+LONG = [("the wait for a lost primary never ends by itself", wait_lasts)]

@@ -5,7 +5,7 @@ import time
 
 from suite import check, judge_data
 
-from .look import boot_broken, crm_mon, mend_server, others, set_parameters, wait_for_sentence, wait_whole
+from .look import boot_broken, crm_mon, mend_server, others, wait_for_sentence, wait_whole
 
 ROLES = ("primary", "fresh", "stale")       # fresh: the replica that has everything; stale: the one that lacks the newest
 BETWEEN = 3.0                               # seconds between two returns
@@ -93,7 +93,7 @@ def cold_start(lab, order, stale_first):
 
 
 def primary_never_returns(lab):
-    """Its disk is the only one that synced each commit without power_safe; with it the others' are enough."""
+    """The disks of the others are enough."""
     with Outage(lab, stale_first=True) as outage:
         outage.cut()
         outage.switch_on("stale", "fresh")
@@ -127,23 +127,16 @@ def one_returns(lab):
     return f"{outage.newest} acknowledged writes were not on the first one, 0 lost; {first!r}"
 
 
-def with_power_safe(test):
-    def run(lab):
-        set_parameters(lab, power_safe="true")
-        return test(lab)
-    return run
-
-
 def of_order(order, stale_first):
-    return f"power cut of all; they return: {', '.join(order)}", with_power_safe(lambda lab: cold_start(lab, order, stale_first))
+    return f"power cut of all; they return: {', '.join(order)}", lambda lab: cold_start(lab, order, stale_first)
 
 
 ORDERS = list(itertools.permutations(ROLES))
 ALL = [of_order(order, number % 2 == 0) for number, order in enumerate(ORDERS)]
 FEW = [ALL[ORDERS.index(order)] for order in (("stale", "fresh", "primary"), ("stale", "primary", "fresh"))]
 LAST = [
-    ("power cut of all; the primary never returns", with_power_safe(primary_never_returns)),
-    ("power cut of all; one returns", with_power_safe(one_returns)),
+    ("power cut of all; the primary never returns", primary_never_returns),
+    ("power cut of all; one returns", one_returns),
 ]
 
 
