@@ -108,6 +108,7 @@ WITHOUT_LAB = [
     without_lab("portable", "every source compiles with GCC 11, against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 3, Tier.CHECKS),
     without_lab("address", "the agent of the address beside IPaddr2, in a network of namespaces", suite("address/run"), 1),
     without_lab("filter", "the guard's packet filter, on this kernel and on Linux 5.10", suite("filter/run"), 3),
+    without_lab("queue", "the queue for acknowledgements, on this kernel and on Linux 6.1 and 5.10", suite("queue/run"), 2),
 ]
 
 # A second server runs what the servers do differently: binary logs, semi-sync, copies, restores and grants.

@@ -40,8 +40,6 @@ enum warning {
 	WARNING_NOTIFY,
 	WARNING_HAZARD, /* a harmful setting of Pacemaker */
 	WARNING_COLOCATION,
-	WARNING_UNSYNCED,	 /* it acknowledges what its disk lacks, in spite of power_safe */
-	WARNING_ACKNOWLEDGEMENTS, /* they are slow, or do not pass */
 	WARNING_COUNT
 };
 

@@ -19,7 +19,9 @@ void holder_tend(struct context *ctx, const struct facts *facts);
 struct proc holder_revive(struct context *ctx);
 /* Makes sure that a server acknowledges nothing unsynced to a source at this port, before its receiver is started. */
 int holder_prepare_source(struct context *ctx, uint64_t port, struct error *err);
-/* Says why a replica's acknowledgements are slow or do not pass, or returns NULL. The caller frees. */
-char *holder_trouble(const struct context *ctx, const struct server_facts *server);
+/* Says why a holder releases no acknowledgement, or returns NULL. The caller frees. */
+char *holder_trouble(const struct context *ctx);
+/* Says why a replica has no holder, and so is slow, or returns NULL. The caller frees. */
+char *holder_absence(const struct context *ctx);
 
 #endif

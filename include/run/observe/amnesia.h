@@ -14,8 +14,8 @@ int amnesia_note(const struct context *ctx, enum amnesia cause, uint64_t epoch, 
 /* Adds the amnesia of a running server to the facts. The first look at a process may begin it, and any look may end it. promised: by the
  * local file. */
 void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, struct facts *facts);
-/* Tells whether the last server that was looked at has acknowledged only what its disk had. */
-bool amnesia_is_power_safe(const struct context *ctx);
+/* Notes for `systole` that a replica with power_safe is slow, or does not sync before it acknowledges. */
+void power_safety_say(const struct context *ctx, const struct facts *facts);
 /* Returns what a server lacks of the position that it had before its start; "": nothing. NULL: that cannot be told. The caller frees. */
 char *position_forgotten(const struct context *ctx, const struct gtid_set *held);
 

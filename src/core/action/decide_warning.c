@@ -41,8 +41,6 @@ static const struct {
     [WARNING_NOTIFY] = {"notify", REASON_NOTIFY_OFF, ROLE_UNKNOWN},
     [WARNING_HAZARD] = {"hazard", REASON_HARMFUL_SETTING, ROLE_UNKNOWN},
     [WARNING_COLOCATION] = {"colocation", REASON_ADDRESS_NOT_COLOCATED, ROLE_PRIMARY},
-    [WARNING_UNSYNCED] = {"unsynced", REASON_NOT_POWER_SAFE, ROLE_REPLICA},
-    [WARNING_ACKNOWLEDGEMENTS] = {"acknowledgements", REASON_ACKNOWLEDGEMENTS_SLOW, ROLE_REPLICA},
 };
 _Static_assert(ARRAY_LENGTH(kinds) == WARNING_COUNT, "every warning has a row");
 
@@ -144,5 +142,5 @@ struct verdict decide_warning(const struct config *config, const struct facts *f
 	if (warnings->of[WARNING_FULL])
 		return caused_by_disk(warnings->of[WARNING_FULL], &verdict);
 	/* With these all is well until the disk is full, an election is not held, or an address is with a replica. */
-	return first_of(config, warnings, WARNING_ROOM, WARNING_COUNT - 1, verdict);
+	return first_of(config, warnings, WARNING_ROOM, WARNING_COLOCATION, verdict);
 }

@@ -68,7 +68,8 @@ static const struct {
 	"The database works, but clients may not reach the primary. The message ends with what [your program](../how-to/load-balancers.md#when-it-fails) "
 	"printed last, or with why it is not run. Fix that. The next attempt follows within half a minute, and its success ends the message."},
     [REASON_PROCESS_NOT_RUNNING] = {"process-not-running", SEVERITY_PROBLEM, TOPIC_CLUSTER,
-	"\"systole-guard cannot start: ...\", \"... has crashed or was killed 3 times\", \"... hangs\"",
+	"\"systole-guard cannot start: ...\", \"... has crashed or was killed 3 times\", \"... hangs\", \"systole-holder releases no "
+	"acknowledgement\"",
 	"One of the [background processes](files.md#processes) does not do its work. Monitors start it again, so fix the cause, or kill "
 	"one that hangs. After crashes, the message stays for a minute, or for ten if the process runs only at times."},
     [REASON_PROMOTED_BY_HAND] = {"promoted-by-hand", SEVERITY_PROBLEM, TOPIC_CLUSTER,
@@ -239,15 +240,6 @@ static const struct {
 	"\"a sync of the relay log has failed, so this replica acknowledges no commit\"",
 	"The disk has failed a write, and may lack what the server has received since. Systole restarts the server when the disk works "
 	"again. In maintenance mode, that waits for the end of the maintenance. Check the storage."},
-    [REASON_NOT_POWER_SAFE] = {"not-power-safe", SEVERITY_WARNING, TOPIC_SERVERS,
-	"\"this replica may acknowledge commits before its disk has them: systole restart NODE\"",
-	"Its server was started by an earlier Systole or by hand, or somebody has changed sync_relay_log. After a power cut of all nodes, "
-	"the cluster would wait for the last primary. Run `systole restart`."},
-    [REASON_ACKNOWLEDGEMENTS_SLOW] = {"acknowledgements-slow", SEVERITY_WARNING, TOPIC_SERVERS,
-	"\"commits are slow: this replica syncs each event, and not each group, because ...\", \"this replica acknowledges no commit, "
-	"because ...\"",
-	"Systole cannot use the kernel's packet queue, or cannot find the relay log. No write is at risk. "
-	"[Power cuts](../explanation/durability.md#power-cuts) says what the queue needs."},
     [REASON_DISK_NEARLY_FULL] = {"disk-nearly-full", SEVERITY_PROBLEM, TOPIC_SERVERS,
 	"\"the disk of DIRECTORY is N % full: N MB are left. Free some space\"",
 	"Nothing has stopped yet. Systole [frees the space that it holds](../explanation/failure-detection.md#before-a-disk-is-full). You must free "

@@ -26,6 +26,7 @@
 #include "run/action/worker.h"
 #include "run/archive/archiver.h"
 #include "run/backup/backup_needs.h"
+#include "run/binlog/holder.h"
 #include "run/binlog/syncer.h"
 #include "run/cache/warmer.h"
 #include "run/clients/tracker.h"
@@ -46,6 +47,7 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
+#include "run/observe/amnesia.h"
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
 #include "run/observe/progress.h"
@@ -260,6 +262,7 @@ static struct verdict stall_find(struct context *ctx, struct facts *facts, struc
 static void workers_tend(struct context *ctx, const struct facts *facts, bool open, struct warnings *warnings)
 {
 	syncer_tend(ctx, facts, server_watch);
+	power_safety_say(ctx, facts);
 	tracker_tend(ctx);
 	warmer_tend(ctx, facts);
 	compare_tend(ctx, facts, open);
@@ -274,6 +277,8 @@ static void workers_tend(struct context *ctx, const struct facts *facts, bool op
 	site_watch_tend(ctx, facts);
 	guard_tend(ctx, open);
 	warnings->of[WARNING_WORKER] = workers_trouble(ctx);
+	if (!warnings->of[WARNING_WORKER])
+		warnings->of[WARNING_WORKER] = holder_trouble(ctx);
 }
 
 /* Tells whether a replica finds for the first time that the primary does not answer. That may have died with the DC. Publishing then waits

@@ -15,7 +15,6 @@
 #include "io/clock.h"
 #include "io/sql.h"
 #include "run/binlog/binlogs.h"
-#include "run/binlog/holder.h"
 #include "run/cluster/instances.h"
 #include "run/cluster/lost_writes.h"
 #include "run/hook/hook.h"
@@ -24,7 +23,6 @@
 #include "run/node/parameters.h"
 #include "run/node/room.h"
 #include "run/node/store.h"
-#include "run/observe/amnesia.h"
 #include "run/observe/rehearsal.h"
 #include "run/provision/files.h"
 #include "run/replication/followers.h"
@@ -149,17 +147,6 @@ static void damage_gather(const struct context *ctx, const struct facts *facts, 
 	warnings->remedy[WARNING_DAMAGE] = said.remedy;
 }
 
-static void acknowledgements_gather(const struct context *ctx, const struct facts *facts, struct warnings *warnings)
-{
-	const struct server_facts *server = &facts->server;
-	warnings->of[WARNING_ACKNOWLEDGEMENTS] = holder_trouble(ctx, server);
-	bool acknowledges = ctx->config.instance.clustered && server->has_source == TRI_YES && server->replica_on == TRI_YES;
-	if (!ctx->config.power_safe || !acknowledges || gtid_set_empty(server->executed) || amnesia_is_power_safe(ctx))
-		return;
-	warnings->of[WARNING_UNSYNCED] = str_printf("this replica may acknowledge commits before its disk has them: systole restart %s",
-						    ctx->config.instance.node);
-}
-
 void warnings_gather(struct context *ctx, struct facts *facts, const struct verdict *verdict, struct warnings *warnings)
 {
 	/* The controller that has the score's change and this result within milliseconds waits a whole second for its own writes. The
@@ -186,7 +173,6 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 		    str_printf("the plugin systole_kill is not loaded, so a client's KILL can release a commit that no "
 			       "replica has. If %s names a cause, fix it. Then: systole restart",
 			       ctx->config.log);
-	acknowledgements_gather(ctx, facts, warnings);
 	if (facts->server.channels)
 		warnings->of[WARNING_CHANNELS] = str_printf(
 		    "replicates from outside of the cluster, by %.200s: that replication would end at a failover", facts->server.channels);

@@ -256,14 +256,16 @@ void holder_tend(struct context *ctx, const struct facts *facts)
 		log_warning("the server still syncs each event of its relay log: %s", err.sentence);
 }
 
-char *holder_trouble(const struct context *ctx, const struct server_facts *server)
+char *holder_trouble(const struct context *ctx)
 {
 	_cleanup_free_ char *failure = note_get(ctx, NOTE_HOLD_FAILURE);
-	if (!failure || !ctx->config.power_safe || server->has_source != TRI_YES)
-		return NULL;
-	if (holder_port(ctx))
-		return str_printf("this replica acknowledges no commit, because %.300s", failure);
-	if (server->syncs_each_event != TRI_YES)
+	return failure && holder_port(ctx) ? str_printf("systole-holder releases no acknowledgement, because %.300s", failure) : NULL;
+}
+
+char *holder_absence(const struct context *ctx)
+{
+	_cleanup_free_ char *failure = note_get(ctx, NOTE_HOLD_FAILURE);
+	if (!failure || holder_port(ctx))
 		return NULL;
 	return str_printf("commits are slow: this replica syncs each event, and not each group, because %.300s", failure);
 }

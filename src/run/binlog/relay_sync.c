@@ -134,7 +134,8 @@ static int listed_sync(char *const *paths, struct relay_head *old, struct error 
 }
 
 /* Moves the head to the newest file, and syncs all up to its end. The head stays as it was unless that succeeds. */
-static enum relay_sync head_move(const struct context *ctx, const char *list, char *const *paths, struct relay_head *head, struct error *err)
+static enum relay_sync head_move(const struct context *ctx, const char *list, char *const *paths, struct relay_head *head,
+				 struct error *err)
 {
 	_cleanup_(relay_head_clear) struct relay_head newest = {.owner = head->owner};
 	if (file_open_of(paths[0], head->owner, &newest.fd, err))

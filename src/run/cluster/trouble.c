@@ -80,9 +80,10 @@ static void notes_say(struct context *ctx, const struct facts *facts, bool renew
 					      : str_dup(""),
 			    *before = attribute_published(ctx, ATTRIBUTE_ARCHIVE);
 	_cleanup_free_ char *failure = archives ? note_get(ctx, NOTE_BACKUP_FAILURE) : NULL;
-	_cleanup_free_ char *upgrade = note_get(ctx, NOTE_UPGRADE_FAILURE), *keys = note_get(ctx, NOTE_KEYS);
+	_cleanup_free_ char *upgrade = note_get(ctx, NOTE_UPGRADE_FAILURE), *keys = note_get(ctx, NOTE_KEYS),
+			    *power = note_get(ctx, NOTE_POWER_SAFETY);
 	const char *late = fails && !status.primary ? why.sentence : NULL, *first = "";
-	const char *const notes[] = {delay, restart_pending(ctx), upgrade, late, behind_number(failure), behind_number(keys)};
+	const char *const notes[] = {delay, restart_pending(ctx), upgrade, late, behind_number(failure), behind_number(keys), power};
 	for (size_t i = 0; i < ARRAY_LENGTH(notes) && !*first; i++)
 		first = notes[i] ? notes[i] : "";
 	promotion_say(ctx, facts, renew);

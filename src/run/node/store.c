@@ -149,6 +149,7 @@ static const struct {
     [NOTE_SYNC_FAILED] = {STORE_BOOT, "relay-sync-failed", .meaning = "the last server process of whose relay log a sync has failed"},
     [NOTE_HELD_PORT] = {STORE_BOOT, "held-port", .meaning = "the server process whose acknowledgements are held, and its source's port"},
     [NOTE_HOLD_FAILURE] = {STORE_BOOT, "hold-failure", .meaning = "why they are not held, or not released"},
+    [NOTE_POWER_SAFETY] = {STORE_BOOT, "power-safety", .meaning = "what `systole` says of a replica that has no holder"},
     [NOTE_HOLDING] = {STORE_BOOT, "holding", "the position at the last monitor, for the file had", .max = GTID_TEXT_MAX},
     [NOTE_TARGET] = {STORE_BOOT, "target", "a position of the primary that this node has yet to reach", .max = 2 * GTID_TEXT_MAX},
     [NOTE_PRECEDING] = {STORE_BOOT, "preceding",

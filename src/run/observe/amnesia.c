@@ -58,7 +58,8 @@ char *position_forgotten(const struct context *ctx, const struct gtid_set *held)
 	return gtid_set_missing(had, held);
 }
 
-bool amnesia_is_power_safe(const struct context *ctx)
+/* Tells whether the last server that was looked at has acknowledged only what its disk had. */
+static bool was_power_safe(const struct context *ctx)
 {
 	return note_exists(ctx, NOTE_POWER_SAFE) == PRESENCE_YES && note_exists(ctx, NOTE_NOT_POWER_SAFE) == PRESENCE_NO;
 }
@@ -72,7 +73,7 @@ static struct disk_evidence evidence_collect(const struct context *ctx, const st
 	    .holds_noted_position = str_equal(forgotten, ""),
 	    .never_noted = note_exists(ctx, NOTE_HAD) == PRESENCE_NO,
 	    .relay_log_synced = clean || syncer_has_attested(ctx, checked),
-	    .synced_before_acknowledging = amnesia_is_power_safe(ctx),
+	    .synced_before_acknowledging = was_power_safe(ctx),
 	    .checked_since_boot = checked != NULL,
 	};
 }
@@ -110,7 +111,7 @@ static void whole_note(const struct context *ctx, const struct gtid_set *held)
  * power cut would take them from a node that vouches. */
 static bool regained_is_synced(struct context *ctx, const struct server_facts *server)
 {
-	if (server_drained(server) == TRI_YES || server->has_source == TRI_NO || !amnesia_is_power_safe(ctx))
+	if (server_drained(server) == TRI_YES || server->has_source == TRI_NO || !was_power_safe(ctx))
 		return true;
 	if (relay_files_sync(ctx, RELAY_FILES_ALL, &ctx->last))
 		return false;
@@ -159,4 +160,23 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 		power_safety_note(ctx, &facts->server, is_new);
 	if (clean && (file_remove(note_path(ctx, NOTE_CLEAN_STOP), &ctx->last) || file_sync(ctx->state_dir, &ctx->last)))
 		log_warning("a power cut would pass for a clean stop: %s", ctx->last.sentence);
+}
+
+void power_safety_say(const struct context *ctx, const struct facts *facts)
+{
+	const struct server_facts *server = &facts->server;
+	if (server->state != SERVER_UP)
+		return;
+	bool acknowledges = server->has_source == TRI_YES && server->replica_on == TRI_YES && !gtid_set_empty(server->executed);
+	_cleanup_free_ char *text = NULL, *before = note_get(ctx, NOTE_POWER_SAFETY);
+	if (ctx->config.power_safe && acknowledges && was_power_safe(ctx))
+		text = holder_absence(ctx);
+	else if (ctx->config.power_safe && acknowledges)
+		text = str_printf("it may acknowledge commits before its disk has them, so a failover after a power cut would wait for the "
+				  "primary. Restart its server: systole restart %s",
+				  ctx->config.instance.node);
+	if (text && !str_equal(text, before))
+		(void)note_set(ctx, NOTE_POWER_SAFETY, text, NULL);
+	else if (!text && before)
+		note_remove(ctx, NOTE_POWER_SAFETY);
 }

@@ -27,7 +27,7 @@ COUNTS = {"files in /run": ("find /run -xdev -path /run/systole-lab -prune -o -p
 LEAK_KB = math.inf if os.environ.get("SYSTOLE_BUILD") == "sanitizers" else 128      # they hold freed memory back
 MARGINS = {name: margin for name, (_, margin) in COUNTS.items()} | {"kB of one process": 16 * LEAK_KB, "descriptors of one process": 4}
 QUIET_S = 90
-WORKERS = ("systole-guard", "systole-tracker", "systole-syncer", "systole-archive")
+WORKERS = ("systole-guard", "systole-tracker", "systole-syncer", "systole-holder", "systole-archive")
 
 
 def processes(node):

@@ -6,6 +6,8 @@ from suite import Trial, check, check_law, judge_data
 from amnesiakit.look import STATE, whole
 from commandkit.ask import says
 from durabilitykit.look import expect_silence, wait_whole
+from hiccupskit import firewalls
+from labkit import install
 from topologykit.maintenance import hands_off
 
 from .look import TABLE, holder, syncs_answer, syncs_each_event, wait_held
@@ -21,6 +23,17 @@ def maintenance(lab):
         yield
     finally:
         hands_off(lab, False)
+
+
+@contextlib.contextmanager
+def holders_stopped(lab, names):
+    for name in names:
+        lab.node(name).run(["pkill", "-STOP", "systole-holder"], check=True)
+    try:
+        yield
+    finally:
+        for name in names:
+            lab.node(name).run(["pkill", "-CONT", "systole-holder"], check=True)
 
 
 def held_cluster(lab):
@@ -132,6 +145,25 @@ def set_by_hand(lab):
     check(lab.node(primary).run(["test", "-e", f"{STATE}/power-safe"]).ok, "the restarted server has left no evidence")
 
 
+def beside(firewall):
+    """Returns a test in which writes go on while a firewall is started and reloaded, and stop while the holders stand still."""
+    def test(lab):
+        _, replicas = held_cluster(lab)
+        install.install(firewalls.LIBRARIES)
+        firewalls.unpack(lab)
+        with Trial(lab, expect_move=False) as trial:
+            for step in ("start", "reload", "stop"):
+                firewalls.on_all(lab, firewall[step])
+                trial.application.wait_for_ack(after=time.monotonic())
+                with holders_stopped(lab, replicas):
+                    time.sleep(UNDER_WAY_S)
+                    expect_silence(trial.application, 0.5, f"although the holders stand still after the firewall's {step}")
+        return trial.note
+    return test
+
+
+FIREWALLS = [("acknowledgements are held beside ufw", beside(firewalls.UFW)),
+             ("acknowledgements are held beside firewalld", beside(firewalls.FIREWALLD))]
 TESTS = [("a killed holder is back at once, also in maintenance mode", holders_come_back),
          ("a hanging disk holds only its own replica's acknowledgements", one_disk_hangs),
          ("the rules follow the roles", roles_change),

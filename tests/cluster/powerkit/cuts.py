@@ -7,12 +7,18 @@ from suite import check, judge_data
 from amnesiakit.look import ALERT, is_writable, some_writes, wait_for_verdict, whole
 from amnesiakit.power import SYNCER, boot
 from commandkit.ask import says, systole
-from durabilitykit.look import others, wait_whole
+from durabilitykit.look import acknowledged_since, others, wait_whole
 
 from .look import TABLE, holder, syncs_answer, syncs_each_event, wait_held
 
 WRITERS = 30
+ROWS = 400                  # fill several relay logs
 RELAY_LOG_BYTES = 16384     # full several times a second
+
+
+def wait_for_rows(lab, application):
+    began = time.monotonic()
+    lab.wait_until(lambda: acknowledged_since(application, began) >= ROWS, 60, f"{ROWS} more rows to be acknowledged", interval=0.1)
 
 
 def cut(lab, replicas, disturb=lambda stack, application: None, rotates=True):
@@ -21,10 +27,10 @@ def cut(lab, replicas, disturb=lambda stack, application: None, rotates=True):
         application.wait_for_ack()
         for name in replicas:
             lab.sql(name, f"SET GLOBAL max_relay_log_size = {RELAY_LOG_BYTES if rotates else 1 << 30}")
-        application.wait_for_ack(after=time.monotonic() + 1)        # the appliers remove files meanwhile
+        wait_for_rows(lab, application)       # the appliers remove files meanwhile
         for name in replicas:
             stack.enter_context(contextlib.closing(lab.session(name))).cursor().execute("LOCK TABLES lab.writes READ")
-        application.wait_for_ack(after=time.monotonic() + 1)
+        wait_for_rows(lab, application)
         disturb(stack, application)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda node: node.power_off(True), lab.nodes))
