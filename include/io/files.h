@@ -91,6 +91,8 @@ int dir_list_unsorted(const char *path, struct names *names, struct error *err);
 int dir_list_hidden(const char *path, struct names *names, struct error *err);
 /* A symbolic link to nowhere is UNKNOWN: its storage may not be mounted. */
 enum presence path_exists(const char *path);
+/* Tells whether a path is in a tmpfs or a ramfs. */
+bool path_is_in_memory(const char *path);
 /* The same file or directory (device and inode)? UNKNOWN when one of them is not there. */
 enum presence path_same(const char *a, const char *b);
 /* Text that names this very file or directory, whatever path leads there; the caller frees. */

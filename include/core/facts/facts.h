@@ -113,6 +113,7 @@ struct server_facts {
 	enum tri plugin_missing; /* of semi-sync */
 	enum tri source_on, replica_on; /* both sides of semi-sync */
 	uint64_t wait_count;		/* acknowledgements that a commit waits for */
+	enum tri syncs_commits;		/* to its binary log and its redo log */
 	enum tri syncs_each_event;	/* of its relay log, by itself */
 	enum tri sync_failed;		/* of its relay log, so its acknowledgements are held for good */
 	enum tri lossless;		/* it waits before others see the commit, without end, and also while no replica is connected */

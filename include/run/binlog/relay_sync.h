@@ -30,6 +30,8 @@ void relay_head_clear(struct relay_head *head);
 /* Syncs the newest files of the relay log, at most so many, and the files without which the server would drop them. */
 int relay_files_sync(const struct context *ctx, size_t files, struct error *err);
 #define RELAY_FILES_ALL 100000
+/* Tells whether the relay log is in a file system that has no disk, where each sync succeeds. */
+bool relay_log_is_in_memory(const struct context *ctx);
 /* Notes that a sync of this server's relay log has failed. */
 void relay_sync_failure_note(const struct context *ctx);
 bool relay_sync_has_failed(const struct context *ctx);

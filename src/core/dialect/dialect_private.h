@@ -77,6 +77,7 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 /* What an option file may not contradict, and somebody may have set since. By the names that all versions know: a peer may be of another one. */
 #define LAWS                                                                                                               \
 	"@@GLOBAL.sync_binlog AS sync_binlog, @@GLOBAL.innodb_flush_log_at_trx_commit AS innodb_flush_log_at_trx_commit, " \
+	"@@GLOBAL.sync_binlog = 1 AND @@GLOBAL.innodb_flush_log_at_trx_commit IN (1, 3) AS syncs_commits, "                \
 	"@@GLOBAL.sync_relay_log = 1 AS syncs_each_event, "                                                                \
 	"@@GLOBAL.slave_exec_mode AS slave_exec_mode, @@GLOBAL.slave_skip_errors AS slave_skip_errors, "                   \
 	"IF(@@GLOBAL.skip_networking, '" NO_NETWORK "', @@GLOBAL.bind_address) AS bind_address, "

@@ -2,12 +2,14 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <grp.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -316,6 +318,13 @@ int file_sync(const char *path, struct error *err)
 	_cleanup_free_ char *judged = str_printf("/proc/self/fd/%d", place);
 	_cleanup_close_ int fd = open(judged, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	return fd < 0 || fsync(fd) < 0 ? fail_errno(err, "sync", path) : 0;
+}
+
+bool path_is_in_memory(const char *path)
+{
+	struct statfs system;
+
+	return statfs(path, &system) == 0 && (system.f_type == TMPFS_MAGIC || system.f_type == RAMFS_MAGIC);
 }
 
 bool file_claim(const char *path, const char *claimed)

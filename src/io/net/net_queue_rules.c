@@ -1,7 +1,7 @@
 /* net_queue_rules.c - the nftables rules that fill a queue. They are sent as netlink messages, because a table that `nft` had made would
  * belong to the socket of `nft`. In its words they are:
  *
- *     table inet NAME { flags owner; chain output { type filter hook output priority 1000;
+ *     table inet NAME { flags owner; chain output { type filter hook output priority -450;
  *         meta l4proto != tcp accept
  *         tcp dport != PORT accept
  *         meta skuid USER tcp flags syn queue num QUEUE
@@ -24,7 +24,7 @@
 
 enum {
 	TABLE_OWNER = 0x2, /* NFT_TABLE_F_OWNER, which headers before Linux 5.12 lack */
-	PRIORITY = 1000,   /* behind the firewalls, so that what they drop costs no sync */
+	PRIORITY = -450,   /* before a NAT rule can change the port */
 	BATCH_BYTES = 16384,
 	TCP_PORT_AT = 2, /* that of the other end */
 	TCP_WORDS_AT = 12,
@@ -205,7 +205,7 @@ static void chain_add(struct batch *batch, const char *table)
 	mnl_attr_put_strz(batch->message, NFTA_CHAIN_TYPE, "filter");
 	struct nlattr *hook = mnl_attr_nest_start(batch->message, NFTA_CHAIN_HOOK);
 	number_put(batch, NFTA_HOOK_HOOKNUM, NF_INET_LOCAL_OUT);
-	number_put(batch, NFTA_HOOK_PRIORITY, PRIORITY);
+	number_put(batch, NFTA_HOOK_PRIORITY, (uint32_t)PRIORITY);
 	mnl_attr_nest_end(batch->message, hook);
 
 	mnl_attr_put_strz(command_add(batch, NFT_MSG_DELRULE, 0), NFTA_RULE_TABLE, table);

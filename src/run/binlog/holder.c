@@ -50,6 +50,9 @@ uint64_t holder_port(const struct context *ctx)
 
 enum tri holder_is_power_safe(const struct context *ctx, const struct server_facts *server)
 {
+	/* The server removes a relay log that it has applied, and an acknowledgement may be repeated for what it has applied. */
+	if (server->syncs_commits != TRI_YES)
+		return server->syncs_commits;
 	if (server->syncs_each_event != TRI_NO)
 		return server->syncs_each_event;
 	uint64_t port = holder_port(ctx);
@@ -88,12 +91,27 @@ static int rules_set(const struct holder *holder, struct error *err)
 	return rc;
 }
 
+/* Shows that the holder can do its work, before a server begins to depend on it. */
+static int sync_rehearse(struct holder *holder, struct error *err)
+{
+	uint64_t end_ms = clock_now_ms() + UNFOUND_MS;
+	enum relay_sync result;
+	while ((result = relay_head_sync(holder->ctx, &holder->head, err)) == RELAY_SYNC_UNKNOWN && clock_left_ms(end_ms))
+		clock_pause_ms(AGAIN_MS);
+	if (result == RELAY_SYNC_FAILED)
+		relay_sync_failure_note(holder->ctx);
+	return result == RELAY_SYNC_DONE ? 0 : -1;
+}
+
 static int holder_begin(struct holder *holder, struct error *err)
 {
 	const struct context *ctx = holder->ctx;
 	gid_t group;
-	if (account_ids(ctx->config.user, ctx->config.group, &holder->head.owner, &group, err) || queue_join(holder, err) ||
-	    rules_set(holder, err))
+	if (account_ids(ctx->config.user, ctx->config.group, &holder->head.owner, &group, err))
+		return -1;
+	if (!holder_port(ctx) && sync_rehearse(holder, err))
+		return -1;
+	if (queue_join(holder, err) || rules_set(holder, err))
 		return -1;
 	proc_reset_on_close(&ctx->server, holder->port);
 	_cleanup_free_ char *process = context_process(ctx), *text = str_printf("%s %u", process, holder->port);
@@ -178,8 +196,7 @@ static int holder_main(void *data)
 
 static void holder_start(struct context *ctx, uint64_t port)
 {
-	_cleanup_free_ char *process = context_process(ctx);
-	(void)worker_start(ctx, WORKER_HOLDER, process, holder_main, &(struct holder){.ctx = ctx, .port = (uint16_t)port});
+	(void)worker_start(ctx, WORKER_HOLDER, "", holder_main, &(struct holder){.ctx = ctx, .port = (uint16_t)port});
 }
 
 struct proc holder_revive(struct context *ctx)
@@ -227,7 +244,10 @@ static void holder_end(struct context *ctx)
 /* Starts a holder for a new port, and waits briefly until its rules are in place. */
 static void holder_introduce(struct context *ctx, uint64_t port)
 {
-	if (note_age_ms(ctx, NOTE_HOLD_FAILURE) < REFUSED_AGAIN_MS && note_age_ms(ctx, NOTE_HOLD_FAILURE) < note_age_ms(ctx, NOTE_LAUNCHED))
+	uint64_t refused_ms = note_age_ms(ctx, NOTE_HOLD_FAILURE);
+	bool was_refused_lately = refused_ms < REFUSED_AGAIN_MS && refused_ms < note_age_ms(ctx, NOTE_LAUNCHED);
+	bool is_under_way = !holder_port(ctx) && worker_runs(ctx, WORKER_HOLDER);
+	if (was_refused_lately || is_under_way)
 		return;
 	holder_start(ctx, port);
 	uint64_t end_ms = clock_now_ms() + READY_MS;
@@ -245,9 +265,7 @@ void holder_tend(struct context *ctx, const struct facts *facts)
 	}
 	if (held && (!worker_runs(ctx, WORKER_HOLDER) || worker_is_outdated(ctx, WORKER_HOLDER)))
 		holder_start(ctx, held);
-	/* A server that does not sync each event by now was not started with power_safe, and cannot own the rules. */
-	bool may_be_held = ctx->config.power_safe && server->has_source == TRI_YES && port && (held || server->syncs_each_event == TRI_YES);
-	if (!may_be_held)
+	if (!ctx->config.power_safe || server->has_source != TRI_YES || !port)
 		return;
 	if (held != port)
 		holder_introduce(ctx, port);

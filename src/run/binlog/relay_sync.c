@@ -52,6 +52,16 @@ int relay_files_sync(const struct context *ctx, size_t files, struct error *err)
 	return rc;
 }
 
+bool relay_log_is_in_memory(const struct context *ctx)
+{
+	_cleanup_free_ char *list = note_get(ctx, NOTE_RELAY_LIST);
+	char **newest = paths_listed(ctx, list, 1, NULL);
+	bool is_in_memory = list && path_is_in_memory(dirname(list));
+	is_in_memory = is_in_memory || (newest && newest[0] && path_is_in_memory(newest[0]));
+	argv_free(newest);
+	return is_in_memory;
+}
+
 void relay_sync_failure_note(const struct context *ctx)
 {
 	_cleanup_free_ char *process = context_process(ctx);

@@ -82,7 +82,7 @@ static struct disk_evidence evidence_collect(const struct context *ctx, const st
  * it back. Both files are needed: an agent before 0.6.0 writes neither, and a full disk takes no new file, but lets one be removed. */
 static void power_safety_note(const struct context *ctx, const struct server_facts *server, bool is_new)
 {
-	enum tri is_safe = holder_is_power_safe(ctx, server);
+	enum tri is_safe = is_new && relay_log_is_in_memory(ctx) ? TRI_NO : holder_is_power_safe(ctx, server);
 	if (is_safe == TRI_YES && is_new)
 		note_remove(ctx, NOTE_NOT_POWER_SAFE);
 	bool was_safe = note_exists(ctx, NOTE_NOT_POWER_SAFE) == PRESENCE_NO;
@@ -162,6 +162,16 @@ void amnesia_observe(struct context *ctx, uint64_t promised, bool caught_up, str
 		log_warning("a power cut would pass for a clean stop: %s", ctx->last.sentence);
 }
 
+/* Says that a replica has no evidence of power_safe, and what gives it that. The caller frees. */
+static char *unsafety_text(const struct context *ctx)
+{
+	return str_printf(
+	    "it may acknowledge commits before its disk has them, so a failover after a power cut would wait for the primary. "
+	    "%s: systole restart %s",
+	    relay_log_is_in_memory(ctx) ? "Its relay log is in memory. Put that on a disk, and then" : "Restart its server",
+	    ctx->config.instance.node);
+}
+
 void power_safety_say(const struct context *ctx, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -172,9 +182,7 @@ void power_safety_say(const struct context *ctx, const struct facts *facts)
 	if (ctx->config.power_safe && acknowledges && was_power_safe(ctx))
 		text = holder_absence(ctx);
 	else if (ctx->config.power_safe && acknowledges)
-		text = str_printf("it may acknowledge commits before its disk has them, so a failover after a power cut would wait for the "
-				  "primary. Restart its server: systole restart %s",
-				  ctx->config.instance.node);
+		text = unsafety_text(ctx);
 	if (text && !str_equal(text, before))
 		(void)note_set(ctx, NOTE_POWER_SAFETY, text, NULL);
 	else if (!text && before)

@@ -91,6 +91,7 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 	server->series = ctx->series;
 	server->flavour = ctx->dialect->from.flavour;
 	server->scheduler = tri_on(sql_value(&rows, 0, "scheduler"));
+	server->syncs_commits = tri_on(sql_value(&rows, 0, "syncs_commits"));
 	server->syncs_each_event = tri_on(sql_value(&rows, 0, "syncs_each_event"));
 	server->executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	server->purged = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "purged"));

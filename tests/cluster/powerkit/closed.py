@@ -8,6 +8,7 @@ from commandkit.ask import says
 from durabilitykit.look import expect_silence, wait_whole
 from hiccupskit import firewalls
 from labkit import install
+from labkit.resources import LAB_CNF
 from topologykit.maintenance import hands_off
 
 from .look import TABLE, holder, syncs_answer, syncs_each_event, wait_held
@@ -130,19 +131,48 @@ def roles_change(lab):
     check(syncs_each_event(lab, replicas[0]), "the new primary would acknowledge unsynced, if it were made a replica by hand")
 
 
+def vouches(lab, name):
+    return lab.node(name).run(["test", "-e", f"{STATE}/power-safe"]).ok
+
+
+def restart_as_told(lab, name):
+    says(lab, name, f"systole restart {name}")
+    lab.node(name).run(["systole", "restart", name, "--yes"], timeout=240, check=True)
+    wait_held(lab, [name])
+
+
 def set_by_hand(lab):
-    """Somebody tells a server without rules not to sync. Its node no longer vouches after a power cut, and says what to do."""
-    primary, replicas = held_cluster(lab)
-    lab.wait_until(lambda: syncs_each_event(lab, primary), 30, "the primary to have no rules")
-    lab.sql(primary, "SET GLOBAL sync_relay_log = 10000")
-    lab.wait_until(lambda: not lab.node(primary).run(["test", "-e", f"{STATE}/power-safe"]).ok, 30, "the evidence to be removed")
-    lab.move(replicas[0])
-    lab.wait_until(lambda: lab.primary() == replicas[0], 90, f"{replicas[0]} to be promoted")
-    lab.clear()
-    says(lab, primary, f"systole restart {primary}")
-    lab.node(primary).run(["systole", "restart", primary, "--yes"], timeout=240, check=True)
-    wait_held(lab, [primary])
-    check(lab.node(primary).run(["test", "-e", f"{STATE}/power-safe"]).ok, "the restarted server has left no evidence")
+    """Somebody tells a replica for a moment not to sync its commits. Its node no longer vouches after a power cut, and says what to do."""
+    _, (replica, _) = held_cluster(lab)
+    lab.sql(replica, "SET GLOBAL sync_binlog = 0")
+    lab.wait_until(lambda: not vouches(lab, replica), 30, "the evidence to be removed")
+    lab.sql(replica, "SET GLOBAL sync_binlog = 1")
+    restart_as_told(lab, replica)
+    check(vouches(lab, replica), "the restarted server has left no evidence")
+
+
+def notes_are_removed(lab):
+    """The replicas lose their notes in /run, and with them their holders, while the rules stay. Writes go on by themselves."""
+    _, replicas = held_cluster(lab)
+    with Trial(lab, expect_move=False) as trial:
+        for name in replicas:
+            lab.node(name).run("cd /run/systole/db && rm held-port holder", check=True)
+        time.sleep(2)
+    wait_held(lab, replicas)
+    for name in replicas:
+        if not vouches(lab, name):
+            restart_as_told(lab, name)
+    return trial.note
+
+
+def relay_log_in_memory(lab):
+    """A replica's option file puts the relay log into a tmpfs, where each sync succeeds. That node does not vouch, and says why."""
+    _, (replica, _) = held_cluster(lab)
+    lab.node(replica).run(f"""install -d -o mysql /mnt/relay; mount -t tmpfs -o uid=mysql relay /mnt/relay
+                              echo relay-log=/mnt/relay/relay-bin >> {LAB_CNF}""", check=True)
+    lab.node(replica).run(["systole", "restart", replica, "--yes"], timeout=240, check=True)
+    says(lab, replica, "Its relay log is in memory")
+    check_law(not vouches(lab, replica), "the node would vouch after a power cut")
 
 
 def beside(firewall):
@@ -169,4 +199,6 @@ TESTS = [("a killed holder is back at once, also in maintenance mode", holders_c
          ("the rules follow the roles", roles_change),
          ("without Systole's processes nothing is acknowledged, not by a dead server either", nothing_passes),
          ("after a failed sync nothing is acknowledged until the server is restarted", failed_sync),
-         ("a server that was told not to sync does not vouch", set_by_hand)]
+         ("a server that was told not to sync does not vouch", set_by_hand),
+         ("a holder comes back although its notes are gone", notes_are_removed),
+         ("a relay log in memory is no evidence", relay_log_in_memory)]       # last: it leaves the option there
