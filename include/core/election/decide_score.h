@@ -29,6 +29,8 @@ enum score decide_score(const struct config *config, const struct facts *facts, 
 /* After a round: in the very first start a voter that still has more than the candidate says its score now. No monitor has run yet, and
  * none does before the promotion has ended. */
 bool score_is_due(const struct config *config, const struct facts *facts);
+/* After a round, on the candidate: a voter that is up has taken no part. Only then is it worth asking whose node is in maintenance. */
+bool round_lacks_reports(const struct config *config, const struct facts *facts);
 /* After a round, on the candidate: fewer nodes are up than must report, or it is broken. Pacemaker has chosen it before it knew that. */
 bool round_in_vain(const struct config *config, const struct facts *facts);
 

@@ -193,6 +193,7 @@ struct peer_facts {
 	enum tri released;    /* see struct facts; published only where there is a witness */
 	enum tri clean;	      /* no member of the cluster, and fenced or properly left: runs nothing */
 	enum tri idle;	      /* a member without an instance: before it has one again it reads the record in the CIB */
+	enum tri maintenance; /* its node is in maintenance: Pacemaker notifies it of no election, so it cannot report */
 	/* its report in the present round, see doc/internals/protocol.md rule 2 */
 	uint64_t report_epoch; /* its promise for the candidate; 0: none */
 	char *report_candidate;

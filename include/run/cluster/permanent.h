@@ -16,5 +16,7 @@ bool permanent_due(const struct context *ctx); /* it is no election: there is ti
 int permanent_read(struct context *ctx, const char *name, struct attr_values *ret);
 void permanent_keep(const struct context *ctx, const char *file, const char *text);
 enum tri managed_now(struct context *ctx); /* asks the cluster once an action */
+/* Marks the peers whose nodes are in maintenance, for good or until their reboot. It asks the CIB, so a failover must not wait for it. */
+void peers_maintenance_observe(struct context *ctx, struct facts *facts);
 
 #endif

@@ -88,13 +88,55 @@ static uint64_t reporters_needed(const struct config *config, const struct facts
 	return gtid_set_empty(facts->server.executed) ? config->instance.clone_max : facts_reports_needed(config, facts);
 }
 
+/* Tells whether the nodes that are up cannot hold an election. */
+static bool too_few_are_up(const struct config *config, const struct facts *facts, uint64_t needed)
+{
+	return reporters(config, facts) < needed || proof_expected(config, facts) == PROOF_AWAITED;
+}
+
+static bool votes_and_is_up(const struct peer_facts *peer)
+{
+	return peer->role != ROLE_UNKNOWN && peer->role != ROLE_LEAF;
+}
+
+/* Returns a node in maintenance if only maintenance stands in the way of an election, else NULL. Such a node is up and publishes its state,
+ * but never reports. So the election is judged once more, as if those nodes were down. */
+static const char *needed_in_maintenance(const struct config *config, const struct facts *facts)
+{
+	_cleanup_free_ struct peer_facts *peers = mem_grow(NULL, facts->peer_count + 1, sizeof(*peers));
+	const char *name = NULL;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		peers[i] = facts->peers[i];
+		if (peers[i].maintenance == TRI_YES && votes_and_is_up(&peers[i])) {
+			peers[i].role = ROLE_UNKNOWN;
+			name = facts->peers[i].name;
+		}
+	}
+	if (!name)
+		return NULL;
+	struct facts without = *facts;
+	without.peers = peers;
+	uint64_t needed = reporters_needed(config, facts);
+	return too_few_are_up(config, &without, needed) && !too_few_are_up(config, facts, needed) ? name : NULL;
+}
+
+bool round_lacks_reports(const struct config *config, const struct facts *facts)
+{
+	if (!str_equal(config->instance.notify_promote, config->instance.node))
+		return false;
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (votes_and_is_up(&facts->peers[i]) && facts->peers[i].report_epoch < facts->promised)
+			return true;
+	return false;
+}
+
 bool round_in_vain(const struct config *config, const struct facts *facts)
 {
 	/* Its promotion would fail, and the restart would hide the error until the next election. The monitor tries the applier again. */
 	bool broken = facts->server.applier_error && server_drained(&facts->server) == TRI_NO;
 	return str_equal(config->instance.notify_promote, config->instance.node) && facts->local_role == ROLE_REPLICA &&
 	       facts->peers_known == TRI_YES && facts->server.executed &&
-	       (broken || reporters(config, facts) < reporters_needed(config, facts) || proof_expected(config, facts) == PROOF_AWAITED);
+	       (broken || too_few_are_up(config, facts, reporters_needed(config, facts)) || needed_in_maintenance(config, facts));
 }
 
 /* Nobody is the primary: is there a point in promoting this one? */
@@ -120,6 +162,14 @@ static enum score score_election(const struct config *config, const struct facts
 	}
 	if (proof_expected(config, facts) == PROOF_AWAITED)
 		return none(reason, REASON_PROOF_AWAITED, proof_refusal(config, facts).reason);
+	const char *maintained = needed_in_maintenance(config, facts);
+	if (maintained) {
+		reason->id = REASON_TOO_FEW_NODES;
+		snprintf(reason->text, sizeof(reason->text),
+			 "no primary: an election needs %.128s, which is in maintenance. End that, as with: pcs node unmaintenance %.128s",
+			 maintained, maintained);
+		return SCORE_NONE;
+	}
 	if (empty && with_data)
 		return none(reason, REASON_LACKS_TRANSACTIONS,
 			    facts->server.user_data == TRI_YES

@@ -325,6 +325,7 @@ static const struct fact_row peer_rows[] = {
     {"voters", FACT_VOTERS, PEER(record), NULL},
     {"clean", FACT_NAMES, PEER(clean), tri_names},
     {"idle", FACT_NAMES, PEER(idle), tri_names},
+    {"maintenance", FACT_NAMES, PEER(maintenance), tri_names},
     {"report_epoch", FACT_NUMBER, PEER(report_epoch), NULL},
     {"report_candidate", FACT_TEXT, PEER(report_candidate), NULL},
     {"held", FACT_SET, PEER(held), NULL},

@@ -296,8 +296,8 @@ static const struct {
 	"reasons."},
     [REASON_TOO_FEW_NODES] = {"too-few-nodes", SEVERITY_WARNING, TOPIC_ELECTIONS,
 	"\"only N of the M nodes that an election needs have reported\", \"no primary: only N of the M nodes that an election "
-	"needs are up\"",
-	"Too few nodes are up to be sure that no acknowledged commit is missing. Start more nodes. The very first start, with "
+	"needs are up\", \"no primary: an election needs NODE, which is in maintenance\"",
+	"Too few nodes are up to be sure that no acknowledged commit is missing. Start more nodes, or end a node's maintenance. The very first start, with "
 	"empty data directories, needs every node that may run the resource, or as many as clone-max says."},
     [REASON_NEW_NODE] = {"new-node", SEVERITY_WARNING, TOPIC_ELECTIONS,
 	"\"this node is new, or its disk was replaced: too few other nodes are up to confirm that NODE is still the primary\"",

@@ -186,9 +186,10 @@ static bool others_too_few(const struct config *config, const struct facts *fact
 	uint64_t reporters = 0, needed = facts_electors(config, facts) == 2 ? 1 : facts_reports_needed(config, facts);
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
-		reporters += peer->role == ROLE_REPLICA && peer->data != TRI_NO && peer->ill != TRI_YES;
+		reporters += peer->role == ROLE_REPLICA && peer->data != TRI_NO && peer->ill != TRI_YES && peer->maintenance != TRI_YES;
 	}
-	reporters += reporters > 0 && witness_ready(config, facts);
+	const struct peer_facts *witness = witness_ready(config, facts);
+	reporters += reporters > 0 && witness && witness->maintenance != TRI_YES;
 	return facts->peers_known == TRI_YES && reporters < needed;
 }
 

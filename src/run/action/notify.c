@@ -27,6 +27,7 @@
 #include "run/action/history.h"
 #include "run/action/loop.h"
 #include "run/action/worker.h"
+#include "run/cluster/permanent.h"
 #include "run/cluster/publish.h"
 #include "run/compare/comparer.h"
 #include "run/contents/events.h"
@@ -195,6 +196,8 @@ static struct verdict notify_round(struct context *ctx)
 		verdict = applier_await(ctx, &facts, verdict);
 	}
 	history_elected(ctx);
+	if (round_lacks_reports(&ctx->config, &facts))
+		peers_maintenance_observe(ctx, &facts);
 	bool in_vain = round_in_vain(&ctx->config, &facts), gives_way = round_gives_way(&ctx->config, &facts);
 	if (gives_way) {
 		unpromoted_note(ctx, &facts);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/error.h"
+#include "base/parse.h"
 #include "base/str.h"
 #include "core/facts/facts.h"
 #include "io/clock.h"
@@ -45,6 +46,22 @@ enum tri managed_now(struct context *ctx)
 							   limit_ms < ctx->deadline_ms ? limit_ms : ctx->deadline_ms, &ctx->last) == 0)
 		ctx->managed = tri_of(managed);
 	return ctx->managed;
+}
+
+/* Tells whether Pacemaker takes an attribute's value for true. */
+static bool is_on(const char *value)
+{
+	bool on;
+	return parse_bool(value, &on) && on;
+}
+
+void peers_maintenance_observe(struct context *ctx, struct facts *facts)
+{
+	_cleanup_(attr_values_clear) struct attr_values permanent = {0}, transient = {0};
+	if (permanent_read(ctx, "maintenance", &permanent) || cluster_attr_query("maintenance", &transient, ctx->deadline_ms, &ctx->last))
+		return;
+	for (struct peer_facts *peer = facts->peers; peer < facts->peers + facts->peer_count; peer++)
+		peer->maintenance = tri_of(is_on(attr_values_get(&permanent, peer->name)) || is_on(attr_values_get(&transient, peer->name)));
 }
 
 void permanent_keep(const struct context *ctx, const char *file, const char *text)

@@ -8,6 +8,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/ownership.h"
 #include "core/facts/record.h"
+#include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/health/decide_grey.h"
 #include "core/report/peer_text.h"
@@ -233,6 +234,9 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		sources_observe(ctx, look & LOOK_PEERS, &facts);
 	if (ctx->config.instance.clustered && (look & LOOK_PEERS))
 		peers_observe(ctx, &facts);
+	bool is_monitor = ctx->config.instance.interval_ms && !ctx->detached;
+	if (is_monitor && facts.peers_known == TRI_YES && !facts_primary(&facts))
+		peers_maintenance_observe(ctx, &facts);
 	if (ctx->config.instance.clustered && facts.server.state == SERVER_UP)
 		dropped_rows_observe(ctx, &facts);
 	/* Whoever holds the mark of an epoch has promised it. */
