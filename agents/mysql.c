@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "core/config/metadata.h"
 #include "run/action/run.h"
+#include "run/action/upgraded.h"
 
 #ifdef __GLIBC__
 #endif
@@ -44,5 +45,7 @@ int main(int argc, char **argv)
 	/* The client library looks up a port that is never used: no daemon and no directory on the network is asked for it. */
 	__nss_configure_lookup("services", "files");
 #endif
+	if (strcmp(action, "upgraded") == 0) /* COMPAT 0.6.0: only the packages' scripts call it */
+		leave(upgraded_run());
 	leave(action_run(action, environ));
 }

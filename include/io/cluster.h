@@ -61,6 +61,8 @@ struct cluster_nodes {
 
 /* For an action that will need it: the module is loaded while the agent is still talking to the server. quorum: Corosync will be asked, too. */
 void cluster_begin(bool quorum);
+/* For a process that may outlive an upgrade: each later child loads today's module, although the installed one is of another version. */
+void cluster_keep_module(void);
 
 /* The attribute of every node that has it. Nodes without it are not listed. */
 int cluster_attr_query(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err);

@@ -20,8 +20,10 @@ enum {
 	MODULE_REPLACED_MS = 1000
 };
 
+/* Opens a module's file without loading it, so that module_load() finds this very file after an upgrade. -1: it cannot be opened. */
+int module_open(const char *name);
 /* The module's struct, for the rest of this process; NULL, with the sentence in err, when it cannot be loaded or belongs to another version,
- * and stays so. */
-const void *module_load(const char *name, const char *symbol, const struct module_head *wanted, struct error *err);
+ * and stays so. kept: a descriptor of module_open(), which is tried first; -1: none. */
+const void *module_load(const char *name, int kept, const char *symbol, const struct module_head *wanted, struct error *err);
 
 #endif

@@ -56,6 +56,10 @@ uint64_t proc_descriptors_left(const struct proc *proc);
 char *proc_option(const struct proc *proc, const char *option);
 /* The file of its program was replaced or removed since it began, as by an upgrade. */
 bool proc_is_replaced(const struct proc *proc);
+/* Tells whether a process runs the program at this one's path, in whichever version. */
+bool proc_runs_our_program(pid_t pid);
+/* Returns the environment that a process was started with, NULL at the end; empty if it cannot be read. argv_free() frees it. */
+char **proc_environment(const struct proc *proc);
 /* The service of systemd that it belongs to, "mariadb"; NULL: none. The caller frees. */
 char *proc_unit(const struct proc *proc);
 

@@ -8,6 +8,7 @@ librun_a_SOURCES = \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
 	include/run/action/run.h \
+	include/run/action/upgraded.h \
 	include/run/action/warnings.h \
 	include/run/action/witness.h \
 	include/run/action/worker.h \
@@ -188,6 +189,7 @@ librun_a_SOURCES = \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
+	src/run/action/upgraded.c \
 	src/run/action/warnings.c \
 	src/run/action/witness.c \
 	src/run/action/worker.c \

@@ -13,6 +13,8 @@
 int parameters_open(struct context *ctx, char *const *env, struct error *err);
 /* A server runs with them. */
 void parameters_keep(const struct context *ctx);
+/* COMPAT 0.6.0: Returns an earlier action's environment with the parameters that the last monitor had. argv_free() frees it. */
+char **parameters_renewed(char *const *env);
 /* Returns max_lag as the last monitor had it. A resident worker's own parameters are as old as the worker. */
 uint64_t parameters_max_lag_ms(const struct context *ctx);
 /* Returns the data directory with which a server has run last, or NULL if none has. The caller frees. */

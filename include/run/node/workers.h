@@ -8,7 +8,8 @@
 /* Runs work(data) in a detached process, which replaces an earlier one. Closes the context's connections first. A failure, and a crash of
  * the earlier one, are logged and kept for workers_trouble(). purpose: what it works for, such as a role; may be "". */
 int worker_start(struct context *ctx, enum worker_id id, const char *purpose, int (*work)(void *data), void *data);
-/* Tells whether a worker must be started: none runs for this purpose, and with today's parameters if it needs them. */
+/* Tells whether a worker must be started: none runs for this purpose, and with today's parameters if it needs them; or a resident one
+ * is from before an upgrade. */
 bool worker_is_due(const struct context *ctx, enum worker_id id, const char *purpose);
 /* Tells whether the last worker was started for this purpose and these parameters, and has not been stopped. */
 bool worker_is_for(const struct context *ctx, enum worker_id id, const char *purpose);
@@ -36,7 +37,8 @@ void worker_enter(struct context *ctx, enum worker_id id);
 bool worker_is_outdated(const struct context *ctx, enum worker_id id);
 /* Tells a worker whether its marker still names it: nobody has stopped it or started a successor. The call is its sign of life. */
 bool worker_is_wanted(const struct context *ctx, enum worker_id id);
-/* Tells a worker whether it is still wanted, and no upgrade has replaced its program. After an upgrade, the next monitor starts a new one. */
+/* Tells a worker whether to go on. An occasional one ends when an upgrade replaces its program. A resident one goes on until a monitor has
+ * started its successor, because in maintenance no monitor comes. */
 bool worker_goes_on(const struct context *ctx, enum worker_id id);
 
 #endif

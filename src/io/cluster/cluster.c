@@ -16,6 +16,7 @@
 #include "io/clock.h"
 #include "io/cluster_purge.h"
 #include "io/log.h"
+#include "io/module.h"
 
 /* The module works in a child process, the speaker. Pacemaker's and Corosync's libraries wait without bound for a daemon that hangs,
  * abort the process on an unexpected answer, log through the same libqb as we do, and read the environment: in a process of its own
@@ -57,6 +58,14 @@ static struct {
 	int fd;
 } speaker;
 
+static int kept_module = -1;
+
+void cluster_keep_module(void)
+{
+	if (kept_module < 0)
+		kept_module = module_open(CLUSTER_MODULE);
+}
+
 static void speaker_end(void)
 {
 	struct pollfd end = {.fd = speaker.fd, .events = 0};
@@ -93,7 +102,7 @@ static int speaker_start(bool quorum, struct error *err)
 		return error_set(err, OCF_ERR_GENERIC, "cannot start a process for talking to the cluster: %s", strerror(saved));
 	}
 	if (pid == 0)
-		speaker_run(ends[1], agent, quorum);
+		speaker_run(ends[1], kept_module, agent, quorum);
 	close(ends[1]);
 	speaker.pid = pid;
 	speaker.owner = agent;

@@ -155,11 +155,11 @@ static int answer(const struct cluster_module *module, struct message *request, 
 }
 
 /* Until the agent closes its end. quorum: it is going to ask, and Corosync takes its time to let somebody in. */
-static void speak(int fd, bool quorum)
+static void speak(int fd, int kept, bool quorum)
 {
 	static const struct module_head wanted = {CLUSTER_MODULE_VERSION, sizeof(struct cluster_module)};
 	struct error load_error = {0};
-	const struct cluster_module *module = module_load("cluster", CLUSTER_MODULE_SYMBOL, &wanted, &load_error);
+	const struct cluster_module *module = module_load(CLUSTER_MODULE, kept, CLUSTER_MODULE_SYMBOL, &wanted, &load_error);
 
 	if (module != NULL && quorum)
 		(void)module->quorum();
@@ -197,9 +197,9 @@ static void environment_reduce(void)
 			setenv(kept[i], values[i], 1);
 }
 
-/* In the child: keeps nothing of the agent but the socket. Its other descriptors are the server's lock and connection, which must not
- * live longer than the agent has them open. */
-static void speaker_detach(int fd, pid_t agent)
+/* In the child: keeps nothing of the agent but the socket and the kept module, whose new descriptor it returns. Its other descriptors are
+ * the server's lock and connection, which must not live longer than the agent has them open. */
+static int speaker_detach(int fd, int kept, pid_t agent)
 {
 	static const struct rlimit no_core = {0, 0};
 	sigset_t none;
@@ -216,17 +216,22 @@ static void speaker_detach(int fd, pid_t agent)
 	setrlimit(RLIMIT_CORE, &no_core); /* the agent's memory has passwords, and it is still in ours */
 	prctl(PR_SET_NAME, "systole-cluster");
 
+	if (kept >= 0)
+		kept = fcntl(kept, F_DUPFD, SPEAKER_FD + 1); /* out of the way of those that follow */
 	dup2(fd, SPEAKER_FD); /* first: where the agent was started without stdio, fd is one of the three */
 	null = open("/dev/null", O_RDWR);
 	for (int standard = 0; standard <= 2; standard++)
 		dup2(null, standard);
-	(void)kernel_close_range(SPEAKER_FD + 1, INT_MAX);
+	if (kept >= 0)
+		kept = dup2(kept, SPEAKER_FD + 1);
+	(void)kernel_close_range(kept >= 0 ? kept + 1 : SPEAKER_FD + 1, INT_MAX);
 	environment_reduce();
+	return kept;
 }
 
-void speaker_run(int fd, pid_t agent, bool quorum)
+void speaker_run(int fd, int kept, pid_t agent, bool quorum)
 {
-	speaker_detach(fd, agent);
-	speak(SPEAKER_FD, quorum);
+	kept = speaker_detach(fd, kept, agent);
+	speak(SPEAKER_FD, kept, quorum);
 	_exit(OCF_SUCCESS);
 }

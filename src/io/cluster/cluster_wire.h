@@ -54,7 +54,9 @@ bool message_get(struct message *message, const char **ret_text);
 int message_send(int fd, struct message *message, uint64_t deadline_ms);
 int message_receive(int fd, struct message *ret_message, uint64_t deadline_ms);
 
-/* In a child that was just forked: becomes the speaker, which answers over fd until the agent closes its end. Does not return. */
-_Noreturn void speaker_run(int fd, pid_t agent, bool quorum);
+/* In a child that was just forked: becomes the speaker, which answers over fd until the agent closes its end. Does not return.
+ * kept: see module_load(). */
+#define CLUSTER_MODULE "cluster"
+_Noreturn void speaker_run(int fd, int kept, pid_t agent, bool quorum);
 
 #endif

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -276,15 +277,50 @@ char *proc_option(const struct proc *proc, const char *option)
 	return NULL;
 }
 
-bool proc_is_replaced(const struct proc *proc)
+/* Reads the path that a process's program had at its start, "" if that cannot be read. Tells whether that file is gone since. */
+static bool program_read(pid_t pid, char program[static PATH_MAX])
 {
 	static const char mark[] = " (deleted)";
-	char link[64], program[4096];
-	ssize_t length;
+	char link[64];
 
-	snprintf(link, sizeof(link), "/proc/%ld/exe", (long)proc->pid);
-	length = readlink(link, program, sizeof(program));
-	return length > (ssize_t)strlen(mark) && memcmp(program + length - strlen(mark), mark, strlen(mark)) == 0;
+	snprintf(link, sizeof(link), "/proc/%ld/exe", (long)pid);
+	ssize_t length = readlink(link, program, PATH_MAX - 1);
+	program[length > 0 ? length : 0] = '\0';
+	if (length <= (ssize_t)strlen(mark) || strcmp(program + length - strlen(mark), mark) != 0)
+		return false;
+	program[(size_t)length - strlen(mark)] = '\0';
+	return true;
+}
+
+bool proc_is_replaced(const struct proc *proc)
+{
+	char program[PATH_MAX];
+
+	return program_read(proc->pid, program);
+}
+
+bool proc_runs_our_program(pid_t pid)
+{
+	char ours[PATH_MAX], theirs[PATH_MAX];
+
+	(void)program_read(getpid(), ours);
+	(void)program_read(pid, theirs);
+	return *ours && strcmp(ours, theirs) == 0;
+}
+
+char **proc_environment(const struct proc *proc)
+{
+	enum { ENVIRONMENT_MAX = 1 << 20 };
+	_cleanup_free_ char *text = mem_alloc(ENVIRONMENT_MAX);
+	size_t length = read_strings(proc->pid, "environ", text, ENVIRONMENT_MAX), count = 0;
+	char **variables = mem_alloc(sizeof(*variables));
+
+	for (const char *variable = text; variable < text + length; variable += strlen(variable) + 1) {
+		variables = mem_grow(variables, count + 2, sizeof(*variables));
+		variables[count++] = str_dup(variable);
+		variables[count] = NULL;
+	}
+	return variables;
 }
 
 char *proc_unit(const struct proc *proc)

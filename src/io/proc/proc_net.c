@@ -365,8 +365,7 @@ static bool socket_close_local_client(int fd, void *path)
 	    getpeername(fd, (struct sockaddr *)&other, &(socklen_t){sizeof(other)}))
 		return false;
 	(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &client, &(socklen_t){sizeof(client)});
-	_cleanup_free_ char *program = str_printf("/proc/%d/exe", (int)client.pid);
-	return path_same(program, "/proc/self/exe") != PRESENCE_YES && socket_end(fd, NULL);
+	return !proc_runs_our_program(client.pid) && socket_end(fd, NULL);
 }
 
 unsigned int proc_close_local_clients(const struct proc *proc, const char *path)

@@ -26,7 +26,7 @@ static const struct sql_module *any_load(bool *ret_there, struct error *err)
 		if (access(path, F_OK) < 0)
 			continue;
 		*ret_there = true;
-		module = module_load(name, SQL_MODULE_SYMBOL, &wanted, err);
+		module = module_load(name, -1, SQL_MODULE_SYMBOL, &wanted, err);
 	}
 	return module;
 }

@@ -1,6 +1,7 @@
 #include "io/module.h"
 
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -12,9 +13,37 @@ static bool head_fits(const struct module_head *head, const struct module_head *
 	return head && head->version == wanted->version && head->size == wanted->size;
 }
 
-const void *module_load(const char *name, const char *symbol, const struct module_head *wanted, struct error *err)
+static char *module_path(const char *name)
 {
-	_cleanup_free_ char *path = str_printf(SYSTOLE_MODULEDIR "/%s.so", name);
+	return str_printf(SYSTOLE_MODULEDIR "/%s.so", name);
+}
+
+int module_open(const char *name)
+{
+	_cleanup_free_ char *path = module_path(name);
+	return open(path, O_RDONLY | O_CLOEXEC);
+}
+
+/* Returns the struct of the module that is open as `kept`, or NULL if that does not fit or cannot be loaded any more. */
+static const void *kept_load(int kept, const char *symbol, const struct module_head *wanted)
+{
+	_cleanup_free_ char *path = str_printf("/proc/self/fd/%d", kept);
+	void *handle = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+	if (!handle)
+		return NULL;
+	const struct module_head *head = dlsym(handle, symbol);
+	if (head_fits(head, wanted))
+		return head;
+	dlclose(handle);
+	return NULL;
+}
+
+const void *module_load(const char *name, int kept, const char *symbol, const struct module_head *wanted, struct error *err)
+{
+	const void *module = kept >= 0 ? kept_load(kept, symbol, wanted) : NULL;
+	if (module)
+		return module;
+	_cleanup_free_ char *path = module_path(name);
 	const uint64_t until_ms = clock_now_ms() + MODULE_REPLACED_MS;
 	const struct module_head *head;
 	void *handle;

@@ -148,10 +148,10 @@ static void success_note(struct worker *worker)
 	(void)note_set(ctx, NOTE_HOOK_DONE, worker->request, NULL);
 }
 
-/* Tells whether this process is to go on. After an upgrade the next monitor starts a new one, but a stopped instance has no monitor. */
+/* Tells whether this process is to go on. It outlives an upgrade, because no monitor may follow that would repeat its call. */
 static bool calls_go_on(const struct worker *worker)
 {
-	return request_stands(worker) && (worker->call.role == CALL_STOPPED || worker_goes_on(worker->ctx, WORKER_HOOK));
+	return request_stands(worker) && (worker->call.role == CALL_STOPPED || worker_is_wanted(worker->ctx, WORKER_HOOK));
 }
 
 static void worker_pause(const struct worker *worker, uint64_t ms)

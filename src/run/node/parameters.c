@@ -77,6 +77,24 @@ int parameters_open(struct context *ctx, char *const *env, struct error *err)
 	return kept ? context_open_over(ctx, env, kept, refused, err) : -1;
 }
 
+char **parameters_renewed(char *const *env)
+{
+	_cleanup_free_ char *text = NULL;
+	struct names all = {0};
+	struct context ctx;
+	if (context_open_bare(&ctx, env, &(struct error){0}) == 0) {
+		text = note_get(&ctx, NOTE_PARAMETERS);
+		context_close(&ctx);
+	}
+	_cleanup_free_ char **kept = lines_of(text);
+	for (size_t i = 0; kept && kept[i]; i++)
+		names_add(&all, str_dup(kept[i]));
+	for (size_t i = 0; env[i]; i++) /* of two lines the first one counts */
+		names_add(&all, str_dup(env[i]));
+	names_add(&all, NULL);
+	return all.items;
+}
+
 void parameters_keep(const struct context *ctx)
 {
 	struct error ignored;

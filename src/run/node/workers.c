@@ -88,7 +88,9 @@ bool worker_is_wanted(const struct context *ctx, enum worker_id id)
 
 bool worker_goes_on(const struct context *ctx, enum worker_id id)
 {
-	return worker_is_wanted(ctx, id) && !proc_is_replaced(&(struct proc){.pid = getpid()});
+	if (!worker_is_wanted(ctx, id))
+		return false;
+	return worker_rows[id].resident || !proc_is_replaced(&(struct proc){.pid = getpid()});
 }
 
 /* Returns the interval of the monitor that has run last, or 0 if that was in another role. Its note is "INTERVAL ROLE". */
@@ -132,7 +134,9 @@ bool worker_was_for(const struct context *ctx, enum worker_id id, const char *pu
 
 bool worker_is_due(const struct context *ctx, enum worker_id id, const char *purpose)
 {
-	return !worker_runs(ctx, id) || !worker_is_for(ctx, id, purpose);
+	if (!worker_runs(ctx, id) || !worker_is_for(ctx, id, purpose))
+		return true;
+	return worker_rows[id].resident && worker_is_outdated(ctx, id);
 }
 
 void worker_enter(struct context *ctx, enum worker_id id)
@@ -155,6 +159,7 @@ static int launch_run(void *data)
 {
 	const struct launch *launch = data;
 	worker_enter(launch->ctx, launch->id);
+	cluster_keep_module();
 	int rc = launch->work(launch->data);
 	file_set(launch->ctx, launch->id, CRASHES, NULL);
 	context_disconnect(launch->ctx); /* or the server logs an aborted connection */
