@@ -28,8 +28,8 @@ typedef enum closing client_decide(const struct client_socket *client, void *dat
 /* Closes the server's open connections to a port of these addresses, each microseconds after `decide` has said so. Returns how many.
  * Without addresses or without `decide`, it closes all. Destructive. Linux 5.6. */
 unsigned int proc_close_clients(const struct proc *proc, const char *addresses, unsigned int port, client_decide *decide, void *data);
-/* Closes the connections that the server has accepted at the unix socket that it made at `path`, except those of this program. Returns how
+/* Closes the connections that the server has accepted at any of its unix sockets, except those of this program. Returns how
  * many. Unlike KILL, that releases no commit that waits for a replica. Destructive. Linux 5.6. */
-unsigned int proc_close_local_clients(const struct proc *proc, const char *path);
+unsigned int proc_close_local_clients(const struct proc *proc);
 
 #endif

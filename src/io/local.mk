@@ -23,6 +23,7 @@ libio_a_SOURCES = \
 	include/io/proc_clients.h \
 	include/io/proc_filter.h \
 	include/io/proc_isolation.h \
+	include/io/proc_listeners.h \
 	include/io/proc_program.h \
 	include/io/sql.h \
 	include/io/sql_module.h \
@@ -59,6 +60,7 @@ libio_a_SOURCES = \
 	src/io/proc/proc_help.c \
 	src/io/proc/proc_isolation.c \
 	src/io/proc/proc_later.c \
+	src/io/proc/proc_listeners.c \
 	src/io/proc/proc_net.c \
 	src/io/proc/proc_program.c \
 	src/io/proc/proc_relay.c \

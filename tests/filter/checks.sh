@@ -15,7 +15,7 @@ announces() {
 	send_arp -i 10 -r 1 -p /run/send_arp eth0 "$1" auto not_used not_used > /dev/null 2>&1
 	knows "$1"
 }
-connection() { { client busybox nc -w 2 "$2" 3306 < /dev/null && echo served; } 2>&1 | grep -q "$1"; }
+connection() { { client busybox nc -w 2 ${4:+-p "$4"} "$2" "${3:-3306}" < /dev/null && echo served; } 2>&1 | grep -q "$1"; }
 expect() { if eval "$2"; then echo "ok $1"; else echo "FAILED $1"; fi; }
 silent() { ! answers $V4 && ! answers $V6 && ! announces $V4; }
 heard() { answers $V4 && answers $V6 && announces $V4; }
@@ -34,6 +34,9 @@ for address in fd00:9::1 $V6; do ip address add $address/64 dev eth0 nodad; done
 ip -n client address add $PEER/24 dev eth0
 ip -n client address add fd00:9::2/64 dev eth0 nodad
 busybox httpd -p 3306 -h /run
+busybox httpd -p 8080 -h /run
+busybox httpd -f -p 3307 -h /run &
+export SERVER=$!
 client busybox ping -c 3 $V6 > /dev/null
 echo "Linux $(uname -r), $(nft --version)"
 
@@ -42,6 +45,9 @@ expect "the check passes, and changes nothing" "filter db check && clean && ! tc
 expect "suspended clients wait" "filter db suspend '' '$V4 $V6' && connection 'timed out' $OWN"
 expect "only the virtual IPs are silent" "silent && answers $OTHER && announces $OTHER && answers fd00:9::1"
 expect "peers are served" "filter db suspend $PEER '$V4 $V6' && connection served $OWN"
+expect "a further port of the server is closed, to peers too" "connection 'timed out' $OWN 3307"
+expect "the port of another process stays open" "filter db suspend '' '' && connection served $OWN 8080"
+expect "of barred peers only the replica is served" "filter db bar $PEER '' && connection 'timed out' $OWN && connection served $OWN 3306 4000"
 expect "refused clients get a reset" "filter db refuse '' '$V4 $V6' && connection refused $OWN"
 expect "another resource has its own filter" "filter two suspend '' $OTHER && ! answers $OTHER && filter two resume && answers $OTHER && ! answers $V4"
 expect "they stay silent when the ruleset is flushed" "nft flush ruleset && silent"

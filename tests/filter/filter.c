@@ -1,15 +1,26 @@
-/* filter RESOURCE VERB [PEERS [SILENCED]]: calls one function of the guard's packet filter, for port 3306. */
+/* filter RESOURCE VERB [PEERS [SILENCED]]: calls one function of the guard's packet filter, for port 3306. The server is the
+ * process $SERVER, and its replica's connection comes from port 4000. */
 #include "run/traffic/filter.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "base/parse.h"
 #include "base/str.h"
 #include "run/node/store.h"
 
 static int call(const struct context *ctx, const char *verb, const char *peers, const char *silenced, struct error *err)
 {
-	if (str_in_list("suspend refuse", verb))
-		return filter_suspend(ctx, peers, silenced, str_equal(verb, "refuse"), err);
+	struct suspension suspension = {.refuses = str_equal(verb, "refuse"),
+					.silenced = silenced,
+					.peers = peers,
+					.bars_peers = str_equal(verb, "bar"),
+					.replica_ports = (const unsigned int[]){4000},
+					.replica_port_count = 1};
+	if (proc_of_pid((pid_t)number_or(getenv("SERVER"), 0), &suspension.server, err))
+		return -1;
+	if (str_in_list("suspend refuse bar", verb))
+		return filter_suspend(ctx, &suspension, err);
 	if (str_equal(verb, "resume"))
 		return filter_resume(ctx, err);
 	if (str_equal(verb, "prefer"))

@@ -151,6 +151,16 @@ TEST(local_clients_are_stopped_only_where_another_primary_can_run_meanwhile)
 	assert_int_equal(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 9000, .fenced = true}).local, GUARD_LOCAL_SERVE);
 }
 
+TEST(the_other_nodes_are_barred_unless_enough_voters_know_of_no_election)
+{
+	assert_false(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 1999}).bars_peers);
+	assert_true(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 2000}).bars_peers);
+	assert_true(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 90000}).bars_peers);
+	assert_false(decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 9000, .fenced = true}).bars_peers);
+	const struct guard_verdict answered = decide_guard(&(struct guard_facts){CUT_OFF, .suspended_ms = 9000, .unchallenged = true});
+	assert_true(answered.action == GUARD_SUSPEND && !answered.bars_peers);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -160,6 +170,7 @@ int main(void)
 	    cmocka_unit_test(the_times_are_those_of_corosync),
 	    cmocka_unit_test(a_random_file_gives_no_time_beyond_a_day),
 	    cmocka_unit_test(local_clients_are_stopped_only_where_another_primary_can_run_meanwhile),
+	    cmocka_unit_test(the_other_nodes_are_barred_unless_enough_voters_know_of_no_election),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

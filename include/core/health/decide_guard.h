@@ -56,6 +56,7 @@ struct guard_verdict {
 	const char *why;     /* NULL with GUARD_SERVE */
 	bool ends_pacemaker; /* kill Pacemaker, or the other nodes would wait for it for ever */
 	enum guard_local_action local;
+	bool bars_peers; /* the other nodes are suspended too, except for the replicas that are connected */
 };
 
 /* Tells whether this node is in maintenance, in whichever way. Then no monitor here acts on what it finds. */

@@ -35,6 +35,9 @@ void guard_peers_store(struct guard_peers *peers, const struct context *ctx, con
 uint64_t guard_peers_following(struct guard_peers *peers, struct context *ctx, const struct proc *server);
 /* Asks the server of one node, each call of the next, and tells whether it has this database with a later epoch than `local`'s. */
 bool guard_peers_have_elected(struct guard_peers *peers, struct context *ctx, const struct local_state *local);
+/* Counts the voters whose servers have answered the last such question, and had no later epoch. */
+uint64_t guard_peers_answering(const struct guard_peers *peers);
+void guard_peers_forget_answers(struct guard_peers *peers);
 /* Asks the other voters' servers, and tells whether `needed` of them have this database and no later epoch than `local`'s. */
 bool guard_peers_keep_epoch(const struct guard_peers *peers, struct context *ctx, const struct local_state *local, uint64_t needed);
 /* Makes a replica's receiver reconnect about once a second while its source is silent. TCP's back-off would double the outage. */

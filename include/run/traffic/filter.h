@@ -6,9 +6,18 @@
 #include "base/error.h"
 #include "run/node/context.h"
 
-/* Drops the clients' packets, or with `refuse` resets their connections. `peers` lists the addresses that may still reach the node's own
- * address. The virtual IPs in `silenced` stay on their interfaces, but no neighbour hears of them. */
-int filter_suspend(const struct context *ctx, const char *peers, const char *silenced, bool refuse, struct error *err);
+struct suspension {
+	struct proc server;   /* all ports at which it listens are closed, and the configured one in any case */
+	bool refuses;	      /* connections are reset; else their packets are dropped */
+	const char *silenced; /* virtual IPs that stay on their interfaces, while no neighbour hears of them */
+	const char *peers;    /* the addresses of the other nodes, which may reach the configured port of the node's own address */
+	bool bars_peers;      /* then they may do so only on the connections from the following ports of theirs */
+	const unsigned int *replica_ports;
+	size_t replica_port_count;
+};
+
+/* Keeps clients from the server. */
+int filter_suspend(const struct context *ctx, const struct suspension *suspension, struct error *err);
 /* Tells whether the table of filter_suspend() is gone, as after `nft flush ruleset`. It runs no program. */
 bool filter_is_missing(const struct context *ctx);
 /* Removes the filter of filter_suspend(), if there is one, and undoes local_socket_hide(). */

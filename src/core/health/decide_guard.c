@@ -59,6 +59,9 @@ static struct guard_verdict decide_in_doubt(const struct guard_facts *facts, con
 	/* With fencing this node is off before another is promoted. */
 	if (!facts->fenced)
 		verdict.local = facts->suspended_ms < LOCAL_MS ? GUARD_LOCAL_SUSPEND : GUARD_LOCAL_CLOSE;
+	/* A replica that connects again cannot be told from an application on its node. So the other nodes get in only while what they could
+	 * read is not stale: at first, and while enough voters say that there was no election. Fewer replicas could not end the suspension. */
+	verdict.bars_peers = verdict.local == GUARD_LOCAL_CLOSE && !facts->unchallenged;
 	return verdict;
 }
 

@@ -355,26 +355,26 @@ unsigned int proc_close_clients(const struct proc *proc, const char *addresses, 
 	return count;
 }
 
-static bool socket_close_local_client(int fd, void *path)
+static bool socket_close_local_client(int fd, void *unused)
 {
 	struct sockaddr_un own = {0}, other;
+	socklen_t length = sizeof(own);
 	struct ucred client = {0};
-	/* The socket that listens has no peer. */
-	if (getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof(own)}) || own.sun_family != AF_UNIX ||
-	    strncmp(own.sun_path, path, sizeof(own.sun_path)) != 0 ||
+	(void)unused;
+	/* A connection that the server has made itself has no name, and the socket that listens has no peer. */
+	if (getsockname(fd, (struct sockaddr *)&own, &length) || own.sun_family != AF_UNIX || length <= sizeof(own.sun_family) ||
 	    getpeername(fd, (struct sockaddr *)&other, &(socklen_t){sizeof(other)}))
 		return false;
 	(void)getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &client, &(socklen_t){sizeof(client)});
 	return !proc_runs_our_program(client.pid) && socket_end(fd, NULL);
 }
 
-unsigned int proc_close_local_clients(const struct proc *proc, const char *path)
+unsigned int proc_close_local_clients(const struct proc *proc)
 {
 	int pidfd = kernel_pidfd_open(proc->pid);
 	if (pidfd < 0)
 		return 0;
-	unsigned int count =
-	    proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_close_local_client, (void *)path) : 0;
+	unsigned int count = proc_state(proc) == PROC_ALIVE ? each_socket(proc, pidfd, NULL, 0, socket_close_local_client, NULL) : 0;
 	close(pidfd);
 	return count;
 }

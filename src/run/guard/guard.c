@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/parse.h"
 #include "core/facts/ownership.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
@@ -15,6 +16,7 @@
 #include "io/log.h"
 #include "io/net.h"
 #include "io/proc_clients.h"
+#include "io/proc_listeners.h"
 #include "run/cluster/lost.h"
 #include "run/cluster/peers.h"
 #include "run/cluster/publish.h"
@@ -59,7 +61,7 @@ struct guard {
 	struct guard_local local_clients;
 	struct guard_probes probes;
 	struct local_state local;
-	enum guard_action filter; /* that the packet filter carries out */
+	struct guard_verdict filter; /* that the packet filter carries out */
 	struct totem totem;
 	uint64_t epoch;		    /* of the last promotion that the guard has seen */
 	struct proc primary_server; /* made writable by the promotion of .epoch; a server started later is read-only */
@@ -302,6 +304,8 @@ static void followers_observe(struct guard *guard)
 		return;
 	if (facts->management == MANAGEMENT_NOWHERE && !primary_is_the_only_one(facts))
 		facts->unchallenged = voters > 1 && guard_peers_keep_epoch(&guard->peers, guard->ctx, &guard->local, voters / 2);
+	else if (guard->suspended_ms)
+		facts->unchallenged = guard_peers_answering(&guard->peers) >= voters / 2;
 	if (primary_is_the_only_one(facts))
 		(void)note_set(guard->ctx, NOTE_FOLLOWED, "", NULL);
 }
@@ -317,23 +321,41 @@ static void replication_tend(struct guard *guard)
 		guard_peers_reconnect(&guard->peers, guard->ctx);
 }
 
-/* Suspends or refuses the clients of the local server. */
-static void clients_suspend(struct guard *guard, enum guard_action action, const char *why)
+/* Closes the connections to all ports of the primary's server, and returns how many. Destructive. */
+static unsigned int clients_close(const struct guard *guard)
 {
+	_cleanup_(names_clear) struct names ports = {0};
+	unsigned int count = 0;
+	proc_list_ports(&guard->primary_server, &ports);
+	for (size_t i = 0; i < ports.count; i++)
+		count += proc_close_clients(&guard->primary_server, NULL, (unsigned int)number_or(ports.items[i], 0), NULL, NULL);
+	return count;
+}
+
+/* Suspends or refuses the clients of the local server. */
+static void clients_suspend(struct guard *guard, struct guard_verdict verdict)
+{
+	const char *why = verdict.why;
+	const struct suspension suspension = {.server = guard->primary_server,
+					      .refuses = verdict.action != GUARD_SUSPEND,
+					      .silenced = guard->facts.fenced ? "" : guard->addresses,
+					      .peers = guard->peers.addresses,
+					      .bars_peers = verdict.bars_peers,
+					      .replica_ports = guard->peers.ports,
+					      .replica_port_count = guard->peers.port_count};
 	struct error err;
-	bool changed = action != guard->filter;
+	bool is_new_action = verdict.action != guard->filter.action;
+	bool changed = is_new_action || verdict.bars_peers != guard->filter.bars_peers;
 	if (!is_due(&guard->filter_ms, FILTER_MS) && !changed && !filter_is_missing(guard->ctx))
 		return;
-	if (filter_suspend(guard->ctx, guard->peers.addresses, guard->facts.fenced ? "" : guard->addresses, action != GUARD_SUSPEND,
-			   &err)) {
+	if (filter_suspend(guard->ctx, &suspension, &err)) {
 		guard->facts.filter_failed = !guard->suspended_ms;
 		log_warning("%s, and clients cannot be suspended: %s", why, err.sentence);
 		return;
 	}
-	guard->filter = action;
-	if (changed && action == GUARD_REFUSE)
-		log_warning("%s: %u client connections are closed", why,
-			    proc_close_clients(&guard->primary_server, NULL, (unsigned int)guard->ctx->config.port, NULL, NULL));
+	guard->filter = verdict;
+	if (is_new_action && verdict.action == GUARD_REFUSE)
+		log_warning("%s: %u client connections are closed", why, clients_close(guard));
 	if (!guard->suspended_ms) {
 		guard->suspended_ms = clock_now_ms();
 		log_warning("%s: clients are suspended, and the server runs on", why);
@@ -366,7 +388,8 @@ static void clients_resume(struct guard *guard)
 	if (guard->suspended_ms && guard->facts.primary)
 		log_info("clients are served again, after %.1f s", (double)guard->facts.suspended_ms / 1000);
 	guard->suspended_ms = 0;
-	guard->filter = GUARD_SERVE;
+	guard_peers_forget_answers(&guard->peers);
+	guard->filter = (struct guard_verdict){0};
 }
 
 /* Kills the server if it is the primary, waits briefly for its end, and removes the virtual IPs. Destructive. For the agent it writes
@@ -418,7 +441,7 @@ static void verdict_apply(struct guard *guard, struct guard_verdict verdict)
 	if (verdict.action == GUARD_SERVE)
 		clients_resume(guard);
 	else if (verdict.action != GUARD_STEP_DOWN || guard->suspended_ms)
-		clients_suspend(guard, verdict.action, verdict.why);
+		clients_suspend(guard, verdict);
 	local_clients_tend(guard, verdict.local);
 	if (verdict.ends_pacemaker)
 		pacemaker_kill();

@@ -80,9 +80,9 @@ static int socket_close(struct guard_local *local, const struct context *ctx, co
 		return 0;
 	if (local_socket_hide(ctx, err))
 		return -1;
-	unsigned int count = proc_close_local_clients(server, ctx->config.socket);
+	unsigned int count = proc_close_local_clients(server);
 	if (!local->closings)
-		log_warning("the socket is renamed to %s" SOCKET_SUSPENDED ", and %u connections to it are closed", ctx->config.socket,
+		log_warning("the socket is renamed to %s" SOCKET_SUSPENDED ", and %u local connections are closed", ctx->config.socket,
 			    count);
 	local->closings++;
 	return 0;

@@ -142,8 +142,26 @@ static uint64_t epoch_ask(const struct peer_facts *peer, struct context *ctx, co
 
 bool guard_peers_have_elected(struct guard_peers *peers, struct context *ctx, const struct local_state *local)
 {
-	size_t count = peers->known.peer_count;
-	return count && epoch_ask(&peers->known.peers[peers->asked++ % count], ctx, local) > local->primary_epoch;
+	if (!peers->known.peer_count)
+		return false;
+	struct peer_facts *peer = &peers->known.peers[peers->asked++ % peers->known.peer_count];
+	uint64_t epoch = epoch_ask(peer, ctx, local);
+	peer->asked = tri_of(epoch > 0 && epoch <= local->primary_epoch);
+	return epoch > local->primary_epoch;
+}
+
+uint64_t guard_peers_answering(const struct guard_peers *peers)
+{
+	uint64_t count = 0;
+	for (size_t i = 0; i < peers->known.peer_count; i++)
+		count += peers->known.peers[i].role != ROLE_LEAF && peers->known.peers[i].asked == TRI_YES;
+	return count;
+}
+
+void guard_peers_forget_answers(struct guard_peers *peers)
+{
+	for (size_t i = 0; i < peers->known.peer_count; i++)
+		peers->known.peers[i].asked = TRI_UNKNOWN;
 }
 
 bool guard_peers_keep_epoch(const struct guard_peers *peers, struct context *ctx, const struct local_state *local, uint64_t needed)

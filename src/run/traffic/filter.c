@@ -6,6 +6,7 @@
 #include "core/address/address.h"
 #include "io/files.h"
 #include "io/net.h"
+#include "io/proc_listeners.h"
 #include "io/proc_program.h"
 #include "run/node/store.h"
 #include "run/traffic/local_socket.h"
@@ -54,11 +55,12 @@ static void table_remove(struct strbuf *out, const char *table, const struct con
 #define INPUT_CHAIN "chain input {\ntype filter hook input priority -10;\n"
 #define EGRESS_CHAIN "chain egress%u {\ntype filter hook egress device \"%s\" priority 0;\n"
 
-static void peers_accept(struct strbuf *out, const char *peers)
+/* Appends rules that accept those packets of the peers that `match` matches. */
+static void peers_accept(struct strbuf *out, const char *peers, const char *match)
 {
 	char ip[IP_TEXT];
 	for (const char *family; (family = address_next(&peers, ip));)
-		strbuf_addf(out, "%s saddr %s accept\n", family, ip);
+		strbuf_addf(out, "%s saddr %s %s accept\n", family, ip, match);
 }
 
 /* Returns the handle of a resource's tc filters. A later release must find them by it. */
@@ -94,18 +96,45 @@ static void suspension_store(const struct context *ctx, bool refuse)
 	(void)note_set(ctx, NOTE_SUSPENDED, text.text, NULL);
 }
 
-int filter_suspend(const struct context *ctx, const char *peers, const char *silenced, bool refuse, struct error *err)
+/* Returns the rule that stops the packets to all ports of the server. The caller frees. */
+static char *ports_rule(const struct context *ctx, const struct suspension *suspension)
+{
+	_cleanup_(names_clear) struct names ports = {0};
+	struct strbuf rule = {0};
+	proc_list_ports(&suspension->server, &ports);
+	strbuf_addf(&rule, "tcp dport { %u", (unsigned int)ctx->config.port);
+	for (size_t i = 0; i < ports.count; i++)
+		strbuf_addf(&rule, ", %s", ports.items[i]);
+	strbuf_addf(&rule, " } %s\n", suspension->refuses ? "reject with tcp reset" : "drop");
+	return strbuf_take(&rule);
+}
+
+/* Appends the rules that let the other nodes through. */
+static void peers_admit(struct strbuf *out, const struct context *ctx, const struct suspension *suspension)
+{
+	_cleanup_free_ char *to_server = str_printf("tcp dport %u", (unsigned int)ctx->config.port);
+	if (!suspension->bars_peers) {
+		peers_accept(out, suspension->peers, to_server);
+		return;
+	}
+	for (size_t i = 0; i < suspension->replica_port_count; i++) {
+		_cleanup_free_ char *replication = str_printf("%s tcp sport %u", to_server, suspension->replica_ports[i]);
+		peers_accept(out, suspension->peers, replication);
+	}
+}
+
+int filter_suspend(const struct context *ctx, const struct suspension *suspension, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf out = {0};
-	_cleanup_free_ char *rule =
-	    str_printf("tcp dport %u %s\n", (unsigned int)ctx->config.port, refuse ? "reject with tcp reset" : "drop");
+	_cleanup_free_ char *rule = ports_rule(ctx, suspension);
+	const char *silenced = suspension->silenced;
 	char ip[IP_TEXT];
 	table_remove(&out, CLIENTS, ctx);
 	table_remove(&out, NEIGHBOURS, ctx);
 	strbuf_addf(&out, "table " CLIENTS "-%s {\n" INPUT_CHAIN, ctx->config.instance.resource);
 	for (const char *at = silenced, *family; (family = address_next(&at, ip));)
 		strbuf_addf(&out, "%s daddr %s %s", family, ip, rule);
-	peers_accept(&out, peers);
+	peers_admit(&out, ctx, suspension);
 	strbuf_addf(&out, "%s}\n}\n", rule);
 	if (note_exists(ctx, NOTE_SUSPENDED) != PRESENCE_YES && note_set(ctx, NOTE_SUSPENDED, "", err))
 		return -1;
@@ -118,7 +147,7 @@ int filter_suspend(const struct context *ctx, const char *peers, const char *sil
 	}
 	if (nft_run(out.text, false, err))
 		return silent ? -1 : error_wrap(err, "%s", refusal.sentence);
-	suspension_store(ctx, refuse);
+	suspension_store(ctx, suspension->refuses);
 	return 0;
 }
 
@@ -150,7 +179,7 @@ int filter_prefer_peers(const struct context *ctx, const char *peers, struct err
 	strbuf_addf(&out, "table " ADMISSION "-%s {\nset held { type inet_service; timeout 2s; elements = { %u }; }\n" INPUT_CHAIN,
 		    ctx->config.instance.resource, (unsigned int)ctx->config.port);
 	strbuf_add(&out, "ip saddr 127.0.0.1 accept\nip6 saddr ::1 accept\n");
-	peers_accept(&out, peers);
+	peers_accept(&out, peers, "");
 	strbuf_add(&out, "tcp dport @held tcp flags & (syn | ack) == syn drop\n}\n}\n");
 	return nft_run(out.text, false, err);
 }
@@ -170,7 +199,7 @@ int filter_mute_client(const struct context *ctx, unsigned int port, struct erro
 int filter_check(bool silences, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf out = {0};
-	strbuf_add(&out, "table " CLIENTS " {\n" INPUT_CHAIN "tcp dport 0 reject with tcp reset\n}\n}\n");
+	strbuf_add(&out, "table " CLIENTS " {\n" INPUT_CHAIN "tcp dport { 0, 1 } reject with tcp reset\n}\n}\n");
 	if (silences && !net_can_silence())
 		strbuf_addf(&out, "table " NEIGHBOURS " {\n" EGRESS_CHAIN "}\n}\n", 0u, "lo");
 	return nft_run(out.text, true, err);

@@ -10,6 +10,7 @@
 #include "base/str.h"
 #include "io/files.h"
 #include "io/files_links.h"
+#include "io/proc_listeners.h"
 
 static bool is_socket(const char *path)
 {
@@ -17,9 +18,8 @@ static bool is_socket(const char *path)
 	return lstat(path, &status) == 0 && S_ISSOCK(status.st_mode);
 }
 
-int local_socket_hide(const struct context *ctx, struct error *err)
+static int socket_hide(const char *path, struct error *err)
 {
-	const char *path = ctx->config.socket;
 	_cleanup_free_ char *hidden = str_printf("%s" SOCKET_SUSPENDED, path);
 	struct sockaddr_un address;
 	if (path_exists(path) == PRESENCE_NO)
@@ -29,13 +29,41 @@ int local_socket_hide(const struct context *ctx, struct error *err)
 	return !file_claim(path, hidden) ? error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed: %s", path, strerror(errno)) : 0;
 }
 
-int local_socket_restore(const struct context *ctx, struct error *err)
+static int socket_restore(const char *path, struct error *err)
 {
-	const char *path = ctx->config.socket;
-	_cleanup_free_ char *hidden = path ? str_printf("%s" SOCKET_SUSPENDED, path) : NULL;
-	if (!hidden || !is_socket(hidden))
+	_cleanup_free_ char *hidden = str_printf("%s" SOCKET_SUSPENDED, path);
+	if (!is_socket(hidden))
 		return 0;
 	if (path_link(hidden, path) && errno != EEXIST)
 		return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed: %s", hidden, strerror(errno));
 	return file_remove(hidden, err);
+}
+
+/* Does something with the configured socket, and with each at which the running server listens. */
+static int each_socket(const struct context *ctx, int (*act)(const char *path, struct error *err), struct error *err)
+{
+	_cleanup_(names_clear) struct names paths = {0};
+	struct proc server = {0};
+	if (ctx->config.socket)
+		names_add(&paths, str_dup(ctx->config.socket));
+	if (proc_marker_read(ctx->server_marker, &server, NULL) == 0)
+		proc_list_sockets(&server, &paths);
+	for (size_t i = 0; i < paths.count; i++) {
+		const char *name = paths.items[i];
+		/* The server works in its data directory. */
+		_cleanup_free_ char *path = *name == '/' ? str_dup(name) : str_printf("%s/%s", ctx->config.datadir, name);
+		if (act(path, err))
+			return -1;
+	}
+	return 0;
+}
+
+int local_socket_hide(const struct context *ctx, struct error *err)
+{
+	return each_socket(ctx, socket_hide, err);
+}
+
+int local_socket_restore(const struct context *ctx, struct error *err)
+{
+	return each_socket(ctx, socket_restore, err);
 }
