@@ -29,6 +29,7 @@ libcore_a_SOURCES = \
 	include/core/backup/row_text.h \
 	include/core/binlog/binlog.h \
 	include/core/binlog/binlog_bytes.h \
+	include/core/binlog/encrypted.h \
 	include/core/binlog/gtid.h \
 	include/core/binlog/log_files.h \
 	include/core/binlog/rows.h \
@@ -161,6 +162,7 @@ libcore_a_SOURCES = \
 	src/core/backup/row_text.c \
 	src/core/binlog/binlog.c \
 	src/core/binlog/binlog_gtids.c \
+	src/core/binlog/encrypted.c \
 	src/core/binlog/gtid.c \
 	src/core/binlog/gtid_mariadb.c \
 	src/core/binlog/gtid_mysql.c \

@@ -32,6 +32,7 @@ librun_a_SOURCES = \
 	include/run/binlog/holder.h \
 	include/run/binlog/relay.h \
 	include/run/binlog/relay_end.h \
+	include/run/binlog/relay_listing.h \
 	include/run/binlog/relay_sync.h \
 	include/run/binlog/replica_status.h \
 	include/run/binlog/skipped.h \
@@ -214,6 +215,7 @@ librun_a_SOURCES = \
 	src/run/binlog/holder.c \
 	src/run/binlog/relay.c \
 	src/run/binlog/relay_end.c \
+	src/run/binlog/relay_listing.c \
 	src/run/binlog/relay_sync.c \
 	src/run/binlog/replica_status.c \
 	src/run/binlog/skipped.c \

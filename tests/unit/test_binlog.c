@@ -178,6 +178,42 @@ TEST(an_encrypted_relay_log_is_recognised)
 	free(last.bytes);
 }
 
+/* Appends an event of which only the length can be read. */
+static size_t encrypted_put(uint8_t *bytes, size_t at, uint8_t length)
+{
+	memset(bytes + at, 0xa5, length);
+	memcpy(bytes + at + 9, (const uint8_t[]){length, 0, 0, 0}, 4);
+	return at + length;
+}
+
+TEST(an_encrypted_file_loses_only_an_event_that_was_not_all_written)
+{
+	static const uint8_t scheme[17] = {1};
+	uint8_t bytes[1024] = {0};
+	struct file last = seed("last");
+	memcpy(bytes, last.bytes, 256);
+	free(last.bytes);
+	size_t first = event_put(bytes, 256, 164, scheme, sizeof(scheme)), second = encrypted_put(bytes, first, 42);
+	size_t third = encrypted_put(bytes, second, 60), end = encrypted_put(bytes, third, 31);
+	assert_int_equal(binlog_written(bytes, first), first);
+	assert_int_equal(binlog_written(bytes, end), end);
+	assert_int_equal(binlog_written(bytes, sizeof(bytes)), end);
+	for (size_t size = third; size < end; size++)
+		assert_int_equal(binlog_written(bytes, size), third);
+	/* A damaged length hides the events behind it, and they stay. */
+	bytes[first + 11] = 1;
+	assert_int_equal(binlog_written(bytes, end), end);
+	bytes[first + 11] = 0;
+	/* A whole event may end in a few zeros by chance. */
+	memset(bytes + end - 3, 0, 3);
+	assert_int_equal(binlog_written(bytes, sizeof(bytes)), end);
+	bytes[end - 4] = 0;
+	assert_int_equal(binlog_written(bytes, sizeof(bytes)), third);
+	assert_int_equal(binlog_written(bytes, end), third);
+	memset(bytes + first, 0, end - first);
+	assert_int_equal(binlog_written(bytes, sizeof(bytes)), first);
+}
+
 static size_t gtid_put(uint8_t *bytes, size_t at, uint8_t sequence, uint8_t flags)
 {
 	uint8_t body[19] = {[0] = sequence, [12] = flags};
@@ -429,6 +465,7 @@ int main(void)
 	    cmocka_unit_test(a_transaction_may_begin_in_one_file_and_end_in_the_next),
 	    cmocka_unit_test(what_is_no_relay_log_is_not_read),
 	    cmocka_unit_test(an_encrypted_relay_log_is_recognised),
+	    cmocka_unit_test(an_encrypted_file_loses_only_an_event_that_was_not_all_written),
 	    cmocka_unit_test(a_transaction_ends_with_its_commit_and_a_statement_that_stands_alone_with_itself),
 	    cmocka_unit_test(a_statement_that_changes_no_data_is_told_from_one_that_does),
 	    cmocka_unit_test(a_binary_log_of_mariadb_says_what_stands_before_it),

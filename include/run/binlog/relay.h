@@ -10,7 +10,7 @@
 #include "run/node/context.h"
 
 /* What the relay log holds; NULL: that is not known, or not yet: of a large one each call reads on, for half of the action's time.
- * False: the server's own word must do, for it knows, or the log is encrypted. */
+ * False: the server's own word must do, for it knows. */
 bool relay_received(struct context *ctx, struct gtid_set **ret_received);
 
 /* Starts the applier where the first transaction begins that `executed` lacks, so that the server keeps the files. The receiver is stopped. */

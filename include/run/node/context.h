@@ -85,7 +85,6 @@ struct context {
 	bool attributes_missed; /* said once, however often it is tried again */
 	char *relay_state;	/* of the relay log's files when relay_received was read from them */
 	struct gtid_set *relay_received;
-	bool relay_encrypted;
 	char *contradiction; /* a variable that somebody has set against the laws; NULL: none was seen */
 	bool shut_out;	     /* it is the address on which the server listens, and no other node can connect */
 	char *reported;	     /* the report as published in this action */

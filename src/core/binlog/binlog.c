@@ -5,6 +5,7 @@
 
 #include "base/str.h"
 #include "core/binlog/binlog_bytes.h"
+#include "core/binlog/encrypted.h"
 #include "core/binlog/gtid.h"
 
 struct event {
@@ -363,6 +364,8 @@ size_t binlog_written(const uint8_t *bytes, size_t size)
 	size_t at = 0;
 	while (at < size && end == BINLOG_WHOLE)
 		end = binlog_next(&binlog, bytes, size, &at, &event);
+	if (end == BINLOG_ENCRYPTED && at > 0)
+		return encrypted_written(bytes, size, at);
 	if (end != BINLOG_TORN || at == 0)
 		return size;
 	size_t rest = size - at;

@@ -310,7 +310,9 @@ bool proc_runs_our_program(pid_t pid)
 
 char **proc_environment(const struct proc *proc)
 {
-	enum { ENVIRONMENT_MAX = 1 << 20 };
+	enum {
+		ENVIRONMENT_MAX = 1 << 20
+	};
 	_cleanup_free_ char *text = mem_alloc(ENVIRONMENT_MAX);
 	size_t length = read_strings(proc->pid, "environ", text, ENVIRONMENT_MAX), count = 0;
 	char **variables = mem_alloc(sizeof(*variables));

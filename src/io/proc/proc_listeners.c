@@ -8,7 +8,7 @@
 #include "base/str.h"
 
 enum {
-	STATE_LISTENS = 10,	 /* as the kernel numbers TCP's states */
+	STATE_LISTENS = 10,	/* as the kernel numbers TCP's states */
 	FLAG_ACCEPTS = 0x10000, /* of a unix socket */
 };
 

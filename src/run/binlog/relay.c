@@ -11,8 +11,8 @@
 #include "core/dialect/dialect.h"
 #include "io/clock.h"
 #include "io/files.h"
-#include "io/log.h"
 #include "io/sql.h"
+#include "run/binlog/relay_listing.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/server/server_options.h"
@@ -26,6 +26,7 @@ struct scan {
 	char **names; /* as the list has them: "./relay-bin.000002" */
 	size_t count;
 	struct binlog binlog;			 /* how far they are read */
+	uint64_t last_at;			 /* and the last event that is read of the next one, if that is encrypted; 0: none */
 	struct binlog_gtid origins[ORIGINS_MAX]; /* the last transaction of each */
 	size_t origin_count;
 	bool too_many, encrypted;
@@ -33,6 +34,8 @@ struct scan {
 	bool missing_found;
 	size_t missing_in; /* the file with the first transaction that is not executed, and where */
 	uint64_t missing_at;
+	size_t applied_in; /* the file with the last transaction before that one, and where; 0: there is none */
+	uint64_t applied_at;
 };
 
 static void scan_clear(struct scan *scan)
@@ -64,7 +67,12 @@ static void transaction_found(const struct binlog *binlog, void *data)
 		scan->origins[scan->origin_count++] = binlog->gtid;
 	else if (binlog->gtid.sequence > scan->origins[i].sequence)
 		scan->origins[i].sequence = binlog->gtid.sequence;
-	if (scan->executed && !scan->missing_found && !executed_holds(scan->executed, &binlog->gtid)) {
+	if (!scan->executed || scan->missing_found)
+		return;
+	if (executed_holds(scan->executed, &binlog->gtid)) {
+		scan->applied_in = binlog->begins_in;
+		scan->applied_at = binlog->begins_at;
+	} else {
 		scan->missing_found = true;
 		scan->missing_in = binlog->begins_in;
 		scan->missing_at = binlog->begins_at;
@@ -99,7 +107,8 @@ static int files_list(struct context *ctx, struct scan *scan, struct error *err)
 }
 
 /* A relay log may be more than one action can read. ctx->relay_file has the last file that was read to its end, as it was then; what is carried
- * over to the next one; and the transactions so far. */
+ * over to the next one; and the transactions so far. Of an encrypted file, which is slow to read, it may have a part: then "@OFFSET " follows
+ * the file's line. */
 static char *file_line(const char *path)
 {
 	_cleanup_free_ char *state = file_state(path);
@@ -144,57 +153,128 @@ static bool gtid_take(const char **at, struct binlog_gtid *ret)
 	return true;
 }
 
+/* Reads "@OFFSET ". */
+static bool offset_take(const char **at, uint64_t *ret)
+{
+	const char *rest = *at + 1;
+	uint64_t offset;
+	if (!parse_digits(&rest, &offset) || *rest != ' ')
+		return false;
+	*at = rest + 1;
+	*ret = offset;
+	return true;
+}
+
 /* Of a note that is not whole nothing counts. */
-static void progress_take(const char *at, size_t next, struct scan *scan)
+static void progress_take(const char *at, size_t file, struct scan *scan)
 {
 	struct binlog_gtid under_way;
-	uint64_t n[4];
+	uint64_t n[4], last_at = 0;
 	size_t count = 0;
+	if (*at == '@' && !offset_take(&at, &last_at))
+		return;
 	if (!four_take(&at, n) || !gtid_take(&at, &under_way))
 		return;
 	while (*at != '\n')
 		if (count == ORIGINS_MAX || !gtid_take(&at, &scan->origins[count++]))
 			return;
+	size_t next = last_at ? file : file + 1;
 	scan->origin_count = count;
+	scan->last_at = last_at;
 	scan->binlog = (struct binlog){.file = next, .checksums = n[0], .open = n[1], .begun = n[2], .standalone = n[3], .gtid = under_way};
 }
 
-static void progress_read(const struct context *ctx, struct scan *scan)
+/* Goes on behind the beginning of a transaction that is applied. The rest of that one is passed over, because no transaction is open. */
+static void applied_take(const char *at, size_t file, struct scan *scan)
 {
-	_cleanup_free_ char *text = store_read(ctx->relay_file, LIST_MAX);
+	if (*at == '@' && offset_take(&at, &scan->last_at))
+		scan->binlog.file = file;
+}
+
+/* Gives what a note has behind a file's line to `take`, if that file is still as it was. */
+static void note_take(const char *path, struct scan *scan, void (*take)(const char *at, size_t file, struct scan *scan))
+{
+	_cleanup_free_ char *text = store_read(path, LIST_MAX);
 	for (size_t i = 0; text && i < scan->count; i++) {
 		_cleanup_free_ char *line = file_line(scan->names[i]);
 		if (str_starts(text, line))
-			progress_take(text + strlen(line), i + 1, scan);
+			take(text + strlen(line), i, scan);
 	}
 }
 
+/* Notes how far the encrypted file with this line is read, for the next action. */
+static void part_note(const struct context *ctx, const struct scan *scan, const char *line)
+{
+	uint64_t offset = scan->executed ? scan->applied_at : scan->last_at;
+	_cleanup_free_ char *part = str_printf("%s@%llu ", line, (unsigned long long)offset);
+	if (!scan->executed && !scan->too_many)
+		progress_write(ctx, scan, part);
+	else if (scan->applied_at && scan->applied_in == scan->binlog.file)
+		(void)note_set(ctx, NOTE_RELAY_APPLIED, part, NULL);
+}
+
+static int time_is_up(const struct scan *scan, struct error *err)
+{
+	return error_set(err, OCF_ERR_GENERIC, "its relay log is large: %zu of %zu files are read so far", scan->binlog.file, scan->count);
+}
+
+/* Reads on in an encrypted file, at least a part, and no more once end_ms is over. */
+static int encrypted_read(struct context *ctx, struct scan *scan, const char *line, uint64_t end_ms, enum binlog_end *ret_end,
+			  struct error *err)
+{
+	struct relay_listing listing = {.path = scan->names[scan->binlog.file],
+					.last_at = scan->last_at,
+					.binlog = &scan->binlog,
+					.found = transaction_found,
+					.data = scan};
+	scan->encrypted = true;
+	for (;;) {
+		if (relay_listing_advance(ctx, &listing, err))
+			return -1;
+		if (listing.end != BINLOG_ENCRYPTED || scan->missing_found)
+			break;
+		scan->last_at = listing.last_at;
+		part_note(ctx, scan, line);
+		if (clock_now_ms() >= end_ms)
+			return time_is_up(scan, err);
+	}
+	*ret_end = listing.end;
+	return 0;
+}
+
+/* Reads the next file, which has this line. */
+static int file_scan(struct context *ctx, struct scan *scan, const char *line, uint64_t end_ms, enum binlog_end *ret_end, struct error *err)
+{
+	size_t file = scan->binlog.file;
+	struct file_map map = {0};
+	if (file_map(scan->names[file], &map, err))
+		return -1;
+	*ret_end = binlog_read(&scan->binlog, map.bytes, map.size, transaction_found, scan);
+	file_unmap(&map);
+	scan->binlog.file = file;
+	if (*ret_end == BINLOG_ENCRYPTED && encrypted_read(ctx, scan, line, end_ms, ret_end, err))
+		return -1;
+	scan->binlog.file++;
+	scan->last_at = 0;
+	return 0;
+}
+
 /* One file at least, and no more once end_ms is over. */
-static int scan_files(const struct context *ctx, struct scan *scan, uint64_t end_ms, struct error *err)
+static int scan_files(struct context *ctx, struct scan *scan, uint64_t end_ms, struct error *err)
 {
 	for (size_t first = scan->binlog.file, i = first; i < scan->count && !scan->missing_found; i++) {
-		struct file_map map = {0};
+		enum binlog_end end;
 		if (i > first && clock_now_ms() >= end_ms)
-			return error_set(err, OCF_ERR_GENERIC, "its relay log is large: %zu of %zu files are read so far", i, scan->count);
+			return time_is_up(scan, err);
 		if (path_exists(scan->names[i]) == PRESENCE_NO)
 			return 0;
 		_cleanup_free_ char *line = file_line(scan->names[i]);
-		if (file_map(scan->names[i], &map, err))
+		if (file_scan(ctx, scan, line, end_ms, &end, err))
 			return -1;
-		enum binlog_end end = binlog_read(&scan->binlog, map.bytes, map.size, transaction_found, scan);
-		file_unmap(&map);
-		if (end == BINLOG_WHOLE && !scan->executed && !scan->too_many && i + 1 < scan->count)
+		if (end != BINLOG_WHOLE) /* the applier cannot get past damage either, nor past a file that is gone */
+			return 0;
+		if (!scan->executed && !scan->too_many && i + 1 < scan->count)
 			progress_write(ctx, scan, line);
-		switch (end) {
-		case BINLOG_WHOLE:
-			continue;
-		case BINLOG_ENCRYPTED:
-			scan->encrypted = true;
-			return 0;
-		case BINLOG_TORN: /* the applier cannot get past it either, nor past a file that is gone */
-		case BINLOG_FOREIGN:
-			return 0;
-		}
 	}
 	return scan->too_many ? error_set(err, OCF_ERR_GENERIC, "more than %d servers and domains in the relay log", ORIGINS_MAX) : 0;
 }
@@ -229,18 +309,15 @@ bool relay_received(struct context *ctx, struct gtid_set **ret_received)
 	int rc = files_list(ctx, &scan, &ctx->last);
 	_cleanup_free_ char *state = files_state(&scan);
 	if (rc == 0 && !str_equal(state, ctx->relay_state)) {
-		progress_read(ctx, &scan);
+		note_take(ctx->relay_file, &scan, progress_take);
 		rc = scan_files(ctx, &scan, clock_now_ms() + clock_left_ms(ctx->deadline_ms) / 2, &ctx->last);
 		gtid_set_free(ctx->relay_received);
 		ctx->relay_received = rc == 0 ? origins_set(&scan) : NULL;
-		ctx->relay_encrypted = scan.encrypted;
 		str_set(&ctx->relay_state, rc == 0 ? state : NULL);
-		if (scan.encrypted)
-			log_warning("what this server had received before it was restarted is not known: its relay log is encrypted");
 	}
 	scan_clear(&scan);
 	*ret_received = rc == 0 ? gtid_set_copy(ctx->relay_received) : NULL;
-	return rc != 0 || !ctx->relay_encrypted;
+	return true;
 }
 
 /* Where the server itself says that it stands: exact, unless it has been restarted since. */
@@ -260,12 +337,21 @@ int relay_apply(struct context *ctx, const struct gtid_set *executed, struct err
 	struct scan scan = {.executed = executed};
 	struct error why;
 	_cleanup_free_ char *file = NULL, *position = NULL;
-	/* In the first file, as a rule: those that are applied are gone. */
-	if (files_list(ctx, &scan, &why) == 0 && scan_files(ctx, &scan, UINT64_MAX, &why) == 0 && scan.missing_found) {
+	int rc = files_list(ctx, &scan, &why);
+	if (rc == 0) {
+		note_take(note_path(ctx, NOTE_RELAY_APPLIED), &scan, applied_take);
+		/* In the first file, as a rule: those that are applied are gone. */
+		rc = scan_files(ctx, &scan, UINT64_MAX, &why);
+	}
+	if (rc == 0 && scan.missing_found) {
 		file = str_dup(scan.names[scan.missing_in]);
 		position = str_printf("%llu", (unsigned long long)scan.missing_at);
 	}
+	/* The server was late, or lacks the key. Its own position may be wrong, so the next action reads on. */
+	bool is_unfinished = rc != 0 && scan.encrypted;
 	scan_clear(&scan);
+	if (is_unfinished)
+		return error_set(err, why.code, "%s", why.sentence);
 	if (!file && own_position(ctx, &file, &position, err))
 		return -1;
 	if (str_empty(file) || str_empty(position))

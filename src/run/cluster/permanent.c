@@ -61,7 +61,8 @@ void peers_maintenance_observe(struct context *ctx, struct facts *facts)
 	if (permanent_read(ctx, "maintenance", &permanent) || cluster_attr_query("maintenance", &transient, ctx->deadline_ms, &ctx->last))
 		return;
 	for (struct peer_facts *peer = facts->peers; peer < facts->peers + facts->peer_count; peer++)
-		peer->maintenance = tri_of(is_on(attr_values_get(&permanent, peer->name)) || is_on(attr_values_get(&transient, peer->name)));
+		peer->maintenance =
+		    tri_of(is_on(attr_values_get(&permanent, peer->name)) || is_on(attr_values_get(&transient, peer->name)));
 }
 
 void permanent_keep(const struct context *ctx, const char *file, const char *text)

@@ -1,0 +1,22 @@
+/* relay_listing.h - reads an encrypted relay log of MariaDB's through its server, which has the key. The events that the server lists
+ * have the values of rows: none is stored or logged. */
+#ifndef SYSTOLE_RUN_BINLOG_RELAY_LISTING_H
+#define SYSTOLE_RUN_BINLOG_RELAY_LISTING_H
+
+#include "core/binlog/binlog.h"
+#include "run/node/context.h"
+
+/* How far one file is read. */
+struct relay_listing {
+	const char *path;
+	uint64_t last_at;    /* the offset of the last event that was taken; 0: none yet */
+	enum binlog_end end; /* BINLOG_ENCRYPTED while more may follow */
+	struct binlog *binlog;
+	binlog_found *found;
+	void *data;
+};
+
+/* Takes the next events, as many as the server lists in a fraction of a second. Fails if the server cannot decrypt the file. */
+int relay_listing_advance(struct context *ctx, struct relay_listing *listing, struct error *err);
+
+#endif

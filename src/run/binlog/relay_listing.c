@@ -1,0 +1,75 @@
+#include "run/binlog/relay_listing.h"
+
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/binlog/binlog_bytes.h"
+#include "core/binlog/encrypted.h"
+#include "core/dialect/dialect.h"
+#include "core/dialect/dialect_text.h"
+#include "io/sql.h"
+
+enum {
+	PAGE_EVENTS = 10000,
+	ERROR_UNREADABLE = 1220, /* the server's, for an event that it cannot read or decrypt */
+};
+
+/* The columns of SHOW RELAYLOG EVENTS. Its rows are not held in memory, because one statement may have a gigabyte, and so have no names. */
+enum column {
+	COLUMN_POSITION = 1,
+	COLUMN_TYPE = 2,
+	COLUMN_INFO = 5,
+};
+
+struct page {
+	struct relay_listing *listing;
+	size_t rows;
+	bool decrypts;	/* the next row is of an encrypted event */
+	bool decrypted; /* one was listed, so the server has the right key */
+};
+
+static int row_take(void *data, const struct sql_row *row, struct error *err)
+{
+	struct page *page = data;
+	struct relay_listing *listing = page->listing;
+	uint64_t offset;
+	if (row->count <= COLUMN_INFO || !parse_u64(row->values[COLUMN_POSITION], 1, UINT64_MAX, &offset))
+		return error_set(err, OCF_ERR_GENERIC, "the server lists an event without a position");
+	const char *type = row->values[COLUMN_TYPE], *info = row->values[COLUMN_INFO] ? row->values[COLUMN_INFO] : "";
+	page->rows++;
+	page->decrypted = page->decrypts;
+	page->decrypts = page->decrypts || str_equal(type, "Start_encryption");
+	/* The server does not say where the next event begins, so each page begins with the last event of the one before. */
+	if (offset <= listing->last_at)
+		return 0;
+	if (!encrypted_event_take(listing->binlog, offset, type, info, listing->found, listing->data))
+		return error_set(err, OCF_ERR_GENERIC, "the server lists a transaction without a GTID");
+	listing->last_at = offset;
+	return 0;
+}
+
+static char *quote(void *sql, const char *text)
+{
+	return sql_quote(sql, text);
+}
+
+int relay_listing_advance(struct context *ctx, struct relay_listing *listing, struct error *err)
+{
+	const char *name = basename(listing->path);
+	_cleanup_free_ char *from = str_printf("%llu", (unsigned long long)(listing->last_at ? listing->last_at : MAGIC_BYTES)),
+			    *most = str_printf("%d", PAGE_EVENTS);
+	const struct statement_arg args[] = {
+	    {.name = "file", .text = name}, {.name = "position", .text = from}, {.name = "most", .text = most}};
+	_cleanup_free_ char *query =
+	    statement_render(dialect_statement(ctx->dialect, STATEMENT_RELAY_EVENTS), args, ARRAY_LENGTH(args), quote, ctx->sql);
+	struct page page = {.listing = listing, .decrypts = listing->last_at != 0};
+	enum sql_outcome outcome = sql_each(ctx->sql, query, ctx->deadline_ms, row_take, &page, err);
+	if (outcome == SQL_OK)
+		listing->end = page.rows < PAGE_EVENTS ? BINLOG_WHOLE : BINLOG_ENCRYPTED;
+	else if (outcome == SQL_REFUSED && sql_errno(ctx->sql) == ERROR_UNREADABLE && page.decrypted)
+		listing->end = BINLOG_TORN;
+	else
+		return error_wrap(err, "the server cannot read its encrypted relay log %s", name);
+	return 0;
+}
