@@ -21,7 +21,7 @@ TABLE = {
     "src/run/backup/ src/core/backup/": "restore-mariadb/mariadb-backup restore-mariadb/obstacles as-mariadb as-mysql80 as-mysql57",
     "src/run/binlog/holder src/run/binlog/relay_sync src/run/binlog/syncer src/io/net/net_queue include/io/net_queue":
         "power-mariadb/closed queue power-mariadb/disturbed power-mysql84/cuts power-mariadb power-mysql84",
-    "src/run/binlog/ src/core/binlog/": "amnesia-mariadb/torn amnesia-mariadb/log-names amnesia-mariadb/three-nodes amnesia-mariadb/disks rejoin-mariadb/1 as-mysql80 durability-mariadb/1",
+    "src/run/binlog/ src/core/binlog/": "amnesia-mariadb/torn encryption-mariadb amnesia-mariadb/log-names amnesia-mariadb/three-nodes amnesia-mariadb/disks rejoin-mariadb/1 as-mysql80 durability-mariadb/1",
     "src/run/cache/ src/core/cache/": "clients-mariadb/caches clients-mysql80/caches",
     "src/run/pages/ src/core/pages/": "damage-mariadb/found damage-mariadb/formats damage-mysql84/reported",
     "src/run/compare/ src/core/compare/": "differences-mariadb comparison-mariadb/verdicts comparison-mariadb/pace differences-mysql84",

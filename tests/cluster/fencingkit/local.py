@@ -22,17 +22,12 @@ SETUP = f"""CREATE TABLE IF NOT EXISTS lab.ticks (id SERIAL PRIMARY KEY, who VAR
 CREATE EVENT IF NOT EXISTS lab.tick ON SCHEDULE EVERY 1 SECOND DO {WRITE.format('event')}; SET GLOBAL event_scheduler = ON"""
 
 
-class LocalClients(contextlib.ExitStack):
-    """A reader and a writer on the socket and on 127.0.0.1, and an event. All run as root, whom no file permission or read_only stops."""
+class Clients(contextlib.ExitStack):
+    """Clients that run on a node, as root, and repeat a statement each."""
 
     def __init__(self, lab, node):
         super().__init__()
         self.lab, self.node, self.logs = lab, node, {}
-        lab.sql(node, SETUP)
-        self.ticks, self.ticked = self.event_rows(), 0
-        for place in (SOCKET, "127.0.0.1"):
-            self.start(f"reader on {place}", place, "SELECT COUNT(*) FROM lab.ticks")
-            self.start(f"writer on {place}", place, WRITE.format("client"))
 
     def start(self, name, place, statement):
         self.logs[name] = f"{self.node.directory}/local-{time.monotonic_ns()}.log"
@@ -40,13 +35,8 @@ class LocalClients(contextlib.ExitStack):
         with open(self.logs[name], "w") as log:
             self.callback(subprocess.Popen(self.node.command(words), stdin=subprocess.PIPE, stdout=log).stdin.close)
 
-    def event_rows(self):
-        return self.lab.sql(self.node, "SELECT COUNT(*) FROM lab.ticks WHERE who = 'event'")
-
     def last_served(self):
-        if (ticks := self.event_rows()) != self.ticks:
-            self.ticks, self.ticked = ticks, time.monotonic()
-        return {"event": self.ticked, **{name: max(map(float, read_text(log).split()), default=0) for name, log in self.logs.items()}}
+        return {name: max(map(float, read_text(log).split()), default=0) for name, log in self.logs.items()}
 
     def wait_served(self):
         since = time.monotonic()
@@ -59,6 +49,26 @@ class LocalClients(contextlib.ExitStack):
             check_law(time.monotonic() < end, f"a primary that is cut off still serves: {', '.join(served)}")
             time.sleep(0.5)
         return max(self.last_served().values())
+
+
+class LocalClients(Clients):
+    """A reader and a writer on the socket and on 127.0.0.1, and an event. All run as root, whom no file permission or read_only stops."""
+
+    def __init__(self, lab, node):
+        super().__init__(lab, node)
+        lab.sql(node, SETUP)
+        self.ticks, self.ticked = self.event_rows(), 0
+        for place in (SOCKET, "127.0.0.1"):
+            self.start(f"reader on {place}", place, "SELECT COUNT(*) FROM lab.ticks")
+            self.start(f"writer on {place}", place, WRITE.format("client"))
+
+    def event_rows(self):
+        return self.lab.sql(self.node, "SELECT COUNT(*) FROM lab.ticks WHERE who = 'event'")
+
+    def last_served(self):
+        if (ticks := self.event_rows()) != self.ticks:
+            self.ticks, self.ticked = ticks, time.monotonic()
+        return {"event": self.ticked, **super().last_served()}
 
 
 def replaced(lab):

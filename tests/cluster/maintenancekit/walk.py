@@ -7,7 +7,7 @@ import time
 from suite import PATIENCE, LabError, Trial, check, check_law, check_time
 from chaoskit.address import BOUND_S, AddressWatch, holders
 from commandkit.ask import plain, says
-from durabilitykit.look import expect_silence, others, wait_whole
+from durabilitykit.look import expect_silence, others, wait_for_sentence, wait_whole
 from labkit.paths import PYTHON
 from standingkit.diverged import connections_used_up
 from standingkit.routes import expect, stopped, wait_for
@@ -19,6 +19,7 @@ from .table import Cell
 WRITABLE = os.path.join(os.path.dirname(os.path.realpath(__file__)), "writable.py")
 BEFORE_S, AFTER_S = 3, 8        # until the screen has the maintenance, and the fault
 SILENCE_S = 2                   # without an acknowledgement, where writes are to stop
+WAITS_S = 12                    # three promotions would have failed by then
 
 META = "crm_resource --resource db-clone --meta"
 NODE = "crm_attribute --node {node} --name maintenance"
@@ -28,6 +29,7 @@ WAYS = {        # how each begins, and how it is ended after a failed test
     "resource": (f"{META} --set-parameter maintenance --parameter-value true", f"{META} --delete-parameter maintenance"),
     "node": (f"{NODE} --update on", f"{NODE} --delete"),
     "other-node": (f"{NODE} --update on", f"{NODE} --delete"),
+    "other-node-until-reboot": (f"{NODE} --lifetime reboot --update on", f"{NODE} --lifetime reboot --delete"),
 }
 
 
@@ -40,7 +42,8 @@ class Walk:
         self.replicas = [name for name in lab.database_names() if name != self.primary]
         self.victims = {"primary": [self.primary], "replica": self.replicas[-1:], "replicas": self.replicas}[cell.on]
         self.victim = lab.node(self.victims[-1])
-        self.maintained = self.replicas[-1] if cell.way == "other-node" else self.victim.name
+        other_voter = lab.witness.name if lab.witness else self.replicas[-1]
+        self.maintained = other_voter if cell.way.startswith("other-node") else self.victim.name
         self.observer = lab.node(self.replicas[0] if cell.on == "primary" else self.primary)
         self.differences: list[str] = []
         self.note = ""
@@ -66,11 +69,12 @@ class Walk:
             self.differences.append(f"{differs}\n{seen[0]}")
         return seen[0]
 
-    def begin(self) -> None:
+    def begin(self, screens: bool) -> None:
         self.observer.run(WAYS[self.cell.way][0].format(node=self.maintained), check=True)
         self.lab.wait_until(lambda: self.lab.is_idle(self.observer.name), 20, "Pacemaker to stand back", interval=0.3)
-        self.expect_screen("before", BEFORE_S, "status")
-        self.expect_screen("before", 0, "may-stop", self.victim.name)
+        if screens:
+            self.expect_screen("before", BEFORE_S, "status")
+            self.expect_screen("before", 0, "may-stop", self.victim.name)
 
     def wait_online(self, node, wanted: bool) -> None:
         def is_so():
@@ -152,12 +156,13 @@ class Walk:
         return ("can survive" in screen and screen.endswith("(status 0)")) or screen
 
     @contextlib.contextmanager
-    def trial(self):
-        """Runs the block under writes and in maintenance, and judges the laws and the screens afterwards."""
+    def trial(self, screens: bool = True):
+        """Runs the block under writes and in maintenance, and judges the laws and the screens afterwards. A cluster with an archive has no
+        golden screens."""
         lab, watch = self.lab, AddressWatch(self.lab)
         try:
             with Trial(lab, writers=2) as trial:
-                self.begin()
+                self.begin(screens)
                 yield trial
                 trial.application.wait_for_ack(after=time.monotonic(), timeout=60)
                 self.expect_one_primary()
@@ -198,19 +203,27 @@ def walk(cell: Cell):
                 screen = screen_of(lab, this.observer)
             this.obey(screen)
         return this.note
-    return no_election if cell.way == "other-node" else test
+    return no_election(cell.kind) if cell.way == "other-node" else test
 
 
-def no_election(lab) -> str:
-    """The primary dies while a replica is in maintenance. Pacemaker tries in vain to promote the third node, so no screen lasts."""
-    this = Walk(lab, Cell("three", "other-node", "primary", "node", "stop"))
-    with this.trial() as trial:
-        lab.expect_failure(this.observer)
-        lab.fault("kill-node", this.victim)
-        lab.wait_until(lambda: any("election needs" in failure for failure in lab.state().failures), 30, "an election to fail")
-        this.expect_writes(trial.application, "stop")
-        this.obey(says(lab, this.observer, "takes no part in an election"))
-    return this.note
+def no_election(kind: str, way: str = "other-node"):
+    """Returns a test in which the primary dies while another voter is in maintenance. The third one waits, and says why."""
+    def test(lab) -> str:
+        this = Walk(lab, Cell(kind, way, "primary", "node", "stop"))
+        server = this.observer.mysqld()
+        with this.trial(screens=(kind, way) == ("three", "other-node")) as trial:
+            lab.fault("kill-node", this.victim)
+            this.wait_online(this.victim, False)
+            time.sleep(WAITS_S)
+            failed = [failure for failure in lab.state().failures if "promote" in failure]
+            check(not failed and this.observer.mysqld() == server, f"a promotion has failed, and restarted the server: {failed}")
+            this.expect_writes(trial.application, "stop")
+            cause = f"an election needs {this.maintained}, which is in maintenance"
+            wait_for_sentence(lab, cause, 10, "crm_mon to name the cause")
+            says(lab, this.observer, cause)
+            this.obey(says(lab, this.observer, "takes no part in an election"))
+        return this.note
+    return test
 
 
 def started_unadvised(lab) -> str:
