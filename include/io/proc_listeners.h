@@ -1,13 +1,14 @@
-/* proc_listeners.h - finds all the places at which a process waits for connections. It only reads /proc. */
+/* proc_listeners.h - finds all the places at which a process waits for connections. It only reads /proc. Process 0 has none. */
 #ifndef SYSTOLE_IO_PROC_LISTENERS_H
 #define SYSTOLE_IO_PROC_LISTENERS_H
 
+#include <sys/types.h>
+
 #include "io/files.h"
-#include "io/proc.h"
 
 /* Appends the TCP ports, as numbers. A port with several addresses comes several times. */
-void proc_list_ports(const struct proc *proc, struct names *ports);
+void proc_list_ports(pid_t pid, struct names *ports);
 /* Appends the names of the unix sockets, as the process has given them: a rename does not show. */
-void proc_list_sockets(const struct proc *proc, struct names *paths);
+void proc_list_sockets(pid_t pid, struct names *paths);
 
 #endif

@@ -51,6 +51,7 @@ libio_a_SOURCES = \
 	src/io/net/net_queue_rules.c \
 	src/io/net/net_silence.c \
 	src/io/net/proc_filter.c \
+	src/io/net/proc_listeners.c \
 	src/io/proc/proc.c \
 	src/io/proc/proc_child.c \
 	src/io/proc/proc_child.h \
@@ -60,7 +61,6 @@ libio_a_SOURCES = \
 	src/io/proc/proc_help.c \
 	src/io/proc/proc_isolation.c \
 	src/io/proc/proc_later.c \
-	src/io/proc/proc_listeners.c \
 	src/io/proc/proc_net.c \
 	src/io/proc/proc_program.c \
 	src/io/proc/proc_relay.c \

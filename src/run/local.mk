@@ -8,7 +8,6 @@ librun_a_SOURCES = \
 	include/run/action/monitor.h \
 	include/run/action/notify.h \
 	include/run/action/run.h \
-	include/run/action/upgraded.h \
 	include/run/action/warnings.h \
 	include/run/action/witness.h \
 	include/run/action/worker.h \
@@ -181,6 +180,7 @@ librun_a_SOURCES = \
 	include/run/traffic/hold.h \
 	include/run/traffic/local_socket.h \
 	include/run/traffic/throttle.h \
+	include/run/upgrade/upgraded.h \
 	src/run/action/actions.c \
 	src/run/action/apply.c \
 	src/run/action/demote.c \
@@ -190,7 +190,6 @@ librun_a_SOURCES = \
 	src/run/action/loop.c \
 	src/run/action/monitor.c \
 	src/run/action/notify.c \
-	src/run/action/upgraded.c \
 	src/run/action/warnings.c \
 	src/run/action/witness.c \
 	src/run/action/worker.c \
@@ -365,5 +364,6 @@ librun_a_SOURCES = \
 	src/run/traffic/group_commit.c \
 	src/run/traffic/hold.c \
 	src/run/traffic/local_socket.c \
-	src/run/traffic/throttle.c
+	src/run/traffic/throttle.c \
+	src/run/upgrade/upgraded.c
 nodist_librun_a_SOURCES = src/run/metadata_text.c

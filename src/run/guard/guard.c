@@ -326,7 +326,7 @@ static unsigned int clients_close(const struct guard *guard)
 {
 	_cleanup_(names_clear) struct names ports = {0};
 	unsigned int count = 0;
-	proc_list_ports(&guard->primary_server, &ports);
+	proc_list_ports(guard->primary_server.pid, &ports);
 	for (size_t i = 0; i < ports.count; i++)
 		count += proc_close_clients(&guard->primary_server, NULL, (unsigned int)number_or(ports.items[i], 0), NULL, NULL);
 	return count;

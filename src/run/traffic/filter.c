@@ -101,7 +101,7 @@ static char *ports_rule(const struct context *ctx, const struct suspension *susp
 {
 	_cleanup_(names_clear) struct names ports = {0};
 	struct strbuf rule = {0};
-	proc_list_ports(&suspension->server, &ports);
+	proc_list_ports(suspension->server.pid, &ports);
 	strbuf_addf(&rule, "tcp dport { %u", (unsigned int)ctx->config.port);
 	for (size_t i = 0; i < ports.count; i++)
 		strbuf_addf(&rule, ", %s", ports.items[i]);

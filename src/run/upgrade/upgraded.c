@@ -1,4 +1,4 @@
-#include "run/action/upgraded.h"
+#include "run/upgrade/upgraded.h"
 
 #include <limits.h>
 #include <stdlib.h>

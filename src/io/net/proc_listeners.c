@@ -30,16 +30,16 @@ static void listener_add(struct listeners *listeners, unsigned long inode, char 
 	names_add(&listeners->places, place);
 }
 
-static FILE *table_open(const struct proc *proc, const char *table)
+static FILE *table_open(pid_t pid, const char *table)
 {
-	_cleanup_free_ char *path = str_printf("/proc/%d/net/%s", (int)proc->pid, table);
+	_cleanup_free_ char *path = str_printf("/proc/%d/net/%s", (int)pid, table);
 	return fopen(path, "re");
 }
 
-static void tcp_read(const struct proc *proc, const char *table, struct listeners *listeners)
+static void tcp_read(pid_t pid, const char *table, struct listeners *listeners)
 {
 	char line[512];
-	FILE *file = table_open(proc, table);
+	FILE *file = table_open(pid, table);
 	if (!file)
 		return;
 	while (fgets(line, sizeof(line), file)) {
@@ -56,10 +56,10 @@ static void tcp_read(const struct proc *proc, const char *table, struct listener
 	fclose(file);
 }
 
-static void unix_read(const struct proc *proc, struct listeners *listeners)
+static void unix_read(pid_t pid, struct listeners *listeners)
 {
 	char line[512];
-	FILE *file = table_open(proc, "unix");
+	FILE *file = table_open(pid, "unix");
 	if (!file)
 		return;
 	while (fgets(line, sizeof(line), file)) {
@@ -74,10 +74,10 @@ static void unix_read(const struct proc *proc, struct listeners *listeners)
 }
 
 /* Appends the places of those listeners that the process has open. */
-static void own_select(const struct proc *proc, const struct listeners *listeners, struct names *places)
+static void own_select(pid_t pid, const struct listeners *listeners, struct names *places)
 {
-	_cleanup_free_ char *path = str_printf("/proc/%d/fd", (int)proc->pid);
-	DIR *dir = proc->pid && proc_state(proc) != PROC_DEAD ? opendir(path) : NULL;
+	_cleanup_free_ char *path = str_printf("/proc/%d/fd", (int)pid);
+	DIR *dir = opendir(path);
 	if (!dir)
 		return;
 	for (const struct dirent *entry; (entry = readdir(dir));) {
@@ -91,17 +91,17 @@ static void own_select(const struct proc *proc, const struct listeners *listener
 	closedir(dir);
 }
 
-void proc_list_ports(const struct proc *proc, struct names *ports)
+void proc_list_ports(pid_t pid, struct names *ports)
 {
 	_cleanup_(listeners_clear) struct listeners listeners = {0};
-	tcp_read(proc, "tcp", &listeners);
-	tcp_read(proc, "tcp6", &listeners);
-	own_select(proc, &listeners, ports);
+	tcp_read(pid, "tcp", &listeners);
+	tcp_read(pid, "tcp6", &listeners);
+	own_select(pid, &listeners, ports);
 }
 
-void proc_list_sockets(const struct proc *proc, struct names *paths)
+void proc_list_sockets(pid_t pid, struct names *paths)
 {
 	_cleanup_(listeners_clear) struct listeners listeners = {0};
-	unix_read(proc, &listeners);
-	own_select(proc, &listeners, paths);
+	unix_read(pid, &listeners);
+	own_select(pid, &listeners, paths);
 }
