@@ -49,7 +49,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct seen seen = {.size = size};
 	cut(data, size);
 	size_t written = binlog_written(data, size);
-	MUST(written == size || binlog_read(&(struct binlog){0}, data, written, found, &(struct seen){.size = size}) == BINLOG_WHOLE);
+	enum binlog_end end = binlog_read(&(struct binlog){0}, data, written, found, &(struct seen){.size = size});
+	MUST(written <= size && (written == size || end == BINLOG_WHOLE || end == BINLOG_ENCRYPTED));
 	if (binlog_read(&binlog, data, size, found, &seen) != BINLOG_WHOLE)
 		return 0;
 	gtid_set_free(binlog_previous(&binlog));

@@ -1,4 +1,5 @@
 #include "core/binlog/binlog.h"
+#include "core/binlog/encrypted.h"
 #include "core/binlog/gtid.h"
 #include "core/binlog/tail.h"
 #include "core/facts/facts.h"
@@ -212,6 +213,33 @@ TEST(an_encrypted_file_loses_only_an_event_that_was_not_all_written)
 	assert_int_equal(binlog_written(bytes, end), third);
 	memset(bytes + first, 0, end - first);
 	assert_int_equal(binlog_written(bytes, sizeof(bytes)), first);
+}
+
+TEST(a_file_that_mysql_has_encrypted_keeps_all_that_its_server_has_listed_of_transactions)
+{
+	/* An event, and where the file may be cut if it is the last one. The source's offsets wrap around. */
+	static const struct {
+		struct listed_event event;
+		size_t end;
+	} rows[] = {{{4, 126, "Format_desc", ""}, 126},	  {{126, 157, "Previous_gtids", ""}, 157}, {{157, 0, "Rotate", ""}, 157},
+		    {{201, 126, "Format_desc", ""}, 201}, {{323, 4294967200, "Gtid", ""}, 323},	   {{402, 4294967280, "Query", ""}, 482},
+		    {{482, 15, "Xid", ""}, 513}};
+	enum {
+		HEADER = 512,
+		SIZE = 2 << 20
+	};
+	_cleanup_free_ uint8_t *bytes = mem_alloc(SIZE);
+	struct sealed_end end = {0};
+	memcpy(bytes, (const uint8_t[]){0xfd, 'b', 'i', 'n'}, 4);
+	assert_int_equal(sealed_written(bytes, SIZE, &end), SIZE);
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		sealed_event_take(&end, &rows[i].event);
+		assert_int_equal(sealed_written(bytes, SIZE, &end), HEADER + rows[i].end);
+		assert_int_equal(end.has_transactions, i >= 4);
+	}
+	assert_int_equal(sealed_written(bytes, HEADER + 500, &end), HEADER + 500);
+	bytes[SIZE - 1] = 1;
+	assert_int_equal(sealed_written(bytes, SIZE, &end), SIZE);
 }
 
 static size_t gtid_put(uint8_t *bytes, size_t at, uint8_t sequence, uint8_t flags)
@@ -466,6 +494,7 @@ int main(void)
 	    cmocka_unit_test(what_is_no_relay_log_is_not_read),
 	    cmocka_unit_test(an_encrypted_relay_log_is_recognised),
 	    cmocka_unit_test(an_encrypted_file_loses_only_an_event_that_was_not_all_written),
+	    cmocka_unit_test(a_file_that_mysql_has_encrypted_keeps_all_that_its_server_has_listed_of_transactions),
 	    cmocka_unit_test(a_transaction_ends_with_its_commit_and_a_statement_that_stands_alone_with_itself),
 	    cmocka_unit_test(a_statement_that_changes_no_data_is_told_from_one_that_does),
 	    cmocka_unit_test(a_binary_log_of_mariadb_says_what_stands_before_it),

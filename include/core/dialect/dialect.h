@@ -103,7 +103,7 @@ enum statement {
 	STATEMENT_CLOSE_GAPS, /* parallel appliers that were killed go on until none has left anything out, and stop */
 	STATEMENT_STOP_APPLIER,
 	STATEMENT_RELAY_LIST,	  /* one row: list, directory; NULL where the server knows after a restart what it had received */
-	STATEMENT_RELAY_EVENTS,	  /* {file} {position} {most}: its events from there on, decrypted; MariaDB */
+	STATEMENT_RELAY_EVENTS,	  /* {file} {position} {count}: its events from there on, decrypted */
 	STATEMENT_RELAY_POSITION, /* {file} {position}: where the applier starts, with the files kept; MariaDB */
 	STATEMENT_STOP_REPLICATION,
 	STATEMENT_APPLIER, /* id of the applier's thread, for KILL; NULL where it can always be stopped */

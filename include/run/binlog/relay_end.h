@@ -8,5 +8,8 @@
 
 /* Truncates the last file of the relay log before that transaction, if there is one. The server must be down. */
 int relay_end_cut(struct context *ctx, struct error *err);
+/* Does the same for a relay log that MySQL has encrypted, which only the running server can read. Receiver and applier must be stopped.
+ * Of a large file each call reads on. */
+int relay_end_cut_sealed(struct context *ctx, struct error *err);
 
 #endif

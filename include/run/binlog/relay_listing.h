@@ -1,9 +1,10 @@
-/* relay_listing.h - reads an encrypted relay log of MariaDB's through its server, which has the key. The events that the server lists
- * have the values of rows: none is stored or logged. */
+/* relay_listing.h - reads an encrypted relay log through its server, which has the key. The events that the server lists have the values
+ * of rows: none is stored or logged. */
 #ifndef SYSTOLE_RUN_BINLOG_RELAY_LISTING_H
 #define SYSTOLE_RUN_BINLOG_RELAY_LISTING_H
 
 #include "core/binlog/binlog.h"
+#include "core/binlog/encrypted.h"
 #include "run/node/context.h"
 
 /* How far one file is read. */
@@ -11,8 +12,7 @@ struct relay_listing {
 	const char *path;
 	uint64_t last_at;    /* the offset of the last event that was taken; 0: none yet */
 	enum binlog_end end; /* BINLOG_ENCRYPTED while more may follow */
-	struct binlog *binlog;
-	binlog_found *found;
+	bool (*take)(const struct listed_event *event, void *data); /* false: the event is not understood */
 	void *data;
 };
 

@@ -120,7 +120,6 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_STOP_APPLIER] = "STOP SLAVE SQL_THREAD",
 	    [STATEMENT_START_APPLIER] = "START SLAVE SQL_THREAD",
 	    [STATEMENT_RELAY_LIST] = "SELECT @@relay_log_index AS list, @@datadir AS directory",
-	    [STATEMENT_RELAY_EVENTS] = "SHOW RELAYLOG EVENTS IN {file} FROM {position:raw} LIMIT {most:raw}",
 	    /* By GTID, the first thread that starts drops the relay log. The next SET_SOURCE goes back to it.
 	     * Several appliers compare the names of the source's log, and crash when there is none (10.11.19): so it gets one, of no file. */
 	    [STATEMENT_RELAY_POSITION] = "CHANGE MASTER TO MASTER_USE_GTID = no, MASTER_LOG_FILE = 'received.000000', MASTER_LOG_POS = 4, "

@@ -138,6 +138,7 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 				 "TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY (id), KEY (epoch)) ENGINE=InnoDB",   \
 	[STATEMENT_MARKS] = "SELECT epoch AS epoch, node AS node, reason AS reason, UNIX_TIMESTAMP(at) AS at FROM systole.mark " \
 			    "ORDER BY id DESC LIMIT 100000",                                                                     \
+	[STATEMENT_RELAY_EVENTS] = "SHOW RELAYLOG EVENTS IN {file} FROM {position:raw} LIMIT {count:raw}",                       \
 	[STATEMENT_LOG_FROM] = "SHOW BINLOG EVENTS IN {file} FROM {position:raw} LIMIT 100",                                     \
 	[STATEMENT_IDENTITY] = "SELECT (SELECT reason FROM systole.mark WHERE epoch = 0 ORDER BY id DESC LIMIT 1) AS written, "  \
 			       "(SELECT LEFT(SHA2(CONCAT_WS(' ', epoch, node, UNIX_TIMESTAMP(at)), 256), 16) FROM systole.mark " \

@@ -210,7 +210,7 @@ static void part_note(const struct context *ctx, const struct scan *scan, const 
 	if (!scan->executed && !scan->too_many)
 		progress_write(ctx, scan, part);
 	else if (scan->applied_at && scan->applied_in == scan->binlog.file)
-		(void)note_set(ctx, NOTE_RELAY_APPLIED, part, NULL);
+		(void)note_set(ctx, NOTE_RELAY_LISTED, part, NULL);
 }
 
 static int time_is_up(const struct scan *scan, struct error *err)
@@ -218,15 +218,17 @@ static int time_is_up(const struct scan *scan, struct error *err)
 	return error_set(err, OCF_ERR_GENERIC, "its relay log is large: %zu of %zu files are read so far", scan->binlog.file, scan->count);
 }
 
+static bool event_take(const struct listed_event *event, void *data)
+{
+	struct scan *scan = data;
+	return encrypted_event_take(&scan->binlog, event, transaction_found, scan);
+}
+
 /* Reads on in an encrypted file, at least a part, and no more once end_ms is over. */
 static int encrypted_read(struct context *ctx, struct scan *scan, const char *line, uint64_t end_ms, enum binlog_end *ret_end,
 			  struct error *err)
 {
-	struct relay_listing listing = {.path = scan->names[scan->binlog.file],
-					.last_at = scan->last_at,
-					.binlog = &scan->binlog,
-					.found = transaction_found,
-					.data = scan};
+	struct relay_listing listing = {.path = scan->names[scan->binlog.file], .last_at = scan->last_at, .take = event_take, .data = scan};
 	scan->encrypted = true;
 	for (;;) {
 		if (relay_listing_advance(ctx, &listing, err))
@@ -339,7 +341,7 @@ int relay_apply(struct context *ctx, const struct gtid_set *executed, struct err
 	_cleanup_free_ char *file = NULL, *position = NULL;
 	int rc = files_list(ctx, &scan, &why);
 	if (rc == 0) {
-		note_take(note_path(ctx, NOTE_RELAY_APPLIED), &scan, applied_take);
+		note_take(note_path(ctx, NOTE_RELAY_LISTED), &scan, applied_take);
 		/* In the first file, as a rule: those that are applied are gone. */
 		rc = scan_files(ctx, &scan, UINT64_MAX, &why);
 	}

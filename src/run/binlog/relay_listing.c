@@ -5,7 +5,6 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/binlog_bytes.h"
-#include "core/binlog/encrypted.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 #include "io/sql.h"
@@ -19,6 +18,7 @@ enum {
 enum column {
 	COLUMN_POSITION = 1,
 	COLUMN_TYPE = 2,
+	COLUMN_SOURCE_END = 4,
 	COLUMN_INFO = 5,
 };
 
@@ -36,14 +36,17 @@ static int row_take(void *data, const struct sql_row *row, struct error *err)
 	uint64_t offset;
 	if (row->count <= COLUMN_INFO || !parse_u64(row->values[COLUMN_POSITION], 1, UINT64_MAX, &offset))
 		return error_set(err, OCF_ERR_GENERIC, "the server lists an event without a position");
-	const char *type = row->values[COLUMN_TYPE], *info = row->values[COLUMN_INFO] ? row->values[COLUMN_INFO] : "";
+	const struct listed_event event = {.offset = offset,
+					   .source_end = number_or(row->values[COLUMN_SOURCE_END], 0),
+					   .type = row->values[COLUMN_TYPE] ? row->values[COLUMN_TYPE] : "",
+					   .info = row->values[COLUMN_INFO] ? row->values[COLUMN_INFO] : ""};
 	page->rows++;
 	page->decrypted = page->decrypts;
-	page->decrypts = page->decrypts || str_equal(type, "Start_encryption");
+	page->decrypts = page->decrypts || str_equal(event.type, "Start_encryption");
 	/* The server does not say where the next event begins, so each page begins with the last event of the one before. */
 	if (offset <= listing->last_at)
 		return 0;
-	if (!encrypted_event_take(listing->binlog, offset, type, info, listing->found, listing->data))
+	if (!listing->take(&event, listing->data))
 		return error_set(err, OCF_ERR_GENERIC, "the server lists a transaction without a GTID");
 	listing->last_at = offset;
 	return 0;
@@ -60,11 +63,15 @@ int relay_listing_advance(struct context *ctx, struct relay_listing *listing, st
 	_cleanup_free_ char *from = str_printf("%llu", (unsigned long long)(listing->last_at ? listing->last_at : MAGIC_BYTES)),
 			    *most = str_printf("%d", PAGE_EVENTS);
 	const struct statement_arg args[] = {
-	    {.name = "file", .text = name}, {.name = "position", .text = from}, {.name = "most", .text = most}};
+	    {.name = "file", .text = name}, {.name = "position", .text = from}, {.name = "count", .text = most}};
 	_cleanup_free_ char *query =
 	    statement_render(dialect_statement(ctx->dialect, STATEMENT_RELAY_EVENTS), args, ARRAY_LENGTH(args), quote, ctx->sql);
-	struct page page = {.listing = listing, .decrypts = listing->last_at != 0};
+	const uint64_t before = listing->last_at;
+	struct page page = {.listing = listing, .decrypts = before || ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL};
 	enum sql_outcome outcome = sql_each(ctx->sql, query, ctx->deadline_ms, row_take, &page, err);
+	/* MySQL lists all events of a compressed transaction with one offset. */
+	if (outcome == SQL_OK && page.rows >= PAGE_EVENTS && listing->last_at == before)
+		return error_set(err, OCF_ERR_GENERIC, "%s has a compressed transaction that is too large to be listed", name);
 	if (outcome == SQL_OK)
 		listing->end = page.rows < PAGE_EVENTS ? BINLOG_WHOLE : BINLOG_ENCRYPTED;
 	else if (outcome == SQL_REFUSED && sql_errno(ctx->sql) == ERROR_UNREADABLE && page.decrypted)

@@ -82,7 +82,7 @@ static const struct {
     [NOTE_OWN_SEARCHED] = {STORE_BOOT, "own-gtid-searched", .meaning = "no transaction was skipped before this own GTID"},
     [NOTE_TMPDIR] = {STORE_BOOT, "tmpdir", .meaning = "the temporary directory that the agent has made for the server"},
     [NOTE_RELAY] = {STORE_BOOT, "relay", "how far the relay log is read", .member = OWN(relay_file)},
-    [NOTE_RELAY_APPLIED] = {STORE_BOOT, "relay.applied", .meaning = "how far an encrypted relay log is known to be applied"},
+    [NOTE_RELAY_LISTED] = {STORE_BOOT, "relay.listed", .meaning = "how far an encrypted relay log is read for the applier's start"},
     [NOTE_LOOSE] = {STORE_BOOT, "initialise.cnf", .meaning = "the options with which a data directory is made"},
     [NOTE_BINLOG_LIST] = {STORE_BOOT, "binlog-list",
 	"where the server that was launched last has its binary logs", .member = OWN(binlog_list_file)},

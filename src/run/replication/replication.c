@@ -22,6 +22,7 @@
 #include "io/sql.h"
 #include "run/binlog/holder.h"
 #include "run/binlog/relay.h"
+#include "run/binlog/relay_end.h"
 #include "run/binlog/relay_sync.h"
 #include "run/binlog/uncommitted.h"
 #include "run/node/context.h"
@@ -109,6 +110,9 @@ int replication_start_applier(struct context *ctx, const struct facts *facts, st
 	bool drops = dialect_statement(ctx->dialect, STATEMENT_RELAY_POSITION) && facts->server.receiver == THREAD_STOPPED;
 	if (server_lacks_trust(&facts->server))
 		trust_raise(ctx);
+	bool may_be_sealed = ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL && facts->server.receiver == THREAD_STOPPED;
+	if (may_be_sealed && relay_end_cut_sealed(ctx, &ctx->last))
+		log_warning("the end of the relay log was not checked: %s", ctx->last.sentence);
 	if (drops && relay_apply(ctx, facts->server.executed, err))
 		return -1;
 	return context_do(ctx, STATEMENT_START_APPLIER, err, NULL);
