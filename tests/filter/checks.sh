@@ -15,7 +15,8 @@ announces() {
 	send_arp -i 10 -r 1 -p /run/send_arp eth0 "$1" auto not_used not_used > /dev/null 2>&1
 	knows "$1"
 }
-connection() { { client busybox nc -w 2 ${4:+-p "$4"} "$2" "${3:-3306}" < /dev/null && echo served; } 2>&1 | grep -q "$1"; }
+connection() { { client busybox nc -w 2 "$2" "${3:-3306}" < /dev/null && echo served; } 2>&1 | grep -q "$1"; }
+client_ports() { client busybox sysctl -qw "net.ipv4.ip_local_port_range=$1 $2"; }
 expect() { if eval "$2"; then echo "ok $1"; else echo "FAILED $1"; fi; }
 silent() { ! answers $V4 && ! answers $V6 && ! announces $V4; }
 heard() { answers $V4 && answers $V6 && announces $V4; }
@@ -47,7 +48,9 @@ expect "only the virtual IPs are silent" "silent && answers $OTHER && announces 
 expect "peers are served" "filter db suspend $PEER '$V4 $V6' && connection served $OWN"
 expect "a further port of the server is closed, to peers too" "connection 'timed out' $OWN 3307"
 expect "the port of another process stays open" "filter db suspend '' '' && connection served $OWN 8080"
-expect "of barred peers only the replica is served" "filter db bar $PEER '' && connection 'timed out' $OWN && connection served $OWN 3306 4000"
+expect "of barred peers only the replica is served" "filter db bar $PEER '' && connection 'timed out' $OWN &&
+	client_ports 4000 4000 && connection served $OWN"
+client_ports 32768 60999
 expect "refused clients get a reset" "filter db refuse '' '$V4 $V6' && connection refused $OWN"
 expect "another resource has its own filter" "filter two suspend '' $OTHER && ! answers $OTHER && filter two resume && answers $OTHER && ! answers $V4"
 expect "they stay silent when the ruleset is flushed" "nft flush ruleset && silent"
