@@ -29,6 +29,8 @@ struct guard_peers {
 void guard_peers_remember(struct guard_peers *peers, const struct facts *others);
 /* Writes the nodes that run a server now into peers_file, for the tracker, which must not wait for Pacemaker or a name server. */
 void guard_peers_store(struct guard_peers *peers, const struct context *ctx, const struct facts *others);
+/* Remembers the nodes in that file, for a new guard that cannot ask Pacemaker. */
+void guard_peers_recall(struct guard_peers *peers, struct context *ctx);
 /* Counts the voters whose replication connection to the local server is alive. A voter closes it before it reports in an election.
  * Silent connections are closed, because MariaDB 10.11 stalls all logins when a replica reconnects while they are open.
  * If the server does not let the guard in, as when it is full, the connections of the last look are counted. */

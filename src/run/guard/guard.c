@@ -254,7 +254,8 @@ static bool epoch_question_is_due(struct guard *guard)
 		return false;
 	if (guard->suspended_ms)
 		return true;
-	return guard->facts.pacemaker_gone && guard_in_maintenance(&guard->facts) && is_due(&guard->epoch_ms, PEERS_MS);
+	bool lacks_pacemaker = guard->facts.pacemaker_gone || !guard->controller.pid;
+	return lacks_pacemaker && guard_in_maintenance(&guard->facts) && is_due(&guard->epoch_ms, PEERS_MS);
 }
 
 /* Records whether the local server is the primary, and whether a later election has superseded it. The peers are read before the local
@@ -265,6 +266,9 @@ static void role_observe(struct guard *guard)
 	_cleanup_(facts_clear) struct facts others = {0};
 	struct error ignored;
 	peers_observe_due(guard, &others);
+	bool cannot_ask = guard->facts.doubted || !guard->controller.pid;
+	if (cannot_ask && !guard->peers.known.peer_count)
+		guard_peers_recall(&guard->peers, ctx);
 	bool elected = epoch_question_is_due(guard) && guard_peers_have_elected(&guard->peers, ctx, &guard->local);
 	bool known = local_read(ctx, &guard->local, &ignored) == 0;
 	if (known && guard->local.role != ROLE_PRIMARY)

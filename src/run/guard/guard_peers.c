@@ -9,6 +9,7 @@
 #include "io/files.h"
 #include "io/knock.h"
 #include "run/cluster/peers.h"
+#include "run/cluster/sources.h"
 #include "run/node/marks.h"
 #include "run/node/store.h"
 #include "run/observe/position.h"
@@ -71,6 +72,25 @@ void guard_peers_store(struct guard_peers *peers, const struct context *ctx, con
 			    *numeric = str_equal(named, peers->stored) ? NULL : peer_lines(others, true);
 	if (numeric && note_set(ctx, NOTE_PEERS, numeric, NULL) == 0)
 		str_set(&peers->stored, named);
+}
+
+void guard_peers_recall(struct guard_peers *peers, struct context *ctx)
+{
+	_cleanup_(facts_clear) struct facts stored = {0};
+	_cleanup_free_ char *lines = note_get(ctx, NOTE_PEERS);
+	sources_observe(ctx, false, &stored);
+	for (const char *line = lines ? lines : ""; *line; line += strspn(line, "\n")) {
+		_cleanup_free_ char *name = str_ndup(line, strcspn(line, " \n"));
+		const char *address = line + strlen(name) + strspn(line + strlen(name), " ");
+		struct peer_facts *peer = facts_peer(&stored, name);
+		free(peer->address);
+		peer->address = str_ndup(address, strcspn(address, " \n"));
+		peer->port = ctx->config.port;
+		peer->role = peer->source ? ROLE_LEAF : ROLE_REPLICA;
+		line += strcspn(line, "\n");
+	}
+	if (stored.peer_count)
+		guard_peers_remember(peers, &stored);
 }
 
 /* Reads the passwords for one question. The guard does not keep them, because it lives for months. */

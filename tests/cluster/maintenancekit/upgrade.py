@@ -14,7 +14,7 @@ from upgradekit.package import Package
 
 from .screens import screen_of
 from .table import Cell
-from .walk import Walk
+from .walk import WAYS, Walk
 
 RELEASE = "168f8761"        # COMPAT 0.6.0: its processes end when their program is replaced
 RESIDENTS = ("systole-guard", "systole-tracker", "systole-archive")
@@ -65,6 +65,22 @@ def cut_off_after(upgrade):
                 check(not ended, f"ended with the upgrade: {ended}")
             this.obey(screen_of(lab, this.observer))
             set_parameter(lab, "archive", None)
+        return this.note
+    return test
+
+
+def without_pacemaker(upgrade):
+    """Returns a test of an upgrade while the primary's Pacemaker is stopped. Maintenance mode is ended too soon, and only the other servers can
+    tell the new guard of the election."""
+    def test(lab) -> str:
+        this = Walk(lab, Cell("three", "cluster", "primary", "stopped", "on"))
+        with this.trial(screens=False) as trial:
+            lab.expect_failure(this.victim)
+            this.break_node(this.victim)
+            with upgrade(lab, this.victim):
+                this.expect_writes(trial.application, "on")
+                this.observer.run(WAYS["cluster"][1], check=True)
+                this.expect_writes(trial.application, "moves")
         return this.note
     return test
 
