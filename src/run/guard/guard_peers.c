@@ -84,7 +84,8 @@ void guard_peers_recall(struct guard_peers *peers, struct context *ctx)
 		const char *address = line + strlen(name) + strspn(line + strlen(name), " ");
 		struct peer_facts *peer = facts_peer(&stored, name);
 		free(peer->address);
-		peer->address = str_ndup(address, strcspn(address, " \n"));
+		/* The file has only numbers, and a certificate may have only the name. */
+		peer->address = ctx->config.replication_address ? str_ndup(address, strcspn(address, " \n")) : str_dup(name);
 		peer->port = ctx->config.port;
 		peer->role = peer->source ? ROLE_LEAF : ROLE_REPLICA;
 		line += strcspn(line, "\n");
