@@ -84,7 +84,7 @@ AC_ARG_WITH([ocfdir],
 AC_SUBST([ocfdir])
 
 AC_ARG_WITH([server-plugindir],
-	[AS_HELP_STRING([--with-server-plugindir=DIR], [MariaDB's plugin_dir (default: PREFIX/lib/mysql/plugin)])],
+	[AS_HELP_STRING([--with-server-plugindir=DIR], [the server's plugin_dir (default: PREFIX/lib/mysql/plugin)])],
 	[serverplugindir=$withval], [serverplugindir='${prefix}/lib/mysql/plugin'])
 AC_SUBST([serverplugindir])
 

@@ -12,6 +12,7 @@ EXTRA_DIST += \
 	doc/explanation/failure-detection.md \
 	doc/explanation/network-outages.md \
 	doc/explanation/rehearsal.md \
+	doc/explanation/plugin.md \
 	doc/explanation/provisioning.md \
 	doc/explanation/questions.md \
 	doc/explanation/replication-lag.md \

@@ -167,7 +167,7 @@ endif
 # The agent loads them by their full names; libtool's description of them is of no use on a node.
 install-data-hook:
 	for module in $(module_LTLIBRARIES); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done
-	rm -f "$(DESTDIR)$(serverplugindir)/systole_kill.la"
+	for plugin in $(serverplugin_LTLIBRARIES); do rm -f "$(DESTDIR)$(serverplugindir)/$$plugin"; done
 uninstall-hook:
-	rm -f "$(DESTDIR)$(serverplugindir)/systole_kill.so"
+	for plugin in $(serverplugin_LTLIBRARIES:.la=.so); do rm -f "$(DESTDIR)$(serverplugindir)/$$plugin"; done
 	for module in $(module_LTLIBRARIES:.la=.so); do rm -f "$(DESTDIR)$(moduledir)/$$module"; done

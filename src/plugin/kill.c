@@ -1,13 +1,12 @@
-/* An audit plugin of MariaDB's. A KILL there is HARD unless it says otherwise, and a hard one ends the wait for a replica: the commit, and all
- * of its group, become visible and are answered with OK. A soft one ends statements and sessions as well, and leaves that wait alone. */
+#include "kill.h"
+
+#include <stdatomic.h>
 #include <string.h>
 #include <time.h>
 
-#include "kill_text.h"
-#include "server.h"
+#include "statement.h"
 
 #define SOFT "KILL SOFT "
-#define EXPORTED(name) __asm__(name) __attribute__((visibility("default")))
 
 static bool soften(struct session *session, const char *rest, size_t length)
 {
@@ -29,39 +28,46 @@ static void hold(const struct session *session)
 	}
 }
 
-static bool is_command(const struct audit_event *event, const char *name)
-{
-	return event->command_length == strlen(name) && memcmp(event->command, name, strlen(name)) == 0;
-}
+/* This thread's command has shown a statement. Any further one belongs to a stored routine, which was parsed before. */
+static _Thread_local bool command_has_begun;
 
-static void notify(struct session *session, unsigned int class, const void *data)
+void kill_received(struct session *session, const char *text, size_t length, bool parsed)
 {
-	const struct audit_event *event = data;
 	const char *rest = NULL;
-	if (class != AUDIT_GENERAL || event->kind != AUDIT_RECEIVED || !event->query)
-		return;
-	enum kill_kind kind = kill_read(event->query, event->query_length, &rest);
+	bool is_in_routine = command_has_begun;
+	command_has_begun = true;
+	enum kill_kind kind = kill_read(text, length, &rest);
 	if (kind == KILL_HARMLESS)
 		return;
-	/* A prepared statement has been parsed already. MariaDB 10.5 shows its execution only afterwards, so its preparation waits too. */
-	if (is_command(event, "Query") ? kind == KILL_HARD || !soften(session, rest, event->query_length - (size_t)(rest - event->query))
-				       : is_command(event, "Prepare") || is_command(event, "Execute"))
+	bool can_soften = kind == KILL_PLAIN && !parsed && !is_in_routine;
+	if (!can_soften || !soften(session, rest, length - (size_t)(rest - text)))
 		hold(session);
 }
 
-static struct audit audit = {.interface = AUDIT_INTERFACE, .notify = notify, .classes = 1ul << AUDIT_GENERAL};
+/* How often a hard kill has ended the wait for a replica. */
+static atomic_ulong releases;
 
-int plugin_interface EXPORTED("_maria_plugin_interface_version_") = PLUGIN_INTERFACE;
-int plugin_size EXPORTED("_maria_sizeof_struct_st_plugin_") = sizeof(struct plugin);
-struct plugin plugins[] EXPORTED("_maria_plugin_declarations_") = {
-    {.type = PLUGIN_OF_AUDIT,
-     .audit = &audit,
-     .name = "systole_kill",
-     .author = "Systole",
-     .description = "A KILL releases no commit that waits for a replica",
-     .license = PLUGIN_GPL,
-     .version = 0x0100,
-     .version_text = PACKAGE_VERSION,
-     .maturity = PLUGIN_STABLE},
-    {0},
-};
+/* One session waits for a whole group of commits. When its wait ends, it announces a stage from semisync_master.cc. That is before any
+ * commit of the group is visible, and before the group's other sessions wake up. The server's counters cannot tell whether the commit was
+ * acknowledged all the same, because older versions count a killed wait as an acknowledged one. */
+static bool is_killed_in_wait(const struct session *session, const char *source_file)
+{
+	return source_file && strstr(source_file, "semisync_master") && thd_kill_level(session) == KILLED_HARD;
+}
+
+/* Each session passes a stage between its commit and its answer. The server does not show which sessions were in the group, so all lose
+ * their connection that were within a statement at the release. An idle session takes note of it at the first stage of its next command,
+ * which has no text yet. */
+void kill_stage_begins(struct session *session, const char *source_file)
+{
+	static _Thread_local unsigned long noted;
+	bool is_in_statement = thd_query_string(session)->text != NULL;
+	if (!is_in_statement)
+		command_has_begun = false;
+	if (is_killed_in_wait(session, source_file))
+		releases++;
+	unsigned long before = noted;
+	noted = releases;
+	if (noted != before && is_in_statement)
+		session_close_socket(session);
+}

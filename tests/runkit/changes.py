@@ -64,7 +64,7 @@ TABLE = {
     "src/cli/site/": "sites-mistakes-mariadb sites-mariadb",
     "src/cli/ src/core/report/ tests/golden/situations/": "situations-mariadb standing-mariadb/age command-mariadb silent-mariadb",
     "src/health/": "standing-mariadb/routes topology-mariadb/1",
-    "src/plugin/": "silent-mariadb/1a silent-mariadb/2",
+    "src/plugin/": "silent-mariadb/plugin plugin-mysql84 silent-mariadb/1a silent-mariadb/2",
     "src/packages/ src/gen/": "packages-bookworm",
     "configure.ac Makefile.am m4/": "unit-unstable",
     ".github/ .ci/first-steps": "workflow",

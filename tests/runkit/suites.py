@@ -155,6 +155,8 @@ IN_LABS = [
     *on("mysql", "command", "the same with Pacemaker 3 and crmsh", suite("cluster/command", "--switchovers", "5"), 7),
     *on("mariadb mysql", "silent", "killed commits, resets, dumps and changed accounts lose nothing in silence; what systole allows is done",
         suite("cluster/silent", "--minutes", "1"), 14),
+    *on("mariadb105 mariadb11 mysql57 mysql80 mysql84", "plugin", "the plugin prevents what only the server can, in each version",
+        suite("cluster/silent", "--group", "plugin"), 3),
     *on("mariadb mysql80", "database", "data and state of other clusters are refused and kept, and events follow the primary", suite("cluster/database"), 9),
     *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 13),
     *on("mysql", "fencing", "what Pacemaker 3 and MySQL do differently then", suite("cluster/fencing", *only("Corosync", "Pacemaker", "a drill crashes", "durability=")), 6),

@@ -4,7 +4,7 @@
 #include "base/str.h"
 #include "core/dialect/dialect_grants.h"
 #include "core/facts/generation.h"
-#include "plugin/kill_text.h"
+#include "plugin/statement.h"
 #include "unit.h"
 
 TEST(a_kill_is_told_as_clients_send_it)

@@ -37,7 +37,7 @@ enum statement {
 	STATEMENT_TANGLED,   /* rows: id, of appliers that wait for an earlier one, and have locked the table that each commit writes to */
 	STATEMENT_KEYLESS,   /* one row: found, large tables without a key, or NULL */
 	STATEMENT_APPLIED_NOW, /* one row or none: found, the statement that an applier is executing */
-	STATEMENT_UNGUARDED, /* one row: found, plugin_dir where our plugin is not loaded, or NULL; no statement where none is needed */
+	STATEMENT_UNGUARDED, /* one row: found, plugin_dir where our plugin is not loaded, or NULL */
 	STATEMENT_PASS_READ_ONLY, /* one row: found, accounts for other hosts that can write on a replica, or NULL; no statement where none can */
 	STATEMENT_CLONE_MISSING,    /* one row: found, unless the plugin is loaded */
 	STATEMENT_GRANTS,	    /* of the session's account and roles, one a row */
@@ -314,13 +314,18 @@ struct dialect {
 	bool says_source;	  /* the semi-sync plugins and their options have the new names */
 	bool purges_for_replicas; /* it purges binary logs only while so many are connected: slave_connections_needed_for_purge */
 	bool waits_for_one;	  /* semi-sync counts no replicas: k is 1 at most */
-	bool hides_prepared_kill; /* the plugin learns of the execution of a prepared statement only afterwards */
+	bool keeps_unacknowledged; /* its crash recovery cannot roll back the commits that no replica has */
 };
 
 /* The row for a version; NULL for a server that is too old (before MySQL 5.7.8, before MariaDB 10.5.9). */
 const struct dialect *dialect_for(const struct server_version *version);
 /* The text with its arguments still in braces; NULL when this server has no such statement. */
 const char *dialect_statement(const struct dialect *dialect, enum statement statement);
+
+/* Returns the name of Systole's plugin for this server. Its file has that name with .so, and its options begin with it. */
+const char *dialect_plugin_name(const struct dialect *dialect);
+/* Returns what can lose acknowledged commits on this server without that plugin, as the subject of a sentence. */
+const char *dialect_plugin_prevents(const struct dialect *dialect);
 
 struct statement_arg {
 	const char *name; /* without braces */

@@ -84,7 +84,7 @@ struct server_facts {
 	enum tri identity_known;
 	enum tri admitted;  /* this process was seen to be empty, or to have the cluster's data */
 	enum tri scheduler; /* the event scheduler runs */
-	enum tri unguarded; /* it lacks the plugin systole_kill, and needs it */
+	enum tri unguarded; /* it lacks Systole's plugin, and needs it */
 	struct gtid_set *executed;
 	struct gtid_set *purged;   /* of that, what is in none of its binary logs */
 	uint64_t domain;	   /* MariaDB: of its own transactions */

@@ -97,33 +97,38 @@ static void grants_check(struct check_report *report, const struct database *dat
 							 .reason = REASON_GRANTS_MISSING});
 }
 
+static void plugin_report(struct check_report *report, const struct database *database, const struct dialect *dialect,
+			  const char *directory)
+{
+	_cleanup_free_ char *risk =
+	    str_printf("it is missing or outdated: %s can lose acknowledged commits", dialect_plugin_prevents(dialect));
+	_cleanup_free_ char *command =
+	    str_printf("restart the server here, with %s.so in %s. If its error log says that it refuses the file, upgrade Systole first",
+		       dialect_plugin_name(dialect), directory);
+	problem_report(
+	    report,
+	    &(struct finding){
+		.what = "Systole's plugin", .where = database->name, .present = risk, .command = command, .reason = REASON_PLUGIN_MISSING});
+}
+
 /* Reports what on this node's server would matter at a failover: a missing plugin, large tables without a key, accounts that can write
  * on a replica, and missing grants. */
 static void contents_check(struct check_report *report, const struct database *database, struct context *ctx)
 {
-	_cleanup_free_ char
-	    *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED),
-	    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS), *accounts = context_found(ctx, ctx->sql, STATEMENT_PASS_READ_ONLY),
-	    *command = str_printf(
-		"restart the server here, with systole_kill.so in %s. If its error log says \"API version\", upgrade Systole first",
-		directory ? directory : "");
+	_cleanup_free_ char *directory = context_found(ctx, ctx->sql, STATEMENT_UNGUARDED),
+			    *tables = context_found(ctx, ctx->sql, STATEMENT_KEYLESS), *accounts = NULL;
 	if (directory && ctx->config.durability != DURABILITY_ASYNC)
-		problem_report(report,
-			       &(struct finding){.what = "plugin systole_kill",
-						 .where = database->name,
-						 .present = "it is not loaded: a client's KILL can release a commit that no replica has",
-						 .command = command,
-						 .reason = REASON_PLUGIN_MISSING});
+		plugin_report(report, database, ctx->dialect, directory);
+	if (directory) /* the plugin keeps them from writing */
+		accounts = context_found(ctx, ctx->sql, STATEMENT_PASS_READ_ONLY);
 	/* Programs take each row of the JSON for a finding, and a cluster that has had none must get none. */
-	if (ctx->dialect && ctx->dialect->hides_prepared_kill && ctx->config.durability != DURABILITY_ASYNC && !report->table)
+	if (ctx->dialect && ctx->dialect->keeps_unacknowledged && ctx->config.durability != DURABILITY_ASYNC && !report->table)
 		finding_print(report, "note",
-			      &(struct finding){
-				  .what = "MariaDB 10.5",
-				  .where = database->name,
-				  .present = "a KILL that was prepared earlier can release a commit that no replica has, and a failover "
-					     "can then lose it. A primary that crashes with unacknowledged commits is rebuilt in full",
-				  .right = "MariaDB 10.6 or newer",
-				  .why = "and until then KILL SOFT in prepared statements"});
+			      &(struct finding){.what = "MariaDB 10.5",
+						.where = database->name,
+						.present = "a primary that crashes with unacknowledged commits is rebuilt in full",
+						.right = "MariaDB 10.6 or newer",
+						.why = "which rolls them back"});
 	if (tables)
 		finding_print(report, "note",
 			      &(struct finding){.what = "large tables without a key",

@@ -82,7 +82,7 @@ static char *tolerance_text(const struct overview *overview, const struct databa
 static const char *why_not_guaranteed(const struct node_view *primary)
 {
 	if (primary->published.unguarded == TRI_YES)
-		return "lacks the plugin systole_kill";
+		return "lacks Systole's plugin";
 	if (primary->trouble_id == REASON_EXTERNAL_REPLICA_ACKNOWLEDGES)
 		return "has an external replica that acknowledges commits";
 	if (primary->trouble_id == REASON_VARIABLE_CHANGED)

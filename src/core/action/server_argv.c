@@ -31,15 +31,17 @@ static void argv_add_words(struct argv *argv, const char *text)
 	}
 }
 
-/* One option for each: of a list, the server leaves out what follows a plugin that is there already, by the user's file. */
+/* One option for each: of a list, the server leaves out what follows a plugin that is there already, by the user's file.
+ * Systole's own must come after semi-sync. */
 static void argv_add_plugins(struct argv *argv, const struct dialect *dialect)
 {
 	static const char *const older[] = {"semisync_master.so", "semisync_slave.so", "auth_socket.so", NULL};
 	static const char *const newer[] = {"semisync_source.so", "semisync_replica.so", "mysql_clone.so", "auth_socket.so", NULL};
-	static const char *const mariadb[] = {"systole_kill.so", NULL};
+	static const char *const mariadb[] = {NULL};
 	const char *const *plugin = dialect->from.flavour == GTID_FLAVOUR_MARIADB ? mariadb : dialect->says_source ? newer : older;
 	for (; *plugin; plugin++)
 		argv_add(argv, str_printf("--plugin-load-add=%s", *plugin));
+	argv_add(argv, str_printf("--plugin-load-add=%s.so", dialect_plugin_name(dialect)));
 }
 
 /* Semi-sync under its first names, from INSTALL PLUGIN or from the file, would keep ours from loading. It is there for its variables only. */

@@ -33,3 +33,15 @@ const char *dialect_statement(const struct dialect *dialect, enum statement stat
 			return dialect->statements[statement];
 	return NULL;
 }
+
+const char *dialect_plugin_name(const struct dialect *dialect)
+{
+	return dialect->from.flavour == GTID_FLAVOUR_MARIADB ? "systole_kill" : "systole_mysql";
+}
+
+const char *dialect_plugin_prevents(const struct dialect *dialect)
+{
+	if (dialect->from.flavour == GTID_FLAVOUR_MARIADB)
+		return "a KILL, an external replica or a privileged write on a replica";
+	return "a shutdown or an external replica";
+}

@@ -42,13 +42,16 @@
 	.delay = "SQL_Delay", .auto_position = "Using_Gtid", .relay_file = "Relay_Log_File", .relay_position = "Relay_Log_Pos", \
 	.channel = "Connection_name", .source_user = "Master_User", .waits_for_one = true
 
+/* The plugin lets a session that begins so write on a read-only server: see src/plugin/read_only.h. */
+#define OWN "/* Systole's session */ "
+
 /* MariaDB 10.5 to 11.x. Semi-sync is built in; its wait point is AFTER_COMMIT unless set. */
 const struct dialect dialect_mariadb_105 = {
     .name = "mariadb-10.5",
     .from = {GTID_FLAVOUR_MARIADB, 10, 5, 9}, /* brought REPLICA MONITOR */
     .statements =
 	{
-	    [STATEMENT_SESSION] = SESSION "tx_isolation = 'REPEATABLE-READ', tx_read_only = 0, max_statement_time = 0" HASH_JOINS,
+	    [STATEMENT_SESSION] = OWN SESSION "tx_isolation = 'REPEATABLE-READ', tx_read_only = 0, max_statement_time = 0" HASH_JOINS,
 	    /* MySQL logs its own words in the place of a password. */
 	    [STATEMENT_UNLOGGED] = "SET SESSION sql_log_off = 1, slow_query_log = 0",
 	    [STATEMENT_OBSERVE] =
@@ -182,7 +185,7 @@ const struct dialect dialect_mariadb_105 = {
 				  "'Waiting for prior transaction to commit', 'Waiting for table metadata lock') AND info LIKE "
 				  "'%gtid_slave_pos%'",
 	    [STATEMENT_KEYLESS] = KEYLESS,
-	    [STATEMENT_UNGUARDED] = "SELECT IF(" PLUGIN_MISSING("systole_kill") ", @@GLOBAL.plugin_dir, NULL) AS found",
+	    [STATEMENT_UNGUARDED] = UNGUARDED,
 	    [STATEMENT_PASS_READ_ONLY] = MARIADB_REMOTE_WRITERS,
 	    [STATEMENT_GRANTS] = "SHOW GRANTS",
 	    [STATEMENT_ACCOUNTS_LAPSING] =
@@ -196,7 +199,7 @@ const struct dialect dialect_mariadb_105 = {
     MARIADB_COLUMNS,
     .expiry = "expire_logs_days",
     .expiry_unit_s = 86400,
-    .hides_prepared_kill = true,
+    .keeps_unacknowledged = true,
 };
 
 /* Binary logs expire by the second; days, also parts of one, are another name for it. */
@@ -220,8 +223,9 @@ const struct dialect dialect_mariadb_114 = {
     .base = &dialect_mariadb_106,
     .statements =
 	{
-	    [STATEMENT_SESSION] = SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_statement_time = 0, "
-					  "default_master_connection = ''" HASH_JOINS, /* global from 13.0 on */
+	    [STATEMENT_SESSION] =
+		OWN SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_statement_time = 0, "
+			    "default_master_connection = ''" HASH_JOINS, /* global from 13.0 on */
 	    [STATEMENT_PROBE] = PROBE("@@GLOBAL.gtid_binlog_pos", "transaction_read_only"),
 	},
     MARIADB_COLUMNS,

@@ -179,6 +179,7 @@ const struct dialect dialect_mysql_57 = {
 		"WHERE variable_name = 'sql_log_bin' AND variable_value = 'OFF' AND "
 		"processlist_command IN ('Query', 'Execute', 'Sleep') AND (processlist_command <> 'Sleep' OR processlist_time < 300)",
 	    [STATEMENT_KEYLESS] = KEYLESS,
+	    [STATEMENT_UNGUARDED] = UNGUARDED,
 	    [STATEMENT_GRANTS] = "SHOW GRANTS",
 	    [STATEMENT_ACCOUNTS_LAPSING] =
 		"SELECT user AS user, host AS host FROM mysql.user WHERE user IN ({one}, {two}, {three}) AND user NOT IN ('', 'root') AND "

@@ -197,5 +197,9 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 #define KEEP_ACCOUNT "ALTER USER {user}@{host} ACCOUNT UNLOCK PASSWORD EXPIRE NEVER"
 #define PLUGIN_MISSING(name) \
 	"NOT EXISTS (SELECT 1 FROM information_schema.plugins WHERE plugin_name = '" name "' AND plugin_status = 'ACTIVE')"
+/* A server keeps the plugin that it has loaded over an upgrade of Systole. An older one prevents less, so it counts as missing. */
+#define UNGUARDED                                                                                                                 \
+	"SELECT IF(COUNT(*), NULL, @@GLOBAL.plugin_dir) AS found FROM information_schema.plugins WHERE plugin_status = 'ACTIVE' " \
+	"AND plugin_name IN ('systole_kill', 'systole_mysql') AND plugin_version + 0 >= 2"
 
 #endif

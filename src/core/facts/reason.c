@@ -105,12 +105,13 @@ static const struct {
 	"The server is not installed here, its disk is not mounted, or the parameter is wrong. The agent and its modules "
 	"must be of one version."},
     [REASON_PLUGIN_MISSING] = {"plugin-missing", SEVERITY_PROBLEM, TOPIC_PARAMETERS,
-	"\"a semi-sync plugin is not loaded ..., the plugin systole_kill is not loaded\"",
+	"\"a semi-sync plugin is not loaded ..., Systole's plugin is missing or outdated\"",
 	"Put the plugin's file into the server's `plugin_dir`, and restart the server on that node."},
     [REASON_KILL_PLUGIN_MISSING] = {"kill-plugin-missing", SEVERITY_PROBLEM, TOPIC_PARAMETERS,
-	"\"the plugin systole_kill is not loaded, so a client's KILL can release a commit that no replica has\"",
-	"MariaDB has not found systole_kill.so in its plugin_dir, or has refused it. The server's error log says which. Link the file "
-	"there, or install a newer Systole if the log says \"API version\". Then run `systole restart`."},
+	"\"Systole's plugin is missing or outdated, so ... can lose acknowledged commits\"",
+	"After an upgrade of Systole, run `systole restart`. Otherwise the server has not found systole_kill.so (MariaDB) or "
+	"systole_mysql.so (MySQL) in its plugin_dir, or has refused it. Its error log says which. Link the file there, or install a newer "
+	"Systole if the server refuses it. Then run `systole restart`."},
     [REASON_EVENTS_NOT_RUNNING] = {"events-not-running", SEVERITY_WARNING, TOPIC_PARAMETERS,
 	"\"... events do not run ...\", \"events cannot follow the primary: ...\"",
 	"Run the command in the message on the primary. See [Scheduled events](../how-to/applications.md#scheduled-events)."},

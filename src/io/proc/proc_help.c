@@ -343,8 +343,8 @@ static char *unmarked_cause(const char *line)
  * its donor's relay log. */
 static bool error_is_harmless(const char *line)
 {
-	static const char *const signs[] = {"systole_kill", "semisync_master.so", "semisync_slave.so", "[MY-010544]",
-					    "[MY-011059]",  "[MY-010426]",	  "[MY-010529]"};
+	static const char *const signs[] = {"systole_kill", "systole_mysql", "semisync_master.so", "semisync_slave.so",
+					    "[MY-010544]",  "[MY-011059]",   "[MY-010426]",	   "[MY-010529]"};
 	for (size_t i = 0; i < ARRAY_LENGTH(signs); i++)
 		if (strstr(line, signs[i]))
 			return true;

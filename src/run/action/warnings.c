@@ -170,9 +170,9 @@ void warnings_gather(struct context *ctx, struct facts *facts, const struct verd
 	warnings->of[WARNING_LOST] = lost_writes_text(ctx);
 	if (facts->server.unguarded == TRI_YES)
 		warnings->of[WARNING_PLUGIN] =
-		    str_printf("the plugin systole_kill is not loaded, so a client's KILL can release a commit that no "
-			       "replica has. If %s names a cause, fix it. Then: systole restart",
-			       ctx->config.log);
+		    str_printf("Systole's plugin is missing or outdated, so %s can lose acknowledged commits. If %s names a cause, fix it. "
+			       "Then: systole restart",
+			       dialect_plugin_prevents(ctx->dialect), ctx->config.log);
 	if (facts->server.channels)
 		warnings->of[WARNING_CHANNELS] = str_printf(
 		    "replicates from outside of the cluster, by %.200s: that replication would end at a failover", facts->server.channels);

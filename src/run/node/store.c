@@ -175,7 +175,7 @@ static const struct {
     [NOTE_SYSVARS] = {STORE_BOOT, "sysvars-refused", "what the server says to a variable of a parameter", .member = OWN(sysvars_file)},
     [NOTE_ADMITTED] = {STORE_BOOT, "admitted", .meaning = "the server process whose data is the cluster's, with the identities of both"},
     [NOTE_GUARDED] = {STORE_BOOT, "guarded",
-	"was written when the server was last seen to have the plugin systole_kill", .member = OWN(guarded_file)},
+	"was written when the server was last seen to have Systole's plugin", .member = OWN(guarded_file)},
     [NOTE_SCHEDULER] = {STORE_BOOT, "scheduler", .meaning = "what was configured for the event scheduler when the server started"},
     [NOTE_RESUMED] = {STORE_BOOT, "events-resumed", "is there once this primary has enabled its events", .member = OWN(resumed_file)},
     [NOTE_DEGRADED_PRIMARY] = {STORE_BOOT, "degraded-primary", .meaning = "the primary's monitors whose last result was a degraded one"},

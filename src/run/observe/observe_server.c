@@ -371,7 +371,7 @@ static void observe_data_epoch(struct context *ctx, struct facts *facts)
 
 #define GUARDED_MS 30000
 
-/* Finds out whether the plugin systole_kill is missing. A server that has it is asked twice a minute. */
+/* Finds out whether Systole's plugin is missing. A server that has it is asked twice a minute. */
 static void observe_plugin(struct context *ctx, struct server_facts *server)
 {
 	uint64_t age_ms;

@@ -125,6 +125,7 @@ static char **scratch_argv(const struct scratch_server *scratch, const struct us
 {
 	static const char *const always[] = {"--skip-networking",
 					     "--loose-mysqlx=OFF",
+					     "--loose-systole_kill=OFF", /* on MariaDB, it would keep root from writing */
 					     "--relay-log=relay",
 					     "--relay-log-index=relay.index",
 					     "--loose-master-info-file=master.info",

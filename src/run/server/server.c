@@ -148,6 +148,11 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	const struct sandbox sandbox = sandbox_plan(&ctx->config, &options);
 	if (ctx->zone_missing)
 		argv = argv_append(argv, "--default-time-zone=SYSTEM");
+	if (ctx->credentials.replication.user) {
+		_cleanup_free_ char *account =
+		    str_printf("--loose-%s_replication_account=%s", dialect_plugin_name(ctx->dialect), ctx->credentials.replication.user);
+		argv = argv_append(argv, account);
+	}
 	const struct proc_server server = {.argv = argv,
 					   .uid = uid,
 					   .gid = gid,

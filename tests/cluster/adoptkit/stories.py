@@ -9,6 +9,7 @@ from labkit import resources
 from labkit.paths import PROJECT
 from labkit.resources import LAB_CNF, SOCKET
 from labkit.shell import read_text
+from rejoinkit.data import write_on
 from upkeepkit.command import ends
 
 from . import before, kills, steps
@@ -97,7 +98,7 @@ def replica_differs(lab):
 
 
 def written_to(lab):
-    lab.sql("node3", "SET GLOBAL super_read_only = OFF; CREATE DATABASE mistake" if before.is_mysql(lab) else "CREATE DATABASE mistake")
+    write_on(lab, "node3", "CREATE DATABASE IF NOT EXISTS mistake")
     says(lab, steps.HERE, "systole rebuild node3")
     ends(lab, steps.HERE, 0, "node3 is in sync", "rebuild", "node3", "--yes")
     check(not lab.sql("node3", "SHOW DATABASES LIKE 'mistake'"), "node3 was not rebuilt")

@@ -9,7 +9,7 @@ from labkit.faults import FAULTS
 from labkit.shell import read_text, write_text
 from commandkit.ask import says
 from durabilitykit.look import BEFORE_CLUSTER, mode, record, wait_acknowledging, words
-from rejoinkit.data import wait_refilled
+from rejoinkit.data import PASS_READ_ONLY, wait_refilled
 from topologykit.maintenance import START, STOP
 
 from .cluster import MAIN
@@ -585,8 +585,7 @@ def mistake(scene, action):
             lab.sql(primary, f"KILL {session}", check=False)
     else:
         # Opened for administrators only: with read_only off, the clients inside that node would write there, too.
-        opened = "SET GLOBAL super_read_only = 0; " if lab.flavour.name == "mysql" else ""
-        retried(lambda: lab.sql(scene.roles["replica"], opened + "CREATE DATABASE errant"), 10)
+        retried(lambda: lab.sql(scene.roles["replica"], f"{PASS_READ_ONLY[lab.flavour.name]}; CREATE DATABASE errant"), 10)
         wait_refilled(lab, scene.roles["replica"], "errant")
     wait_acknowledging(lab)
 

@@ -156,11 +156,12 @@ def switched_off(lab):
 
 
 def limited(lab):
-    """Without the parameter, root's event writes on a replica after each copy, and the replica is in sync in between."""
+    """Without the parameter, an event that lifts read_only writes on a replica after each copy, and the replica is in sync in between."""
     primary = expect_running(lab)
     name = others(lab, primary)[0]
     set_parameter(lab, "manage_events", "false")
-    lab.sql(primary, "CREATE TABLE lab.sessions (at DATETIME); CREATE EVENT lab.sweep ON SCHEDULE EVERY 8 SECOND DO INSERT INTO lab.sessions VALUES (NOW()); "
+    lab.sql(primary, "CREATE TABLE lab.sessions (at DATETIME); CREATE EVENT lab.sweep ON SCHEDULE EVERY 8 SECOND DO BEGIN SET @closed = @@read_only; "
+                     "SET GLOBAL read_only = OFF; INSERT INTO lab.sessions VALUES (NOW()); SET GLOBAL read_only = @closed; END; "
                      "ALTER EVENT lab.tick DISABLE")
     wait_acknowledging(lab)
     lab.sql(others(lab, primary)[1], "SET sql_log_bin = 0; ALTER EVENT lab.sweep ENABLE")       # as on a copy of the primary

@@ -130,7 +130,7 @@ def told_by_upgrade(package):
                 check(advice, f"the upgrade does not name the socket: {said}")
                 refused(node, "systole check", advice[0].strip())
                 typed(node, advice[0].strip())
-                left = refused(node, "systole check", "plugin systole_kill")         # the old agent has started this server
+                left = refused(node, "systole check", "Systole's plugin")         # the old agent has started this server
                 check("mariadb.socket" not in left, left)
                 findings = json.loads(node.run("systole check --json", timeout=120).stdout)["findings"]
                 check({row["reason"] for row in findings if row["result"] == "problem"} <= {"plugin-missing", "kill-plugin-missing"}, left)

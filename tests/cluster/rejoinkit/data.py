@@ -48,13 +48,20 @@ def data_mb(lab, name):
 # Divergence
 
 STOP_RECEIVER = {"mariadb": "STOP SLAVE IO_THREAD", "mysql": "STOP REPLICA IO_THREAD"}
+# For a test that needs an errant transaction, and cannot switch read_only off and on for it. On MariaDB, the plugin takes a session that
+# begins so for Systole's own. Like super_read_only=OFF on MySQL, that lets no other client write.
+PASS_READ_ONLY = {"mariadb": "/* Systole's session */ DO 0", "mysql": "SET GLOBAL super_read_only = OFF"}
 
 
 def write_on(lab, name, statements):
     """On a replica, which is opened for that. Its monitor may close it again in the middle, so they must bear to be repeated."""
+    if lab.flavour.name == "mysql":
+        statements = f"{words(lab)['open']}; {statements}"
+    elif not re.match("SET (SESSION )?sql_log_bin = 0", statements) and lab.sql(name, "SELECT @@read_only + 0") != [["0"]]:
+        statements = f"SET GLOBAL read_only = OFF; {statements}; SET GLOBAL read_only = ON"
     for attempt in range(5):
         try:
-            return lab.sql(name, f"{words(lab)['open']}; {statements}" if lab.flavour.name == "mysql" else statements)
+            return lab.sql(name, statements)
         except LabError as refused:
             if attempt == 4 or "ERROR 1290" not in str(refused):
                 raise

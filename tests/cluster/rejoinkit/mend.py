@@ -8,7 +8,7 @@ from suite import Trial, check, check_law
 from durabilitykit.hands import copies
 from durabilitykit.look import mode, others, record, set_parameters, wait_acknowledging, wait_whole
 
-from .data import (COPY_S, STOP_RECEIVER, asides, copied_by, data_mb, diverge, expect_everything, fill, recipient_and_donor, said,
+from .data import (COPY_S, PASS_READ_ONLY, STOP_RECEIVER, asides, copied_by, data_mb, diverge, expect_everything, fill, recipient_and_donor, said,
                    schema_is_there, state_word, wait_refilled, worker_is_there, worker_log, write_on)
 from .purge import standby
 
@@ -122,7 +122,7 @@ def skip_one(lab, primary, name, errant="FLUSH PRIVILEGES"):
             list(pool.map(lambda row: lab.sql(primary, f"INSERT INTO lab.grouped VALUES ({row})"), range(8)))
         lab.sql(primary, GROUP.format("DEFAULT", "DEFAULT"))
         lab.wait_until(lambda: int(lab.sql(name, waiting)[0][0]) >= 5, 10, "appliers to wait", interval=0.05)
-        lab.sql(name, f"{errant}; " + GROUP.format(5, 2000000))
+        lab.sql(name, f"{PASS_READ_ONLY['mariadb']}; {errant}; " + GROUP.format(5, 2000000))
     lab.wait_until(lambda: lab.sql(name, applier, check=False).stdout != thread, 20, "the applier to fail")
 
 

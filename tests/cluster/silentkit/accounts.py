@@ -72,14 +72,6 @@ def cannot_copy(lab):
     lab.wait_until(lambda: "lacks" not in (text := systole(lab, primary, "check")[1]) or text, 20, "all grants to be there")
 
 
-def almighty(lab):
-    primary = wait_whole(lab)
-    lab.sql(primary, "CREATE USER shop@'10.%'; GRANT ALL ON *.* TO shop@'10.%'")
-    text = systole(lab, primary, "check")[1]
-    lab.sql(primary, "DROP USER shop@'10.%'")
-    check("Advice only: db, accounts that can write on a replica: 'shop'@'10.%'." in plain(text), text)
-
-
 def no_plugin(lab):
     primary = wait_whole(lab)
     node = lab.node(others(lab, primary)[0])
@@ -97,5 +89,4 @@ TESTS = [("passwords do not expire, and accounts do not stay locked", expired),
          ("so is a revoked REPLICATION SLAVE", changed(f"REVOKE REPLICATION SLAVE ON *.* FROM {REPLICATION}")),
          ("the replication account is dropped, and the primary dies", dropped),
          ("a grant that a copy needs is named while the node has its data", cannot_copy),
-         ("an application's account with ALL is named", almighty, "mariadb"),
          ("a missing plugin fails the start by name", no_plugin, "mysql")]

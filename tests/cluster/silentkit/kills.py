@@ -59,9 +59,12 @@ def still_kills(lab):
 
 def unguarded(lab):
     name = others(lab, wait_whole(lab))[0]
+    lab.sql(lab.primary(), "CREATE USER shop@'10.%'; GRANT ALL ON *.* TO shop@'10.%'")
     lab.node(name).run(["mv", PLUGIN, "/root"])
     lab.fault("kill-mysqld", name)
-    says(lab, name, "systole_kill: it is not loaded", "check")
+    says(lab, name, "plugin: it is missing or outdated", "check")
+    says(lab, name, "accounts that can write on a replica: 'shop'@'10.%'", "check")
+    lab.sql(lab.primary(), "DROP USER shop@'10.%'")
     lab.node(name).run(["mv", "/root/systole_kill.so", PLUGIN], check=True)
     set_parameters(lab, durability="majority")
     says(lab, wait_whole(lab), "The cluster can survive the loss of 1 node")

@@ -9,6 +9,7 @@ from commandkit.ask import plain, says, systole
 from durabilitykit.look import others, set_parameter
 from labkit.paths import PROJECT
 from labkit.shell import read_text
+from rejoinkit.data import write_on
 from rejoinkit.objects import nothing_prepared
 from upkeepkit.command import ends, ready
 
@@ -159,9 +160,8 @@ def written_on_replica(lab):
     """The transaction is saved, so the rest of the old data is not kept."""
     primary = ready(lab)
     name = others(lab, primary)[0]
-    opening = "SET GLOBAL super_read_only = OFF; " if lab.flavour.name == "mysql" else ""
     orders_make(lab, primary)
-    lab.sql(name, f"{opening}INSERT INTO shop.orders VALUES (424242, 1, NULL)")
+    write_on(lab, name, "INSERT INTO shop.orders VALUES (424242, 1, NULL)")
     wait_rebuilt(lab, "SELECT COUNT(*) FROM shop.orders")
     screen = says(lab, primary, "a client wrote on this replica")
     check("old data" not in screen and "a write on this node" in rebuilds(lab)[-1]["cause"], f"{screen} {rebuilds(lab)}")

@@ -74,7 +74,7 @@ def marker_stalls(lab):
 
 
 def privileged_job(lab):
-    """A job of root's on the socket writes with pauses. It passes read_only."""
+    """A job of root's on the socket writes with pauses. Without the plugin it would pass read_only."""
     primary = ready(lab)
     target = target_of(lab, primary)
     lab.sql(primary, "CREATE TABLE lab.job (n SERIAL)")

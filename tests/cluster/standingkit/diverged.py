@@ -6,6 +6,7 @@ from suite import check
 from commandkit.ask import systole
 from durabilitykit.hands import copies
 from durabilitykit.look import others, set_parameter, set_parameters, wait_whole
+from rejoinkit.data import write_on
 from topologykit.maintenance import manage, unmanage
 from topologykit.probe import answer, probe, published
 
@@ -45,7 +46,7 @@ def stays_diverged(lab, name, when):
 def write_errant(lab, name, sequence):
     """Writes the same transaction on any node. MySQL gives it the same GTID. MariaDB's replica would refuse that, and needs the next one."""
     if lab.flavour.name == "mariadb":
-        lab.sql(name, f"SET gtid_domain_id = {ERRANT_DOMAIN}; SET server_id = 77; SET gtid_seq_no = {sequence}; {ERRANT}")
+        write_on(lab, name, f"SET gtid_domain_id = {ERRANT_DOMAIN}; SET server_id = 77; SET gtid_seq_no = {sequence}; {ERRANT}")
     else:
         lab.sql(name, f"SET GLOBAL super_read_only = 0; SET gtid_next = '{ERRANT_UUID}:1'; {ERRANT}; SET gtid_next = AUTOMATIC")
 

@@ -7,6 +7,7 @@ import time
 from suite import check
 from commandkit.ask import plain, systole
 from durabilitykit.look import others, set_parameter, wait_whole
+from rejoinkit.data import write_on
 from topologykit.maintenance import REPLACE, START, STOP, wait_online
 from topologykit.probe import unmonitored
 
@@ -86,7 +87,7 @@ def write_errant(lab, name):
     """Writes the same transaction, with the same GTID, on any node. Writing it on the primary too ends the difference."""
     statement = "CREATE DATABASE IF NOT EXISTS errant_route"
     if lab.flavour.name == "mariadb":
-        lab.sql(name, f"SET gtid_domain_id = 8; SET server_id = 88; SET gtid_seq_no = 1; {statement}")
+        write_on(lab, name, f"SET gtid_domain_id = 8; SET server_id = 88; SET gtid_seq_no = 1; {statement}")
     else:
         lab.sql(name, f"SET GLOBAL super_read_only = 0; SET gtid_next = '8a6b2c1e-71ca-11e1-9e33-c80aa9429562:1'; {statement}; "
                       "SET gtid_next = AUTOMATIC")

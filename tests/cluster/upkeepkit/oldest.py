@@ -5,13 +5,13 @@ from commandkit.ask import plain, systole
 from . import restarts
 from .command import ready
 
-LIMIT = "a KILL that was prepared earlier"
+LIMIT = "is rebuilt in full"
 
 
 def limit_named(lab):
     check(all(version.startswith("10.5.") for version in restarts.values(lab, "version")), f"the servers are {restarts.values(lab, 'version')}")
     text = systole(lab, ready(lab), "check")[1]
-    check(LIMIT in plain(text) and "is rebuilt in full" in plain(text), text)
+    check(LIMIT in plain(text), text)
     return f"\n{text}"
 
 

@@ -1,4 +1,5 @@
 """Programs from conda-forge, for servers that no Debian has. micromamba installs them; it comes from the machine, not from here."""
+import contextlib
 import os
 import shutil
 
@@ -27,3 +28,9 @@ def ensure(directory, packages):
             run_logged(["micromamba", "create", "-y", "-p", directory, "--override-channels", "-c", "conda-forge", *packages], log,
                        what=f"installing {packages[0]}")
             write_text(directory + "/whole", "")
+
+
+def link_plugin(directory):
+    """Links Systole's plugin into the plugin_dir of the MySQL there, as the manual says. The link's target exists only in the nodes."""
+    with contextlib.suppress(FileExistsError):
+        os.symlink("/usr/lib/mysql/plugin/systole_mysql.so", directory + "/lib/plugin/systole_mysql.so")

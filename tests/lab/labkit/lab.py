@@ -683,6 +683,7 @@ def prepare(server, agent=True, failpoints=False):
     install.install(flavour.outside)
     if flavour.forge:
         forge.ensure(f"{FORGE}/{server}", flavour.forge)
+        forge.link_plugin(f"{FORGE}/{server}")
     base = "/" if flavour.base == "host" else flavour.base if flavour.base[0] == "/" else otherroot.ensure(flavour.base, flavour.inside)
     return base, build.ensure(flavour, base, os.environ.get("SYSTOLE_AGENT") if agent is True else agent, failpoints) if agent else None
 
