@@ -261,6 +261,7 @@ tests_unit_test_simulation_SOURCES = \
 	tests/unit/simulation_force.c \
 	tests/unit/simulation_guard.c \
 	tests/unit/simulation_judge.c \
+	tests/unit/simulation_majority.c \
 	tests/unit/simulation_mariadb.c \
 	tests/unit/simulation_screens.c \
 	tests/unit/simulation_server.c \

@@ -17,7 +17,6 @@ struct program {
 	const char *const *argv;  /* an absolute path; or as for env, with root's home: variables, then a program in the system's PATH */
 	const struct words *more; /* further arguments; may be NULL */
 	const char *input;
-	int input_fd;			/* in place of input; 0: none */
 	const struct proc_helper *from; /* in place of input: its output; may be NULL */
 	uint64_t limit_ms;		/* 0: five minutes */
 	const char *secret;		/* as in struct proc_helper */

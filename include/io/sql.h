@@ -73,8 +73,8 @@ enum sql_outcome sql_each(struct sql *sql, const char *statement, uint64_t deadl
 void sql_keep_alive(struct sql *sql);
 unsigned int sql_errno(const struct sql *sql); /* of the last refused statement, 0 otherwise */
 /* Asks for the binary log from a position on, as a replica does, and tells whether the server begins to send it. It needs a connection
- * without TLS, which answers nothing afterwards. */
-bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, uint64_t deadline_ms);
+ * without TLS, which answers nothing afterwards. The server_id 0 displaces no replica. */
+bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, uint32_t server_id, uint64_t deadline_ms);
 
 /* Tells whether the last statement, which had this outcome, was refused for a schema or a table that does not exist. */
 static inline bool sql_table_is_missing(const struct sql *sql, enum sql_outcome outcome)

@@ -21,6 +21,7 @@ int rebuild_command(struct job *job);
 int remove_command(struct job *job);
 int report_command(const struct request *request);
 int restore_command(struct job *job);
+int run_alone_command(struct job *job);
 int setup_command(struct job *job);
 int site_command(struct job *job);
 int status_command(const struct request *request, struct overview *overview);

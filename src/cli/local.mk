@@ -170,6 +170,7 @@ libsystole_a_SOURCES = \
 	src/cli/quorum/force_quorum.c \
 	src/cli/quorum/force_quorum_server.c \
 	src/cli/quorum/force_quorum_server.h \
+	src/cli/quorum/run_alone.c \
 	src/cli/quorum/survivors.c \
 	src/cli/quorum/survivors.h \
 	src/cli/report/collect.c \

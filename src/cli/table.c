@@ -224,6 +224,12 @@ const struct command commands[] = {
 	.exits = "0: the node is in sync. 1: refused, declined or failed.",
 	.over_ssh = "With --force, **moves the node's data aside**",
 	.example = "systole rebuild node3", .page = "runbooks/replica-broken.md"},
+    {"run-alone", "[--yes]", "let writes go on without replicas, until one is back", .job = run_alone_command,
+	.more = "Use it when writes wait and no replica can be repaired soon. New writes are then on the primary's disk only. "
+		"This ends by itself when a replica has caught up.",
+	.options = {OPTIONS_PLAN},
+	.exits = "0: writes go on. 1: refused, declined or failed.",
+	.example = "systole run-alone", .page = "runbooks/writes-hang.md"},
     {"give-up", "NODE [--yes]", "accept the loss of a dead primary's unreplicated writes", .job = give_up_command, NEEDS_NODE,
 	.more = "A replica can then be promoted. This also ends the wait for a missing node after a power cut. The command first shows what would be lost.",
 	.options = {OPTIONS_PLAN},

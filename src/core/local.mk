@@ -93,6 +93,7 @@ libcore_a_SOURCES = \
 	include/core/health/decide_grey.h \
 	include/core/health/decide_guard.h \
 	include/core/health/decide_progress.h \
+	include/core/health/durability.h \
 	include/core/health/links.h \
 	include/core/health/sessions.h \
 	include/core/health/throttle.h \
@@ -226,6 +227,7 @@ libcore_a_SOURCES = \
 	src/core/health/decide_grey.c \
 	src/core/health/decide_guard.c \
 	src/core/health/decide_progress.c \
+	src/core/health/durability.c \
 	src/core/health/links.c \
 	src/core/health/sessions.c \
 	src/core/health/throttle.c \

@@ -28,6 +28,7 @@ librun_a_SOURCES = \
 	include/run/backup/backup_place.h \
 	include/run/backup/backup_size.h \
 	include/run/binlog/binlogs.h \
+	include/run/binlog/held_copy.h \
 	include/run/binlog/holder.h \
 	include/run/binlog/relay.h \
 	include/run/binlog/relay_end.h \
@@ -211,6 +212,7 @@ librun_a_SOURCES = \
 	src/run/backup/backup_place.c \
 	src/run/backup/backup_size.c \
 	src/run/binlog/binlogs.c \
+	src/run/binlog/held_copy.c \
 	src/run/binlog/holder.c \
 	src/run/binlog/relay.c \
 	src/run/binlog/relay_end.c \

@@ -271,6 +271,8 @@ static const char *voters_text(void)
 
 #define STALL "writes are stalled for 12 s, waiting for a replica: the first of 5 is session 73 (app@client), in state \"Commit\""
 
+#define BLOCKED "commits are blocked: 0 of 1 semi-sync replicas are connected. To go on without replicas: systole run-alone"
+
 int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_t deadline_ms, struct error *err)
 {
 	*ret = (struct attr_values){.items = mem_alloc((size_t)node_count * sizeof(*ret->items))};
@@ -284,6 +286,10 @@ int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_
 		ret->items[ret->count++] = (struct attr_value){str_dup("node2"), str_dup("running without replicas")};
 	if (is("lacks-replica") && str_equal(name, "systole-db:reason"))
 		ret->items[ret->count++] = (struct attr_value){str_dup("node2"), str_dup("no-replica-acknowledges,")};
+	if (is("blocked") && str_equal(name, "systole-db:trouble"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node2"), str_dup(BLOCKED)};
+	if (is("blocked") && str_equal(name, "systole-db:reason"))
+		ret->items[ret->count++] = (struct attr_value){str_dup("node2"), str_dup("commits-wait,")};
 	if (is("cold") && now_ms < 3000000 && str_equal(name, "systole-db:warmth")) /* one percent in half a minute */
 		ret->items[ret->count++] = (struct attr_value){str_dup("node1"), str_printf("cold %d", (int)(now_ms / 30000))};
 	bool stale = is("stale") || (is("rejoined") && now_ms < 2000); /* node3's monitor has not seen the newest record */
@@ -302,7 +308,7 @@ int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_
 			ret->items[ret->count++] = (struct attr_value){
 			    str_printf("node%d", node),
 			    str_printf("v=1 role=%s epoch=%d promised=5 address=%s%d port=3306 server_id=%d series=1011 data=yes "
-				       "flavour=mariadb identity=0000000000000007:0000000000000008 record=%s%s",
+				       "flavour=mariadb default=majority identity=0000000000000007:0000000000000008 record=%s%s",
 				       role_published(node), node == primary ? 5 : 0, is("networks") ? "10.0.1.1" : "node", node, node,
 				       record_text(), voters_text())};
 	return 0;

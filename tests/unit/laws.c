@@ -24,6 +24,7 @@ static const char *durability_name(enum durability durability)
 		return "adaptive";
 	case DURABILITY_ASYNC:
 		return "async";
+	case DURABILITY_UNSET:
 	case DURABILITY_UNKNOWN:
 		break;
 	}
@@ -707,7 +708,8 @@ static bool step_is_of(enum decision decision, enum step step)
 			1ul << STEP_START_APPLIER | 1ul << STEP_FOLLOW | 1ul << STEP_PROVISION | 1ul << STEP_MARK | 1ul << STEP_RECORD |
 			1ul << STEP_RELEASE_COMMITS | 1ul << STEP_TELL | 1ul << STEP_PUBLISH | 1ul << STEP_CUT_OUTSIDERS | 1ul << STEP_COPY_POSITION |
 			1ul << STEP_DROP_ASIDE | 1ul << STEP_DONATE | 1ul << STEP_FORGET_SOURCE | 1ul << STEP_HOLD_BINLOGS |
-			1ul << STEP_EXPIRE_BINLOGS | 1ul << STEP_PURGE_BINLOGS | 1ul << STEP_KILL_SESSIONS | 1ul << STEP_SEMISYNC_SOURCE_OFF,
+			1ul << STEP_EXPIRE_BINLOGS | 1ul << STEP_PURGE_BINLOGS | 1ul << STEP_KILL_SESSIONS | 1ul << STEP_SEMISYNC_SOURCE_OFF |
+			1ul << STEP_FREE_COPY,
 	    [START] = 1ul << STEP_INITIALISE | 1ul << STEP_LAUNCH | 1ul << STEP_LAUNCH_BEHIND | 1ul << STEP_CUT_TAIL | 1ul << STEP_DEFER |
 		      1ul << STEP_CLOSE_WRITES | 1ul << STEP_FORGET_ROLE | 1ul << STEP_SYSVARS_REPLICA | 1ul << STEP_SEMISYNC_SOURCE_OFF |
 		      1ul << STEP_SEMISYNC_REPLICA | 1ul << STEP_PUBLISH | 1ul << STEP_STOP_RECEIVER | 1ul << STEP_START_APPLIER |
@@ -869,6 +871,11 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 		return mark_law(decision, v);
 	case STEP_RELEASE_COMMITS:
 		return release_law(decision);
+	case STEP_FREE_COPY:
+		LAW(decision == MONITOR && facts.local_role == ROLE_PRIMARY && facts.copy_held_up == TRI_YES && facts.quorum == TRI_YES);
+		LAW(ours(&facts.record) && facts.record.mode == RECORD_ALONE);
+		LAW(law_confirmed());
+		break;
 	case STEP_RECORD:
 		return record_law(decision, v);
 	case STEP_TELL:

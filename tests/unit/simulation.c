@@ -135,7 +135,9 @@ static bool needs_no_fencing(const char *also)
 {
 	char kind[32];
 	for (int length; also && sscanf(also, "%31s%n", kind, &length) == 1; also += length)
-		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken standing synced", kind))
+		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken standing run-alone "
+				 "copy-waits synced",
+				 kind))
 			return false;
 	return true;
 }

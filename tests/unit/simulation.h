@@ -51,6 +51,7 @@ struct action {
 	uint64_t mark;	    /* that is to be acknowledged meanwhile */
 	bool unheard;	    /* it was written without semi-sync */
 	struct node *donor; /* or of the copy that is under way */
+	uint64_t awaited;   /* the donor's commits that this copy waits for */
 	int differs_since;  /* from the primary; 0: it does not */
 	bool is_probe;	    /* a monitor that does not recur */
 };
@@ -116,6 +117,7 @@ struct node {
 	bool mute;				   /* it hands over nothing more */
 	int by_hand;				   /* since then somebody has semi-sync switched off here; 0: nobody */
 	struct record released;			   /* under which the agent has released commits */
+	struct record asked_under;		   /* `systole run-alone` asks for a waiver under this record */
 	uint64_t aside;				   /* of its data of before */
 	struct disk disk;
 	int mounted_at;	 /* until then its data directory is empty; 0: it has its disk */
@@ -219,6 +221,10 @@ extern struct world {
 	/* the judge's */
 	uint64_t acknowledged;	   /* transactions of which clients were told */
 	int acknowledged_at;	   /* the last one */
+	uint64_t abandoned;	   /* transactions whose clients the agent has disconnected */
+	bool waived;		   /* a person has asked for writes on one node, and no replica has caught up since */
+	bool had_few_voters;	   /* some record has counted fewer than three */
+	bool was_replicated;	   /* some record has said majority */
 	const struct node *opened; /* the last one */
 	int opened_at;
 	bool data_gone;	     /* a disk was lost, or has got older data */
@@ -260,6 +266,18 @@ void witness_disk_is_emptied(struct node *node);
 void witness_is_replaced(struct node *node);
 void witness_is_added_or_removed(struct node *node);
 void witness_attribute_is_changed(struct node *node);
+
+/* simulation_majority.c: "run-alone" among the kinds of faults adds that command, and "copy-waits" makes copies wait for commits */
+extern struct majority_counts {
+	int waived_commits, freed_copies; /* in all runs so far */
+} majority_counts;
+void alone_is_asked_for(struct node *node);
+void replicas_lose_their_data(struct node *node);
+void majority_is_observed(const struct node *node, const struct action *action, struct facts *facts);
+bool copy_waits(struct action *action); /* for commits of its donor, at its end */
+void copy_is_freed(struct node *node);
+void judge_copies(const struct node *node, int transaction); /* a client is told of it */
+void judge_record(const struct record *record);		     /* a primary stores it as its own */
 
 /* simulation_site.c */
 enum site_story {

@@ -255,6 +255,12 @@ static bool is_published(struct node *node, const struct facts *facts)
 	       shown->amnesia_epoch == now.amnesia_epoch && shown->generation == now.generation;
 }
 
+/* Compares what the CIB has of two records, which ends before the waiver. */
+static bool records_equal(const struct record *a, const struct record *b)
+{
+	return !memcmp(a, b, offsetof(struct record, waiver));
+}
+
 static struct facts observe(struct node *node, const struct action *action)
 {
 	struct facts facts = node->facts;
@@ -267,8 +273,8 @@ static struct facts observe(struct node *node, const struct action *action)
 	facts.divergence = facts.divergence_noted == TRI_YES ? node->evidence : NULL;
 	if (is_unmanaged())
 		facts.managed = action->look & LOOK_MANAGED ? TRI_NO : TRI_UNKNOWN;
-	facts.told = tri_of(facts.record.epoch && !memcmp(&world.property, &facts.record, sizeof(facts.record)));
-	facts.released = tri_of(facts.record.epoch && !memcmp(&node->released, &facts.record, sizeof(facts.record)));
+	facts.told = tri_of(facts.record.epoch && records_equal(&world.property, &facts.record));
+	facts.released = tri_of(facts.record.epoch && records_equal(&node->released, &facts.record));
 	facts.killed_ms = node->left_killed ? (uint64_t)(world.now - node->left_killed) * 1000 / SECOND + 1 : 0;
 	facts.disconnected_ms = node->disconnected_at ? (uint64_t)(world.now - node->disconnected_at) * 1000 / SECOND : 0;
 	facts.copy_due = tri_of(world.now - node->copy_failed_at >= 2 * SECOND << facts.copies_failed);
@@ -284,6 +290,7 @@ static struct facts observe(struct node *node, const struct action *action)
 		observe_primary(node, &facts);
 	if (world.far)
 		site_is_observed(node, action->look, &facts);
+	majority_is_observed(node, action, &facts);
 	amnesia_is_observed(node, &facts);
 	if (action->look & LOOK_QUORUM)
 		facts.quorum = tri_of(has_quorum(node));
@@ -371,6 +378,8 @@ static void property_set(const struct node *node)
 {
 	if (!node->isolated && record_newer(&node->facts.record, &world.property))
 		world.property = node->facts.record;
+	world.property.waiver = WAIVER_NONE;
+	world.property.growth = GROWTH_NONE;
 }
 
 static void property_renew(const struct node *node)
@@ -402,6 +411,7 @@ static void writes_open(struct node *node, const struct verdict *verdict)
 	node->facts.primary_epoch = verdict->number;
 	if (verdict->record.epoch)
 		node->facts.record = verdict->record;
+	judge_record(&verdict->record);
 	if (node->clone_max == 1)
 		property_set(node);
 	if (chance(40) && !world.trying) {
@@ -593,6 +603,9 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		server->source_on = TRI_NO;
 		server_commit(node);
 		break;
+	case STEP_FREE_COPY:
+		copy_is_freed(node);
+		break;
 	case STEP_CLOSE_WRITES:
 		writes_close(node);
 		break;
@@ -616,6 +629,8 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		publish(node, facts);
 		break;
 	case STEP_RECORD:
+		if (facts->local_role == ROLE_PRIMARY && verdict->record.epoch == facts->primary_epoch)
+			judge_record(&verdict->record);
 		record_keep(node, *facts, &verdict->record);
 		break;
 	case STEP_DROP_ASIDE:
@@ -662,6 +677,8 @@ static void apply(struct node *node, struct action *action, const struct facts *
 static bool is_busy(struct node *node, struct action *action)
 {
 	if (world.now < action->busy && !(action->mark & node->executed))
+		return true;
+	if (action->donor && copy_waits(action))
 		return true;
 	if (action->mark)
 		mark_end(node, action->mark);
@@ -720,6 +737,8 @@ static void action_end(struct node *node, struct action *action, const struct co
 		publish(node, facts);
 	if (kind == MONITOR)
 		property_renew(node);
+	if (kind == MONITOR && facts->alone_asked != TRI_UNKNOWN)
+		node->asked_under = (struct record){0};
 	if (kind == WORKER && well) {
 		struct facts ended = *facts;
 		ended.detached = TRI_NO;

@@ -129,7 +129,7 @@ static void replica_is_written_to(struct node *node)
 static void durability_is_changed(struct node *node)
 {
 	(void)node;
-	if (world.durability == DURABILITY_ASYNC || world.delicate || world.diverged)
+	if (world.durability == DURABILITY_ASYNC || world.durability == DURABILITY_UNSET || world.delicate || world.diverged)
 		return;
 	world.durability = world.durability == DURABILITY_MAJORITY ? DURABILITY_ADAPTIVE : DURABILITY_MAJORITY;
 	world.changed = true;
@@ -595,6 +595,9 @@ static const struct {
     {"Pacemaker probes all nodes", probes_are_sent, "standing"},
     {"the primary refuses logins", logins_are_refused, "standing"},
     {"the primary refuses logins", logins_are_refused, "standing"},
+    {"somebody runs `systole run-alone`", alone_is_asked_for, "run-alone"},
+    {"somebody runs `systole run-alone`", alone_is_asked_for, "run-alone"},
+    {"all other nodes lose their data", replicas_lose_their_data, "copy-waits"},
 };
 
 /* "all" are those that there were when the first seeds were noted with it. */
@@ -602,7 +605,8 @@ static bool is_among(const char *also, const char *kind)
 {
 	return !kind ||
 	       (str_in_list(also, "all") &&
-		!str_in_list("give-up full power away restore rejoin reads acks links storage late broken standing", kind) &&
+		!str_in_list("give-up full power away restore rejoin reads acks links storage late broken standing run-alone copy-waits",
+			     kind) &&
 		!str_starts(kind, "witness")) ||
 	       str_in_list(also, kind);
 }

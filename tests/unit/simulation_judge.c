@@ -30,7 +30,7 @@ static bool promised(void)
 void judge_commit(const struct node *node, int transaction)
 {
 	const struct transaction *t = &world.transactions[transaction];
-	if (t->mark || t->author != node || t->run != node->run)
+	if (t->mark || t->author != node || t->run != node->run || world.abandoned >> transaction & 1)
 		return;
 	world.acknowledged_at = world.now;
 	/* The only instance waits for nobody, whoever has seen to that. */
@@ -42,6 +42,7 @@ void judge_commit(const struct node *node, int transaction)
 	if (by_hand)
 		return;
 	world.acknowledged |= 1ull << transaction;
+	judge_copies(node, transaction);
 	/* Whoever was superseded may still hear of an acknowledgement that was given before. */
 	if (promised() && world.opened != node && !(world.opened->logged >> transaction & 1))
 		violated("%s acknowledges #%d, and %s has taken writes since then without it", node->name, transaction, world.opened->name);

@@ -71,7 +71,7 @@ static void assert_accepted(const struct command *command, const char *words, bo
 static bool was_ignored(const char *command, const char *typed)
 {
 	if (str_in_list("--json --watch --node --latest --rate=copy", typed))
-		return !str_in_list("setup report site force-quorum compare", command);
+		return !str_in_list("setup report site force-quorum compare run-alone", command);
 	return str_in_list(READERS, command) &&
 	       str_in_list("--finish --back --lost --cluster --empty --verify --scheduled --to=copy --user=copy --run=copy --set=copy "
 			   "--until=copy --before=copy --around=copy --history=copy --from=copy",

@@ -129,7 +129,7 @@ TEST(no_emergency_command_is_held_up_by_the_lock)
 {
 	static const char *const lines[] = {"minority] systole force-quorum node2 node3",
 					    "standby-site site-down] systole site --take-over", "no-primary alone] systole give-up node2",
-					    "here-primary] systole accounts"};
+					    "here-primary] systole accounts", "blocked] systole run-alone"};
 	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
 		_cleanup_free_ char *line = str_printf("[locked declines %s", lines[i]), *screen = fake_run(line, 0);
 		if (!strstr(screen, "Note: systole passwords is running on node3") || !strstr(screen, "\n1. "))

@@ -64,7 +64,7 @@ TEST(without_any_parameter_everything_has_its_default)
 	assert_string_equal(config.user, "mysql");
 	assert_string_equal(config.socket, "/run/mysqld/mysqld.sock");
 	assert_int_equal(config.port, 3306);
-	assert_int_equal(config.durability, DURABILITY_ADAPTIVE);
+	assert_int_equal(config.durability, DURABILITY_UNSET);
 	assert_true(config.power_safe);
 	assert_int_equal(config.provision, PROVISION_AUTO);
 	assert_int_equal(config.max_lag_ms, 60000);

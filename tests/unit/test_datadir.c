@@ -644,41 +644,6 @@ TEST(a_node_that_has_diverged_is_no_donor)
 	gtid_set_free(facts.server.executed);
 }
 
-/* MySQL's CLONE and xtrabackup wait for commits that are under way. */
-TEST(data_is_not_given_up_for_a_copy_that_waits_for_commits_that_wait_for_this_node)
-{
-	needs_user_0();
-	struct error err = {0};
-	struct peer_facts primary = {.name = (char *)"node2", .address = (char *)"node2", .role = ROLE_PRIMARY, .asked = TRI_YES};
-	struct facts facts = {.peers = &primary, .peer_count = 1};
-	const struct server_version mysql = {GTID_FLAVOUR_MYSQL, 9, 7, 0};
-	const char *executed = "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-21";
-	_cleanup_free_ char *failures = in_dir("state/copies-failed"), *text = NULL;
-
-	facts.server.executed = gtid_set_parse(GTID_FLAVOUR_MYSQL, executed);
-	facts.server.has_source = TRI_NO;
-	primary.position = gtid_set_parse(GTID_FLAVOUR_MYSQL, "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-20");
-	primary.waiting = 1;
-	ctx.dialect = dialect_for(&mysql);
-	ctx.config.durability = DURABILITY_MAJORITY;
-	ctx.config.instance.clone_max = 2;
-	put("data/ibdata1", "", 0600);
-	assert_int_equal(provision(&ctx, &facts, "node2", &err), -1);
-	assert_non_null(strstr(err.sentence, "set durability=adaptive"));
-	assert_true(is_there("data/ibdata1"));
-	/* Nothing was tried: when another replica is back in an hour, it is still to be filled. */
-	facts.copies_failed = 4;
-	assert_int_equal(provision(&ctx, &facts, "node2", &err), -1);
-	assert_int_equal(file_read(failures, 1000, &text, &err), 0);
-	assert_true(str_starts(text, "4 set durability=adaptive"));
-	/* Another one acknowledges them. */
-	primary.clients = 1;
-	assert_int_equal(provision(&ctx, &facts, "node2", &err), 0);
-	assert_false(is_there("data/ibdata1"));
-	gtid_set_free(facts.server.executed);
-	gtid_set_free(primary.position);
-}
-
 TEST(a_copy_that_no_server_can_use_has_failed_and_is_not_kept)
 {
 	needs_user_0();
@@ -1142,8 +1107,6 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(a_clone_is_checked_also_if_the_data_directory_is_a_link, setup, teardown),
 	    cmocka_unit_test_setup_teardown(certificates_and_persisted_values_of_a_node_outlive_its_data, setup, teardown),
 	    cmocka_unit_test_setup_teardown(a_node_that_has_diverged_is_no_donor, setup, teardown),
-	    cmocka_unit_test_setup_teardown(data_is_not_given_up_for_a_copy_that_waits_for_commits_that_wait_for_this_node, setup,
-					    teardown),
 	    cmocka_unit_test_setup_teardown(a_copy_that_no_server_can_use_has_failed_and_is_not_kept, setup, teardown),
 	    cmocka_unit_test_setup_teardown(what_two_processes_store_at_the_same_time_is_all_kept, setup, teardown),
 	    cmocka_unit_test_setup_teardown(released_commits_are_assumed_while_their_file_cannot_be_read, setup, teardown),

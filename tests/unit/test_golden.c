@@ -157,6 +157,10 @@ static char *verdict_format(const struct verdict *v)
 	_cleanup_free_ char *record = record_format(&v->record);
 	if (record)
 		strbuf_addf(&out, " %s", record);
+	if (v->record.waiver)
+		strbuf_addf(&out, " waiver=%s", waiver_names[v->record.waiver]);
+	if (v->record.growth)
+		strbuf_addf(&out, " growth=%s", growth_names[v->record.growth]);
 	if (v->step == STEP_DONE)
 		strbuf_addf(&out, " %s", ocf_code_name(v->code));
 	for (size_t i = 0; i < ARRAY_LENGTH(look_names); i++) {

@@ -68,6 +68,7 @@ static const struct row {
     {"PPPPPPRRRPP..", "restore /backup/monday --table shop.orders", ""},
     {"PPPPPPRRRPP..", "restore /backup/monday --cluster", ""},
     {"PPPPPP----P..", "give-up node2", "no-primary alone"},
+    {"PP---PRRR--..", "run-alone", "blocked"},
     {"RRRRRRRRR-R..", "force-quorum", "minority"},
     {"PPPPPRPPPRP..", "site --standby-of far1 --address 10.0.0.51", ""},
     {"PPPPPPRRRPP..", "site --prepare far1 --address 10.0.0.51 --other-address 10.1.0.51", ""},

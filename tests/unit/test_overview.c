@@ -139,6 +139,13 @@ TEST(a_primary_that_is_alone_says_where_new_commits_are)
 	roles_say(&overview, (const enum role[]){ROLE_PRIMARY, ROLE_RECOVERING, ROLE_RECOVERING});
 	assert_sentence(
 	    &overview,
+	    "db: db1 is the primary, promoted 16 min ago.\nNo failover is possible: its last commits may exist only on that node.");
+	overview.databases[0].nodes[0].published.record.waiver = WAIVER_COMMAND;
+	assert_sentence(&overview, "db: db1 is the primary, promoted 16 min ago.\n"
+				   "It is running without replicas until one has caught up:\nnew commits exist only on that node.");
+	overview.databases[0].durability = DURABILITY_ADAPTIVE;
+	assert_sentence(
+	    &overview,
 	    "db: db1 is the primary, promoted 16 min ago.\nIt is running without replicas: new commits exist only on that node.");
 	assert_null(database_copies_text(&overview.databases[0]));
 	overview_clear(&overview);

@@ -16,7 +16,7 @@
 #include "unit.h"
 
 static const char *const durabilities[] = {
-    [DURABILITY_MAJORITY] = "majority", [DURABILITY_ADAPTIVE] = "adaptive", [DURABILITY_ASYNC] = "async"};
+    [DURABILITY_MAJORITY] = "majority", [DURABILITY_ADAPTIVE] = "adaptive", [DURABILITY_ASYNC] = "async", [DURABILITY_UNSET] = "unset"};
 
 /* The first seed that breaks a law; after the last one: none. */
 static uint64_t search(uint64_t seed, uint64_t last, int voters, enum durability durability, const char *also)
@@ -36,16 +36,46 @@ static void show(uint64_t seed, int voters, enum durability durability, const ch
 	fflush(stdout);
 }
 
+static void laws_hold_with(enum durability d, int voters, uint64_t seeds, const char *also)
+{
+	uint64_t seed = search(1, seeds, voters, d, also);
+	if (seed > seeds)
+		return;
+	show(seed, voters, d, also);
+	fail_msg("%s. Again: test_simulation %d %d %s%s%s%s", world.violation, (int)seed, voters, durabilities[d], also ? " \"" : "",
+		 also ? also : "", also ? "\"" : "");
+}
+
 static void laws_hold(int voters, uint64_t seeds, const char *also)
 {
-	for (enum durability d = DURABILITY_MAJORITY; d <= DURABILITY_ASYNC; d++) {
-		uint64_t seed = search(1, seeds, voters, d, also);
-		if (seed > seeds)
-			continue;
-		show(seed, voters, d, also);
-		fail_msg("%s. Again: test_simulation %d %d %s%s%s%s", world.violation, (int)seed, voters, durabilities[d],
-			 also ? " \"" : "", also ? also : "", also ? "\"" : "");
-	}
+	for (enum durability d = DURABILITY_MAJORITY; d <= DURABILITY_ASYNC; d++)
+		laws_hold_with(d, voters, seeds, also);
+}
+
+TEST(by_default_a_write_is_on_two_of_three_nodes_and_a_pair_goes_on)
+{
+	laws_hold_with(DURABILITY_UNSET, 3, 500, NULL);
+	laws_hold_with(DURABILITY_UNSET, 5, 100, "mariadb");
+	laws_hold_with(DURABILITY_UNSET, 2, 200, NULL);
+	laws_hold_with(DURABILITY_UNSET, 3, 200, "witness");
+	laws_hold_with(DURABILITY_UNSET, 4, 200, "leaves resize");
+}
+
+TEST(by_command_a_primary_runs_alone_until_a_replica_is_back)
+{
+	majority_counts.waived_commits = 0;
+	laws_hold_with(DURABILITY_UNSET, 3, 500, "run-alone hang");
+	laws_hold_with(DURABILITY_MAJORITY, 3, 200, "run-alone witness");
+	assert_true(majority_counts.waived_commits > 0);
+}
+
+TEST(by_itself_a_copy_ends_that_waits_for_commits_that_wait_for_it)
+{
+	majority_counts.freed_copies = 0;
+	laws_hold_with(DURABILITY_UNSET, 3, 300, "copy-waits reads");
+	laws_hold_with(DURABILITY_UNSET, 3, 100, "copy-waits mariadb");
+	laws_hold_with(DURABILITY_MAJORITY, 3, 100, "copy-waits witness");
+	assert_true(majority_counts.freed_copies > 0);
 }
 
 TEST(two_voters_lose_nothing_acknowledged_and_go_on)
@@ -329,6 +359,24 @@ static void a_marker_needs_no_replica(enum kind kind, struct facts *facts)
 		facts->marked = TRI_YES;
 }
 
+static void alone_is_always_asked_for(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	facts->alone_asked = TRI_YES;
+}
+
+static void a_waiver_never_ends(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	facts->record.waiver = WAIVER_FIRST_COPY;
+}
+
+static void no_copy_is_held_up(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	facts->copy_held_up = TRI_NO;
+}
+
 static const struct {
 	const char *rule;
 	void (*lie)(enum kind kind, struct facts *facts);
@@ -356,6 +404,9 @@ static const struct {
      17300},
     {"a candidate heeds the witness's record", the_witness_hears_nothing, 3, DURABILITY_ADAPTIVE, "witness", 1400},
     {"a marker without semi-sync proves nothing", a_marker_needs_no_replica, 3, DURABILITY_ADAPTIVE, "witness", 1},
+    {"only a person lets one of three run alone", alone_is_always_asked_for, 3, DURABILITY_UNSET, NULL, 1},
+    {"a waiver ends when a replica has caught up", a_waiver_never_ends, 3, DURABILITY_UNSET, NULL, 1},
+    {"commits that hold up a copy are ended", no_copy_is_held_up, 3, DURABILITY_UNSET, "copy-waits", 1},
 };
 
 TEST(without_any_one_of_these_rules_a_law_is_broken)
@@ -497,12 +548,12 @@ TEST(limit_a_write_by_hand_can_take_a_gtid_that_mariadb_has_cut_off)
 static int by_hand(const char *seeds, const char *voters, const char *durability, const char *also)
 {
 	uint64_t first = 0, last = 0, count = 0;
-	enum durability d = DURABILITY_ASYNC;
+	enum durability d = DURABILITY_UNSET;
 	while (d && !str_equal(durability, durabilities[d]))
 		d--;
 	bool range = parse_digits(&seeds, &first) && *seeds == '-' && parse_u64(seeds + 1, first, 1ull << 62, &last);
 	if (!first || (*seeds && !range) || !d || !parse_u64(voters, 2, NODES_MAX, &count))
-		return fprintf(stderr, "usage: test_simulation SEED[-LAST] 2..%d majority|adaptive|async [KINDS OF FAULTS|all]\n",
+		return fprintf(stderr, "usage: test_simulation SEED[-LAST] 2..%d majority|adaptive|async|unset [KINDS OF FAULTS|all]\n",
 			       NODES_MAX);
 	uint64_t seed = range ? search(first, last, (int)count, d, also) : first;
 	if (!range || seed <= last)
@@ -617,6 +668,9 @@ TEST(forced_quorum_keeps_what_the_survivors_have_and_writes_go_on)
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(by_default_a_write_is_on_two_of_three_nodes_and_a_pair_goes_on),
+	    cmocka_unit_test(by_command_a_primary_runs_alone_until_a_replica_is_back),
+	    cmocka_unit_test(by_itself_a_copy_ends_that_waits_for_commits_that_wait_for_it),
 	    cmocka_unit_test(two_voters_lose_nothing_acknowledged_and_go_on),
 	    cmocka_unit_test(three_voters_lose_nothing_acknowledged_and_go_on),
 	    cmocka_unit_test(five_voters_lose_nothing_acknowledged_and_go_on),

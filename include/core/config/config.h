@@ -15,6 +15,7 @@ enum durability {
 	DURABILITY_MAJORITY, /* a commit is acknowledged when a majority of the voters have it; it waits while they have not */
 	DURABILITY_ADAPTIVE, /* the same, but a primary that has lost its replicas goes on alone, once a majority has stored that */
 	DURABILITY_ASYNC,    /* nothing is promised */
+	DURABILITY_UNSET,    /* one of the first two: see durability_in_force() */
 };
 
 enum provision {

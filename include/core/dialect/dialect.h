@@ -66,6 +66,9 @@ enum statement {
 	STATEMENT_DUMPS, /* id, user, host of every replica's session; acknowledges: more than 0 when it does, missing where that is not seen */
 	STATEMENT_CLIENT_STATES, /* rows: port, the client's; busy, in a statement or transaction, for seconds; reader, of the binary log */
 	STATEMENT_AS_SEMISYNC_REPLICA, /* only where the server takes no acknowledgement from a replica that reconnects by GTID */
+	STATEMENT_AS_ACKNOWLEDGER,     /* the position from which this session asks for the binary log counts as acknowledged */
+	STATEMENT_OTHER_SESSIONS,      /* id, user, command, seconds, state, and the beginning of the statement as info */
+	STATEMENT_CLONE_SENT,	       /* bytes, by the sessions that hand out a CLONE */
 	/* The same, and clients that have waited in a commit for a while, or for a lock that all writes need: awaited, seconds.
 	 * For any other statement that lasts or waits, awaited is empty. */
 	STATEMENT_WATCH,

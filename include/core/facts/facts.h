@@ -191,6 +191,7 @@ struct peer_facts {
 	enum tri witness;     /* its node attribute makes it one */
 	struct record record; /* the newest that it has stored */
 	enum tri released;    /* see struct facts; published only where there is a witness */
+	enum tri assumes_adaptive; /* its agent takes an unset durability for adaptive in every cluster */
 	enum tri clean;	      /* no member of the cluster, and fenced or properly left: runs nothing */
 	enum tri idle;	      /* a member without an instance: before it has one again it reads the record in the CIB */
 	enum tri maintenance; /* its node is in maintenance: Pacemaker notifies it of no election, so it cannot report */
@@ -354,12 +355,14 @@ struct facts {
 	/* the cluster */
 	enum tri stalled;	/* commits wait, and none was acknowledged since the look before */
 	enum tri stuck;		/* for so long that whoever seems to be connected does not acknowledge */
+	enum tri copy_held_up;	/* a copy of this primary for another node waits for those commits */
 	enum tri outsiders_cut; /* this action has ended their sessions */
 	char *outsider;		/* not long ago, this one acknowledged commits and was cut off: its host and account; NULL: none */
 	enum tri applier_tried; /* not long ago it was started again after an error */
 	enum tri back_failed;	/* not long ago, connected replicas did not acknowledge the mark that would have ended being alone */
 	enum tri told;		/* the CIB has this very record */
 	enum tri released;	/* under this very record the agent has released commits: a majority had stored it */
+	enum tri alone_asked;	/* `systole run-alone` asks this primary for a waiver, under this very record */
 	enum tri marked;	/* this action has written a mark: YES, it was acknowledged; NO, not in time */
 	enum tri marker_stalled; /* that one has not even reached the server's own binary log */
 	enum tri managed;	/* NO: an administrator has told Pacemaker to leave this resource to him */

@@ -56,6 +56,7 @@ enum step {
 	STEP_MARK,	      /* the first transaction of epoch verdict.number, written while clients may not write yet */
 	STEP_OPEN_WRITES,     /* destructive: from now on clients may write here, in epoch verdict.number */
 	STEP_RELEASE_COMMITS, /* destructive: from now on commits are acknowledged that only this node has */
+	STEP_FREE_COPY,	      /* destructive: clients whose commits wait are disconnected, and those commits end unacknowledged */
 	STEP_NEW_GENERATION,  /* see generation.h; destructive: for it nodes are copied anew */
 	STEP_KEEP_ACCOUNTS,   /* the agent's are unlocked and never expire; not in the binary log */
 	/* what others see */

@@ -14,6 +14,8 @@
 #define WITNESS_PREFIX "witness:"
 
 bool record_names_witness(const struct record *record, const char *node);
+/* Tells whether a record is of fewer than three database nodes, with or without a witness. A third one that is not named yet does not count. */
+bool record_is_of_pair(const struct record *record);
 /* Tells whether the voters are two database nodes and a witness. Beside more database nodes a witness has no vote. */
 bool witness_has_vote(const struct config *config, const struct facts *facts);
 

@@ -38,8 +38,6 @@ typedef int backup_maker(void *data, const char *dir, struct error *err);
 int backup_restore(struct context *ctx, backup_maker *maker, void *data, struct error *err);
 /* The same in two steps. This one may be taken while the server runs. */
 int backup_prepare(struct context *ctx, backup_maker *maker, void *data, struct error *err);
-/* A backup of what was prepared, for another node. */
-int backup_of_prepared(struct context *ctx, struct backup about, const char *position, int output, struct error *err);
 /* Moves a complete copy that waits to be placed, and data that a rebuild has replaced, to OWN_DAMAGED, where nothing removes them. After a
  * restore they may hold transactions that no node has. The caller holds datadir_lock(). */
 int backup_leftovers_keep(const struct context *ctx, struct error *err);

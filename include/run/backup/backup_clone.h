@@ -13,7 +13,5 @@
 /* The copy goes to the writer. Returns where it was taken; NULL, with the reason, when there is none. Nothing of it is left in `place`. */
 struct gtid_set *backup_clone(struct context *ctx, const struct peer_facts *donor, const char *place, uint64_t rate,
 			      const struct proc_helper *writer, struct error *err);
-/* A data directory goes to the writer, but for what makes its server the one that it is. */
-int backup_tree_pack(const char *data, const struct proc_helper *writer, uid_t uid, gid_t gid, struct error *err);
 
 #endif

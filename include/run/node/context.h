@@ -60,6 +60,7 @@ struct context {
 	uint64_t server_id; /* that a launch will give; 0: not known yet */
 	/* what this action has done */
 	enum tri marked, managed;    /* see struct facts */
+	enum tri copy_held_up;	     /* the same */
 	struct binlog_facts binlogs; /* as seen, until they were changed */
 	bool detached, shutdown_sent, sysvars_set, round_begun, reads_round, opened_now, outsiders_cut, binlogs_seen, preference_asked,
 	    instances_asked, sources_asked;

@@ -339,7 +339,7 @@ static int old_join(const struct job_step *step)
 	if (!primary)
 		return -1;
 	/* Once the other of two nodes may run, the primary cannot go on without asking it, and commits would wait for its whole start. */
-	if (survey_is_pair(survey) && step->job->database->durability == DURABILITY_ADAPTIVE)
+	if (survey_is_pair(survey) && database_is_adaptive(step->job->database))
 		(void)job_wait(step->job, name, why_not_alone, ALONE_MS);
 	bool down = old->is_node && (!old->not_adopted || (survey_connect(survey, OLD) && old->login == LOGIN_NOBODY));
 	if ((!down && old_compare(survey, primary)) ||

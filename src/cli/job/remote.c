@@ -187,13 +187,6 @@ int remote_run_long(const char *host, const char *const *call, struct error *err
 	return rc;
 }
 
-int remote_feed(const char *host, const char *command, int input_fd, struct error *err)
-{
-	return ssh_run(host, login_known(host), command, (struct program){.input_fd = input_fd, .limit_ms = LONG_MS, .unlogged = true}, err)
-		   ? error_wrap(err, "%s", host)
-		   : 0;
-}
-
 int remote_pipe(const char *host, const char *command, const struct proc_helper *from, struct error *err)
 {
 	const struct program program = {.argv = WORDS("sh", "-c", command), .from = from, .limit_ms = LONG_MS, .unlogged = true};

@@ -23,9 +23,8 @@ int remote_run_each(const struct words *hosts, const char *const *call, struct e
 int remote_run_long(const char *host, const char *const *call, struct error *err);
 /* The same, but returns the output, to be freed. */
 int remote_ask_long(const char *host, const char *const *call, char **ret_output, struct error *err);
-/* Runs a command line as root over ssh, for up to a day, with input_fd as its input. remote_run() must have reached the host before. */
-int remote_feed(const char *host, const char *command, int input_fd, struct error *err);
-/* The same on any host, with the output of a local program as its input. */
+/* Runs a command line as root on any host, for up to a day, with the output of a local program as its input. remote_run() must have reached
+ * the host before. */
 int remote_pipe(const char *host, const char *command, const struct proc_helper *from, struct error *err);
 /* The same with a text as its input. */
 int remote_input(const char *host, const char *command, const char *text, struct error *err);

@@ -1,7 +1,5 @@
 #include "cli/restore/restore_cluster.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -158,35 +156,6 @@ static int database_stop(const struct job_step *step)
 	return 0;
 }
 
-struct seed {
-	struct restoring *restoring;
-	int pipe[2];
-};
-
-/* Writes the restored data into the pipe as a backup. If that fails, the other node sees a torn backup. */
-static void seed_write(void *data)
-{
-	const struct seed *seed = data;
-	_cleanup_free_ char *position = gtid_set_format(seed->restoring->plan.to);
-	close(seed->pipe[0]);
-	(void)backup_of_prepared(seed->restoring->ctx, seed->restoring->input.about, position, seed->pipe[1], &(struct error){0});
-}
-
-/* Sends the restored data to the step's node, into its empty data directory. */
-static int node_seed(const struct job_step *step)
-{
-	struct job *job = step->job;
-	struct seed seed = {.restoring = step->data};
-	_cleanup_free_ char *command = str_printf("systole restore - --database %s", job->database->name);
-	if (pipe2(seed.pipe, O_CLOEXEC))
-		return job_fail(job, "cannot make a pipe: %s", strerror(errno));
-	int rc = proc_later(seed_write, &seed, &job->err);
-	close(seed.pipe[1]);
-	rc = rc ? rc : remote_feed(step->node, command, seed.pipe[0], &job->err);
-	close(seed.pipe[0]);
-	return rc;
-}
-
 /* Moves this node's data aside, and puts the restored data in its place. */
 static int data_replace(const struct job_step *step)
 {
@@ -251,14 +220,8 @@ static void steps_add(struct job *job, struct restoring *restoring, bool archive
 	if (job->request->old_data)
 		job_add(job, data_prepare, restoring, NULL, "Restore the data on this node");
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
-		if (str_equal(node->name, config->instance.node) || node_is_witness(node))
-			continue;
-		if (!job->request->old_data)
+		if (!job->request->old_data && !str_equal(node->name, config->instance.node) && !node_is_witness(node))
 			job_add(job, node_empty, NULL, node->name, "Move the data of %s aside", node->name);
-		/* With that durability the first commit waits for a replica, and no copy of files ends while a commit waits. MariaDB's dump
-		 * would, but it cannot carry a prepared XA transaction. */
-		if (config->durability == DURABILITY_MAJORITY)
-			job_add(job, node_seed, restoring, node->name, "Copy the restored data to %s", node->name);
 	}
 	job_add(job, data_replace, NULL, NULL, "Move the data of %s aside, and put the restored data there", config->instance.node);
 	job_leaves(job, "The data is restored. Do not run this again, or what clients have written since is lost. If the database is still "

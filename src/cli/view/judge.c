@@ -12,6 +12,7 @@
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
+#include "core/health/durability.h"
 
 char *age_text(int64_t since, int64_t now)
 {
@@ -346,6 +347,9 @@ bool tally_count(const struct database *database, struct tally *ret)
 	if (!primary || !database->durability)
 		return false;
 	struct config config = {.durability = database->durability, .instance.node = primary->name};
+	/* COMPAT 0.6.0: the primary's agent decides, and that one knows no other default. */
+	if (config.durability == DURABILITY_UNSET && primary->published.assumes_adaptive == TRI_YES)
+		config.durability = DURABILITY_ADAPTIVE;
 	struct facts facts = primary_facts_make(database, primary);
 	/* The record knows which nodes are banned, or do not vote, also of those that are off. */
 	config.instance.clone_max = facts.record.epoch ? facts.record.voters : database->instances;
@@ -354,7 +358,7 @@ bool tally_count(const struct database *database, struct tally *ret)
 			      .witness = witness_would_vote(&config, &facts, database),
 			      .alone = facts_record(&facts)->mode == RECORD_ALONE,
 			      .changes = change_find(database, &facts),
-			      .may_go_alone = config.durability == DURABILITY_ADAPTIVE};
+			      .may_go_alone = durability_in_force(&config, &facts) == DURABILITY_ADAPTIVE};
 	/* The survivor of two sees no replica. */
 	if (ret->voters == 2)
 		facts.peer_count = 0;
@@ -366,6 +370,12 @@ bool tally_count(const struct database *database, struct tally *ret)
 	ret->replicas -= ret->gone;
 	free(facts.peers);
 	return true;
+}
+
+bool database_is_adaptive(const struct database *database)
+{
+	struct tally tally;
+	return tally_count(database, &tally) && tally.may_go_alone;
 }
 
 /* Returns why an election could not promote a healthy replica. Returns NULL if it could, or if tally_count() fails. The caller frees. */

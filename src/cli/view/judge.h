@@ -25,6 +25,8 @@ struct tally {
 /* Counts the voters, the working replicas, and the acknowledgements and reports needed, by the agent's own rules. Returns false if
  * there is no primary, or the parameters are invalid. */
 bool tally_count(const struct database *database, struct tally *ret);
+/* Tells whether there is a primary, and it goes on by itself when it loses its replicas. */
+bool database_is_adaptive(const struct database *database);
 /* Returns a node's role for display: "primary", "replica", "non-voting replica", "witness" or "-". */
 const char *node_role(const struct node_view *node);
 /* Tells whether a node runs as the witness, or has that attribute and does not run as a database node. */

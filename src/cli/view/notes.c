@@ -15,6 +15,7 @@
 #include "core/facts/record.h"
 #include "core/facts/verdict.h"
 #include "core/facts/witness.h"
+#include "core/health/durability.h"
 
 #define EXIT_REASON_MAX 128 /* bytes; Pacemaker up to 2.1.11 and 3.0.1 truncates longer ones */
 
@@ -43,18 +44,16 @@ char *node_result(const struct node_view *node)
 	return str_printf("%.*s. The full message is in Pacemaker's log on %s", (int)length, node->result, node->name);
 }
 
-/* Cuts the last clause off a message that ends with `systole rebuild NODE`, and returns that command. Returns NULL for any other
- * message. The caller frees. */
-static char *rebuild_advice_cut(char *text, const char *node)
+/* Cuts the last clause off a message that ends with a command, and tells whether it did. */
+static bool advice_cut(char *text, const char *command)
 {
-	_cleanup_free_ char *command = str_printf("systole rebuild %s", node);
 	size_t length = strlen(text), part = strlen(command);
 	if (length < part || !str_equal(text + length - part, command))
-		return NULL;
+		return false;
 	for (length -= part; length && text[length] != '.' && text[length] != ',';)
 		length--;
 	text[length] = '\0';
-	return str_dup(command);
+	return true;
 }
 
 static bool is_up(const struct node_view *node)
@@ -93,7 +92,7 @@ static bool data_may_be_lost(const struct node_view *node)
 	return !node || !node->online || node->published.data == TRI_NO;
 }
 
-/* Returns the command that fixes a node's trouble, or NULL. If that is `systole rebuild`, it is cut from `text`. The caller frees. */
+/* Returns the command that fixes a node's trouble, or NULL. If `text` ends with it, it is cut from there. The caller frees. */
 static char *node_advice(const struct database *database, const struct node_view *node, char *text)
 {
 	const struct record *record = database_record(database);
@@ -110,6 +109,8 @@ static char *node_advice(const struct database *database, const struct node_view
 		return str_printf("crm_resource --cleanup --resource %s     # after you have fixed the cause", database->name);
 	if (reason == REASON_PRIMARY_RAN_ALONE && data_may_be_lost(database_node(database, record->primary)))
 		return str_printf("systole give-up %s     # only if its disk is lost; otherwise start that node", record->primary);
+	if (advice_cut(text, RUN_ALONE_COMMAND))
+		return str_dup(RUN_ALONE_COMMAND "     # only if no replica can be repaired soon");
 	if (reason == REASON_PROOF_AWAITED && database_awaited(database))
 		return str_printf("systole give-up %s     # only if its data will not come back", database_awaited(database));
 	if (reason == REASON_REPLICATION_STOPPED && (database_primary(database) || database_source_position(database)))
@@ -120,7 +121,8 @@ static char *node_advice(const struct database *database, const struct node_view
 		return str_printf("systole switchover --to %s     # when that is over", node->name);
 	if (reason == REASON_REPLICATION_DENIED || reason == REASON_REPLICATION_PASSWORD_CHANGED || reason == REASON_ADMINISTRATION_DENIED)
 		return credentials_advice(database, node);
-	return rebuild_advice_cut(text, node->name);
+	_cleanup_free_ char *rebuild = str_printf("systole rebuild %s", node->name);
+	return advice_cut(text, rebuild) ? str_dup(rebuild) : NULL;
 }
 
 static char *unclean_message(const struct node_view *node)

@@ -9,16 +9,22 @@
 
 #define CAUSE_MAX 120 /* a longer one is no headline */
 
+bool primary_waits_for_replicas(const struct node_view *primary)
+{
+	return primary->trouble_id == REASON_COMMITS_WAIT ||
+	       (primary->trouble_id == REASON_HISTORY_REWRITTEN && primary->state != NODE_PRIMARY_ALONE);
+}
+
 /* Tells whether the primary's trouble means that no write ends. */
 static bool trouble_blocks_writes(const struct node_view *primary)
 {
-	static const enum reason blocking[] = {REASON_COMMITS_WAIT,	 REASON_WRITES_LOCKED, REASON_COMMITS_HANG,
-					       REASON_PRIMARY_READ_ONLY, REASON_SERVER_GONE,   REASON_SERVER_FROZEN};
+	static const enum reason blocking[] = {REASON_WRITES_LOCKED, REASON_COMMITS_HANG, REASON_PRIMARY_READ_ONLY, REASON_SERVER_GONE,
+					       REASON_SERVER_FROZEN};
 	for (size_t i = 0; i < ARRAY_LENGTH(blocking); i++)
 		if (primary->trouble_id == blocking[i])
 			return true;
-	if (primary->trouble_id == REASON_HISTORY_REWRITTEN)
-		return primary->state != NODE_PRIMARY_ALONE;
+	if (primary_waits_for_replicas(primary))
+		return true;
 	/* This id also stands for a slow disk, and for a full one that the server does not use. */
 	return primary->trouble_id == REASON_DISK_FAULT && primary->state == NODE_PRIMARY_DISK_FAILS;
 }

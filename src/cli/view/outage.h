@@ -4,6 +4,8 @@
 
 #include "cli/view/overview.h"
 
+/* Tells whether the primary reports that its commits are blocked, because too few replicas acknowledge them. */
+bool primary_waits_for_replicas(const struct node_view *primary);
 /* Returns why clients cannot write although there is a primary, without a full stop. Returns NULL if they can, or there is no primary. The
  * caller frees. */
 char *why_not_serving(const struct overview *overview, const struct database *database);

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "cli/view/judge.h"
+#include "cli/view/outage.h"
 #include "cli/view/overview.h"
 #include "cli/view/safety.h"
 #include "cli/view/site.h"
@@ -200,6 +201,37 @@ char *why_not_rebuild(const struct overview *overview, const struct database *da
 		return str_printf("%s has found nothing wrong with its data. To rebuild it anyway: systole rebuild %s --force --ssh",
 				  node->name, node->name);
 	return primary ? why_not_replaceable(database, node) : NULL;
+}
+
+/* Counts the voters on which Pacemaker can run the agent, whether or not their servers start. */
+static uint64_t voters_at_hand(const struct database *database)
+{
+	uint64_t count = 0;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		count += node->online && !node->standby && !node->non_voting;
+	return count;
+}
+
+char *why_not_run_alone(const struct overview *overview, const struct database *database)
+{
+	const struct node_view *primary = database_primary(database);
+	struct tally tally;
+	if (!overview->quorum)
+		return str_dup(NO_QUORUM ". If those nodes are gone for good, see \"The majority is lost\" in the guide");
+	if (!tally_count(database, &tally))
+		return str_dup("the resource's parameters are invalid: systole check");
+	if (!primary_waits_for_replicas(primary) && node_state_now(primary) == NODE_PRIMARY_ALONE)
+		return str_printf("%s is running without replicas already: there is nothing to do", primary->name);
+	if (!primary_waits_for_replicas(primary))
+		return str_dup("no commits wait for a replica: there is nothing to do");
+	/* COMPAT 0.6.0: it reads no request. */
+	if (primary->published.assumes_adaptive == TRI_YES)
+		return str_printf("the agent on %s is too old for this command: upgrade Systole there", primary->name);
+	if (tally.may_go_alone)
+		return str_dup("with durability=adaptive the primary goes on by itself as soon as it can: there is nothing to do");
+	if (tally.voters > 2 && voters_at_hand(database) <= tally.voters / 2)
+		return str_dup("a majority of the nodes must record it: first start another node, or end its standby");
+	return NULL;
 }
 
 char *why_not_drill(const struct overview *overview, const struct database *database)

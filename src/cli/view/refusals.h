@@ -1,4 +1,4 @@
-/* refusals.h - the conditions of the commands give-up, rebuild and drill. Pure. */
+/* refusals.h - the conditions of the commands give-up, rebuild, run-alone and drill. Pure. */
 #ifndef SYSTOLE_CLI_VIEW_REFUSALS_H
 #define SYSTOLE_CLI_VIEW_REFUSALS_H
 
@@ -26,6 +26,8 @@ bool node_needs_data(const struct node_view *node);
 /* Returns why a node must not be rebuilt now, or NULL. Unless forced, node_needs_data() must hold. There must be a primary, or an active
  * site that has answered positions_gather(). Unless forced, the old primary of an adoption is enough. The caller frees. */
 char *why_not_rebuild(const struct overview *overview, const struct database *database, const struct node_view *node, bool forced);
+/* Returns why the primary need not or cannot run without replicas now, or NULL. There must be a primary. The caller frees. */
+char *why_not_run_alone(const struct overview *overview, const struct database *database);
 /* Returns why a failover drill is unsafe now, or NULL. All nodes must be online and without trouble, and the cluster able to lose one. It
  * also refuses durability=async, and a primary that a constraint pins. The caller frees. */
 char *why_not_drill(const struct overview *overview, const struct database *database);

@@ -48,6 +48,16 @@ static const char *outage_lead(const struct node_view *primary, const char *outa
 	return str_starts(outage, CONNECTIONS_FAIL) ? "Clients may be shut out, as the replicas are" : "Clients cannot write";
 }
 
+/* Returns the sentence on a primary whose epoch record says that it has the only copy of some commits. */
+static const char *alone_text(const struct database *database)
+{
+	if (database_is_adaptive(database))
+		return "It is running without replicas: new commits exist only on that node.";
+	if (database_primary(database)->published.record.waiver || database_record(database)->voters == 1)
+		return "It is running without replicas until one has caught up:\nnew commits exist only on that node.";
+	return UNREPLICATED;
+}
+
 /* Returns the lines on whether clients can write, and how many nodes may fail. There must be a primary. The caller frees. */
 static char *tolerance_text(const struct overview *overview, const struct database *database)
 {
@@ -63,9 +73,7 @@ static char *tolerance_text(const struct overview *overview, const struct databa
 		return str_printf("The cluster can survive the loss of %llu node%s.", spare, spare == 1 ? "" : "s");
 	}
 	if (obstacle == OBSTACLE_ALONE)
-		return str_dup(database->durability == DURABILITY_MAJORITY
-				   ? UNREPLICATED
-				   : "It is running without replicas: new commits exist only on that node.");
+		return str_dup(alone_text(database));
 	if (obstacle == OBSTACLE_UNMANAGED)
 		return str_dup("No failover is possible now.");
 	if (obstacle == OBSTACLE_PRIMARY_IN_MAINTENANCE)

@@ -229,7 +229,7 @@ struct verdict decide_leave(const struct config *config, const struct facts *fac
 	const struct record *record = facts_record(facts);
 	bool primary = is_primary(facts);
 	bool tries = facts->patience_over != TRI_YES || (primary && facts->server.source_on == TRI_YES);
-	if (record->mode != RECORD_ALONE || config->durability != DURABILITY_ADAPTIVE || facts_lone(config) || !tries)
+	if (record->mode != RECORD_ALONE || config->durability == DURABILITY_ASYNC || facts_lone(config) || !tries)
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	if (primary)
 		return facts->server.writable == TRI_YES ? decide_monitor_primary(config, facts) : verdict_done(OCF_SUCCESS, "%s", "");

@@ -9,14 +9,18 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_grey.h"
+#include "core/health/durability.h"
 
 #define NOT_RECEIVED "the replicas are connected, and have yet to receive the unreplicated writes"
+#define TO_RUN_ALONE "To go on without replicas: " RUN_ALONE_COMMAND
 
 static struct record record_next(const struct config *config, const struct facts *facts, enum record_mode mode)
 {
 	struct record record = {.epoch = facts->primary_epoch, .version = 1, .mode = mode, .voters = facts_voters(config, facts)};
 	if (facts->record.epoch == record.epoch)
 		record.version = facts->record.version + 1;
+	if (mode != RECORD_MAJORITY)
+		record.waiver = durability_waiver(facts);
 	snprintf(record.primary, sizeof(record.primary), "%s", config->instance.node ? config->instance.node : "localhost");
 	facts_name_voters(config, facts, &record);
 	return record;
@@ -71,7 +75,7 @@ static struct verdict decide_back(const struct config *config, const struct fact
 	struct record record = record_next(config, facts, RECORD_MAJORITY);
 	enum tri marked = facts_marked(facts);
 	/* What was released before is released again: the record still says so. */
-	bool alone = marked == TRI_NO && facts->record.mode == RECORD_ALONE && config->durability == DURABILITY_ADAPTIVE;
+	bool alone = marked == TRI_NO && facts->record.mode == RECORD_ALONE && !durability_insists(config, facts);
 	if (alone && facts->quorum == TRI_UNKNOWN && facts->patience_over != TRI_YES)
 		return verdict_look(LOOK_QUORUM);
 	if (alone && facts->quorum == TRI_YES && facts->moment_over == TRI_YES && facts_confirmed(config, facts))
@@ -93,50 +97,76 @@ static struct verdict decide_back(const struct config *config, const struct fact
 	return verdict_record(&record, "enough replicas have all commits");
 }
 
-static const char *goes_alone_not(const struct config *config, const struct facts *facts)
+/* Returns what keeps any primary from running without replicas now, whatever durability says, or NULL. */
+static const char *why_not_alone(const struct facts *facts)
 {
-	if (config->durability != DURABILITY_ADAPTIVE)
-		return "with durability=majority they wait until replicas are back";
 	if (!facts->primary_epoch)
 		return "it was promoted as a single node: do a switchover";
+	/* Alone it would end no commit, either. */
 	if (decide_disk(facts, OCF_DEGRADED_PROMOTED).step != STEP_NONE)
 		return "its own disk takes no writes";
 	if (facts->quorum == TRI_UNKNOWN)
 		return "whether this node has quorum is not known";
 	if (facts->quorum != TRI_YES)
 		return "Corosync says that this node has no quorum";
-	if (facts->rejoining == TRI_YES)
-		return "the network has just come back";
-	return "too few nodes have agreed that it may run without replicas";
+	return facts->rejoining == TRI_YES ? "the network has just come back" : NULL;
+}
+
+/* Says that commits wait. obstacle: why the primary does not run without replicas; NULL: only because nobody has asked for it. */
+static struct verdict say_blocked(const struct facts *facts, uint64_t k, const char *obstacle)
+{
+	bool are_silent = facts->stuck == TRI_YES && facts->server.clients >= k;
+	_cleanup_free_ char *cause = are_silent ? str_dup("the connected replicas do not acknowledge")
+						: str_printf("%llu of %llu semi-sync replicas are connected",
+							     (unsigned long long)acknowledging(facts), (unsigned long long)k);
+	if (obstacle)
+		return verdict_because(REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED, "commits are blocked: %s; %s", cause, obstacle);
+	return verdict_remedy(verdict_because(REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED, "commits are blocked: %s", cause), TO_RUN_ALONE);
+}
+
+static bool alone_is_recorded(const struct config *config, const struct facts *facts)
+{
+	return facts->record.mode == RECORD_ALONE && facts->record.epoch == facts->primary_epoch &&
+	       str_equal(facts->record.primary, config->instance.node);
+}
+
+/* With durability=majority commits wait until a replica is back, or a person asks for a waiver.
+ *
+ * Rule 12: the replica may need a copy first, and every copy waits for the commits that are under way. Those then end without their
+ * clients. Readers will see their rows, so the election is first bound to this node. */
+static struct verdict decide_insisting(const struct config *config, const struct facts *facts, uint64_t k)
+{
+	struct record record = record_next(config, facts, RECORD_ALONE);
+	if (facts->alone_asked == TRI_YES) {
+		record.waiver = WAIVER_COMMAND;
+		return verdict_record(&record,
+				      "`" RUN_ALONE_COMMAND "`: will run without replicas once a majority of the nodes has agreed");
+	}
+	if (facts->copy_held_up != TRI_YES)
+		return say_blocked(facts, k, NULL);
+	if (!alone_is_recorded(config, facts))
+		return verdict_record(&record, "a copy for a replica waits for the commits that wait for a replica");
+	if (!facts_confirmed(config, facts))
+		return say_blocked(facts, k, NULL);
+	return verdict_step(STEP_FREE_COPY, "disconnects the clients whose commits wait, so that a replica's copy can finish");
 }
 
 /* Rule 8. Commits wait, for replicas are missing: the record first, then its confirmation by a majority of the nodes, and only then they
  * are released. */
 static struct verdict decide_alone(const struct config *config, const struct facts *facts, uint64_t k)
 {
-	bool recorded = facts->record.mode == RECORD_ALONE && facts->record.epoch == facts->primary_epoch &&
-			str_equal(facts->record.primary, config->instance.node);
-	struct verdict waits =
-	    facts->stuck == TRI_YES && facts->server.clients >= k
-		? verdict_because(REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED,
-				  "commits are blocked: the connected replicas do not acknowledge; %s", goes_alone_not(config, facts))
-		: verdict_because(REASON_COMMITS_WAIT, OCF_DEGRADED_PROMOTED,
-				  "commits are blocked: %llu of %llu semi-sync replicas are connected; %s",
-				  (unsigned long long)acknowledging(facts), (unsigned long long)k, goes_alone_not(config, facts));
-	if (config->durability != DURABILITY_ADAPTIVE || !config->instance.clustered || facts->quorum == TRI_NO || !facts->primary_epoch)
-		return waits;
-	/* Alone it would end no commit, either. */
-	if (decide_disk(facts, OCF_DEGRADED_PROMOTED).step != STEP_NONE)
-		return waits;
-	if (facts->quorum == TRI_UNKNOWN)
-		return facts->patience_over == TRI_YES ? waits : verdict_look(LOOK_QUORUM);
-	if (facts->rejoining == TRI_YES)
-		return waits;
+	bool depends_on_quorum = facts->primary_epoch && decide_disk(facts, OCF_DEGRADED_PROMOTED).step == STEP_NONE;
+	if (depends_on_quorum && facts->quorum == TRI_UNKNOWN && facts->patience_over != TRI_YES)
+		return verdict_look(LOOK_QUORUM);
+	if (why_not_alone(facts))
+		return say_blocked(facts, k, why_not_alone(facts));
+	if (durability_insists(config, facts))
+		return decide_insisting(config, facts, k);
 	/* A replica that has just been restarted is back in a moment. */
 	if (facts->moment_over != TRI_YES)
 		return verdict_step(STEP_WAIT, "%llu of %llu semi-sync replicas are connected", (unsigned long long)acknowledging(facts),
 				    (unsigned long long)k);
-	if (!recorded) {
+	if (!alone_is_recorded(config, facts)) {
 		struct record record = record_next(config, facts, RECORD_ALONE);
 		return verdict_record(&record,
 				      "the semi-sync replicas are gone: will run without replicas once a majority of the nodes has agreed");
@@ -149,8 +179,16 @@ static struct verdict decide_alone(const struct config *config, const struct fac
 	if (tell.step != STEP_NONE && facts->patience_over != TRI_YES)
 		return tell;
 	return facts->patience_over == TRI_YES
-		   ? waits
+		   ? say_blocked(facts, k, "too few nodes have agreed that it may run without replicas")
 		   : verdict_step(STEP_WAIT, "waits until a majority of the nodes agrees that it may run without replicas");
+}
+
+/* Returns the end of the sentence on a primary that runs without replicas: why durability=majority allows that. */
+static const char *waiver_text(const struct config *config, const struct facts *facts)
+{
+	if (durability_in_force(config, facts) != DURABILITY_MAJORITY)
+		return "";
+	return facts->record.waiver == WAIVER_COMMAND ? ", by `" RUN_ALONE_COMMAND "`" : ", until one has caught up";
 }
 
 /* Whoever has received everything before it was connected acknowledges nothing until there is something new; and all clients may wait. */
@@ -164,14 +202,15 @@ static struct verdict decide_primary_waits(const struct config *config, const st
 	const struct server_facts *server = &facts->server;
 	/* It was the only instance, and the others are yet to be filled: until they are, more was not promised. */
 	bool was_only = facts->record.voters == 1;
-	bool alone = facts->record.mode == RECORD_ALONE && (config->durability == DURABILITY_ADAPTIVE || was_only);
+	bool alone = facts->record.mode == RECORD_ALONE && (!durability_insists(config, facts) || was_only);
 	/* In effect: nothing waits for anybody. Semi-sync that somebody has switched off before that looks the same. */
 	if (alone && (was_only || facts->released == TRI_YES) && server->source_on == TRI_NO &&
 	    (acknowledging(facts) < k || facts->back_failed == TRI_YES))
 		return verdict_because(
 		    REASON_NO_REPLICA_ACKNOWLEDGES, OCF_DEGRADED_PROMOTED,
-		    "running without replicas: new commits exist only on this node (%llu of %llu semi-sync replicas connected)",
-		    (unsigned long long)(facts->back_failed == TRI_YES ? 0 : acknowledging(facts)), (unsigned long long)k);
+		    "running without replicas: new commits exist only on this node (%llu of %llu semi-sync replicas connected)%s",
+		    (unsigned long long)(facts->back_failed == TRI_YES ? 0 : acknowledging(facts)), (unsigned long long)k,
+		    waiver_text(config, facts));
 	bool waits = server->source_on == TRI_YES && server->wait_count == k;
 	if (!waits || server->lossless == TRI_NO) {
 		struct verdict v = waits ? verdict_step(STEP_SEMISYNC_SOURCE, "semi-sync would not have waited in every case")
@@ -182,7 +221,7 @@ static struct verdict decide_primary_waits(const struct config *config, const st
 	}
 	if (facts_outsiders(facts) == TRI_YES && facts->outsiders_cut != TRI_YES)
 		return verdict_step(STEP_CUT_OUTSIDERS, "an external replica acknowledges commits");
-	if (config->durability == DURABILITY_MAJORITY && may_have_all(facts, k))
+	if (durability_insists(config, facts) && may_have_all(facts, k))
 		return mark_again(facts, "the replicas are connected, and may have all commits");
 	if (acknowledging(facts) < k)
 		return decide_alone(config, facts, k);
@@ -267,9 +306,10 @@ static struct verdict say_rewritten(const struct facts *facts, struct verdict ve
 {
 	if (facts->rewritten <= REWRITE_NONE || (verdict.id != REASON_NO_REPLICA_ACKNOWLEDGES && verdict.id != REASON_COMMITS_WAIT))
 		return verdict;
-	return verdict_because(REASON_HISTORY_REWRITTEN, OCF_DEGRADED_PROMOTED, "the only copy: %s; %s", rewrite_cause(facts->rewritten),
-			       verdict.id == REASON_COMMITS_WAIT ? "commits are blocked until a replica is rebuilt"
-								 : "replicas are rebuilt");
+	struct verdict rewritten =
+	    verdict_because(REASON_HISTORY_REWRITTEN, OCF_DEGRADED_PROMOTED, "the only copy: %s; %s", rewrite_cause(facts->rewritten),
+			    verdict.id == REASON_COMMITS_WAIT ? "commits are blocked until a replica is rebuilt" : "replicas are rebuilt");
+	return verdict.remedy ? verdict_remedy(rewritten, TO_RUN_ALONE) : rewritten;
 }
 
 struct verdict decide_monitor_primary(const struct config *config, const struct facts *facts)
@@ -308,7 +348,7 @@ struct verdict decide_monitor_primary(const struct config *config, const struct 
 	/* While all is well the others are looked at now and then only. */
 	if (facts->peers_known != TRI_YES &&
 	    (acknowledging(facts) < k || facts->stalled == TRI_YES || facts->published == TRI_NO || facts->record.mode == RECORD_ALONE ||
-	     facts->address_fault || facts->damage || witness_is_unrecorded(config, facts)))
+	     facts->record.growth || facts->address_fault || facts->damage || witness_is_unrecorded(config, facts)))
 		return facts->patience_over != TRI_YES
 			   ? verdict_look(LOOK_PEERS)
 			   : verdict_because(REASON_NOT_KNOWN, OCF_DEGRADED_PROMOTED, "%s", ATTRIBUTES_UNREADABLE);

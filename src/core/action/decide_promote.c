@@ -22,6 +22,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
+#include "core/health/durability.h"
 #include "core/replica/decide_join.h"
 
 /* doc/internals/protocol.md, rules 3 and 4: enough sets, and all of them within what this node holds. STEP_NONE: it may be promoted. */
@@ -148,6 +149,11 @@ static bool stands_still(const struct config *config, const struct facts *facts)
 	return facts->server.still_ms >= GIVES_UP_MS && facts_ready_sooner(config, facts);
 }
 
+static bool may_run_alone(const struct config *config, const struct facts *facts)
+{
+	return durability_allows_alone(config, facts, durability_waiver_at_promotion(config, facts));
+}
+
 /* Tells whether this node is elected with the witness, and has no replica to wait for. It then runs without replicas from the start, so
  * that clients do not wait for its first monitor (rule 17). */
 static bool begins_alone(const struct config *config, const struct facts *facts)
@@ -155,7 +161,7 @@ static bool begins_alone(const struct config *config, const struct facts *facts)
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].role == ROLE_REPLICA)
 			return false;
-	return config->durability == DURABILITY_ADAPTIVE && facts->rejoining != TRI_YES && witness_has_promised(config, facts);
+	return may_run_alone(config, facts) && facts->rejoining != TRI_YES && witness_has_promised(config, facts);
 }
 
 /* Rules 4 and 6: apply everything, stand on its own, count its acknowledgers. */
@@ -203,7 +209,7 @@ static struct verdict prepare(const struct config *config, const struct facts *f
 		return verdict_step(STEP_SYSVARS_PRIMARY, "%s", "");
 	/* See open(): nobody is waited for. */
 	if (facts_marked(facts) == TRI_NO && facts->record.mode == RECORD_ALONE && facts->record.epoch == facts->promised &&
-	    config->durability == DURABILITY_ADAPTIVE)
+	    may_run_alone(config, facts))
 		return (struct verdict){0};
 	if (server->source_on == TRI_NO && begins_alone(config, facts))
 		return (struct verdict){0};
@@ -281,6 +287,7 @@ static struct verdict open(const struct config *config, const struct facts *fact
 	}
 	snprintf(record.primary, sizeof(record.primary), "%s", config->instance.node ? config->instance.node : "localhost");
 	facts_name_voters(config, facts, &record);
+	record.waiver = durability_waiver_at_promotion(config, facts);
 	if (facts->marked == TRI_UNKNOWN) {
 		v = tell_before(config, facts, &record);
 		if (v.step != STEP_NONE)
@@ -294,6 +301,7 @@ static struct verdict open(const struct config *config, const struct facts *fact
 		record.mode = RECORD_ALONE;
 	} else if (facts_marked(facts) == TRI_YES || k == 0) {
 		record.mode = RECORD_MAJORITY;
+		record.waiver = WAIVER_NONE;
 		record.voters = facts_voters_marked(config, facts);
 		facts_name_voters(config, facts, &record);
 	} else if (alone || promotion_may_bind(config, facts, config->instance.node, facts->server.data_epoch)) {
@@ -304,8 +312,8 @@ static struct verdict open(const struct config *config, const struct facts *fact
 		record.version = facts->record.version + (facts->record.mode != record.mode || facts->record.voters != record.voters ||
 								  strcmp(facts->record.named, record.named) != 0);
 	/* Where commits go on waiting, replicas store the record in their next notification, before the virtual IP starts. */
-	bool adaptive = config->durability == DURABILITY_ADAPTIVE;
-	if (record.mode == RECORD_ALONE && (adaptive ? alone : witness_has_promised(config, facts)) && !facts_lone(config)) {
+	bool releases = may_run_alone(config, facts);
+	if (record.mode == RECORD_ALONE && (releases ? alone : witness_has_promised(config, facts)) && !facts_lone(config)) {
 		if (record_newer(&record, &facts->record))
 			return verdict_record(&record, "will run without replicas: the semi-sync replicas are not connected");
 		if (record.voters == 2 && !facts_clean_known(facts) && !facts_confirmed(config, facts) && facts->deadline_near != TRI_YES)
@@ -319,7 +327,7 @@ static struct verdict open(const struct config *config, const struct facts *fact
 						     "the semi-sync replicas are not connected, and too few nodes have agreed that this "
 						     "node may run without replicas")
 				   : verdict_step(STEP_WAIT, "waits until a majority of the nodes agrees that it may run without replicas");
-		if (adaptive && (facts->server.source_on != TRI_NO || facts->released != TRI_YES))
+		if (releases && (facts->server.source_on != TRI_NO || facts->released != TRI_YES))
 			return verdict_step(STEP_RELEASE_COMMITS, "will run without replicas");
 	}
 	v = tell_before(config, facts, &record);

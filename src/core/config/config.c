@@ -134,6 +134,10 @@ bool backup_time_parse(const char *text, uint64_t *ret_s)
 static int param_store(const struct param *param, const char *value, struct config *config, struct error *err)
 {
 	void *field = (char *)config + param->offset;
+	if (param->offset == FIELD(durability) && !*value) {
+		config->durability = DURABILITY_UNSET;
+		return 0;
+	}
 	if (param_parse(param, value, field, err))
 		return -1;
 	if (param->offset == FIELD(credentials) && !*value && config->instance.clone_max > 1)

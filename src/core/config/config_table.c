@@ -83,14 +83,16 @@ const struct param param_table[] = {
 		 "accounts are created."},
     {.name = "durability",
      .type = PARAM_CHOICE,
-     .fallback = "adaptive",
+     .fallback = "",
      .choices = "majority adaptive async",
      .offset = FIELD(durability),
      .reloadable = true,
      .shortdesc = "What an acknowledged commit survives",
-     .longdesc = "majority: a commit is acknowledged when a majority of the nodes has it. On MariaDB, whose semi-sync waits for one "
+     .longdesc = "Unset, it is majority with three or more voting database nodes, and adaptive with two. "
+		 "majority: a commit is acknowledged when a majority of the nodes has it. On MariaDB, whose semi-sync waits for one "
 		 "replica only, that is two nodes, also in a cluster of four or more; an election then needs all nodes but one. No "
-		 "acknowledged commit is lost in a failover, and commits are blocked while too few replicas answer. adaptive: the same, "
+		 "acknowledged commit is lost in a failover, and commits are blocked while too few replicas answer, until "
+		 "one is back or you run `systole run-alone`. adaptive: the same, "
 		 "but a primary that has quorum and has lost its replicas keeps running without replicas, once a majority of the nodes has "
 		 "agreed. Until the replicas are back no other node is promoted, and losing the primary's disk loses its unreplicated "
 		 "writes. async: no guarantee; a failover may lose the last commits."},

@@ -83,6 +83,9 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_DUMPS] = "SELECT id AS id, user AS user, host AS host FROM information_schema.processlist WHERE " DUMPS,
 	    [STATEMENT_AS_SEMISYNC_REPLICA] =
 		"SET @rpl_semi_sync_slave = 1, @mariadb_slave_capability = 4, @master_binlog_checksum = @@GLOBAL.binlog_checksum",
+	    [STATEMENT_OTHER_SESSIONS] = OTHER_SESSIONS,
+	    [STATEMENT_AS_ACKNOWLEDGER] =
+		"SET @rpl_semi_sync_slave = 1, @mariadb_slave_capability = 4, @master_binlog_checksum = @@GLOBAL.binlog_checksum",
 	    [STATEMENT_WATCH] = WATCH("time_ms >= 150"),
 	    [STATEMENT_ROW_QUEUE] = ROW_QUEUE,
 	    [STATEMENT_LOCKERS] = LOCKERS,

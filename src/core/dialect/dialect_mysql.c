@@ -114,6 +114,13 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_KILL_SESSION] = "KILL {id:raw}",
 	    [STATEMENT_WRITE_COUNTS] = WRITE_COUNTS,
 	    [STATEMENT_SESSION_LIST] = "SHOW PROCESSLIST",
+	    [STATEMENT_OTHER_SESSIONS] = OTHER_SESSIONS,
+	    [STATEMENT_AS_ACKNOWLEDGER] =
+		"SET @rpl_semi_sync_slave = 1, @rpl_semi_sync_replica = 1, @master_binlog_checksum = @@GLOBAL.binlog_checksum, "
+		"@source_binlog_checksum = @@GLOBAL.binlog_checksum",
+	    [STATEMENT_CLONE_SENT] =
+		"SELECT CAST(SUM(variable_value) AS UNSIGNED) AS bytes FROM performance_schema.status_by_thread JOIN "
+		"performance_schema.threads USING (thread_id) WHERE variable_name = 'Bytes_sent' AND processlist_command = 'clone'",
 	    [STATEMENT_ENGINE] = "SHOW ENGINE INNODB STATUS",
 	    [STATEMENT_CLOSE_WRITES] = "SET GLOBAL super_read_only = ON", /* sets read_only too */
 	    [STATEMENT_OPEN_WRITES] = "SET GLOBAL read_only = OFF",	  /* clears both */

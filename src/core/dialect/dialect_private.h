@@ -108,6 +108,9 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 	    COMPARE_MARK "%') AS found WHERE seconds >= enough ORDER BY seconds DESC LIMIT 1"
 
 /* The next events go into a new file. LOCAL: not written to the binary log itself. */
+#define OTHER_SESSIONS                                                                                                \
+	"SELECT id AS id, user AS user, command AS command, time AS seconds, state AS state, LEFT(info, 64) AS info " \
+	"FROM information_schema.processlist WHERE id <> CONNECTION_ID()"
 #define ROTATE_STATEMENT [STATEMENT_ROTATE_BINLOG] = "FLUSH LOCAL BINARY LOGS"
 
 #define MARK_INSERT "INSERT INTO systole.mark (epoch, node, reason) "

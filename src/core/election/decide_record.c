@@ -13,6 +13,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
+#include "core/health/durability.h"
 
 struct verdict decide_tell(const struct config *config, const struct facts *facts)
 {
@@ -74,7 +75,7 @@ struct verdict decide_linger(const struct config *config, const struct facts *fa
 {
 	const struct peer_facts *primary = facts_primary(facts);
 	uint64_t replicas = 0;
-	if (config->durability != DURABILITY_ADAPTIVE || facts->patience_over == TRI_YES)
+	if (!durability_allows_alone(config, facts, durability_waiver(facts)) || facts->patience_over == TRI_YES)
 		return verdict_done(OCF_SUCCESS, "%s", "");
 	if (facts->peers_known != TRI_YES)
 		return verdict_step(STEP_WAIT, "the other nodes' attributes are not known");

@@ -4,6 +4,7 @@
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
+#include "core/health/durability.h"
 
 #define LOOK_EVERY_MS 20
 
@@ -57,8 +58,9 @@ static struct verdict decide_promise(const struct config *config, const struct f
 bool witness_is_needed_soon(const struct config *config, const struct facts *facts)
 {
 	const struct peer_facts *primary = facts_primary(facts);
-	if (!primary || config->durability != DURABILITY_ADAPTIVE || !facts->promised || facts_database_voters(config, facts) != 2 ||
-	    !record_names_witness(&facts->record, config->instance.node))
+	if (!primary || !durability_allows_alone(config, facts, durability_waiver(facts)))
+		return false;
+	if (!facts->promised || facts_database_voters(config, facts) != 2 || !record_names_witness(&facts->record, config->instance.node))
 		return false;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		if (facts->peers[i].role == ROLE_REPLICA)

@@ -189,7 +189,7 @@ static const struct {
 	"\"commits are blocked: 0 of 1 semi-sync replicas are connected\", \"commits are blocked: the connected replicas "
 	"do not acknowledge\"",
 	"Clients that write are waiting. This is normal for a few seconds after a start or a failover. If it lasts, `systole "
-	"status` says why the replicas do not connect."},
+	"status` says why the replicas do not connect. If none can be repaired soon, see [Writes hang](../runbooks/writes-hang.md)."},
     [REASON_NO_REPLICA_ACKNOWLEDGES] = {"no-replica-acknowledges", SEVERITY_WARNING, TOPIC_SERVERS,
 	"\"running without replicas: new commits exist only on this node (0 of 1 semi-sync replicas connected)\"",
 	"Writes continue, but are not replicated. Start the other nodes. Do not switch the primary off until they are in sync."},

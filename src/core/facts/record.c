@@ -9,6 +9,9 @@
 
 static const char *const mode_names[] = {[RECORD_UNMARKED] = "unmarked", [RECORD_MAJORITY] = "majority", [RECORD_ALONE] = "alone"};
 
+const char *const waiver_names[] = {[WAIVER_NONE] = "none", [WAIVER_FIRST_COPY] = "first-copy", [WAIVER_COMMAND] = "command", NULL};
+const char *const growth_names[] = {[GROWTH_NONE] = "none", [GROWTH_OF_PAIR] = "pair", NULL};
+
 /* The part up to the separator, which is passed over; NULL when there is none. */
 static char *part_take(const char **text, char separator)
 {
@@ -61,7 +64,25 @@ char *record_fields(const struct record *record)
 	_cleanup_free_ char *text = record_format(record);
 	if (!text)
 		return str_dup("");
-	return str_printf(" record=%s%s%s", text, *record->named ? " voters=" : "", record->named);
+	struct strbuf out = {0};
+	strbuf_addf(&out, " record=%s", text);
+	if (*record->named)
+		strbuf_addf(&out, " voters=%s", record->named);
+	if (record->waiver)
+		strbuf_addf(&out, " waiver=%s", waiver_names[record->waiver]);
+	if (record->growth)
+		strbuf_addf(&out, " growth=%s", growth_names[record->growth]);
+	return strbuf_take(&out);
+}
+
+void record_fields_parse(const struct fields *fields, struct record *record)
+{
+	(void)record_named_parse(fields_get(fields, "voters"), record);
+	for (enum waiver waiver = WAIVER_NONE; waiver_names[waiver]; waiver++)
+		if (str_equal(fields_get(fields, "waiver"), waiver_names[waiver]))
+			record->waiver = waiver;
+	if (str_equal(fields_get(fields, "growth"), growth_names[GROWTH_OF_PAIR]))
+		record->growth = GROWTH_OF_PAIR;
 }
 
 char *record_told_format(const struct record *record)

@@ -58,6 +58,7 @@ static const struct {
     [STEP_BOOTSTRAP] = {"bootstrap", false, "it creates the accounts in the new database"},
     [STEP_MARK] = {"mark", false, "it writes an epoch marker, which replicas must acknowledge"},
     [STEP_RELEASE_COMMITS] = {"release-commits", true, "it runs without replicas"},
+    [STEP_FREE_COPY] = {"free-copy", true, "it disconnects the clients whose commits hold up a copy"},
     [STEP_OPEN_WRITES] = {"open-writes", true, "it makes the server writable"},
     [STEP_PROMISE] = {"promise", false, "it promises to follow no older primary"},
     [STEP_REPORT] = {"report", false, "it reports its position to the candidate"},

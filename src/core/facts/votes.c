@@ -104,6 +104,8 @@ void facts_name_voters(const struct config *config, const struct facts *facts, s
 	/* Whoever else may have acknowledged something is not known. */
 	if (!known)
 		memset(record->named, 0, sizeof(record->named));
+	bool lacks_third = known && record->voters >= 3 && record_named_count(record) < 3 && !witness_has_vote(config, facts);
+	record->growth = lacks_third && record_is_of_pair(newest) ? GROWTH_OF_PAIR : GROWTH_NONE;
 }
 
 uint64_t facts_acknowledgers(const struct config *config, const struct facts *facts)

@@ -1,6 +1,7 @@
 #include "core/facts/witness.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/str.h"
 
@@ -8,6 +9,12 @@ bool record_names_witness(const struct record *record, const char *node)
 {
 	_cleanup_free_ char *entry = str_printf(WITNESS_PREFIX "%s", node);
 	return record_names(record, entry);
+}
+
+bool record_is_of_pair(const struct record *record)
+{
+	bool is_pair_with_witness = strstr(record->named, WITNESS_PREFIX) && record_named_count(record) <= 3;
+	return record->epoch && (record->voters < 3 || is_pair_with_witness || record->growth == GROWTH_OF_PAIR);
 }
 
 bool witness_has_vote(const struct config *config, const struct facts *facts)

@@ -4,6 +4,7 @@
 #include "core/facts/reason.h"
 #include "core/facts/topology.h"
 #include "core/facts/votes.h"
+#include "core/health/durability.h"
 #include "core/replica/decide_join.h"
 
 #define SEE_RUNBOOK "See \"A page is damaged\" in the guide"
@@ -56,7 +57,7 @@ static bool commits_need_this_replica(const struct config *config, const struct 
 	uint64_t others = 0;
 	for (size_t i = 0; i < facts->peer_count; i++)
 		others += facts->peers[i].role == ROLE_REPLICA && facts->peers[i].data == TRI_YES;
-	return config->durability == DURABILITY_MAJORITY && !facts_leaf(facts) && others < facts_acknowledgers(config, facts);
+	return durability_insists(config, facts) && !facts_leaf(facts) && others < facts_acknowledgers(config, facts);
 }
 
 bool damage_needs_a_person(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
@@ -87,7 +88,8 @@ static char *rebuild_waits_for(const struct config *config, const struct facts *
 	if (!is_asked && rows_are_disputed(config, facts, primary))
 		return str_printf("Its rows also differ from the primary's. If those are right: systole rebuild %.64s", config->instance.node);
 	if (!is_asked && commits_need_this_replica(config, facts))
-		return str_dup("Commits would wait while this node is rebuilt. To allow that, set durability=adaptive until it is done");
+		return str_printf("Commits would wait while this node is rebuilt. To allow that: systole rebuild %.64s",
+				  config->instance.node);
 	return other ? str_printf("This node is rebuilt after %.64s", other->name) : NULL;
 }
 

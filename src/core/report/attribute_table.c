@@ -33,6 +33,7 @@ const struct attribute_row attribute_rows[] = {
 	"At the first start: the node's address, and 16 bits of an HMAC of the [replication] account, keyed with /etc/corosync/authkey."
 	" Without that key, differing passwords are reported only once a server refuses one"},
     [ATTRIBUTE_DRILL] = {"systole-%:drill", .meaning = "The request of `systole drill` to the primary"},
+    [ATTRIBUTE_RUN_ALONE] = {"systole-%-run-alone", .meaning = "The request of `systole run-alone` to the primary"},
     [ATTRIBUTE_ARCHIVE_NOW] = {"systole-%:archive-now", .meaning =
 	"Each change makes the primary archive to a remote at once, and the replicas read it again"},
     [ATTRIBUTE_PROBE] = {"systole-%:probe", .meaning = "For the primary: whether this node reaches it through the virtual IP"},

@@ -117,7 +117,7 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 	bool own = str_equal(facts->record.primary, config->instance.node);
 	_cleanup_free_ char *record = confirms || own ? record_fields(&facts->record) : NULL, *rare = rare_fields(facts);
 	return str_printf("v=1 role=%s epoch=%llu promised=%llu address=%s port=%llu server_id=%llu series=%llu data=%s%s%s%s%s%s%s"
-			  " systole=" PACKAGE_VERSION,
+			  " default=majority systole=" PACKAGE_VERSION,
 			  role_name(role),
 			  (unsigned long long)(role != ROLE_PRIMARY	      ? 0
 					       : facts->opened_now == TRI_YES ? facts->promised
@@ -163,7 +163,7 @@ static void peer_record(struct peer_facts *peer, const struct fields *fields)
 	struct record record = {0};
 	if (!record_parse(fields_get(fields, "record"), &record) || !record_newer(&record, &peer->record))
 		return;
-	(void)record_named_parse(fields_get(fields, "voters"), &record);
+	record_fields_parse(fields, &record);
 	peer->record = record;
 }
 
@@ -198,6 +198,7 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->loading = tri_of(str_equal(fields_get(fields, "loading"), "yes"));
 	str_set(&peer->channels, fields_get(fields, "channels"));
 	str_set(&peer->address, fields_get(fields, "address"));
+	peer->assumes_adaptive = tri_of(!fields_get(fields, "default")); /* COMPAT 0.6.0: it lacks that field */
 	peer->released = tri_of(str_equal(fields_get(fields, "released"), "yes"));
 	if (peer->role != ROLE_WITNESS && (str_empty(peer->address) || peer->port == 0 || peer->port > 65535))
 		peer->role = ROLE_UNKNOWN;

@@ -214,9 +214,9 @@ int program_run(const struct program *program, struct error *err)
 	if (program_transcript && !program->unlogged)
 		fprintf(program_transcript, "  + %s\n", line);
 	_cleanup_close_ int text = program->input ? input_open(program->input) : -1;
-	int status = 0, input = program->input_fd ? program->input_fd : text;
+	int status = 0;
 	const struct proc_helper helper = {
-	    .argv = **own == '/' ? own : words.items, .input = input, .secret = program->secret, .uid = program->uid, .gid = program->gid};
+	    .argv = **own == '/' ? own : words.items, .input = text, .secret = program->secret, .uid = program->uid, .gid = program->gid};
 	uint64_t deadline_ms = clock_now_ms() + (program->limit_ms ? program->limit_ms : LIMIT_MS);
 	if (program->from)
 		return proc_help_pipe(program->from, &helper, deadline_ms, err);

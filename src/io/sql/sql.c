@@ -81,7 +81,7 @@ const char *sql_server_info(const struct sql *sql)
 	return module->server_info(sql);
 }
 
-bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, uint64_t deadline_ms)
+bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, uint32_t server_id, uint64_t deadline_ms)
 {
 	enum { HEADER = 4, COM_BINLOG_DUMP = 0x12, NON_BLOCKING = 1 };
 	struct __attribute__((packed)) request {
@@ -89,9 +89,10 @@ bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, ui
 		uint8_t command;
 		uint32_t position;
 		uint16_t flags;
-		uint32_t server_id; /* 0 displaces no replica */
+		uint32_t server_id;
 		char file[256];
-	} request = {.command = COM_BINLOG_DUMP, .position = htole32(position), .flags = htole16(NON_BLOCKING)};
+	} request = {
+	    .command = COM_BINLOG_DUMP, .position = htole32(position), .flags = htole16(NON_BLOCKING), .server_id = htole32(server_id)};
 	struct pollfd connection = {.fd = module->socket(sql), .events = POLLIN};
 	size_t size = offsetof(struct request, file) + strlen(file);
 	uint8_t answer[HEADER + 1];

@@ -24,6 +24,7 @@
 #include "run/action/history.h"
 #include "run/action/worker.h"
 #include "run/binlog/binlogs.h"
+#include "run/binlog/held_copy.h"
 #include "run/binlog/skipped.h"
 #include "run/binlog/syncer.h"
 #include "run/binlog/tail.h"
@@ -430,6 +431,8 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		return marker_write(ctx, facts, verdict->number, verdict->reason, err);
 	case STEP_RELEASE_COMMITS:
 		return release_commits(ctx, facts, err);
+	case STEP_FREE_COPY:
+		return held_copy_free(ctx, facts, err);
 	case STEP_PUBLISH:
 		/* A crash recovery has outlasted the launch. */
 		if (ctx->detached && facts->amnesia >= AMNESIA_DATA && facts->filling == TRI_NO && uuid_is_spent(ctx, &facts->server))

@@ -267,21 +267,6 @@ int backup_prepare(struct context *ctx, backup_maker *maker, void *data, struct 
 	return -1;
 }
 
-int backup_of_prepared(struct context *ctx, struct backup about, const char *position, int output, struct error *err)
-{
-	about.form = BACKUP_TREE;
-	_cleanup_free_ char *dir = in_datadir(ctx, OWN_UNFINISHED "/" SCRATCH_DATA), *line = backup_format(&about),
-			    *count = backup_count_path(ctx);
-	char *const to[] = {(char *)CHANNEL_PROGRAM, (char *)"pack", line, (char *)SILENT_S, (char *)"0", count, NULL};
-	const struct proc_helper writer = {.argv = to, .input = -1, .output = output};
-	uid_t uid;
-	gid_t gid;
-	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || file_remove(count, err) ||
-	    backup_tree_pack(dir, &writer, uid, gid, err))
-		return -1;
-	return seal(output, about.compressed, count, position, err);
-}
-
 int backup_leftovers_keep(const struct context *ctx, struct error *err)
 {
 	char stamp[17];

@@ -117,7 +117,8 @@ static int dump_run(struct copy *copy, struct error *err)
 	return copy->loaded ? 0 : error_set(err, OCF_ERR_GENERIC, "the server on the copy has ended before the dump was loaded");
 }
 
-int backup_tree_pack(const char *data, const struct proc_helper *writer, uid_t uid, gid_t gid, struct error *err)
+/* A data directory goes to the writer, but for what makes its server the one that it is. */
+static int backup_tree_pack(const char *data, const struct proc_helper *writer, uid_t uid, gid_t gid, struct error *err)
 {
 	char *const from[] = {
 	    (char *)"/bin/tar", (char *)"-c", (char *)"--exclude=./auto.cnf", (char *)"--exclude=./*.pem", (char *)"-C", (char *)data,

@@ -23,6 +23,7 @@
 #include "io/sql.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/session_list.h"
+#include "run/node/attributes.h"
 #include "run/node/context.h"
 #include "run/node/marks.h"
 #include "run/node/store.h"
@@ -113,9 +114,24 @@ static void wish_read(struct context *ctx, struct facts *facts)
 	attr_values_clear(&values);
 }
 
+/* Reads whether `systole run-alone` asks this primary for a waiver. A request for another record counts as refused. */
+static void alone_request_read(const struct context *ctx, struct facts *facts)
+{
+	struct attr_values values = {0};
+	if (facts->local_role != ROLE_PRIMARY ||
+	    attribute_query(ctx->config.instance.resource, ATTRIBUTE_RUN_ALONE, ctx->deadline_ms, &values))
+		return;
+	const char *request = attr_values_get(&values, ctx->config.instance.node);
+	_cleanup_free_ char *record = record_format(&facts->record);
+	if (!str_empty(request))
+		facts->alone_asked = tri_of(str_equal(request, record));
+	attr_values_clear(&values);
+}
+
 void peers_observe(struct context *ctx, struct facts *facts)
 {
 	wish_read(ctx, facts);
+	alone_request_read(ctx, facts);
 	facts->peers_known = TRI_NO;
 	if (ctx->sources_known && peers_read(ctx, "", facts) == 0 && peers_read(ctx, "-report", facts) == 0 && synced_read(ctx, facts) == 0)
 		facts->peers_known = TRI_YES;

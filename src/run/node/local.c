@@ -43,7 +43,7 @@ int local_read(const struct context *ctx, struct local_state *ret, struct error 
 		     parse_u64(epoch, 0, UINT64_MAX / 2, &state.primary_epoch) && state.role != ROLE_UNKNOWN &&
 		     (!record || record_parse(record, &state.record)) && (!identity || identity_parse(identity, &state.identity));
 	if (record)
-		(void)record_named_parse(fields_get(&fields, "voters"), &state.record);
+		record_fields_parse(&fields, &state.record);
 	fields_clear(&fields);
 	if (!valid)
 		return unreadable(ctx, err);

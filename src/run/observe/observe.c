@@ -17,6 +17,7 @@
 #include "io/files.h"
 #include "io/proc.h"
 #include "run/binlog/binlogs.h"
+#include "run/binlog/held_copy.h"
 #include "run/binlog/tail.h"
 #include "run/cluster/instances.h"
 #include "run/cluster/peers.h"
@@ -239,6 +240,7 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		peers_maintenance_observe(ctx, &facts);
 	if (ctx->config.instance.clustered && facts.server.state == SERVER_UP)
 		dropped_rows_observe(ctx, &facts);
+	held_copy_observe(ctx, &facts);
 	/* Whoever holds the mark of an epoch has promised it. */
 	if ((look & LOOK_MARK) && facts.server.data_epoch > facts.promised && ownership_admits(&facts))
 		facts.promised = facts.server.data_epoch;

@@ -16,6 +16,7 @@
 #include "core/facts/generation.h"
 #include "core/facts/ownership.h"
 #include "core/facts/votes.h"
+#include "core/health/durability.h"
 #include "core/replica/decide_damage.h"
 #include "core/replica/decide_join.h"
 #include "core/replica/divergence.h"
@@ -203,39 +204,18 @@ static bool comes_as_files(struct context *ctx, const struct peer_facts *donor)
 	return files_possible(ctx) && !str_in_list(OUTSIDE_NAMES, donor->name);
 }
 
-/* The backup program waits at its end for commits that are under way. Where those wait until a replica is there, and this node is to be it, it
- * would wait for ever; statements are read from a snapshot. */
-static bool files_serve(struct context *ctx, const struct peer_facts *primary, const struct peer_facts *donor)
-{
-	bool waits = donor == primary && primary->waiting > 0 && ctx->config.durability == DURABILITY_MAJORITY;
-	return (!waits || ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL) && comes_as_files(ctx, donor);
-}
-
-/* Tells whether the donor's commits will wait for a replica while this node is provisioned, even if none waits yet. */
-static bool commits_will_wait(const struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
-			      const struct peer_facts *donor)
-{
-	uint64_t own = facts->server.receiver == THREAD_RUNNING ? 1 : 0;
-	return donor == primary && ctx->config.durability == DURABILITY_MAJORITY &&
-	       primary->clients < facts_acknowledgers(&ctx->config, facts) + own;
-}
-
 /* CLONE needs a plugin and one release on both sides: where it has failed, the other way is tried in turn. Of little data statements are the
  * quicker way, unless they have failed or are in doubt. A dump in doubt still gets its turn, because the donor may be unable to send files. */
-static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
-				const struct peer_facts *donor, uint64_t bytes)
+static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, const struct peer_facts *donor, uint64_t bytes)
 {
 	if (ctx->dialect->has_clone && !(facts->copies_failed % 2 == 1 && comes_as_files(ctx, donor)))
 		return COPY_CLONE;
 	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
 		return comes_as_files(ctx, donor) ? COPY_FILES : COPY_STATEMENTS;
-	if (!files_serve(ctx, primary, donor))
+	if (!comes_as_files(ctx, donor))
 		return COPY_STATEMENTS;
 	bool dump_is_quicker = bytes <= LITTLE && facts->copies_failed % 2 == 0;
 	bool is_first_attempt = facts->copies_failed == 0;
-	/* No commit waits as long as this node acknowledges. A dump gives up the data first, and the way is chosen again after that. */
-	if (commits_will_wait(ctx, facts, primary, donor))
-		return dump_is_quicker || facts->server.receiver == THREAD_RUNNING ? COPY_STATEMENTS : COPY_FILES;
 	return dump_is_quicker && !(is_first_attempt && dump_is_in_doubt(ctx, donor)) ? COPY_STATEMENTS : COPY_FILES;
 }
 
@@ -259,41 +239,18 @@ int provision_check(struct context *ctx, const struct peer_facts *donor, struct 
 
 static bool commits_are_blocked(const struct context *ctx, const struct facts *facts, const struct peer_facts *primary)
 {
-	return ctx->config.durability == DURABILITY_MAJORITY && primary->waiting > 0 &&
+	return durability_insists(&ctx->config, facts) && primary->waiting > 0 &&
 	       primary->clients < facts_acknowledgers(&ctx->config, facts);
 }
 
-/* Says that the copy and the primary's commits wait for each other. The advice is first, because crm_mon cuts a long message. */
-static int commits_explain(const struct peer_facts *primary, struct error *err)
-{
-	error_set(err, OCF_ERR_GENERIC,
-		  "set durability=adaptive until this node is provisioned: commits on %.64s wait for a replica, and a copy waits for them",
-		  primary->name);
-	return NOT_YET;
-}
-
-/* On MySQL every way waits for them. CLONE fails after minutes, when this node's data are given up; xtrabackup begins a new binary log, which
- * waits without end. */
-static int commits_check(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *donor,
-			 struct error *err)
-{
-	if (ctx->dialect->from.flavour != GTID_FLAVOUR_MYSQL || donor != primary || !commits_are_blocked(ctx, facts, primary))
-		return 0;
-	return commits_explain(primary, err);
-}
-
 /* The way that is wanted, or the files where only they are whole. */
-static int way_choose(struct context *ctx, const struct facts *facts, const struct peer_facts *primary, const struct peer_facts *donor,
-		      enum copy_way *way, struct error *err)
+static int way_choose(struct context *ctx, const struct peer_facts *donor, enum copy_way *way, struct error *err)
 {
 	struct error ignored;
 	if (copy_check(ctx, donor, *way, err) == 0)
 		return 0;
 	if (*way == COPY_FILES || !comes_as_files(ctx, donor) || copy_check(ctx, donor, COPY_FILES, &ignored))
 		return NOT_YET;
-	/* Whatever would make a dump possible is a commit, too. */
-	if (!files_serve(ctx, primary, donor))
-		return commits_are_blocked(ctx, facts, primary) ? commits_explain(primary, err) : NOT_YET;
 	log_info("provisioning: copying files, because %s", err->sentence);
 	*way = COPY_FILES;
 	return 0;
@@ -325,12 +282,10 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 	/* Both the old data and the copy have room, or nothing is begun. What an attempt that broke off has left would take it. */
 	if (copy_dir_remove(ctx, err) || space_check(ctx->config.datadir, bytes, "the copy", err))
 		return -1;
-	if (commits_check(ctx, facts, primary, donor, err))
-		return NOT_YET;
-	enum copy_way way = way_wanted(ctx, facts, primary, donor, bytes);
+	enum copy_way way = way_wanted(ctx, facts, donor, bytes);
 	if (way == COPY_STATEMENTS && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL && dump_possible(ctx, err))
 		return -1;
-	if (way_choose(ctx, facts, primary, donor, &way, err))
+	if (way_choose(ctx, donor, &way, err))
 		return NOT_YET;
 	/* The donor drops that transaction by itself only under a primary of this cluster, and for certain only while no commit arrives. */
 	if (way == COPY_STATEMENTS && donor != primary && (primary == &facts->site || !commits_are_blocked(ctx, facts, primary)) &&
@@ -345,10 +300,7 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 		return -1;
 	if (way == COPY_CLONE)
 		return clone_from(ctx, donor, err);
-	/* The first use of a MEMORY table after a restart is a commit. Nobody can see whether that is still to come. */
-	bool may_wait = donor == primary && commits_are_blocked(ctx, facts, primary) && dump_disturbs(ctx, donor);
-	copy_progress(ctx, 0, "copies from %s, as statements%s", donor->name,
-		      may_wait ? "; if that stalls at a MEMORY table, set durability=adaptive until it is done" : "");
+	copy_progress(ctx, 0, "copies from %s, as statements", donor->name);
 	return dump_from(ctx, donor, err);
 }
 

@@ -42,7 +42,7 @@ static bool binlog_acknowledge(struct context *ctx, const struct peer_facts *pee
 	_cleanup_gtid_ struct gtid_set *logged = executed_now(ctx, &ignored);
 	if (!logged || !peer_holds(ctx, peer, logged) || context_do(ctx, STATEMENT_AS_SEMISYNC_REPLICA, &ignored, NULL))
 		return false;
-	if (sql_request_binlog(ctx->sql, strrchr(path, '/') + 1, (uint32_t)size, clock_now_ms() + ANSWER_MS))
+	if (sql_request_binlog(ctx->sql, strrchr(path, '/') + 1, (uint32_t)size, 0, clock_now_ms() + ANSWER_MS))
 		log_info("%s has the commits that wait: its lost acknowledgement was repeated", peer->name);
 	context_disconnect(ctx);
 	return true;
