@@ -162,6 +162,7 @@ enum action {
 	ACT_WAIVE_PROOF,
 	ACT_READ,
 	ACT_OPENED_WAITING,
+	ACT_READ_FREED,
 	ACT_RECEIVE_UNHEARD,
 	ACT_REPEAT_ACK,
 	ACTIONS
@@ -246,6 +247,8 @@ enum guard {
 	MARKS_ARE_COMPARED,
 	OWN_TAIL_IS_ALONE,
 	OWN_TAIL_IS_CONFIRMED,
+	FREED_IS_CONFIRMED,
+	FREED_SPOILS_MARK,
 	SKIPPED_EPOCH_IS_ALONE,
 	OTHER_EPOCH_IS_ALONE,
 	REPEATED_ACK_IS_HELD,
@@ -295,6 +298,7 @@ struct config {
 	bool power_safe;    /* a replica syncs before it acknowledges, and so vouches after a power cut */
 	bool waives;	    /* a person may let an election go on without proof */
 	bool reads;	    /* what a client has read on a primary must stay, like what was acknowledged */
+	bool waiver;	    /* with durability=majority: a person may let the primary run alone, and commits may end for a copy's sake */
 	bool loses_acks;    /* and the agent repeats them */
 	bool any_links;	    /* each link may fail at any time and in one direction, see propose() */
 };

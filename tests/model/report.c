@@ -68,6 +68,7 @@ static const char *const sentences[ACTIONS] = {
     [ACT_VOUCH_AGAIN] = "{n} holds {N}, and its amnesia ends",
     [ACT_WAIVE_PROOF] = "{n} goes on without proof, and says that writes may be lost",
     [ACT_READ] = "a client reads {t} on {n}",
+    [ACT_READ_FREED] = "{n} ends a waiting commit without its client, for a copy, and another client reads it",
     [ACT_OPENED_WAITING] = "{n} is the primary of epoch {v} under the record {R}: its commits wait",
     [ACT_RECEIVE_UNHEARD] = "{n} receives {t} from {p}, and the acknowledgement is lost",
     [ACT_REPEAT_ACK] = "the agent of {n} acknowledges for {p}",

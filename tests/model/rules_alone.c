@@ -2,12 +2,18 @@
  * another may see that one's record, or may not. What it has seen it keeps. */
 #include "model.h"
 
+/* With durability=majority it takes a waiver, which a person may give at any time. */
+static bool may_run_alone(void)
+{
+	return model.config->adaptive || model.config->waiver;
+}
+
 /* Rule 8, first step. That the replicas are gone may be an error: any primary may believe it at any time. */
 static void record_going_alone(struct expansion *x, unsigned p)
 {
 	const struct node *node = &x->from->nodes[p];
 	bool of_epoch = record_epoch(node->record) == node->epoch;
-	if (!model.config->adaptive || node->role != PRIMARY || node->wait_none)
+	if (!may_run_alone() || node->role != PRIMARY || node->wait_none)
 		return;
 	if (record_epoch(node->record) > node->epoch && !dropped(RECORD_NEVER_BACK))
 		return;
@@ -58,7 +64,7 @@ static void confirm(struct expansion *x, unsigned v, unsigned p)
 static void go_alone(struct expansion *x, unsigned p)
 {
 	const struct node *node = &x->from->nodes[p];
-	if (!model.config->adaptive || !confirming(node) || (votes(node->heard, node->named) < model.majority && !dropped(ALONE_CONFIRMED)))
+	if (!may_run_alone() || !confirming(node) || (votes(node->heard, node->named) < model.majority && !dropped(ALONE_CONFIRMED)))
 		return;
 	struct state next = *x->from;
 	int mark = state_mark_of(&next, p);
@@ -82,6 +88,27 @@ static void open_waiting(struct expansion *x, unsigned p)
 	struct state next = *x->from;
 	rules_lead(&next, p);
 	x->found(x, &(struct step){.action = ACT_OPENED_WAITING, .node = p, .value = node->epoch}, &next, verify_opened(&next, p));
+}
+
+/* Rule 12: a commit that holds up a copy ends without its client. It is visible from then on, so it must stay. Later commits wait as before. */
+static void free_copy(struct expansion *x, unsigned p)
+{
+	const struct node *node = &x->from->nodes[p];
+	if (!model.config->waiver || node->role != PRIMARY || !confirming(node))
+		return;
+	if (votes(node->heard, node->named) < model.majority && !dropped(FREED_IS_CONFIRMED))
+		return;
+	for (unsigned i = 0; i < x->from->count; i++) {
+		const struct entry *entry = &x->from->entries[i];
+		if (entry->mark || entry->status != PENDING || entry->author != p)
+			continue;
+		struct state next = *x->from;
+		int mark = state_mark_of(&next, p);
+		if (mark >= 0 && !dropped(FREED_SPOILS_MARK))
+			next.entries[mark].status = SETTLED;
+		next.entries[i].status = ACKNOWLEDGED;
+		x->found(x, &(struct step){.action = ACT_READ_FREED, .node = p, .id = entry->id}, &next, verify_acknowledged(&next, p, i));
+	}
 }
 
 /* Rule 9, without its mark: some k voters hold everything but, if `newest_too` is not set, the newest transaction. */
@@ -144,6 +171,7 @@ void rules_alone(struct expansion *x)
 		record_going_alone(x, p);
 		go_alone(x, p);
 		open_waiting(x, p);
+		free_copy(x, p);
 		come_back(x, p);
 		for (unsigned v = 0; v < model.voters; v++) {
 			confirm(x, v, p);

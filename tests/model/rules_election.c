@@ -247,7 +247,8 @@ static void record_still_alone(struct expansion *x, unsigned c)
 {
 	const struct node *node = &x->from->nodes[c];
 	bool alone = record_alone(node->record) || (model.config->witnesses && model.config->adaptive) || x->from->pasts[c].own_tail;
-	if (!(model.config->adaptive || model.config->reads) || node->promise != node->epoch || record_epoch(node->record) >= node->epoch)
+	bool may_record = model.config->adaptive || model.config->waiver || model.config->reads;
+	if (!may_record || node->promise != node->epoch || record_epoch(node->record) >= node->epoch)
 		return;
 	if (!alone && !dropped(NOT_ALONE_IN_PROMOTION))
 		return;
