@@ -94,8 +94,6 @@ def seeded_survivor(lab):
         lab.node(primary).power_on()
     says(lab, replica, "its data directory is empty")
     person_gives_up(lab, replica, primary)
-    says(lab, replica, "set durability=adaptive until")
-    set_parameters(lab, durability="adaptive")
     wait_whole(lab)
     loss_is_told(lab, replica, "acknowledged writes may be lost")
 

@@ -1,14 +1,12 @@
 """A primary that loses its replicas: goes alone, stays the only one, comes back; or waits, as it was told."""
-import contextlib
 import time
 
 from labkit.shell import read_text
-from rejoinkit.objects import nothing_prepared
 from suite import Trial, check, check_law, check_time
 
-from .look import (DATADIR, PRIMARY_S, acknowledged_since, break_server, crm_mon, expect_nobody_open, expect_silence, marks, mend_all,
-                   mend_server, mode, others, published_record, record, set_parameter, set_parameters, wait_acknowledging, wait_for_mode,
-                   wait_for_sentence)
+from .look import (PRIMARY_S, acknowledged_since, break_server, crm_mon, expect_nobody_open, expect_silence, marks, mend_all,
+                   mend_server, mode, others, published_record, record, run_alone, set_parameter, set_parameters, wait_acknowledging,
+                   wait_for_mode, wait_for_sentence, with_adaptive)
 
 ALONE_S = PRIMARY_S + 2.0       # seconds in which writes go on without replicas
 SILENT_S = 20                   # the same when their connections look alive: replica_net_timeout's order, given by nobody
@@ -16,12 +14,14 @@ CHANGED_S = 4                   # from a changed parameter to its effect: Pacema
 BACK_S = 30                     # from the repair to the record; how long the servers' start takes is not this test's matter
 
 
-def go_alone(lab, trial):
+def go_alone(lab, trial, by_command=False):
     """Both replicas break for good. Returns the pause, and the sentence that crm_mon says."""
     at = time.monotonic()
     for name in others(lab, trial.before):
         break_server(lab, name)
     broken = time.monotonic()
+    if by_command:
+        run_alone(lab, trial.before)
     trial.application.wait_for_ack(after=broken + 0.3, timeout=30)
     sentence = wait_for_sentence(lab, "running without replicas: new commits", 15, "crm_mon to say why it is alone")
     wait_for_sentence(lab, "primary, alone", 5, "crm_mon to show the state word `primary, alone`")
@@ -189,28 +189,6 @@ def changed(lab):
     return "writes went on " + ", ".join(f"{seconds:.1f} s after durability={value}" for value, seconds in took.items())
 
 
-def new_disks(lab, prepared=False):
-    """durability=majority, and both replicas come back with empty disks. A copy of MySQL waits for commits, and those wait for a copy: crm_mon
-    says that the primary must be allowed to go alone. So does one of MariaDB, if a prepared XA transaction rules out a dump."""
-    said = ""
-    set_parameters(lab, durability="majority")
-    try:
-        with contextlib.nullcontext() if prepared else nothing_prepared(lab), Trial(lab, expect_move=False, writers=1) as trial:
-            for name in others(lab, trial.before):
-                break_server(lab, name)
-                lab.node(name).run(f"rm -rf {DATADIR}/* {DATADIR}/.systole*", check=True)
-                mend_server(lab, name)
-            emptied = time.monotonic()
-            lab.cleanup()
-            if prepared or lab.flavour.name == "mysql":
-                said = wait_for_sentence(lab, "set durability=adaptive until", 60, "crm_mon to say why no replica is filled")
-                set_parameter(lab, "durability", "adaptive")
-            took = trial.application.wait_for_ack(after=emptied + 0.5, timeout=60) - emptied
-    finally:
-        set_parameters(lab, durability=None)
-    return f"writes went on {took:.1f} s after the disks were replaced; {trial.note}; {said!r}"
-
-
 def replication_network(lab):
     """Both replicas live, but their acknowledgements no longer arrive, and their connections look alive: writes must not hang for ever."""
     with Trial(lab, expect_move=False, writers=1) as trial:
@@ -228,13 +206,11 @@ def replication_network(lab):
 
 TESTS = [
     ("a replica killed under load, three times", kill_replica),
-    ("both replicas broken: alone, and back", alone_and_back),
-    ("alone, and away: the others promote nobody", alone_and_killed),
-    ("alone, and killed: it waits for one other", alone_primary_needs_one_other),
-    ("one replica is back, then the primary dies for good", back_and_killed),
-    ("the replication network cut: alone, and back", replication_network),
+    ("adaptive, both replicas broken: alone, and back", with_adaptive(alone_and_back)),
+    ("adaptive, alone, and away: the others promote nobody", with_adaptive(alone_and_killed)),
+    ("adaptive, alone, and killed: it waits for one other", with_adaptive(alone_primary_needs_one_other)),
+    ("adaptive, one replica is back, then the primary dies for good", with_adaptive(back_and_killed)),
+    ("adaptive, the replication network cut: alone, and back", with_adaptive(replication_network)),
     ("durability=majority waits", majority_waits),
     ("durability is changed while replicas are missing", changed),
-    ("durability=majority, and all replicas have new disks", new_disks),
-    ("durability=majority, new disks, and a prepared XA transaction", lambda lab: new_disks(lab, prepared=True), "mariadb"),
 ]

@@ -2,9 +2,10 @@
 import threading
 import time
 
+from commandkit.ask import plain, systole
 from suite import check, wait_in_sync
 
-from .look import DATADIR, wait_for_sentence
+from .look import DATADIR, expect_silence, wait_for_sentence, wait_whole
 
 SERVER = {      # how an administrator initialises a data directory, and runs the server on it
     "mariadb": ("mariadb-install-db --no-defaults --user=mysql --datadir={0} --auth-root-authentication-method=socket --skip-test-db",
@@ -124,6 +125,33 @@ def data_on_one(lab):
     return note
 
 
+def writes_before_first_copy(lab):
+    """The data has had one copy only, so clients write while no replica can be provisioned. Once one has caught up, that is over."""
+    start_over(lab)
+    by_hand(lab, "node2", *shop(range(5)))
+    lab.fault("block-replication", "node2")
+    try:
+        lab.resource()
+        lab.wait_until(lambda: "running without replicas until one has caught up" in (text := plain(systole(lab, "node2")[1])) or text, 180,
+                       "systole to say that the primary has the only copy", interval=1)
+        lab.sql("node2", "INSERT INTO shop.items VALUES (5)")
+    finally:
+        lab.fault("clear-block-replication", "node2")
+    expect_items(lab, 6)
+    lab.wait_settled(180, failures_ok=True)
+    lab.set_up_application()
+    primary = wait_whole(lab)
+    with lab.start_writers() as application:
+        application.wait_for_ack(timeout=60)
+        lab.fault("block-replication", primary)
+        try:
+            time.sleep(1)
+            expect_silence(application, 12, "though a replica had caught up, and now none receives")
+        finally:
+            lab.fault("clear-block-replication", primary)
+    wait_whole(lab)
+
+
 def data_on_two(lab):
     """One has what the other has, and more."""
     start_over(lab)
@@ -173,6 +201,7 @@ def diverged(lab):
 TESTS = [
     ("first start with elections that are called off", called_off),
     ("first start with data on one node", data_on_one),
+    ("first start with data on one node, which writes until a replica has caught up", writes_before_first_copy),
     ("first start with data on two nodes, one ahead", data_on_two),
     ("first start with data on all nodes", data_on_all),
     ("first start with diverged data on two nodes", diverged),

@@ -19,7 +19,7 @@ def taken_alone(lab):
     primary = wait_whole(lab)
     with lab.start_writers() as application:
         application.wait_for_ack(timeout=60)
-        go_alone(lab, types.SimpleNamespace(before=primary, application=application))
+        go_alone(lab, types.SimpleNamespace(before=primary, application=application), by_command=len(lab.database_nodes) > 2)
         code, text = give_up(lab, primary, primary, "--yes")
         check(code == 1 and f"{primary} is the primary" in text, f"a primary that is well was given up: {text}")
         application.wait_for_ack(after=time.monotonic())

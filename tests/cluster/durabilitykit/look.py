@@ -1,9 +1,11 @@
 """What nodes have recorded, what crm_mon says, and what a test does to servers and to the resource."""
 import collections
+import contextlib
 import re
 import time
 
-from suite import check_law, wait_in_sync
+from suite import check, check_law, wait_in_sync
+from commandkit.ask import plain, says as says_on_screen, systole
 from labkit.shell import write_text
 
 LOCAL = "/var/lib/systole/db/local"
@@ -34,6 +36,11 @@ def words(lab):
 
 def others(lab, primary):
     return [node.name for node in lab.nodes if node.name != primary]
+
+
+def acknowledging(lab, primary):
+    """Returns how many semi-sync replicas are connected to a server."""
+    return int(lab.sql(primary, f"SHOW GLOBAL STATUS LIKE '{words(lab)['clients']}'")[0][1])
 
 
 def wait_acknowledging(lab, timeout=120):
@@ -126,6 +133,18 @@ def expect_nobody_open(lab, names, why):
 
 # What is done to servers
 
+def run_alone(lab, name):
+    """Waits until `systole` on a node advises that the primary go on without replicas, and follows that advice."""
+    says_on_screen(lab, name, "systole run-alone")
+    code, text = systole(lab, name, "run-alone", "--yes")
+    check(code == 0 and "Now repair the replicas" in plain(text), text)
+
+
+def reset_binlogs(lab, name, then=""):
+    if not lab.sql(name, f"RESET BINARY LOGS AND GTIDS{then}", check=False).ok:
+        lab.sql(name, f"RESET MASTER{then}")
+
+
 def break_server(lab, name):
     """Its server dies and cannot be started again, on a living node."""
     lab.node(name).run(["chown", "root", lab.datadir], check=True)
@@ -182,6 +201,24 @@ def set_parameters(lab, **values):
     time.sleep(1)
     lab.wait_settled(120, failures_ok=True)
     wait_in_sync(lab)
+
+
+@contextlib.contextmanager
+def adaptive(lab):
+    """Sets durability=adaptive for a while, which three nodes do not have by default."""
+    set_parameters(lab, durability="adaptive")
+    try:
+        yield
+    finally:
+        set_parameter(lab, "durability", None)
+
+
+def with_adaptive(test):
+    """Returns the test, run with durability=adaptive."""
+    def run(lab):
+        with adaptive(lab):
+            return test(lab)
+    return run
 
 
 def acknowledged_since(application, moment):

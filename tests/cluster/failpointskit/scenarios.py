@@ -65,6 +65,3 @@ def alone(trial):
 
 
 SCENARIOS = {scenario.__name__: scenario for scenario in (crash, outage, partition, rebuild, switchover, demotion, alone)}
-# By shape and scenario: why the first fault alone needs a person, and which test shows that.
-NEEDS_A_PERSON = {("mysql80-witness-majority", "rebuild"): "MySQL copies nothing while commits wait, and only a person may relax durability=majority. "
-                                                           'See "all replicas have new disks" in tests/cluster/durability'}

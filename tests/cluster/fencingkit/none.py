@@ -7,7 +7,7 @@ import time
 from suite import Trial, check, check_law, check_time, judge_data
 from chaoskit.address import BOUND_S, AddressWatch, holders
 from commandkit.ask import says, systole
-from durabilitykit.look import others, wait_whole
+from durabilitykit.look import others, run_alone, wait_whole
 from labkit.paths import PYTHON
 from topologykit.maintenance import START, STOP
 
@@ -175,6 +175,7 @@ def given_up(lab):
     asked = others(lab, primary)[0]
     lab.fault("block-replication", primary)
     with lab.start_writers() as application:
+        run_alone(lab, asked)
         says(lab, asked, "exist only on that node")
         application.wait_for_ack(after=time.monotonic())
     lab.fault("kill-node", primary)

@@ -104,7 +104,6 @@ def second_try(lab):
 
 def keyrings_set_up(lab):
     """The first node gets the keyring component, and the others the plugin."""
-    set_parameter(lab, "durability", "adaptive")
     plugins = lab.sql(1, "SELECT @@plugin_dir")[0][0]
     component = (f"""echo '{{"components": "file://component_keyring_file"}}' > {lab.flavour.daemon}.my; """
                  f"""echo '{{ "path" : "{KEYRING}", "read_only": false }}' > {plugins}/component_keyring_file.cnf""")

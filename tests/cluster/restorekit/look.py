@@ -37,7 +37,7 @@ def begin(lab, server, archived=None, lived_in=True, parameters=None, before=Non
         before(lab)
     # MariaDB 10.5 counts the expiry of binary logs in whole days.
     expiry = "--expire-logs-days=1" if server == "mariadb105" else f"--binlog-expire-logs-seconds={EXPIRY_S}"
-    lab.resource(**{"archive": ARCHIVE, "archive_within": f"{WITHIN_S}s", "durability": "majority", "backup_at": "off",
+    lab.resource(**{"archive": ARCHIVE, "archive_within": f"{WITHIN_S}s", "backup_at": "off",
                     "additional_parameters": expiry, **(parameters or {})})
     lab.wait_settled(180, failures_ok=True)
     lab.set_up_application()

@@ -6,7 +6,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from suite import check, check_law
-from durabilitykit.look import others, set_parameter, wait_whole
+from durabilitykit.look import others, wait_whole
 from labkit.resources import LAB_CNF
 from upkeepkit.command import ends
 
@@ -121,7 +121,6 @@ def encrypted_logs(lab):
 def full_disk(lab):
     """The disk of another node than that of the command is nearly full of data."""
     wait_whole(lab)
-    set_parameter(lab, "durability", "adaptive")
     lab.node(2).run(f"cd {lab.datadir}; fallocate -l $(($(df --output=avail -m . | tail -1) - 330))M .others; fallocate -l 250M ballast", check=True)
     words = "restore", "--latest", "--cluster", "--ssh", "--yes"
     check(lab.node(2).name in ends(lab, 1, 1, "add --old-data DIRECTORY", *words), "the node is not named")

@@ -6,7 +6,7 @@ import time
 from suite import Trial, check
 from commandkit.ask import plain, says, systole
 from commandkit.backups import target_role
-from durabilitykit.look import break_server, mend_all, others, wait_whole
+from durabilitykit.look import break_server, mend_all, others, run_alone, wait_whole
 from topologykit.maintenance import START, STOP
 from versionskit.life import patient_load
 
@@ -105,6 +105,7 @@ def needs_a_chown(lab):
     primary = wait_whole(lab)
     lab.fault("block-replication", primary)
     with lab.start_writers():
+        run_alone(lab, primary)
         says(lab, primary, "new commits exist only on this node")
         lab.wait_until(lambda: not promotable(lab, primary), 90, "both replicas to be out of the question")
         text = systole(lab, primary)[1] + systole(lab, primary, "why")[1]

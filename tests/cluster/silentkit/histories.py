@@ -7,13 +7,8 @@ from suite import Trial, check, check_law
 from commandkit import compare
 from commandkit.ask import says, systole
 from durabilitykit.hands import copies
-from durabilitykit.look import others, set_parameter, set_parameters, wait_acknowledging, wait_whole, words
+from durabilitykit.look import others, reset_binlogs as reset, run_alone, set_parameter, set_parameters, wait_acknowledging, wait_whole, words
 from rejoinkit.data import STOP_RECEIVER, diverge, wait_refilled, worker_log
-
-
-def reset(lab, name, then=""):
-    if not lab.sql(name, f"RESET BINARY LOGS AND GTIDS{then}", check=False).ok:
-        lab.sql(name, f"RESET MASTER{then}")
 
 
 def fails_over(lab, fault="kill-mysqld"):
@@ -89,6 +84,7 @@ def then_crash(lab):
     with Trial(lab, expect_move=False) as trial:
         lab.expect_failure(*others(lab, trial.before))
         reset(lab, trial.before)
+        run_alone(lab, trial.before)
         says(lab, trial.before, "replicas are rebuilt")
         check(systole(lab, trial.before, "check")[0] == 1, "systole check has no problem")
         trial.application.wait_for_ack(after=time.monotonic())

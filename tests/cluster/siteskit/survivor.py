@@ -133,7 +133,7 @@ def advised_rows(lab, name):
     return {int(found) for found in re.findall(r"INSERT INTO `lab`.`writes`\n### SET\n###   @1=(\d+)", text)}
 
 
-# The survivor was the primary; no fencing, durability=adaptive
+# The survivor was the primary; no fencing, durability is not set
 
 def refuses(lab):
     choose(lab, primary_survives=True)

@@ -3,7 +3,7 @@ import threading
 import time
 
 from suite import Trial, check
-from durabilitykit.look import others, wait_whole
+from durabilitykit.look import expect_silence, others, wait_whole
 
 from . import stored
 from .package import in_maintenance, in_standby
@@ -87,6 +87,23 @@ class Upgrade:
     def start_cold(self, lab):
         return self.note("cold start", cold_start(lab))
 
+    def cut_off(self, lab):
+        """No replica receives from a new primary. Beside an old agent it goes on as 0.6.0 did, and among new ones its commits wait."""
+        if lab.primary() not in self.upgraded:
+            switchover(lab, self.upgraded[0])
+            wait_whole(lab)
+        with Trial(lab, expect_move=False) as trial:
+            lab.fault("block-replication", trial.before)
+            try:
+                time.sleep(1)
+                if self.older(lab):     # COMPAT 0.6.0: later releases wait in both cases
+                    trial.application.wait_for_ack(after=time.monotonic(), timeout=60)
+                else:
+                    expect_silence(trial.application, 20, "though all agents are new, and no replica receives")
+            finally:
+                lab.fault("clear-block-replication", trial.before)
+        return trial.note
+
     def upgrade(self, way, who):
         """One more node, while clients write. `who`: chooses it of the names of those that are older, given the primary's."""
         def run(lab):
@@ -127,7 +144,9 @@ class Upgrade:
             ("the second is upgraded in maintenance mode", self.upgrade(in_maintenance, preferably_the_primary)),
             ("two new: switchovers between the versions", self.there_and_back),
             ("two new: the primary's machine dies", self.fail_over),
+            ("two new: a primary without replicas goes on", self.cut_off),
             ("the last is upgraded in maintenance mode", self.upgrade(in_maintenance, preferably_the_primary)),
+            ("all new: a primary without replicas waits", self.cut_off),
             ("all new: the primary's machine dies", self.fail_over),
             ("all new: a switchover", self.switch_over),
             ("all new: a cold start", self.start_cold),
