@@ -14,7 +14,7 @@ const struct config model_configs[] = {
 	{ "three-adaptive", ALWAYS, .voters = 3, .writes = 1, .faults = 1, .promotions = 1, .versions = 3, .kinds = FAULT_ALL,
 	  .adaptive = true, .accepts_ahead = true },
 	{ "three-alone", ALWAYS, .voters = 3, .writes = 2, .faults = 2, .versions = 3, .kinds = FAULT_ALL, .adaptive = true, .accepts_ahead = true },
-	{ "three-waiver", ALWAYS, .voters = 3, .writes = 1, .faults = 1, .promotions = 1, .versions = 3, .kinds = FAULT_ALL, .waiver = true, .accepts_ahead = true },
+	{ "three-waiver", LONG, .voters = 3, .writes = 1, .faults = 1, .promotions = 1, .versions = 3, .kinds = FAULT_ALL, .waiver = true, .accepts_ahead = true },
 	{ "three-freed", ALWAYS, .voters = 3, .writes = 2, .faults = 1, .versions = 3, .kinds = FAULT_ALL, .waiver = true, .accepts_ahead = true },
 	{ "three-and-one", ALWAYS, .voters = 3, .others = 1, .writes = 1, .faults = 1, .promotions = 1, .versions = 1, .kinds = FAULT_ALL },
 	{ "two", ALWAYS, .voters = 2, .writes = 1, .faults = 2, .promotions = 2, .versions = 3, .kinds = FAULT_ALL,

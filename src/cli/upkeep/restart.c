@@ -12,6 +12,7 @@
 #include "cli/upkeep/server_steps.h"
 #include "cli/upkeep/tls_steps.h"
 #include "cli/view/judge.h"
+#include "core/health/durability.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
 #include "io/clock.h"
@@ -102,7 +103,9 @@ static int stop_check(struct job *job, const struct node_view *node)
 	for (size_t i = 0; i < job->database->count; i++)
 		servers += !node_is_witness(&job->database->nodes[i]) && !job->database->nodes[i].non_voting;
 	if (servers == 2 && job->database->durability == DURABILITY_MAJORITY && database_primary(job->database))
-		job_advise(job, "To let one node acknowledge writes meanwhile, first:\n    systole restart --set durability=adaptive");
+		job_advise(job,
+			   "To stop it all the same, put it into standby. Writes then wait until it is back, or you run `" RUN_ALONE_COMMAND
+			   "`.");
 	return error_wrap(&job->err, "%s", node->name);
 }
 

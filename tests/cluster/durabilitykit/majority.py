@@ -168,6 +168,34 @@ def logs_reset(lab):
     return f"writes went on after {took:.1f} s; {trial.note}"
 
 
+def restored(lab):
+    """A restored cluster has had one copy only. It takes writes while no replica can be provisioned, and says so."""
+    def must(name, *words):
+        code, text = systole(lab, name, *words)
+        check(code == 0, text)
+
+    def target_role(role):
+        lab.on_live_node(["crm_resource", "--resource", "db-clone", "--meta", "--set-parameter", "target-role", "--parameter-value", role])
+    primary = wait_whole(lab)
+    must(primary, "backup", "/var/tmp/restored")
+    target_role("Stopped")
+    lab.wait_until(lambda: not lab.state().roles.get("db") and not any(node.mysqld() for node in lab.nodes), 90, "the database to stop")
+    for node in lab.nodes:
+        must(node.name, "restore", "--empty", "--yes")
+    must(primary, "restore", "/var/tmp/restored")
+    lab.fault("block-replication", primary)
+    try:
+        target_role("Promoted")
+        lab.wait_primary(120)
+        says(lab, primary, "running without replicas until one has caught up")
+        lab.sql(primary, "INSERT INTO lab.writes VALUES (-9, 0, 'restored')")
+    finally:
+        lab.fault("clear-block-replication", primary)
+    wait_whole(lab, 2 * COPY_S)
+    check_law(all(-9 in lab.rows(node) for node in lab.nodes), "the write has not reached all nodes")
+    wait_for_mode(lab, "majority", 30)
+
+
 def only_replica_rebuilt(lab):
     """durability=majority in a pair with a witness. The one replica diverges, and a prepared XA transaction rules out a dump."""
     set_parameters(lab, durability="majority")
@@ -202,6 +230,7 @@ TESTS = [
     ("by default: one error stops both replicas", one_error_stops_both),
     ("by default: both replicas' disks full", disks_full),
     ("by default: the replicas are cut off, and then the primary is destroyed", cut_off_and_destroyed),
+    ("by default: a restored cluster writes until a replica has caught up", restored),
 ]
 OF_WITNESS_PAIR = [
     ("a pair with a witness goes on without its replica", pair_goes_on),
