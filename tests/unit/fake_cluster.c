@@ -271,7 +271,7 @@ static const char *voters_text(void)
 
 #define STALL "writes are stalled for 12 s, waiting for a replica: the first of 5 is session 73 (app@client), in state \"Commit\""
 
-#define BLOCKED "commits are blocked: 0 of 1 semi-sync replicas are connected. To go on without replicas: systole run-alone"
+#define BLOCKED "commits are blocked: 0 of 1 semi-sync replicas are connected. If no replica can be repaired: systole run-alone"
 
 int __wrap_cluster_attr_query(const char *name, struct attr_values *ret, uint64_t deadline_ms, struct error *err)
 {

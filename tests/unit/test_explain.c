@@ -31,8 +31,8 @@ TEST(a_line_of_a_trace_says_its_step_its_reason_and_what_mattered)
 	assert_explained(
 	    "2026-12-22 03:07:01.123 trace(): trace: done: commits wait | monitor mariadb interval=5000 durability=majority | " FACTS,
 	    "monitor on node1: the primary is running, but degraded.\n"
-	    "Why: commits are blocked: 0 of 1 semi-sync replicas are connected. To go on\n"
-	    "  without replicas: systole run-alone\n"
+	    "Why: commits are blocked: 0 of 1 semi-sync replicas are connected. If no replica\n"
+	    "  can be repaired: systole run-alone\n"
 	    "The facts that decided it:\n"
 	    "  server state: up\n  server writable: yes\n  server source on: yes\n  server wait count: 1\n  server waiting known: yes\n"
 	    "  local role: primary\n  primary epoch: 4\n  quorum: yes\n  peers known: yes\n");

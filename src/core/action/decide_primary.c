@@ -12,7 +12,7 @@
 #include "core/health/durability.h"
 
 #define NOT_RECEIVED "the replicas are connected, and have yet to receive the unreplicated writes"
-#define TO_RUN_ALONE "To go on without replicas: " RUN_ALONE_COMMAND
+#define TO_RUN_ALONE "If no replica can be repaired: " RUN_ALONE_COMMAND
 
 static struct record record_next(const struct config *config, const struct facts *facts, enum record_mode mode)
 {
