@@ -217,7 +217,8 @@ def pair_goes_on(lab):
             break_server(lab, replica)
             trial.application.wait_for_ack(after=time.monotonic() + 0.3)
         finally:
-            mend_all(lab)
+            mend_server(lab, replica)
+            lab.cleanup()
     return trial.note
 
 
