@@ -6,7 +6,7 @@ import time
 
 from suite import Trial, check, check_law
 from commandkit.ask import plain, says, systole
-from durabilitykit.look import others, wait_whole
+from durabilitykit.look import adaptive, others, wait_whole
 from labkit import faults, process
 from labkit.lab import CLIENT_CNF
 from upkeepkit.command import ends
@@ -43,8 +43,8 @@ def unknown_error(lab):
 
 
 def primary_rebooted(lab):
-    """The primary can go on only if a broken replica stores its record."""
-    with Trial(lab, expect_move=False) as trial:
+    """With durability=adaptive the primary can go on only if a broken replica stores its record."""
+    with adaptive(lab), Trial(lab, expect_move=False) as trial:
         break_all(lab, trial.before)
         lab.fault("kill-node", trial.before)
         lab.revive()
