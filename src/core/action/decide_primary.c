@@ -158,8 +158,10 @@ static struct verdict decide_alone(const struct config *config, const struct fac
 	bool depends_on_quorum = facts->primary_epoch && decide_disk(facts, OCF_DEGRADED_PROMOTED).step == STEP_NONE;
 	if (depends_on_quorum && facts->quorum == TRI_UNKNOWN && facts->patience_over != TRI_YES)
 		return verdict_look(LOOK_QUORUM);
+	/* crm_mon keeps the first message, so an obstacle that passes in a moment must not hide the command. */
+	bool names_command = durability_insists(config, facts) && depends_on_quorum && facts->quorum != TRI_NO;
 	if (why_not_alone(facts))
-		return say_blocked(facts, k, why_not_alone(facts));
+		return say_blocked(facts, k, names_command ? NULL : why_not_alone(facts));
 	if (durability_insists(config, facts))
 		return decide_insisting(config, facts, k);
 	/* A replica that has just been restarted is back in a moment. */
