@@ -64,7 +64,7 @@ static bool data_is_new_here(const struct facts *facts)
 	bool has_data = !gtid_set_empty(facts->server.executed) || facts->server.user_data == TRI_YES;
 	if (!newest->epoch && !facts->server.data_epoch)
 		return has_data;
-	bool is_restored = facts->accept_data == TRI_YES;
+	bool is_restored = facts->amnesia == AMNESIA_RESTORE || facts->accept_data == TRI_YES;
 	bool is_from_other_site = facts->site.name && facts->server.data_epoch > newest->epoch;
 	return (is_restored || is_from_other_site) && others_are_empty(facts);
 }
