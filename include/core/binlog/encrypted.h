@@ -21,6 +21,8 @@ struct listed_event {
 /* Follows the transactions through one event, as binlog_read() does through its bytes. False: the event begins a transaction whose number
  * cannot be read. */
 bool encrypted_event_take(struct binlog *binlog, const struct listed_event *event, binlog_found *found, void *data);
+/* Returns where the event at `at` ends, or 0 if it is incomplete. */
+size_t encrypted_end(const uint8_t *bytes, size_t size, size_t at);
 /* Does what binlog_written() does, for a file whose events are encrypted behind the one at `at`. It leaves out only the last event, because
  * the beginning of its transaction cannot be seen. */
 size_t encrypted_written(const uint8_t *bytes, size_t size, size_t at);

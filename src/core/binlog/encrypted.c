@@ -70,6 +70,12 @@ static size_t event_length(const uint8_t *bytes, size_t at, size_t end)
 	return length >= HEADER_BYTES && length <= end - at ? (size_t)length : 0;
 }
 
+size_t encrypted_end(const uint8_t *bytes, size_t size, size_t at)
+{
+	size_t length = at < size ? event_length(bytes, at, size) : 0;
+	return length ? at + length : 0;
+}
+
 /* Tells whether events begin anywhere between `at` and `end`: a short one, and behind it another or the end. Encrypted bytes hardly ever
  * look like that. */
 static bool has_events(const uint8_t *bytes, size_t at, size_t end)

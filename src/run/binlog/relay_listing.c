@@ -7,11 +7,13 @@
 #include "core/binlog/binlog_bytes.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
+#include "io/files.h"
 #include "io/sql.h"
 
 enum {
 	PAGE_EVENTS = 10000,
-	ERROR_UNREADABLE = 1220, /* the server's, for an event that it cannot read or decrypt */
+	ERROR_UNREADABLE = 1220, /* the server's, for an event that it cannot read or decrypt, or that is above max_allowed_packet */
+	PACKET_LIMIT_MIN = 1024, /* of that variable */
 };
 
 /* The columns of SHOW RELAYLOG EVENTS. Its rows are not held in memory, because one statement may have a gigabyte, and so have no names. */
@@ -57,10 +59,38 @@ static char *quote(void *sql, const char *text)
 	return sql_quote(sql, text);
 }
 
+/* Returns where MariaDB's event at an offset ends, or 0 if it is incomplete. */
+static uint64_t event_end(const struct context *ctx, const struct relay_listing *listing, uint64_t at)
+{
+	_cleanup_(file_unmap) struct file_map map = {0};
+	if (!at || ctx->dialect->from.flavour != GTID_FLAVOUR_MARIADB || file_map(listing->path, &map, NULL))
+		return 0;
+	return encrypted_end(map.bytes, map.size, (size_t)at);
+}
+
+/* Tells whether an event is complete, and may be too large for the server to list. Such an event has rows, and neither begins nor ends a
+ * transaction, so it can be passed over. Taken for a torn end, it would hide all commits behind it. */
+static bool event_is_large(const struct context *ctx, const struct relay_listing *listing, uint64_t at)
+{
+	return event_end(ctx, listing, at) > at + PACKET_LIMIT_MIN;
+}
+
+/* Goes on behind an event that the server has refused, if that was for its size. Otherwise the file ends there. */
+static void refusal_judge(const struct context *ctx, struct relay_listing *listing)
+{
+	uint64_t refused_at = event_end(ctx, listing, listing->last_at);
+	bool goes_on = event_is_large(ctx, listing, refused_at);
+	if (goes_on)
+		listing->last_at = refused_at;
+	listing->end = goes_on ? BINLOG_ENCRYPTED : BINLOG_TORN;
+}
+
 int relay_listing_advance(struct context *ctx, struct relay_listing *listing, struct error *err)
 {
 	const char *name = basename(listing->path);
-	_cleanup_free_ char *from = str_printf("%llu", (unsigned long long)(listing->last_at ? listing->last_at : MAGIC_BYTES)),
+	bool passes_over = event_is_large(ctx, listing, listing->last_at);
+	uint64_t from_at = passes_over ? event_end(ctx, listing, listing->last_at) : listing->last_at;
+	_cleanup_free_ char *from = str_printf("%llu", (unsigned long long)(from_at ? from_at : MAGIC_BYTES)),
 			    *most = str_printf("%d", PAGE_EVENTS);
 	const struct statement_arg args[] = {
 	    {.name = "file", .text = name}, {.name = "position", .text = from}, {.name = "count", .text = most}};
@@ -68,6 +98,7 @@ int relay_listing_advance(struct context *ctx, struct relay_listing *listing, st
 	    statement_render(dialect_statement(ctx->dialect, STATEMENT_RELAY_EVENTS), args, ARRAY_LENGTH(args), quote, ctx->sql);
 	const uint64_t before = listing->last_at;
 	struct page page = {.listing = listing, .decrypts = before || ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL};
+	page.decrypted = passes_over;
 	enum sql_outcome outcome = sql_each(ctx->sql, query, ctx->deadline_ms, row_take, &page, err);
 	/* MySQL lists all events of a compressed transaction with one offset. */
 	if (outcome == SQL_OK && page.rows >= PAGE_EVENTS && listing->last_at == before)
@@ -75,7 +106,7 @@ int relay_listing_advance(struct context *ctx, struct relay_listing *listing, st
 	if (outcome == SQL_OK)
 		listing->end = page.rows < PAGE_EVENTS ? BINLOG_WHOLE : BINLOG_ENCRYPTED;
 	else if (outcome == SQL_REFUSED && sql_errno(ctx->sql) == ERROR_UNREADABLE && page.decrypted)
-		listing->end = BINLOG_TORN;
+		refusal_judge(ctx, listing);
 	else
 		return error_wrap(err, "the server cannot read its encrypted relay log %s", name);
 	return 0;
