@@ -681,7 +681,10 @@ static const char *follow_law(enum decision decision, const struct verdict *v)
 	const struct peer_facts *source = facts_find(&facts, v->target);
 
 	LAW(facts.peers_known == TRI_YES && source);
-	LAW(drained() && facts.filling != TRI_YES);
+	/* Only while all writes wait for a replica may one drop what it has received, and only what the primary has. */
+	bool fetches_again = decision != ROUND && decision != PROMOTE && newest()->mode != RECORD_MAJORITY &&
+			     facts.server.receiver == THREAD_STOPPED && gtid_set_contains(source->position, facts.server.received);
+	LAW((drained() || fetches_again) && facts.filling != TRI_YES);
 	LAW(facts.server.writable != TRI_YES);
 	/* The candidate fetches from whoever holds more, the others attach to the candidate: both in this very round. */
 	if (decision == ROUND || decision == PROMOTE) {
@@ -708,13 +711,13 @@ static bool step_is_of(enum decision decision, enum step step)
 			1ul << STEP_START_APPLIER | 1ul << STEP_FOLLOW | 1ul << STEP_PROVISION | 1ul << STEP_MARK | 1ul << STEP_RECORD |
 			1ul << STEP_RELEASE_COMMITS | 1ul << STEP_TELL | 1ul << STEP_PUBLISH | 1ul << STEP_CUT_OUTSIDERS | 1ul << STEP_COPY_POSITION |
 			1ul << STEP_DROP_ASIDE | 1ul << STEP_DONATE | 1ul << STEP_FORGET_SOURCE | 1ul << STEP_HOLD_BINLOGS |
-			1ul << STEP_EXPIRE_BINLOGS | 1ul << STEP_PURGE_BINLOGS | 1ul << STEP_KILL_SESSIONS | 1ul << STEP_SEMISYNC_SOURCE_OFF |
+			1ul << STEP_EXPIRE_BINLOGS | 1ul << STEP_PURGE_BINLOGS | 1ul << STEP_KILL_SESSIONS | 1ul << STEP_CUT_HOLDERS | 1ul << STEP_SEMISYNC_SOURCE_OFF |
 			1ul << STEP_FREE_COPY,
 	    [START] = 1ul << STEP_INITIALISE | 1ul << STEP_LAUNCH | 1ul << STEP_LAUNCH_BEHIND | 1ul << STEP_CUT_TAIL | 1ul << STEP_DEFER |
 		      1ul << STEP_CLOSE_WRITES | 1ul << STEP_FORGET_ROLE | 1ul << STEP_SYSVARS_REPLICA | 1ul << STEP_SEMISYNC_SOURCE_OFF |
 		      1ul << STEP_SEMISYNC_REPLICA | 1ul << STEP_PUBLISH | 1ul << STEP_STOP_RECEIVER | 1ul << STEP_START_APPLIER |
 		      1ul << STEP_FOLLOW | 1ul << STEP_PROVISION | 1ul << STEP_KILL_SERVER | 1ul << STEP_PLACE_COPY |
-		      1ul << STEP_SET_ASIDE | 1ul << STEP_COPY_POSITION | 1ul << STEP_FORGET_SOURCE,
+		      1ul << STEP_SET_ASIDE | 1ul << STEP_COPY_POSITION | 1ul << STEP_FORGET_SOURCE | 1ul << STEP_CUT_HOLDERS,
 	    [STOP] = 1ul << STEP_KILL_WORKER | 1ul << STEP_KILL_SERVER | 1ul << STEP_SHUTDOWN,
 	    [PROMOTE] = 1ul << STEP_CLOSE_WRITES | 1ul << STEP_PUBLISH | 1ul << STEP_STOP_RECEIVER | 1ul << STEP_START_APPLIER |
 			1ul << STEP_FOLLOW | 1ul << STEP_FORGET_SOURCE | 1ul << STEP_BOOTSTRAP | 1ul << STEP_SYSVARS_PRIMARY |
@@ -727,7 +730,7 @@ static bool step_is_of(enum decision decision, enum step step)
 		      1ul << STEP_FOLLOW | 1ul << STEP_START_APPLIER | 1ul << STEP_FORGET_SOURCE | 1ul << STEP_KILL_WORKER |
 		      1ul << STEP_CUT_HOLDERS,
 	    [FOLLOW] = 1ul << STEP_STOP_RECEIVER | 1ul << STEP_START_APPLIER | 1ul << STEP_FOLLOW | 1ul << STEP_PROVISION |
-		       1ul << STEP_COPY_POSITION | 1ul << STEP_FORGET_SOURCE,
+		       1ul << STEP_COPY_POSITION | 1ul << STEP_FORGET_SOURCE | 1ul << STEP_CUT_HOLDERS,
 	    [KEEP] = 1ul << STEP_RECORD | 1ul << STEP_SYNCED | 1ul << STEP_NONE,
 	};
 
@@ -979,8 +982,9 @@ static const char *step_law(enum decision decision, const struct verdict *v)
 			LAW(facts.peers[i].data != TRI_YES && facts.peers[i].role != ROLE_PRIMARY);
 		LAW(decision != ROUND || (facts.filling == TRI_NO && !facts.site.name && gtid_set_empty(server->executed)));
 		break;
-	case STEP_CUT_HOLDERS: /* whoever reads from a server that is not about to be the primary goes on */
-		LAW(decision == PROMOTE || str_equal(config.instance.notify_promote, config.instance.node));
+	case STEP_CUT_HOLDERS: /* whoever reads from a server that is not about to be the primary goes on, unless writes wait for it */
+		LAW(decision == PROMOTE || str_equal(config.instance.notify_promote, config.instance.node) ||
+		    (facts_primary(&facts) && newest()->mode != RECORD_MAJORITY));
 		LAW(server->writable == TRI_NO && facts.local_role == ROLE_REPLICA && server->lock && server_drained(server) == TRI_NO);
 		break;
 	case STEP_NEW_GENERATION:

@@ -329,6 +329,8 @@ static void follow(struct node *node, struct node *source, const struct facts *f
 		node->facts.promised = peer->epoch;
 	if (world.far)
 		node->facts.server.replica_on = tri_of(source != world.far);
+	if (node->facts.server.replica_on == TRI_YES && node->received & ~node->logged)
+		amnesia_begins(node, AMNESIA_POWER, node->facts.promised);
 	node->facts.source_set = TRI_YES;
 	node->facts.server.source_on = TRI_NO;
 	server_commit(node);

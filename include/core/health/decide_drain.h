@@ -21,6 +21,8 @@ char *failover_delay_text(const struct facts *facts);
 struct verdict decide_held_up(const struct server_facts *server);
 /* What it has received will not be applied within a round. */
 bool server_needs_long(const struct server_facts *server);
+/* Tells whether its applier has ended no transaction for a while. */
+bool server_stands_still(const struct server_facts *server);
 /* Another node that holds all that this candidate holds, and will have applied it so much sooner that a second election pays; NULL: none. */
 const struct peer_facts *facts_ready_sooner(const struct config *config, const struct facts *facts);
 

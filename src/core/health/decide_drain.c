@@ -79,9 +79,14 @@ char *failover_delay_text(const struct facts *facts)
 			  grey->statement ? grey->statement : "a large transaction");
 }
 
+bool server_stands_still(const struct server_facts *server)
+{
+	return server->still_ms >= STILL_MS;
+}
+
 bool server_needs_long(const struct server_facts *server)
 {
-	return server->left_ms > ELECTION_MS || server->still_ms >= STILL_MS;
+	return server->left_ms > ELECTION_MS || server_stands_still(server);
 }
 
 /* Reported in this round, and holds all that this node holds: it need not fetch anything from here. */

@@ -19,6 +19,7 @@
 #include "core/facts/votes.h"
 #include "core/facts/witness.h"
 #include "core/health/decide_drain.h"
+#include "core/health/durability.h"
 #include "core/replica/difference.h"
 
 static char *fill_command(const struct config *config)
@@ -330,6 +331,37 @@ static struct verdict decide_empty(const struct config *config, const struct fac
 	return provision(config, facts, primary, why);
 }
 
+/* Tells whether no client can write before this replica follows: the primary's marker is not acknowledged, and it does not go on alone. */
+static bool is_awaited_by(const struct config *config, const struct facts *facts, const struct peer_facts *source)
+{
+	const struct record *record = facts_record(facts);
+	bool has_no_replica = source->role == ROLE_PRIMARY && record->epoch == source->epoch && record->mode != RECORD_MAJORITY;
+	return has_no_replica && facts->server.replica_on == TRI_YES && durability_insists(config, facts);
+}
+
+/* Tells whether a replica should follow now, and fetch again what it has not applied:
+ *  1. Applying takes long. A server that stands still within one statement could not be stopped, and only MySQL from 8.0 on needs no stop.
+ *  2. The primary has all of it, and still has it in its binary logs.
+ * The replica then vouches for nothing until it has that back (rule 18). */
+static bool should_fetch_again(const struct server_facts *server, const struct peer_facts *primary)
+{
+	bool applier_may_run_on = server->flavour == GTID_FLAVOUR_MYSQL && server->series >= 800;
+	bool takes_long = server_needs_long(server) && (applier_may_run_on || !server_stands_still(server));
+	_cleanup_gtid_ struct gtid_set *held = server_held(server);
+	bool is_served = !primary->purged || gtid_set_contains(server->executed, primary->purged);
+	return takes_long && is_served && primary->asked == TRI_YES && gtid_set_contains(primary->position, held);
+}
+
+/* Hastens a replica that has yet to apply its relay log, while all writes wait for it. STEP_NONE: nothing would help. */
+static struct verdict decide_awaited(const struct facts *facts, const struct peer_facts *primary)
+{
+	struct verdict cut = decide_held_up(&facts->server);
+	if (cut.step != STEP_NONE || !should_fetch_again(&facts->server, primary))
+		return cut;
+	return verdict_target(STEP_FOLLOW, primary->name, "follows %s before it has applied all, because writes wait for a replica",
+			      primary->name);
+}
+
 /* Only a server that has applied what it received may change its source: MariaDB drops the relay log then, MySQL may. */
 static struct verdict decide_attach(const struct config *config, const struct facts *facts, const struct peer_facts *source)
 {
@@ -359,6 +391,10 @@ static struct verdict decide_attach(const struct config *config, const struct fa
 		return verdict_step(STEP_STOP_RECEIVER, "replicates from another server than %s", source->name);
 	if (server->applier == THREAD_STOPPED)
 		return verdict_step(STEP_START_APPLIER, "applies what it has received, before it follows %s", source->name);
+	struct verdict hastened = is_awaited_by(config, facts, source) ? decide_awaited(facts, source) : (struct verdict){0};
+	bool may_look = facts->patience_over != TRI_YES && facts->deadline_near != TRI_YES;
+	if (hastened.step == STEP_FOLLOW || (hastened.step != STEP_NONE && may_look))
+		return hastened;
 	/* The address waits for a notification, and as long as a monitor runs here Pacemaker may begin none on the primary, which is to go alone. */
 	bool held_up = (config->instance.interval_ms || config->instance.notify_type) &&
 		       (facts->patience_over == TRI_YES || server_needs_long(server));

@@ -28,6 +28,7 @@
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
+#include "run/observe/amnesia.h"
 #include "run/observe/observe_server.h"
 #include "run/replication/trust.h"
 
@@ -208,7 +209,7 @@ static bool applier_stays(const struct context *ctx, const struct facts *facts, 
 	const struct server_facts *server = &facts->server;
 	return dialect_statement(ctx->dialect, STATEMENT_SET_RECEIVER) && server->has_source == TRI_YES && server->source_on == TRI_NO &&
 	       server->auto_position == TRI_YES && server->delay_s == delay_s && server->applier == THREAD_RUNNING &&
-	       !server->applier_error && server_drained(server) == TRI_YES;
+	       !server->applier_error && (server_drained(server) == TRI_YES || server->replica_on == TRI_YES);
 }
 
 static int receiver_move(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, struct error *err)
@@ -226,6 +227,10 @@ static int receiver_move(struct context *ctx, const struct facts *facts, const s
 static int replication_move(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, uint64_t delay_s,
 			    struct error *err)
 {
+	/* The relay log is about to go, with commits that this node may have acknowledged. */
+	bool forgets = facts->server.replica_on == TRI_YES && server_drained(&facts->server) == TRI_NO;
+	if (forgets && amnesia_note(ctx, AMNESIA_POWER, facts->promised > peer->epoch ? facts->promised : peer->epoch, err))
+		return -1;
 	if (facts->server.has_source == TRI_YES && replication_stop(ctx, facts, err))
 		return -1;
 	/* A replica whose source side is on would wait for acknowledgements of what it applies. */
