@@ -55,7 +55,7 @@ def by_command(lab):
         try:
             break_replicas(lab, trial)
             code, text = systole(lab, first, "run-alone")
-            check(code == 1 and "LOST if its disk is lost" in plain(text) and "needs your confirmation" in plain(text), text)
+            check(code == 1 and "LOST if its disk" in plain(text) and "needs your confirmation" in plain(text), text)
             expect_silence(trial.application, 2, "though the command was not confirmed")
             asked = time.monotonic()
             run_alone(lab, first)

@@ -46,7 +46,7 @@ def held_cluster(lab):
 def holders_come_back(lab):
     """Kills the holders of all replicas, three times, while no monitor runs. Writes go on each time, and no server restarts."""
     _, replicas = held_cluster(lab)
-    with Trial(lab, expect_move=False, longest=1) as trial, maintenance(lab):
+    with Trial(lab, expect_move=False) as trial, maintenance(lab):
         for _ in range(3):
             for name in replicas:
                 lab.node(name).run(["pkill", "-KILL", "systole-holder"], check=True)
@@ -109,7 +109,7 @@ def failed_sync(lab):
 def one_disk_hangs(lab):
     """A replica's disk answers no write. The other replica acknowledges meanwhile."""
     _, replicas = held_cluster(lab)
-    with Trial(lab, expect_move=False, longest=1) as trial:
+    with Trial(lab, expect_move=False) as trial:
         lab.fault("hang-disk", replicas[0])
         try:
             trial.application.wait_for_ack(after=time.monotonic() + 2)

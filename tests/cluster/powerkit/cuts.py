@@ -99,9 +99,9 @@ def without_sync(lab):
             stack.enter_context(syncs_answer(lab, name, "retval=0"))
         application.wait_for_ack(after=time.monotonic() + 1)
     log = cut(lab, replicas, take_out, rotates=False)
-    lost = log.lost(lab.rows(go_on_without(lab, primary, replicas)))
-    check(lost, "nothing was lost: the lab's power cut shows nothing")
-    return f"lost {len(lost)} of {len(log.acked)}"
+    missing = log.lost(lab.rows(go_on_without(lab, primary, replicas)))
+    check(missing, "every row is there: the lab's power cut shows nothing")
+    return f"lost {len(missing)} of {len(log.acked)}"
 
 
 def without_queue(lab):
