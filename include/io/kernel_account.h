@@ -6,8 +6,12 @@
 
 #include "base/error.h"
 
+#define NOBODY_ID 65534 /* the kernel's, as a user and as a group */
+
 /* Makes this process one of that account, for good. It keeps what it has open, and still ends with its parent if it did before. */
 int kernel_become(uid_t uid, gid_t gid, struct error *err);
+/* The same, and it can read the same files, but its sockets are of the group NOBODY_ID. That tells them from the account's own. */
+int kernel_become_guest(uid_t uid, gid_t gid, struct error *err);
 int kernel_become_nobody(struct error *err);
 
 #endif

@@ -15,11 +15,13 @@
 struct queue_rules {
 	const char *table;
 	uid_t user;
+	gid_t group;
 	uint16_t port; /* at the other end */
 	uint16_t queue;
 };
 
-/* Replaces the table's rules in one step. They queue each SYN, and each segment with data, of IPv4 and IPv6. */
+/* Replaces the table's rules in one step. They queue each SYN, and each segment with data, of IPv4 and IPv6.
+ * They spare the user's guests (kernel_become_guest), so that a probe of the source does not depend on the queue. */
 int net_queue_rules_set(int owner, const struct queue_rules *rules, struct error *err);
 /* Removes the table, if it is there. */
 int net_queue_rules_remove(int owner, const char *table, struct error *err);

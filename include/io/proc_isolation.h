@@ -33,7 +33,7 @@ struct unprivileged_call {
 	size_t answer_size;
 };
 
-/* Runs the work in a child of that account, which has none of this process's descriptors, and waits for it. The work fills in an answer that is
+/* Runs the work in a guest of that account, which has none of this process's descriptors, and waits for it. The work fills in an answer that is
  * zero at first. The caller must check *ret_answer like any input: its strings may lack their ends. */
 int proc_call_unprivileged(const struct unprivileged_call *call, void *ret_answer, struct error *err);
 

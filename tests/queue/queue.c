@@ -10,6 +10,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "io/kernel_account.h"
 #include "io/net_queue.h"
 
 enum {
@@ -98,7 +99,7 @@ static void expect_passes(int listener, uid_t user, uint16_t port, const char *w
 int main(void)
 {
 	struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP};
-	const struct queue_rules rules = {.table = TABLE, .user = SERVER_USER, .port = SOURCE_PORT, .queue = SOURCE_PORT};
+	struct queue_rules rules = {.table = TABLE, .user = SERVER_USER, .port = SOURCE_PORT, .queue = SOURCE_PORT};
 	expect(ioctl(socket(AF_INET, SOCK_DGRAM, 0), SIOCSIFFLAGS, &loopback) == 0, "a network");
 	int listener = listener_open(SOURCE_PORT), other_listener = listener_open(OTHER_PORT), replica;
 	int owner = socket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER), stranger = socket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER);
@@ -109,9 +110,15 @@ int main(void)
 	expect(net_queue_rules_remove(stranger, TABLE, &err) != 0, "only the owner removes the rules");
 
 	(void)replica_check(listener, "::ffff:127.0.0.1", &replica);
-	int source = replica_check(listener, "::1", &replica);
+	(void)replica_check(listener, "::1", &replica);
 	expect_passes(listener, OTHER_USER, SOURCE_PORT, "another user is not held");
 	expect_passes(other_listener, SERVER_USER, OTHER_PORT, "another port is not held");
+
+	setfsgid(NOBODY_ID);
+	expect_passes(listener, SERVER_USER, SOURCE_PORT, "a guest of the user is not held");
+	rules.group = NOBODY_ID;
+	expect(net_queue_rules_set(owner, &rules, &err) == 0, "the rules are set for a server of the guests' group");
+	int source = replica_check(listener, "::1", &replica);
 
 	close(queue.fd);
 	expect(write(replica, "a", 1) == 1 && !is_readable(source, 4 * SILENCE_MS), "without a listener nothing passes");

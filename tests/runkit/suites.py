@@ -129,7 +129,7 @@ IN_LABS = [
     *on("mysql", "cnf", "a cluster starts and fails over with them", suite("cluster/files", *only(*CLUSTER_FILES)), 4),
     *on("mariadb", "failover", "a real cluster under load: killed, stopped, cut off, moved", suite("cluster/failover", "--failovers", "3"), 5),
     *on("mysql", "failover", "the same with fencing", suite("cluster/failover", "--failovers", "3", "--with-fencing"), 5),
-    *on("mariadb mysql", "durability", "replicas, power and whole nodes taken away: what was acknowledged stays", suite("cluster/durability"), 15),
+    *on("mariadb mysql", "durability", "replicas, power and whole nodes taken away: what was acknowledged stays", suite("cluster/durability"), 24),
     *on("mariadb mysql", "isolation", "an isolated primary acknowledges nothing once another is promoted", suite("cluster/isolation", "--runs", "1"), 1),
     *on("mariadb", "isolation-old", "the same as on Linux 4.18", suite("cluster/isolation", "--runs", "1", "--old-kernel"), 1),
     *on("mariadb mysql", "rejoin", "nodes diverge, were away for too long, are filled again and killed at it",

@@ -4,6 +4,7 @@
  *     table inet NAME { flags owner; chain output { type filter hook output priority -450;
  *         meta l4proto != tcp accept
  *         tcp dport != PORT accept
+ *         meta skgid nogroup accept                                         unless that is the user's group
  *         meta skuid USER tcp flags syn queue num QUEUE
  *         meta skuid USER tcp doff 5 @th,160,8 >= 0 queue num QUEUE         and so on, for each length of a TCP header
  *     } }
@@ -19,6 +20,8 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/xt_NFQUEUE.h>
 #include <string.h>
+
+#include "io/kernel_account.h"
 
 #define CHAIN "output"
 
@@ -221,6 +224,8 @@ static void rule_begin(struct batch *batch, const char *table)
 
 static int rules_send(int owner, const struct queue_rules *rules, enum queue_way way)
 {
+	const uint16_t port = htons(rules->port);
+	const uint32_t guests = NOBODY_ID;
 	struct batch batch = {0};
 	table_begin(&batch, rules->table);
 	chain_add(&batch, rules->table);
@@ -231,9 +236,16 @@ static int rules_send(int owner, const struct queue_rules *rules, enum queue_way
 	packet_accept(&batch);
 
 	rule_begin(&batch, rules->table);
-	segment_load(&batch, TCP_PORT_AT, sizeof(rules->port));
-	compare(&batch, NFT_CMP_NEQ, &(uint16_t){htons(rules->port)}, sizeof(rules->port));
+	segment_load(&batch, TCP_PORT_AT, sizeof(port));
+	compare(&batch, NFT_CMP_NEQ, &port, sizeof(port));
 	packet_accept(&batch);
+
+	if (rules->group != guests) {
+		rule_begin(&batch, rules->table);
+		meta_load(&batch, NFT_META_SKGID);
+		compare(&batch, NFT_CMP_EQ, &guests, sizeof(guests));
+		packet_accept(&batch);
+	}
 
 	rule_begin(&batch, rules->table);
 	user_require(&batch, rules->user);

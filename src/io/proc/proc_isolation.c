@@ -145,7 +145,7 @@ static bool descriptors_void(void)
 
 static int child_run(const struct unprivileged_call *call, void *answer)
 {
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) || !descriptors_void() || kernel_become(call->uid, call->gid, NULL))
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) || !descriptors_void() || kernel_become_guest(call->uid, call->gid, NULL))
 		return 1;
 	call->work(call->data, answer);
 	return 0;

@@ -11,8 +11,6 @@
 #include "base/parse.h"
 #include "base/str.h"
 
-#define NOBODY_ID 65534 /* the kernel's, for a system that has no such user */
-
 /* Tells whether this process is an ordinary user's, who is the root and only user of a user namespace. */
 static bool root_is_only_a_name(void)
 {
@@ -42,7 +40,7 @@ static int groups_take(uid_t uid, gid_t gid)
 	return user ? initgroups(user->pw_name, gid) : setgroups(0, NULL);
 }
 
-int kernel_become(uid_t uid, gid_t gid, struct error *err)
+static int become(uid_t uid, gid_t gid, gid_t own_gid, struct error *err)
 {
 	pid_t parent = getppid();
 	int death_signal = 0;
@@ -50,13 +48,23 @@ int kernel_become(uid_t uid, gid_t gid, struct error *err)
 		return 0;
 	(void)prctl(PR_GET_PDEATHSIG, &death_signal);
 	/* Other processes of the account must not read this one's memory, which has keys or passwords. */
-	if (groups_take(uid, gid) || setresgid(gid, gid, gid) || setresuid(uid, uid, uid) || prctl(PR_SET_DUMPABLE, 0) ||
+	if (groups_take(uid, gid) || setresgid(own_gid, own_gid, own_gid) || setresuid(uid, uid, uid) || prctl(PR_SET_DUMPABLE, 0) ||
 	    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
 		return error_set(err, OCF_ERR_PERM, "cannot change from root to user id %u: %s", (unsigned int)uid, strerror(errno));
 	/* The change of user has cleared that signal. */
 	if (death_signal && (prctl(PR_SET_PDEATHSIG, death_signal) || getppid() != parent))
 		return error_set(err, OCF_ERR_GENERIC, "the process that started this one has ended");
 	return 0;
+}
+
+int kernel_become(uid_t uid, gid_t gid, struct error *err)
+{
+	return become(uid, gid, gid, err);
+}
+
+int kernel_become_guest(uid_t uid, gid_t gid, struct error *err)
+{
+	return become(uid, gid, NOBODY_ID, err);
 }
 
 int kernel_become_nobody(struct error *err)

@@ -30,6 +30,7 @@ enum {
 struct holder {
 	const struct context *ctx;
 	uint16_t port;
+	gid_t group; /* the server's */
 	struct net_queue queue;
 	struct relay_head head;
 	bool has_failed;
@@ -82,7 +83,7 @@ static int rules_set(const struct holder *holder, struct error *err)
 {
 	const struct context *ctx = holder->ctx;
 	_cleanup_free_ char *table = table_name(ctx);
-	const struct queue_rules rules = {.table = table, .user = holder->head.owner, .port = holder->port, .queue = holder->queue.number};
+	const struct queue_rules rules = {.table = table, .user = holder->head.owner, .group = holder->group, .port = holder->port, .queue = holder->queue.number};
 	int owner;
 	if (proc_filter_owner(&ctx->server, &owner, err))
 		return -1;
@@ -106,8 +107,7 @@ static int sync_rehearse(struct holder *holder, struct error *err)
 static int holder_begin(struct holder *holder, struct error *err)
 {
 	const struct context *ctx = holder->ctx;
-	gid_t group;
-	if (account_ids(ctx->config.user, ctx->config.group, &holder->head.owner, &group, err))
+	if (account_ids(ctx->config.user, ctx->config.group, &holder->head.owner, &holder->group, err))
 		return -1;
 	if (!holder_port(ctx) && sync_rehearse(holder, err))
 		return -1;

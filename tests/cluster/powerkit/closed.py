@@ -13,6 +13,7 @@ from topologykit.maintenance import hands_off
 
 from .look import TABLE, holder, syncs_answer, syncs_each_event, wait_held
 
+PROBE_NOTE = "/run/systole/db/probe"
 UNDER_WAY_S = 0.5       # acknowledgements that were released before a fault have reached the clients by then
 
 
@@ -118,6 +119,18 @@ def one_disk_hangs(lab):
     return trial.note
 
 
+def probe_is_not_held(lab):
+    """A replica's holder stands still. Its probes of the virtual IP still get through, so that the primary is not blamed."""
+    _, (name, _) = held_cluster(lab)
+    node = lab.node(name)
+    with holders_stopped(lab, [name]):
+        for _ in range(2):      # the first may have begun before
+            node.run(["rm", "-f", PROBE_NOTE], check=True)
+            lab.wait_until(lambda: node.run(["cat", PROBE_NOTE]).returncode == 0, 30, "a probe")
+        result = node.run(["cat", PROBE_NOTE]).stdout
+    check(result.split()[1:] == ["ok"], f"the probe says: {result}")
+
+
 def roles_change(lab):
     """After a switchover the new primary has neither holder nor rules, and the old one has both."""
     primary, replicas = held_cluster(lab)
@@ -196,6 +209,7 @@ FIREWALLS = [("acknowledgements are held beside ufw", beside(firewalls.UFW)),
              ("acknowledgements are held beside firewalld", beside(firewalls.FIREWALLD))]
 TESTS = [("a killed holder is back at once, also in maintenance mode", holders_come_back),
          ("a hanging disk holds only its own replica's acknowledgements", one_disk_hangs),
+         ("a holder that stands still does not fail the probe of the virtual IP", probe_is_not_held),
          ("the rules follow the roles", roles_change),
          ("without Systole's processes nothing is acknowledged, not by a dead server either", nothing_passes),
          ("after a failed sync nothing is acknowledged until the server is restarted", failed_sync),
