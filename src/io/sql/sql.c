@@ -81,6 +81,15 @@ const char *sql_server_info(const struct sql *sql)
 	return module->server_info(sql);
 }
 
+/* Drops what arrives on a socket, until the other end closes it. */
+static void close_await(struct pollfd *connection, uint64_t deadline_ms)
+{
+	char dropped[16384];
+	while (clock_left_ms(deadline_ms) && poll(connection, 1, (int)clock_left_ms(deadline_ms)) > 0 &&
+	       recv(connection->fd, dropped, sizeof(dropped), MSG_DONTWAIT) > 0)
+		continue;
+}
+
 bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, uint32_t server_id, uint64_t deadline_ms)
 {
 	enum { HEADER = 4, COM_BINLOG_DUMP = 0x12, NON_BLOCKING = 1 };
@@ -100,7 +109,10 @@ bool sql_request_binlog(struct sql *sql, const char *file, uint32_t position, ui
 		return false;
 	request.header = htole32((uint32_t)(size - HEADER));
 	memcpy(request.file, file, strlen(file));
-	return send(connection.fd, &request, size, MSG_NOSIGNAL) == (ssize_t)size &&
-	       poll(&connection, 1, (int)clock_left_ms(deadline_ms)) > 0 &&
-	       recv(connection.fd, answer, sizeof(answer), MSG_DONTWAIT) == (ssize_t)sizeof(answer) && answer[HEADER] == 0;
+	bool is_taken = send(connection.fd, &request, size, MSG_NOSIGNAL) == (ssize_t)size &&
+			poll(&connection, 1, (int)clock_left_ms(deadline_ms)) > 0 &&
+			recv(connection.fd, answer, sizeof(answer), MSG_DONTWAIT) == (ssize_t)sizeof(answer) && answer[HEADER] == 0;
+	if (is_taken) /* until then the session would pass for an external replica */
+		close_await(&connection, deadline_ms);
+	return is_taken;
 }

@@ -151,6 +151,8 @@ def both_empty(lab, prepared=True):
         lab.cleanup()
         note = wait_for_first_copy(lab, trial)
         wait_acknowledging(lab)
+        text = plain(systole(lab, trial.before)[1])
+        check("external replica" not in text, f"the session that has freed the copy passes for a replica: {text}")
     return f"{note}; {trial.note}"
 
 
