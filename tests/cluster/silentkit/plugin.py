@@ -229,6 +229,7 @@ def privileged_writes(lab):
     lab.sql(name, "SET sql_log_bin = 0; CALL ro.inserts(); DELETE FROM ro.t WHERE id = 3")
     opened = over_network(lab, name, "SET sql_log_bin = 0; SET GLOBAL read_only = OFF; CREATE DATABASE ro_made; DROP DATABASE ro_made")
     check(opened.ok, f"an administrator who has switched read_only off cannot write: {opened.stderr}")
+    lab.wait_until(lambda: lab.sql(name, "SELECT @@GLOBAL.read_only + 0") != [["0"]], 30, "the monitor to switch read_only on again")
     lab.sql(primary, "DROP DATABASE ro; DROP USER mighty")
     wait_whole(lab)
 
