@@ -13,6 +13,10 @@ const struct peer_facts *facts_primary(const struct facts *facts);
 bool facts_without_primary(const struct facts *facts);
 /* Tells whether a server's source has that node's address and port. */
 bool source_is(const struct server_facts *server, const struct peer_facts *peer);
+/* Tells whether a MariaDB replica that is still applying can follow a primary by starting its receiver again. That must be its source
+ * already, and must not have reused a GTID of its relay log. Of three voters, one that has rolled commits back is elected only with the
+ * reports of both others, and has fetched all that they hold. */
+bool receiver_may_resume(const struct facts *facts, const struct peer_facts *primary);
 /* This node replicates from the other site. */
 bool facts_on_site(const struct facts *facts);
 /* In the other site's place is the old primary of a database that is being adopted. Its commits may wait for these nodes. */

@@ -95,3 +95,12 @@ bool facts_leaf(const struct facts *facts)
 {
 	return facts->source && facts->local_role != ROLE_PRIMARY && facts->server.replica_on != TRI_YES;
 }
+
+bool receiver_may_resume(const struct facts *facts, const struct peer_facts *primary)
+{
+	const struct server_facts *server = &facts->server;
+	bool has_reported = primary->role == ROLE_PRIMARY && facts->promised >= primary->epoch && primary->record.voters <= 3;
+	bool only_applies = server->receiver == THREAD_STOPPED && server->applier == THREAD_RUNNING && server_drained(server) == TRI_NO;
+	return server->flavour == GTID_FLAVOUR_MARIADB && server->replica_on == TRI_YES && server->source_on == TRI_NO && only_applies &&
+	       has_reported && source_is(server, primary);
+}

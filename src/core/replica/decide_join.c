@@ -340,12 +340,14 @@ static bool is_awaited_by(const struct config *config, const struct facts *facts
 }
 
 /* Tells whether a replica should follow now, and fetch again what it has not applied:
- *  1. Applying takes long. A server that stands still within one statement could not be stopped, and only MySQL from 8.0 on needs no stop.
+ *  1. Applying takes long. A server that stands still within one statement could not be stopped. MySQL from 8.0 on needs no stop,
+ *     and neither does MariaDB if its source is the primary again.
  *  2. The primary has all of it, and still has it in its binary logs.
  * The replica then vouches for nothing until it has that back (rule 18). */
-static bool should_fetch_again(const struct server_facts *server, const struct peer_facts *primary)
+static bool should_fetch_again(const struct facts *facts, const struct peer_facts *primary)
 {
-	bool applier_may_run_on = server->flavour == GTID_FLAVOUR_MYSQL && server->series >= 800;
+	const struct server_facts *server = &facts->server;
+	bool applier_may_run_on = (server->flavour == GTID_FLAVOUR_MYSQL && server->series >= 800) || receiver_may_resume(facts, primary);
 	bool takes_long = server_needs_long(server) && (applier_may_run_on || !server_stands_still(server));
 	_cleanup_gtid_ struct gtid_set *held = server_held(server);
 	bool is_served = !primary->purged || gtid_set_contains(server->executed, primary->purged);
@@ -356,7 +358,7 @@ static bool should_fetch_again(const struct server_facts *server, const struct p
 static struct verdict decide_awaited(const struct facts *facts, const struct peer_facts *primary)
 {
 	struct verdict cut = decide_held_up(&facts->server);
-	if (cut.step != STEP_NONE || !should_fetch_again(&facts->server, primary))
+	if (cut.step != STEP_NONE || !should_fetch_again(facts, primary))
 		return cut;
 	return verdict_target(STEP_FOLLOW, primary->name, "follows %s before it has applied all, because writes wait for a replica",
 			      primary->name);

@@ -231,6 +231,8 @@ static int replication_move(struct context *ctx, const struct facts *facts, cons
 	bool forgets = facts->server.replica_on == TRI_YES && server_drained(&facts->server) == TRI_NO;
 	if (forgets && amnesia_note(ctx, AMNESIA_POWER, facts->promised > peer->epoch ? facts->promised : peer->epoch, err))
 		return -1;
+	if (receiver_may_resume(facts, peer)) /* it keeps the relay log, unless the applier has just stopped */
+		return context_do(ctx, STATEMENT_RESUME_REPLICATION, err, NULL);
 	if (facts->server.has_source == TRI_YES && replication_stop(ctx, facts, err))
 		return -1;
 	/* A replica whose source side is on would wait for acknowledgements of what it applies. */
