@@ -24,7 +24,7 @@ static int call(const struct context *ctx, const char *verb, const char *peers, 
 	if (str_equal(verb, "resume"))
 		return filter_resume(ctx, err);
 	if (str_equal(verb, "prefer"))
-		return filter_prefer_peers(ctx, peers, err);
+		return filter_prefer_peers(ctx, peers, 2, err);
 	if (str_equal(verb, "mute"))
 		return filter_mute_client(ctx, 999, err);
 	if (str_equal(verb, "check"))

@@ -22,8 +22,10 @@ int filter_suspend(const struct context *ctx, const struct suspension *suspensio
 bool filter_is_missing(const struct context *ctx);
 /* Removes the filter of filter_suspend(), if there is one, and undoes local_socket_hide(). */
 int filter_resume(const struct context *ctx, struct error *err);
-/* Leaves new connections unanswered for two seconds, except those of `peers`. It ends by itself. */
-int filter_prefer_peers(const struct context *ctx, const char *peers, struct error *err);
+/* Leaves new connections unanswered for so long, except those of `peers`. It ends by itself. */
+int filter_prefer_peers(const struct context *ctx, const char *peers, unsigned int seconds, struct error *err);
+/* Ends that early. */
+int filter_admit_all(const struct context *ctx, struct error *err);
 /* Asks nft and the kernel whether filter_suspend() would work, and changes nothing. */
 int filter_check(bool silences, struct error *err);
 

@@ -47,6 +47,7 @@ static const struct {
     [NOTE_CHANGE] = {STORE_BOOT, "change", .meaning = "when the last election began, and of the old primary: struct begun"},
     [NOTE_CONNECTIONS] = {STORE_BOOT, "connections", .meaning = "max_connections, as configured and as set for a while"},
     [NOTE_ARRIVALS] = {STORE_BOOT, "arrivals", .meaning = "a switchover to this node holds many new connections"},
+    [NOTE_ROOM_KEPT] = {STORE_BOOT, "room-kept", .meaning = "only nodes may connect, because blocked commits have all connections"},
     [NOTE_COPIED] = {STORE_BOOT, "copied", "bytes of the copy that comes in, so far", .member = OWN(count_file)},
     [NOTE_DELAY] = {STORE_BOOT, "delay", "the replication delay that this node is to have", .member = OWN(delay_file)},
     [NOTE_DISCONNECTED] = {STORE_BOOT, "disconnected",

@@ -17,6 +17,8 @@
 enum {
 	SPARE = 20,    /* always free: replicas and their agents come within a second or two */
 	KEPT_MS = 5000, /* an election is over by then */
+	PREFERRED_S = 2, /* nodes that are expected take their room in this time */
+	RESERVED_S = 15, /* from one monitor to the next, while commits are blocked */
 	TIMES_MAX = 3, /* as many as are configured; each costs the server memory */
 	SAMPLE_MS = 200, /* for so long the primary's new connections are counted */
 	PAUSE_MS = 3000, /* a slow switchover holds the connections of so long a time */
@@ -32,6 +34,29 @@ static bool expects_replicas(const struct facts *facts)
 	for (size_t i = 0; i < facts->peer_count; i++)
 		up += facts->peers[i].role == ROLE_REPLICA;
 	return facts->local_role == ROLE_PRIMARY && facts->server.clients < up;
+}
+
+/* Tells whether commits wait for a replica that is not connected. */
+static bool lacks_replicas(const struct facts *facts)
+{
+	return facts->local_role == ROLE_PRIMARY && facts->server.waiting && facts->server.clients < facts->server.wait_count;
+}
+
+/* Keeps clients from taking the room that was made for nodes. While commits are blocked no connection becomes free again, so the room is
+ * then kept until the block ends. */
+static void room_keep(struct context *ctx, const struct facts *facts)
+{
+	_cleanup_free_ char *peers = peers_addresses(facts, false);
+	bool lasts = lacks_replicas(facts) && note_set(ctx, NOTE_ROOM_KEPT, "", NULL) == 0;
+	(void)filter_prefer_peers(ctx, peers, lasts ? RESERVED_S : PREFERRED_S, &(struct error){0});
+}
+
+static void room_release(struct context *ctx)
+{
+	if (note_exists(ctx, NOTE_ROOM_KEPT) != PRESENCE_YES)
+		return;
+	(void)filter_admit_all(ctx, &(struct error){0});
+	note_remove(ctx, NOTE_ROOM_KEPT);
 }
 
 /* Sets max_connections, after noting the value to return to. */
@@ -80,12 +105,12 @@ static void connections_adjust(struct context *ctx, const struct facts *facts, b
 		wanted = taken + (facts->server.waiting ? taken / 4 : 0) + SPARE;
 	else if (!expected && facts->server.waiting == 0 && taken < most)
 		wanted = taken > configured ? taken : configured;
-	if (wanted > most) {
-		_cleanup_free_ char *peers = peers_addresses(facts, false);
-		(void)filter_prefer_peers(ctx, peers, &(struct error){0});
+	bool is_crowded = most > configured && taken + SPARE / 2 > configured;
+	if (wanted > most || (is_crowded && lacks_replicas(facts)))
+		room_keep(ctx, facts);
+	if (wanted > most)
 		log_info("clients have taken %llu connections: max_connections is %llu until replicas have come", (unsigned long long)taken,
 			 (unsigned long long)wanted);
-	}
 	if ((wanted == most || connections_set(ctx, configured, wanted)) && wanted == configured)
 		note_remove(ctx, NOTE_CONNECTIONS);
 }
@@ -153,6 +178,8 @@ void connections_tend(struct context *ctx, const struct facts *facts)
 	bool expected = expects_replicas(facts);
 	uint64_t configured = 0, set = 0;
 	connections_tell(ctx, &configured, &set);
+	if (!lacks_replicas(facts))
+		room_release(ctx);
 	bool raised = set && note_age_ms(ctx, NOTE_CONNECTIONS) >= KEPT_MS &&
 		      note_age_ms(ctx, NOTE_ARRIVALS) >= ARRIVED_MS + ctx->config.drain_timeout_ms;
 	if ((expected || raised) && managed_now(ctx) == TRI_YES)

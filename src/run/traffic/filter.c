@@ -172,12 +172,19 @@ int filter_resume(const struct context *ctx, struct error *err)
 	return local_socket_restore(ctx, err) ? -1 : file_remove(note_path(ctx, NOTE_SUSPENDED), err);
 }
 
-int filter_prefer_peers(const struct context *ctx, const char *peers, struct error *err)
+int filter_admit_all(const struct context *ctx, struct error *err)
 {
 	_cleanup_strbuf_ struct strbuf out = {0};
 	table_remove(&out, ADMISSION, ctx);
-	strbuf_addf(&out, "table " ADMISSION "-%s {\nset held { type inet_service; timeout 2s; elements = { %u }; }\n" INPUT_CHAIN,
-		    ctx->config.instance.resource, (unsigned int)ctx->config.port);
+	return nft_run(out.text, false, err);
+}
+
+int filter_prefer_peers(const struct context *ctx, const char *peers, unsigned int seconds, struct error *err)
+{
+	_cleanup_strbuf_ struct strbuf out = {0};
+	table_remove(&out, ADMISSION, ctx);
+	strbuf_addf(&out, "table " ADMISSION "-%s {\nset held { type inet_service; timeout %us; elements = { %u }; }\n" INPUT_CHAIN,
+		    ctx->config.instance.resource, seconds, (unsigned int)ctx->config.port);
 	strbuf_add(&out, "ip saddr 127.0.0.1 accept\nip6 saddr ::1 accept\n");
 	peers_accept(&out, peers, "");
 	strbuf_add(&out, "tcp dport @held tcp flags & (syn | ack) == syn drop\n}\n}\n");

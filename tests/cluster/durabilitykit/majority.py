@@ -35,6 +35,38 @@ def cut_off_and_destroyed(lab):
     return trial.note
 
 
+def crowded(lab):
+    """Clients give up and come again, and each leaves a connection behind with its commit. The replicas must still get in after a minute
+    of that, and the command must work."""
+    def most_connections():
+        control.execute("SELECT @@GLOBAL.max_connections")
+        return control.fetchone()[0]
+
+    def block(seconds):
+        lab.fault("block-replication", trial.before)
+        time.sleep(seconds)
+        lab.wait_until(lambda: most_connections() > configured, 60, "all connections to be taken")
+
+    with Trial(lab, expect_move=False, writers=1) as trial, contextlib.closing(lab.session(trial.before)) as session:
+        control = session.cursor()
+        configured = most_connections()
+        try:
+            with lab.start_writers(writers=10) as crowd:
+                block(60)
+                cleared = time.monotonic()
+                lab.fault("clear-block-replication", trial.before)
+                took = crowd.wait_for_ack(after=cleared, timeout=60) - cleared
+                wait_acknowledging(lab)
+                lab.wait_until(lambda: most_connections() == configured, 30, "max_connections to be as before")
+                block(15)
+                run_alone(lab, others(lab, trial.before)[0])
+                crowd.wait_for_ack(timeout=15)
+        finally:
+            lab.fault("clear-block-replication", trial.before)
+        wait_for_mode(lab, "majority", 60)
+    return f"writes went on {took:.1f} s after the replicas could be reached"
+
+
 def break_replicas(lab, trial):
     """Returns when Pacemaker has given up starting them, so that no agent runs there."""
     replicas = others(lab, trial.before)
@@ -226,6 +258,7 @@ def pair_goes_on(lab):
 
 TESTS = [
     ("by default: both replicas broken, and the command", by_command),
+    ("by default: waiting clients take all connections", crowded),
     ("by default: both replicas empty", both_empty),
     ("by default: both replicas empty, and a dump will do", lambda lab: both_empty(lab, prepared=False), "mariadb"),
     ("by default: RESET MASTER", logs_reset),
