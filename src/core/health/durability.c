@@ -18,12 +18,15 @@ static bool has_three_database_nodes(const struct config *config, const struct f
 }
 
 /* COMPAT 0.6.0: such an agent relies on the primary to go on without replicas. It gives up its data for a copy that waiting commits would
- * hold up, and its command stops the last replica. */
+ * hold up, and its command stops the last replica. One that has stopped does neither, although what it has published stays. */
 static bool a_voter_assumes_adaptive(const struct facts *facts)
 {
-	for (size_t i = 0; i < facts->peer_count; i++)
-		if (facts->peers[i].assumes_adaptive == TRI_YES && may_vote(&facts->peers[i]))
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		bool has_stopped = peer->role != ROLE_RECOVERING && !peer->series;
+		if (peer->assumes_adaptive == TRI_YES && may_vote(peer) && !has_stopped)
 			return true;
+	}
 	return false;
 }
 
