@@ -81,8 +81,8 @@ static void receive(struct expansion *x, unsigned v)
 	struct state next = *s;
 	unsigned i = (unsigned)__builtin_ctz(missing);
 	struct entry *entry = &next.entries[i];
-	/* This is a limit of rule 18, which the table of mutations shows. Without it, that one trace would hide all others. */
-	if (model.forgets && !dropped(REPLICA_SEES_RETURN) && has_missed_return(s, replica, entry->epoch))
+	/* This is a limit of power_safe=false, which the table of mutations shows. Without it, that one trace would hide all others. */
+	if (model.forgets && !model.config->power_safe && !dropped(REPLICA_SEES_RETURN) && has_missed_return(s, replica, entry->epoch))
 		return;
 	enum violation violation = rules_add(&next, v, i);
 	bool acks = entry->status == PENDING && entry->author == source && (is_voter(v) || dropped(ACK_VOTERS_ONLY));

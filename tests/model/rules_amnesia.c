@@ -110,8 +110,9 @@ static bool has_caught_up(const struct state *s, unsigned n, unsigned p)
 	if (s->nodes[p].epoch < state_promised(s, n) && !dropped(CATCHES_UP_WITH_CURRENT))
 		return false;
 	unsigned lacked = s->nodes[p].log & ~s->nodes[n].log;
-	/* MySQL's position leaves out the commits that wait. That is a limit where they wait for two replicas. */
-	for (unsigned i = 0; i < s->count && (model.waits == 1 || dropped(CATCHES_UP_WITH_WAITING)); i++)
+	/* MySQL's position leaves out the commits that wait. That is a limit of power_safe=false where they wait for two replicas. */
+	bool omits_waiting = model.waits == 1 || model.config->power_safe || dropped(CATCHES_UP_WITH_WAITING);
+	for (unsigned i = 0; i < s->count && omits_waiting; i++)
 		if (s->entries[i].status == PENDING && bits(s->entries[i].acks) < model.waits)
 			lacked &= ~(1U << i);
 	return !lacked || dropped(CATCHES_UP_FULLY);

@@ -37,6 +37,8 @@ const struct config model_configs[] = {
 	{ "power-w-adaptive", ALWAYS, PAIR, .writes = 1, .faults = 1, .promotions = 1, .versions = 2, .kinds = FAULT_POWER, .truncates = true, .adaptive = true },
 	{ "power-two", ALWAYS, .voters = 2, .writes = 1, .faults = 2, .promotions = 1, .versions = 2, .kinds = FAULT_POWER, .truncates = true, .adaptive = true, .fencing = true },
 	{ "safe", ALWAYS, .voters = 3, .writes = 1, .faults = 3, .promotions = 1, .versions = 1, .kinds = FAULT_POWER | FAULT_DISK, .power_safe = true },
+	{ "safe-again", LONG, .voters = 3, .writes = 1, .faults = 1, .promotions = 2, .versions = 1, .kinds = FAULT_POWER, .truncates = true, .power_safe = true },
+	{ "safe-five", ALWAYS, .voters = 5, .writes = 1, .faults = 3, .versions = 1, .kinds = FAULT_POWER, .power_safe = true },
 	{ "safe-witness", ALWAYS, PAIR, .writes = 1, .faults = 2, .promotions = 1, .versions = 2, .kinds = FAULT_POWER, .truncates = true, .adaptive = true, .power_safe = true },
 	{ "safe-restore", ALWAYS, .voters = 3, .writes = 1, .faults = 2, .promotions = 1, .versions = 1, .kinds = FAULT_POWER | FAULT_RESTORE, .power_safe = true },
 	{ "disk", ALWAYS, .voters = 3, .writes = 1, .faults = 3, .promotions = 1, .versions = 1, .kinds = FAULT_DISK },
