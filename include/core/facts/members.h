@@ -17,6 +17,8 @@ bool peer_is_witness(const struct peer_facts *peer);
 uint64_t witness_count(const struct facts *facts);
 /* Tells whether it is a database node that votes, or may be one. */
 bool may_vote(const struct peer_facts *peer);
+/* Tells whether it has published neither a server nor a worker, as a stop does. */
+bool peer_has_stopped(const struct peer_facts *peer);
 /* Tells whether it is a database node that is up and votes. */
 bool votes_here(const struct peer_facts *peer);
 /* Instances that there should be, or are, without leaves and witnesses. */

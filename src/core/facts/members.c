@@ -30,6 +30,11 @@ bool may_vote(const struct peer_facts *peer)
 	return peer->role != ROLE_LEAF && !peer->source && !peer_is_witness(peer);
 }
 
+bool peer_has_stopped(const struct peer_facts *peer)
+{
+	return peer->role == ROLE_RECOVERING && !peer->series && peer->worker != TRI_YES;
+}
+
 bool votes_here(const struct peer_facts *peer)
 {
 	return peer->role == ROLE_PRIMARY || peer->role == ROLE_REPLICA;

@@ -23,8 +23,7 @@ static bool a_voter_assumes_adaptive(const struct facts *facts)
 {
 	for (size_t i = 0; i < facts->peer_count; i++) {
 		const struct peer_facts *peer = &facts->peers[i];
-		bool has_stopped = peer->role != ROLE_RECOVERING && !peer->series;
-		if (peer->assumes_adaptive == TRI_YES && may_vote(peer) && !has_stopped)
+		if (peer->assumes_adaptive == TRI_YES && may_vote(peer) && !peer_has_stopped(peer))
 			return true;
 	}
 	return false;
