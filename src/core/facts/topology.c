@@ -101,6 +101,8 @@ bool receiver_may_resume(const struct facts *facts, const struct peer_facts *pri
 	const struct server_facts *server = &facts->server;
 	bool has_reported = primary->role == ROLE_PRIMARY && facts->promised >= primary->epoch && primary->record.voters <= 3;
 	bool only_applies = server->receiver == THREAD_STOPPED && server->applier == THREAD_RUNNING && server_drained(server) == TRI_NO;
-	return server->flavour == GTID_FLAVOUR_MARIADB && server->replica_on == TRI_YES && server->source_on == TRI_NO && only_applies &&
-	       has_reported && source_is(server, primary);
+	bool is_replica = server->replica_on == TRI_YES && server->source_on == TRI_NO;
+	/* A relay log that is applied after a crash has a made-up position in its source, and a refused password must be set anew. */
+	bool would_be_served = source_is(server, primary) && server->auto_position == TRI_YES && server->receiver_denied != TRI_YES;
+	return server->flavour == GTID_FLAVOUR_MARIADB && is_replica && only_applies && has_reported && would_be_served;
 }
