@@ -333,6 +333,17 @@ void primary_observe(struct context *ctx, unsigned int look, struct facts *facts
 
 #define RESOLVE_MS 200
 
+char *peers_own_addresses(const struct facts *facts)
+{
+	_cleanup_free_ char *published = peers_addresses(facts, false);
+	struct strbuf out = {0};
+	strbuf_add(&out, published);
+	for (const struct peer_facts *peer = facts->peers; peer < facts->peers + facts->peer_count; peer++)
+		if (peer->address && !str_equal(peer->address, peer->name))
+			host_addresses_add(&out, peer->name, clock_now_ms() + RESOLVE_MS);
+	return strbuf_take(&out);
+}
+
 char *peers_addresses(const struct facts *facts, bool voters_only)
 {
 	struct strbuf out = {0};

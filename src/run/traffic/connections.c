@@ -5,6 +5,7 @@
 #include "base/str.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
+#include "core/facts/members.h"
 #include "io/clock.h"
 #include "io/log.h"
 #include "io/sql.h"
@@ -27,27 +28,29 @@ enum {
 	SERVER_MAX = 100000, /* the server lowers a larger max_connections to this */
 };
 
-/* Tells whether a replica that is up has yet to connect to this primary. */
-static bool expects_replicas(const struct facts *facts)
-{
-	uint64_t up = 0;
-	for (size_t i = 0; i < facts->peer_count; i++)
-		up += facts->peers[i].role == ROLE_REPLICA;
-	return facts->local_role == ROLE_PRIMARY && facts->server.clients < up;
-}
-
 /* Tells whether commits wait for a replica that is not connected. */
 static bool lacks_replicas(const struct facts *facts)
 {
 	return facts->local_role == ROLE_PRIMARY && facts->server.waiting && facts->server.clients < facts->server.wait_count;
 }
 
+/* Tells whether a replica that is up has yet to connect to this primary. While commits wait for it, so has one that needs a copy. */
+static bool expects_replicas(const struct facts *facts)
+{
+	uint64_t up = 0;
+	for (const struct peer_facts *peer = facts->peers; peer < facts->peers + facts->peer_count; peer++) {
+		bool is_awaited = peer->role == ROLE_RECOVERING && !peer_has_stopped(peer) && lacks_replicas(facts);
+		up += peer->role == ROLE_REPLICA || is_awaited;
+	}
+	return facts->local_role == ROLE_PRIMARY && facts->server.clients < up;
+}
+
 /* Keeps clients from taking the room that was made for nodes. While commits are blocked no connection becomes free again, so the room is
  * then kept until the block ends. */
 static void room_keep(struct context *ctx, const struct facts *facts)
 {
-	_cleanup_free_ char *peers = peers_addresses(facts, false);
-	bool lasts = lacks_replicas(facts) && note_set(ctx, NOTE_ROOM_KEPT, "", NULL) == 0;
+	_cleanup_free_ char *peers = peers_own_addresses(facts);
+	bool lasts = lacks_replicas(facts) && !str_empty(peers) && note_set(ctx, NOTE_ROOM_KEPT, "", NULL) == 0;
 	(void)filter_prefer_peers(ctx, peers, lasts ? RESERVED_S : PREFERRED_S, &(struct error){0});
 }
 

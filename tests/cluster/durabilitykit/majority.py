@@ -4,6 +4,7 @@ import contextlib
 import time
 
 from commandkit.ask import plain, says, systole
+from labkit.shell import read_text
 from rejoinkit.data import diverge, wait_refilled, write_on
 from rejoinkit.objects import nothing_prepared
 from suite import Trial, check, check_law
@@ -188,6 +189,24 @@ def both_empty(lab, prepared=True):
     return f"{note}; {trial.note}"
 
 
+def crowded_and_half_copied(lab):
+    """Waiting clients have taken all connections when the only replica comes back with half a copy. It needs connections for a new one."""
+    with Trial(lab, expect_move=False, writers=1) as trial:
+        returning = others(lab, trial.before)[0]
+        try:
+            for name in others(lab, trial.before):
+                break_server(lab, name)
+            with lab.start_writers(writers=10) as crowd:
+                lab.wait_until(lambda: "1040" in read_text(crowd.path, ""), 60, "all connections to be taken")
+                lab.node(returning).run(f"echo half > {DATADIR}/.systole-filling", check=True)
+                mend_server(lab, returning)
+                lab.cleanup(returning)
+                crowd.wait_for_ack(timeout=COPY_S)
+        finally:
+            mend_all(lab)
+    return trial.note
+
+
 def logs_reset(lab):
     """RESET MASTER on the primary makes both replicas useless at once."""
     with Trial(lab, expect_move=False, writers=1) as trial:
@@ -259,6 +278,7 @@ def pair_goes_on(lab):
 TESTS = [
     ("by default: both replicas broken, and the command", by_command),
     ("by default: waiting clients take all connections", crowded),
+    ("by default: waiting clients take all connections from a copy", crowded_and_half_copied),
     ("by default: both replicas empty", both_empty),
     ("by default: both replicas empty, and a dump will do", lambda lab: both_empty(lab, prepared=False), "mariadb"),
     ("by default: RESET MASTER", logs_reset),
