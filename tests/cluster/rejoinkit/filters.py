@@ -3,7 +3,7 @@ import time
 
 from suite import Trial, check, check_law
 from durabilitykit.hands import copies
-from durabilitykit.look import others, says, set_parameter, set_parameters, wait_acknowledging, wait_whole
+from durabilitykit.look import others, says, set_parameter, set_parameters, wait_acknowledging, wait_whole, with_adaptive
 from topologykit.cascade import name_source, source_of
 from topologykit.maintenance import hands_off
 from upkeepkit.command import ends
@@ -194,6 +194,6 @@ TESTS = [("a replica that had a filter is not promoted before its rebuild", reme
          ("the watch for filters ends with maintenance mode", watch_ends),
          ("a primary that has a filter is not rebuilt after a switchover", on_the_primary),
          ("a replica that ignores a server or a domain is rebuilt", by_origin, "mariadb"),
-         ("the primary dies while only a replica with a filter acknowledges", only_acknowledger),
+         ("the primary dies while only a replica with a filter acknowledges", with_adaptive(only_acknowledger)),
          ("a replica of a replica with a filter is rebuilt, too", inherited),
          ("a backup is restored on a node that had a filter", restored)]

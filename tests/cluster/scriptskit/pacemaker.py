@@ -21,7 +21,10 @@ def metadata(lab) -> str:
         return ({(one.get("name"), one.get("required"), one.find("content").get("default")) for one in top.iter("parameter")} |
                 {(one.get("name"),) for one in top.iter("action")})
     released = set().union(*(promised(f"{PLACE}/{release}{AGENT}") for release in RELEASES))
-    check(released <= promised(AGENT), f"gone or changed: {released - promised(AGENT)}")
+    present = promised(AGENT)
+    safer = {("durability", "0", "adaptive"), ("power_safe", "0", "false")}       # defaults that 0.7.0 has changed, see NEWS
+    check(released - present == safer, f"gone or changed: {released - present}")
+    check({one[:2] for one in safer} <= {one[:2] for one in present}, "a parameter with a new default is gone, or required")
     return f"{len(released)} of them"
 
 

@@ -20,8 +20,8 @@ def mark(lab, node, *change):
     lab.on_live_node(["crm_attribute", "--node", node, "--name", "systole-db-witness", *change])
 
 
-def first_start(lab):
-    lab.resource()
+def first_start(lab, **parameters):
+    lab.resource(**parameters)
     lab.wait_settled(180)
     lab.set_up_application()
     pair(lab)
@@ -183,9 +183,10 @@ def groups(options):
              ("writes go on without the witness", witness_is_lost),
              ("the replica is refused after the primary has run without it", refused_after_running_alone),
              ("an emptied witness does not elect that replica either", emptied_witness_is_silent),
-             ("after a power cut the replica waits for the primary", power_cut_of_the_pair),
              ("nothing is lost when only the link between the database nodes is cut", link_of_pair_is_cut),
              ("the one replica is rebuilt", replica_is_rebuilt),
              ("a node with data ignores the attribute of a witness", attribute_by_mistake)]
     return [driver.Group(tests, driver.lab_up(options, witness=True), start=("a pair starts with a witness", first_start),
-                         after_failure=driver.AfterFailure.NEW_LAB, name="witness")]
+                         after_failure=driver.AfterFailure.NEW_LAB, name="witness"),
+            driver.Group([("after a power cut the replica waits for the primary", power_cut_of_the_pair)], driver.lab_up(options, witness=True),
+                         start=("a pair starts with power_safe=false", lambda lab: first_start(lab, power_safe="false")), name="witness")]
