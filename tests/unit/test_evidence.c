@@ -60,8 +60,8 @@ TEST(the_summary_of_an_error_has_the_table_and_no_values)
 	     "('ann')'",
 	     "error 1062: Duplicate entry in INSERT INTO a.b"},
 	    {"error 1054: Error 'Unknown column 'c'' on query. Default database: 'a'. Query: 'update b set c=' on table x;''",
-	     "error 1054: Error 'Unknown column 'c'' in update b"},
-	    {"error 1146: Error 'Table 'a.b' doesn't exist' on query. Default da", "error 1146: Error 'Table 'a.b' doesn't exist'"},
+	     "error 1054: Unknown column 'c' in update b"},
+	    {"error 1146: Error 'Table 'a.b' doesn't exist' on query. Default da", "error 1146: Table 'a.b' doesn't exist"},
 	    {"error 1950: out of order", "error 1950: out of order"},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {

@@ -211,6 +211,8 @@ static void a_pipe_succeeds_only_when_both_ends_do(void **state)
 	assert_string_equal(err.sentence, "/bin/sh failed with status 4: no space");
 	assert_int_equal(pipe_of("echo Got errno 32 on write >&2; exit 5", "echo ERROR 1064 >&2; exit 1", &err), -1);
 	assert_string_equal(err.sentence, "/bin/sh failed with status 1: ERROR 1064");
+	assert_int_equal(pipe_of("true", "printf \"ERROR 1062 (23000) at line 7: Duplicate entry 'ann\\nsmith'\" >&2; exit 1", &err), -1);
+	assert_string_equal(err.sentence, "/bin/sh failed with status 1: ERROR 1062 (23000) at line 7: Duplicate entry");
 }
 
 static int tired(void *data, const struct proc *helper, struct error *err)

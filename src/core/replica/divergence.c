@@ -2,13 +2,12 @@
 
 #include <string.h>
 
+#include "base/server_error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/facts/generation.h"
 
 #define ON_TABLE " on table "
-#define ON_QUERY " on query"
-#define QUERY_BEGINS "Query: '"
 
 /* Tells whether an error is about positions or logs, so that the replica only lacks transactions. Any other error, also an unknown one, may
  * come from rows that differ. */
@@ -79,34 +78,10 @@ bool divergence_is_logged_incident(const struct server_facts *server)
 	return server->applier_error && strstr(server->applier_error, "LOST_EVENTS");
 }
 
-/* Returns the length of a statement's beginning that names its table, and has no values yet. */
-static int statement_head_length(const char *statement)
-{
-	size_t length = strcspn(statement, "(='\"<>");
-	static const char *const clauses[] = {" VALUE", " SET ", " WHERE ", " SELECT "};
-	for (size_t i = 0; i < ARRAY_LENGTH(clauses); i++) {
-		const char *clause = strcasestr(statement, clauses[i]);
-		if (clause && (size_t)(clause - statement) < length)
-			length = (size_t)(clause - statement);
-	}
-	while (length && statement[length - 1] == ' ')
-		length--;
-	return length < 100 ? (int)length : 100;
-}
-
 char *divergence_error_summary(const char *error)
 {
-	const char *table = strstr(error, ON_TABLE), *query = strstr(error, ON_QUERY);
-	if (table && (!query || table < query))
-		return str_ndup(error, (size_t)(table - error) + strcspn(table, ";"));
-	if (!query)
-		return str_dup(error);
-	_cleanup_free_ char *what = str_ndup(error, (size_t)(query - error));
-	if (str_starts(error, "error 1062:"))
-		str_set(&what, "error 1062: Duplicate entry");
-	const char *statement = strstr(query, QUERY_BEGINS);
-	if (!statement)
-		return str_dup(what);
-	statement += strlen(QUERY_BEGINS);
-	return str_printf("%s in %.*s", what, statement_head_length(statement), statement);
+	char *summary = server_error_without_values(error), *table = strstr(summary, ON_TABLE);
+	if (table)
+		table[strcspn(table, ";")] = '\0';
+	return summary;
 }

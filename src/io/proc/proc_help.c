@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/server_error.h"
 #include "base/str.h"
 #include "io/clock.h"
 #include "io/kernel.h"
@@ -375,9 +376,26 @@ static char *first_error(const char *text)
 	return NULL;
 }
 
+/* Returns the error of the server that a client such as mysql has printed, without values, or NULL. Its last line may be the end of one. */
+static char *client_error(const char *text)
+{
+	for (; *text; text = next_line(text)) {
+		const char *number = str_starts(text, "ERROR ") ? text + strlen("ERROR ") : "";
+		size_t digits = strspn(number, "0123456789");
+		if (digits && str_starts(number + digits, " (")) {
+			_cleanup_free_ char *line = line_of(text);
+			return server_error_without_values(line);
+		}
+	}
+	return NULL;
+}
+
 static int fail_status(const struct run *run, struct error *err)
 {
-	_cleanup_free_ char *line = run->err.text.text ? last_line(run->err.text.text) : NULL;
+	const char *printed = run->err.text.text ? run->err.text.text : "";
+	_cleanup_free_ char *line = client_error(printed);
+	if (!line)
+		line = last_line(printed);
 	const char *said = line ? line : "it printed nothing";
 
 	if (*run->given_up.sentence) {

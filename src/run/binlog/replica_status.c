@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "base/parse.h"
+#include "base/server_error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
@@ -24,6 +25,25 @@ static const char *worker_error_cause(const char *error)
 {
 	const char *end = str_starts(error, "Worker ") ? strstr(error, "; ") : NULL;
 	return end ? end + 2 : error;
+}
+
+/* Returns the error that has stopped the applier, without values, or NULL. The caller frees. */
+static char *applier_error_read(struct context *ctx, const struct sql_rows *rows)
+{
+	const struct dialect *d = ctx->dialect;
+	_cleanup_free_ char *error = thread_error(rows, d->applier_errno, d->applier_error);
+	if (!error)
+		return NULL;
+	/* MySQL's coordinator only says that a worker has failed. */
+	_cleanup_free_ char *cause = context_found(ctx, ctx->sql, STATEMENT_REPLAY_ERROR);
+	if (cause) {
+		free(error);
+		error = str_printf("error %s: %s", sql_value(rows, 0, d->applier_errno), worker_error_cause(cause));
+	}
+	_cleanup_free_ char *shown = server_error_without_values(error);
+	/* That shows a transaction that was applied in part, and need not be the first condition. */
+	bool loses_cache = strstr(error, STATEMENT_CACHE_SIZE) && !strstr(shown, STATEMENT_CACHE_SIZE);
+	return str_printf("%s%s", shown, loses_cache ? "; " STATEMENT_CACHE_SIZE " is too small" : "");
 }
 
 #define ACCESS_DENIED "1045"
@@ -111,14 +131,7 @@ void observe_replication(struct context *ctx, struct server_facts *server)
 		server->applier = thread_of(sql_value(&rows, 0, d->applier_running));
 		server->receiver_error = thread_error(&rows, d->receiver_errno, d->receiver_error);
 		server->receiver_denied = tri_of(str_equal(sql_value(&rows, 0, d->receiver_errno), ACCESS_DENIED));
-		server->applier_error = thread_error(&rows, d->applier_errno, d->applier_error);
-		/* MySQL's coordinator only says that a worker has failed. */
-		_cleanup_free_ char *cause = server->applier_error ? context_found(ctx, ctx->sql, STATEMENT_REPLAY_ERROR) : NULL;
-		if (cause) {
-			free(server->applier_error);
-			server->applier_error =
-			    str_printf("error %s: %s", sql_value(&rows, 0, d->applier_errno), worker_error_cause(cause));
-		}
+		server->applier_error = applier_error_read(ctx, &rows);
 		_cleanup_free_ char *filter = filter_of(&rows, server);
 		if (filter)
 			str_set(&server->filter, filter);

@@ -13,6 +13,7 @@
 #include "io/files.h"
 #include "io/log.h"
 #include "io/sql.h"
+#include "run/binlog/replica_status.h"
 #include "run/binlog/skipped.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -79,7 +80,7 @@ static enum tri table_lacks_rollback(struct context *ctx, const char *error)
 static enum tri is_partly_applied(struct context *ctx, const char *error)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (strstr(error, "max_binlog_stmt_cache_size"))
+	if (strstr(error, STATEMENT_CACHE_SIZE))
 		return TRI_YES;
 	if (!dialect_statement(ctx->dialect, STATEMENT_FAILED_COUNTS))
 		return table_lacks_rollback(ctx, error);

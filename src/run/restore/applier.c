@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/server_error.h"
 #include "core/dialect/dialect.h"
 #include "io/sql.h"
 
@@ -54,7 +55,8 @@ int applier_check(struct context *session, struct gtid_set **ret_failed, struct 
 		_cleanup_free_ char *gtid = str_ndup(named, strcspn(named, "'"));
 		*ret_failed = gtid_set_parse(dialect->from.flavour, gtid);
 	}
-	return error_set(err, OCF_ERR_GENERIC, "the server cannot apply the archive: %.600s", why);
+	_cleanup_free_ char *shown = server_error_without_values(why);
+	return error_set(err, OCF_ERR_GENERIC, "the server cannot apply the archive: %.600s", shown);
 }
 
 bool applier_is_idle(struct context *session)

@@ -14,6 +14,7 @@ from .look import (DATADIR, acknowledging, break_server, expect_silence, mend_al
 
 ADAPTIVE_S = 20         # in this time a primary with durability=adaptive has gone on without its replicas
 COPY_S = 120
+PRIVATE = "ann-4711"    # the key of a row
 
 
 def expect_advice(lab, primary):
@@ -105,21 +106,25 @@ def by_command(lab):
 
 
 def one_error_stops_both(lab):
-    """A row that both replicas have already stops their appliers. They are rebuilt, and nobody has to come."""
+    """A row that both replicas have already stops their appliers. They are rebuilt, and nobody has to come. No message has its key."""
     primary = wait_whole(lab)
-    lab.sql(primary, "CREATE TABLE lab.twice (id INT PRIMARY KEY, node INT)")
+    lab.sql(primary, "CREATE TABLE lab.twice (id VARCHAR(20) PRIMARY KEY, node INT)")
     lab.wait_in_sync()
     with Trial(lab, expect_move=False) as trial:
         replicas = others(lab, primary)
         lab.expect_failure(*replicas)
         lab.expect_restart(*replicas)
         for name in replicas:
-            write_on(lab, name, "SET sql_log_bin = 0; REPLACE INTO lab.twice VALUES (1, 2)")
-        lab.sql(primary, "INSERT INTO lab.twice VALUES (1, 1)")
+            write_on(lab, name, f"SET sql_log_bin = 0; REPLACE INTO lab.twice VALUES ('{PRIVATE}', 2)")
+        lab.sql(primary, f"INSERT INTO lab.twice VALUES ('{PRIVATE}', 1)")
         lab.wait_until(lambda: all(lab.sql(name, "SELECT node FROM lab.twice", check=False).stdout.strip() == "1" for name in replicas),
                        2 * COPY_S, "both replicas to be rebuilt", interval=1)
         wait_acknowledging(lab)
     lab.sql(primary, "DROP TABLE lab.twice")
+    for name in replicas:
+        told = lab.node(name).run("cat /var/log/pacemaker/pacemaker.log /var/lib/systole/*/*.log").stdout
+        check("error 1062" in told and "lab.twice" in told, f"{name} has not named the error and its table")
+        check_law(PRIVATE not in told, f"{name} has logged the row's key")
     return trial.note
 
 

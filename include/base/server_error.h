@@ -1,0 +1,11 @@
+/* server_error.h - takes the values of rows out of a server's error, so that it can go into crm_mon, logs and mail.
+ *
+ * Servers quote values without escaping them, so the end of a value cannot be found. An error is cut where the first one may begin. */
+#ifndef SYSTOLE_BASE_SERVER_ERROR_H
+#define SYSTOLE_BASE_SERVER_ERROR_H
+
+/* Returns an error with its number, its cause, and its table or the beginning of its statement. It may begin with an applier's
+ * "error 1062: ", or a client's "ERROR 1062 (23000) at line 7: ". The caller frees. */
+char *server_error_without_values(const char *error);
+
+#endif
