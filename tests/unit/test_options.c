@@ -460,12 +460,14 @@ TEST(what_a_file_may_not_bring_in_is_overruled)
 {
 	char **mysql = argv_of(MYSQL84, "--init-file=/x.sql --performance-schema=OFF --plugin-load-add=semisync_source.so",
 			       "--plugin-load=a.so", LAUNCH_PLAIN),
-	     **mariadb = argv_of(MARIADB, "--init-file=/x.sql --max-connect-errors=5 --binlog-format=statement", NULL, LAUNCH_PLAIN),
+	     **mariadb = argv_of(MARIADB, "--init-file=/x.sql --relay-log-purge=0 --max-connect-errors=5 --binlog-format=statement", NULL,
+				 LAUNCH_PLAIN),
 	     **newer = argv_of(dialect(GTID_FLAVOUR_MARIADB, 11, 4), "", NULL, LAUNCH_PLAIN),
 	     **told = argv_of(dialect(GTID_FLAVOUR_MARIADB, 11, 8), "--slave-connections-needed-for-purge=2", NULL, LAUNCH_PLAIN);
 	size_t theirs = 0, ours = 0;
 
 	assert_true(has(mysql, "--init_file=/dev/null") && has(mariadb, "--init_file=/dev/null"));
+	assert_true(has(mysql, "--relay_log_purge=ON") && has(mariadb, "--relay_log_purge=ON"));
 	assert_true(has(mysql, "--performance_schema=ON") && !has(mariadb, "--performance_schema=ON"));
 	/* --plugin-load forgets what was to be loaded before it. */
 	for (size_t i = 0; mysql[i]; i++) {

@@ -87,6 +87,8 @@ static const struct option_row rows[] = {
     {"binlog_expire_logs_seconds", "expire_logs_days", NULL, GTID_FLAVOUR_MARIADB, OPTION_OURS, NULL},
     /* What it writes gets a GTID that no other node has. */
     {"init_file", NULL, "/dev/null", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
+    /* MHA needs it off, and then nobody removes relay logs until the disk is full. */
+    {"relay_log_purge", NULL, "ON", GTID_FLAVOUR_UNKNOWN, OPTION_OURS, NULL},
     /* The agent syncs these files, and removes them when a power cut has emptied them. */
     {"master_info_file", NULL, "master.info", GTID_FLAVOUR_MARIADB, OPTION_OURS, NULL},
     {"relay_log_info_file", NULL, "relay-log.info", GTID_FLAVOUR_MARIADB, OPTION_OURS, NULL},
