@@ -386,7 +386,7 @@ TEST(troubles_go_to_alerts_that_select_them_or_stalls_or_everything)
 	_cleanup_(recipients_clear) struct recipients recipients = recipients_read(&overview, "db");
 	for (const struct recipient *one = recipients.items; one < recipients.items + recipients.count; one++)
 		strbuf_addf(&found, "%s %d %s|", one->address, one->gets_stalls, one->variables.count ? one->variables.items[0] : "-");
-	assert_string_equal(found.text, "stalls@example.com 1 -|all@example.com 1 -|troubles@example.com 0 https_proxy=a b|");
+	assert_string_equal(found.text, "stalls@example.com 1 -|all@example.com 0 -|troubles@example.com 0 https_proxy=a b|");
 }
 
 TEST(a_change_has_metrics_once_its_cause_is_known)

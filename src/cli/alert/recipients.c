@@ -8,8 +8,9 @@
 #include "cli/job/remote.h"
 #include "core/setup/setup_words.h"
 
-/* Tests that an alert gets the changes of an attribute. The arguments are the two parts of its name. */
-#define SELECTS "(not(select) or select/select_attributes[not(attribute) or attribute/@name = '%s-%s'])"
+/* Tests that Pacemaker tells an alert the changes of an attribute. The arguments are the two parts of its name. An alert without
+ * `select`, as `pcs alert create` makes it, is told of no attribute. */
+#define SELECTS "select/select_attributes[not(attribute) or attribute/@name = '%s-%s']"
 
 static uint64_t count_of(const struct overview *overview, const char *xpath)
 {
@@ -37,7 +38,7 @@ static struct recipient recipient_read(const struct overview *overview, const ch
 struct recipients recipients_read(const struct overview *overview, const char *database)
 {
 	_cleanup_free_ char *all =
-	    str_printf("(/cib/configuration/alerts/alert[contains(@path, 'alert_systole')][" SELECTS " or " SELECTS "]"
+	    str_printf("(/cib/configuration/alerts/alert[contains(@path, 'alert_systole')][not(select) or " SELECTS " or " SELECTS "]"
 		       "[not(meta_attributes/nvpair[@name = 'enabled'][@value = 'false'])]/recipient[@value != ''])",
 		       database, "trouble", database, "stall");
 	struct recipients recipients = {.count = count_of(overview, all)};

@@ -24,7 +24,8 @@ struct recipients {
 	size_t count;
 };
 
-/* Returns the recipients of the alerts that select the database's attribute -trouble or -stall, or all attributes. The caller clears. */
+/* Returns the recipients of the alerts that select the database's attribute -trouble or -stall, or all attributes, or
+ * that have no selection. The caller clears. */
 struct recipients recipients_read(const struct overview *overview, const char *database);
 void recipients_clear(struct recipients *recipients);
 
