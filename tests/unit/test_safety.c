@@ -190,6 +190,18 @@ TEST(a_cluster_that_is_starting_says_so)
 	assert_shows("starting or changing: a replica has yet to learn", "can survive");
 }
 
+TEST(fencing_without_a_device_is_named_where_nothing_starts)
+{
+	cluster_make("ddd");
+	for (size_t i = 0; i < database->count; i++) {
+		nodes[i].stopped = false;
+		nodes[i].fencing = FENCING_MISSING;
+	}
+	assert_shows("pcs property set stonith-enabled=false", "starting or changing");
+	nodes[0].fencing = FENCING_WORKS;
+	assert_shows("starting or changing", "stonith-enabled=false");
+}
+
 TEST(a_single_node_says_that_it_has_the_only_copy)
 {
 	cluster_make("P");
@@ -267,6 +279,7 @@ int main(void)
 	    cmocka_unit_test(no_replica_is_ok_while_the_primary_runs_without_it),
 	    cmocka_unit_test(an_outage_is_in_the_headline_the_problems_and_the_metrics),
 	    cmocka_unit_test(a_cluster_that_is_starting_says_so),
+	    cmocka_unit_test(fencing_without_a_device_is_named_where_nothing_starts),
 	    cmocka_unit_test(a_single_node_says_that_it_has_the_only_copy),
 	    cmocka_unit_test(an_offline_node_has_no_age),
 	    cmocka_unit_test(only_a_witness_pair_with_one_link_is_advised_to_get_a_second),

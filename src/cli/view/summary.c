@@ -162,6 +162,15 @@ static char *unlisted_primary_text(const struct database *database)
 			  last->name);
 }
 
+/* Tells whether fencing is on without a device, and no instance has started. Pacemaker then starts no resource at all. */
+static bool waits_for_fencing_device(const struct database *database)
+{
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
+		if (node->fencing != FENCING_MISSING || node->published.role != ROLE_UNKNOWN)
+			return false;
+	return true;
+}
+
 static char *no_primary_text(const struct database *database)
 {
 	struct strbuf out = {0};
@@ -169,6 +178,11 @@ static char *no_primary_text(const struct database *database)
 	if (unlisted)
 		return unlisted;
 	strbuf_addf(&out, "%s: no primary, so nobody can write.", database->name);
+	if (waits_for_fencing_device(database)) {
+		strbuf_add(&out, "\nPacemaker starts nothing, because fencing is on and has no device. Add one. Or, with three nodes or more, run "
+				 "`pcs property set stonith-enabled=false`.");
+		return strbuf_take(&out);
+	}
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		if (node_activity(node)) {
 			strbuf_addf(&out, "\nThe cluster is starting or changing: %s %s.", node->name, node_activity(node));
