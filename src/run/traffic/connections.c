@@ -181,7 +181,7 @@ void connections_tend(struct context *ctx, const struct facts *facts)
 	bool expected = expects_replicas(facts);
 	uint64_t configured = 0, set = 0;
 	connections_tell(ctx, &configured, &set);
-	if (!lacks_replicas(facts))
+	if (facts->server.waiting_known == TRI_YES && !lacks_replicas(facts))
 		room_release(ctx);
 	bool raised = set && note_age_ms(ctx, NOTE_CONNECTIONS) >= KEPT_MS &&
 		      note_age_ms(ctx, NOTE_ARRIVALS) >= ARRIVED_MS + ctx->config.drain_timeout_ms;
