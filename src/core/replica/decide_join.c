@@ -331,12 +331,14 @@ static struct verdict decide_empty(const struct config *config, const struct fac
 	return provision(config, facts, primary, why);
 }
 
-/* Tells whether no client can write before this replica follows: the primary's marker is not acknowledged, and it does not go on alone. */
+/* Tells whether no client can write before this replica follows: the primary's marker is not acknowledged, too few others are
+ * connected to it, and it does not go on alone. */
 static bool is_awaited_by(const struct config *config, const struct facts *facts, const struct peer_facts *source)
 {
 	const struct record *record = facts_record(facts);
-	bool has_no_replica = source->role == ROLE_PRIMARY && record->epoch == source->epoch && record->mode != RECORD_MAJORITY;
-	return has_no_replica && facts->server.replica_on == TRI_YES && durability_insists(config, facts);
+	bool is_unmarked = source->role == ROLE_PRIMARY && record->epoch == source->epoch && record->mode != RECORD_MAJORITY;
+	bool lacks_replicas = source->clients < facts_acknowledgers(config, facts);
+	return is_unmarked && lacks_replicas && facts->server.replica_on == TRI_YES && durability_insists(config, facts);
 }
 
 /* Tells whether a replica should follow now, and fetch again what it has not applied:
