@@ -292,10 +292,17 @@ static bool attached(const struct server_facts *server, const struct peer_facts 
 	return server->has_source == TRI_YES && source_is(server, candidate) && server->receiver != THREAD_STOPPED;
 }
 
-/* A former primary takes a second to become a source for nobody: with enough others, its monitor does that. */
+/* A former primary takes a second to become a source for nobody: with enough others, its monitor does that. Only those count that have
+ * applied all, because the rest cannot follow the candidate yet. */
 static bool attaches_later(const struct config *config, const struct facts *facts, const char *candidate)
 {
-	return facts->server.source_on == TRI_YES && voters_beside(facts, candidate) >= facts_acknowledgers(config, facts);
+	uint64_t ready = 0;
+	for (size_t i = 0; i < facts->peer_count; i++) {
+		const struct peer_facts *peer = &facts->peers[i];
+		bool is_other_voter = !str_equal(peer->name, candidate) && reports_here(facts, peer, candidate);
+		ready += is_other_voter && gtid_set_contains(peer->applied, peer->held);
+	}
+	return facts->server.source_on == TRI_YES && ready >= facts_acknowledgers(config, facts);
 }
 
 bool round_settled(const struct config *config, const struct facts *facts)
