@@ -69,6 +69,8 @@ enum launch_as {
 };
 /* argv for the server, NULL at the end; the caller frees with argv_free. */
 char **server_argv(const struct config *config, const struct dialect *dialect, const struct user_options *options, enum launch_as as);
+/* Tells whether a server that runs with one command line needs a restart to get the other. */
+bool server_argv_is_outdated(char *const *running, char *const *wanted);
 void argv_free(char **argv);
 
 #endif

@@ -16,5 +16,7 @@ int server_kill(struct context *ctx, const char *reason, struct error *err); /* 
 void binlogs_note(struct context *ctx, const struct user_options *options);
 /* Whether its option files have changed since it was started, in ctx->edited_file. */
 void server_edits_note(const struct context *ctx);
+/* Notes in NOTE_OUTDATED whether a restart would give the running server another command line, as after an upgrade of the agent. */
+void server_arguments_note(struct context *ctx);
 
 #endif

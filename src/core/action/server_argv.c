@@ -141,3 +141,34 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 		argv_add(&argv, str_dup(as == LAUNCH_BEHIND_PRIMARY ? "--init-rpl-role=SLAVE" : "--rpl_semi_sync_slave_enabled=OFF"));
 	return argv.items;
 }
+
+/* Tells whether an argument depends on the circumstances of one start, or sets what the agent changes while the server runs. */
+static bool is_incidental(const char *argument)
+{
+	static const char *const prefixes[] = {
+	    "--server-id=",	  "--tmpdir=",	      "--default-time-zone=",		"--loose-systole_",
+	    "--init-rpl-role=",	  "--event-scheduler=", "--rpl_semi_sync_slave_enabled=", "--replicate-same-server-id=",
+	    "--expire_logs_days=", "--binlog_expire_logs_"};
+	for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++)
+		if (str_starts(argument, prefixes[i]))
+			return true;
+	return false;
+}
+
+/* Tells whether a command line has all options of another one, apart from the incidental ones. */
+static bool argv_includes(char *const *argv, char *const *other)
+{
+	for (char *const *wanted = other + 1; *wanted; wanted++) {
+		char *const *found = argv;
+		while (*found && !str_equal(*found, *wanted))
+			found++;
+		if (!*found && !is_incidental(*wanted))
+			return false;
+	}
+	return true;
+}
+
+bool server_argv_is_outdated(char *const *running, char *const *wanted)
+{
+	return !argv_includes(running, wanted) || !argv_includes(wanted, running);
+}

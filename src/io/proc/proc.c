@@ -277,6 +277,20 @@ char *proc_option(const struct proc *proc, const char *option)
 	return NULL;
 }
 
+char **proc_arguments(const struct proc *proc)
+{
+	char text[32768];
+	size_t length = read_strings(proc->pid, "cmdline", text, sizeof(text)), count = 0;
+	char **arguments = NULL;
+
+	for (const char *argument = text; argument < text + length; argument += strlen(argument) + 1) {
+		arguments = mem_grow(arguments, count + 2, sizeof(*arguments));
+		arguments[count++] = str_dup(argument);
+		arguments[count] = NULL;
+	}
+	return arguments;
+}
+
 /* Reads the path that a process's program had at its start, "" if that cannot be read. Tells whether that file is gone since. */
 static bool program_read(pid_t pid, char program[static PATH_MAX])
 {

@@ -210,8 +210,10 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		server_edits_note(ctx);
 		certificates_tend(ctx);
 	}
-	if (facts->published != TRI_YES && ctx->config.instance.interval_ms)
+	if (facts->published != TRI_YES && ctx->config.instance.interval_ms) {
+		server_arguments_note(ctx);
 		backup_needs_tend(ctx, facts);
+	}
 	if (facts->published != TRI_YES && facts->local_role == ROLE_PRIMARY)
 		hook_confirm(ctx);
 	if (ctx->config.instance.interval_ms) {

@@ -48,7 +48,11 @@ static const char *restart_pending(const struct context *ctx)
 {
 	if (proc_is_replaced(&ctx->server))
 		return "restart pending: the server still runs the program that an upgrade has replaced; run systole restart";
-	return note_exists(ctx, NOTE_EDITED) == PRESENCE_YES ? "restart pending: its option file has changed; run systole restart" : "";
+	if (note_exists(ctx, NOTE_EDITED) == PRESENCE_YES)
+		return "restart pending: its option file has changed; run systole restart";
+	if (note_exists(ctx, NOTE_OUTDATED) == PRESENCE_YES)
+		return "restart pending: Systole now starts the server with other options; run systole restart";
+	return "";
 }
 
 /* Publishes when this node became the primary. Pacemaker's time will not do, because it promotes again after each change of a parameter. */

@@ -177,6 +177,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 	_cleanup_free_ char *lines = origins_lines(&ctx->config);
 	(void)store_write(ctx, ctx->lines_file, lines, NULL);
 	store_remove(ctx->edited_file);
+	note_remove(ctx, NOTE_OUTDATED);
 	struct error misread;
 	if (origins_check_line_ends(&ctx->config, &misread))
 		log_warning("%s", misread.sentence);
@@ -226,6 +227,41 @@ void server_edits_note(const struct context *ctx)
 		store_remove(ctx->edited_file);
 	else
 		(void)store_write(ctx, ctx->edited_file, "", NULL);
+}
+
+/* Returns a text that changes with all on which the check of the command line depends, except the option files. The caller frees. */
+static char *arguments_fingerprint(const struct context *ctx)
+{
+	struct strbuf text = {0};
+	char **argv = server_argv(&ctx->config, ctx->dialect, &(struct user_options){0}, LAUNCH_PLAIN);
+	strbuf_addf(&text, "%s %d\n", PACKAGE_VERSION, (int)ctx->server.pid);
+	for (size_t i = 0; argv[i]; i++)
+		strbuf_addf(&text, "%s\n", argv[i]);
+	argv_free(argv);
+	return strbuf_take(&text);
+}
+
+void server_arguments_note(struct context *ctx)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	struct error ignored;
+	if (!ctx->sql || !ctx->server.pid || note_exists(ctx, NOTE_EDITED) == PRESENCE_YES)
+		return;
+	/* Reading the option files runs the server's program, which costs more than many monitors. */
+	_cleanup_free_ char *fingerprint = arguments_fingerprint(ctx), *checked = note_get(ctx, NOTE_ARGUMENTS);
+	if (str_equal(fingerprint, checked) || server_options(ctx, &options, &ignored))
+		return;
+	char **running = proc_arguments(&ctx->server);
+	if (!running)
+		return;
+	char **wanted = server_argv(&ctx->config, ctx->dialect, &options, LAUNCH_PLAIN);
+	if (server_argv_is_outdated(running, wanted))
+		(void)note_set(ctx, NOTE_OUTDATED, "", &ignored);
+	else
+		note_remove(ctx, NOTE_OUTDATED);
+	(void)note_set(ctx, NOTE_ARGUMENTS, fingerprint, &ignored);
+	argv_free(running);
+	argv_free(wanted);
 }
 
 int server_shutdown(struct context *ctx, struct error *err)
