@@ -56,6 +56,8 @@ uint64_t proc_descriptors_left(const struct proc *proc);
 char *proc_option(const struct proc *proc, const char *option);
 /* Returns its command line with NULL at the end, or NULL if that cannot be read. The caller frees the words and the list. */
 char **proc_arguments(const struct proc *proc);
+/* Tells whether systemd has booted this machine. */
+bool unit_systemd_runs(void);
 /* The file of its program was replaced or removed since it began, as by an upgrade. */
 bool proc_is_replaced(const struct proc *proc);
 /* Tells whether a process runs the program at this one's path, in whichever version. */

@@ -247,7 +247,8 @@ static void assert_expiry(unsigned int patch, enum gtid_flavour flavour, unsigne
 
 TEST(binary_logs_expire_as_the_user_has_it_or_as_the_server_does_by_itself)
 {
-	EXPIRY57("", NULL);
+	EXPIRY57("", "10");
+	EXPIRY57("--log-bin=/logs/bin", NULL);
 	EXPIRY57("--expire-logs-days=10", "10");
 	EXPIRY8028("", "2592000");
 	EXPIRY8028("--binlog-expire-logs-seconds=3600", "3600");
@@ -259,9 +260,11 @@ TEST(binary_logs_expire_as_the_user_has_it_or_as_the_server_does_by_itself)
 	EXPIRY84("--binlog-expire-logs-auto-purge=OFF", NULL);
 	EXPIRY84("--skip-binlog-expire-logs-auto-purge", NULL);
 	EXPIRY84("--binlog-expire-logs-auto-purge=ON --binlog-expire-logs-seconds=60", "1");
-	EXPIRY105("--expire_logs_days = 10", NULL); /* not as the server prints it */
+	EXPIRY105("--log-bin --expire_logs_days = 10", NULL); /* not as the server prints it */
 	EXPIRY105("--expire_logs_days=10", "10");
-	EXPIRY1011("", NULL);
+	EXPIRY1011("", "864000");
+	EXPIRY1011("--log-bin", NULL);
+	EXPIRY1011("--expire_logs_days=0", NULL);
 	EXPIRY1011("--expire_logs_days=10", "864000");
 	EXPIRY1011("--expire_logs_days=0.5", "43200");
 	EXPIRY1011("--binlog-expire-logs-seconds=60 --expire_logs_days=1", "86400");
@@ -456,6 +459,52 @@ TEST(semisync_under_its_first_names_gives_way)
 	argv_free(old);
 }
 
+/* Tells whether a server with these options, of which `additional` are the parameter's, gets an argument from the agent. */
+static bool is_passed(const struct dialect *d, const char *printed, const char *additional, const char *parameter, const char *argument)
+{
+	char **argv = argv_with(d, printed, additional, LAUNCH_PLAIN, parameter);
+	bool found = has(argv, argument);
+	argv_free(argv);
+	return found;
+}
+
+TEST(the_format_is_row_unless_a_parameter_says_otherwise)
+{
+	static const char off[] = "OCF_RESKEY_prefer_row_format=false", row[] = "--binlog-format=ROW";
+	assert_true(is_passed(MARIADB, "", NULL, NULL, row));
+	assert_true(is_passed(MARIADB, "--binlog-format=mixed", NULL, NULL, row));
+	assert_true(is_passed(MYSQL84, "--binlog-format=statement", NULL, NULL, row));
+	assert_false(is_passed(MYSQL84, "", NULL, NULL, row));
+	assert_false(is_passed(MARIADB, "--binlog-format=mixed", NULL, off, row));
+	assert_true(is_passed(MARIADB, "--binlog-format=statement", NULL, off, "--binlog-format=MIXED"));
+	assert_false(is_passed(MARIADB, "--binlog_format=MIXED", "--binlog_format=MIXED", NULL, row));
+}
+
+TEST(a_server_without_a_binary_log_of_its_own_gets_what_makes_up_for_it)
+{
+	static const char trust[] = "--" TRUST_VARIABLE "=ON", expiry[] = "--binlog_expire_logs_seconds=864000";
+	assert_true(is_passed(MARIADB, "", NULL, NULL, trust));
+	assert_true(is_passed(dialect(GTID_FLAVOUR_MYSQL, 5, 7), "", NULL, NULL, trust));
+	assert_false(is_passed(MYSQL84, "", NULL, NULL, trust));
+	assert_false(is_passed(MARIADB, "--log-bin-trust-function-creators=0", NULL, NULL, trust));
+	assert_false(is_passed(MARIADB, "--skip-log-bin-trust-function-creators", NULL, NULL, trust));
+	assert_true(is_passed(MARIADB, "", NULL, NULL, expiry));
+	assert_false(is_passed(MARIADB, "--log-bin", NULL, NULL, expiry));
+}
+
+TEST(a_command_line_is_outdated_only_by_what_takes_a_restart)
+{
+	char **wanted = argv_of(MARIADB, "--event-scheduler=ON", NULL, LAUNCH_PLAIN);
+	char **alike = argv_with(MARIADB, "--event-scheduler=ON", NULL, LAUNCH_BEHIND_PRIMARY, "OCF_RESKEY_manage_events=false");
+	char **mixed = argv_with(MARIADB, "", NULL, LAUNCH_PLAIN, "OCF_RESKEY_prefer_row_format=false");
+	assert_false(server_argv_is_outdated(alike, wanted));
+	assert_true(server_argv_is_outdated(mixed, wanted));
+	assert_true(server_argv_is_outdated(wanted, mixed));
+	argv_free(wanted);
+	argv_free(alike);
+	argv_free(mixed);
+}
+
 TEST(what_a_file_may_not_bring_in_is_overruled)
 {
 	char **mysql = argv_of(MYSQL84, "--init-file=/x.sql --performance-schema=OFF --plugin-load-add=semisync_source.so",
@@ -477,7 +526,6 @@ TEST(what_a_file_may_not_bring_in_is_overruled)
 			ours = i;
 	}
 	assert_true(theirs > 0 && ours > theirs && has(mysql, "--plugin-load-add=mysql_clone.so"));
-	assert_true(has(mariadb, "--binlog-format=MIXED") && !has(mysql, "--binlog-format=MIXED"));
 	assert_true(has(mysql, "--max_connect_errors=4294967295") && !has(mariadb, "--max_connect_errors=4294967295"));
 	assert_true(has(newer, "--slave-connections-needed-for-purge=0") && !has(mariadb, "--slave-connections-needed-for-purge=0"));
 	assert_false(has(told, "--slave-connections-needed-for-purge=0"));
@@ -597,7 +645,8 @@ TEST(a_server_that_may_miss_a_member_purges_nothing_when_it_starts)
 	    {"--binlog-expire-logs-seconds=60", NULL, "--binlog_expire_logs_auto_purge=0", false, true},
 	    {"--binlog-expire-logs-auto-purge=OFF", NULL, "--binlog_expire_logs_auto_purge=0", false, false},
 	    {"", "OCF_RESKEY_binlog_keep=0", "--binlog_expire_logs_auto_purge=0", false, false},
-	    {"", NULL, "--binlog_expire_logs_seconds=0", true, false},
+	    {"", NULL, "--binlog_expire_logs_seconds=0", true, true},
+	    {"--log-bin", NULL, "--binlog_expire_logs_seconds=0", true, false},
 	    {"--expire_logs_days=10", NULL, "--binlog_expire_logs_seconds=0", true, true},
 	    {"--expire_logs_days=10", NULL, "--expire_logs_days=0", true, true},
 	    {"--expire_logs_days=10", "OCF_RESKEY_binlog_keep=0", "--binlog_expire_logs_seconds=0", true, false},
@@ -680,6 +729,9 @@ int main(void)
 	    cmocka_unit_test(a_certificate_is_named_thirty_days_before_its_end),
 	    cmocka_unit_test(a_server_that_requires_tls_is_refused_where_the_nodes_have_none),
 	    cmocka_unit_test(semisync_under_its_first_names_gives_way),
+	    cmocka_unit_test(the_format_is_row_unless_a_parameter_says_otherwise),
+	    cmocka_unit_test(a_server_without_a_binary_log_of_its_own_gets_what_makes_up_for_it),
+	    cmocka_unit_test(a_command_line_is_outdated_only_by_what_takes_a_restart),
 	    cmocka_unit_test(what_a_file_may_not_bring_in_is_overruled),
 	    cmocka_unit_test(a_file_that_agrees_or_is_of_the_other_server_is_fine),
 	    cmocka_unit_test(what_the_agent_sets_nobody_else_does),

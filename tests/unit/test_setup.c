@@ -493,46 +493,10 @@ TEST(a_witness_is_a_member_that_is_marked_before_the_database_exists)
 	has(lone, "must be a third machine");
 }
 
-TEST(a_new_cluster_makes_up_for_its_binary_log_where_the_options_say_nothing)
-{
-	const struct server_version mariadb = {GTID_FLAVOUR_MARIADB, 10, 11, 6};
-	const struct {
-		struct server_version version;
-		const char *options;
-		bool has_data;
-		const char *added;
-	} rows[] = {
-	    {mariadb, "", true, " " SETUP_TRUST " " SETUP_EXPIRY},
-	    {mariadb, "--expire_logs_days=0", false, " " SETUP_TRUST},
-	    {mariadb, "--binlog-expire-logs-seconds=60 --log-bin-trust-function-creators=0", false, ""},
-	    {mariadb, "--log-bin", false, " " SETUP_EXPIRY},
-	    {mariadb, "--log-bin", true, ""},
-	    {{GTID_FLAVOUR_MYSQL, 5, 7, 44}, "", false, " " SETUP_TRUST " " SETUP_EXPIRY},
-	    {{GTID_FLAVOUR_MYSQL, 8, 0, 11}, "", false, ""},
-	    {{GTID_FLAVOUR_MYSQL, 8, 4, 2}, "", false, ""},
-	};
-	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-		_cleanup_free_ char *added = setup_options(dialect_for(&rows[i].version), rows[i].options, rows[i].has_data);
-		assert_string_equal(added ? added : "", rows[i].added);
-	}
-}
-
-static void a_standby_site_trusts_as_the_active_one(void **state)
-{
-	(void)state;
-	_cleanup_free_ char *without = setup_trust_set(SETUP_BIND " " SETUP_TRUST " " SETUP_EXPIRY, false);
-	_cleanup_free_ char *with = setup_trust_set(NULL, true);
-	assert_string_equal(without, SETUP_BIND " " SETUP_EXPIRY);
-	assert_string_equal(with, SETUP_TRUST);
-	assert_null(setup_trust_set(without, false));
-	assert_null(setup_trust_set(with, true));
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(the_commands_are_those_of_the_guide),
-	    cmocka_unit_test(a_standby_site_trusts_as_the_active_one),
 	    cmocka_unit_test(programs_read_the_same),
 	    cmocka_unit_test(nodes_are_taken_as_people_type_them),
 	    cmocka_unit_test(bad_answers_are_refused_with_the_cause),
@@ -558,7 +522,6 @@ int main(void)
 	    cmocka_unit_test(a_node_of_corosync_is_found_by_its_name_or_first_address),
 	    cmocka_unit_test(random_addresses_give_a_plain_word_for_each_machine_or_a_sentence),
 	    cmocka_unit_test(a_witness_is_a_member_that_is_marked_before_the_database_exists),
-	    cmocka_unit_test(a_new_cluster_makes_up_for_its_binary_log_where_the_options_say_nothing),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -184,10 +184,38 @@ TEST(the_sandbox_leaves_out_what_the_server_needs)
 	_cleanup_(user_options_clear) struct user_options options = {0};
 	config.datadir = (char *)"/usr/local/mysql/data";
 	user_options_parse("--ssl-key=/etc/key --tmpdir=/home/tmp --log-bin=/rootless/bin", &options);
-	const struct sandbox plan = sandbox_plan(&config, &options);
+	const struct sandbox plan = sandbox_plan(&config, &options, (char *[]){NULL});
 	assert_string_equal(plan.read_only[0], "/boot");
 	assert_string_equal(plan.read_only[1], "/etc");
 	assert_string_equal(plan.hidden[0], "/root");
+}
+
+static bool hides_home(const char *said, const char *option_file)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	user_options_parse(said, &options);
+	return str_equal(sandbox_plan(&config, &options, (char *[]){(char *)option_file, NULL}).hidden[0], "/home");
+}
+
+TEST(the_sandbox_finds_paths_in_lists_and_in_the_data_directory)
+{
+	_cleanup_free_ char *data = str_printf("%s/data", root), *link = str_printf("%s/shop/old.MYD", data);
+	config.datadir = data;
+	put("/data/shop/near.isl", "/srv/tables/shop/near.ibd");
+	assert_true(hides_home("--tmpdir=/tmp:/homeless", NULL));
+	assert_false(hides_home("--tmpdir=/tmp:/home/tmp", NULL));
+	assert_false(hides_home("--innodb-directories=/srv;/home/tables", NULL));
+	assert_false(hides_home("--file-key-management-filekey=FILE:/home/key", NULL));
+	assert_false(hides_home("", "/home/dba/included.cnf"));
+	assert_int_equal(symlink("/home", link), 0);
+	assert_false(hides_home("", NULL));
+	assert_int_equal(unlink(link), 0);
+	put("/data/mysqld-auto.cnf", "{\"slow_query_log_file\": {\"Value\": \"/home/logs/slow\"}}");
+	assert_false(hides_home("", NULL));
+	put("/data/mysqld-auto.cnf", "{}");
+	put("/data/shop/far.isl", "/home/tables/shop/far.ibd");
+	assert_false(hides_home("", NULL));
+	config.datadir = NULL;
 }
 
 TEST(what_a_connection_has_sent_is_known_without_its_socket)
@@ -224,6 +252,7 @@ int main(void)
 	    IN_ROOT(a_profile_that_does_not_read_its_local_file_is_named),
 	    IN_ROOT(selinux_counts_when_it_enforces),
 	    IN_ROOT(the_sandbox_leaves_out_what_the_server_needs),
+	    IN_ROOT(the_sandbox_finds_paths_in_lists_and_in_the_data_directory),
 	    cmocka_unit_test(what_a_connection_has_sent_is_known_without_its_socket),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

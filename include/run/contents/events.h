@@ -8,6 +8,8 @@
 #include "core/facts/facts.h"
 #include "run/node/context.h"
 
+/* Has the next monitor of a writable primary resume the events and the scheduler. */
+void events_await_resume(const struct context *ctx);
 /* Stops the scheduler. Events that are running go on. */
 int events_stop(struct context *ctx, struct error *err);
 /* Waits for a second if an event has changed in the current one, so that all events can be noted afterwards. */

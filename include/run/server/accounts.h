@@ -14,6 +14,9 @@ int bootstrap(struct context *ctx, const struct facts *facts, struct error *err)
 int accounts_grant(struct context *ctx, bool renew, struct error *err);
 /* The same by the session that the context has. */
 int accounts_make(struct context *ctx, bool renew, struct error *err);
+/* Gives the administration account the privileges for events, on this writable server only: nothing is logged. Sessions that are open do not
+ * get them. OCF_ERR_PERM: root cannot log in. */
+int accounts_grant_events(const struct context *ctx, struct error *err);
 /* Whether one is locked, or its password will expire. Once an action. */
 enum tri accounts_lapse(struct context *ctx);
 /* Ends that, on this server only. A replica is left open to administrators, for the next step to close it. */

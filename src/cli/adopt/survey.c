@@ -61,7 +61,11 @@ int survey_connect(struct survey *survey, size_t number)
 	struct context *link = survey->links[number];
 	struct error *err = &survey->job->err;
 	if (!link->config.datadir) {
-		if (context_open(link, survey->job->database->parameters, err) || context_read_credentials(link, err))
+		if (context_open(link, survey->job->database->parameters, err))
+			return -1;
+		/* The link is no instance of the clone, so it does not get the default by itself. */
+		str_set(&link->config.credentials, credentials_file_of(survey->job->database->parameters, !survey->seen.preview));
+		if (context_read_credentials(link, err))
 			return -1;
 		str_set(&link->credentials.followers.user, survey->login.user);
 		str_set(&link->credentials.followers.password, survey->login.password);
@@ -233,7 +237,7 @@ static void cluster_look(struct survey *survey)
 	seen->address = overview_find(&job->overview, "string(" ADDRESS "/*/nvpair[@name='ip']/@value)", clone);
 	seen->old_resource =
 	    overview_find(&job->overview, "string(//primitive[@provider='heartbeat'][@type='mysql' or @type='mariadb']/@id)");
-	seen->manages_events = survey->config.manage_events || seen->preview;
+	seen->manages_events = survey->config.manage_events;
 	seen->named_by_address = seen->address && hosts_are_same(old, seen->address);
 	(void)server_add(survey, old, survey->config.old_primary.port);
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {

@@ -182,15 +182,13 @@ static void tables_check(const struct site_check *check)
 	sql_close(sql);
 }
 
-/* Reports scheduled events: as a problem if manage_events is unset, as a note if it is set to off, and not at all if it is on. MySQL hides
- * them without the privilege EVENT, so ctx may reconnect as root. */
+/* Reports scheduled events as a note if manage_events is off. MySQL hides them without the privilege EVENT, so ctx may reconnect as root. */
 static void events_check(const struct site_check *check)
 {
 	static const char *const needed[] = {"GRANT EVENT ON *.* TO it", NULL};
 	struct context *ctx = check->ctx;
-	_cleanup_free_ char *command = str_printf(
-	    "crm_resource --resource %s --set-parameter manage_events --parameter-value true; systole accounts     # on the primary",
-	    check->database->name);
+	_cleanup_free_ char *command =
+	    str_printf("crm_resource --resource %s --set-parameter manage_events --parameter-value true", check->database->name);
 	struct finding finding = {.what = "scheduled events",
 				  .right = "manage_events=true",
 				  .why = "or they stop at a failover, or write on a replica",
@@ -205,8 +203,7 @@ static void events_check(const struct site_check *check)
 		tell(check, SITE_NOTE, finding);
 		return;
 	}
-	bool chosen = !str_empty(env_get(check->database->parameters, "OCF_RESKEY_manage_events"));
-	objects_check(check, ctx->sql, STATEMENT_SITE_EVENTS, chosen ? SITE_NOTE : SITE_PROBLEM, finding);
+	objects_check(check, ctx->sql, STATEMENT_SITE_EVENTS, SITE_NOTE, finding);
 }
 
 /* Reports as notes that binary logs never expire, and that an option of setup overrides the option file. */

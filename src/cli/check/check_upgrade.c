@@ -108,9 +108,9 @@ static void format_advise(const struct adviser *adviser, struct context *ctx)
 	_cleanup_free_ char *format = context_found(ctx, ctx->sql, STATEMENT_SITE_FORMAT);
 	if (!format)
 		return;
-	const char *command = ctx->config.prefer_row_format ? "systole restart     # unless the option file sets binlog_format"
+	const char *command = ctx->config.prefer_row_format ? "systole restart     # unless a parameter sets binlog_format"
 							    : "systole restart --set prefer_row_format=true";
-	advise(adviser, "binlog_format", "it is not ROW, so temporary and MEMORY tables can spoil a restore", command);
+	advise(adviser, "binlog_format", "it is not ROW, so replicas can store other values than the primary", command);
 }
 
 /* Compares the grants on routines with the primary's. A dump of a release before 0.4.0 left them out. */
@@ -140,9 +140,9 @@ void node_advise(const struct adviser *adviser, struct context *ctx)
 		advise(adviser, "haproxy.cfg", "clients may hang after a failover. Add the srvtcpka lines of Systole's example", NULL);
 	if (any_file(ALERT_RULES, "systole_primary") && !any_file(ALERT_RULES, "AcknowledgedWritesLost"))
 		advise(adviser, "alert rules", "those in /etc/prometheus are of an earlier release. Load Systole's alerts.yml again", NULL);
-	if (!ctx->sql || ctx->dialect->from.flavour != GTID_FLAVOUR_MARIADB)
+	if (!ctx->sql)
 		return;
 	format_advise(adviser, ctx);
-	if (ctx->credentials.replication.user)
+	if (ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB && ctx->credentials.replication.user)
 		routine_grants_advise(adviser, ctx);
 }

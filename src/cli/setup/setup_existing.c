@@ -9,7 +9,6 @@
 #include "cli/term/fold.h"
 #include "core/dialect/dialect_text.h"
 #include "core/setup/setup_answers.h"
-#include "core/setup/setup_options.h"
 #include "core/setup/setup_words.h"
 #include "io/proc_program.h"
 
@@ -133,25 +132,12 @@ static const struct dialect *dialect_on(const char *node, const struct config *c
 	return server_version_parse(output, &version) ? dialect_for(&version) : NULL;
 }
 
-/* Appends options to additional_parameters, and says why. */
-static void options_add(struct setup *setup, const char *added)
+/* Names the tables of an existing MySQL database that GTIDs do not go with. */
+static void conversions_advise(const struct config *config, const struct existing *existing)
 {
-	static const char name[] = "additional_parameters=";
-	if (!words_find(&setup->parameters, name))
-		words_take(&setup->parameters, str_printf("%s" SETUP_BIND, name));
-	for (char **word = setup->parameters.items; *word; word++) {
-		_cleanup_free_ char *longer = str_printf("%s%s", *word, added);
-		if (str_starts(*word, name))
-			str_set(word, longer);
-	}
-	if (strstr(added, SETUP_TRUST))
-		fputs("Accounts may create triggers and functions, as they may without a binary log.\n", stderr);
-	if (strstr(added, SETUP_EXPIRY))
-		fputs("Binary logs expire after " SETUP_EXPIRY_DAYS " days, because the option files set no expiry.\n", stderr);
-}
-
-static void conversions_advise(const struct existing *existing)
-{
+	const struct dialect *dialect = has_data(existing) ? dialect_on(existing->node, config) : NULL;
+	if (!dialect || dialect->from.flavour != GTID_FLAVOUR_MYSQL)
+		return;
 	_cleanup_free_ char *statements = NULL, *why = text_fold("Convert these tables to InnoDB, because " WHY_INNODB ":");
 	struct error err;
 	if (remote_run(existing->node, WORDS("conversions_print", existing->installation.datadir), &statements, &err))
@@ -160,34 +146,17 @@ static void conversions_advise(const struct existing *existing)
 		fprintf(stderr, "%s\n%s", why, statements);
 }
 
-/* Makes up for what the binary log and GTIDs change for applications, and names what it cannot. `options` are those of all nodes.
- * An adopted database and a former cluster's have had a binary log already, and stay as they are. */
-static void binlog_foresee(struct setup *setup, const struct config *config, const struct existing *existing, const char *options)
-{
-	const struct dialect *dialect = dialect_on(existing->node, config);
-	if (!dialect)
-		return;
-	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && has_data(existing))
-		conversions_advise(existing);
-	_cleanup_free_ char *added = setup_options(dialect, options, has_data(existing));
-	if (added && !setup_old_primary(setup) && !str_in_list(existing->installation.schemas, "systole"))
-		options_add(setup, added);
-}
-
 int existing_find(struct setup *setup, struct existing *existing, struct error *err)
 {
 	_cleanup_(config_clear) struct config config = {0};
-	_cleanup_strbuf_ struct strbuf options = {0};
 	if (setup_config(setup, &config, err))
 		return -1;
-	strbuf_add(&options, OR_EMPTY(config.additional_parameters));
 	for (size_t i = 0; i < setup->nodes.count; i++) {
 		_cleanup_(existing_clear) struct existing found = {.node = setup->nodes.items[i]};
 		if (!remote_is_allowed(found.node))
 			continue;
 		if (node_look(setup, &config, &found, err) || (is_given(setup, "datadir") && datadir_confirm(&config, &found, err)))
 			return -1;
-		strbuf_addf(&options, " %s %s", found.installation.options, found.installation.arguments);
 		const char *one = existing->installation.datadir, *other = found.installation.datadir;
 		if (!is_given(setup, "datadir") && has_data(existing) && has_data(&found) && !setting_values_equal(one, other))
 			return error_set(
@@ -202,7 +171,7 @@ int existing_find(struct setup *setup, struct existing *existing, struct error *
 	}
 	if (!existing->node)
 		return 0;
-	binlog_foresee(setup, &config, existing, options.text);
+	conversions_advise(&config, existing);
 	return parameters_take(setup, &config, existing, err);
 }
 

@@ -105,7 +105,7 @@ static int parameters_choose(struct job *job, struct preparation *work)
 int active_prepare(struct job *job)
 {
 	_cleanup_(preparation_clear) struct preparation work = {0};
-	if (job_begin(job, JOB_UPKEEP | JOB_NEEDS_PRIMARY) || config_load(job->database->parameters, &work.config, &job->err) ||
+	if (job_begin(job, JOB_UPKEEP | JOB_NEEDS_PRIMARY) || site_config_load(job->database, &work.config, &job->err) ||
 	    site_nodes_check(job, &work.nodes) || site_address_choose(job, &work.address) || credentials_extend(job, &work) ||
 	    parameters_choose(job, &work))
 		return -1;

@@ -10,7 +10,6 @@
 #include "cli/view/judge.h"
 #include "cli/view/refusals.h"
 #include "cli/view/site.h"
-#include "core/setup/setup_options.h"
 #include "core/setup/setup_words.h"
 #include "io/proc_program.h"
 
@@ -25,7 +24,7 @@ static const struct {
 } keys[] = {KEY(other_site), KEY(ticket),    KEY(granted),  KEY(obstacle), KEY(holder),	     KEY(primary),	KEY(standby),
 	    KEY(following),  KEY(unsettled), KEY(position), KEY(identity), KEY(flavour),     KEY(series),	KEY(nodes),
 	    KEY(server_ids), KEY(reads),     KEY(port),	    KEY(tls),	   KEY(credentials), KEY(certificates), KEY(binary),
-	    KEY(config),     KEY(datadir),   KEY(single),   KEY(trusts),   KEY(forgotten),   KEY(epoch),	KEY(writing)};
+	    KEY(config),     KEY(datadir),   KEY(single),   KEY(forgotten), KEY(epoch),   KEY(writing)};
 _Static_assert(ARRAY_LENGTH(keys) == sizeof(struct site_description) / sizeof(char *), "every member has a key");
 
 static char **member(struct site_description *description, size_t key)
@@ -37,6 +36,14 @@ void site_description_clear(struct site_description *description)
 {
 	for (size_t i = 0; i < ARRAY_LENGTH(keys); i++)
 		str_set(member(description, i), NULL);
+}
+
+int site_config_load(const struct database *database, struct config *ret, struct error *err)
+{
+	if (config_load(database->parameters, ret, err))
+		return -1;
+	str_set(&ret->credentials, credentials_file_of(database->parameters, database->instances > 1));
+	return 0;
 }
 
 static char *why_not_switchable(const struct job *job)
@@ -128,7 +135,7 @@ static void parameters_describe(const struct database *database, struct site_des
 {
 	_cleanup_(config_clear) struct config config = {0};
 	struct error ignored;
-	if (config_load(database->parameters, &config, &ignored))
+	if (site_config_load(database, &config, &ignored))
 		return;
 	site->port = str_printf("%llu", (unsigned long long)config.port);
 	site->tls = str_dup(config.tls == TLS_VERIFY ? "verify" : config.tls ? "true" : "false");
@@ -137,7 +144,6 @@ static void parameters_describe(const struct database *database, struct site_des
 	site->binary = str_dup(config.binary);
 	site->config = str_dup(config.config);
 	site->datadir = str_dup(config.datadir);
-	site->trusts = str_dup(str_in_list(config.additional_parameters, SETUP_TRUST) ? "yes" : NULL);
 }
 
 char *site_describe(const struct job *job)

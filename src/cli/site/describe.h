@@ -21,7 +21,6 @@ struct site_description {
 	char *identity, *flavour, *series;
 	char *nodes, *server_ids; /* lists */
 	char *reads;		  /* its address for reads */
-	char *trusts;		  /* its additional_parameters have SETUP_TRUST */
 	char *port, *tls, *credentials, *certificates, *binary, *config, *datadir;
 };
 
@@ -35,6 +34,8 @@ char *why_site_may_write(const struct job *job);
 struct site_description site_description_parse(const char *text);
 /* Replaces *description by that of the site which the host is in. */
 int site_description_fetch(struct job *job, const char *host, struct site_description *description);
+/* Loads the resource's parameters, with the credentials file that its instances use by default. */
+int site_config_load(const struct database *database, struct config *ret, struct error *err);
 void site_description_clear(struct site_description *description);
 /* Runs `systole` with these arguments on a host of the other site, for the same database and with the same way to log in. */
 int other_site_run(struct job *job, const char *host, const char *const *arguments);

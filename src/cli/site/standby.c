@@ -20,7 +20,6 @@
 #include "core/config/certificates.h"
 #include "core/config/options.h"
 #include "core/setup/adopt_constraints.h"
-#include "core/setup/setup_options.h"
 #include "core/setup/setup_words.h"
 #include "io/proc_program.h"
 
@@ -87,16 +86,6 @@ static int node_check(struct job *job, struct standby *standby, const char *node
 	if (id && str_in_list(standby->active.server_ids, id))
 		return job_fail(job, "the option files of %s say server_id=%s, which the active site has. Remove that line", node, id);
 	return site_options_compare(&standby->options, node, &job->err);
-}
-
-/* Gives this site setup's option for triggers and functions exactly if the active site has it, so that a switch changes no privilege. */
-static void trust_match(struct standby *standby)
-{
-	_cleanup_free_ char *matched = setup_trust_set(standby->config.additional_parameters, standby->active.trusts);
-	if (!matched)
-		return;
-	str_set(&standby->config.additional_parameters, matched);
-	words_take(&standby->parameters, str_printf("additional_parameters=%s", matched));
 }
 
 static int nodes_check(struct job *job, struct standby *standby)
@@ -311,7 +300,6 @@ static int conversion_add(struct job *job, struct standby *standby)
 	standby->authority.config = &standby->config;
 	if (site_description_fetch(job, standby->host, &standby->active) || active_check(job, standby, &own))
 		return -1;
-	trust_match(standby);
 	if (addresses_choose(job, standby) || nodes_check(job, standby) || parameters_choose(job, standby))
 		return -1;
 	bool verifies = str_equal(standby->active.tls, "verify");
@@ -349,7 +337,7 @@ int standby_set_up(struct job *job)
 		job_fail(job, "--standby-of takes the name or the address of a node of the active site");
 		return job_misused(job);
 	}
-	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED) || config_load(job->database->parameters, &standby.config, &job->err))
+	if (job_begin(job, JOB_LOCKS | JOB_ASKS | JOB_NEEDS_MANAGED) || site_config_load(job->database, &standby.config, &job->err))
 		return -1;
 	if (node_is_known(node_name_complete(standby.host)) || node_is_here(standby.host))
 		return job_fail(

@@ -68,6 +68,27 @@ static void argv_add_certificates(struct argv *argv, const struct config *config
 		argv_add(argv, str_printf("--loose-clone-ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
 }
 
+static void argv_add_binlog(struct argv *argv, const struct config *config, const struct dialect *dialect,
+			    const struct user_options *options)
+{
+	/* MySQL logs rows by default, and has deprecated the option. */
+	const char *format = binlog_format_given(config, options);
+	if (format && (dialect->from.flavour == GTID_FLAVOUR_MARIADB || user_options_get(options, "binlog_format")))
+		argv_add(argv, str_printf("--binlog-format=%s", format));
+	if (binlog_trusts_creators(dialect, options))
+		argv_add(argv, str_dup("--" TRUST_VARIABLE "=ON"));
+	_cleanup_free_ char *expiry = binlog_expiry(dialect, options);
+	if (expiry && config_keeps_binlogs(config)) {
+		/* It would purge while it starts, before anybody has seen who is missing. */
+		argv_add(argv, str_printf("--%s=0", dialect->expiry));
+		/* MySQL before 8.0.29: days that stand in the file would count where seconds are 0. */
+		if (dialect->expiry_unit_s == 1 && user_options_get(options, "expire_logs_days"))
+			argv_add(argv, str_dup("--expire_logs_days=0"));
+	} else if (binlog_expiry_is_ours(dialect, options)) {
+		argv_add(argv, str_printf("--%s=%s", dialect->expiry, expiry));
+	}
+}
+
 char **server_argv(const struct config *config, const struct dialect *dialect, const struct user_options *options, enum launch_as as)
 {
 	struct argv argv = {0};
@@ -102,12 +123,7 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 		argv_add(&argv, str_dup("--master-info-repository=TABLE"));
 		argv_add(&argv, str_dup("--relay-log-info-repository=TABLE"));
 	}
-	/* From statements alone replicas work out rows of their own, which may differ from the acknowledged ones. 1 is the server's number for it. */
-	const char *format = user_options_get(options, "binlog_format");
-	if (format && (strcasecmp(format, "STATEMENT") == 0 || strcmp(format, "1") == 0))
-		argv_add(&argv, str_dup("--binlog-format=MIXED"));
-	if (!format && config->prefer_row_format && dialect->from.flavour == GTID_FLAVOUR_MARIADB)
-		argv_add(&argv, str_dup("--binlog-format=ROW"));
+	argv_add_binlog(&argv, config, dialect, options);
 	/* Sessions beyond that number would be neither seen nor killed. */
 	if (dialect->from.flavour == GTID_FLAVOUR_MYSQL && user_options_get(options, "performance_schema_max_thread_instances"))
 		argv_add(&argv, str_dup("--performance-schema-max-thread-instances=-1"));
@@ -119,13 +135,6 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	/* The server's default is 1: a replica, to which none is connected, would never purge its binary logs. */
 	if (dialect->purges_for_replicas && !user_options_get(options, "slave_connections_needed_for_purge"))
 		argv_add(&argv, str_dup("--slave-connections-needed-for-purge=0"));
-	/* It would purge while it starts, before anybody has seen who is missing. */
-	_cleanup_free_ char *expiry = config_keeps_binlogs(config) ? binlog_expiry(dialect, options) : NULL;
-	if (expiry)
-		argv_add(&argv, str_printf("--%s=0", dialect->expiry));
-	/* MySQL before 8.0.29: days that stand in the file would count where seconds are 0. */
-	if (expiry && dialect->expiry_unit_s == 1 && user_options_get(options, "expire_logs_days"))
-		argv_add(&argv, str_dup("--expire_logs_days=0"));
 	if (config->instance.node)
 		argv_add(&argv, str_printf("--report-host=%s", config_address(config)));
 	/* To MySQL 8.0 and later a directory is no schema. */
@@ -145,10 +154,16 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 /* Tells whether an argument depends on the circumstances of one start, or sets what the agent changes while the server runs. */
 static bool is_incidental(const char *argument)
 {
-	static const char *const prefixes[] = {
-	    "--server-id=",	  "--tmpdir=",	      "--default-time-zone=",		"--loose-systole_",
-	    "--init-rpl-role=",	  "--event-scheduler=", "--rpl_semi_sync_slave_enabled=", "--replicate-same-server-id=",
-	    "--expire_logs_days=", "--binlog_expire_logs_"};
+	static const char *const prefixes[] = {"--server-id=",
+					       "--tmpdir=",
+					       "--default-time-zone=",
+					       "--loose-systole_",
+					       "--init-rpl-role=",
+					       "--event-scheduler=",
+					       "--rpl_semi_sync_slave_enabled=",
+					       "--replicate-same-server-id=",
+					       "--expire_logs_days=",
+					       "--binlog_expire_logs_"};
 	for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++)
 		if (str_starts(argument, prefixes[i]))
 			return true;

@@ -5,6 +5,37 @@
 #include "base/parse.h"
 #include "base/str.h"
 
+#define DEFAULT_EXPIRY_S (10 * 86400) /* as in Debian's option file */
+
+/* Tells whether the server has a binary log only when it is told to: MariaDB, and MySQL before 8.0. */
+static bool log_is_optional(const struct dialect *dialect)
+{
+	return !dialect->expiry_default_s;
+}
+
+const char *binlog_format_given(const struct config *config, const struct user_options *options)
+{
+	_cleanup_(user_options_clear) struct user_options parameter = {0};
+	user_options_parse(config->additional_parameters ? config->additional_parameters : "", &parameter);
+	if (config->prefer_row_format && !user_options_get(&parameter, "binlog_format"))
+		return "ROW";
+	/* From statements alone replicas work out rows of their own, which may differ from the acknowledged ones. 1 is the server's number. */
+	const char *format = user_options_get(options, "binlog_format");
+	bool by_statements = format && (strcasecmp(format, "STATEMENT") == 0 || str_equal(format, "1"));
+	return by_statements ? "MIXED" : NULL;
+}
+
+bool binlog_trusts_creators(const struct dialect *dialect, const struct user_options *options)
+{
+	return log_is_optional(dialect) && !user_options_get(options, TRUST_VARIABLE);
+}
+
+bool binlog_expiry_is_ours(const struct dialect *dialect, const struct user_options *options)
+{
+	bool has_expiry = user_options_get(options, "expire_logs_days") || user_options_get(options, "binlog_expire_logs_seconds");
+	return log_is_optional(dialect) && !has_expiry && !user_options_get(options, "log_bin");
+}
+
 /* MariaDB counts parts of a day. */
 static bool days_parse(const char *text, uint64_t *ret_s)
 {
@@ -26,7 +57,7 @@ static bool days_parse(const char *text, uint64_t *ret_s)
 static bool expiry_read(const struct dialect *dialect, const struct user_options *options, uint64_t *ret_s)
 {
 	bool valid = true, by_seconds = false;
-	*ret_s = dialect->expiry_default_s;
+	*ret_s = binlog_expiry_is_ours(dialect, options) ? DEFAULT_EXPIRY_S : dialect->expiry_default_s;
 	for (size_t i = 0; i < options->count; i++) {
 		const struct user_option *option = &options->items[i];
 		bool seconds = strcmp(option->name, "binlog_expire_logs_seconds") == 0;

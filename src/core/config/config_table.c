@@ -187,15 +187,15 @@ const struct param param_table[] = {
 		 "takes about 1 % of a processor, and writes nothing. false switches both off; systole compare still works."},
     {.name = "sandbox",
      .type = PARAM_BOOL,
-     .fallback = "false",
+     .fallback = "true",
      .offset = FIELD(sandbox),
      .at_start = true,
      .reloadable = true,
      .shortdesc = "Protect the system from the server",
      .longdesc = "Where systemd runs, /usr, /boot and /etc are read-only for the server, and /home, /root and /run/user are hidden, as in "
-		 "MariaDB's own unit. A directory in which a parameter or an option places the server's files is exempt. A change takes "
-		 "effect at the server's next start. The second server of a backup or restore is always isolated, if the system permits "
-		 "namespaces. If it does not, that server starts only with sandbox=false."},
+		 "MariaDB's own unit. A directory that the server needs for its tables, or by a parameter or an option, is exempt. A change "
+		 "takes effect at the server's next start. Unset, a server that cannot start in this way starts without the protection, and "
+		 "so does the second server of a backup or restore where the system permits no namespaces. Set to true, neither starts."},
     {.name = "disk_timeout",
      .type = PARAM_DURATION,
      .fallback = "4s",
@@ -241,22 +241,22 @@ const struct param param_table[] = {
 		 "transactions are saved as binary logs, and data that may have rows which the primary lacks stays in .systole-damaged."},
     {.name = "prefer_row_format",
      .type = PARAM_BOOL,
-     .fallback = "false",
+     .fallback = "true",
      .offset = FIELD(prefer_row_format),
      .at_start = true,
      .reloadable = true,
      .shortdesc = "Log rows instead of statements",
-     .longdesc = "true: the server gets binlog_format=ROW, unless its option file names a format. Temporary and MEMORY tables then "
-		 "cannot spoil a restore, and systole find counts rows. systole setup sets it for a new database."},
+     .longdesc = "true: the server gets binlog_format=ROW, whatever its option file says, so that replicas store the primary's values and "
+		 "compute none of their own. false: the option file's format applies. A format in additional_parameters always applies. "
+		 "STATEMENT is changed to MIXED."},
     {.name = "manage_events",
      .type = PARAM_BOOL,
-     .fallback = "false",
+     .fallback = "true",
      .offset = FIELD(manage_events),
      .reloadable = true,
      .shortdesc = "Run scheduled events on the primary only",
      .longdesc = "true: the event scheduler is off on replicas, and a new primary enables the events that were enabled on the old one. "
-		 "Events that you have disabled stay disabled. systole setup sets it. After you have set it on an existing cluster, run "
-		 "systole accounts on the primary."},
+		 "Events that you have disabled stay disabled. false: events stop running at the first change of the primary."},
     {.name = "provision_rate",
      .type = PARAM_NUMBER,
      .fallback = "0",

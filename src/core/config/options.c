@@ -112,6 +112,8 @@ static const struct option_row rows[] = {
     {"replica_parallel_type", "slave_parallel_type", "LOGICAL_CLOCK", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
     {"transaction_write_set_extraction", NULL, "XXHASH64", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
     {"binlog_transaction_dependency_tracking", NULL, "WRITESET", GTID_FLAVOUR_MYSQL, OPTION_APPLIERS, NULL},
+    /* See binlog_trusts_creators(). */
+    {TRUST_VARIABLE, NULL, NULL, GTID_FLAVOUR_UNKNOWN, OPTION_GIVEN, NULL},
     /* The warmers of replicas ask which indexes are read. */
     {"userstat", NULL, "ON", GTID_FLAVOUR_MARIADB, OPTION_GIVEN, NULL},
     /* Whoever only looks whether the port is open counts as an error, and soon the whole node is locked out, for ever. */

@@ -37,11 +37,7 @@ static const struct {
     {KIND_PROPERTY, "cluster-delay=10s"},
     {KIND_PROPERTY, "start-failure-is-fatal=false"},
     {KIND_DEFAULT, "resource-stickiness=1"},
-    {KIND_PARAMETER, "credentials=/etc/systole/credentials"},
     {KIND_PARAMETER, "additional_parameters=" SETUP_BIND},
-    {KIND_PARAMETER, "sandbox=true"},
-    {KIND_PARAMETER, "manage_events=true"},
-    {KIND_PARAMETER, "prefer_row_format=true"},
     {KIND_OPERATION, "monitor interval=1s timeout=20s role=Promoted"},
     {KIND_OPERATION, "monitor interval=10s timeout=20s role=Promoted"},
     {KIND_OPERATION, "monitor interval=2s timeout=20s role=Unpromoted"},
@@ -128,8 +124,7 @@ static void parameters_add(struct words *words, const struct setup *setup)
 {
 	for (size_t i = 0; i < ARRAY_LENGTH(recommended); i++) {
 		_cleanup_free_ char *name = str_ndup(recommended[i].text, strcspn(recommended[i].text, "=") + 1);
-		bool adopted_stays = str_equal(name, "prefer_row_format=") && setup_old_primary(setup);
-		if (recommended[i].kind == KIND_PARAMETER && !adopted_stays && !words_find(&setup->parameters, name))
+		if (recommended[i].kind == KIND_PARAMETER && !words_find(&setup->parameters, name))
 			words_add(words, recommended[i].text);
 	}
 	words_copy(words, &setup->parameters, 0);

@@ -67,7 +67,7 @@ int proc_launch(const struct proc_server *server, struct proc *ret, struct error
 		return -1;
 	child.directory = server->directory;
 	child.zone = server->zone;
-	child.read_only = systemd ? server->read_only : NULL;
+	child.read_only = server->read_only;
 	child.hidden = server->hidden;
 	child.isolation = server->isolation;
 	child.fds[0] = null;

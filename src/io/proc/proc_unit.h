@@ -7,7 +7,6 @@
 
 #include "base/error.h"
 
-bool unit_systemd_runs(void);
 /* Moves a process into the new unit NAME-PID.scope, and returns when it is seen there. */
 int unit_scope_make(const char *name, pid_t pid, struct error *err);
 

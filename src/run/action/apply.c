@@ -112,7 +112,7 @@ static int open_writes(struct context *ctx, uint64_t epoch, const struct record 
 {
 	if (trust_restore(ctx, err) || record_tell(ctx, record, err) || local_take_role(ctx, epoch, record, err))
 		return -1;
-	store_remove(ctx->resumed_file);
+	events_await_resume(ctx);
 	if (record->mode == RECORD_MAJORITY)
 		store_remove(ctx->escaped_file);
 	int rc = context_do(ctx, STATEMENT_OPEN_WRITES, err, NULL);

@@ -16,10 +16,13 @@
 #include "run/cluster/permanent.h"
 #include "run/node/parameters.h"
 #include "run/node/store.h"
+#include "run/server/accounts.h"
 #include "run/server/server_options.h"
 
 /* A monitor changes events and notes for so long, and leaves the rest to the next one. */
 #define WORK_MS 1000
+#define GRANT_AGAIN_MS 30000
+#define ROOT_DENIED "denied"
 #define NAMES_MAX 150 /* bytes of event names in a message */
 
 /* A row of systole.event. */
@@ -135,9 +138,17 @@ static enum scheduler scheduler_remembered(struct context *ctx)
 	return server_options(ctx, &options, &ignored) ? SCHEDULER_UNKNOWN : scheduler_remember(ctx, &options);
 }
 
-int events_stop(struct context *ctx, struct error *err)
+void events_await_resume(const struct context *ctx)
 {
 	note_remove(ctx, NOTE_RESUMED);
+	note_remove(ctx, NOTE_GRANT_TRIED);
+	if (ctx->config.manage_events)
+		(void)note_set(ctx, NOTE_SCHEDULER_DUE, "", NULL);
+}
+
+int events_stop(struct context *ctx, struct error *err)
+{
+	events_await_resume(ctx);
 	return context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "OFF", NULL);
 }
 
@@ -251,7 +262,9 @@ static int events_resume(struct context *ctx, struct catalog *catalog, struct er
 	}
 	enum event_status noted = scheduler_noted(catalog);
 	enum scheduler configured = scheduler_remembered(ctx);
-	bool runs = configured != SCHEDULER_DISABLED && (noted ? noted == EVENT_ENABLED : configured == SCHEDULER_ON);
+	/* A server that was the primary before its events were managed keeps its scheduler as it is: a person may have switched it off. */
+	bool is_due = configured == SCHEDULER_ON && (catalog->outside || note_exists(ctx, NOTE_SCHEDULER_DUE) == PRESENCE_YES);
+	bool runs = configured != SCHEDULER_DISABLED && (noted ? noted == EVENT_ENABLED : is_due);
 	if ((runs && context_do(ctx, STATEMENT_EVENTS_SCHEDULER, err, "on", "ON", NULL)) || rc)
 		return -1;
 	if (catalog->outside)
@@ -346,12 +359,42 @@ static int events_check(struct context *ctx, struct catalog *catalog, struct err
 	return error_remedy(err, "Remove that from its option file, then: systole restart");
 }
 
+/* Root's login is tried once for each promotion, because a policy may lock an account whose logins keep failing. */
+static bool grant_is_due(struct context *ctx)
+{
+	_cleanup_free_ char *tried = note_get(ctx, NOTE_GRANT_TRIED);
+	return !str_equal(tried, ROOT_DENIED) && note_age_ms(ctx, NOTE_GRANT_TRIED) >= GRANT_AGAIN_MS && managed_now(ctx) != TRI_NO;
+}
+
+/* Gives the administration account the privileges for events where it lacks them, as that of an earlier release does. Returns those that it
+ * still lacks, or NULL. The connection may be another one afterwards, or closed. The caller frees. */
+static char *privileges_obtain(struct context *ctx)
+{
+	const char *const grants[] = {dialect_statement(ctx->dialect, STATEMENT_EVENTS_GRANT), NULL};
+	char *lacks = context_lacks(ctx, ctx->sql, grants);
+	struct error err;
+	if (!lacks || !grant_is_due(ctx))
+		return lacks;
+	if (accounts_grant_events(ctx, &err)) {
+		log_warning("the administration account cannot be granted %s: %s", lacks, err.sentence);
+		(void)note_set(ctx, NOTE_GRANT_TRIED, err.code == OCF_ERR_PERM ? ROOT_DENIED : "", NULL);
+		return lacks;
+	}
+	log_info("the administration account was granted %s on this server, to manage events", lacks);
+	free(lacks);
+	context_disconnect(ctx);
+	if (context_connect(ctx, clock_now_ms() + ctx->answer_ms, &err) != SQL_OK)
+		return NULL;
+	return context_lacks(ctx, ctx->sql, grants);
+}
+
 int events_tend(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	_cleanup_(catalog_clear) struct catalog catalog = {0};
 	/* Without the privilege, the list of events is empty. */
-	const char *const grants[] = {dialect_statement(ctx->dialect, STATEMENT_EVENTS_GRANT), NULL};
-	_cleanup_free_ char *lacks = context_lacks(ctx, ctx->sql, grants);
+	_cleanup_free_ char *lacks = privileges_obtain(ctx);
+	if (!ctx->sql)
+		return 0;
 	enum sql_outcome outcome = catalog_read(ctx, &catalog, err);
 	if (outcome == SQL_REFUSED && scheduler_remembered(ctx) == SCHEDULER_DISABLED) /* MariaDB then lists no events */
 		return events_check(ctx, &catalog, err);
@@ -373,5 +416,5 @@ int events_tend(struct context *ctx, const struct facts *facts, struct error *er
 		return rc;
 	note_remove(ctx, NOTE_RESUMED);
 	error_set(err, OCF_ERR_GENERIC, "events cannot follow the primary: the administration account lacks %s", lacks);
-	return error_remedy(err, "On the primary: systole accounts");
+	return error_remedy(err, "Grant that on the primary, with DELETE ON systole.*. Or run there: systole accounts");
 }

@@ -21,6 +21,7 @@
 #include "run/provision/copy.h"
 #include "run/provision/keyring.h"
 #include "run/server/server_options.h"
+#include "run/system/sandbox.h"
 
 enum {
 	ANSWER_MS = 5000,
@@ -114,7 +115,7 @@ static int isolation_plan(const struct scratch_server *scratch, const char *home
 	launch->isolated = isolation_is_permitted();
 	if (launch->isolated)
 		return 0;
-	if (keyring->settings || scratch->ctx->config.sandbox)
+	if (keyring->settings || sandbox_is_demanded(scratch->ctx->env))
 		return error_set(err, OCF_ERR_PERM, "%s: give the node CAP_SYS_ADMIN%s", refused,
 				 keyring->settings ? "" : ", or set sandbox=false");
 	log_warning("%s: it starts without them", refused);

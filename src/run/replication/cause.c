@@ -50,7 +50,7 @@ char *cause_of_divergence(struct context *ctx, const struct facts *facts, bool e
 		return error ? divergence_error_summary(error) : NULL;
 	_cleanup_free_ char *events = context_found(ctx, ctx->sql, STATEMENT_EVENTS_RUNNING);
 	if (events)
-		return str_printf("events run on this replica, because manage_events is not set: %s", events);
+		return str_printf("events run on this replica, because manage_events is false: %s", events);
 	char *cause = errant_described(ctx, held);
 	return cause ? cause : error ? divergence_error_summary(error) : str_dup("errant transactions that its binary logs do not show");
 }

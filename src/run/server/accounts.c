@@ -57,6 +57,15 @@ static int account_create(struct context *ctx, const struct account *account, co
 	return 0;
 }
 
+static int events_grant(struct context *ctx, const char *user, struct error *err)
+{
+	/* The global privileges come last, because only they are looked for. */
+	if (context_do(ctx, STATEMENT_EVENTS_TABLE_GRANT, err, "user", user, NULL) ||
+	    context_do(ctx, STATEMENT_EVENTS_GRANT, err, "user", user, NULL))
+		return error_wrap(err, "letting the account %s manage events", user);
+	return 0;
+}
+
 static int accounts_create(struct context *ctx, bool renew, struct error *err)
 {
 	bool root = ctx->credentials.administration.user && strcmp(ctx->credentials.administration.user, "root") == 0;
@@ -67,11 +76,7 @@ static int accounts_create(struct context *ctx, bool renew, struct error *err)
 	     account_create(ctx, &ctx->credentials.site, "%", dialect_replication_grants(ctx->dialect), renew, err)))
 		return -1;
 	const char *user = ctx->credentials.administration.user;
-	if (ctx->config.manage_events && user && !root &&
-	    (context_do(ctx, STATEMENT_EVENTS_TABLE_GRANT, err, "user", user, NULL) ||
-	     context_do(ctx, STATEMENT_EVENTS_GRANT, err, "user", user, NULL)))
-		return error_wrap(err, "letting the account %s manage events", user);
-	return 0;
+	return ctx->config.manage_events && user && !root ? events_grant(ctx, user, err) : 0;
 }
 
 /* With a password policy MariaDB takes no hash, of which it cannot see the password; but what it takes is to be in the binary log. */
@@ -116,6 +121,20 @@ int accounts_grant(struct context *ctx, bool renew, struct error *err)
 {
 	(void)context_as_root(ctx); /* the administration account may grant nothing, unless it was made by hand */
 	return accounts_make(ctx, renew, err);
+}
+
+int accounts_grant_events(const struct context *ctx, struct error *err)
+{
+	struct context root = *ctx;
+	const char *user = ctx->credentials.administration.user;
+	root.sql = NULL;
+	if (!user || !context_as_root(&root)) {
+		context_disconnect(&root);
+		return error_set(err, OCF_ERR_PERM, "root cannot log in at the socket without a password");
+	}
+	bool failed = context_do(&root, STATEMENT_NO_BINLOG, err, NULL) || events_grant(&root, user, err);
+	context_disconnect(&root);
+	return failed ? -1 : 0;
 }
 
 static const char *name_of(const struct account *account)

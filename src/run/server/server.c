@@ -12,6 +12,7 @@
 #include "core/config/options.h"
 #include "core/dialect/dialect.h"
 #include "core/setup/setup_options.h"
+#include "core/setup/setup_words.h"
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
@@ -82,6 +83,13 @@ static void event_sync_on(struct context *ctx)
 		(void)context_do(ctx, STATEMENT_SET_VARIABLE, &(struct error){0}, "name", "sync_relay_log", "value", "1", NULL);
 }
 
+/* SET PERSIST beats the command line here too. If this fails, `systole check` names the format. */
+static void format_set(struct context *ctx, const char *format)
+{
+	if (format && ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
+		(void)context_do(ctx, STATEMENT_SET_VARIABLE, &(struct error){0}, "name", "binlog_format", "value", format, NULL);
+}
+
 /* A time zone with a name stands in tables of the server's, which are empty in new data until somebody fills them, and no server starts without.
  * The system knows it, too: NULL if not. */
 static char *zone_of(const struct user_options *options)
@@ -108,7 +116,14 @@ static int ended_early(struct context *ctx, struct error *err)
 	return confinement_explain(&ctx->config, err);
 }
 
-int server_launch(struct context *ctx, enum launch_as as, struct error *err)
+static struct sandbox sandbox_of(const struct context *ctx, const struct user_options *options)
+{
+	_cleanup_(words_clear) struct words files = {0};
+	origins_list(&ctx->config, &files);
+	return sandbox_plan(&ctx->config, options, files.items);
+}
+
+static int launch(struct context *ctx, enum launch_as as, bool sandboxed, struct error *err)
 {
 	struct user_options options = {0};
 	uid_t uid;
@@ -145,7 +160,8 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 		log_warning("parameter additional_parameters: %s overrides the option file: remove one of the two", overriding);
 	char **argv = server_tmpdir_add(ctx, &options, server_argv(&ctx->config, ctx->dialect, &options, as));
 	_cleanup_free_ char *zone = zone_of(&options), *scope = str_printf("systole-%s", ctx->config.instance.resource);
-	const struct sandbox sandbox = sandbox_plan(&ctx->config, &options);
+	const char *format = binlog_format_given(&ctx->config, &options);
+	const struct sandbox sandbox = sandboxed ? sandbox_of(ctx, &options) : (struct sandbox){0};
 	if (ctx->zone_missing)
 		argv = argv_append(argv, "--default-time-zone=SYSTEM");
 	if (ctx->credentials.replication.user) {
@@ -163,7 +179,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 					   .owns_filter = ctx->config.power_safe,
 					   .marker = ctx->server_marker,
 					   .scope = scope,
-					   .read_only = ctx->config.sandbox ? sandbox.read_only : NULL,
+					   .read_only = sandboxed ? sandbox.read_only : NULL,
 					   .hidden = sandbox.hidden};
 	int rc = proc_launch(&server, &ctx->server, err);
 	ctx->starts_failed += rc != 0;
@@ -193,7 +209,13 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 		    log_says(ctx->config.log, "unknown default time zone")) {
 			log_warning("the server's tables lack the time zone of default_time_zone: it has %s from the system", zone);
 			ctx->zone_missing = true;
-			return server_launch(ctx, as, err);
+			return launch(ctx, as, sandboxed, err);
+		}
+		/* A plugin or a component may need a file that no option names. */
+		if (proc_state(&ctx->server) == PROC_DEAD && sandboxed && !sandbox_is_demanded(ctx->env)) {
+			log_warning("the server has ended while it was starting in its sandbox, and is tried without: see %s",
+				    ctx->config.log);
+			return launch(ctx, as, false, err);
 		}
 		if (proc_state(&ctx->server) == PROC_DEAD)
 			return ended_early(ctx, err);
@@ -205,6 +227,7 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 			ctx->zone_missing = false;
 			parameters_keep_options(ctx);
 			event_sync_on(ctx);
+			format_set(ctx, format);
 			return replica_side_on(ctx, err) || server_secure(ctx, err) ? -1 : 0;
 		}
 		/* A worker has a week. It may take hours to recover, and works then. */
@@ -218,6 +241,11 @@ int server_launch(struct context *ctx, enum launch_as as, struct error *err)
 		}
 	}
 	return error_set(err, OCF_ERR_GENERIC, "%s does not listen yet", ctx->config.binary);
+}
+
+int server_launch(struct context *ctx, enum launch_as as, struct error *err)
+{
+	return launch(ctx, as, ctx->config.sandbox && unit_systemd_runs(), err);
 }
 
 void server_edits_note(const struct context *ctx)

@@ -1,14 +1,28 @@
 #include "run/system/sandbox.h"
 
+#include <dirent.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
+#include "base/parse.h"
 #include "base/str.h"
 #include "core/config/config.h"
 #include "core/config/options.h"
+#include "core/config/param.h"
+#include "io/files.h"
 
 /* Options that name what the server only reads. */
-#define READ "basedir plugin_dir lc_messages_dir character_sets_dir init_file file_key_management_filename"
+#define READ                                                                                                            \
+	"basedir plugin_dir plugin_load plugin_load_add lc_messages_dir character_sets_dir init_file ft_stopword_file " \
+	"file_key_management_filename file_key_management_filekey"
+#define PERSISTED_MAX (1 << 20)
+
+/* The paths that a server uses. */
+struct needs {
+	struct names read, written;
+};
 
 static bool is_below(const char *path, const char *top)
 {
@@ -25,30 +39,89 @@ static bool leads_below(const char *path, const char *top)
 	return is_below(path, top) || is_below(real, top) || is_below(real_parent, top);
 }
 
-static bool is_needed(const struct config *config, const struct user_options *options, const char *top, bool to_write)
+static bool any_leads_below(const struct names *paths, const char *top)
 {
-	const char *const written[] = {config->datadir, config->socket, config->pid, config->log};
-	bool needed =
-	    !to_write && (leads_below(config->binary, top) || leads_below(config->config, top) || leads_below(config->certificates, top));
-	for (size_t i = 0; i < ARRAY_LENGTH(written); i++)
-		needed = needed || leads_below(written[i], top);
-	for (size_t i = 0; i < options->count; i++) {
-		const struct user_option *option = &options->items[i];
-		bool read = str_in_list(READ, option->name) || strstr(option->name, "ssl_");
-		needed = needed || (!(to_write && read) && leads_below(option->value, top));
-	}
-	return needed;
+	for (size_t i = 0; i < paths->count; i++)
+		if (leads_below(paths->items[i], top))
+			return true;
+	return false;
 }
 
-struct sandbox sandbox_plan(const struct config *config, const struct user_options *options)
+/* Adds each absolute path in a text. Options have lists, as in tmpdir=/a:/b, and prefixes, as in FILE:/key. */
+static void paths_add(struct names *paths, const char *text)
+{
+	static const char separators[] = ":;,=\"";
+	for (const char *at = text ? text : ""; *at; at += strspn(at, separators)) {
+		size_t length = strcspn(at, separators);
+		if (*at == '/')
+			names_add(paths, str_ndup(at, length));
+		at += length;
+	}
+}
+
+/* Adds the links in a directory, and the tablespaces that its .isl files name. With is_top, it does the same for each schema in it. */
+static void tables_add(struct names *paths, const char *directory, bool is_top)
+{
+	DIR *list = opendir(directory);
+	if (!list)
+		return;
+	for (const struct dirent *entry; (entry = readdir(list));) {
+		bool names_tablespace = str_equal(strrchr(entry->d_name, '.'), ".isl");
+		if (entry->d_name[0] == '.' || (entry->d_type == DT_REG && !names_tablespace))
+			continue;
+		_cleanup_free_ char *path = str_printf("%s/%s", directory, entry->d_name), *tablespace = NULL;
+		struct stat status;
+		if (names_tablespace && file_read(path, PATH_MAX, &tablespace, NULL) == 0 && tablespace)
+			names_add(paths, str_ndup(tablespace, strcspn(tablespace, "\n")));
+		if (lstat(path, &status) == 0 && S_ISLNK(status.st_mode))
+			names_add(paths, str_dup(path));
+		if (is_top)
+			tables_add(paths, path, false);
+	}
+	closedir(list);
+}
+
+static void needs_find(const struct config *config, const struct user_options *options, char *const *option_files, struct needs *needs)
+{
+	const char *const read[] = {config->binary, config->config, config->certificates};
+	const char *const written[] = {config->datadir, config->socket, config->pid, config->log};
+	_cleanup_free_ char *auto_cnf = str_printf("%s/mysqld-auto.cnf", config->datadir), *persisted = NULL;
+	for (size_t i = 0; i < ARRAY_LENGTH(read); i++)
+		names_add(&needs->read, str_dup(read[i]));
+	for (size_t i = 0; i < ARRAY_LENGTH(written); i++)
+		names_add(&needs->written, str_dup(written[i]));
+	for (; *option_files; option_files++)
+		names_add(&needs->read, str_dup(*option_files));
+	for (size_t i = 0; i < options->count; i++) {
+		const struct user_option *option = &options->items[i];
+		bool is_read = str_in_list(READ, option->name) || strstr(option->name, "ssl_");
+		paths_add(is_read ? &needs->read : &needs->written, option->value);
+	}
+	(void)file_read(auto_cnf, PERSISTED_MAX, &persisted, NULL);
+	paths_add(&needs->read, persisted);
+	tables_add(&needs->written, config->datadir, true);
+}
+
+struct sandbox sandbox_plan(const struct config *config, const struct user_options *options, char *const *option_files)
 {
 	static const struct sandbox all = {{"/usr", "/boot", "/etc"}, {"/home", "/root", "/run/user"}};
 	struct sandbox plan = {0};
+	struct needs needs = {0};
+	needs_find(config, options, option_files, &needs);
 	for (size_t i = 0, count = 0; all.read_only[i]; i++)
-		if (!is_needed(config, options, all.read_only[i], true))
+		if (!any_leads_below(&needs.written, all.read_only[i]))
 			plan.read_only[count++] = all.read_only[i];
 	for (size_t i = 0, count = 0; all.hidden[i]; i++)
-		if (!is_needed(config, options, all.hidden[i], false))
+		if (!any_leads_below(&needs.written, all.hidden[i]) && !any_leads_below(&needs.read, all.hidden[i]))
 			plan.hidden[count++] = all.hidden[i];
+	names_clear(&needs.read);
+	names_clear(&needs.written);
 	return plan;
+}
+
+bool sandbox_is_demanded(char *const *env)
+{
+	const char *value = env_get(env, "OCF_RESKEY_sandbox");
+	bool on = false;
+	return value && parse_bool(value, &on) && on;
 }
