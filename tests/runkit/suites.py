@@ -222,6 +222,7 @@ IN_LABS = [
     *(Suite(f"upgrade-{server}-{commit}", "nodes with that released agent get this one, one after the other, under load",
             suite("cluster/upgrade", "--server", server, "--from", commit), 7)
       for server, commits in (("mariadb", RELEASES), ("mysql", (OLDEST, NEWEST))) for commit in commits),
+    *on("mariadb mariadb11 mysql mysql80 mysql84", "defaults", "README's pcs lines give a safe cluster, and the same as setup", suite("cluster/defaults"), 3),
     *on("mariadb mariadb11 mysql mysql84", "as", "this version as a cluster: first start, crash, switchover, rebuild, backup", suite("cluster/versions"), 4),
     *on("mysql57 mysql80", "as", "the same as on Linux 4.18", suite("cluster/versions", "--old-kernel"), 4),
     Suite("machines-bookworm", "README's steps on machines with a real systemd, and an administrator's first month", suite("cluster/machines"), 120, inputs=EVERYTHING),

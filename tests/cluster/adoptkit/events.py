@@ -67,9 +67,9 @@ def outside(lab):
 
 
 def told_by_check(lab):
-    """Runs on a cluster that setup has made, and makes it one of an earlier version."""
-    check("manage_events" not in systole(lab, 2, "check")[1], "setup has not set the parameter")
-    lab.on_live_node("crm_resource --resource db --delete-parameter manage_events")
+    """Runs on a cluster that setup has made, and switches the management of events off."""
+    check("manage_events" not in systole(lab, 2, "check")[1], "events are not managed by default")
+    lab.on_live_node("crm_resource --resource db --set-parameter manage_events --parameter-value false")
     lab.sql(lab.primary(), "REVOKE EVENT ON *.* FROM systole@localhost")
     lab.wait_in_sync()
     check("site.tick" in plain(says(lab, 2, "manage_events --parameter-value true", "check")), "the event is not named")

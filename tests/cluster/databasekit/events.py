@@ -22,7 +22,7 @@ def begin(lab):
     ssh.admit(lab)
     for node in lab.nodes:
         node.run("echo event_scheduler = ON >> /etc/mysql/lab.cnf", check=True)
-    lab.resource(manage_events="true")
+    lab.resource()
     primary = lab.wait_settled(180, failures_ok=True)
     lab.set_up_application()
     lab.sql(primary, "CREATE TABLE lab.ticks (id INT AUTO_INCREMENT PRIMARY KEY, server INT, name VARCHAR(20), at DATETIME(6)); "
@@ -156,7 +156,7 @@ def switched_off(lab):
 
 
 def limited(lab):
-    """Without the parameter, an event that lifts read_only writes on a replica after each copy, and the replica is in sync in between."""
+    """With manage_events=false, an event that lifts read_only writes on a replica after each copy, and the replica is in sync in between."""
     primary = expect_running(lab)
     name = others(lab, primary)[0]
     set_parameter(lab, "manage_events", "false")

@@ -47,7 +47,7 @@ MISTAKES = [
     ("node name", "grep -vw $(crm_node -n) /etc/hosts > /run/hosts; mount --bind /run/hosts /etc/hosts"),
     ("MEMORY tables", "CREATE TABLE lab.memory (id INT PRIMARY KEY) ENGINE=MEMORY"),
     ("grants", "REVOKE PROCESS ON *.* FROM {replication}"),
-    ("scheduled events", "crm_resource --resource db --delete-parameter manage_events"),
+    ("scheduled events", "crm_resource --resource db --set-parameter manage_events --parameter-value false"),
     ("other supervisor", "pcs resource create old ocf:heartbeat:mysql datadir=/var/lib/mysql pid=/run/old.pid meta is-managed=false --force"),
     # The rule keeps a second promotion from failing, which is the mistake's own cost.
     ("promoted-max", "pcs constraint location db-clone rule role=Promoted score=-INFINITY '#uname' ne $(crm_node -n) && " + meta("promoted-max", "2")[1]),

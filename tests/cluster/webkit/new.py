@@ -5,7 +5,6 @@ import re
 import time
 
 from suite import Trial, check, check_law
-from commandkit.ask import plain
 from labkit import initial_data
 from labkit.install import install
 from labkit.resources import LAB_CNF, SOCKET
@@ -35,12 +34,6 @@ def setup_names_myisam(lab):
     lab.node(1).run("mkdir -p /tmp/old/mysql /tmp/old/my@002dwiki; cd /tmp/old; touch mysql/slow_log.CSV my@002dwiki/searchindex.MYD", check=True)
     said = ends(lab, 1, 0, "error 1785", *setup_words(lab, "datadir=/tmp/old"))
     check(re.findall("ALTER .*", said) == ["ALTER TABLE `my-wiki`.`searchindex` ENGINE=InnoDB;"], said)
-
-
-def former_cluster_kept(lab):
-    lab.node(1).run("mkdir /tmp/former; cd /tmp/former; mkdir mysql systole $(seq -f app%g 10)", check=True)
-    said = ends(lab, 1, 0, "", *setup_words(lab, "datadir=/tmp/former"))
-    check("trust-function" not in said and "expire-logs" not in said, said)
 
 
 def set_up(lab):
@@ -88,11 +81,6 @@ def logs_expire(lab):
     lab.wait_until(lambda: "0" not in restarts.values(lab, variable), 90, "binary logs to expire")
 
 
-def edit_overridden(lab):
-    said = lab.node(1).run(f"cp -p {LAB_CNF} /tmp/cnf; echo expire_logs_days=30 >> {LAB_CNF}; systole check; cp -p /tmp/cnf {LAB_CNF}", timeout=120).stdout
-    check("overrides the option file" in plain(said), said)
-
-
 def failover(lab):
     with Trial(lab, expect_move=True) as trial:
         lab.fault("kill-node", trial.before)
@@ -138,14 +126,12 @@ def restored(lab):
 
 
 TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
-         ("setup adds no options for a former cluster with many schemas", former_cluster_kept, "mariadb"),
          ("setup makes the cluster", set_up),
          ("certificates refuses a server with yaSSL", yassl_refused, "mysql57"),
          ("MediaWiki and WordPress are installed", installed),
          ("check names MediaWiki's MyISAM table, and its statement converts it", myisam_converted, "mysql"),
          ("an ordinary account loads Zabbix's schema and a function", zabbix),
          ("binary logs expire", logs_expire),
-         ("check says that setup's expiry overrides a new line", edit_overridden, "mariadb"),
          ("pages are edited through a failover", edited_through(failover)),
          ("pages are edited through a switchover", edited_through(life.switchover)),
          ("pages are edited through a rolling restart", edited_through(restarts.restarted)),

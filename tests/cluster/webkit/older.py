@@ -1,4 +1,4 @@
-"""Triggers, functions and binary logs on a cluster without the server options that setup adds."""
+"""Triggers, functions and binary logs on a cluster whose option file has a binary log of its own, and trusts no creator."""
 import re
 
 from suite import Trial, check, check_law
@@ -21,6 +21,11 @@ SET sql_mode = PIPES_AS_CONCAT; CREATE TRIGGER dated BEFORE INSERT ON orders FOR
 CREATE TRIGGER counted BEFORE INSERT ON orders FOR EACH ROW SET @orders = @orders + 1"""
 SHOP_STATE = ("SELECT * FROM shop.orders ORDER BY id; SELECT trigger_name, action_order, TRIM(TRAILING ';' FROM TRIM(action_statement)), definer, sql_mode "
               "FROM information_schema.triggers WHERE trigger_schema = 'shop' ORDER BY action_order")
+
+
+def options_add(lab):
+    for node in lab.nodes:
+        node.run(f"cat >> {LAB_CNF}", stdin=f"log_bin = binlog\n{TRUST} = OFF\n", check=True)
 
 
 def expiry_advised(lab):

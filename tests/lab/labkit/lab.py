@@ -450,8 +450,8 @@ class Lab:
     def configure(self, spec, properties=None, stickiness=resources.STICKINESS):
         """Pushes fencing, the promotable resource of an AgentSpec and the VIP into the CIB, in one step."""
         names = [node.name for node in self.members]
-        if spec and spec.provider == "systole" and resources.PARAMETERS:
-            spec = spec.known_to(self.answering_nodes()[0].run([resources.AGENT, "meta-data"], check=True).stdout)
+        if spec and spec.provider == "systole":
+            spec = spec.as_set_up_by(self.answering_nodes()[0].run([resources.AGENT, "meta-data"], check=True).stdout)
         if spec:
             self.mark_witness(spec.id)
         xml = resources.configuration(spec, names, self.vip, properties, stickiness, self.address, self.fenced)

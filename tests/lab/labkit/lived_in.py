@@ -4,7 +4,7 @@ import json
 import re
 import time
 
-from . import all_types
+from . import all_types, resources
 from .resources import SOCKET
 from .shell import LabError, read_text, write_text
 
@@ -109,7 +109,9 @@ def populate(lab, node, without=(), myisam=None):
 
 def wait_events_noted(lab, primary):
     """Waits until the agent knows the events' status, as it would after years. Events younger than two seconds stay disabled after a crash."""
-    managed = lab.node(primary).run("crm_resource --resource db --get-parameter manage_events").stdout.strip() == "true"
+    given = lab.node(primary).run("crm_resource --resource db --get-parameter manage_events").stdout.strip()
+    default = resources.defaults(lab.node(primary).run([resources.AGENT, "meta-data"]).stdout).get("manage_events")
+    managed = (given if given in ("true", "false") else default) == "true"
     if managed and "events" in recorded(lab)["parts"]:
         count = "SELECT COUNT(enabled) FROM systole.event WHERE name IN ('`site`.`tick`', '`site`.`retired`')"
         lab.wait_until(lambda: lab.sql(primary, count, check=False).stdout.strip() == "2", 30, "the events to be noted", interval=0.3)

@@ -28,10 +28,15 @@ class AgentSpec:
     def with_params(self, **params):
         return replace(self, params={**self.params, **params})
 
-    def known_to(self, metadata):
-        """Returns the spec without those recommended PARAMETERS that an older agent's metadata lacks."""
-        known = {parameter.get("name") for parameter in ElementTree.fromstring(metadata).iter("parameter")}
-        return replace(self, params={name: value for name, value in self.params.items() if name in known or name not in PARAMETERS})
+    def as_set_up_by(self, metadata):
+        """Returns the spec with the parameters that an older agent's setup has switched on, and that are on by default now."""
+        off = [name for name, value in defaults(metadata).items() if name in NOW_DEFAULTS and value != "true"]
+        return replace(self, params={**dict.fromkeys(off, "true"), **self.params})
+
+
+def defaults(metadata):
+    """Returns the default of each parameter in an agent's metadata."""
+    return {parameter.get("name"): parameter.find("content").get("default", "") for parameter in ElementTree.fromstring(metadata).iter("parameter")}
 
 
 def recommended(kind):
@@ -54,8 +59,7 @@ def recommended_operations(kind):
 MONITORS = tuple(operation for operation in recommended_operations("operation") if operation[0] == "monitor")
 TIMINGS = ("default", "fast", "patient", "as-installed")        # of `systole setup`; the last: Corosync's and Pacemaker's own
 STICKINESS = settings("default")["resource-stickiness"]
-# The lab has its own credentials, its nodes have no systemd, and its option file binds no address.
-PARAMETERS = {name: value for name, value in settings("parameter").items() if name not in ("credentials", "sandbox", "additional_parameters")}
+NOW_DEFAULTS = ("manage_events", "prefer_row_format")
 
 STATEFUL = AgentSpec("ocf", "pacemaker", "Stateful", meta={"notify": "true", "interleave": "true"}, ops=MONITORS)
 
@@ -65,7 +69,7 @@ def systole(flavour, **params):
     return AgentSpec(
         "ocf", "systole", "mysql",
         params={"binary": flavour.daemon, "config": LAB_CNF, "datadir": DATADIR, "credentials": CREDENTIALS,
-                "socket": SOCKET, **PARAMETERS, **params},
+                "socket": SOCKET, **params},
         meta=settings("meta"), properties=settings("property"), ops=recommended_operations("operation"))
 
 
