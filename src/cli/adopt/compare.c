@@ -65,6 +65,8 @@ int compare_variables(struct survey *survey)
 			return error_wrap(err, "%s", servers[i].name);
 		if (trusts_creators(&own))
 			settings_remove(&own, TRUST_VARIABLE); /* a replica may have switched it on */
+		if (survey->config.prefer_row_format)
+			settings_remove(&own, "binlog_format"); /* the agent has chosen it */
 		if (!has_tls(&its))
 			settings_remove(&own, "have_ssl"); /* no client can miss it */
 		servers[i].client_variables = variables_differing(old->name, &its, servers[i].name, &own, true);
