@@ -60,7 +60,7 @@ def settings(lab):
     primary, found = wait_whole(lab), {}
     lab.wait_until(lambda: lab.node(primary).run("test -e /run/systole/db/events-resumed").ok, 10, "the primary to start its events")
     for node in lab.nodes:
-        rows = lab.sql(node, "SHOW GLOBAL VARIABLES")
+        rows = [row for row in lab.sql(node, "SHOW GLOBAL VARIABLES") if len(row) > 1]      # a GTID set goes on in further lines
         own = {name: value for name, *value in rows if not STATE.fullmatch(name) and not TLS_VARIABLES.fullmatch(name)}
         own["expiry"] = [node.run("cat /run/systole/db/expiry", check=True).stdout]
         for name, value in own.items():

@@ -159,7 +159,8 @@ class Defaults:
             lab.wait_until(lambda node=node: lab.sql(node, "SELECT id FROM home.far ORDER BY id") == [["1"], ["2"]], 10, "the rows in /home")
             check_law(node.run(f"test -e {HOME}/home/far.ibd").ok, f"{node.name} has lost its table in /home")
         followers.wait_equal(lab, self.followers)
-        ends(lab, primary, 2, "All nodes have the same rows", "compare")      # 2: it checks no pages outside of the data directory
+        # On MariaDB it says that it has not checked the pages in /home.
+        ends(lab, primary, 2 if lab.flavour.name == "mariadb" else 0, "All nodes have the same rows", "compare")
 
     def sandbox_on(self, lab):
         check(all(map(is_sandboxed, lab.nodes)), "a server runs without its sandbox")
