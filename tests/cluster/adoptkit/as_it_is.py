@@ -158,7 +158,8 @@ def tuned_alone(lab):
         steps.adopt(lab, 0, "Done: the nodes replicate", words=["--settings", "copy"])
         steps.starts_closed(lab, old)
         lab.sql(old, "SET GLOBAL max_connections = 400, GLOBAL log_bin_trust_function_creators = ON")
-        steps.adopt(lab, 1, f"max_connections: 400 on {old}, 200 on node2", f"creators: ON on {old}", words=["--finish"])
+        creators = [f"creators: ON on {old}"] if lab.flavour.name == "mysql" else []        # MariaDB's nodes have it on too
+        steps.adopt(lab, 1, f"max_connections: 400 on {old}, 200 on node2", *creators, words=["--finish"])
         text = steps.adopt(lab, 0, "Drop the account adopt", "Take read_only=ON out", words=["--finish", "--settings", "keep"])
         check("tuned differently" not in text, text)
         steps.finished(lab, old)
