@@ -4,8 +4,14 @@
 #ifndef SYSTOLE_BASE_SERVER_ERROR_H
 #define SYSTOLE_BASE_SERVER_ERROR_H
 
+#include <stddef.h>
+
 /* Returns an error with its number, its cause, and its table or the beginning of its statement. It may begin with an applier's
- * "error 1062: ", or a client's "ERROR 1062 (23000) at line 7: ". The caller frees. */
+ * "error 1062: ", or a client's "ERROR 1062 (23000) at line 7: ", or be a message of the error log. The caller frees. */
 char *server_error_without_values(const char *error);
+/* Does the same for the message with which a server has refused a statement. The result lacks the number. */
+char *server_message_without_values(unsigned int number, const char *message);
+/* Returns the length of a statement's beginning that names its table, and has no values yet. */
+size_t statement_head_length(const char *statement);
 
 #endif

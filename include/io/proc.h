@@ -187,8 +187,10 @@ bool proc_has_newcomers(const struct proc *proc, const char *addresses, uint64_t
 
 /* What a server or program died of, for a sentence: the first line with "[ERROR]" since it began, for the others follow from that; else the last
  * line. The caller frees; NULL: nothing. */
-char *log_cause(const char *path);
 char *text_cause(const char *text);
+/* The same of the log of a server that has data, in a file or as a text. The values of rows are taken out. */
+char *log_cause(const char *path);
+char *log_text_cause(const char *text);
 /* A line with "[ERROR]" has this word, in any case, since the server began that wrote last. */
 bool log_says(const char *path, const char *word);
 

@@ -566,7 +566,7 @@ static void the_first_error_of_the_last_server_is_found(void **state)
 	assert_null(log_cause(path));
 	assert_int_equal(
 	    file_write(path,
-		       "z [ERROR] of the one before\ny [Note] starting as process 7\na [ERROR] first\x1b[1m\nb [ERROR] second\n"
+		       "z [ERROR] of the one before\n2026-12-22 [Note] starting as process 7\na [ERROR] first\x1b[1m\nb [ERROR] second\n"
 		       "c [Note] bye\nd [ERROR] [Server] Aborting\n\n",
 		       0600, NULL),
 	    0);
@@ -588,6 +588,18 @@ static void the_first_error_of_the_last_server_is_found(void **state)
 	for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
 		_cleanup_free_ char *cause = text_cause(lines[i][0]);
 		assert_string_equal(cause, lines[i][1]);
+	}
+	static const char *const with_rows[][2] = {
+	    {"2026-12-22 15:45:46 6 [ERROR] Slave SQL: Could not execute Write_rows_v1 event on table a.b; Duplicate entry 'ann' for key\n",
+	     "Slave SQL: Could not execute Write_rows_v1 event on table a.b; Duplicate entry"},
+	    {"2026-12-22 15:45:46 6 [Warning] Unsafe statement. Statement: INSERT INTO b VALUES (4711,\n4712)\n",
+	     "2026-12-22 15:45:46 6 [Warning] Unsafe statement. Statement"},
+	    {"/usr/sbin/mysqld: File './binlog.index' not found\n0 [ERROR] [MY-1] [Server] Aborting\n", "File './binlog.index' not found"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(with_rows); i++) {
+		assert_int_equal(file_write(path, with_rows[i][0], 0600, NULL), 0);
+		_cleanup_free_ char *cause = log_cause(path);
+		assert_string_equal(cause, with_rows[i][1]);
 	}
 	file_remove(path, NULL);
 }

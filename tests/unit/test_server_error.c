@@ -27,11 +27,42 @@ TEST(an_error_keeps_its_cause_and_its_table_and_no_value)
 	    {"ERROR 1062 (23000) at line 7: Duplicate entry 'ann\nsmith' for key 'PRIMARY'", "ERROR 1062 (23000) at line 7: Duplicate entry"},
 	    {"error 1397: Error 'XAER_NOTA: Unknown XID" ON_QUERY "XA COMMIT X'01''", "error 1397: XAER_NOTA: Unknown XID in XA COMMIT X"},
 	    {"error 1590: The incident LOST_EVENTS occurred on the master", "error 1590: The incident LOST_EVENTS occurred on the master"},
+	    {"error 1146: Error 'Table 'a.b' doesn't exist" ON_QUERY "DELETE FROM`b2`WHERE\tid BETWEEN 4711 AND 4712'",
+	     "error 1146: Table 'a.b' doesn't exist in DELETE FROM`b2`WHERE\tid BETWEEN"},
+	    {"ERROR 5001 (45000) at line 7: ann has no credit", "ERROR 5001 (45000) at line 7: SIGNAL of a routine or trigger"},
+	    {"Foreign key constraint for table 'orders', record 'ann' would lead to a duplicate entry",
+	     "Foreign key constraint for table 'orders', record"},
+	    {"Duplicate entry '/home/ann' for key 'PRIMARY'", "Duplicate entry"},
+	    {"Longitude 190.5 is out of range in function st_geomfromtext", "Longitude"},
+	    {"InnoDB: Record in index `k` of table `a`.`b` was not found on update: TUPLE (info_bits=0, 2 fields): {[3]ann(0x616E6E)}",
+	     "InnoDB: Record in index `k` of table `a`.`b` was not found on update: TUPLE"},
+	    {"Event Scheduler: [root@localhost][shop.nightly] ann has no credit", "Event Scheduler"},
+	    {"'ann' is no customer", ""},
 	    {"", ""},
 	};
 	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
 		_cleanup_free_ char *shown = server_error_without_values(cases[i][0]);
 		assert_string_equal(shown, cases[i][1]);
+	}
+}
+
+TEST(an_error_that_has_only_names_stays_whole)
+{
+	static const char *const errors[] = {
+	    "SELECT command denied to user 'systole_repl'@'10.0.0.2' for table 'orders'",
+	    "User 'systole' has exceeded the 'max_user_connections' resource (current value: 1)",
+	    "Can't open shared library '/usr/lib/mysql/plugin/systole_kill.so' (errno: 2, cannot open shared object file)",
+	    "Plugin 'clone' is not loaded",
+	    "File './bin.index' not found (Errcode: 13 \"Permission denied\")",
+	    "Got error 28 \"No space left on device\" from storage engine Aria",
+	    "unknown variable 'x=1'",
+	    "SSL error: Unable to get certificate from '/etc/systole-tls/cert.pem'",
+	    "Fatal error: Illegal or unknown default time zone 'Europe/Berlin'",
+	    "Clone Donor Error: 3634 : Too many concurrent clone operations. Maximum allowed - 1.",
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(errors); i++) {
+		_cleanup_free_ char *shown = server_message_without_values(1105, errors[i]);
+		assert_string_equal(shown, errors[i]);
 	}
 }
 
@@ -59,6 +90,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(an_error_keeps_its_cause_and_its_table_and_no_value),
+	    cmocka_unit_test(an_error_that_has_only_names_stays_whole),
 	    cmocka_unit_test(no_value_is_left_whatever_it_contains_and_wherever_the_error_is_cut_off),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -166,8 +166,12 @@ static void a_lost_connection_is_no_refusal(void **state)
 static void a_syntax_error_does_not_show_the_statement(void **state)
 {
 	(void)state;
-	assert_null(strstr(sql_message_shown(1064, "near 'IDENTIFIED BY 'secret''"), "secret"));
-	assert_string_equal(sql_message_shown(1290, "read only"), "read only");
+	_cleanup_free_ char *syntax = sql_message_shown(1064, "near 'IDENTIFIED BY 'secret''"), *plain = sql_message_shown(1290, "read only"),
+			    *row = sql_message_shown(1062, "Duplicate entry 'ann' for key 'PRIMARY'"), *signal = sql_message_shown(1644, "ann");
+	assert_null(strstr(syntax, "secret"));
+	assert_string_equal(plain, "read only");
+	assert_string_equal(row, "Duplicate entry");
+	assert_null(strstr(signal, "ann"));
 }
 
 static void values_are_found_by_their_column_s_name(void **state)

@@ -382,7 +382,7 @@ static char *client_error(const char *text)
 	for (; *text; text = next_line(text)) {
 		const char *number = str_starts(text, "ERROR ") ? text + strlen("ERROR ") : "";
 		size_t digits = strspn(number, "0123456789");
-		if (digits && str_starts(number + digits, " (")) {
+		if ((digits && str_starts(number + digits, " (")) || str_starts(number, "at line ")) {
 			_cleanup_free_ char *line = line_of(text);
 			return server_error_without_values(line);
 		}
@@ -532,11 +532,35 @@ char *text_cause(const char *text)
 	return line ? line : last_line(text);
 }
 
+/* Returns the lines of a log that begin with a time, a program's name or mariadb-backup's mark. The others continue an entry, with a
+ * statement or a record. A text without any such line is no server's, and stays whole. The caller frees. */
+static char *entries_of(const char *text)
+{
+	struct strbuf entries = {0};
+
+	for (const char *line = text; *line; line = next_line(line)) {
+		size_t digits = strspn(line, "0123456789"), word = strcspn(line, " \n");
+		bool has_time = (digits == strlen("2026") && line[digits] == '-') || (digits == strlen("261222") && line[digits] == ' ');
+		bool has_program = word && line[word - 1] == ':' && (*line == '/' || str_starts(line, "mysql") || str_starts(line, "maria"));
+
+		if (has_time || has_program || str_starts(line, "[00] ") || memmem(line, strcspn(line, "\n"), "[ERROR]", strlen("[ERROR]")))
+			strbuf_addn(&entries, line, (size_t)(next_line(line) - line));
+	}
+	return entries.length ? strbuf_take(&entries) : str_dup(text);
+}
+
+char *log_text_cause(const char *text)
+{
+	_cleanup_free_ char *entries = entries_of(text), *cause = text_cause(entries);
+
+	return cause ? server_error_without_values(cause) : NULL;
+}
+
 char *log_cause(const char *path)
 {
 	_cleanup_free_ char *text = log_end(path);
 
-	return text ? text_cause(text) : NULL;
+	return text ? log_text_cause(text) : NULL;
 }
 
 bool log_says(const char *path, const char *word)

@@ -44,7 +44,7 @@ static enum sql_outcome fail_connect(struct sql *sql, const char *user, struct e
 static enum sql_outcome fail_statement(struct sql *sql, struct error *err)
 {
 	unsigned int number = mysql_errno(sql->mysql);
-	const char *message = sql_message_shown(number, mysql_error(sql->mysql));
+	_cleanup_free_ char *message = sql_message_shown(number, mysql_error(sql->mysql));
 	enum sql_outcome outcome = sql_outcome_of_statement(number);
 
 	if (outcome == SQL_REFUSED) {

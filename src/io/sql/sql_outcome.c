@@ -4,6 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/server_error.h"
+#include "base/str.h"
+
 /* 2000 to 2999 and Connector/C's 5000 to 5999 are the library's own numbers: nothing was heard from the server. */
 static bool is_from_library(unsigned int number)
 {
@@ -61,7 +64,9 @@ enum sql_outcome sql_outcome_of_statement(unsigned int number)
 	return is_from_library(number) ? SQL_UNKNOWN : SQL_REFUSED;
 }
 
-const char *sql_message_shown(unsigned int number, const char *message)
+char *sql_message_shown(unsigned int number, const char *message)
 {
-	return number == 1064 || number == 1149 ? "it has a syntax error for this server" : message;
+	if (number == 1064 || number == 1149)
+		return str_dup("it has a syntax error for this server");
+	return is_from_library(number) ? str_dup(message) : server_message_without_values(number, message);
 }

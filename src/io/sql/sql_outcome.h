@@ -10,7 +10,8 @@
 enum sql_outcome sql_outcome_of_connect(unsigned int number, const char *message);
 /* SQL_REFUSED: the server answered, and the connection can be used on. SQL_UNKNOWN: the connection is gone. */
 enum sql_outcome sql_outcome_of_statement(unsigned int number);
-/* The message as a sentence may have it: a syntax error quotes the statement, and statements may carry passwords. */
-const char *sql_message_shown(unsigned int number, const char *message);
+/* Returns the message as a sentence may have it: without the values of rows, and without the statement that a syntax error quotes,
+ * which may carry a password. The caller frees. */
+char *sql_message_shown(unsigned int number, const char *message);
 
 #endif

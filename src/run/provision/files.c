@@ -224,11 +224,11 @@ static int prepare(struct context *ctx, const char *dir, const struct copy_progr
 	int status = 0;
 	if (proc_help(&helper, clock_now_ms() + COPY_DEADLINE_MS, &status, NULL, &errors, err))
 		return -1;
-	size_t length = errors ? strlen(errors) : 0;
 	if (status == 0)
 		return 0;
-	error_set(err, OCF_ERR_GENERIC, "%s --prepare has failed with status %d: %s", programs->backup, status,
-		  errors ? errors + (length > 300 ? length - 300 : 0) : "");
+	_cleanup_free_ char *cause = log_text_cause(errors);
+	error_set(err, OCF_ERR_GENERIC, "%s --prepare has failed with status %d: %.300s", programs->backup, status,
+		  cause ? cause : "it printed nothing");
 	return keyring_advise(ctx, err);
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/server_error.h"
 #include "base/str.h"
 #include "core/archive/event_summary.h"
 #include "core/binlog/binlog.h"
@@ -14,6 +15,14 @@
 #include "run/binlog/tail.h"
 
 #define FILES_MAX 4 /* the newest binary logs */
+
+/* Returns the length of an event's summary, such as "shop> DELETE FROM orders WHERE id > 7", before its first value. */
+static size_t summary_head_length(const char *summary)
+{
+	size_t word = strcspn(summary, " ");
+	size_t schema = word && summary[word - 1] == '>' ? word : 0;
+	return schema + statement_head_length(summary + schema);
+}
 
 /* Describes the first transaction in a binary log that the primary lacks; NULL: there is none. */
 static char *first_errant(const char *path, const struct gtid_set *held)
@@ -28,7 +37,7 @@ static char *first_errant(const char *path, const struct gtid_set *held)
 		_cleanup_free_ char *words = event_annotates(&event) ? NULL : event_summary(&event);
 		_cleanup_gtid_ struct gtid_set *gtid = words && !binlog.harmless ? binlog_gtid_set(&binlog.gtid) : NULL;
 		if (gtid && !gtid_set_contains(held, gtid))
-			return str_printf("a write on this node (%.*s)", (int)strcspn(words, "(='\""), words);
+			return str_printf("a write on this node (%.*s)", (int)summary_head_length(words), words);
 	}
 	return NULL;
 }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "base/server_error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/options.h"
@@ -59,9 +60,11 @@ static int table_check(struct work *work, const char *table, struct error *err)
 		return error_wrap(err, "CHECK TABLE %.200s", table);
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *type = sql_value(&rows, i, "Msg_type");
-		if (type && strcasecmp(type, "error") == 0)
-			return error_set(err, OCF_ERR_GENERIC, "the table %.200s is damaged: %.300s", table,
-					 sql_value(&rows, i, "Msg_text"));
+		if (!type || strcasecmp(type, "error") != 0)
+			continue;
+		const char *text = sql_value(&rows, i, "Msg_text");
+		_cleanup_free_ char *shown = server_error_without_values(text ? text : "");
+		return error_set(err, OCF_ERR_GENERIC, "the table %.200s is damaged: %.300s", table, shown);
 	}
 	return 0;
 }
