@@ -119,6 +119,8 @@ int cluster_property_set(const char *name, const char *value, uint64_t deadline_
 int cluster_nobody_joins(uint64_t deadline_ms, struct error *err);
 /* The whole CIB, as `cibadmin --query` prints it, without a process that loads the same libraries once more. The caller frees. */
 int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err);
+/* The last actions of all other resources, as core/report/awaited.h reads them. The caller frees. */
+int cluster_other_actions(const char *resource, char **ret_text, uint64_t deadline_ms, struct error *err);
 /* Reads Corosync's keys or statistics that match a pattern with `*`, as corosync-cmapctl prints them. The caller frees. */
 int cluster_keys(const char *pattern, char **ret_text, uint64_t deadline_ms, struct error *err);
 

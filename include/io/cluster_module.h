@@ -10,7 +10,7 @@
 /* The one symbol that the module exports: a const struct cluster_module. */
 #define CLUSTER_MODULE_SYMBOL "systole_cluster_module"
 #define CLUSTER_MODULE_VERSION                                                                                    \
-	MODULE_VERSION(17, sizeof(struct attr_value) + sizeof(struct attr_values) + sizeof(struct cluster_node) + \
+	MODULE_VERSION(18, sizeof(struct attr_value) + sizeof(struct attr_values) + sizeof(struct cluster_node) + \
 			       sizeof(struct cluster_nodes) + sizeof(struct cluster_clone))
 
 /* Results as in cluster.h; every call may block for ever. Pacemaker has it that an attribute without a value and one that was never
@@ -37,6 +37,7 @@ struct cluster_module {
 	int (*property_put)(const char *name, const char *value, struct error *err);
 	/* All of it, as XML. */
 	int (*cib)(char **ret_text, struct error *err);
+	int (*other_actions)(const char *resource, char **ret_text, struct error *err);
 	int (*keys)(const char *pattern, char **ret_text, struct error *err);
 	enum quorum (*quorum)(void);
 	void (*close)(void);

@@ -46,6 +46,8 @@ libsystole_a_SOURCES = \
 	src/cli/cib/management.h \
 	src/cli/cib/monitors.c \
 	src/cli/cib/monitors.h \
+	src/cli/cib/other_resources.c \
+	src/cli/cib/other_resources.h \
 	src/cli/cib/rule.c \
 	src/cli/cib/rule.h \
 	src/cli/cib/state.h \
@@ -116,6 +118,8 @@ libsystole_a_SOURCES = \
 	src/cli/metrics/alert_table.h \
 	src/cli/metrics/alert_text.c \
 	src/cli/metrics/alert_text.h \
+	src/cli/metrics/change_news.c \
+	src/cli/metrics/change_news.h \
 	src/cli/metrics/changes.c \
 	src/cli/metrics/changes.h \
 	src/cli/metrics/command.c \

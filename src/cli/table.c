@@ -85,7 +85,7 @@ const struct command commands[] = {
 	.example = "systole explain", .page = "runbooks/index.md"},
     {"metrics", "[FILE] [--notify]", "write the state of all nodes for Prometheus", .run = metrics_command, OPERAND("FILE", file),
 	.more = "Without FILE, or with -, it writes to standard output.",
-	.options = {{"--notify", AT(notify), "Also tell the alert's recipients of troubles that have begun or are over. systole-metrics.timer runs this."}},
+	.options = {{"--notify", AT(notify), "Also tell the alert's recipients of a new primary, and of troubles that have begun or are over. systole-metrics.timer runs this."}},
 	.exits = "0: written. 1: FILE could not be written, or a message not be sent. 2: Pacemaker does not answer, and only systole_up was written.",
 	.example = "systole metrics /var/lib/prometheus/node-exporter/systole.prom", .page = "how-to/monitoring.md"},
     {"report", "[FILE] [--ssh]", "write one file for a bug report, without secrets or rows", .run = report_command, OPERAND("FILE", file),

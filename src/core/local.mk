@@ -115,6 +115,7 @@ libcore_a_SOURCES = \
 	include/core/replica/markers.h \
 	include/core/replica/standing.h \
 	include/core/report/attribute_table.h \
+	include/core/report/awaited.h \
 	include/core/report/evidence.h \
 	include/core/report/history.h \
 	include/core/report/peer_text.h \
@@ -249,6 +250,7 @@ libcore_a_SOURCES = \
 	src/core/replica/markers.c \
 	src/core/replica/standing.c \
 	src/core/report/attribute_table.c \
+	src/core/report/awaited.c \
 	src/core/report/evidence.c \
 	src/core/report/history.c \
 	src/core/report/peer_text.c \

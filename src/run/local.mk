@@ -81,6 +81,7 @@ librun_a_SOURCES = \
 	include/run/guard/guard_probes.h \
 	include/run/guard/probe.h \
 	include/run/hook/hook.h \
+	include/run/hook/notifier.h \
 	include/run/node/archiver_status.h \
 	include/run/node/attributes.h \
 	include/run/node/context.h \
@@ -267,6 +268,7 @@ librun_a_SOURCES = \
 	src/run/hook/hook.c \
 	src/run/hook/hook_worker.c \
 	src/run/hook/hook_worker.h \
+	src/run/hook/notifier.c \
 	src/run/node/archiver_status.c \
 	src/run/node/attributes.c \
 	src/run/node/context.c \

@@ -210,7 +210,7 @@ IN_LABS = [
     *on("mysql80", "restore", "the same for MySQL's backups and binary logs", suite("cluster/restore", "--outage", "180", *parts("bad-hour one-table story stop disaster by-hand isolation keyring obstacles undo")), 28),
     *on("mysql", "restore", "the same for the newest binary logs", suite("cluster/restore", *parts("undo one-table")), 5),
     *on("mariadb", "mistakes", "what people get wrong at the first set-up is named", suite("cluster/mistakes"), 7),
-    *on("mariadb", "alerts", "each alert rule fires for its situation, and none on a healthy cluster under load; notifications; the dashboard", suite("cluster/alerts"), 20),
+    *on("mariadb", "alerts", "each alert rule fires for its situation, and none on a healthy cluster under load; notifications; the dashboard", suite("cluster/alerts"), 24),
     *on("mysql", "alerts", "the metrics of MySQL's lag", suite("cluster/alerts", *only("the lag of")), 3),
     *on("mariadb", "situations", "what systole says in twelve situations, beside the screens that are checked in", suite("cluster/situations"), 5),
     *on("mysql", "situations", "the one screen that differs", suite("cluster/situations", *only("diverged")), 1.5),

@@ -1,4 +1,5 @@
 /* What a change of the primary took, and why: as it is measured, written beside the mark, read again, and told. */
+#include "core/report/awaited.h"
 #include "core/report/history.h"
 #include "unit.h"
 
@@ -214,6 +215,33 @@ TEST(a_row_that_somebody_has_written_by_hand_is_no_account)
 	history_clear(&history);
 }
 
+TEST(a_change_has_waited_for_the_action_that_ended_just_before_its_next_step)
+{
+	static const char *const rows[][2] = {
+	    {"class=ocf action=start at=990 ms=45200", "the start of app on n2"},
+	    {"class=ocf action=monitor at=1001 ms=33500", "the probe of app on n2"},
+	    {"class=systemd action=stop at=1035 ms=45200", "the stop of app on n2"},
+	    {"class=ocf action=start at=1035 ms=45200", NULL}, /* it began with the failover */
+	    {"class=ocf action=start at=990 ms=20000", NULL},  /* something else took longer */
+	    {"class=ocf action=start at=1034 ms=900", NULL},
+	    {"class=ocf action=start at=900 ms=45200", NULL},
+	    {"action=start at=990", NULL},
+	};
+	const uint64_t steps_ms[] = {1000000, 0, 1035900, 1036100, 1036200, 1036400};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_(history_clear) struct history history = {0};
+		_cleanup_free_ char *actions = str_printf("resource=b class=ocf node=n1 action=stop at=1000 ms=9\nresource=app node=n2 %s\n", rows[i][0]);
+		_cleanup_free_ char *awaited = awaited_find(actions, steps_ms, ARRAY_LENGTH(steps_ms));
+		_cleanup_free_ char *row = change_format(&(struct change){.cause = (char *)"n1 was lost", .awaited = awaited});
+		history_add(&history, 2, "n3", "promotion", 1036);
+		history_add(&history, 2, "n3", row, 1036);
+		_cleanup_free_ char *story = change_story(history.items, SIZE_MAX);
+		_cleanup_free_ char *wanted = rows[i][1] ? str_printf("n1 was lost; Pacemaker waited for %s", rows[i][1]) : str_dup("n1 was lost");
+		story[strcspn(story, "\n")] = '\0';
+		assert_string_equal(story, wanted);
+	}
+}
+
 TEST(what_was_set_aside_belongs_to_the_change_before_it)
 {
 	static const char stamps[] = "20261221T030000Z 20261222T030712Z 20261222T030713Z 20261223T000000Z";
@@ -281,6 +309,7 @@ int main(void)
 	    cmocka_unit_test(a_promotion_that_has_failed_is_no_change),
 	    cmocka_unit_test(failovers_and_switchovers_are_counted_apart_and_starts_not_at_all),
 	    cmocka_unit_test(a_row_that_somebody_has_written_by_hand_is_no_account),
+	    cmocka_unit_test(a_change_has_waited_for_the_action_that_ended_just_before_its_next_step),
 	    cmocka_unit_test(what_was_set_aside_belongs_to_the_change_before_it),
 	    cmocka_unit_test(the_story_is_told_in_short_lines),
 	    cmocka_unit_test(an_alert_says_it_in_one_line),

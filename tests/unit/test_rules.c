@@ -516,6 +516,33 @@ TEST(the_forecast_has_each_setting_and_what_shortens_it)
 	assert_null(strstr(none, "To shorten"));
 }
 
+#define OTHER(id, more) "<primitive id='" id "' class='systemd' type='x'>" more "</primitive>"
+#define TIMEOUT(action, value) "<operations><op name='" action "' interval='0s' timeout='" value "'/></operations>"
+#define LEFT(name, value) "<meta_attributes><nvpair name='" name "' value='" value "'/></meta_attributes>"
+
+TEST(the_forecast_counts_the_slowest_resource_that_pacemaker_may_start_or_stop)
+{
+	static const struct {
+		const char *resources, *constraints, *wanted;
+		bool has_command;
+	} rows[] = {
+	    {OTHER("a", "") OTHER("b", TIMEOUT("stop", "2min")), "", " 120.0 s  at most, if Pacemaker is busy with the stop of b", true},
+	    {OTHER("a", ""), "<rsc_order first='db' then='a'/>", "  20.0 s  at most, if Pacemaker is busy with the start of a", false},
+	    {"<group id='g'>" OTHER("a", TIMEOUT("start", "90")) "</group>", "", "  90.0 s  at most", false},
+	    {OTHER("a", LEFT("is-managed", "false")) OTHER("b", LEFT("target-role", "Stopped")), "", NULL, false},
+	    {"<primitive id='f' class='stonith'/><primitive id='vip' class='ocf' type='IPaddr2'/>", "", NULL, false},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *cib = str_printf("<cib><configuration><resources><primitive id='db' class='ocf' provider='systole' type='mysql'/>"
+						      "%s</resources><constraints>%s</constraints></configuration></cib>",
+						      rows[i].resources, rows[i].constraints);
+		_cleanup_(forecast_clear) struct forecast forecast = forecast_of(cib, (struct totem){1000, 1200}, 0);
+		_cleanup_free_ char *text = forecast_text(&forecast);
+		assert_int_equal(strstr(text, rows[i].wanted ? rows[i].wanted : "at most") != NULL, rows[i].wanted != NULL);
+		assert_int_equal(strstr(text, "is-managed") != NULL, rows[i].has_command);
+	}
+}
+
 TEST(a_pair_without_a_device_is_sent_to_a_witness)
 {
 	_cleanup_free_ char *found = findings("<cib><configuration><crm_config>" OPTIONS PROPERTY(
@@ -549,6 +576,7 @@ int main(void)
 	    cmocka_unit_test(a_device_fences_whom_pacemaker_says),
 	    cmocka_unit_test(the_guard_leaves_only_a_pair_alone_in_which_neither_node_gets_quorum),
 	    cmocka_unit_test(the_forecast_has_each_setting_and_what_shortens_it),
+	    cmocka_unit_test(the_forecast_counts_the_slowest_resource_that_pacemaker_may_start_or_stop),
 	    cmocka_unit_test(a_pair_without_a_device_is_sent_to_a_witness),
 	};
 

@@ -1,6 +1,7 @@
 /* Which messages three nodes send that each look at the cluster twice a minute, and to whom. */
 #include "cli/alert/recipients.h"
 #include "cli/metrics/alert_text.h"
+#include "cli/metrics/change_news.h"
 #include "cli/metrics/changes.h"
 #include "cli/metrics/trouble_message.h"
 #include "core/setup/setup_words.h"
@@ -108,9 +109,14 @@ static void assert_says(size_t message, const char *text)
 		fail_msg("it lacks \"%s\": %s", text, sent.items[message]);
 }
 
-#define BROKEN "no working replica on n3|"
-#define OUTAGE "clients cannot write|"
-#define FULL "a disk is nearly full on n3|"
+#define BROKEN "warning: no working replica on n3|"
+#define BROKEN_OVER "resolved: no working replica on n3|"
+#define OUTAGE "critical: clients cannot write (last primary n1)|"
+#define UNSEEN "critical: clients cannot write (primary n1)|"
+#define OUTAGE_OVER "resolved: clients cannot write (primary n1)|"
+#define FULL "warning: a disk is nearly full on n3|"
+#define FULL_OVER "resolved: a disk is nearly full on n3|"
+#define SITE "critical: the standby site does not replicate (last primary n1)|"
 
 TEST(a_healthy_cluster_and_short_troubles_send_nothing)
 {
@@ -140,7 +146,7 @@ TEST(a_broken_replica_sends_two_messages_whatever_follows_from_it)
 	lasts("PRR", 4);
 	assert_sent(BROKEN);
 	lasts("PRR", 25 * 60);
-	assert_sent(BROKEN "resolved: " BROKEN);
+	assert_sent(BROKEN BROKEN_OVER);
 	for (size_t i = 0; i < NODES; i++)
 		assert_string_equal(watchers[i].shared, "");
 }
@@ -151,17 +157,17 @@ TEST(a_missing_primary_sends_two_messages_whatever_the_replicas_say)
 	assert_sent(OUTAGE);
 	lasts("Rb-", 120);
 	lasts("PRR", 60);
-	assert_sent(OUTAGE "resolved: " OUTAGE);
+	assert_sent(OUTAGE OUTAGE_OVER);
 }
 
 TEST(what_outlasts_an_outage_is_named_and_gets_its_own_end)
 {
 	lasts("RR-", 10);
 	lasts("PR-", 6);
-	assert_sent(OUTAGE "resolved: " OUTAGE);
+	assert_sent(OUTAGE OUTAGE_OVER);
 	assert_says(1, "Not resolved yet: no working replica on n3.");
 	lasts("PRR", 6);
-	assert_sent(OUTAGE "resolved: " OUTAGE "resolved: " BROKEN);
+	assert_sent(OUTAGE OUTAGE_OVER BROKEN_OVER);
 }
 
 TEST(a_trouble_that_flaps_sends_one_message_and_one_at_its_end)
@@ -173,17 +179,17 @@ TEST(a_trouble_that_flaps_sends_one_message_and_one_at_its_end)
 	assert_sent(BROKEN);
 	lasts("PRR", 60);
 	lasts("PRb", 6);
-	assert_sent(BROKEN "resolved: " BROKEN BROKEN);
+	assert_sent(BROKEN BROKEN_OVER BROKEN);
 }
 
 TEST(a_trouble_that_one_node_sees_is_not_ended_by_the_others)
 {
 	watchers[1].sees_no_primary = true;
 	lasts("PRR", 120);
-	assert_sent(OUTAGE);
+	assert_sent(UNSEEN);
 	watchers[1].sees_no_primary = false;
 	lasts("PRR", 6);
-	assert_sent(OUTAGE "resolved: " OUTAGE);
+	assert_sent(UNSEEN OUTAGE_OVER);
 }
 
 TEST(another_node_sends_what_one_cannot_and_ends_what_a_dead_one_has_told)
@@ -195,7 +201,7 @@ TEST(another_node_sends_what_one_cannot_and_ends_what_a_dead_one_has_told)
 	assert_says(0, "As n2 sees it");
 	watchers[1].off = true;
 	lasts("PRR", 60);
-	assert_sent(BROKEN "resolved: " BROKEN);
+	assert_sent(BROKEN BROKEN_OVER);
 	watchers[1].off = false;
 	lasts("PRR", 60);
 	assert_int_equal(sent.count, 2);
@@ -210,7 +216,7 @@ TEST(a_node_that_has_rebooted_tells_nothing_again)
 		lasts("PRb", 20);
 	}
 	lasts("PRR", 6);
-	assert_sent(BROKEN "resolved: " BROKEN);
+	assert_sent(BROKEN BROKEN_OVER);
 }
 
 TEST(certificates_that_expire_on_all_nodes_send_two_messages)
@@ -230,7 +236,7 @@ TEST(certificates_that_expire_on_all_nodes_send_two_messages)
 		seconds_pass(120);
 	}
 	seconds_pass(3600);
-	assert_sent("the TLS certificate needs renewal on n1|resolved: the TLS certificate needs renewal on n1|");
+	assert_sent("warning: the TLS certificate needs renewal on n1|resolved: the TLS certificate needs renewal on n1|");
 }
 
 TEST(a_trouble_that_cannot_be_seen_is_not_over)
@@ -246,6 +252,91 @@ TEST(a_trouble_that_cannot_be_seen_is_not_over)
 		watchers[i].kind = LOOK_KIND_NOTHING;
 	lasts("PRR", 60);
 	assert_sent(FULL BROKEN);
+}
+
+TEST(a_full_disk_heads_the_message_of_what_follows_from_it)
+{
+	cluster_make("PRR");
+	reports(&nodes[2], "its disk is full", REASON_DISK_FAULT, "its disk is full");
+	seconds_pass(3600);
+	assert_says(0, "n3 is not a working replica of db (its disk is full)");
+	assert_says(0, "/runbooks/disk-full.md");
+	lasts("PRR", 60);
+	reports(&nodes[0], "primary, its disk is full", REASON_DISK_FAULT, "its disk is full");
+	seconds_pass(120);
+	assert_sent("warning: a disk is full on n3|resolved: a disk is full on n3|critical: a disk is full on n1|");
+}
+
+TEST(a_disk_that_fills_up_under_a_broken_replica_gets_a_message_of_its_own)
+{
+	lasts("PRb", 20);
+	reports(&nodes[2], "its disk is full", REASON_DISK_FAULT, "its disk is full");
+	seconds_pass(3600);
+	assert_sent(BROKEN "warning: a disk is full on n3|");
+}
+
+TEST(a_critical_trouble_heads_a_message_with_a_warning)
+{
+	_cleanup_(troubles_clear) struct troubles troubles = {0};
+	cluster_make("PRb");
+	str_set(&nodes[1].lost_writes, "acknowledged writes may be lost");
+	const struct trouble_look look = {.kind = LOOK_KIND_FULL, .overview = &overview, .database = database, .here = "n1", .now_s = NOW};
+	troubles_parse("replica,n3,,0,0,1,1000000,0", &troubles);
+	troubles_look(&troubles, &look);
+	assert_true(troubles_choose_begun(&troubles));
+	words_take(&sent, message_of_begun(&troubles, &look));
+	assert_sent("critical: acknowledged writes may be lost on n2|");
+}
+
+/* Sends what a node would that knows only what another has shared, and returns what it shares then. */
+static char *changes_tell(const struct history *history, char *shared, uint64_t at_s)
+{
+	const struct trouble_look look = {.kind = LOOK_KIND_FULL, .overview = &overview, .database = database, .here = "n1", .now_s = at_s};
+	struct told_change told = {0};
+	told_change_merge(shared, &told);
+	free(shared);
+	told_change_assume(&told, at_s);
+	for (const struct change *change; (change = change_due(history, &told, at_s)); told_change_advance(&told, change))
+		words_take(&sent, message_of_change(change, &look));
+	return told_change_format(&told);
+}
+
+static void change_add(struct history *history, uint64_t epoch, const char *node, const char *account, int64_t at)
+{
+	history_add(history, epoch, node, "promotion", at);
+	if (account)
+		history_add(history, epoch, node, account, at);
+}
+
+#define MOVED "notice: new primary n2 after a switchover from n1|"
+#define LOST "warning: new primary n3 after a failover: n2 was lost|"
+
+TEST(each_change_of_the_primary_is_told_once_whatever_the_clocks_say)
+{
+	_cleanup_(history_clear) struct history history = {0};
+	cluster_make("PRR");
+	change_add(&history, 1, "n1", "took by=Pacemaker: first start", NOW - 600);
+	_cleanup_free_ char *shared = changes_tell(&history, NULL, NOW);
+	assert_sent("");
+	change_add(&history, 2, "n2", "took from=n1 by=administrator: n1 went into standby", NOW + 50);
+	change_add(&history, 3, "n3", "took noticed=2100 address=5 from=n2 by=Pacemaker: n2 was lost", NOW + 10);
+	change_add(&history, 4, "n1", NULL, NOW + 3600);
+	for (int i = 0; i < 2; i++)
+		shared = changes_tell(&history, shared, NOW + 3610);
+	assert_sent(MOVED LOST);
+	assert_says(1, "\ndb: n3 is the primary now: n2 was lost (decided by Pacemaker). Nobody could write for 2.10 s");
+	for (int i = 0; i < 2; i++)
+		shared = changes_tell(&history, shared, NOW + 3800);
+	assert_sent(MOVED LOST "warning: new primary n1: the cause is not on record|");
+}
+
+TEST(a_new_database_of_the_same_name_is_told_of_although_its_epochs_are_lower)
+{
+	_cleanup_(history_clear) struct history history = {0};
+	cluster_make("PRR");
+	change_add(&history, 1, "n1", "took by=Pacemaker: first start", NOW);
+	free(changes_tell(&history, str_dup("disk,n2,,1,5,0 change=9@1799990000"), NOW + 900));
+	assert_sent("notice: new primary n1: first start|");
 }
 
 TEST(a_rolling_restart_may_take_its_time_but_not_for_ever)
@@ -268,7 +359,7 @@ TEST(a_node_without_pacemaker_says_so)
 	assert_says(0, "Pacemaker is not running on n3.");
 	watchers[2].kind = LOOK_KIND_FULL;
 	lasts("PRR", 6);
-	assert_sent("Pacemaker does not answer on n3|resolved: Pacemaker does not answer on n3|");
+	assert_sent("critical: Pacemaker does not answer on n3|resolved: Pacemaker does not answer on n3|");
 }
 
 TEST(a_witness_does_not_take_an_unknown_lag_for_a_broken_standby_site)
@@ -279,14 +370,14 @@ TEST(a_witness_does_not_take_an_unknown_lag_for_a_broken_standby_site)
 	assert_sent("");
 	watchers[0].off = false;
 	lasts("SSW", 6);
-	assert_sent("the standby site does not replicate|");
+	assert_sent(SITE);
 }
 
 TEST(a_trouble_that_only_some_nodes_can_see_is_not_over_however_long_it_lasts)
 {
 	watchers[2].kind = LOOK_KIND_WITNESS;
 	lasts("SSW", 48 * 60);
-	assert_sent("the standby site does not replicate|");
+	assert_sent(SITE);
 }
 
 TEST(a_node_whose_timer_has_stopped_keeps_no_trouble_open_for_ever)
@@ -296,7 +387,7 @@ TEST(a_node_whose_timer_has_stopped_keeps_no_trouble_open_for_ever)
 	lasts("PRR", 5 * 60);
 	assert_sent(BROKEN);
 	lasts("PRR", 3 * 60);
-	assert_sent(BROKEN "resolved: " BROKEN);
+	assert_sent(BROKEN BROKEN_OVER);
 }
 
 TEST(a_lasting_warning_does_not_keep_a_trouble_open_that_would_hide_it)
@@ -308,7 +399,7 @@ TEST(a_lasting_warning_does_not_keep_a_trouble_open_that_would_hide_it)
 		reports(&nodes[2], "replica", REASON_KILL_PLUGIN_MISSING, "a plugin is missing");
 		seconds_pass(3600);
 	}
-	assert_sent(FULL "resolved: " FULL "message kill-plugin-missing on n3|" FULL "resolved: " FULL);
+	assert_sent(FULL FULL_OVER "warning: message kill-plugin-missing on n3|" FULL FULL_OVER);
 }
 
 TEST(a_backup_may_be_as_old_as_backup_max_age_allows)
@@ -328,7 +419,7 @@ TEST(a_backup_may_be_as_old_as_backup_max_age_allows)
 		nodes[0].backup_at = NOW - rows[i].hours * 3600;
 		seconds_pass(3600);
 		database->parameters = others;
-		assert_sent(rows[i].is_told ? "there is no recent usable backup|" : "");
+		assert_sent(rows[i].is_told ? "warning: there is no recent usable backup (primary n1)|" : "");
 	}
 }
 
@@ -357,7 +448,7 @@ TEST(every_rule_has_a_trouble_and_a_sentence_with_a_command)
 TEST(what_cannot_be_read_is_skipped)
 {
 	_cleanup_(troubles_clear) struct troubles troubles = {.looked_s = 7300};
-	troubles_merge(", disk disk,n1 disk,n1,,1,5 disk,n1,,1,-5,1 later,n1,,1,5,1 ,n1,,1,5,1 disk,n2,,1,5,1,more", &troubles);
+	troubles_merge(", disk disk,n1 disk,n1,,1,5 disk,n1,,1,-5,1 later,n1,,1,5,1 ,n1,,1,5,1 disk,n2,,1,5,1,more change=3@5", &troubles);
 	troubles_parse("\n\ndisk,n3,,1,5,1\n,,,,,,,\n", &troubles);
 	_cleanup_free_ char *shared = troubles_share(&troubles);
 	assert_string_equal(shared, "disk,n2,,1,5,7200");
@@ -368,7 +459,7 @@ TEST(what_cannot_be_read_is_skipped)
 #define SELECT(name) "<select><select_attributes><attribute name='" name "'/></select_attributes></select>"
 #define PAIR(kind, name, value) "<" kind "_attributes><nvpair name='" name "' value='" value "'/></" kind "_attributes>"
 
-TEST(troubles_go_to_alerts_that_select_them_or_stalls_or_everything)
+TEST(an_alert_gets_what_it_selects_and_without_a_selection_everything)
 {
 	/* clang-format off */
 	static const char cib[] = "<cib><configuration><alerts>"
@@ -385,8 +476,10 @@ TEST(troubles_go_to_alerts_that_select_them_or_stalls_or_everything)
 	assert_int_equal(overview_read(cib, &overview, NULL), 0);
 	_cleanup_(recipients_clear) struct recipients recipients = recipients_read(&overview, "db");
 	for (const struct recipient *one = recipients.items; one < recipients.items + recipients.count; one++)
-		strbuf_addf(&found, "%s %d %s|", one->address, one->gets_stalls, one->variables.count ? one->variables.items[0] : "-");
-	assert_string_equal(found.text, "stalls@example.com 1 -|all@example.com 0 -|troubles@example.com 0 https_proxy=a b|");
+		strbuf_addf(&found, "%s %d%d %s|", one->address, one->gets[NEWS_CHANGE], one->gets[NEWS_TROUBLE],
+			    one->variables.count ? one->variables.items[0] : "-");
+	assert_string_equal(found.text,
+			    "changes@example.com 10 -|stalls@example.com 01 -|all@example.com 11 -|troubles@example.com 01 https_proxy=a b|");
 }
 
 TEST(a_change_has_metrics_once_its_cause_is_known)
@@ -416,6 +509,11 @@ int main(void)
 	    cmocka_unit_test_setup(a_node_that_has_rebooted_tells_nothing_again, reset),
 	    cmocka_unit_test_setup(certificates_that_expire_on_all_nodes_send_two_messages, reset),
 	    cmocka_unit_test_setup(a_trouble_that_cannot_be_seen_is_not_over, reset),
+	    cmocka_unit_test_setup(a_full_disk_heads_the_message_of_what_follows_from_it, reset),
+	    cmocka_unit_test_setup(a_disk_that_fills_up_under_a_broken_replica_gets_a_message_of_its_own, reset),
+	    cmocka_unit_test_setup(a_critical_trouble_heads_a_message_with_a_warning, reset),
+	    cmocka_unit_test_setup(each_change_of_the_primary_is_told_once_whatever_the_clocks_say, reset),
+	    cmocka_unit_test_setup(a_new_database_of_the_same_name_is_told_of_although_its_epochs_are_lower, reset),
 	    cmocka_unit_test_setup(a_rolling_restart_may_take_its_time_but_not_for_ever, reset),
 	    cmocka_unit_test_setup(a_node_without_pacemaker_says_so, reset),
 	    cmocka_unit_test_setup(a_witness_does_not_take_an_unknown_lag_for_a_broken_standby_site, reset),
@@ -426,7 +524,7 @@ int main(void)
 	    cmocka_unit_test_setup(an_adoption_is_no_outage, reset),
 	    cmocka_unit_test_setup(every_rule_has_a_trouble_and_a_sentence_with_a_command, reset),
 	    cmocka_unit_test_setup(what_cannot_be_read_is_skipped, reset),
-	    cmocka_unit_test_setup(troubles_go_to_alerts_that_select_them_or_stalls_or_everything, reset),
+	    cmocka_unit_test_setup(an_alert_gets_what_it_selects_and_without_a_selection_everything, reset),
 	    cmocka_unit_test_setup(a_change_has_metrics_once_its_cause_is_known, reset),
 	};
 	return cmocka_run_group_tests(tests, NULL, reset);

@@ -25,6 +25,7 @@ struct change {
 	char *from, *to;
 	char *cause; /* NULL, as the others: not known */
 	char *by;    /* who decided it */
+	char *awaited; /* the action of another resource that has held it up: see awaited.h */
 	bool closed; /* the old primary was not fenced */
 	bool brief;  /* it has no cause, and another came after it */
 	bool unproved; /* its election had no proof: acknowledged writes may be lost */

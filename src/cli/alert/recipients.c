@@ -8,9 +8,8 @@
 #include "cli/job/remote.h"
 #include "core/setup/setup_words.h"
 
-/* Tests that Pacemaker tells an alert the changes of an attribute. The arguments are the two parts of its name. An alert without
- * `select`, as `pcs alert create` makes it, is told of no attribute. */
-#define SELECTS "select/select_attributes[not(attribute) or attribute/@name = '%s-%s']"
+/* Tests that an alert asks for an attribute, as one without `select` does for all. The arguments are the two parts of its name. */
+#define SELECTS "(not(select) or select/select_attributes[not(attribute) or attribute/@name = '%s-%s'])"
 
 static uint64_t count_of(const struct overview *overview, const char *xpath)
 {
@@ -21,10 +20,13 @@ static uint64_t count_of(const struct overview *overview, const char *xpath)
 /* Reads the recipient that an XPath finds. Its own instance attributes come after the alert's, and so override them. */
 static struct recipient recipient_read(const struct overview *overview, const char *database, const char *xpath)
 {
-	_cleanup_free_ char *for_stalls = str_printf("%s/parent::alert[" SELECTS "]", xpath, database, "stall");
-	struct recipient recipient = {.address = overview_find(overview, "string(%s/@value)", xpath),
-				      .agent = overview_find(overview, "string(%s/../@path)", xpath),
-				      .gets_stalls = count_of(overview, for_stalls)};
+	_cleanup_free_ char *for_changes = str_printf("%s/parent::alert[" SELECTS "]", xpath, database, "change");
+	_cleanup_free_ char *for_troubles =
+	    str_printf("%s/parent::alert[" SELECTS " or " SELECTS "]", xpath, database, "trouble", database, "stall");
+	struct recipient recipient = {
+	    .address = overview_find(overview, "string(%s/@value)", xpath),
+	    .agent = overview_find(overview, "string(%s/../@path)", xpath),
+	    .gets = {[NEWS_TROUBLE] = count_of(overview, for_troubles), [NEWS_CHANGE] = count_of(overview, for_changes)}};
 	static const char *const owners[] = {"..", "."};
 	for (size_t owner = 0; owner < ARRAY_LENGTH(owners); owner++) {
 		_cleanup_free_ char *pairs = str_printf("(%s/%s/instance_attributes[not(rule)]/nvpair[@value])", xpath, owners[owner]);
@@ -38,9 +40,9 @@ static struct recipient recipient_read(const struct overview *overview, const ch
 struct recipients recipients_read(const struct overview *overview, const char *database)
 {
 	_cleanup_free_ char *all =
-	    str_printf("(/cib/configuration/alerts/alert[contains(@path, 'alert_systole')][not(select) or " SELECTS " or " SELECTS "]"
+	    str_printf("(/cib/configuration/alerts/alert[contains(@path, 'alert_systole')][" SELECTS " or " SELECTS " or " SELECTS "]"
 		       "[not(meta_attributes/nvpair[@name = 'enabled'][@value = 'false'])]/recipient[@value != ''])",
-		       database, "trouble", database, "stall");
+		       database, "change", database, "trouble", database, "stall");
 	struct recipients recipients = {.count = count_of(overview, all)};
 	recipients.items = mem_alloc((recipients.count + 1) * sizeof(*recipients.items));
 	for (size_t i = 0; i < recipients.count; i++) {
@@ -61,6 +63,14 @@ void recipients_clear(struct recipients *recipients)
 	*recipients = (struct recipients){0};
 }
 
+bool recipients_get(const struct recipients *recipients, enum news news)
+{
+	for (size_t i = 0; i < recipients->count; i++)
+		if (recipients->items[i].gets[news])
+			return true;
+	return false;
+}
+
 static bool is_url(const char *address)
 {
 	return str_starts(address, "http://") || str_starts(address, "https://");
@@ -77,7 +87,8 @@ const char *why_not_recipient(const char *address)
 	return is_known && !strpbrk(address, " \t\r\n") ? NULL : "expected one mail address, a URL or the path of a program";
 }
 
-int recipient_send(const struct recipient *recipient, const char *node, const char *database, const char *message, struct error *err)
+int recipient_send(const struct recipient *recipient, const char *node, const char *database, enum news news, const char *message,
+		   struct error *err)
 {
 	_cleanup_(words_clear) struct words call = {0};
 	words_add(&call, "alert_send");
@@ -86,7 +97,7 @@ int recipient_send(const struct recipient *recipient, const char *node, const ch
 	words_add(&call, "CRM_alert_kind=attribute");
 	words_take(&call, str_printf("CRM_alert_node=%s", node));
 	words_take(&call, str_printf("CRM_alert_recipient=%s", recipient->address));
-	words_take(&call, str_printf("CRM_alert_attribute_name=%s-trouble", database));
+	words_take(&call, str_printf("CRM_alert_attribute_name=%s-%s", database, news == NEWS_CHANGE ? "change" : "trouble"));
 	words_take(&call, str_printf("CRM_alert_attribute_value=%s", message));
 	return remote_run(node, (const char *const *)call.items, NULL, err);
 }

@@ -90,7 +90,7 @@ static int test_send(const struct job_step *step)
 		    str_printf("%s: test message from %s\n\nsystole setup has sent this. You will be told of each "
 			       "change of the primary,\nand when a lasting trouble begins and is over.",
 			       database, *node);
-		if (recipient_send(&recipient, *node, database, message, &step->job->err))
+		if (recipient_send(&recipient, *node, database, NEWS_TROUBLE, message, &step->job->err))
 			return error_wrap(&step->job->err, "%s cannot send", *node);
 		job_say("%s has sent a test message. Check that it arrives.", *node);
 	}

@@ -20,6 +20,7 @@ static void advise(const struct adviser *adviser, const char *sentence, const ch
 void recipients_advise(const struct adviser *adviser, const struct overview *overview)
 {
 	_cleanup_(recipients_clear) struct recipients recipients = recipients_read(overview, adviser->database->name);
+	/* An alert that gets only the changes has an advice of its own. */
 	if (!recipients.count)
 		advise(adviser, "without Prometheus, nobody is told of trouble", "systole setup --apply --ssh --alert ADDRESS");
 }

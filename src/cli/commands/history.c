@@ -12,6 +12,7 @@
 #include "cli/term/moment.h"
 #include "cli/term/prompt.h"
 #include "cli/view/judge.h"
+#include "core/report/awaited.h"
 #include "core/report/history.h"
 #include "io/clock.h"
 #include "run/action/history.h"
@@ -108,6 +109,7 @@ static struct libscols_table *json_table(void)
 		scols_column_set_json_type(scols_table_new_column(table, name, 0, 0), SCOLS_JSON_NUMBER);
 	}
 	scols_column_set_json_type(scols_table_new_column(table, "writes_may_be_lost", 0, 0), SCOLS_JSON_BOOLEAN);
+	scols_table_new_column(table, "waited_for", 0, 0);
 	return table;
 }
 
@@ -129,6 +131,7 @@ static void json_add(struct libscols_table *table, const struct database *databa
 	for (size_t i = 0; i < PHASE_COUNT; i++)
 		cell(line, &column, number_text(change->took_ms[i]));
 	cell(line, &column, str_dup(change->unproved ? "1" : "0"));
+	cell(line, &column, awaited_text(change->awaited));
 }
 
 static size_t widest(const struct history *changes, size_t least)

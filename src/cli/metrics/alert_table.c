@@ -14,6 +14,7 @@
 #define LAG_S 900
 #define SITE_LAG_S 300
 #define STATES_OF_PRIMARY "primary.*"
+#define STATES_OF_FULL_DISK "(primary, )?its disk is full"
 #define STATES_FOLLOWING_SITE "replica of the other site|catching up"
 #define PROBLEMS_WITH_RULE "acknowledged-and-lost|disk-nearly-full|page-damaged"
 #define PROBLEM_STATES_WITH_RULE "(primary, )?its disk .*|not connected|broken|diverged|not filled"
@@ -303,7 +304,7 @@ const struct alert_rule alert_rules[] = {
 		      "unless on (cluster, database) (systole_replication_lag_seconds < " TEXT(SITE_LAG_S) " and " ON_NODE "(\n"
 		      "  " STATE_IS(STATES_FOLLOWING_SITE) " or systole_state{state=\"replica\"} and " ON_NODE "systole_trouble == 1))",
 	.summary = "The standby site " CLUSTER " does not replicate " DATABASE ", or is more than 5 minutes behind. Run on any of its nodes: systole"},
-    /* The new primary tells the alert agent of each change, by the attribute db-change. */
+    /* The notifications tell of each change of the primary, by the history. */
     {"FailoverHappened", .runbook = "other-problems",
 	.expression = "max " BY_DATABASE "(systole_failovers_total) > min " BY_DATABASE "(min_over_time(systole_failovers_total[30m]))",
 	.summary = DATABASE " of " CLUSTER " has had a failover. Run on any of its nodes: systole history"},
@@ -338,6 +339,11 @@ void alerts_find(const struct overview *overview, const struct database *databas
 				found(data, rule, &subject);
 		}
 	}
+}
+
+bool alert_is_of_full_disk(const struct alert_subject *subject)
+{
+	return subject->node && state_matches(STATES_OF_FULL_DISK, subject->node);
 }
 
 uint64_t alert_wait_ms(const struct alert_rule *rule)

@@ -23,6 +23,7 @@ enum trouble_kind {
 	TROUBLE_DAMAGE,
 	TROUBLE_DIFFERENCE,
 	TROUBLE_DISK,
+	TROUBLE_DISK_FULL, /* it has no rule, and goes by those that fire for its effects on that node */
 	TROUBLE_THROTTLE,
 	TROUBLE_ARCHIVE,
 	TROUBLE_BACKUP,
@@ -65,6 +66,8 @@ extern const struct alert_rule alert_rules[];
 /* Calls `found` for each rule whose condition holds for the database, or for one of its nodes. */
 void alerts_find(const struct overview *overview, const struct database *database, uint64_t now_s,
 		 void (*found)(void *data, const struct alert_rule *rule, const struct alert_subject *subject), void *data);
+/* Tells whether the subject is a node whose state is a full disk. */
+bool alert_is_of_full_disk(const struct alert_subject *subject);
 uint64_t alert_wait_ms(const struct alert_rule *rule);
 
 #endif

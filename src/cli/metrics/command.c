@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/str.h"
 #include "cli/job/lock.h"
@@ -41,15 +42,11 @@ static void databases_measure(const struct request *request, struct overview *ov
 }
 
 /* Measures the databases, and returns all their metrics. The caller frees. */
-static char *metrics_measure(const struct request *request, struct overview *overview)
+static char *metrics_measure(const struct request *request, struct overview *overview, struct history *histories)
 {
-	struct history *histories = mem_alloc((overview->count + 1) * sizeof(*histories));
 	databases_measure(request, overview, histories);
 	_cleanup_free_ char *states = metrics_text(overview, request->database), *changes = changes_metric_text(overview, histories),
 			    *alerts = alerts_metric_text(overview, request->database, clock_wall_s());
-	for (size_t i = 0; i < overview->count; i++)
-		history_clear(&histories[i]);
-	free(histories);
 	return str_printf("%s%s%s", states, changes, alerts);
 }
 
@@ -72,13 +69,22 @@ int metrics_command(const struct request *request)
 {
 	_cleanup_(overview_clear) struct overview overview = {0};
 	struct error err;
+	int lock = request->notify ? notifications_lock() : -1;
 	bool answers = overview_gather(request->database, &overview, &err) == 0;
 	overview_confirm(&overview);
-	_cleanup_free_ char *text = answers ? metrics_measure(request, &overview) : metrics_text(NULL, request->database);
+	struct history *histories = mem_alloc((overview.count + 1) * sizeof(*histories));
+	_cleanup_free_ char *text = answers ? metrics_measure(request, &overview, histories) : metrics_text(NULL, request->database);
 	if (!answers)
 		fprintf(stderr, "%s\n", err.sentence);
 	bool failed = metrics_write(request->file, text) != 0;
-	if (request->notify && troubles_notify(request, answers ? &overview : NULL))
+	if (request->notify && lock < 0)
+		fputs("No notifications were looked for: another `systole metrics --notify` runs here, or this is not root.\n", stderr);
+	if (request->notify && (lock < 0 || troubles_notify(request, answers ? &overview : NULL, histories)))
 		failed = true;
+	for (size_t i = 0; i < overview.count; i++)
+		history_clear(&histories[i]);
+	free(histories);
+	if (lock >= 0)
+		close(lock);
 	return answers ? failed : 2;
 }

@@ -9,14 +9,17 @@
 #include "cli/job/local_node.h"
 #include "cli/job/lock.h"
 #include "cli/job/wait.h"
+#include "cli/metrics/change_news.h"
 #include "cli/metrics/trouble_message.h"
 #include "cli/query/servers.h"
 #include "cli/view/judge.h"
+#include "cli/view/site.h"
 #include "core/report/attribute_table.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/cluster_group.h"
 #include "io/files.h"
+#include "io/proc.h"
 #include "run/node/parameters.h"
 #include "run/node/store.h"
 
@@ -33,6 +36,8 @@ enum {
 struct notifier {
 	struct trouble_look look;
 	struct troubles troubles;
+	const struct history *history; /* empty if no primary has given it */
+	struct told_change told;
 	struct recipients recipients;
 	char *published;      /* what this node shares now; NULL: nothing */
 	struct error failure; /* of the last message that a recipient did not get */
@@ -60,12 +65,14 @@ static void list_load(struct notifier *notifier, uint64_t now_ms)
 		return;
 	notifier->look.elapsed_ms = now_ms > looked_ms ? now_ms - looked_ms : 0;
 	troubles_parse(rest, &notifier->troubles);
+	told_change_merge(rest, &notifier->told);
 }
 
 static int list_store(const struct notifier *notifier, uint64_t now_ms, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf(TROUBLES_FILE, notifier->look.database->name), *list = troubles_format(&notifier->troubles);
-	_cleanup_free_ char *text = str_printf("%llu\n%s", (unsigned long long)now_ms, list);
+	_cleanup_free_ char *change = told_change_format(&notifier->told);
+	_cleanup_free_ char *text = str_printf("%llu\n%s%s\n", (unsigned long long)now_ms, list, change);
 	return dir_make(METRICS_DIRECTORY, 0700, 0, 0, err) ? -1 : file_write(path, text, 0600, err);
 }
 
@@ -77,55 +84,61 @@ static int shared_read(struct notifier *notifier, struct error *err)
 	if (cluster_attr_query(name, &values, clock_now_ms() + ANSWER_MS, err))
 		return -1;
 	str_set(&notifier->published, attr_values_get(&values, notifier->look.here));
-	for (const struct attr_value *value = values.items; value < values.items + values.count; value++)
+	for (const struct attr_value *value = values.items; value < values.items + values.count; value++) {
+		told_change_merge(value->value, &notifier->told);
 		if (!str_equal(value->node, notifier->look.here))
 			troubles_merge(value->value, &notifier->troubles);
+	}
 	return 0;
 }
 
 static int shared_write(struct notifier *notifier, struct error *err)
 {
-	_cleanup_free_ char *name = attribute_name(notifier->look.database->name, ATTRIBUTE_TOLD),
-			    *text = troubles_share(&notifier->troubles);
-	if (str_equal(text, notifier->published ? notifier->published : ""))
+	_cleanup_free_ char *name = attribute_name(notifier->look.database->name, ATTRIBUTE_TOLD);
+	_cleanup_free_ char *troubles = troubles_share(&notifier->troubles), *change = told_change_format(&notifier->told);
+	_cleanup_free_ char *text = str_printf("%s%s%s", troubles, *troubles ? " " : "", change);
+	if (str_equal(text, notifier->published))
 		return 0;
-	return cluster_attr_set(name, *text ? text : NULL, ATTR_PRIVATE, clock_now_ms() + ANSWER_MS, err);
+	return cluster_attr_set(name, text, ATTR_PRIVATE, clock_now_ms() + ANSWER_MS, err);
 }
 
-/* Tells whether all chosen troubles come of a stall that a node has put into db-stall, of which Pacemaker tells some recipients. */
-static bool is_told_as_stall(const struct notifier *notifier)
-{
-	const struct troubles *troubles = &notifier->troubles;
-	bool found = false;
-	for (const struct trouble *trouble = troubles->items; trouble < troubles->items + troubles->count; trouble++) {
-		if (!trouble->chosen || trouble->kind == TROUBLE_SPARE)
-			continue;
-		if (trouble->told || trouble->rule->metric != METRIC_STALLED)
-			return false;
-		_cleanup_free_ char *stall =
-		    overview_find(notifier->look.overview, "string(//node_state[@uname='%s']//nvpair[@name='%s-stall']/@value)",
-				  trouble->subject.node->name, notifier->look.database->name);
-		if (!stall)
-			return false;
-		found = true;
-	}
-	return found;
-}
-
-/* Sends the message about the chosen troubles, and frees it. It counts as sent if any recipient has it, so that one broken recipient
- * does not flood the others. */
-static void message_send(struct notifier *notifier, char *message)
+/* Sends a message, and frees it. Returns whether any recipient has it, so that one broken recipient does not flood the others. */
+static bool message_send(struct notifier *notifier, enum news news, char *message)
 {
 	_cleanup_free_ char *text = message;
 	const struct recipients *recipients = &notifier->recipients;
-	bool is_stall = is_told_as_stall(notifier), sent = false;
-	for (const struct recipient *recipient = recipients->items; recipient < recipients->items + recipients->count; recipient++) {
-		bool knows = is_stall && recipient->gets_stalls;
-		if (knows || recipient_send(recipient, notifier->look.here, notifier->look.database->name, text, &notifier->failure) == 0)
+	const struct trouble_look *look = &notifier->look;
+	bool sent = false;
+	for (const struct recipient *recipient = recipients->items; recipient < recipients->items + recipients->count; recipient++)
+		if (recipient->gets[news] &&
+		    recipient_send(recipient, look->here, look->database->name, news, text, &notifier->failure) == 0)
 			sent = true;
+	return sent;
+}
+
+/* Returns the next change of the primary that somebody is to be told of, or NULL. */
+static const struct change *next_change(const struct notifier *notifier)
+{
+	bool is_wanted = notifier->told.at_s && recipients_get(&notifier->recipients, NEWS_CHANGE);
+	return is_wanted ? change_due(notifier->history, &notifier->told, notifier->look.now_s) : NULL;
+}
+
+static void changes_send(struct notifier *notifier)
+{
+	for (const struct change *change = next_change(notifier); change; change = next_change(notifier)) {
+		if (!message_send(notifier, NEWS_CHANGE, message_of_change(change, &notifier->look)))
+			return;
+		told_change_advance(&notifier->told, change);
 	}
-	if (sent)
-		troubles_sent(&notifier->troubles, notifier->look.now_s);
+}
+
+static void troubles_send(struct notifier *notifier)
+{
+	struct troubles *troubles = &notifier->troubles;
+	if (troubles_choose_begun(troubles) && message_send(notifier, NEWS_TROUBLE, message_of_begun(troubles, &notifier->look)))
+		troubles_sent(troubles, notifier->look.now_s);
+	if (troubles_choose_over(troubles) && message_send(notifier, NEWS_TROUBLE, message_of_over(troubles, &notifier->look)))
+		troubles_sent(troubles, notifier->look.now_s);
 }
 
 /* Keeps for `systole check` why the last message did not reach a recipient, or that it did. */
@@ -148,7 +161,8 @@ static bool turn_take(void)
 static int due_send(struct notifier *notifier, struct error *err)
 {
 	struct troubles *troubles = &notifier->troubles;
-	if (!troubles_choose_begun(troubles) && !troubles_choose_over(troubles))
+	bool has_trouble = troubles_choose_begun(troubles) || troubles_choose_over(troubles);
+	if (!(has_trouble && recipients_get(&notifier->recipients, NEWS_TROUBLE)) && !next_change(notifier))
 		return 0;
 	if (has_pacemaker(notifier)) {
 		if (!turn_take())
@@ -156,10 +170,8 @@ static int due_send(struct notifier *notifier, struct error *err)
 		if (shared_read(notifier, err))
 			return -1;
 	}
-	if (troubles_choose_begun(troubles))
-		message_send(notifier, message_of_begun(troubles, &notifier->look));
-	if (troubles_choose_over(troubles))
-		message_send(notifier, message_of_over(troubles, &notifier->look));
+	changes_send(notifier);
+	troubles_send(notifier);
 	outcome_store(notifier);
 	return 0;
 }
@@ -205,9 +217,24 @@ static enum look_kind look_kind(const struct database *database, bool answers)
 	return is_witness || another_node_runs(database) ? LOOK_KIND_NOTHING : LOOK_KIND_NO_PACEMAKER;
 }
 
-static int database_notify(const struct overview *overview, const struct database *database, bool answers, struct error *err)
+/* While no changes are to be told, nothing is kept of them. Otherwise a standby site that takes over would tell those of the other site,
+ * whose history it shares. */
+static void told_change_renew(struct notifier *notifier)
 {
-	_cleanup_(notifier_clear) struct notifier notifier = {.recipients = recipients_read(overview, database->name)};
+	if (database_is_standby(notifier->look.database) || !recipients_get(&notifier->recipients, NEWS_CHANGE))
+		notifier->told = (struct told_change){0};
+	else
+		told_change_assume(&notifier->told, notifier->look.now_s);
+}
+
+/* history: NULL if Pacemaker does not answer. */
+static int database_notify(const struct overview *overview, const struct database *database, const struct history *history,
+			   struct error *err)
+{
+	const struct history none = {0};
+	bool answers = history != NULL;
+	_cleanup_(notifier_clear) struct notifier notifier = {.recipients = recipients_read(overview, database->name),
+							      .history = answers ? history : &none};
 	if (!notifier.recipients.count)
 		return 0;
 	_cleanup_free_ char *command = answers ? lock_holder() : NULL;
@@ -222,6 +249,8 @@ static int database_notify(const struct overview *overview, const struct databas
 	list_load(&notifier, now_ms);
 	if (answers && shared_read(&notifier, err))
 		return -1;
+	if (answers)
+		told_change_renew(&notifier);
 	troubles_look(&notifier.troubles, &notifier.look);
 	/* The first store comes before any message, because a node that cannot remember one would send it again and again. */
 	if (list_store(&notifier, now_ms, err) || due_send(&notifier, err) || list_store(&notifier, now_ms, err))
@@ -231,7 +260,18 @@ static int database_notify(const struct overview *overview, const struct databas
 	return *notifier.failure.sentence ? error_set(err, OCF_ERR_GENERIC, "%s", notifier.failure.sentence) : 0;
 }
 
-int troubles_notify(const struct request *request, const struct overview *overview)
+int notifications_lock(void)
+{
+	int fd = -1;
+	struct error err = {.code = OCF_ERR_GENERIC};
+	notifier_look_note();
+	for (struct wait wait = {.limit_ms = TURN_MS, .every_ms = TURN_RETRY_MS}; err.code != OCF_ERR_PERM && wait_more(&wait);)
+		if (proc_lock(METRICS_DIRECTORY "/look:lock", &fd, &err) == 0)
+			break;
+	return fd;
+}
+
+int troubles_notify(const struct request *request, const struct overview *overview, const struct history *histories)
 {
 	_cleanup_(overview_clear) struct overview stored = {0};
 	_cleanup_free_ char *cib = overview ? NULL : store_read(CLUSTER_CIB_FILE, CIB_BYTES);
@@ -241,7 +281,8 @@ int troubles_notify(const struct request *request, const struct overview *overvi
 		return 0;
 	const struct overview *known = overview ? overview : &stored;
 	for (const struct database *database = known->databases; database < known->databases + known->count; database++) {
-		if (!request_selects(request, database) || database_notify(known, database, overview != NULL, &err) == 0)
+		const struct history *history = overview ? &histories[database - known->databases] : NULL;
+		if (!request_selects(request, database) || database_notify(known, database, history, &err) == 0)
 			continue;
 		fprintf(stderr, "The notifications of %s have failed: %s\n", database->name, err.sentence);
 		rc = -1;

@@ -43,6 +43,7 @@ static const struct {
     [TROUBLE_DAMAGE] = {"damage", "a page is damaged", .of_node = true},
     [TROUBLE_DIFFERENCE] = {"difference", "a table differs", .of_node = true},
     [TROUBLE_DISK] = {"disk", "a disk is nearly full", .of_node = true, .is_message = true},
+    [TROUBLE_DISK_FULL] = {"full", "a disk is full", .of_node = true},
     [TROUBLE_THROTTLE] = {"throttle", "writes are throttled"},
     [TROUBLE_ARCHIVE] = {"archive", "the archive is behind"},
     [TROUBLE_BACKUP] = {"backup", "there is no recent usable backup"},
@@ -102,6 +103,8 @@ static void rule_note(void *data, const struct alert_rule *rule, const struct al
 	const char *node = kinds[kind].of_node ? subject->node->name : "";
 	const char *reason = kind == TROUBLE_MESSAGE ? reason_id(node_reason(subject->node)) : "";
 	sighting_note(trouble_get(data, kind, node, reason), rule, subject);
+	if (kind <= TROUBLE_REPLICA && alert_is_of_full_disk(subject))
+		sighting_note(trouble_get(data, TROUBLE_DISK_FULL, subject->node->name, ""), rule, subject);
 }
 
 static void sightings_note(struct troubles *troubles, const struct trouble_look *look)
@@ -147,6 +150,13 @@ static bool may_be_hidden(const struct trouble *trouble, const struct trouble_lo
 	if (!node || node_is_witness(node))
 		return node && !node->online;
 	return !node_has_server(node) || (kinds[trouble->kind].is_message && message_may_be_hidden(trouble, node));
+}
+
+/* Tells whether a trouble is a full disk, and another is what follows from that: stalled writes, or no working replica on that node. */
+static bool is_full_disk_behind(const struct trouble *disk, const struct trouble *effect)
+{
+	bool is_of_node = effect->kind == TROUBLE_REPLICA && str_equal(effect->node, disk->node);
+	return disk->kind == TROUBLE_DISK_FULL && (is_of_node || effect->kind == TROUBLE_WRITES);
 }
 
 /* Tells whether one trouble is a usual effect of another, as a replica that is not connected is of a missing primary. */
@@ -244,7 +254,8 @@ bool troubles_choose_begun(struct troubles *troubles)
 		trouble->chosen = false;
 		FOR_EACH_TROUBLE (due, troubles) {
 			bool is_untold = trouble->rule && !trouble->told;
-			if (trouble_is_due(due) && is_untold && (is_same_kind(trouble, due) || is_effect_of(trouble, due)))
+			bool is_related = is_same_kind(trouble, due) || is_effect_of(trouble, due) || is_full_disk_behind(trouble, due);
+			if (trouble_is_due(due) && is_untold && is_related)
 				trouble->chosen = true;
 		}
 		any = any || trouble->chosen;
@@ -268,7 +279,8 @@ static bool awaits_related(const struct troubles *troubles, const struct trouble
 {
 	FOR_EACH_TROUBLE (other, troubles) {
 		bool is_related = is_same_kind(other, trouble) || is_effect_of(other, trouble) || is_effect_of(trouble, other);
-		if (is_related && other->calm_ms && !is_over(troubles, other))
+		bool shares_disk = is_full_disk_behind(other, trouble) || is_full_disk_behind(trouble, other);
+		if ((is_related || shares_disk) && other->calm_ms && !is_over(troubles, other))
 			return trouble->calm_ms < 3 * CALM_MS;
 	}
 	return false;

@@ -1,6 +1,7 @@
 #include "cli/setup/forecast.h"
 
 #include "base/parse.h"
+#include "cli/term/fold.h"
 #include "core/report/history.h"
 #include "core/setup/nodelist.h"
 #include "core/setup/timing.h"
@@ -72,21 +73,54 @@ struct forecast forecast_make(const struct overview *overview, const struct rule
 	    }};
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
 		forecast.ms += forecast.parts[i].ms;
+	if (overview->count)
+		forecast.slowest = slowest_resource(overview->document, overview->databases->name);
 	return forecast;
+}
+
+static void slowest_line_add(struct strbuf *out, const struct slow_resource *slowest)
+{
+	strbuf_addf(out, "%6.1f s  at most, if Pacemaker is busy with the %s of %s (timeout)\n", (double)slowest->limit_ms / 1000,
+		    slowest->action, slowest->name);
+	if (slowest->took_ms >= 1000)
+		strbuf_addf(out, "          Its last start or stop took %.1f s.\n", (double)slowest->took_ms / 1000);
+	if (slowest->others)
+		strbuf_addf(out, "          Further resources that can be in the way: %zu.\n", slowest->others);
+}
+
+static void slowest_advice_add(struct strbuf *out, const struct slow_resource *slowest)
+{
+	_cleanup_free_ char *sentence = str_printf(
+	    "A failover waits while Pacemaker starts or stops any resource, on any node. If that is slow for %s, run it outside of this "
+	    "cluster%s",
+	    slowest->name, slowest->is_tied ? "." : ". This leaves it running, and Pacemaker no longer starts, stops or recovers it:");
+	_cleanup_free_ char *folded = text_fold(sentence);
+	strbuf_addf(out, "%s\n", folded);
+	if (!slowest->is_tied)
+		strbuf_addf(out, "    crm_resource --resource %s --meta --set-parameter is-managed --parameter-value false\n",
+			    slowest->name);
 }
 
 char *forecast_text(const struct forecast *forecast)
 {
 	struct strbuf out = {0};
 	const char *heading = "To shorten it:\n";
-	strbuf_addf(&out, "If the primary's node dies, expect writes to pause for %.1f s:\n", (double)forecast->ms / 1000);
+	const struct slow_resource *slowest = &forecast->slowest;
+	strbuf_addf(&out, "If the primary's node dies, expect writes to pause for %.1f s", (double)forecast->ms / 1000);
+	if (slowest->name)
+		strbuf_addf(&out, " to %.1f s", (double)(forecast->ms + slowest->limit_ms) / 1000);
+	strbuf_add(&out, ":\n");
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
 		strbuf_addf(&out, "%6.1f s  %s\n", (double)forecast->parts[i].ms / 1000, forecast->parts[i].what);
+	if (slowest->name)
+		slowest_line_add(&out, slowest);
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
 		if (forecast->parts[i].shorter) {
 			strbuf_addf(&out, "%s    %s\n", heading, forecast->parts[i].shorter);
 			heading = "";
 		}
+	if (slowest->name)
+		slowest_advice_add(&out, slowest);
 	return strbuf_take(&out);
 }
 
@@ -94,4 +128,5 @@ void forecast_clear(struct forecast *forecast)
 {
 	for (size_t i = 0; i < FORECAST_PARTS; i++)
 		str_set(&forecast->parts[i].shorter, NULL);
+	str_set(&forecast->slowest.name, NULL);
 }

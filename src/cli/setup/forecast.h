@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_CLI_SETUP_FORECAST_H
 #define SYSTOLE_CLI_SETUP_FORECAST_H
 
+#include "cli/cib/other_resources.h"
 #include "cli/rules/rules.h"
 #include "cli/view/overview.h"
 #include "core/health/totem.h"
@@ -22,6 +23,7 @@ struct forecast {
 		char *shorter; /* a command; NULL: there is none */
 	} parts[FORECAST_PARTS];
 	uint64_t ms;
+	struct slow_resource slowest; /* its action comes on top, if Pacemaker is busy with that */
 };
 
 /* Estimates the pause of writes at a failover, phase by phase. fenced_ms is what the last fencing of a primary took, or PHASE_UNKNOWN. */

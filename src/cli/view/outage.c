@@ -1,11 +1,14 @@
 #include "cli/view/outage.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/parse.h"
 #include "base/str.h"
 #include "cli/view/judge.h"
 #include "cli/view/virtual_ip.h"
 #include "core/facts/verdict.h"
+#include "core/report/awaited.h"
 
 #define CAUSE_MAX 120 /* a longer one is no headline */
 
@@ -85,4 +88,31 @@ bool primary_rolls_back_writes(const struct database *database)
 		if (node->online && node->sees_rollbacks)
 			return true;
 	return false;
+}
+
+#define NOTABLE_S 3 /* the actions of any failover take less, also with the roundings */
+/* Recurring monitors are left out, because Pacemaker can lose track of one, whose entry then stays pending. */
+#define PENDING_ON_NODE                                                                                                 \
+	"/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id != '%s'][not(starts-with(@id, '%s:'))]" \
+	"/lrm_rsc_op[@call-id < 0][@interval = 0]"
+
+char *awaited_action_text(const struct overview *overview, const struct database *database, int64_t now)
+{
+	char *text = NULL;
+	int64_t oldest = now - NOTABLE_S + 1;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		_cleanup_free_ char *pending = str_printf("(" PENDING_ON_NODE ")", node->name, database->name, database->name);
+		_cleanup_free_ char *first = str_printf("%s[not(@last-rc-change > %s/@last-rc-change)][1]", pending, pending);
+		_cleanup_free_ char *began = overview_find(overview, "string(%s/@last-rc-change)", first);
+		_cleanup_free_ char *action = overview_find(overview, "string(%s/@operation)", first);
+		_cleanup_free_ char *resource = overview_find(overview, "string(%s/../@id)", first);
+		int64_t since = (int64_t)number_or(began, 0);
+		if (!node->online || !since || since >= oldest || !action || !resource)
+			continue;
+		oldest = since;
+		_cleanup_free_ char *what = action_text(action, resource, node->name), *age = age_text(since, now);
+		free(text);
+		text = str_printf("A failover has to wait for %s, which Pacemaker began %s ago.", what, age);
+	}
+	return text;
 }

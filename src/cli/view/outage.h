@@ -17,5 +17,8 @@ char *why_not_catching_up(const struct database *database);
 bool virtual_ip_is_unproved(const struct database *database);
 /* Tells whether a replica sees the primary commit nothing, and roll back every write. Healthy clients can cause that, so it is no outage. */
 bool primary_rolls_back_writes(const struct database *database);
+/* Returns a sentence on the action of another resource that has run for longest, or NULL if none has for seconds. Pacemaker begins no
+ * failover before its end. The caller frees. */
+char *awaited_action_text(const struct overview *overview, const struct database *database, int64_t now);
 
 #endif

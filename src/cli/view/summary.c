@@ -191,7 +191,7 @@ static char *no_primary_text(const struct database *database)
 	return strbuf_take(&out);
 }
 
-char *database_summary(const struct overview *overview, const struct database *database, int64_t now)
+static char *state_text(const struct overview *overview, const struct database *database, int64_t now)
 {
 	const struct node_view *primary = database_primary(database);
 	if (!overview->members)
@@ -231,6 +231,18 @@ char *database_summary(const struct overview *overview, const struct database *d
 			    *since = primary->since ? str_printf(", promoted %s ago", age) : str_dup(""),
 			    *safe = tolerance_text(overview, database), *more = results_text(database);
 	return str_printf("%s: %s is the primary%s.\n%s%s", database->name, primary->name, since, safe, more);
+}
+
+char *database_summary(const struct overview *overview, const struct database *database, int64_t now)
+{
+	_cleanup_free_ char *state = state_text(overview, database, now);
+	bool may_fail_over = overview->quorum && !overview->outdated && !database->adopting && !database_is_standby(database);
+	bool is_needed = may_fail_over && !database_is_served(overview, database);
+	_cleanup_free_ char *awaited = is_needed ? awaited_action_text(overview, database, now) : NULL;
+	if (!awaited)
+		return str_dup(state);
+	_cleanup_free_ char *folded = text_fold(awaited);
+	return str_printf("%s\n%s", state, folded);
 }
 
 /* Reports a witness that has no vote, although the pair may rely on it instead of fencing. */

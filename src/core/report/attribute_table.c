@@ -16,7 +16,7 @@ const struct attribute_row attribute_rows[] = {
     [ATTRIBUTE_PROBLEM] = {"%-problem", .in_cib = true, .meaning =
 	"From Pacemaker 2.1.6 on: the message of a problem that [has lasted for 50 seconds](states.md#what-crm_mon-shows)"},
     [ATTRIBUTE_CHANGE] = {"%-change", .in_cib = true, .meaning =
-	"The last change of the primary, for [notifications](../how-to/monitoring.md#notifications)"},
+	"The last change of the primary, for three seconds. An alert agent of your own can select it"},
     [ATTRIBUTE_STALL_ALERT] = {"%-stall", .in_cib = true, .meaning =
 	"The first message of a [stall](../explanation/failure-detection.md#stalls-whatever-the-cause), for notifications. It stays for"
 	" at least half a minute"},
@@ -83,7 +83,8 @@ const struct attribute_row attribute_rows[] = {
     [ATTRIBUTE_LOST_WRITES] = {"systole-%-lost-writes", .meaning =
 	"A permanent attribute that is true meanwhile, so that the alert goes on when the node is off"},
     [ATTRIBUTE_TOLD] = {"systole-%:told", .meaning =
-	"Which troubles have been [told](../how-to/monitoring.md#notifications) or were resolved, and whether this node still sees them"},
+	"Which troubles have been [told](../how-to/monitoring.md#notifications) or were resolved, whether this node still sees them,"
+	" and the last change of the primary that was told"},
 };
 /* clang-format on */
 _Static_assert(ARRAY_LENGTH(attribute_rows) == ATTRIBUTE_COUNT, "every attribute has a row");

@@ -6,8 +6,10 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/replica/markers.h"
+#include "core/report/awaited.h"
 
 #define TOOK "took "
+#define CAUSE_LEAST 30 /* bytes of a row */
 
 static const char *const phase_names[] = {
     [PHASE_NOTICED] = "noticed", [PHASE_FENCED] = "fenced", [PHASE_ELECTED] = "elected",
@@ -22,7 +24,7 @@ const char *phase_name(enum phase phase)
 
 void change_clear(struct change *change)
 {
-	char *owned[] = {change->from, change->to, change->cause, change->by};
+	char *owned[] = {change->from, change->to, change->cause, change->by, change->awaited};
 	for (size_t i = 0; i < ARRAY_LENGTH(owned); i++)
 		free(owned[i]);
 	*change = (struct change){0};
@@ -168,6 +170,9 @@ char *change_story(const struct change *change, size_t width)
 		strbuf_addf(&out, " (decided by %s)", str_equal(change->by, "administrator") ? "an administrator" : change->by);
 	if (change->unproved)
 		strbuf_add(&out, "; acknowledged writes may be lost");
+	_cleanup_free_ char *awaited = awaited_text(change->awaited);
+	if (awaited)
+		strbuf_addf(&out, "; Pacemaker waited for %s", awaited);
 	for (size_t i = 0; i < PHASE_COUNT; i++) {
 		if (change->took_ms[i] == PHASE_UNKNOWN)
 			continue;
@@ -219,6 +224,9 @@ char *change_format(const struct change *change)
 		strbuf_add(&out, " closed=yes");
 	if (change->by)
 		strbuf_addf(&out, " by=%s", change->by);
+	/* The row's end is cut, and without its cause a change is of no kind. */
+	if (change->awaited && out.length + strlen(change->awaited) < REASON_MAX - CAUSE_LEAST)
+		strbuf_addf(&out, " for=%s", change->awaited);
 	strbuf_addf(&out, ": %s", change->cause ? change->cause : "");
 	return shortened(&out);
 }
@@ -237,6 +245,7 @@ static void change_parse(struct change *change, const char *text)
 		str_set(&change->from, fields_get(&fields, "from"));
 		change->closed = fields_get(&fields, "closed");
 		str_set(&change->by, fields_get(&fields, "by"));
+		str_set(&change->awaited, fields_get(&fields, "for"));
 		str_set(&change->cause, cause && cause[2] ? cause + 2 : NULL);
 	}
 	fields_clear(&fields);

@@ -35,6 +35,7 @@ const struct worker_row worker_rows[] = {
     [WORKER_LOST] = {"lost", "asks missing nodes whether this one was declared lost", .marker = NULL},
     [WORKER_THROTTLE] = {"pace", "throttles commits", .marker = NULL},
     [WORKER_HISTORY] = {"history", "records a change of the primary", .marker = NULL},
+    [WORKER_NOTIFIER] = {"notify", "looks for what an alert is to tell", .marker = NULL, .expendable = true, .no_passwords = true},
 };
 /* clang-format on */
 _Static_assert(ARRAY_LENGTH(worker_rows) == WORKER_COUNT, "every worker has a row");

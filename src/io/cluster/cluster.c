@@ -47,6 +47,7 @@ static const struct {
     [OPERATION_PROPERTY_GET] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the property"},
     [OPERATION_PROPERTY_PUT] = {"Pacemaker's CIB manager (pacemaker-based)", "setting the property"},
     [OPERATION_CIB] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the CIB"},
+    [OPERATION_OTHER_ACTIONS] = {"Pacemaker's CIB manager (pacemaker-based)", "listing the actions of resources beside"},
     [OPERATION_KEYS] = {"Corosync", "reading the keys"},
     [OPERATION_QUORUM] = {"Corosync", "asking for quorum"},
 };
@@ -345,6 +346,11 @@ int cluster_property_get(const char *name, char **ret_value, uint64_t deadline_m
 int cluster_cib(char **ret_text, uint64_t deadline_ms, struct error *err)
 {
 	return text_ask(OPERATION_CIB, NULL, ret_text, deadline_ms, err);
+}
+
+int cluster_other_actions(const char *resource, char **ret_text, uint64_t deadline_ms, struct error *err)
+{
+	return text_ask(OPERATION_OTHER_ACTIONS, resource, ret_text, deadline_ms, err);
 }
 
 int cluster_keys(const char *pattern, char **ret_text, uint64_t deadline_ms, struct error *err)

@@ -160,6 +160,20 @@ char *address_places(xmlNode *configuration, const char *resource)
 	return strbuf_take(&list);
 }
 
+char *other_actions(xmlNode *cib, const char *resource)
+{
+	struct strbuf list = {0};
+	xmlXPathContext *xpath = xmlXPathNewContext(cib->doc);
+	xmlXPathRegisterVariable(xpath, (const xmlChar *)"db", xmlXPathNewCString(resource));
+	lines_add(&list, xpath, cib,
+		  "status/node_state/lrm/lrm_resources/lrm_resource[@id != $db][not(starts-with(@id, concat($db, ':')))]"
+		  "/lrm_rsc_op[@interval = 0][@exec-time > 0]",
+		  "concat('resource=', ../@id, ' class=', ../@class, ' node=', ancestor::node_state/@uname, ' action=', @operation, "
+		  "' at=', @last-rc-change, ' ms=', @exec-time)");
+	xmlXPathFreeContext(xpath);
+	return strbuf_take(&list);
+}
+
 char *database_first(xmlNode *configuration)
 {
 	xmlXPathContext *xpath = xmlXPathNewContext(configuration->doc);

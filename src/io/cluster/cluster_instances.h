@@ -16,6 +16,8 @@ char *address_loose(xmlNode *configuration, const char *resource);
 char *addresses_led(xmlNode *configuration, const char *resource);
 /* Returns `places` of struct cluster_clone. The caller frees. */
 char *address_places(xmlNode *configuration, const char *resource);
+/* Returns the text of cluster_other_actions(), from the whole CIB. The caller frees. */
+char *other_actions(xmlNode *cib, const char *resource);
 /* Of all our resources the one that stands first; "": there is none. The caller frees. */
 char *database_first(xmlNode *configuration);
 

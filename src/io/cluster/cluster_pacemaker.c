@@ -91,6 +91,17 @@ static int pacemaker_cib(char **ret_text, struct error *err)
 	return *ret_text != NULL ? 0 : error_set(err, OCF_ERR_GENERIC, "Pacemaker's CIB manager (pacemaker-based) has sent no CIB");
 }
 
+static int pacemaker_other_actions(const char *resource, char **ret_text, struct error *err)
+{
+	xmlNode *whole = NULL;
+
+	if (cib_find("/cib", &whole, err) < 0)
+		return -1;
+	*ret_text = whole != NULL ? other_actions(whole, resource) : NULL;
+	xmlFreeNode(whole);
+	return 0;
+}
+
 static int pacemaker_nodes_query(const char *resource, struct cluster_nodes *ret_nodes, struct error *err)
 {
 	xmlNode *whole = NULL;
@@ -376,6 +387,7 @@ __attribute__((visibility("default"))) const struct cluster_module systole_clust
     .property_get = pacemaker_property_get,
     .property_put = pacemaker_property_put,
     .cib = pacemaker_cib,
+    .other_actions = pacemaker_other_actions,
     .keys = cmap_keys_print,
     .quorum = corosync_quorum,
     .close = pacemaker_close,

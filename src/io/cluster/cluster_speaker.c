@@ -142,6 +142,11 @@ static int answer(const struct cluster_module *module, struct message *request, 
 			return -1;
 		message_put(reply, text);
 		return 0;
+	case OPERATION_OTHER_ACTIONS:
+		if (module->other_actions(name, &text, err) < 0)
+			return -1;
+		message_put(reply, text);
+		return 0;
 	case OPERATION_KEYS:
 		if (module->keys(name, &text, err) < 0)
 			return -1;

@@ -42,6 +42,7 @@
 #include "run/contents/identity.h"
 #include "run/guard/guard.h"
 #include "run/hook/hook.h"
+#include "run/hook/notifier.h"
 #include "run/node/context.h"
 #include "run/node/contract.h"
 #include "run/node/parameters.h"
@@ -427,6 +428,8 @@ int action_run(const char *name, char *const *env)
 	bool runs = verdict.code == OCF_SUCCESS || verdict.code == OCF_RUNNING_PROMOTED;
 	if (runs && (action->run == start || action->run == action_monitor))
 		parameters_keep(&ctx);
+	if (action->run == start || action->run == action_monitor)
+		notifier_tend(&ctx);
 	if (action->run != validate_all && action->run != action_notify && !ctx.witness)
 		hook_tend(&ctx, role_after(action, verdict.code));
 	context_close(&ctx);

@@ -13,6 +13,7 @@
 #include "core/facts/verdict.h"
 #include "core/facts/votes.h"
 #include "core/replica/decide_site.h"
+#include "core/report/awaited.h"
 #include "core/report/history.h"
 #include "io/clock.h"
 #include "io/cluster.h"
@@ -23,6 +24,7 @@
 #include "io/sql.h"
 #include "run/action/drill.h"
 #include "run/binlog/tail.h"
+#include "run/hook/notifier.h"
 #include "run/node/attributes.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -388,7 +390,7 @@ static void begin(struct context *ctx)
 	ctx->deadline_ms = clock_now_ms() + CLIENT_MS + ACKNOWLEDGED_MS;
 }
 
-/* As a node attribute, for alert agents: they may not ask the database. It is no state of the node, so it goes again. */
+/* As a node attribute, for the site's own alert agents: they may not ask the database. It is no state of the node, so it goes again. */
 static void alert(const struct context *ctx, const char *sentence)
 {
 	struct error err = {0};
@@ -399,6 +401,25 @@ static void alert(const struct context *ctx, const char *sentence)
 	}
 	if (*err.sentence)
 		log_warning("node attribute %s: %s", name, err.sentence);
+}
+
+/* Returns the action of another resource for which Pacemaker has waited, or NULL. The caller frees.
+ * failed_at: when the old primary failed, in seconds since 1970, or 0. Its last write may be much older. */
+static char *awaited_observe(const struct context *ctx, const struct begun *begun, uint64_t failed_at)
+{
+	const struct moments *moments = &begun->moments;
+	/* In a switchover clients write on until Pacemaker acts. */
+	uint64_t written_ms = begun->moved ? 0 : moments->written_ms;
+	uint64_t steps_ms[] = {written_ms, moments->noticed_ms, moments->begun_ms, moments->promoting_ms, moments->opened_ms, moments->served_ms};
+	uint64_t to_wall_ms = clock_wall_s() * 1000 + 500 - clock_now_ms();
+	_cleanup_free_ char *actions = NULL;
+	for (size_t i = 0; i < ARRAY_LENGTH(steps_ms); i++)
+		steps_ms[i] += steps_ms[i] ? to_wall_ms : 0;
+	if (written_ms && failed_at * 1000 > steps_ms[0] && failed_at * 1000 < moments->begun_ms + to_wall_ms)
+		steps_ms[0] = failed_at * 1000;
+	if (cluster_other_actions(ctx->config.instance.resource, &actions, clock_now_ms() + PACEMAKER_MS, &(struct error){0}))
+		return NULL;
+	return awaited_find(actions, steps_ms, ARRAY_LENGTH(steps_ms));
 }
 
 static void write_down(void *data)
@@ -413,6 +434,7 @@ static void write_down(void *data)
 	_cleanup_free_ char *failure = change.from ? failure_of(ctx, change.from, &failed_at, &ending.gone) : NULL;
 	moments->served_ms = client_wait(ctx);
 	change_measure(&change, moments);
+	change.awaited = change.from ? awaited_observe(ctx, &later->begun, failed_at) : NULL;
 	if (change.from)
 		clock_pause_ms(LATE_MS);
 	uint64_t promoted = change.from ? promoted_at(ctx, change.from, &ending) : 0,
@@ -426,6 +448,7 @@ static void write_down(void *data)
 	_cleanup_free_ char *sentence = change_sentence(&change, ctx->config.instance.node);
 	row_write(ctx, later->epoch, ctx->config.instance.node, reason);
 	context_disconnect(ctx);
+	notifier_wake(ctx);
 	alert(ctx, sentence);
 	cluster_close();
 }

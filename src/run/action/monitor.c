@@ -43,6 +43,7 @@
 #include "run/contents/system_tables.h"
 #include "run/guard/guard.h"
 #include "run/hook/hook.h"
+#include "run/hook/notifier.h"
 #include "run/node/attributes.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -324,7 +325,8 @@ struct verdict action_monitor(struct context *ctx)
 	bool is_left_to_next_monitor = primary_may_have_died(ctx, &last);
 	if (ctx->config.instance.interval_ms) {
 		explain(ctx, &facts, &last);
-		explain_stall(ctx, &facts, stall.reason);
+		if (explain_stall(ctx, &facts, stall.reason))
+			notifier_wake(ctx);
 		kept_data_publish(ctx, &facts);
 		publish_hook(ctx, warnings.of[WARNING_HOOK]);
 	}

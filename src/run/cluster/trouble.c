@@ -160,10 +160,10 @@ static void stall_alert(struct context *ctx, const char *message, bool at_once)
 		attribute_update_failed(ctx, name, note_path(ctx, NOTE_ALERTED), &ctx->last);
 }
 
-void explain_stall(struct context *ctx, const struct facts *facts, const char *message)
+bool explain_stall(struct context *ctx, const struct facts *facts, const char *message)
 {
 	if (!ctx->config.instance.clustered)
-		return;
+		return false;
 	_cleanup_free_ char *before = attribute_published(ctx, ATTRIBUTE_STALL),
 			    *now = str_printf("%s %s", role_name(facts->local_role), message);
 	attribute_publish(ctx, ATTRIBUTE_STALL, *message ? now : "", facts->published != TRI_YES);
@@ -173,6 +173,7 @@ void explain_stall(struct context *ctx, const struct facts *facts, const char *m
 		stall_alert(ctx, message, false);
 	if (str_empty(before) != !*message && systemctl("is-active", "systole-metrics.timer"))
 		(void)systemctl("start", "systole-metrics.service");
+	return str_empty(before) && *message;
 }
 
 char *explain_others(struct context *ctx)

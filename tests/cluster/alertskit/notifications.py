@@ -20,7 +20,7 @@ from .timer import SENDMAIL, mails, mails_remove, minutes_pass, timer_run, timer
 ADDRESS = "dba@example.com"
 SETUP = ("setup", "--apply", "--ssh", "--alert", ADDRESS)
 NOBODY = "nobody is told of trouble"
-NEW_PRIMARY = "db has a new primary"
+NEW_PRIMARY = ": new primary "
 # As the manual of 0.5.0 has it.
 RELEASED_ALERT = f"""<alerts><alert id="systole" path="/usr/share/pacemaker/alerts/alert_systole">
     <select><select_attributes><attribute id="db-change" name="db-change"/><attribute id="db-stall" name="db-stall"/></select_attributes></select>
@@ -28,7 +28,7 @@ RELEASED_ALERT = f"""<alerts><alert id="systole" path="/usr/share/pacemaker/aler
 
 
 def troubles(lab) -> list:
-    return [mail for mail in mails(lab) if mail["Subject"] != NEW_PRIMARY]
+    return [mail for mail in mails(lab) if NEW_PRIMARY not in mail["Subject"]]
 
 
 def shown(found: list) -> str:
@@ -65,7 +65,8 @@ def two_messages(situation: Callable, subject: str, command: str) -> Callable:
         wait_calm(lab)
         minutes_pass(lab, 9)
         both = troubles(lab)
-        check([mail["Subject"] for mail in both[1:]] == [begun[0]["Subject"].replace(": ", ": resolved: ", 1)], shown(both))
+        resolved = re.sub(": (critical|warning): ", ": resolved: ", begun[0]["Subject"]).partition(" (")[0]      # the primary may be another
+        check([mail["Subject"].partition(" (")[0] for mail in both[1:]] == [resolved], shown(both))
         status = lab.on_live_node("cibadmin --query --scope status").stdout
         check(not re.search("db-trouble|:told", status), "the notifications have written to the CIB, which can hold up an election")
         return "\n" + shown(both)
@@ -160,7 +161,7 @@ def all_stopped(lab) -> str:
     wait_calm(lab)
     minutes_pass(lab, 9)
     wanted = [f"Pacemaker does not answer on {name}" for name in lab.database_names()]
-    check(sorted(mail["Subject"].partition(": ")[2] for mail in begun) == wanted, shown(begun) or "nothing was sent")
+    check(sorted(mail["Subject"].partition(": critical: ")[2] for mail in begun) == wanted, shown(begun) or "nothing was sent")
     ended = shown(troubles(lab)[len(begun):])
     check(all(f"Resolved: {title}" in ended for title in wanted), ended or "no end was told")
     return "\n" + shown(troubles(lab))
@@ -211,14 +212,14 @@ def by_setup(lab) -> None:
     try:
         ends(lab, name, 1, f"{name} cannot send", *SETUP)
         ends(lab, name, 0, NOBODY, "check")
-        node.run("systole setup --alert other@example.com | sh -e && rm -f /run/systole-metrics/db:troubles", check=True)
+        node.run(f"{lab.timer_command} && systole setup --alert other@example.com | sh -e && rm -f /run/systole-metrics/db:troubles", check=True)
         text = plain(ends(lab, name, 0, "this node cannot send mail", "check"))
         check("has not looked for troubles" in text and NOBODY not in text, text)
     finally:
         node.run("mv /usr/sbin/sendmail.away /usr/sbin/sendmail", check=True)
     mails_remove(lab)
     ends(lab, name, 0, "Done", *SETUP)
-    got = sorted((mail["To"], mail["Subject"]) for mail in mails(lab))
+    got = sorted((mail["To"], mail["Subject"]) for mail in troubles(lab))
     check(got == [(ADDRESS, f"db: test message from {one.name}") for one in lab.nodes], f"{got}")
     timer_run(lab)
     text = ends(lab, name, 0, " 0 problems", "check")

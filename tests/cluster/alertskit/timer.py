@@ -53,6 +53,16 @@ def start_pair(lab, server: str) -> None:
     wait_whole(lab)
 
 
+def start_plain(lab, server: str) -> None:
+    """Starts three nodes without an archive."""
+    install(["pcs"])
+    lab.up(server=server, in_memory=True, lived_in=False)
+    lab.resource()
+    lab.wait_settled(180, failures_ok=True)
+    lab.set_up_application()
+    mailbox_make(lab)
+
+
 def mails(lab) -> list[email.message.Message]:
     return [email.message_from_string(read_text(path)) for path in sorted(glob.glob(outside(lab, MAILBOX) + "/*"))]
 
