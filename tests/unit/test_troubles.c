@@ -267,6 +267,17 @@ TEST(a_full_disk_heads_the_message_of_what_follows_from_it)
 	assert_sent("warning: a disk is full on n3|resolved: a disk is full on n3|critical: a disk is full on n1|");
 }
 
+TEST(a_full_disk_is_the_subject_also_if_the_server_has_died_of_it_or_does_not_use_it)
+{
+	cluster_make("PRd");
+	str_set(&nodes[2].failure, "the disk of /var/lib/mysql is full: free some space. The server ended while it was starting: InnoDB");
+	seconds_pass(3600);
+	lasts("PRR", 60);
+	reports(&nodes[1], "replica", REASON_DISK_FAULT, "the disk of /var/lib/systole is full: free some space");
+	seconds_pass(3600);
+	assert_sent("warning: a disk is full on n3|resolved: a disk is full on n3|warning: a disk is full on n2|");
+}
+
 TEST(a_disk_that_fills_up_under_a_broken_replica_gets_a_message_of_its_own)
 {
 	lasts("PRb", 20);
@@ -510,6 +521,7 @@ int main(void)
 	    cmocka_unit_test_setup(certificates_that_expire_on_all_nodes_send_two_messages, reset),
 	    cmocka_unit_test_setup(a_trouble_that_cannot_be_seen_is_not_over, reset),
 	    cmocka_unit_test_setup(a_full_disk_heads_the_message_of_what_follows_from_it, reset),
+	    cmocka_unit_test_setup(a_full_disk_is_the_subject_also_if_the_server_has_died_of_it_or_does_not_use_it, reset),
 	    cmocka_unit_test_setup(a_disk_that_fills_up_under_a_broken_replica_gets_a_message_of_its_own, reset),
 	    cmocka_unit_test_setup(a_critical_trouble_heads_a_message_with_a_warning, reset),
 	    cmocka_unit_test_setup(each_change_of_the_primary_is_told_once_whatever_the_clocks_say, reset),

@@ -15,6 +15,7 @@
 #define SITE_LAG_S 300
 #define STATES_OF_PRIMARY "primary.*"
 #define STATES_OF_FULL_DISK "(primary, )?its disk is full"
+#define MESSAGES_OF_FULL_DISK "the disk of [^ ]+ is full.*"
 #define STATES_FOLLOWING_SITE "replica of the other site|catching up"
 #define PROBLEMS_WITH_RULE "acknowledged-and-lost|disk-nearly-full|page-damaged"
 #define PROBLEM_STATES_WITH_RULE "(primary, )?its disk .*|not connected|broken|diverged|not filled"
@@ -343,7 +344,12 @@ void alerts_find(const struct overview *overview, const struct database *databas
 
 bool alert_is_of_full_disk(const struct alert_subject *subject)
 {
-	return subject->node && state_matches(STATES_OF_FULL_DISK, subject->node);
+	const struct node_view *node = subject->node;
+	if (!node || !node->online)
+		return false;
+	/* A server that has died of it has no state, and its failed start no id. Nor does an id tell a full disk from a broken one. */
+	const char *message = node->failure ? node->failure : node->trouble;
+	return state_matches(STATES_OF_FULL_DISK, node) || (message && matches(MESSAGES_OF_FULL_DISK, message));
 }
 
 uint64_t alert_wait_ms(const struct alert_rule *rule)

@@ -66,7 +66,7 @@ extern const struct alert_rule alert_rules[];
 /* Calls `found` for each rule whose condition holds for the database, or for one of its nodes. */
 void alerts_find(const struct overview *overview, const struct database *database, uint64_t now_s,
 		 void (*found)(void *data, const struct alert_rule *rule, const struct alert_subject *subject), void *data);
-/* Tells whether the subject is a node whose state is a full disk. */
+/* Tells whether the subject is a node that reports a full disk. */
 bool alert_is_of_full_disk(const struct alert_subject *subject);
 uint64_t alert_wait_ms(const struct alert_rule *rule);
 

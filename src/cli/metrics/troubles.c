@@ -103,7 +103,7 @@ static void rule_note(void *data, const struct alert_rule *rule, const struct al
 	const char *node = kinds[kind].of_node ? subject->node->name : "";
 	const char *reason = kind == TROUBLE_MESSAGE ? reason_id(node_reason(subject->node)) : "";
 	sighting_note(trouble_get(data, kind, node, reason), rule, subject);
-	if (kind <= TROUBLE_REPLICA && alert_is_of_full_disk(subject))
+	if (kind <= TROUBLE_MESSAGE && alert_is_of_full_disk(subject))
 		sighting_note(trouble_get(data, TROUBLE_DISK_FULL, subject->node->name, ""), rule, subject);
 }
 
@@ -152,10 +152,10 @@ static bool may_be_hidden(const struct trouble *trouble, const struct trouble_lo
 	return !node_has_server(node) || (kinds[trouble->kind].is_message && message_may_be_hidden(trouble, node));
 }
 
-/* Tells whether a trouble is a full disk, and another is what follows from that: stalled writes, or no working replica on that node. */
+/* Tells whether a trouble is a full disk, and another is what follows from that: stalled writes, no working replica there, or its message. */
 static bool is_full_disk_behind(const struct trouble *disk, const struct trouble *effect)
 {
-	bool is_of_node = effect->kind == TROUBLE_REPLICA && str_equal(effect->node, disk->node);
+	bool is_of_node = (effect->kind == TROUBLE_REPLICA || effect->kind == TROUBLE_MESSAGE) && str_equal(effect->node, disk->node);
 	return disk->kind == TROUBLE_DISK_FULL && (is_of_node || effect->kind == TROUBLE_WRITES);
 }
 

@@ -122,14 +122,16 @@ def subjects_of_changes(lab) -> str:
 
 
 def subject_of_full_disk(lab) -> str:
+    """The server may go on, or die of it and fail to start."""
     name = others(lab, wait_whole(lab))[0]
     with alert(lab, BY_SETUP):
+        mails_remove(lab)
         lab.fault("disk-full", name)
         try:
-            says(lab, 1, "its disk is full")
+            says(lab, 1, " is full")
             timer_run(lab)
             minutes_pass(lab, 6)
-            mail = wait_mail(lab, f"{name} is not a working replica")
+            mail = wait_mail(lab, f"systole why {name}")
         finally:
             lab.fault("clear-disk-full", name)
     return subject_check(lab, mail, f"warning: a disk is full on {name}")
