@@ -1,6 +1,5 @@
 """A lab in which machines are destroyed, replaced and added with the real pcs, on any server. A script stands in for systemctl."""
 import os
-import secrets
 import shutil
 
 from suite import Lab
@@ -61,19 +60,17 @@ class Site(Lab):
         self.chosen = names
 
     def write_files(self):
-        """Gives Corosync a key, as pcs does."""
+        """Takes Corosync's key away, unless the lab is `keyed`."""
         self.chosen = None
         super().write_files()
-        key = secrets.token_hex(128)
         for node in self.nodes:
             write_text(node.upper + "/usr/bin/systemctl", SYSTEMCTL)
             os.chmod(node.upper + "/usr/bin/systemctl", 0o755)
             hide_lower(node.upper + "/var/lib/pcsd")
-            if self.keyed:
-                conf = read_text(node.upper + COROSYNC).replace("cipher: none", "cipher: aes256").replace("hash: none", "hash: sha256")
+            if not self.keyed:
+                conf = read_text(node.upper + COROSYNC).replace("cipher: aes256", "cipher: none").replace("hash: sha256", "hash: none")
                 write_text(node.upper + COROSYNC, conf)
-                write_text(node.upper + "/etc/corosync/authkey", key)
-                os.chmod(node.upper + "/etc/corosync/authkey", 0o400)
+                os.unlink(node.upper + "/etc/corosync/authkey")
             shutil.copytree(node.upper + "/etc", node.directory + "/new-etc", symlinks=True)
             if not node.is_member:
                 uncluster(node)

@@ -12,8 +12,8 @@ COROSYNC = """totem {{
     version: 2
     cluster_name: {cluster}
     transport: knet
-    crypto_cipher: none
-    crypto_hash: none
+    crypto_cipher: aes256
+    crypto_hash: sha256
     seqno_unchanged_const: 3
 {totem}}}
 nodelist {{

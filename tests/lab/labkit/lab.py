@@ -294,6 +294,7 @@ class Lab:
         accounts = {"administration": ("systole", new_password()),
                     "replication": ("systole_repl", new_password()),
                     "site": ("systole_site", new_password())}
+        corosync_key = secrets.token_hex(128)
         files = {"/etc/hosts": hosts,
                  "/etc/corosync/corosync.conf": cluster.corosync_conf(self.name, names[:len(self.members)], totem, device),
                  "/etc/systole-lab/cib.xml": cluster.seed_cib(base, resources.settings("timing-property") if totem else {}),
@@ -311,6 +312,7 @@ class Lab:
             for path, text in {**files, **own}.items():
                 write_text(node.upper + path, text)
             write_secrets(node.upper, accounts)
+            write_text(node.upper + "/etc/corosync/authkey", corosync_key, 0o400)
             os.makedirs(node.upper + "/etc/systemd/system")
             for unit in ("mariadb.service", "mysql.service", "mysqld.service", "mariadb.socket", "mariadb-extra.socket"):       # as `systole setup` masks them
                 os.symlink("/dev/null", f"{node.upper}/etc/systemd/system/{unit}")
