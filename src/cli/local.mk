@@ -31,6 +31,8 @@ libsystole_a_SOURCES = \
 	src/cli/check/check_network.h \
 	src/cli/check/check_nodes.c \
 	src/cli/check/check_nodes.h \
+	src/cli/check/check_passwords.c \
+	src/cli/check/check_passwords.h \
 	src/cli/check/check_report.c \
 	src/cli/check/check_report.h \
 	src/cli/check/check_site.c \

@@ -237,6 +237,7 @@ enum statement {
 	STATEMENT_ADOPT_LOCAL,	   /* {user}; one row: found, the accounts of applications that log in only on the server's machine */
 	STATEMENT_SITE_VARIABLES,  /* rows: Variable_name, Value; all global ones */
 	STATEMENT_SITE_ZONES,	   /* one row: own, host: numbers that are equal for time_zone, or the system's zone, of equal effect */
+	STATEMENT_PASSWORD_USERS,  /* {hash}; one row: found, the accounts whose password has that hash, or NULL */
 	STATEMENT_SITE_PLUGINS,	   /* rows: name; the active plugins that a table or an account can need */
 	STATEMENT_SITE_MEMORY,	   /* one row: found, the MEMORY tables */
 	STATEMENT_SITE_ROUTINE_GRANTS, /* one row: found, how many grants on procedures and functions there are */

@@ -40,6 +40,8 @@
 	[STATEMENT_ADOPT_LOCAL] =                                                                                                      \
 	    "SELECT GROUP_CONCAT(QUOTE(User), '@', QUOTE(Host) SEPARATOR ', ') AS found FROM mysql.user WHERE Host IN " LOCAL_HOSTS    \
 	    " AND User NOT IN ('', 'root', 'mysql', 'mariadb.sys', 'debian-sys-maint', {user}) AND User NOT LIKE 'mysql.%'",           \
+	[STATEMENT_PASSWORD_USERS] = "SELECT GROUP_CONCAT(QUOTE(User), '@', QUOTE(Host) SEPARATOR ', ') AS found FROM mysql.user "     \
+				     "WHERE CAST(authentication_string AS BINARY) = {hash}",                                           \
 	[STATEMENT_SITE_VARIABLES] = "SHOW GLOBAL VARIABLES",                                                                          \
 	[STATEMENT_SITE_ZONES] = "SELECT " ZONE_SUM("@@GLOBAL.time_zone") " AS own, " ZONE_SUM("'SYSTEM'") " AS host FROM " ZONE_DAYS, \
 	[STATEMENT_SITE_PLUGINS] = "SELECT plugin_name AS name FROM information_schema.plugins WHERE plugin_status = 'ACTIVE' AND "    \

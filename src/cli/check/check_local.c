@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/parse.h"
+#include "cli/check/check_passwords.h"
 #include "cli/check/check_site.h"
 #include "cli/check/check_upgrade.h"
 #include "cli/job/local_node.h"
@@ -284,6 +285,7 @@ void local_node_check(struct check_report *report, const struct database *databa
 			error_report(report, database, "provisioning", &err);
 		if (path_exists(ctx.config.datadir) == PRESENCE_YES)
 			servers_check(report, database, &ctx);
+		printed_passwords_check(report, database, &ctx);
 		node_advise(&(struct adviser){database, advice_report, report}, &ctx);
 		context_close(&ctx);
 	}

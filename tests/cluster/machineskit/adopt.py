@@ -9,7 +9,7 @@ from upkeepkit.command import moves
 from .manual import commands
 from .site import answers, everywhere, refused, typed
 
-PAGE, OLD, PASSWORD = "doc/how-to/migrate.md", "node1", "choose-one\n"
+PAGE, OLD, PASSWORD = "doc/how-to/migrate.md", "node1", "Only-in-the-lab-1\n"
 OPTIONS = "/etc/mysql/mariadb.conf.d/70-shop.cnf"
 
 
@@ -23,7 +23,7 @@ def under_writes(lab, client, option_file):
     lines = [line.partition("#")[0].replace("db1", OLD).strip() for line in commands(PAGE, "Then, on a node").splitlines()]
     setup, follow, look, finish = lines
     lab.write_facts(fenced=False)
-    typed(node, client, application.SETUP + commands(PAGE, "## Adopting a running database"))
+    typed(node, client, application.SETUP + commands(PAGE, "## Adopting a running database").replace("<password>", repr(PASSWORD.strip())))
     typed(node, f"ip address add {lab.vip}/24 dev $(ip -o route show match {lab.vip} | grep -v ^default | cut -d ' ' -f 3)")
     with lab.start_writers(writers=3, period_ms=100) as writers:
         writers.wait_for_ack()
