@@ -80,6 +80,7 @@ struct cluster_clone {
 	char *places;	    /* a line "RESOURCE IP [NIC]" for each address of `led` that an interface gets; NIC is * if a rule chooses it.
 			     * Then a line "RESOURCE" for each agent that only asks a provider. The caller frees */
 	char *hazard;	    /* the message about a harmful setting, see cluster_hazards.h; NULL: there is none. The caller frees */
+	bool halted;	    /* Pacemaker starts no resource, because fencing is on and has no device */
 };
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
 static inline void cluster_clone_clear(struct cluster_clone *clone)

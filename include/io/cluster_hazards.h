@@ -47,6 +47,8 @@ char *hazard_message(const struct hazard_sources *sources, const char *resource)
 /* Tells whether a fencing device can fence a node, by its pcmk_host_list ("node1,node2") and pcmk_host_map ("node1:3;node2:4"). A
  * device with neither asks its hardware, and counts for all nodes. As in Pacemaker, the case of a name does not matter. */
 bool fencing_covers(const char *list, const char *map, const char *node);
+/* Tells whether fencing is on, and there is neither a device nor a watchdog. Pacemaker then probes resources, and starts none. */
+bool fencing_halts_cluster(xmlNode *configuration);
 /* Tells whether a node goes on without quorum, and can be sure that the other one has none either: no-quorum-policy is ignore, and
  * Corosync has two nodes, no quorum device, and no option that gives one of them quorum. */
 bool pair_ignores_quorum(const struct hazard_sources *sources);

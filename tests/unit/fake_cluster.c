@@ -144,10 +144,10 @@ static void pair_add(struct strbuf *xml, bool wanted, const char *name, const ch
 static const char *operations_text(void)
 {
 	if (is("monitor-without-role"))
-		return "<operations><op name='monitor' interval='10s'/></operations>";
+		return "<operations><op name='monitor' interval='10s'/><op name='stop' on-fail='ignore'/></operations>";
 	if (is("monitors-disabled"))
 		return "<operations><op name='monitor' interval='1s' role='Promoted' enabled='false'/>"
-		       "<op name='monitor' interval='2s' enabled='false'/></operations>";
+		       "<op name='monitor' interval='2s' enabled='false'/><op name='stop' on-fail='ignore'/></operations>";
 	return MONITOR_OPERATIONS;
 }
 

@@ -4,6 +4,6 @@
 
 #define MONITOR_OPERATIONS                                                                                                  \
 	"<operations><op name='monitor' interval='1s' role='Promoted'/><op name='monitor' interval='10s' role='Promoted'/>" \
-	"<op name='monitor' interval='2s'/><op name='monitor' interval='11s'/></operations>"
+	"<op name='monitor' interval='2s'/><op name='monitor' interval='11s'/><op name='stop' on-fail='ignore'/></operations>"
 
 #endif

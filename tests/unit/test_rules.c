@@ -138,13 +138,14 @@ static const struct {
     {"with-rsc-role=\"Promoted\"", "with-rsc-role=\"Started\"",
      "db colocation of the address: none -> pcs constraint colocation add vip with Promoted db-clone\n"},
     {"then-action=\"start\" symmetrical=\"false\"", "then-action=\"start\"",
-     "db order of promotion and address: symmetrical -> pcs constraint delete order-db-clone-vip-mandatory; "
-     "pcs constraint order promote db-clone then start vip symmetrical=false\n"},
+     "db order of promotion and address: symmetrical -> "
+     "cibadmin -M -X '<rsc_order id=\"order-db-clone-vip-mandatory\" symmetrical=\"false\"/>'\n"},
     {"first-action=\"promote\"", "first-action=\"start\"",
      "db order of promotion and address: none -> pcs constraint order promote db-clone then start vip symmetrical=false\n"},
     {"kind=\"Optional\"", "kind=\"Mandatory\"",
-     "db order of demotion and address: mandatory -> pcs constraint delete order-db-clone-vip-Optional; "
-     "pcs constraint order demote db-clone then stop vip kind=Optional symmetrical=false\n"},
+     "db order of demotion and address: mandatory -> cibadmin -M -X '<rsc_order id=\"order-db-clone-vip-Optional\" kind=\"Optional\"/>'\n"},
+    {"kind=\"Optional\"", "score=\"INFINITY\"",
+     "db order of demotion and address: mandatory -> cibadmin -M -X '<rsc_order id=\"order-db-clone-vip-Optional\" score=\"0\"/>'\n"},
     {COLOCATION,
      COLOCATION "<rsc_location id=\"cli-prefer-db-clone\" rsc=\"db-clone\" role=\"Promoted\" node=\"node2\" score=\"INFINITY\"/>",
      "db role: a constraint left by a move pins the primary to node2 -> crm_resource --clear --resource db-clone --node node2\n"},
@@ -394,7 +395,61 @@ TEST(the_agent_names_fencing_and_quorum_that_allow_no_failover)
 		assert_string_equal(named_by(rows[i][0], rows[i][1]), "agent");
 	_cleanup_free_ char *of_bare_pair = findings(bare_pair, NULL, true);
 	assert_non_null(strstr(of_bare_pair, "--witness"));
-	assert_string_equal(named_by(no_device, THREE_NODES QUORUM("")), "check");
+	assert_string_equal(named_by(no_device, THREE_NODES QUORUM("")), "agent");
+}
+
+TEST(the_agent_names_each_order_of_the_address_that_is_missing_or_wrong)
+{
+	static const char *const changes[][2] = {
+	    {"first-action=\"promote\"", "first-action=\"start\""},
+	    {"first-action=\"demote\"", "first-action=\"stop\""},
+	    {"then-action=\"start\" symmetrical=\"false\"", "then-action=\"start\""},
+	    {"kind=\"Optional\"", "kind=\"Mandatory\""},
+	};
+	_cleanup_free_ char *right = cib_read("readme-pcs");
+	for (size_t i = 0; i < ARRAY_LENGTH(changes); i++) {
+		_cleanup_free_ char *cib = changed(right, changes[i][0], changes[i][1]);
+		assert_string_equal(named_by(cib, NULL), "agent");
+	}
+}
+
+TEST(the_agent_names_a_corosync_that_is_not_encrypted)
+{
+#define TOTEM(more) "totem {\n  version: 2\n" more "}\n"
+	static const char *const rows[][2] = {
+	    {TOTEM("") THREE_NODES, "agent"},
+	    {TOTEM("  crypto_cipher: none\n  crypto_hash: sha256\n") THREE_NODES, "agent"},
+	    {TOTEM("  secauth: on\n  crypto_cipher: none\n") THREE_NODES, "agent"},
+	    {TOTEM("  secauth: on\n") THREE_NODES, "nobody"},
+	    {TOTEM("  crypto_cipher: aes256\n  crypto_hash: sha256\n") THREE_NODES, "nobody"},
+	    {TOTEM("") "nodelist {\n  node {\n    ring0_addr: 127.0.0.1\n  }\n}\n", "nobody"},
+	};
+	_cleanup_free_ char *cib = cib_read("readme-pcs");
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++)
+		assert_string_equal(named_by(cib, rows[i][0]), rows[i][1]);
+}
+
+TEST(only_fencing_without_any_means_halts_the_cluster)
+{
+	static const struct {
+		const char *properties, *resources;
+		bool halts;
+	} rows[] = {
+	    {"", "", true},
+	    {PROPERTY("stonith-enabled", "true") PROPERTY("have-watchdog", "false"), "", true},
+	    {PROPERTY("stonith-enabled", "false"), "", false},
+	    {PROPERTY("have-watchdog", "true"), "", false},
+	    {PROPERTY("stonith-watchdog-timeout", "10s"), "", false},
+	    {"", "<primitive class=\"stonith\"><meta_attributes>" META("target-role", "Stopped") "</meta_attributes></primitive>", false},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+		_cleanup_free_ char *text =
+		    str_printf("<configuration><crm_config>" OPTIONS "%s</cluster_property_set></crm_config><resources>%s</resources></configuration>",
+			       rows[i].properties, rows[i].resources);
+		xmlDoc *document = xmlReadDoc(BAD_CAST text, NULL, NULL, 0);
+		assert_int_equal(fencing_halts_cluster(xmlDocGetRootElement(document)), rows[i].halts);
+		xmlFreeDoc(document);
+	}
 }
 
 /* Returns who names what is wrong with README's CIB after some changes: pairs of texts, up to a NULL. */
@@ -570,6 +625,9 @@ int main(void)
 	    cmocka_unit_test(each_setting_that_pacemaker_documents_is_named_by_whom_the_table_says),
 	    cmocka_unit_test(the_agent_names_a_resource_that_is_no_clone),
 	    cmocka_unit_test(the_agent_names_fencing_and_quorum_that_allow_no_failover),
+	    cmocka_unit_test(the_agent_names_each_order_of_the_address_that_is_missing_or_wrong),
+	    cmocka_unit_test(the_agent_names_a_corosync_that_is_not_encrypted),
+	    cmocka_unit_test(only_fencing_without_any_means_halts_the_cluster),
 	    cmocka_unit_test(the_agent_reads_a_template_as_pacemaker_does),
 	    cmocka_unit_test(the_agent_follows_an_id_ref),
 	    cmocka_unit_test(the_agent_names_no_setting_that_another_one_overrules),

@@ -19,6 +19,7 @@ enum score {
 	SCORE_BEHIND = 50,
 	SCORE_OTHER = 90, /* another node is to be preferred */
 	SCORE_GOOD = 100,
+	SCORE_RELOADED = 101, /* a good primary whose role Pacemaker may have forgotten: see publish_reloaded() */
 };
 struct unfit {
 	enum reason id;

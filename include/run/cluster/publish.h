@@ -11,6 +11,9 @@
 #include "core/facts/record.h"
 #include "run/node/context.h"
 
+/* A score that changes calls the transition off: what comes next in it waits for this action, and so for the score to arrive. */
+#define SCORE_ARRIVES_MS 300
+
 void publish_joined(struct context *ctx, uint64_t epoch);
 void publish_report(struct context *ctx, const struct facts *facts, const char *candidate, struct error *err);
 int publish_witness_report(struct context *ctx, uint64_t epoch, const char *candidate, struct error *err);
@@ -23,6 +26,8 @@ void published_forget(const struct context *ctx); /* nothing of it counts as pub
 void publish_score(struct context *ctx, const struct facts *facts);
 /* The same, for a score that has been decided already. */
 void publish_score_as(struct context *ctx, const struct facts *facts, enum score score, const struct unfit *unfit);
+/* Keeps the role on a primary that is being reloaded: it outscores its replicas until it is promoted or probed again. */
+void publish_reloaded(struct context *ctx, const struct facts *facts);
 void score_mend(struct context *ctx); /* where the CIB has lost it; one question to the cluster, so not in a quiet monitor */
 /* It was not promoted: others have their turn, until it follows one. */
 void unpromoted_note(const struct context *ctx, struct facts *facts);

@@ -28,30 +28,6 @@ char *why_not_address_colocated(struct rule_check *check)
 	return rule_query_exists(check, FOLLOWING_ADDRESS "[@id=$address]") ? NULL : str_dup("none");
 }
 
-/* Returns a copy of `present` if the XPath `order` finds a constraint's id, else of "none". check->detail gets any delete command. */
-static char *wrong_order_describe(struct rule_check *check, const char *order, const char *present)
-{
-	_cleanup_free_ char *id = rule_query_text(check, order);
-	check->detail = id ? str_printf("%s delete %s; ", check->texts->pcs ? "pcs constraint" : "crm configure", id) : str_dup("");
-	return str_dup(id ? present : "none");
-}
-
-#define ORDER(action) CONSTRAINTS "/rsc_order[" OF_DATABASE("@first") " and @first-action='" action "' and @then=$address]"
-
-char *why_not_start_ordered(struct rule_check *check)
-{
-	return rule_query_exists(check, ORDER("promote") "[@symmetrical='false']")
-		   ? NULL
-		   : wrong_order_describe(check, "string(" ORDER("promote") "/@id)", "symmetrical");
-}
-
-char *why_not_stop_ordered(struct rule_check *check)
-{
-	return rule_query_exists(check, ORDER("demote") "[@kind='Optional' or @score='0']")
-		   ? NULL
-		   : wrong_order_describe(check, "string(" ORDER("demote") "/@id)", "mandatory");
-}
-
 char *why_not_restart_finished(struct rule_check *check)
 {
 	if (check->texts->command_runs)

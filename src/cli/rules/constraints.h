@@ -8,8 +8,6 @@
  * resource sets, which are not read here. The caller frees. */
 char *rule_address_find(struct rule_check *check);
 char *why_not_address_colocated(struct rule_check *check);
-char *why_not_start_ordered(struct rule_check *check);
-char *why_not_stop_ordered(struct rule_check *check);
 char *why_not_restart_finished(struct rule_check *check);
 char *why_not_force_finished(struct rule_check *check);
 char *why_not_free_to_move(struct rule_check *check);

@@ -38,24 +38,6 @@ char *why_not_frozen_without_quorum(struct rule_check *check)
 	return why_not_right_value(check->rule, policy);
 }
 
-char *why_not_failed_stop_ignored(struct rule_check *check)
-{
-	check->detail = rule_query_text(check, "string(" PRIMITIVE "/operations/op[@name='stop']/@timeout)");
-	if (!check->detail)
-		check->detail = str_dup("120s");
-	return fencing_is_off(check) && !rule_query_exists(check, PRIMITIVE "/operations/op[@name='stop'][@on-fail='ignore']")
-		   ? str_dup("blocks")
-		   : NULL;
-}
-
-char *why_not_address_reannounced(struct rule_check *check)
-{
-	check->detail =
-	    rule_query_text(check, "string(" CONFIGURATION "/resources//primitive[" IS_IPADDR2 "][ancestor-or-self::*/@id=$address]"
-				   "[not(instance_attributes/nvpair[@name='arp_count_refresh'][@value > 0])]/@id)");
-	return fencing_is_off(check) && check->detail ? str_dup("not set") : NULL;
-}
-
 char *why_not_devices_working(struct rule_check *check)
 {
 	const struct node_view *node = check->overview->count ? database_unfenced_node(&check->overview->databases[0]) : NULL;

@@ -8,8 +8,6 @@
  * address harms no data. */
 char *why_not_others_fenced(struct rule_check *check);
 char *why_not_frozen_without_quorum(struct rule_check *check);
-char *why_not_failed_stop_ignored(struct rule_check *check);
-char *why_not_address_reannounced(struct rule_check *check);
 char *why_not_devices_working(struct rule_check *check);
 char *why_not_fencing_delayed(struct rule_check *check);
 

@@ -48,7 +48,9 @@ static const struct {
     [REASON_HARMFUL_SETTING] = {"harmful-setting", SEVERITY_PROBLEM, TOPIC_CLUSTER,
 	"\"with SETTING=VALUE, ... Run: ...\", \"no monitor sees the primary fail\", \"no monitor tends the replicas\", \"no node is promoted\", "
 	"\"only a promotable clone gets a primary\", \"two voting nodes have no safe failover\", \"there is no failover from a node that does "
-	"not answer\", \"one node alone has no quorum\", \"a lone node fences its peer\", \"a primary that is cut off may take the address back\"",
+	"not answer\", \"one node alone has no quorum\", \"a lone node fences its peer\", \"a primary that is cut off may take the address back\", "
+	"\"nothing starts: fencing is on and has no device\", \"the virtual IP stops at the wrong time\", \"the virtual IP moves too early\", "
+	"\"a disk that hangs blocks every promotion\", \"clients may keep sending to an old primary\", \"Corosync is not encrypted\"",
 	"A setting of Pacemaker or Corosync endangers data, or prevents a failover. Do what the message says. crm_mon shows one such setting at a "
 	"time, and `systole check` shows all."},
     [REASON_ADDRESS_NOT_COLOCATED] = {"address-not-colocated", SEVERITY_PROBLEM, TOPIC_CLUSTER,

@@ -357,6 +357,7 @@ static int pacemaker_clone(const char *resource, struct cluster_clone *ret, stru
 		ret->freezes = cib_freezes(configuration);
 		ret->places = address_places(configuration, resource);
 		ret->hazard = hazard_message(&sources, resource);
+		ret->halted = fencing_halts_cluster(configuration);
 		g_free(corosync_conf);
 	}
 	xmlFreeNode(configuration);

@@ -108,8 +108,10 @@ struct subject {
 	const struct hazard_sources *sources;
 	xmlNode *configuration;
 	xmlNode *primitive, *clone; /* NULL: there is none */
+	xmlNode *address;	    /* the virtual IP that is colocated with the primary, or its group; NULL: there is none */
 	const char *resource;
-	char *clone_id;
+	char *clone_id, *address_id;
+	bool with_cluster; /* the rules of the cluster apply, too */
 };
 
 /* What a broken rule has found, as in struct hazard. The texts are owned. */
@@ -135,6 +137,7 @@ enum applies {
 	TO_CLUSTER,
 	TO_DATABASE,
 	TO_CLONE,
+	TO_ADDRESS,
 };
 
 struct rule {
@@ -307,6 +310,16 @@ static bool could_fence(xmlNode *configuration)
 	return has_watchdog(configuration) || element_find(configuration, STONITH_PRIMITIVES, NULL);
 }
 
+/* Pacemaker is content with any device, also with one that is stopped, and with a watchdog that has no timeout yet. */
+bool fencing_halts_cluster(xmlNode *configuration)
+{
+	_cleanup_free_ char *watchdog = property_read(configuration, "have-watchdog");
+	bool sbd_runs = false;
+	(void)parse_bool(watchdog, &sbd_runs);
+	bool has_means = sbd_runs || has_watchdog(configuration) || element_find(configuration, "resources//*[@class='stonith']", NULL);
+	return !has_means && !fencing_is_off(configuration);
+}
+
 static uint64_t number_find(xmlNode *from, const char *expression, const char *name)
 {
 	_cleanup_free_ char *text = text_find(from, expression, name);
@@ -440,6 +453,91 @@ bool pair_ignores_quorum(const struct hazard_sources *sources)
 	return !corosync_facts(sources->corosync).has_other_votes && !str_equal(two_node, "1") && !str_equal(tie_breaker, "1");
 }
 
+/* Finds a Corosync that sends in clear. Its packets carry the CIB and all node attributes, and without a key anybody can forge them. */
+static struct breach key_check(const struct subject *subject, const struct rule *rule)
+{
+	const char *corosync = subject->sources->corosync;
+	_cleanup_free_ char *version = corosync_value(corosync, "/totem/version"), *secauth = corosync_value(corosync, "/totem/secauth"),
+			    *cipher = corosync_value(corosync, "/totem/crypto_cipher");
+	bool encrypts = cipher ? !str_equal(cipher, "none") : str_equal(secauth, "on");
+	(void)rule;
+	if (!version || encrypts || corosync_facts(corosync).alone)
+		return (struct breach){0};
+	return breach_of(str_dup("none"), str_dup("pcs cluster authkey corosync; pcs cluster config update crypto cipher=aes256 hash=sha256"),
+			 str_dup("on all nodes, the same key from corosync-keygen, and in corosync.conf, section totem: crypto_cipher: aes256 and "
+				 "crypto_hash: sha256; then corosync-cfgtool -R"));
+}
+
+/* Without fencing, nothing ends a failed stop, and Pacemaker promotes no node until it has ended. */
+static struct breach stop_check(const struct subject *subject, const struct rule *rule)
+{
+	if (!fencing_is_off(subject->configuration) || element_find(subject->primitive, "operations/op[@name='stop'][@on-fail='ignore']", NULL))
+		return (struct breach){0};
+	_cleanup_free_ char *timeout = text_find(subject->primitive, "operations/op[@name='stop']/@timeout", NULL);
+	_cleanup_free_ char *operation = str_printf("op stop timeout=%s %s", timeout ? timeout : "120s", rule->right);
+	return breach_of(str_dup("blocks"), str_printf("pcs resource update %s %s", subject->resource, operation),
+			 str_printf("crm configure edit %s, and there: %s", subject->resource, operation));
+}
+
+/* --- The virtual IP --- */
+
+/* With the database's primitive in $name. Resource sets say the same as constraints in other words, which are not read here. */
+#define DATABASE_IDS "/configuration/resources//primitive[@id=$name]/ancestor-or-self::*/@id"
+#define CONSTRAINTS "/configuration/constraints"
+#define WITH_PRIMARY CONSTRAINTS "/rsc_colocation[@with-rsc=" DATABASE_IDS "][" PROMOTED("@with-rsc-role") "][not(starts-with(@score, '-'))]"
+#define VIRTUAL_IP                                                                                             \
+	"(/configuration/resources//*[descendant-or-self::primitive[" IS_ADDRESS "]][@id=" WITH_PRIMARY "/@rsc]" \
+	"[not(" CONSTRAINTS "//resource_ref[@id=" DATABASE_IDS "])])[1]"
+#define ORDER_AFTER(action) CONSTRAINTS "/rsc_order[@first=" DATABASE_IDS "][@first-action='" action "'][@then=" VIRTUAL_IP "/@id]"
+
+/* Returns the breach of an order constraint that lacks a setting. pcs cannot change one. */
+static struct breach order_breach(xmlNode *order, const char *present, const char *setting)
+{
+	_cleanup_free_ char *id = text_find(order, "@id", NULL);
+	char *cure = str_printf("cibadmin -M -X '<rsc_order id=\"%s\" %s/>'", id ? id : "", setting);
+	return breach_of(str_dup(present), cure, str_dup(cure));
+}
+
+/* The address must start on a writable primary. A symmetrical order would also stop it before a switchover can be refused. */
+static struct breach start_order_check(const struct subject *subject, const struct rule *rule)
+{
+	const char *clone = subject->clone_id, *address = subject->address_id;
+	(void)rule;
+	if (element_find(subject->configuration, ORDER_AFTER("promote") "[@symmetrical='false']", subject->resource))
+		return (struct breach){0};
+	xmlNode *order = element_find(subject->configuration, ORDER_AFTER("promote"), subject->resource);
+	if (order)
+		return order_breach(order, "symmetrical", "symmetrical=\"false\"");
+	return breach_of(str_dup("none"), str_printf("pcs constraint order promote %s then start %s symmetrical=false", clone, address),
+			 str_printf("crm configure order %s-after-promotion Mandatory: %s:promote %s:start symmetrical=false", address, clone, address));
+}
+
+/* The address must stay until the primary is read-only, and so through a refused switchover. It must also move if the demotion fails. */
+static struct breach stop_order_check(const struct subject *subject, const struct rule *rule)
+{
+	const char *clone = subject->clone_id, *address = subject->address_id;
+	(void)rule;
+	if (element_find(subject->configuration, ORDER_AFTER("demote") "[@kind='Optional' or @score='0']", subject->resource))
+		return (struct breach){0};
+	xmlNode *order = element_find(subject->configuration, ORDER_AFTER("demote"), subject->resource);
+	if (order) /* it may have a kind or a score, and not both */
+		return order_breach(order, "mandatory", xmlHasProp(order, BAD_CAST "score") ? "score=\"0\"" : "kind=\"Optional\"");
+	return breach_of(str_dup("none"), str_printf("pcs constraint order demote %s then stop %s kind=Optional symmetrical=false", clone, address),
+			 str_printf("crm configure order %s-after-demotion Optional: %s:demote %s:stop symmetrical=false", address, clone, address));
+}
+
+#define NOT_REANNOUNCED "[not(instance_attributes/nvpair[@name='arp_count_refresh'][@value > 0])]"
+
+/* Without fencing, clients may have learnt the address from a primary that was cut off. */
+static struct breach announcement_check(const struct subject *subject, const struct rule *rule)
+{
+	_cleanup_free_ char *id = text_find(subject->address, "descendant-or-self::primitive[" IS_IPADDR2 "]" NOT_REANNOUNCED "/@id", NULL);
+	if (!id || !fencing_is_off(subject->configuration))
+		return (struct breach){0};
+	return breach_of(str_dup("not set"), str_printf("pcs resource update %s %s=%s     # restarts the address", id, rule->what, rule->right),
+			 str_printf("crm_resource --resource %s --set-parameter %s --parameter-value %s     # restarts the address", id, rule->what, rule->right));
+}
+
 /* --- The table --- */
 
 #define UNFENCED_PAIR "two voting nodes have no safe failover"
@@ -466,34 +564,46 @@ static const struct rule rules[] = {
     {"no-quorum-policy", TO_CLUSTER, provider_check, "stop", "a primary that is cut off may take the address back", "freeze"},
     {"no-quorum-policy", TO_CLUSTER, property_check, "stop", "both sides of a network split keep running", "ignore"},
     {"shutdown-lock", TO_CLUSTER, lock_check, "false", "the virtual IP waits for a node that was shut down", NULL},
+    {"order of demotion and address", TO_ADDRESS, stop_order_check, "kind=Optional", "the virtual IP stops at the wrong time", NULL},
+    {"order of promotion and address", TO_ADDRESS, start_order_check, "symmetrical=false", "the virtual IP moves too early", NULL},
+    {"a stop that fails", TO_DATABASE, stop_check, "on-fail=ignore", "a disk that hangs blocks every promotion", NULL},
+    {"arp_count_refresh", TO_ADDRESS, announcement_check, "1", "clients may keep sending to an old primary", NULL},
+    {"key of Corosync", TO_CLUSTER, key_check, "one, with crypto_cipher: aes256", "Corosync is not encrypted", NULL},
 };
 
 static bool rule_applies(const struct subject *subject, const struct rule *rule)
 {
 	switch (rule->applies) {
 	case TO_CLUSTER:
-		return !subject->resource;
+		return subject->with_cluster;
 	case TO_DATABASE:
 		return subject->primitive;
 	case TO_CLONE:
 		return subject->clone;
+	case TO_ADDRESS:
+		return subject->address;
 	}
 	return false;
 }
 
-size_t hazards_find(const struct hazard_sources *sources, const char *resource, void (*tell)(void *data, const struct hazard *hazard),
-		    void *data)
+/* Does the work of hazards_find(), for a database, its cluster, or both. */
+static size_t rules_apply(const struct hazard_sources *sources, const char *resource, bool with_cluster,
+			  void (*tell)(void *data, const struct hazard *hazard), void *data)
 {
 	xmlDoc *resolved = references_resolve(sources->configuration);
 	xmlNode *configuration = xmlDocGetRootElement(resolved);
-	struct subject subject = {.sources = sources, .configuration = configuration, .resource = resource};
+	struct subject subject = {.sources = sources, .configuration = configuration, .resource = resource, .with_cluster = with_cluster};
 	size_t passed = 0;
 	if (resource)
 		subject.primitive = element_find(configuration, "resources//primitive[@id=$name]", resource);
 	if (subject.primitive)
 		subject.clone = element_find(subject.primitive, "ancestor::clone | ancestor::master", NULL);
-	if (subject.clone)
+	if (subject.clone) {
 		subject.clone_id = text_find(subject.clone, "@id", NULL);
+		subject.address = element_find(configuration, VIRTUAL_IP, resource);
+	}
+	if (subject.address)
+		subject.address_id = text_find(subject.address, "@id", NULL);
 	for (const struct rule *rule = rules; rule < rules + ARRAY_LENGTH(rules); rule++) {
 		if (!rule_applies(&subject, rule))
 			continue;
@@ -508,8 +618,15 @@ size_t hazards_find(const struct hazard_sources *sources, const char *resource, 
 		free(breach.plain);
 	}
 	free(subject.clone_id);
+	free(subject.address_id);
 	xmlFreeDoc(resolved);
 	return passed;
+}
+
+size_t hazards_find(const struct hazard_sources *sources, const char *resource, void (*tell)(void *data, const struct hazard *hazard),
+		    void *data)
+{
+	return rules_apply(sources, resource, !resource, tell, data);
 }
 
 #define EXIT_REASON_BYTES 128
@@ -530,7 +647,6 @@ static void message_keep(void *data, const struct hazard *hazard)
 char *hazard_message(const struct hazard_sources *sources, const char *resource)
 {
 	char *message = NULL;
-	(void)hazards_find(sources, resource, message_keep, &message);
-	(void)hazards_find(sources, NULL, message_keep, &message);
+	(void)rules_apply(sources, resource, true, message_keep, &message);
 	return message;
 }

@@ -235,6 +235,7 @@ static struct verdict promote(struct context *ctx)
 		store_remove(ctx->unpromoted_file);
 		store_remove(ctx->rebuilds_file);
 		store_remove(ctx->refused_file);
+		note_remove(ctx, NOTE_RELOADED);
 		/* A change costs a moment, but the score of one that was behind would give the role away again. */
 		publish_score(ctx, &facts);
 		history_opened(ctx, facts.primary_epoch, began_ms, facts.same_boot == TRI_NO);
@@ -277,6 +278,9 @@ static struct verdict reload_agent(struct context *ctx)
 		log_warning("reload-agent: %s", err.sentence);
 	observe(ctx, LOOK_SERVER, &facts);
 	bool primary = facts.local_role == ROLE_PRIMARY, up = facts.server.state == SERVER_UP;
+	/* The promotion that follows would restart a server that has stale parameters. */
+	if (primary && !parameter_stale(ctx))
+		publish_reloaded(ctx, &facts);
 	facts_clear(&facts);
 	struct verdict verdict = verdict_step(primary ? STEP_SYSVARS_PRIMARY : STEP_SYSVARS_REPLICA, "%s", "");
 	if (up && apply(ctx, &facts, &verdict, &err)) {
@@ -363,13 +367,16 @@ static char *trace_path(char *const *env, const struct context *ctx, const char 
 }
 
 /* Of what a probe says Pacemaker forgets the sentence as soon as it has stopped what was not there: crm_mon shows "Stopped", and nothing else. So
- * where nothing runs the start says it. */
-static bool nothing_runs(char *const *env)
+ * where nothing runs the start says it, and *ret_result gets the probe's result. */
+static bool nothing_runs(char *const *env, struct verdict *ret_result)
 {
 	struct context ctx;
 	struct error ignored;
 	bool found = context_open_bare(&ctx, env, &ignored) == 0 && !ctx.config.instance.interval_ms && context_find_server(&ctx, &ignored) == 0;
 	bool nothing = found && !ctx.server.pid && !ctx.stranger;
+	if (nothing)
+		*ret_result = first_probe_explain(&ctx, verdict_done(OCF_NOT_RUNNING, "%s", ""));
+	cluster_close();
 	context_close(&ctx);
 	return nothing;
 }
@@ -407,8 +414,10 @@ int action_run(const char *name, char *const *env)
 		log_warning("the configuration is not valid: %s", err.sentence);
 		rc = context_open_bare(&ctx, env, &err);
 	}
-	if (rc && action->run == action_monitor && err.code == OCF_ERR_CONFIGURED && nothing_runs(env))
-		return OCF_NOT_RUNNING;
+	if (rc && action->run == action_monitor && err.code == OCF_ERR_CONFIGURED && nothing_runs(env, &verdict)) {
+		exit_reason_print(env, verdict.reason, verdict.remedy);
+		return verdict.code;
+	}
 	if (rc) {
 		exit_reason_print(env, err.sentence, err.remedy);
 		return err.code;

@@ -36,6 +36,7 @@ enum {
 	KNOCK_MS = 1500, /* a packet that is lost is sent again after a second */
 	SEAL_MS = 2000,
 	LOOK_MS = 30,
+	CIB_MS = 2000,
 };
 
 static int network_check(struct context *ctx, struct error *err)
@@ -177,6 +178,22 @@ struct verdict first_failure_explain(struct context *ctx, struct verdict failure
 		has_cause = has_cause || str_equal(shortfalls.items[i].why.sentence, failure.reason);
 	/* A failure that was not foreseen must not be hidden by the list. */
 	return has_cause && shortfalls.count > 1 ? verdict_as(failure.code, shortfalls_tell(ctx, &shortfalls)) : failure;
+}
+
+/* A new Pacemaker has fencing on and no device. It then runs nothing but probes, and crm_mon shows the message of a probe only if that has
+ * failed. The failure costs a needless stop before the first start, and ends with the failure-timeout. */
+struct verdict first_probe_explain(struct context *ctx, struct verdict result)
+{
+	const struct instance *in = &ctx->config.instance;
+	_cleanup_(cluster_clone_clear) struct cluster_clone clone = {0};
+	bool is_probe = in->clustered && !in->interval_ms && !in->by_hand;
+	if (!is_probe || result.code != OCF_NOT_RUNNING)
+		return result;
+	if (cluster_clone(in->resource, &clone, clock_now_ms() + CIB_MS, &ctx->last) || !clone.halted)
+		return result;
+	return verdict_because(REASON_HARMFUL_SETTING, OCF_ERR_GENERIC,
+			       "nothing starts: fencing is on and has no device. Add one, or with 3 nodes run: pcs property set "
+			       "stonith-enabled=false");
 }
 
 void first_foresee(struct context *ctx)

@@ -21,6 +21,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "run/action/drill.h"
+#include "run/action/first_start.h"
 #include "run/action/loop.h"
 #include "run/action/warnings.h"
 #include "run/action/worker.h"
@@ -143,8 +144,10 @@ static struct verdict monitor_loop(struct context *ctx, struct facts *facts)
 	ctx->patience_ms = clock_now_ms() + 2000;
 	/* A probe. If Pacemaker was started again, the attributes have gone with it, and a primary without a
 	 * score would be demoted as soon as maintenance is over. */
-	if (!ctx->config.instance.interval_ms)
+	if (!ctx->config.instance.interval_ms) {
 		tell_anew(ctx);
+		note_remove(ctx, NOTE_RELOADED);
+	}
 	credentials_retry(ctx);
 	unsigned int look = LOOK_SERVER | (ctx->config.instance.interval_ms ? LOOK_BINLOGS : 0u);
 	struct verdict verdict = run_loop(ctx, decide_monitor, look, facts);
@@ -335,5 +338,5 @@ struct verdict action_monitor(struct context *ctx)
 		lost_writes_tend(ctx);
 	warnings_clear(&warnings);
 	facts_clear(&facts);
-	return told;
+	return first_probe_explain(ctx, told);
 }

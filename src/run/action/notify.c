@@ -43,9 +43,6 @@
 #include "run/traffic/connections.h"
 #include "run/traffic/throttle.h"
 
-/* A score that changes calls the transition off: what comes next in it waits for this notification, and so for the score to arrive. */
-#define SCORE_ARRIVES_MS 300
-
 /* The local file first: a replica's part in a failover must not wait for one more look at its server. */
 static void demotion_make_up(struct context *ctx)
 {

@@ -153,6 +153,8 @@ void publish_score_as(struct context *ctx, const struct facts *facts, enum score
 	struct published p;
 	if (!ctx->config.instance.clustered)
 		return;
+	if (score == SCORE_GOOD && facts->local_role == ROLE_PRIMARY && note_exists(ctx, NOTE_RELOADED) == PRESENCE_YES)
+		score = SCORE_RELOADED;
 	_cleanup_free_ char *text = score == SCORE_NONE ? str_dup("none") : str_printf("%d", (int)score);
 	published_read(ctx, &p);
 	if (!str_equal(p.score, text) && (score == SCORE_NONE || !waits_for_primary(facts, &p))) {
@@ -172,6 +174,29 @@ void publish_score(struct context *ctx, const struct facts *facts)
 	struct unfit unfit;
 	enum score score = decide_score(&ctx->config, facts, &unfit);
 	publish_score_as(ctx, facts, score, &unfit);
+}
+
+/* Among equal scores Pacemaker keeps the node that is promoted. But it records a reload as a start, and so forgets which one that is. The
+ * higher score says it instead. Its change also aborts the transition, and the next one promotes the primary once more, which clients do
+ * not notice. From then on Pacemaker knows the role again.
+ *
+ * The primary must not outscore its replicas at other times. `pcs resource move` would refuse, because it foresees that the role would come
+ * back, and each switchover would have to change two scores. */
+void publish_reloaded(struct context *ctx, const struct facts *facts)
+{
+	_cleanup_free_ char *score = NULL;
+	struct error err;
+	if (!ctx->config.instance.clustered)
+		return;
+	if (note_set(ctx, NOTE_RELOADED, "", &err) || cluster_score_get(ctx->config.instance.resource, &score, ctx->deadline_ms, &err)) {
+		log_warning("promotion score: %s", err.sentence);
+		return;
+	}
+	/* A primary with a lower score is handing over. */
+	if (number_or(score, SCORE_NONE) != SCORE_GOOD)
+		return;
+	publish_score_as(ctx, facts, SCORE_GOOD, &(struct unfit){0});
+	clock_pause_ms(SCORE_ARRIVES_MS);
 }
 
 void publish_refusal(struct context *ctx, struct facts *facts, const char *reason)

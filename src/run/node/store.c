@@ -109,6 +109,7 @@ static const struct {
     [NOTE_PROPERTY] = {STORE_BOOT, "property", "the record as it is in the cluster property", .member = OWN(property_file)},
     [NOTE_PUBLISHED] = {STORE_BOOT, "published", "score and state as published, and when", .member = OWN(published_file)},
     [NOTE_READS] = {STORE_BOOT, "reads", "whether this node may serve reads, as published", .member = OWN(reads_file)},
+    [NOTE_RELOADED] = {STORE_BOOT, "reloaded", .meaning = "the primary was reloaded, and has not been promoted or probed since"},
     [NOTE_RELEASED] = {STORE_BOOT, "released",
 	"the epoch record under which the primary runs without replicas", .member = OWN(released_file)},
     [NOTE_POSITION] = {STORE_BOOT, "position", "what the server had executed at the last monitor", .max = GTID_TEXT_MAX},

@@ -59,6 +59,7 @@ PAIR_MISTAKES = [("fencing delay", "true"), prop("stonith-enabled", "false"), ("
 OTHERS = {"fencing-enabled": "stonith-enabled by its name in Pacemaker 3", "fencing": "see device_mended()",
           "clone": "no writes without it", "promotable": "no writes without it",
           "globally-unique": "no writes with it", "promoted-node-max": "no writes with it", "clone-node-max": "no writes with it in Pacemaker 3",
+          "key of Corosync": "tests/cluster/machines runs it under writes, because it needs pcsd",
           "restart": "tests/cluster/upkeep runs it under writes",
           "force-quorum": "tests/cluster/sites kills it at each step, and runs it again"}
 

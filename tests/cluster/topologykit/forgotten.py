@@ -17,7 +17,8 @@ def on_record(lab, name, operation):
 
 
 def reloaded(lab):
-    """Sometimes Pacemaker promotes the primary once more after it."""
+    """A reload raises the primary's score, and for that change Pacemaker promotes it once more. A score that is as high already keeps it from that."""
+    lab.node(lab.primary()).run("touch /run/systole/db/reloaded && attrd_updater --name master-db --update 101 && crm_resource --wait", timeout=120, check=True)
     set_parameters(lab, max_lag=f"{next(LAGS)}s")
     lab.node(1).run("crm_resource --wait", timeout=120, check=True)
     return on_record(lab, lab.primary(), RELOAD)
