@@ -1,4 +1,5 @@
 #include "core/config/metadata.h"
+#include "core/setup/setup_words.h"
 #include "io/files.h"
 #include "run/action/run.h"
 
@@ -214,37 +215,52 @@ TEST(the_manual_page_has_every_parameter_and_action)
 	}
 }
 
-TEST(the_example_of_the_manual_page_is_that_of_the_guide)
+/* Returns the recipe's blocks of commands, each as a page prints it: indented, and between empty lines. */
+static struct words recipe_blocks(void)
 {
-	const char *source = getenv("srcdir");
-	_cleanup_free_ char *path = str_printf("%s/doc/how-to/pcs.md", source ? source : "."), *page = NULL;
-	_cleanup_free_ char *commands = str_dup(about_mysql.commands), *man = metadata_man(&about_mysql);
-	assert_int_equal(file_read(path, 1 << 20, &page, NULL), 0);
-	assert_non_null(strstr(man, ".SH EXAMPLE\n.nf\npcs host auth"));
-	const char *at = page;
-	char *rest = NULL;
-	for (char *line = strtok_r(commands, "\n", &rest); line && at; line = strtok_r(NULL, "\n", &rest)) {
-		_cleanup_free_ char *indented = str_printf("\n    %s\n", line);
-		at = strstr(at, indented);
-		if (!at)
-			fail_msg("doc/how-to/pcs.md lacks this line, or has it in another place: %s", line);
+	struct words blocks = {0};
+	for (const char *line = about_mysql.commands; *line;) {
+		struct strbuf block = {0};
+		strbuf_add(&block, "\n\n");
+		for (; *line && *line != '\n'; line += strcspn(line, "\n") + 1)
+			if (*line != '#')
+				strbuf_addf(&block, "    %.*s\n", (int)strcspn(line, "\n"), line);
+		strbuf_add(&block, "\n");
+		words_take(&blocks, strbuf_take(&block));
+		line += *line == '\n';
 	}
-	assert_non_null(at);
+	return blocks;
 }
 
-/* The README's commands are the ones that are tested on machines. */
-TEST(the_description_creates_the_resource_as_the_readme_does)
+TEST(the_readme_and_the_guide_have_the_recipe_of_the_manual_page)
 {
+	static const char *const pages[] = {"README.md", "doc/how-to/pcs.md"};
 	const char *source = getenv("srcdir");
-	_cleanup_free_ char *path = str_printf("%s/README.md", source ? source : "."), *readme = NULL;
-	assert_int_equal(file_read(path, 1 << 20, &readme, NULL), 0);
-	const char *const commands[] = {"pcs resource create db ", "pcs resource meta db-clone "};
-	for (size_t i = 0; i < ARRAY_LENGTH(commands); i++) {
-		const char *start = strstr(readme, commands[i]);
-		assert_non_null(start);
-		_cleanup_free_ char *command = str_ndup(start, strcspn(start, "\n"));
-		if (!strstr(about_mysql.longdesc, command))
-			fail_msg("the agent's description lacks this command: %s", command);
+	_cleanup_(words_clear) struct words blocks = recipe_blocks();
+	_cleanup_free_ char *man = metadata_man(&about_mysql);
+	assert_non_null(strstr(man, ".SH EXAMPLE\n.nf\n# On each of three"));
+	assert_int_equal(blocks.count, 3);
+	for (size_t i = 0; i < ARRAY_LENGTH(pages); i++) {
+		_cleanup_free_ char *path = str_printf("%s/%s", source ? source : ".", pages[i]), *page = NULL;
+		assert_int_equal(file_read(path, 1 << 20, &page, NULL), 0);
+		const char *at = page;
+		for (size_t block = 0; block < blocks.count && at; block++) {
+			at = strstr(at, blocks.items[block]);
+			if (!at)
+				fail_msg("%s lacks this block, or has it in another place:%s", pages[i], blocks.items[block]);
+		}
+	}
+}
+
+TEST(the_description_has_the_recipe_of_the_manual_page)
+{
+	_cleanup_free_ char *commands = str_dup(about_mysql.commands), *xml = metadata_xml(&about_mysql);
+	const char *at = xml;
+	char *rest = NULL;
+	for (char *line = strtok_r(commands, "\n\\", &rest); line && at; line = strtok_r(NULL, "\n\\", &rest)) {
+		at = *line == '#' ? at : strstr(at, line + strspn(line, " "));
+		if (!at)
+			fail_msg("the description lacks this line, or has it in another place: %s", line);
 	}
 }
 
@@ -259,8 +275,8 @@ int main(void)
 	    cmocka_unit_test(the_metadata_is_valid_for_the_installed_schema),
 	    cmocka_unit_test(the_metadata_has_the_actions_that_the_agent_has),
 	    cmocka_unit_test(the_manual_page_has_every_parameter_and_action),
-	    cmocka_unit_test(the_example_of_the_manual_page_is_that_of_the_guide),
-	    cmocka_unit_test(the_description_creates_the_resource_as_the_readme_does),
+	    cmocka_unit_test(the_readme_and_the_guide_have_the_recipe_of_the_manual_page),
+	    cmocka_unit_test(the_description_has_the_recipe_of_the_manual_page),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 

@@ -19,27 +19,42 @@ static const struct action_row actions[] = {
     {"meta-data", NULL, "5s", NULL, "prints this description"},
 };
 
-/* The manual page shows these. tests/unit/test_metadata checks that doc/how-to/pcs.md has each of them, and a cluster test runs that page. */
-#define COMMANDS                                                                                           \
-	"pcs host auth node1 node2 node3 -u hacluster\n"                                                   \
-	"pcs cluster setup systole node1 node2 node3 totem token=1000 token_coefficient=0 \\\n"            \
-	"    --start --enable --wait=120\n"                                                                \
-	"pcs property set stonith-enabled=false no-quorum-policy=freeze start-failure-is-fatal=false\n"    \
-	"pcs property set load-threshold=10000% cluster-delay=10s\n"                                       \
-	"crm_attribute --name transition-delay --update 250ms\n"                                           \
-	"pcs resource defaults update resource-stickiness=1\n"                                             \
-	"pcs cluster cib db.cib\n"                                                                         \
-	"pcs -f db.cib resource create db ocf:systole:mysql additional_parameters='--bind-address=*' \\\n" \
-	"    sandbox=true manage_events=true prefer_row_format=true \\\n"                                  \
-	"    op stop timeout=120s on-fail=ignore promotable\n"                                             \
-	"pcs -f db.cib resource meta db-clone notify=true interleave=true \\\n"                            \
-	"    migration-threshold=25 failure-timeout=60s\n"                                                 \
-	"pcs -f db.cib resource create vip ocf:heartbeat:IPaddr2 ip=10.0.0.50 cidr_netmask=24 \\\n"        \
-	"    arp_count_refresh=1 meta failure-timeout=60s op monitor interval=5s timeout=20s\n"            \
-	"pcs -f db.cib constraint colocation add vip with Promoted db-clone\n"                             \
-	"pcs -f db.cib constraint order promote db-clone then start vip symmetrical=false\n"               \
-	"pcs -f db.cib constraint order demote db-clone then stop vip kind=Optional symmetrical=false\n"   \
-	"pcs cluster cib-push db.cib --config\n"
+/* The one recipe. tests/unit/test_metadata checks that README.md and doc/how-to/pcs.md have these three blocks, and tests/cluster/machines
+ * types them. NEXT stands between two commands, and MORE within a long one: `pcs resource describe` shows no line breaks. */
+/* clang-format off */
+#define ON_EACH_NODE(NEXT) \
+	"systemctl mask --now mariadb mysql mysqld mariadb.socket mariadb-extra.socket" NEXT \
+	"pcs cluster destroy" NEXT \
+	"passwd hacluster" NEXT \
+	"systemctl enable --now pcsd"
+#define CLUSTER(NEXT, MORE) \
+	"pcs host auth node1 node2 node3 -u hacluster" NEXT \
+	"pcs cluster setup systole node1 node2 node3 totem token=1000 token_coefficient=0" MORE \
+	"--start --enable --wait=120" NEXT \
+	"pcs property set stonith-enabled=false no-quorum-policy=freeze" MORE \
+	"start-failure-is-fatal=false load-threshold=10000% cluster-delay=10s" NEXT \
+	"crm_attribute --name transition-delay --update 250ms"
+#define DATABASE(NEXT, MORE) \
+	"pcs resource create db ocf:systole:mysql additional_parameters='--bind-address=*'" MORE \
+	"op stop timeout=120s on-fail=ignore promotable --disabled" NEXT \
+	"pcs resource create vip ocf:heartbeat:IPaddr2 ip=10.0.0.50 cidr_netmask=24" MORE \
+	"arp_count_refresh=1 meta failure-timeout=60s op monitor interval=5s timeout=20s" NEXT \
+	"pcs constraint colocation add vip with Promoted db-clone" NEXT \
+	"pcs constraint order promote db-clone then start vip symmetrical=false" NEXT \
+	"pcs constraint order demote db-clone then stop vip kind=Optional symmetrical=false" NEXT \
+	"pcs resource meta db-clone notify=true interleave=true migration-threshold=25" MORE \
+	"failure-timeout=60s target-role=Started"
+
+#define CONTINUED " \\\n    "
+#define RECIPE_AS_LINES \
+	"# On each of three new machines. This removes any cluster that they have.\n" ON_EACH_NODE("\n") "\n\n" \
+	"# On one of them, the cluster.\n" CLUSTER("\n", CONTINUED) "\n\n" \
+	"# Then the database, with a free address for its clients.\n" DATABASE("\n", CONTINUED) "\n"
+#define RECIPE_AS_TEXT \
+	"On each of three new machines (this removes any cluster that they have): " ON_EACH_NODE("; ") ". " \
+	"On one of them, the cluster: " CLUSTER("; ", " ") ". " \
+	"Then the database, with a free address for its clients: " DATABASE("; ", " ") "."
+/* clang-format on */
 
 const struct agent_about about_mysql = {
     .name = "mysql",
@@ -48,22 +63,16 @@ const struct agent_about about_mysql = {
 	"Runs MySQL 5.7 to 9.x or MariaDB 10.5 to 11.x as a promotable clone: one primary, the others replicas by GTID and lossless "
 	"semi-synchronous replication. No acknowledged write is lost when the primary dies: a node is promoted only after enough nodes "
 	"have reported what they hold, and only with everything that any of them holds. A node that comes back follows the primary by "
-	"itself; an empty or diverged one is provisioned from it. "
-	"Before you create it, on each node: mask the server's own systemd units (systemctl mask --now mariadb mysql mysqld mariadb.socket "
-	"mariadb-extra.socket), and enter two passwords in /etc/systole/credentials, the same on all nodes. Then: pcs resource create db "
-	"ocf:systole:mysql additional_parameters='--bind-address=*' promotable --disabled; "
-	"pcs resource meta db-clone notify=true failure-timeout=60s target-role=Started. "
-	"The parameter opens the server to the network, which replication needs. Keep the default operations. Three nodes are safe with "
-	"stonith-enabled=false; two need fencing or a witness. crm_resource --validate --resource db names all that a node lacks. "
-	"The manual page ocf_systole_mysql(7) has a whole cluster with a virtual IP.",
+	"itself; an empty or diverged one is provisioned from it. Three nodes are safe without fencing; two need it, or a witness. "
+	"crm_mon names harmful settings, and crm_resource --validate --resource db all that a node lacks.",
     .params = param_table,
     .param_count = &param_count,
     .actions = actions,
     .action_count = ARRAY_LENGTH(actions),
-    .commands = COMMANDS,
+    .commands = RECIPE_AS_LINES,
+    .commands_as_text = RECIPE_AS_TEXT,
     .example =
-	".PP\nThis makes three machines without fencing a cluster, with unencrypted replication. The guide's page \\(lqWith pcs only\\(rq "
-	"has the steps on each node before it, and a reason for each command. \\fBsystole setup\\fR does all of it, with TLS.\n"
+	".PP\nThe guide's page \\(lqWith pcs only\\(rq has the reason for each setting. \\fBsystole setup\\fR does the same.\n"
 	".SH EXIT STATUS\nAs the "
 	"OCF Resource Agent API has it; 190 and 191 say that the server runs as a replica or as the primary, but degraded. The reason is "
 	"in \\fBcrm_mon\\fR(8).\n.SH SEE ALSO\n\\fBsystole\\fR(8), \\fBpcs\\fR(8), \\fBcrm_mon\\fR(8), \\fBcrm_resource\\fR(8)\n",

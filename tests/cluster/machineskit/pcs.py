@@ -1,49 +1,58 @@
-"""doc/how-to/pcs.md word for word, on machines on which the command `systole` cannot run."""
+"""The recipe of README and doc/how-to/pcs.md, word for word. The command `systole` cannot run until there is a primary."""
 import re
+import time
 
 from suite import Trial, check
 from durabilitykit.look import others, wait_whole
 from labkit.paths import PROJECT
 from labkit.shell import read_text
+from standalonekit import safe
 from standalonekit.quiet import expect_quiet, expect_screen
-from standalonekit.recipes import section
+from standalonekit.recipes import recipe, section
+from standalonekit.settings import cure, shown
 
 from .site import everywhere, first_writes, typed
 
 PASSWORD = "the-same-everywhere\n"
 
 
-def by_page(lab):
-    everywhere(lab, "systemctl enable mariadb.socket; chmod 0 /usr/sbin/systole")
+def follow(lab, on_each_node, cluster, database):
+    """Types the recipe's three blocks, and answers the questions for hacluster's password."""
+    everywhere(lab, "chmod 0 /usr/sbin/systole")
     lab.write_facts(fenced=False)
     for node in lab.nodes:
-        typed(node, section(lab, "On each node"), PASSWORD * 2)
-    typed(lab.node(1), section(lab, "On one node"), PASSWORD)
+        typed(node, on_each_node, PASSWORD * 2)
+    typed(lab.node(1), cluster, PASSWORD)
+    typed(lab.node(1), database)
     note = first_writes(lab)
     expect_screen(lab)
-    everywhere(lab, section(lab, "The result"))
+    everywhere(lab, section(lab, "The result") + "chmod 755 /usr/sbin/systole")
     return note
 
 
-def by_description(lab):
-    """Forms a cluster with pcs's defaults, and then types only what `pcs resource describe` says, in its order."""
-    everywhere(lab, "systemctl enable mariadb.socket; chmod 0 /usr/sbin/systole")
-    lab.write_facts(fenced=False)
-    for node in lab.nodes:
-        typed(node, "pcs cluster destroy; passwd hacluster; systemctl enable --now pcsd", PASSWORD * 2)
-    first = lab.node(1)
-    typed(first, "pcs host auth node1 node2 node3 -u hacluster; pcs cluster setup systole node1 node2 node3 --start --wait=120", PASSWORD)
-    text = " ".join(typed(first, "pcs resource describe ocf:systole:mysql").split())
-    masks, credentials, creates, fencing = re.search(
-        r"\((systemctl mask .*?)\), and enter two passwords in (\S+),.*? Then: (pcs .*?)\. The parameter.*? safe with (\S+);", text).groups()
-    everywhere(lab, f"{masks}; sed -i 's/^password=$/password=choose-one/' {credentials}")
-    typed(first, f"{creates}; pcs property set {fencing}")
+def by_page(lab):
+    """tests/unit/test_metadata checks that the page has README's lines."""
+    return follow(lab, *recipe(lab))
 
-    def states():
-        found = sorted(re.findall(r'value="([^"]*)"', first.run("attrd_updater --query --all --name db-state").stdout))
-        return found == ["primary", "replica", "replica"] or str(found)
-    lab.wait_until(states, 120, "a primary and two replicas")
-    check(not lab.state().failures, f"crm_mon shows {lab.state().failures}")
+
+def by_description(lab):
+    """Types only what `pcs resource describe` says, on machines whose systemd would also start the server by its socket."""
+    everywhere(lab, "systemctl enable mariadb.socket")
+    text = " ".join(typed(lab.node(1), "pcs resource describe ocf:systole:mysql").split()).replace("10.0.0.50", lab.vip)
+    return follow(lab, *re.search(r"that they have\): (.*?)\. On one of them, the cluster: (.*?)\. Then the .*?: (.*?)\. Resource options", text).groups())
+
+
+def corosync_gets_a_key(lab):
+    """Debian's own corosync.conf has no key. The cure is typed under writes."""
+    wait_whole(lab)
+    typed(lab.node(1), "pcs cluster config update crypto cipher=none hash=none")
+    everywhere(lab, "rm /etc/corosync/authkey")
+    reason = shown(lab, "Corosync is not encrypted")
+    with Trial(lab, expect_move=False) as trial:
+        cure(lab, reason)
+        time.sleep(5)
+    check(all("aes256" in said for said in everywhere(lab, "corosync-cmapctl -g totem.crypto_cipher")), "Corosync has not taken the cipher")
+    return trial.note
 
 
 def failover(lab):
@@ -101,13 +110,14 @@ def daily_jobs(lab):
     check(not jobs, f"no test types {jobs}")
 
 
-def nothing_to_advise(lab):
-    everywhere(lab, "chmod 755 /usr/sbin/systole")
-    typed(lab.node(1), "systole check")
+def no_problem(lab):
+    wait_whole(lab)
+    return everywhere(lab, "systole check")[0].splitlines()[-1]
 
 
-CREATES = ("the page for pcs gives a primary, and a clean crm_mon", by_page)
+CREATES = ("README's pcs lines give a primary, and a clean crm_mon", by_page)
 DESCRIBED = ("the agent's description alone gives a primary, without a dead end", by_description)
+SAFE_TESTS = [("`systole check` finds no problem on any node", no_problem), *safe.TESTS,
+              ("crm_mon names a Corosync without a key, and its cure works", corosync_gets_a_key)]
 TESTS = [("a failover loses nothing, and leaves a clean crm_mon", failover), ("the page's switchover leaves a clean crm_mon", switchover),
-         ("the page's daily jobs work", daily_jobs),
-         ("`systole check` has no objection to the page's cluster", nothing_to_advise)]
+         ("the page's daily jobs work", daily_jobs), ("`systole check` has no objection to the page's cluster", no_problem)]

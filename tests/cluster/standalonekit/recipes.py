@@ -1,4 +1,5 @@
 """The short recipes for the resource: README's lines, also under another name on the same data, and the page's lines for crmsh."""
+import json
 import re
 import time
 
@@ -10,7 +11,9 @@ from labkit.resources import CREDENTIALS, LAB_CNF
 from labkit.shell import read_text
 
 from .quiet import expect_quiet, expect_screen
+from .settings import cure, shown
 
+COROSYNC = "/etc/corosync/corosync.conf"
 SAVED = "/var/lib/systole/db/set-aside-precious"
 
 
@@ -31,8 +34,16 @@ def create(lab, lines):
     lab.node(1).run("set -e\n" + lines.replace("additional_parameters=", own_files(lab) + " additional_parameters="), timeout=120, check=True)
 
 
+def recipe(lab):
+    """Returns README's three blocks of commands, with the lab's address: for each node, for the cluster, and for the database."""
+    text = read_text(PROJECT + "/README.md").partition("\n## A resource agent\n")[2].partition("<!--")[0]
+    return [block.replace("10.0.0.50", lab.vip) for block in re.findall(r"(?:^    .*\n)+", text, re.M)]
+
+
 def readme_lines(lab):
-    return section(lab, "A resource agent", "README.md")
+    """Returns the recipe from its first setting on, because the lab's nodes are a cluster already."""
+    _, cluster, database = recipe(lab)
+    return cluster[cluster.index("pcs property"):] + database
 
 
 def lines_named(lab, name):
@@ -46,12 +57,60 @@ def delete(lab, name):
 
 
 def begin(lab, lines):
-    """README's lines assume a cluster that starts resources, so fencing is switched off first."""
-    lab.on_live_node("pcs property set stonith-enabled=false")
     lab.mark_witness()
     create(lab, lines)
     lab.wait_settled(20, failures_ok=True)
     lab.set_up_application()
+
+
+def fencing_is_named(lab):
+    """Only the database's lines are typed, on a Pacemaker that has fencing on and no device. The failed probes go by themselves."""
+    create(lab, recipe(lab)[2])
+    reason = shown(lab, "nothing starts: fencing is on")
+    said = lab.node(1).run("systole").stdout
+    check("stonith-enabled=false" in said.partition("NODE")[0], f"systole says: {said}")
+    lab.on_live_node(reason.partition("run: ")[2])
+    lab.wait_settled(30, failures_ok=True)
+    lab.wait_until(lambda: not lab.state().failures or str(lab.state().failures), 90, "the failed probes to expire")
+
+
+def orders_are_named(lab):
+    """These are the constraints of the README of 0.6.0. crm_mon names the two that are missing, one after the other."""
+    wait_whole(lab)
+    with Trial(lab, expect_move=False) as trial:
+        lab.on_live_node("cibadmin --delete-all --force --xpath //rsc_order")
+        cure(lab, shown(lab, "the virtual IP stops at the wrong time"))
+        cure(lab, shown(lab, "the virtual IP moves too early"))
+    check("order of" not in lab.node(1).run("systole check").stdout, "the cures have not helped")
+    return trial.note
+
+
+def clear_corosync_is_named(lab):
+    """Only the file is changed. tests/cluster/machines changes the running Corosync, and types the cure."""
+    for node in lab.nodes:
+        node.run(f"cp -p {COROSYNC} /root/corosync.conf; sed -i 's/cipher: aes256/cipher: none/' {COROSYNC}", check=True)
+    try:
+        shown(lab, "Corosync is not encrypted")
+    finally:
+        for node in lab.nodes:
+            node.run(f"cat /root/corosync.conf > {COROSYNC}", check=True)
+
+
+def printed_passwords_are_named(lab):
+    def named():
+        rows = json.loads(node.run("systole check --json").stdout)["findings"]
+        return " ".join(str(row) for row in rows if row["check"] == "passwords")
+    node = lab.node(wait_whole(lab))
+    check(not named(), f"the lab's own passwords are named: {named()}")
+    node.run(f"cp -p {CREDENTIALS} /root/credentials; sed -i '/^.site/,$s/^password=.*/password=secret/' {CREDENTIALS}", check=True)
+    of_file = named()
+    node.run(f"cp -p /root/credentials {CREDENTIALS}", check=True)
+    check("systole_site" in of_file, f"of the credentials file, `systole check` names {of_file or 'nothing'}")
+    if lab.flavour.name == "mariadb":        # MySQL's hashes have a salt
+        lab.sql(node, "CREATE USER tutorial IDENTIFIED BY 'choose-one'")
+        of_server = named()
+        lab.sql(node, "DROP USER tutorial")
+        check("tutorial" in of_server, f"of the server's accounts, `systole check` names {of_server or 'nothing'}")
 
 
 def readme_screen(lab):
@@ -114,7 +173,11 @@ def crmsh_fails_over(lab):
 
 
 START = ("README's pcs lines give a primary", lambda lab: begin(lab, readme_lines(lab)))
-TESTS = [("crm_mon shows README's screen", readme_screen), ("README's switchover works", readme_switchover)]
+TESTS = [("crm_mon shows README's screen", readme_screen), ("README's switchover works", readme_switchover),
+         ("`systole check` names passwords that a page has printed", printed_passwords_are_named),
+         ("crm_mon names a Corosync that is not encrypted", clear_corosync_is_named),
+         ("crm_mon names missing order constraints, and its cures work", orders_are_named)]
+UNTOUCHED_TESTS = [("crm_mon names fencing that is on without a device, and its cure gives a primary", fencing_is_named)]
 NAMES_START = ("the resource db has data", lambda lab: begin(lab, lines_named(lab, "db")))
 NAMES_TESTS = [("setup does not refuse just after the resource was deleted", setup_after_deletion),
                ("after a time under another name, the resource gets its data back under the first one", another_name_and_back)]
