@@ -21,9 +21,9 @@ struct agent_about {
 	const size_t *param_count;
 	const struct action_row *actions; /* those of one name follow each other */
 	size_t action_count;
-	const char *commands; /* plain lines that begin the manual page's section EXAMPLE; NULL: `example` begins it */
+	const char *commands;	      /* plain lines that begin the manual page's section EXAMPLE; NULL: `example` begins it */
 	const char *commands_as_text; /* the same without line breaks, which ends the description in the XML; NULL: none */
-	const char *example;  /* roff: the end of the manual page */
+	const char *example;	      /* roff: the end of the manual page */
 };
 extern const struct agent_about about_mysql, about_address;
 

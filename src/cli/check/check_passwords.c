@@ -32,7 +32,8 @@ static void server_accounts_judge(struct context *ctx, struct strbuf *names)
 {
 	for (size_t i = 0; i < ARRAY_LENGTH(printed); i++) {
 		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-		if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_USERS, &rows, &(struct error){0}, "hash", printed[i].hash, NULL) != SQL_OK)
+		if (context_query(ctx, ctx->sql, STATEMENT_PASSWORD_USERS, &rows, &(struct error){0}, "hash", printed[i].hash, NULL) !=
+		    SQL_OK)
 			return;
 		if (sql_value(&rows, 0, "found"))
 			name_add(names, sql_value(&rows, 0, "found"));

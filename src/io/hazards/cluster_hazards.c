@@ -463,15 +463,17 @@ static struct breach key_check(const struct subject *subject, const struct rule 
 	(void)rule;
 	if (!version || encrypts || corosync_facts(corosync).alone)
 		return (struct breach){0};
-	return breach_of(str_dup("none"), str_dup("pcs cluster authkey corosync; pcs cluster config update crypto cipher=aes256 hash=sha256"),
-			 str_dup("on all nodes, the same key from corosync-keygen, and in corosync.conf, section totem: crypto_cipher: aes256 and "
-				 "crypto_hash: sha256; then corosync-cfgtool -R"));
+	return breach_of(
+	    str_dup("none"), str_dup("pcs cluster authkey corosync; pcs cluster config update crypto cipher=aes256 hash=sha256"),
+	    str_dup("on all nodes, the same key from corosync-keygen, and in corosync.conf, section totem: crypto_cipher: aes256 and "
+		    "crypto_hash: sha256; then corosync-cfgtool -R"));
 }
 
 /* Without fencing, nothing ends a failed stop, and Pacemaker promotes no node until it has ended. */
 static struct breach stop_check(const struct subject *subject, const struct rule *rule)
 {
-	if (!fencing_is_off(subject->configuration) || element_find(subject->primitive, "operations/op[@name='stop'][@on-fail='ignore']", NULL))
+	if (!fencing_is_off(subject->configuration) ||
+	    element_find(subject->primitive, "operations/op[@name='stop'][@on-fail='ignore']", NULL))
 		return (struct breach){0};
 	_cleanup_free_ char *timeout = text_find(subject->primitive, "operations/op[@name='stop']/@timeout", NULL);
 	_cleanup_free_ char *operation = str_printf("op stop timeout=%s %s", timeout ? timeout : "120s", rule->right);
@@ -484,8 +486,9 @@ static struct breach stop_check(const struct subject *subject, const struct rule
 /* With the database's primitive in $name. Resource sets say the same as constraints in other words, which are not read here. */
 #define DATABASE_IDS "/configuration/resources//primitive[@id=$name]/ancestor-or-self::*/@id"
 #define CONSTRAINTS "/configuration/constraints"
-#define WITH_PRIMARY CONSTRAINTS "/rsc_colocation[@with-rsc=" DATABASE_IDS "][" PROMOTED("@with-rsc-role") "][not(starts-with(@score, '-'))]"
-#define VIRTUAL_IP                                                                                             \
+#define WITH_PRIMARY \
+	CONSTRAINTS "/rsc_colocation[@with-rsc=" DATABASE_IDS "][" PROMOTED("@with-rsc-role") "][not(starts-with(@score, '-'))]"
+#define VIRTUAL_IP                                                                                               \
 	"(/configuration/resources//*[descendant-or-self::primitive[" IS_ADDRESS "]][@id=" WITH_PRIMARY "/@rsc]" \
 	"[not(" CONSTRAINTS "//resource_ref[@id=" DATABASE_IDS "])])[1]"
 #define ORDER_AFTER(action) CONSTRAINTS "/rsc_order[@first=" DATABASE_IDS "][@first-action='" action "'][@then=" VIRTUAL_IP "/@id]"
@@ -508,8 +511,9 @@ static struct breach start_order_check(const struct subject *subject, const stru
 	xmlNode *order = element_find(subject->configuration, ORDER_AFTER("promote"), subject->resource);
 	if (order)
 		return order_breach(order, "symmetrical", "symmetrical=\"false\"");
-	return breach_of(str_dup("none"), str_printf("pcs constraint order promote %s then start %s symmetrical=false", clone, address),
-			 str_printf("crm configure order %s-after-promotion Mandatory: %s:promote %s:start symmetrical=false", address, clone, address));
+	return breach_of(
+	    str_dup("none"), str_printf("pcs constraint order promote %s then start %s symmetrical=false", clone, address),
+	    str_printf("crm configure order %s-after-promotion Mandatory: %s:promote %s:start symmetrical=false", address, clone, address));
 }
 
 /* The address must stay until the primary is read-only, and so through a refused switchover. It must also move if the demotion fails. */
@@ -522,8 +526,9 @@ static struct breach stop_order_check(const struct subject *subject, const struc
 	xmlNode *order = element_find(subject->configuration, ORDER_AFTER("demote"), subject->resource);
 	if (order) /* it may have a kind or a score, and not both */
 		return order_breach(order, "mandatory", xmlHasProp(order, BAD_CAST "score") ? "score=\"0\"" : "kind=\"Optional\"");
-	return breach_of(str_dup("none"), str_printf("pcs constraint order demote %s then stop %s kind=Optional symmetrical=false", clone, address),
-			 str_printf("crm configure order %s-after-demotion Optional: %s:demote %s:stop symmetrical=false", address, clone, address));
+	return breach_of(
+	    str_dup("none"), str_printf("pcs constraint order demote %s then stop %s kind=Optional symmetrical=false", clone, address),
+	    str_printf("crm configure order %s-after-demotion Optional: %s:demote %s:stop symmetrical=false", address, clone, address));
 }
 
 #define NOT_REANNOUNCED "[not(instance_attributes/nvpair[@name='arp_count_refresh'][@value > 0])]"
@@ -534,8 +539,10 @@ static struct breach announcement_check(const struct subject *subject, const str
 	_cleanup_free_ char *id = text_find(subject->address, "descendant-or-self::primitive[" IS_IPADDR2 "]" NOT_REANNOUNCED "/@id", NULL);
 	if (!id || !fencing_is_off(subject->configuration))
 		return (struct breach){0};
-	return breach_of(str_dup("not set"), str_printf("pcs resource update %s %s=%s     # restarts the address", id, rule->what, rule->right),
-			 str_printf("crm_resource --resource %s --set-parameter %s --parameter-value %s     # restarts the address", id, rule->what, rule->right));
+	return breach_of(str_dup("not set"),
+			 str_printf("pcs resource update %s %s=%s     # restarts the address", id, rule->what, rule->right),
+			 str_printf("crm_resource --resource %s --set-parameter %s --parameter-value %s     # restarts the address", id,
+				    rule->what, rule->right));
 }
 
 /* --- The table --- */

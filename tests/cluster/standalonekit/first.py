@@ -20,7 +20,8 @@ def one_dead_end(lab):
     for node in lab.nodes:
         node.run(f"cp -p {CREDENTIALS} /root; sed -i 's/^password=.*/password=/' {CREDENTIALS}; echo bind-address=127.0.0.1 >> {LAB_CNF}", check=True)
     lab.on_live_node("pcs property set stonith-enabled=false && pcs cluster cib /root/db.cib && "
-                     f"pcs -f /root/db.cib resource create db ocf:systole:mysql binary={lab.flavour.daemon} config={LAB_CNF} promotable && "
+                     f"pcs -f /root/db.cib resource create db ocf:systole:mysql binary={lab.flavour.daemon} config={LAB_CNF} "
+                     "op stop timeout=120s on-fail=ignore promotable && "
                      "pcs -f /root/db.cib resource meta db-clone notify=true && pcs cluster cib-push /root/db.cib --config", timeout=60)
     reason = shown(lab, BOTH)
     check("See: crm_resource --validate -r db." in reason, f"the way to the cures is cut off: {reason}")
