@@ -14,8 +14,8 @@ void first_greet(struct context *ctx);
 
 /* Checks this host for validate-all, and by hand also Pacemaker's configuration. The result names all that is wrong. */
 struct verdict first_validate(struct context *ctx);
-/* Returns a monitor's result, or a failure if it is a probe that has found nothing, and Pacemaker is not going to start anything. */
-struct verdict first_probe_explain(struct context *ctx, struct verdict result);
+/* For a monitor that has found no server. If it is a probe, and Pacemaker is not going to start anything, db-problem says why. */
+void first_probe_explain(struct context *ctx);
 /* Returns the result of a failed start. On a node that never had a primary, it also names what would have failed next. */
 struct verdict first_failure_explain(struct context *ctx, struct verdict failure);
 

@@ -144,6 +144,7 @@ static struct verdict start_server(struct context *ctx)
 
 static struct verdict start(struct context *ctx)
 {
+	publish_problem(ctx, NULL, true); /* a probe may have said that nothing starts */
 	struct verdict verdict = start_server(ctx);
 	if (verdict.code != OCF_SUCCESS && parameters_go_back(ctx, verdict.reason)) {
 		struct verdict again = start_server(ctx);
@@ -367,15 +368,15 @@ static char *trace_path(char *const *env, const struct context *ctx, const char 
 }
 
 /* Of what a probe says Pacemaker forgets the sentence as soon as it has stopped what was not there: crm_mon shows "Stopped", and nothing else. So
- * where nothing runs the start says it, and *ret_result gets the probe's result. */
-static bool nothing_runs(char *const *env, struct verdict *ret_result)
+ * where nothing runs the start says it. */
+static bool nothing_runs(char *const *env)
 {
 	struct context ctx;
 	struct error ignored;
 	bool found = context_open_bare(&ctx, env, &ignored) == 0 && !ctx.config.instance.interval_ms && context_find_server(&ctx, &ignored) == 0;
 	bool nothing = found && !ctx.server.pid && !ctx.stranger;
 	if (nothing)
-		*ret_result = first_probe_explain(&ctx, verdict_done(OCF_NOT_RUNNING, "%s", ""));
+		first_probe_explain(&ctx);
 	cluster_close();
 	context_close(&ctx);
 	return nothing;
@@ -414,10 +415,8 @@ int action_run(const char *name, char *const *env)
 		log_warning("the configuration is not valid: %s", err.sentence);
 		rc = context_open_bare(&ctx, env, &err);
 	}
-	if (rc && action->run == action_monitor && err.code == OCF_ERR_CONFIGURED && nothing_runs(env, &verdict)) {
-		exit_reason_print(env, verdict.reason, verdict.remedy);
-		return verdict.code;
-	}
+	if (rc && action->run == action_monitor && err.code == OCF_ERR_CONFIGURED && nothing_runs(env))
+		return OCF_NOT_RUNNING;
 	if (rc) {
 		exit_reason_print(env, err.sentence, err.remedy);
 		return err.code;

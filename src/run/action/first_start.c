@@ -180,20 +180,19 @@ struct verdict first_failure_explain(struct context *ctx, struct verdict failure
 	return has_cause && shortfalls.count > 1 ? verdict_as(failure.code, shortfalls_tell(ctx, &shortfalls)) : failure;
 }
 
-/* A new Pacemaker has fencing on and no device. It then runs nothing but probes, and crm_mon shows the message of a probe only if that has
- * failed. The failure costs a needless stop before the first start, and ends with the failure-timeout. */
-struct verdict first_probe_explain(struct context *ctx, struct verdict result)
+/* A new Pacemaker has fencing on and no device, and then runs nothing but probes. crm_mon shows a probe's own message only if that has
+ * failed. But Pacemaker would then take the server for active, and run monitors that fail without end. So an attribute says it. */
+void first_probe_explain(struct context *ctx)
 {
 	const struct instance *in = &ctx->config.instance;
 	_cleanup_(cluster_clone_clear) struct cluster_clone clone = {0};
 	bool is_probe = in->clustered && !in->interval_ms && !in->by_hand;
-	if (!is_probe || result.code != OCF_NOT_RUNNING)
-		return result;
-	if (cluster_clone(in->resource, &clone, clock_now_ms() + CIB_MS, &ctx->last) || !clone.halted)
-		return result;
-	return verdict_because(REASON_HARMFUL_SETTING, OCF_ERR_GENERIC,
-			       "nothing starts: fencing is on and has no device. Add one, or with 3 nodes run: pcs property set "
-			       "stonith-enabled=false");
+	if (!is_probe || cluster_clone(in->resource, &clone, clock_now_ms() + CIB_MS, &ctx->last) || !clone.halted)
+		return;
+	publish_problem(ctx,
+			"nothing starts: fencing is on and has no device. Add one, or with three nodes or more run: pcs property set "
+			"stonith-enabled=false",
+			true);
 }
 
 void first_foresee(struct context *ctx)

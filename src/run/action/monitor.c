@@ -338,5 +338,7 @@ struct verdict action_monitor(struct context *ctx)
 		lost_writes_tend(ctx);
 	warnings_clear(&warnings);
 	facts_clear(&facts);
-	return first_probe_explain(ctx, told);
+	if (told.code == OCF_NOT_RUNNING)
+		first_probe_explain(ctx);
+	return told;
 }

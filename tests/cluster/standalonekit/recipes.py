@@ -64,14 +64,16 @@ def begin(lab, lines):
 
 
 def fencing_is_named(lab):
-    """Only the database's lines are typed, on a Pacemaker that has fencing on and no device. The failed probes go by themselves."""
+    """Only the database's lines are typed, on a Pacemaker that has fencing on and no device."""
+    def problems():
+        return re.findall(r"db-problem\s*: (nothing starts: fencing is on.*)", lab.on_live_node("crm_mon -1 -A").stdout)
     create(lab, recipe(lab)[2])
-    reason = shown(lab, "nothing starts: fencing is on")
+    problem = lab.wait_until(problems, 5, "crm_mon to name the fencing")[0]
     said = lab.node(1).run("systole").stdout
     check("stonith-enabled=false" in said.partition("NODE")[0], f"systole says: {said}")
-    lab.on_live_node(reason.partition("run: ")[2])
-    lab.wait_settled(30, failures_ok=True)
-    lab.wait_until(lambda: not lab.state().failures or str(lab.state().failures), 90, "the failed probes to expire")
+    lab.on_live_node(problem.partition("run: ")[2])
+    lab.wait_settled(30)
+    check(not problems(), "crm_mon still names the fencing")
 
 
 def orders_are_named(lab):
