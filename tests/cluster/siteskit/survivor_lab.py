@@ -1,5 +1,6 @@
 """A lab in which machines are destroyed, replaced and added with the real pcs, on any server. A script stands in for systemctl."""
 import os
+import secrets
 import shutil
 
 from suite import Lab
