@@ -25,6 +25,8 @@ bool str_in_list(const char *list, const char *word); /* a list of words with bl
 void str_plain(char *text, char blank);
 /* Replaces what *dst owns by a copy of s. */
 void str_set(char **dst, const char *s);
+/* Overwrites and frees a text that may be NULL. */
+void secret_free(char **text);
 
 struct strbuf {
 	char *text; /* always terminated once something was added; NULL before */

@@ -81,6 +81,7 @@ struct cluster_clone {
 			     * Then a line "RESOURCE" for each agent that only asks a provider. The caller frees */
 	char *hazard;	    /* the message about a harmful setting, see cluster_hazards.h; NULL: there is none. The caller frees */
 	bool halted;	    /* Pacemaker starts no resource, because fencing is on and has no device */
+	char *addresses;    /* like `led`, of all addresses in the CIB */
 };
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
 static inline void cluster_clone_clear(struct cluster_clone *clone)
@@ -90,6 +91,7 @@ static inline void cluster_clone_clear(struct cluster_clone *clone)
 	free(clone->first);
 	free(clone->places);
 	free(clone->hazard);
+	free(clone->addresses);
 }
 /* The local node's attribute; value NULL deletes it. Success: a query on this node has seen the new value. Failure does not mean that
  * nothing happened: what a hanging cluster was told before the deadline it may do when it wakes up. */

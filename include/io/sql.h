@@ -31,6 +31,7 @@ struct sql_target {
 	 * Logins that send it in clear are always refused. */
 	bool refuses_sha2;
 	const char *ca;	      /* file of those of whom the server must have a certificate for host; NULL: nothing is checked */
+	const char *client;   /* file of the certificate and key to present; NULL: none */
 };
 
 /* A result held in memory, at most 64 MiB in all. NULL values are NULL pointers. */

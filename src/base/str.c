@@ -168,3 +168,10 @@ void strbuf_clear(struct strbuf *b)
 	free(b->text);
 	*b = (struct strbuf){0};
 }
+
+void secret_free(char **text)
+{
+	if (*text)
+		explicit_bzero(*text, strlen(*text));
+	str_set(text, NULL);
+}

@@ -1,7 +1,8 @@
-/* The certificates of the servers: a CA of the cluster's own, what it signs, and the checks that a verifying client would make. RSA, for
- * MySQL 5.7 with yaSSL knows nothing else. */
+/* The certificates of the servers: a CA of the cluster's own, what it signs, and the checks that a verifying client would make. Those
+ * of the CA and the servers are RSA, which every client knows. */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <gnutls/abstract.h>
 #include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
@@ -13,17 +14,24 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "channel.h"
+#include "core/config/certificates.h"
 
 enum {
 	DAY_S = 86400,
 	AUTHORITY_DAYS = 30 * 365,
 	SERVER_DAYS = 10 * 365,
+	RENEWED_DAYS = 365, /* before its end */
 	AUTHORITY_BITS = 3072,
+	SEED_BYTES = 32, /* what FIPS 186-4 takes for a key of that size */
 	SERVER_BITS = 2048,
 	SERIAL_BYTES = 16,
 	COMMON_NAME_MAX = 64,
 	ISSUERS_MAX = 16,
 };
+
+/* A derived CA is valid from 2020 to 2100, whenever a node makes it. */
+#define DERIVED_FROM_S 1577836800
+#define DERIVED_UNTIL_S 4102444800
 
 struct pair {
 	gnutls_x509_crt_t certificate;
@@ -42,13 +50,6 @@ static int pair_open(struct pair *pair)
 	return rc < 0 ? rc : gnutls_x509_privkey_init(&pair->key);
 }
 
-static void datum_forget(gnutls_datum_t *datum)
-{
-	if (datum->data)
-		gnutls_memset(datum->data, 0, datum->size);
-	gnutls_free(datum->data);
-}
-
 static int pair_read(struct pair *pair, const char *path)
 {
 	_cleanup_(datum_forget) gnutls_datum_t text = {0};
@@ -59,24 +60,36 @@ static int pair_read(struct pair *pair, const char *path)
 	return gnutls_x509_privkey_import(pair->key, &text, GNUTLS_X509_FMT_PEM);
 }
 
-/* Valid since yesterday: another node's clock may be behind. */
-static int pair_make(struct pair *pair, const char *name, size_t length, unsigned int bits, time_t days)
+/* Fills in the certificate of a pair that has its key. serial: SERIAL_BYTES, or NULL for random ones. */
+static int pair_describe(struct pair *pair, const char *name, const uint8_t *serial, time_t from, time_t until)
 {
-	uint8_t serial[SERIAL_BYTES];
-	time_t now = time(NULL);
-	int rc = pair_open(pair);
-	if (rc < 0 || (rc = gnutls_rnd(GNUTLS_RND_NONCE, serial, sizeof(serial))) < 0)
-		return rc;
-	serial[0] = 1; /* positive, and without a leading zero */
-	if ((rc = gnutls_x509_privkey_generate(pair->key, GNUTLS_PK_RSA, bits, 0)) < 0 ||
-	    (rc = gnutls_x509_crt_set_version(pair->certificate, 3)) < 0 ||
-	    (rc = gnutls_x509_crt_set_serial(pair->certificate, serial, sizeof(serial))) < 0 ||
-	    (rc = gnutls_x509_crt_set_activation_time(pair->certificate, now - DAY_S)) < 0 ||
-	    (rc = gnutls_x509_crt_set_expiration_time(pair->certificate, now + days * DAY_S)) < 0 ||
+	uint8_t number[SERIAL_BYTES];
+	size_t length = strlen(name);
+	int rc = gnutls_rnd(GNUTLS_RND_NONCE, number, sizeof(number));
+	if (serial)
+		memcpy(number, serial, sizeof(number));
+	number[0] = 1; /* positive, and without a leading zero */
+	if (rc < 0 || (rc = gnutls_x509_crt_set_version(pair->certificate, 3)) < 0 ||
+	    (rc = gnutls_x509_crt_set_serial(pair->certificate, number, sizeof(number))) < 0 ||
+	    (rc = gnutls_x509_crt_set_activation_time(pair->certificate, from)) < 0 ||
+	    (rc = gnutls_x509_crt_set_expiration_time(pair->certificate, until)) < 0 ||
 	    (rc = gnutls_x509_crt_set_dn_by_oid(pair->certificate, GNUTLS_OID_X520_COMMON_NAME, 0, name,
 						length < COMMON_NAME_MAX ? (unsigned int)length : COMMON_NAME_MAX)) < 0)
 		return rc;
 	return gnutls_x509_crt_set_key(pair->certificate, pair->key);
+}
+
+/* Valid since yesterday: another node's clock may be behind. */
+static int pair_describe_now(struct pair *pair, const char *name, time_t days)
+{
+	time_t now = time(NULL);
+	return pair_describe(pair, name, NULL, now - DAY_S, now + days * DAY_S);
+}
+
+static int pair_generate(struct pair *pair, gnutls_pk_algorithm_t algorithm, unsigned int bits)
+{
+	int rc = pair_open(pair);
+	return rc < 0 ? rc : gnutls_x509_privkey_generate(pair->key, algorithm, bits, 0);
 }
 
 /* Python and other strict clients refuse a chain without the identifiers of its keys. */
@@ -102,16 +115,43 @@ static int pair_print(const struct pair *pair)
 	return fflush(stdout) ? GNUTLS_E_PUSH_ERROR : 0;
 }
 
+static int authority_print(struct pair *own)
+{
+	int rc = gnutls_x509_crt_set_basic_constraints(own->certificate, 1, 0);
+	if (rc < 0 || (rc = gnutls_x509_crt_set_key_usage(own->certificate, GNUTLS_KEY_KEY_CERT_SIGN)) < 0 || (rc = pair_sign(own, own)) < 0)
+		return rc;
+	return pair_print(own);
+}
+
 int authority(char **args)
 {
 	_cleanup_(pair_clear) struct pair own = {0};
 	/* Those of two clusters may stand in one file. */
 	_cleanup_free_ char *name = str_printf("Systole CA %lld", (long long)time(NULL));
-	int rc = pair_make(&own, name, strlen(name), AUTHORITY_BITS, AUTHORITY_DAYS);
+	int rc = pair_generate(&own, GNUTLS_PK_RSA, AUTHORITY_BITS);
 	(void)args;
-	if (rc < 0 || (rc = gnutls_x509_crt_set_basic_constraints(own.certificate, 1, 0)) < 0 ||
-	    (rc = gnutls_x509_crt_set_key_usage(own.certificate, GNUTLS_KEY_KEY_CERT_SIGN)) < 0 || (rc = pair_sign(&own, &own)) < 0 ||
-	    (rc = pair_print(&own)) < 0)
+	if (rc < 0 || (rc = pair_describe_now(&own, name, AUTHORITY_DAYS)) < 0 || (rc = authority_print(&own)) < 0)
+		return complain("a CA cannot be made: %s", gnutls_strerror(rc));
+	return 0;
+}
+
+/* Prints the CA that the key in args[0] gives, byte for byte the same on every node: FIPS 186-4 fixes the primes for a seed, and
+ * a signature by PKCS #1 has nothing random in it. */
+int derive(char **args)
+{
+	_cleanup_(pair_clear) struct pair own = {0};
+	uint8_t seed[SEED_BYTES], serial[SERIAL_BYTES];
+	if (key_derive(args[0], "CA key", seed, sizeof(seed)) || key_derive(args[0], "CA serial number", serial, sizeof(serial)))
+		return -1;
+	_cleanup_free_ char *name = str_printf("Systole CA %02x%02x%02x%02x", serial[1], serial[2], serial[3], serial[4]);
+	const gnutls_keygen_data_st seeded = {GNUTLS_KEYGEN_SEED, seed, sizeof(seed)};
+	int rc = pair_open(&own);
+	if (rc >= 0)
+		rc = gnutls_x509_privkey_generate2(own.key, GNUTLS_PK_RSA, AUTHORITY_BITS, GNUTLS_PRIVKEY_FLAG_PROVABLE, &seeded, 1);
+	gnutls_memset(seed, 0, sizeof(seed));
+	if (rc >= 0) /* without the seed, in the format that OpenSSL reads too */
+		gnutls_x509_privkey_set_flags(own.key, GNUTLS_PRIVKEY_FLAG_EXPORT_COMPAT);
+	if (rc < 0 || (rc = pair_describe(&own, name, serial, DERIVED_FROM_S, DERIVED_UNTIL_S)) < 0 || (rc = authority_print(&own)) < 0)
 		return complain("a CA cannot be made: %s", gnutls_strerror(rc));
 	return 0;
 }
@@ -125,24 +165,114 @@ static int name_add(gnutls_x509_crt_t certificate, const char *name)
 	return gnutls_x509_crt_set_subject_alt_name(certificate, GNUTLS_SAN_DNSNAME, name, (unsigned int)strlen(name), GNUTLS_FSAN_APPEND);
 }
 
-/* The first name is the common name, too: older clients look at no other. */
-int certify(char **args)
+static int leaf_print(struct pair *leaf, const struct pair *issuer, unsigned int usage, const char *purpose)
 {
-	_cleanup_(pair_clear) struct pair issuer = {0}, server = {0};
-	int rc = pair_read(&issuer, args[0]);
-	if (rc < 0)
-		return complain("%s is not the certificate and key of a CA: %s", args[0], gnutls_strerror(rc));
-	rc = pair_make(&server, args[1], strcspn(args[1], " "), SERVER_BITS, SERVER_DAYS);
-	for (const char *at = args[1]; rc >= 0 && *at; at += strspn(at, " ")) {
+	int rc = gnutls_x509_crt_set_basic_constraints(leaf->certificate, 0, -1);
+	if (rc < 0 || (rc = gnutls_x509_crt_set_key_usage(leaf->certificate, usage)) < 0 ||
+	    (rc = gnutls_x509_crt_set_key_purpose_oid(leaf->certificate, purpose, 0)) < 0 || (rc = pair_sign(leaf, issuer)) < 0)
+		return rc;
+	return pair_print(leaf);
+}
+
+/* Prints a server's certificate and key. The first name is the common name, too: older clients look at no other.
+ * key_path: the key is kept if this file has one; may be NULL. issuer: NULL for a self-signed certificate. */
+static int server_print(const struct pair *issuer, const char *names, const char *key_path)
+{
+	_cleanup_(pair_clear) struct pair server = {0};
+	_cleanup_(datum_forget) gnutls_datum_t text = {0};
+	_cleanup_free_ char *first = str_ndup(names, strcspn(names, " "));
+	int rc = pair_open(&server);
+	bool keeps_key = rc >= 0 && key_path && gnutls_load_file(key_path, &text) >= 0 &&
+			 gnutls_x509_privkey_import(server.key, &text, GNUTLS_X509_FMT_PEM) >= 0;
+	if (rc >= 0 && !keeps_key)
+		rc = gnutls_x509_privkey_generate(server.key, GNUTLS_PK_RSA, SERVER_BITS, 0);
+	if (rc >= 0)
+		rc = pair_describe_now(&server, first, SERVER_DAYS);
+	for (const char *at = names; rc >= 0 && *at; at += strspn(at, " ")) {
 		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " "));
 		rc = name_add(server.certificate, name);
 		at += strlen(name);
 	}
-	if (rc < 0 || (rc = gnutls_x509_crt_set_basic_constraints(server.certificate, 0, -1)) < 0 ||
-	    (rc = gnutls_x509_crt_set_key_usage(server.certificate, GNUTLS_KEY_DIGITAL_SIGNATURE | GNUTLS_KEY_KEY_ENCIPHERMENT)) < 0 ||
-	    (rc = gnutls_x509_crt_set_key_purpose_oid(server.certificate, GNUTLS_KP_TLS_WWW_SERVER, 0)) < 0 ||
-	    (rc = pair_sign(&server, &issuer)) < 0 || (rc = pair_print(&server)) < 0)
-		return complain("a certificate cannot be made for %s: %s", args[1], gnutls_strerror(rc));
+	if (rc >= 0)
+		rc = leaf_print(&server, issuer ? issuer : &server, GNUTLS_KEY_DIGITAL_SIGNATURE | GNUTLS_KEY_KEY_ENCIPHERMENT,
+				GNUTLS_KP_TLS_WWW_SERVER);
+	return rc < 0 ? complain("a certificate cannot be made for %s: %s", names, gnutls_strerror(rc)) : 0;
+}
+
+static int issuer_read(struct pair *issuer, const char *path)
+{
+	int rc = pair_read(issuer, path);
+	return rc < 0 ? complain("%s is not the certificate and key of a CA: %s", path, gnutls_strerror(rc)) : 0;
+}
+
+int certify(char **args)
+{
+	_cleanup_(pair_clear) struct pair issuer = {0};
+	return issuer_read(&issuer, args[0]) ? -1 : server_print(&issuer, args[1], NULL);
+}
+
+int self_sign(char **args)
+{
+	return server_print(NULL, args[0], NULL);
+}
+
+enum leaf_state {
+	LEAF_MISSING,
+	LEAF_FOREIGN, /* another CA has signed it */
+	LEAF_DUE,
+	LEAF_SOUND,
+};
+
+static enum leaf_state leaf_judge(const struct pair *issuer, const char *path, const char *key_path, const char *names)
+{
+	_cleanup_(pair_clear) struct pair leaf = {0};
+	_cleanup_(datum_forget) gnutls_datum_t text = {0};
+	gnutls_certificate_credentials_t credentials;
+	unsigned int status = 0;
+	if (pair_open(&leaf) < 0 || gnutls_load_file(path, &text) < 0)
+		return LEAF_MISSING;
+	if (gnutls_x509_crt_import(leaf.certificate, &text, GNUTLS_X509_FMT_PEM) < 0 ||
+	    gnutls_x509_crt_verify(leaf.certificate, &issuer->certificate, 1, GNUTLS_VERIFY_DISABLE_TIME_CHECKS, &status) < 0 || status ||
+	    gnutls_certificate_allocate_credentials(&credentials) < 0)
+		return LEAF_FOREIGN;
+	bool fits_key = gnutls_certificate_set_x509_key_file(credentials, path, key_path, GNUTLS_X509_FMT_PEM) >= 0;
+	gnutls_certificate_free_credentials(credentials);
+	time_t now = time(NULL);
+	bool lasts = gnutls_x509_crt_get_activation_time(leaf.certificate) <= now &&
+		     gnutls_x509_crt_get_expiration_time(leaf.certificate) > now + RENEWED_DAYS * DAY_S;
+	for (const char *at = names; *at; at += strspn(at, " ")) {
+		_cleanup_free_ char *name = str_ndup(at, strcspn(at, " "));
+		if (!gnutls_x509_crt_check_hostname(leaf.certificate, name))
+			return LEAF_DUE;
+		at += strlen(name);
+	}
+	return fits_key && lasts ? LEAF_SOUND : LEAF_DUE;
+}
+
+/* Prints a new certificate of the CA args[0], and its key, if the one in args[1] is missing, ends soon, does not fit the key args[2], or
+ * lacks one of the names args[3]. Prints nothing otherwise, nor for a certificate of another CA, which somebody has put there. */
+int renew(char **args)
+{
+	_cleanup_(pair_clear) struct pair issuer = {0};
+	if (issuer_read(&issuer, args[0]))
+		return -1;
+	enum leaf_state state = leaf_judge(&issuer, args[1], args[2], args[3]);
+	return state == LEAF_MISSING || state == LEAF_DUE ? server_print(&issuer, args[3], args[2]) : 0;
+}
+
+/* Prints a client certificate of the CA args[0], and its key, unless the file args[1] has a sound pair. Each login signs with this key, which
+ * takes P-256 a twentieth of RSA's time. */
+int client(char **args)
+{
+	_cleanup_(pair_clear) struct pair issuer = {0}, own = {0};
+	if (issuer_read(&issuer, args[0]))
+		return -1;
+	if (leaf_judge(&issuer, args[1], args[1], "") == LEAF_SOUND)
+		return 0;
+	int rc = pair_generate(&own, GNUTLS_PK_ECDSA, GNUTLS_CURVE_TO_BITS(GNUTLS_ECC_CURVE_SECP256R1));
+	if (rc < 0 || (rc = pair_describe_now(&own, CERTIFICATE_CLIENT_NAME, SERVER_DAYS)) < 0 ||
+	    (rc = leaf_print(&own, &issuer, GNUTLS_KEY_DIGITAL_SIGNATURE, GNUTLS_KP_TLS_WWW_CLIENT)) < 0)
+		return complain("a client certificate cannot be made: %s", gnutls_strerror(rc));
 	return 0;
 }
 

@@ -2,6 +2,7 @@
 #ifndef SYSTOLE_CHANNEL_H
 #define SYSTOLE_CHANNEL_H
 
+#include <gnutls/gnutls.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -20,14 +21,24 @@ int unpack(char **args);
 
 /* certificates.c: those of the servers. */
 int authority(char **args);
+int derive(char **args);
 int certify(char **args);
+int renew(char **args);
+int client(char **args);
+int self_sign(char **args);
 int inspect(char **args);
 
 /* ports.c: whether a firewall closes a port. */
 int ports_watch(char **args);
 int ports_try(char **args);
 
-/* seal.c */
+/* secrets.c */
+void datum_forget(gnutls_datum_t *datum);
+/* Fills `ret` with the bytes that the key in the file `path` gives for this label, or complains. */
+int key_derive(const char *path, const char *label, uint8_t *ret, size_t size);
 int seal(char **args);
+int password(char **args);
+int wrap(char **args);
+int unwrap(char **args);
 
 #endif

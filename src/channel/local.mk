@@ -7,6 +7,6 @@ src_channel_channel_SOURCES = \
 	src/channel/channel.h \
 	src/channel/main.c \
 	src/channel/ports.c \
-	src/channel/seal.c
+	src/channel/secrets.c
 src_channel_channel_CPPFLAGS = $(AM_CPPFLAGS) $(GNUTLS_CFLAGS)
 src_channel_channel_LDADD = libio.a libcore.a libbase.a $(GNUTLS_LIBS) $(ZSTD_LIBS)

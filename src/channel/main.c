@@ -550,6 +550,8 @@ static const struct {
     {"identity", identity, 0}, {"port", port_print, 0}, {"send", send_copy, 6},	   {"receive", receive_copy, 5},
     {"pack", pack, 4},	       {"unpack", unpack, 3},	{"seal", seal, 2},	   {"authority", authority, 0},
     {"certify", certify, 2},   {"inspect", inspect, 4}, {"watch", ports_watch, 1}, {"try", ports_try, 1},
+    {"derive", derive, 1},     {"renew", renew, 4},	{"client", client, 2},	   {"self-sign", self_sign, 1},
+    {"password", password, 2}, {"wrap", wrap, 2},	{"unwrap", unwrap, 2},
 };
 
 #ifdef __SANITIZE_ADDRESS__

@@ -133,6 +133,7 @@ libcore_a_SOURCES = \
 	include/core/setup/setup_options.h \
 	include/core/setup/setup_words.h \
 	include/core/setup/timing.h \
+	include/core/tls/tls_offer.h \
 	src/core/action/decide_demote.c \
 	src/core/action/decide_monitor.c \
 	src/core/action/decide_primary.c \
@@ -267,4 +268,5 @@ libcore_a_SOURCES = \
 	src/core/setup/setup_networks.c \
 	src/core/setup/setup_options.c \
 	src/core/setup/setup_words.c \
-	src/core/setup/timing.c
+	src/core/setup/timing.c \
+	src/core/tls/tls_offer.c

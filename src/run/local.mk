@@ -168,12 +168,18 @@ librun_a_SOURCES = \
 	include/run/storage/reader.h \
 	include/run/storage/remote_cache.h \
 	include/run/storage/storage.h \
+	include/run/system/cluster_key.h \
 	include/run/system/confinement.h \
 	include/run/system/corosync.h \
 	include/run/system/sandbox.h \
 	include/run/system/systemctl.h \
 	include/run/system/tmpdir.h \
 	include/run/system/units.h \
+	include/run/tls/handover.h \
+	include/run/tls/keys.h \
+	include/run/tls/peer_session.h \
+	include/run/tls/serving.h \
+	include/run/tls/tls_mode.h \
 	include/run/traffic/connections.h \
 	include/run/traffic/copy_rate.h \
 	include/run/traffic/filter.h \
@@ -355,12 +361,18 @@ librun_a_SOURCES = \
 	src/run/storage/reader.c \
 	src/run/storage/remote_cache.c \
 	src/run/storage/storage.c \
+	src/run/system/cluster_key.c \
 	src/run/system/confinement.c \
 	src/run/system/corosync.c \
 	src/run/system/sandbox.c \
 	src/run/system/systemctl.c \
 	src/run/system/tmpdir.c \
 	src/run/system/units.c \
+	src/run/tls/handover.c \
+	src/run/tls/keys.c \
+	src/run/tls/peer_session.c \
+	src/run/tls/serving.c \
+	src/run/tls/tls_mode.c \
 	src/run/traffic/connections.c \
 	src/run/traffic/copy_rate.c \
 	src/run/traffic/filter.c \

@@ -136,7 +136,7 @@ HABITS = [
     ("mysql", "performance_schema=OFF", has("performance_schema", "1", "performance_schema=OFF")),
     ("mysql", "gtid_mode=1 is not ON", refused(ARGS, "gtid_mode", "gtid_mode=1")),
     ("mariadb", "a binary log in InnoDB", refused(ARGS, "semi-synchronous", "loose-binlog_storage_engine=innodb")),
-    ("mariadb", "encrypted connections only, without tls", refused(ARGS, "set tls=true", "require_secure_transport=ON", tls="false", **NODE)),
+    ("mariadb", "encrypted connections only, without tls", refused(ARGS, "remove tls=false", "require_secure_transport=ON", tls="false", **NODE)),
     ("", "checks of the port block no host", has("max_connect_errors", "4294967295")),
     ("", "a variable with a unit", has("sort_buffer_size", "1048576", promoted_sysvars="sort_buffer_size=1M; max_connections=300")),
     ("", "a value with a capital", has("read_only + 0", "0", durability="Majority")),

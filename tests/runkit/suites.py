@@ -161,6 +161,7 @@ IN_LABS = [
     *on("mariadb", "fencing", "without fencing, an old primary that lives keeps neither clients nor address; drills", suite("cluster/fencing"), 13),
     *on("mysql", "fencing", "what Pacemaker 3 and MySQL do differently then", suite("cluster/fencing", *only("Corosync", "Pacemaker", "a drill crashes", "durability=")), 6),
     *on("mysql80", "ports", "a suspension covers the X Protocol and the port for administrators", suite("cluster/fencing", *only("ports")), 3),
+    *on("mariadb mysql84 mysql57", "tls", "the nodes make, renew and hand over their own certificates", suite("cluster/tls"), 4),
     *on("mariadb mysql80", "encryption", "encrypted relay logs are recovered like others", suite("cluster/encryption"), 4),
     *on("mariadb", "maintenance", "faults in each way of maintenance, also on a pair and on Pacemaker 3", suite("cluster/maintenance"), 12),
     *on("mariadb", "hiccups", "short outages and bad links restart nothing, and what a failover needs is there",

@@ -280,7 +280,7 @@ TEST(every_statement_can_be_rendered)
 	    {"strict", "0"},  {"history", "1"}, {"count", "1"}, {"directory", "/d"}, {"ms", "1"},    {"number", "1"},
 	    {"one", "u"},     {"two", ""},	{"three", ""},	{"drill", "1"},	     {"ca", ""},     {"verify", "0"},
 	    {"table", "t"},   {"schema", "s"},	{"index", "i"}, {"second", "s"},     {"first", "1"}, {"zone", "z"},
-	    {"columns", "c"}, {"values", "v"},
+	    {"columns", "c"}, {"values", "v"},  {"client", ""},
 	};
 
 	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++) {

@@ -32,6 +32,7 @@ static void fake_close(struct sql *sql);
 #define sql_close fake_close
 #include "../../src/run/provision/donate.c"
 #include "../../src/run/provision/files.c"
+#include "run/tls/peer_session.h"
 
 #define POSITION "0-1-20"
 #define BYTES 3000000

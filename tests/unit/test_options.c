@@ -134,9 +134,8 @@ TEST(tls_verify_has_certificates_without_being_told_where)
 
 	assert_int_equal(config_load(verify, &first, &err), 0);
 	assert_int_equal(config_load(encrypt, &second, &err), 0);
-	_cleanup_free_ char *ca = certificates_ca(&first);
-	assert_string_equal(ca, "/etc/systole-tls/ca.pem");
-	assert_null(certificates_ca(&second));
+	assert_string_equal(first.certificates, "/etc/systole-tls");
+	assert_string_equal(second.certificates, "/c");
 }
 
 static bool is_given_our_ca(const struct dialect *server, const char *said)
@@ -179,7 +178,7 @@ TEST(a_server_that_requires_tls_is_refused_where_the_nodes_have_none)
 	struct error err = {.sentence = ""};
 
 	assert_int_equal(user_options_check(&config, MARIADB, &list, &err), -1);
-	assert_non_null(strstr(err.sentence, "set tls=true"));
+	assert_non_null(strstr(err.sentence, "remove tls=false"));
 	config.tls = true;
 	assert_int_equal(user_options_check(&config, MARIADB, &list, &err), 0);
 	config = (struct config){.config = path, .instance = {.clone_max = 1}};

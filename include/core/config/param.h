@@ -26,6 +26,7 @@ enum tls {
 	TLS_OFF = 0,
 	TLS_ENCRYPT, /* "true": whoever answers is believed */
 	TLS_VERIFY,
+	TLS_UNSET, /* the best that the servers can do: see run/tls/tls_mode.h */
 };
 
 struct param {

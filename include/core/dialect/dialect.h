@@ -96,9 +96,9 @@ enum statement {
 	STATEMENT_MOVE_SOURCE,	      /* {host} {port}: all else stays */
 	STATEMENT_RESUME_REPLICATION, /* with the account that it has */
 	STATEMENT_RELOAD_TLS,	      /* NULL: it reads its certificate only when it starts */
-	STATEMENT_SET_SOURCE,	      /* {host} {port} {user} {password} {tls} {ca} {verify} {delay} */
+	STATEMENT_SET_SOURCE,	      /* {host} {port} {user} {password} {tls} {ca} {verify} {client} {delay} */
 	STATEMENT_START_REPLICATION,  /* {user} {password} */
-	STATEMENT_SET_RECEIVER,	      /* {host} {port} {tls} {ca} {verify}: while the applier runs; NULL where it must be stopped for that */
+	STATEMENT_SET_RECEIVER,	      /* {host} {port} {tls} {ca} {verify} {client}: while the applier runs; NULL where it must be stopped for that */
 	STATEMENT_START_RECEIVER,     /* {user} {password} */
 	STATEMENT_STOP_RECEIVER,
 	STATEMENT_START_APPLIER,
@@ -136,6 +136,7 @@ enum statement {
 	STATEMENT_SET_VARIABLE,	    /* {name} raw, {value} raw: both were checked when the parameter was read */
 	STATEMENT_CLONE_DONOR,	    /* {donor} */
 	STATEMENT_CLONE_RATE,	    /* {rate}: MiB per second, 0 for no limit */
+	STATEMENT_CLONE_TLS,	    /* {ca} {client} */
 	STATEMENT_CLONE,	    /* {user} {host} {port} {password} {tls} */
 	STATEMENT_CLONE_BESIDE,	    /* the same, and {directory}: the copy goes there, and this server keeps its data; NULL where files are read */
 	STATEMENT_NOTE_POSITION,    /* {file}: what the server holds, as in the note of a backup program; for one that is started for that */
@@ -243,8 +244,8 @@ enum statement {
 	STATEMENT_SITE_ROUTINE_GRANTS, /* one row: found, how many grants on procedures and functions there are */
 	STATEMENT_SITE_FORMAT, /* one row: found, the binlog_format unless it is ROW */
 	STATEMENT_OWN_ACCOUNT,	    /* one value: the statement that would create the session's account */
-	STATEMENT_ACCOUNT_IS_PLAIN, /* {value}: a user in hexadecimal; one row: 1 if it may log in from anywhere without TLS */
-	STATEMENT_ACCOUNT_REQUIRE_TLS, /* {user}: in backquotes */
+	STATEMENT_ACCOUNT_SHOW,	    /* {user}: its CREATE USER for all hosts, in one column */
+	STATEMENT_ACCOUNT_REQUIRE,  /* {user} {require} */
 	STATEMENT_SITE_EVENTS,	   /* one row: found, the events that the user has not disabled; enabled, NULL if none is */
 	STATEMENT_ADOPT_CLONE,	   /* installs the plugin */
 	STATEMENT_ADOPT_ACCOUNT,   /* {user} {password}: the replica keeps them; NULL where STATEMENT_SET_SOURCE sees to that */

@@ -49,8 +49,8 @@
 	[STATEMENT_SITE_ROUTINE_GRANTS] = "SELECT COUNT(*) AS found FROM mysql.procs_priv",                                            \
 	[STATEMENT_SITE_FORMAT] = "SELECT NULLIF(@@GLOBAL.binlog_format, 'ROW') AS found",                                             \
 	[STATEMENT_OWN_ACCOUNT] = "SHOW CREATE USER CURRENT_USER",                                                                     \
-	[STATEMENT_ACCOUNT_IS_PLAIN] = "SELECT ssl_type = '' FROM mysql.user WHERE HEX(User) = '{value:raw}' AND Host = '%'",          \
-	[STATEMENT_ACCOUNT_REQUIRE_TLS] = "ALTER USER {user:raw}@'%' REQUIRE SSL",                                                     \
+	[STATEMENT_ACCOUNT_SHOW] = "SHOW CREATE USER {user}@'%'",                                                                      \
+	[STATEMENT_ACCOUNT_REQUIRE] = "ALTER USER {user}@'%' {require:raw}",                                                           \
 	[STATEMENT_SITE_MEMORY] =                                                                                                      \
 	    "SELECT GROUP_CONCAT(table_schema, '.', table_name SEPARATOR ', ') AS found " SITE_TABLES "engine = 'MEMORY'"
 

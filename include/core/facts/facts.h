@@ -11,6 +11,7 @@
 #include "core/binlog/gtid.h"
 #include "core/facts/identity.h"
 #include "core/facts/record.h"
+#include "core/tls/tls_offer.h"
 
 enum tri {
 	TRI_UNKNOWN = 0,
@@ -131,7 +132,7 @@ struct server_facts {
 	enum tri data_epoch_known;
 	enum tri user_data;   /* a schema that is not the server's own */
 	enum tri accounts;    /* the configured accounts exist */
-	enum tri accounts_lapse; /* one of them is locked, or its password will expire */
+	enum tri accounts_lapse; /* one of them is locked, its password will expire, or it demands another certificate than it should */
 	enum tri copy_wanted; /* another node asks for a copy of this server's files */
 	uint64_t pages_wanted; /* the session that asks for a check of its pages; 0: none */
 	uint64_t sessions;    /* of clients, that have done nothing new for a second; once writes are closed: those of before with a
@@ -191,6 +192,7 @@ struct peer_facts {
 	enum tri witness;     /* its node attribute makes it one */
 	struct record record; /* the newest that it has stored */
 	enum tri released;    /* see struct facts; published only where there is a witness */
+	struct tls_offer tls;
 	enum tri assumes_adaptive; /* its agent takes an unset durability for adaptive in every cluster */
 	enum tri clean;	      /* no member of the cluster, and fenced or properly left: runs nothing */
 	enum tri idle;	      /* a member without an instance: before it has one again it reads the record in the CIB */
@@ -300,6 +302,7 @@ struct facts {
 	uint64_t differing_row_until;
 	enum tri was_outdated; /* by that note, it is of an earlier generation than the primary was */
 	/* the host */
+	struct tls_offer tls;
 	enum tri datadir_empty;
 	char *stranger;	       /* a server that this resource has not started works there: what ends it; NULL: none */
 	enum tri damaged;      /* the server has given up twice in this action, and its log says that its files are corrupt */

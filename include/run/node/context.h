@@ -93,6 +93,8 @@ struct context {
 	char *hazard;	     /* the message about a harmful setting of Pacemaker; NULL: none is seen */
 	char *loose_address; /* for clients, and on any node; NULL: none is seen */
 	char *options_said;  /* by the option file when the server was last asked, as one option file; NULL: it cannot read them */
+	bool is_encrypted;   /* the connection of context_connect_follower() */
+	bool demands_certificates; /* the accounts that this action creates */
 	bool accounts_kept;  /* this action has tried that */
 	bool options_refused; /* by the server, which has ended for it */
 	char receiver_error[320]; /* at which it had stopped before this action started it again; "": none */
@@ -111,6 +113,9 @@ int context_join(struct context *ctx, char *const *env, struct error *err);
 void context_close(struct context *ctx);
 /* Reads the credentials file, and wipes what was read before. Not for a copy of a context, which shares the accounts. */
 int context_read_credentials(struct context *ctx, struct error *err);
+/* Returns the text of a new node's credentials file with passwords in its empty places, as that reads it; NULL: it is read as it is. The caller
+ * wipes and frees. */
+char *context_credentials_derived(const struct context *ctx, const char *text);
 /* Takes the default credentials file if none is named, and the number of instances now calls for one. */
 void context_default_credentials(struct context *ctx);
 /* Clients wait for this action: the connection to the cluster is begun before it is needed. quorum: that to Corosync, too. */
@@ -135,14 +140,11 @@ enum sql_outcome context_run_text(struct context *ctx, struct sql *sql, const ch
 char *context_found(struct context *ctx, struct sql *sql, enum statement statement);
 /* grants_missing() of the account of this session; NULL also without an answer. */
 char *context_lacks(struct context *ctx, struct sql *sql, const char *const *grants);
-/* The account by which this node replicates from that one, or from the other site. */
-const struct account *context_account(const struct context *ctx, const struct peer_facts *peer);
-/* A connection to its server with that account. */
-enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_facts *peer, uint64_t deadline_ms, struct sql **ret,
-				      struct error *err);
-
-/* The context's connection becomes one to a server outside of the cluster. */
-enum sql_outcome context_connect_follower(struct context *ctx, const struct follower *follower, uint64_t deadline_ms, struct error *err);
+/* Opens a session as all of the agent's are opened. Of two passwords, the one that the server has taken is the account's from here on. */
+enum sql_outcome session_open_as(struct account *account, struct sql_target *target, uint64_t deadline_ms, struct sql **ret,
+				 struct error *err);
+/* Takes the dialect of the context's connection, and closes one to a server that is too old. */
+enum sql_outcome dialect_of_connection(struct context *ctx, struct error *err);
 
 /* The server's process: by its marker, else by its working directory. pid 0: none, or one that is not ours, see `stranger`. */
 int context_find_server(struct context *ctx, struct error *err);

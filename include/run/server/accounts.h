@@ -18,8 +18,11 @@ int accounts_make(struct context *ctx, bool renew, struct error *err);
  * get them. OCF_ERR_PERM: root cannot log in. */
 int accounts_grant_events(const struct context *ctx, struct error *err);
 /* Whether one is locked, or its password will expire. Once an action. */
-enum tri accounts_lapse(struct context *ctx);
+enum tri accounts_lapse(struct context *ctx, const struct facts *facts);
 /* Ends that, on this server only. A replica is left open to administrators, for the next step to close it. */
-int accounts_keep(struct context *ctx, struct error *err);
+int accounts_keep(struct context *ctx, const struct facts *facts, struct error *err);
+/* Notes if more machines replicate with the replication account than there are other nodes. An external replica has no certificate of a
+ * node, so the account is then left as it is, until a person changes it. */
+void accounts_outsiders_note(struct context *ctx, const struct facts *facts);
 
 #endif

@@ -1,13 +1,15 @@
-/* certificates.h - keeps the server's TLS certificate that of the files, as long as those are valid. Nothing here makes one, or restarts a
+/* certificates.h - renews a running server's certificates, has it load them, and says what is wrong with them. Nothing here restarts a
  * server. */
 #ifndef SYSTOLE_RUN_SERVER_CERTIFICATES_H
 #define SYSTOLE_RUN_SERVER_CERTIFICATES_H
 
+#include "core/facts/facts.h"
 #include "run/node/context.h"
+#include "run/tls/serving.h"
 
-/* The server has just read them. */
-void certificates_loaded(const struct context *ctx);
-/* Checks them, has new ones loaded, and stores when they expire and what is wrong. It starts a program: not for every monitor. */
-void certificates_tend(struct context *ctx);
+/* Notes that a server was started just now, with the files as they are. */
+void certificates_loaded(const struct context *ctx, const struct serving *serving);
+/* Sets NOTE_TLS_TROUBLE and NOTE_TLS_UNTIL. It starts a program only when a file or a name has changed, once a day, and during a trouble. */
+void certificates_tend(struct context *ctx, const struct facts *facts);
 
 #endif

@@ -20,6 +20,7 @@ char *confinement_apparmor_denied(const struct config *config);
 bool confinement_apparmor_denies_directory(const char *binary, const char *directory);
 /* Puts the denied file, if there is one, in front of the error of a server that has not started. Returns -1. */
 int confinement_explain(const struct config *config, struct error *err);
+bool confinement_apparmor_denies_reading(const char *binary, const char *path);
 /* Fails if tls=verify needs certificates that the profile denies. MySQL would start without them, and could not replicate or be a source. */
 int confinement_certificates_check(const struct config *config, struct error *err);
 bool confinement_selinux_enforces(const char *root);

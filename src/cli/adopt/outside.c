@@ -6,6 +6,7 @@
 #include "run/node/marks.h"
 #include "run/observe/observe_server.h"
 #include "run/server/accounts.h"
+#include "run/tls/tls_mode.h"
 
 enum {
 	LOOK_MS = 10,
@@ -130,12 +131,14 @@ static int semisync_off(struct context *link, struct error *err)
 	return 0;
 }
 
-int outside_follow(struct context *link, const char *host, uint64_t port, const struct account *account, struct error *err)
+int outside_follow(struct context *link, const struct context *source, const char *host, uint64_t port, const struct account *account, struct error *err)
 {
 	_cleanup_(server_facts_clear) struct server_facts now = {0};
 	if (context_do(link, STATEMENT_STOP_CHANNELS, err, NULL) || semisync_off(link, err) || outside_observe(link, &now, err))
 		return -1;
 	_cleanup_free_ char *position = gtid_set_position(now.executed), *number = str_printf("%llu", (unsigned long long)port);
+	/* A server without a certificate can still be a client of TLS, unless it is a MySQL 5.7 with yaSSL. */
+	const struct tls_files tls = {.required = source->is_encrypted && (link->is_encrypted || link->series >= 800)};
 	if (!position)
 		return error_set(err, OCF_ERR_GENERIC, "its GTIDs are not a valid position to replicate from");
 	return (now.has_source == TRI_YES && context_do(link, STATEMENT_FORGET_SOURCE, err, NULL)) ||
@@ -143,7 +146,7 @@ int outside_follow(struct context *link, const char *host, uint64_t port, const 
 			context_do(link, STATEMENT_SET_POSITION, err, "set", position, NULL)) ||
 		       context_do(link, STATEMENT_SET_VARIABLE, err, "name", "slave_net_timeout", "value", "6", NULL) ||
 		       context_do(link, STATEMENT_SET_SOURCE, err, "host", host, "port", number, "user", account->user, "password",
-				  account->password, "tls", link->config.tls ? "1" : "0", "ca", "", "verify", "0", "delay", "0", NULL) ||
+				  account->password, TLS_ARGUMENTS(tls), "delay", "0", NULL) ||
 		       (dialect_statement(link->dialect, STATEMENT_ADOPT_ACCOUNT) &&
 			context_do(link, STATEMENT_ADOPT_ACCOUNT, err, "user", account->user, "password", account->password, NULL)) ||
 		       context_do(link, STATEMENT_RESUME_REPLICATION, err, NULL)
@@ -159,7 +162,7 @@ int outside_attach(struct context *replica, struct context *primary, const char 
 	primary->credentials = follower;
 	int rc = accounts_make(primary, true, err);
 	primary->credentials = own;
-	return rc || outside_follow(replica, host, port, &follower.replication, err) || outside_observe(primary, &source, err)
+	return rc || outside_follow(replica, primary, host, port, &follower.replication, err) || outside_observe(primary, &source, err)
 		   ? -1
 		   : outside_wait(replica, source.executed, CONNECT_MS, 0, err);
 }

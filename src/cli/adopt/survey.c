@@ -20,6 +20,7 @@
 #include "io/files.h"
 #include "io/knock.h"
 #include "io/proc_program.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	CONNECT_MS = 5000,
@@ -114,7 +115,7 @@ static char *account_taken(struct context *link, const struct adopt_server *old)
 	if (!user || context_query(link, link->sql, STATEMENT_ACCOUNT_EXISTS, &rows, &ignored, "user", user, NULL) != SQL_OK || !rows.rows)
 		return NULL;
 	enum sql_outcome outcome =
-	    context_connect_peer(link, &(struct peer_facts){.name = old->name, .address = old->name, .port = old->port},
+	    context_connect_peer(link, &(struct peer_facts){.name = (char *)OLD_PRIMARY_NAME, .address = old->name, .port = old->port},
 				 clock_now_ms() + CONNECT_MS, &sql, &ignored);
 	sql_close(sql);
 	return outcome == SQL_DENIED ? str_dup(user) : NULL;

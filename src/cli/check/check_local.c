@@ -26,6 +26,7 @@
 #include "run/server/preflight.h"
 #include "run/system/confinement.h"
 #include "run/system/units.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	CONNECTIONS_MS = 2000, /* to all the others together */

@@ -9,6 +9,7 @@
 #include "io/clock.h"
 #include "run/observe/observe_server.h"
 #include "run/server/accounts.h"
+#include "run/tls/peer_session.h"
 
 /* Creates the accounts here, sets grants and passwords (pending new ones first), and tries replication's. Fails unless writable. */
 static int accounts_repair(const struct job_step *step)

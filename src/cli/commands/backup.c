@@ -23,6 +23,7 @@
 #include "run/node/parameters.h"
 #include "run/node/store.h"
 #include "run/storage/rclone.h"
+#include "run/tls/peer_session.h"
 
 struct output {
 	int fd;

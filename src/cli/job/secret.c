@@ -23,10 +23,3 @@ char *secret_make(void)
 	explicit_bzero(numbers, sizeof(numbers));
 	return text;
 }
-
-void secret_free(char **text)
-{
-	if (*text)
-		explicit_bzero(*text, strlen(*text));
-	str_set(text, NULL);
-}

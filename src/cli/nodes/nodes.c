@@ -197,9 +197,10 @@ int add_command(struct job *job)
 	for (size_t i = 0; i < change.others.count; i++)
 		if (change.others.items[i] != witness_among(job, &change))
 			words_add_one(&servers, change.others.items[i]);
-	if (config->certificates &&
-	    (authority_find(&servers, &change.authority, &job->err) ||
-	     (!change.authority.secret && certificate_inspect(name, change.authority.new_address, &change.authority, &job->err))))
+	if ((config->certificates || config->tls != TLS_OFF) && authority_find(&servers, &change.authority, &job->err))
+		return -1;
+	if (config->certificates && !change.authority.secret &&
+	    certificate_inspect(name, change.authority.new_address, &change.authority, &job->err))
 		return -1;
 	job_leaves(job, "The other nodes work as before, and %s is added in part. " JOB_AGAIN, name);
 	if (!(change.listed && str_equal(change.corosync, its_corosync)) && machine_steps_add(job, &change))

@@ -9,6 +9,7 @@
 #include "io/clock.h"
 #include "run/cluster/peers.h"
 #include "run/node/parameters.h"
+#include "run/tls/peer_session.h"
 
 #define GATHER_MS 1500
 #define NODE_MS 1000

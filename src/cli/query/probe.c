@@ -12,6 +12,7 @@
 #include "io/clock.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	CONNECT_MS = 300, /* short, because a node that is off does not refuse the connection */

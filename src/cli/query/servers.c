@@ -12,6 +12,7 @@
 #include "io/sql.h"
 #include "run/cluster/peers.h"
 #include "run/node/parameters.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	SERVERS_MS = 1500,    /* for all servers together */

@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 
 #include "io/clock.h"
+#include "run/tls/peer_session.h"
 
 #define CONNECT_MS 2000
 

@@ -8,10 +8,8 @@
 #include "cli/network/networks.h"
 #include "cli/setup/leftovers.h"
 #include "cli/setup/setup_address.h"
-#include "cli/setup/setup_certificates.h"
 #include "cli/setup/setup_nodes.h"
 #include "cli/setup/setup_wait.h"
-#include "core/config/certificates.h"
 #include "core/setup/setup_answers.h"
 #include "core/setup/setup_words.h"
 #include "io/files.h"
@@ -61,43 +59,6 @@ static int configuration_load(const struct job_step *step)
 	return rc;
 }
 
-struct first_certificates {
-	const struct setup *setup;
-	struct authority *authority;
-};
-
-static int certificates_make(const struct job_step *step)
-{
-	const struct first_certificates *work = step->data;
-	const struct setup *setup = work->setup;
-	for (size_t i = 0; i < setup->nodes.count; i++) {
-		const char *node = setup->nodes.items[i], *address = setup->replication.count ? setup->replication.items[i] : node;
-		_cleanup_free_ char *names = str_printf("%s %s %s", address, str_equal(address, node) ? "" : node, OR_EMPTY(setup->ip));
-		job_progress("Now on %s.", node);
-		if (certificate_make(node, names, work->authority, &step->job->err))
-			return -1;
-	}
-	return 0;
-}
-
-/* Adds tls=verify and returns true if setup is to make certificates. Otherwise it says why not, unless the parameters have settled TLS. */
-static bool tls_choose(struct job *job, struct setup *setup, struct authority *authority)
-{
-	if (words_find(&setup->parameters, "tls=") || authority->config->certificates)
-		return false;
-	if (setup_old_primary(setup))
-		job_say("Replication will not be encrypted, because the old primary has no certificate of this cluster. After the "
-			"adoption, see \"TLS\" in the guide.");
-	else if (!job->request->ssh)
-		job_say("Replication will not be encrypted without --ssh. See \"TLS\" in the guide.");
-	else if (tls_library_check(&setup->nodes, authority->config, &job->err) || authority_find(&setup->nodes, authority, &job->err) ||
-		 own_authority_check(&setup->nodes, authority, &job->err))
-		job_say("Replication will not be encrypted: %s. See \"TLS\" in the guide.", job->err.sentence);
-	else
-		words_add(&setup->parameters, "tls=verify");
-	return words_find(&setup->parameters, "tls=");
-}
-
 /* Prints the running servers with data that setup would stop, and makes the job ask if there are any. Does nothing in an adoption. */
 static int outage_announce(struct job *job, const struct setup *setup)
 {
@@ -115,12 +76,10 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 {
 	_cleanup_(config_clear) struct config config = {0};
 	_cleanup_(site_options_clear) struct site_options site = {.config = &config, .choice = settings_choice_of(job->request->settings)};
-	_cleanup_(authority_clear) struct authority authority = {.config = &config};
 	_cleanup_(command_lines_clear) struct command_lines lines = {0};
 	bool ssh = job->request->ssh, adopts = setup_old_primary(setup);
 	if (setup_config(setup, &config, &job->err) || existing_compare(setup, ssh, existing, &site, &job->err))
 		return -1;
-	bool verifies = tls_choose(job, setup, &authority);
 	way.file = PREPARED;
 	way.hide = true;
 	if (setup_commands(setup, &way, &lines, &job->err) || devices_check(setup, &job->err) || credentials_compare(setup, &job->err) ||
@@ -130,7 +89,6 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 	const struct command_line *last = lines.items + lines.count - 1;
 	struct line_range create = {setup, lines.items, lines.items + lines.creating}, prepare = {setup, create.end, last},
 			  load = {setup, last, last + 1};
-	struct first_certificates certificates = {setup, &authority};
 	const char *all = setup->witness ? " on the database nodes" : " on all nodes";
 	job_leaves(job, "No database server was touched. " JOB_AGAIN);
 	alert_test_add(job, alert);
@@ -140,10 +98,6 @@ int setup_apply(struct job *job, struct setup *setup, struct setup_way way, cons
 	job_add(job, credentials_distribute, setup, NULL, "Write the credentials file%s", ssh ? all : "");
 	if (ssh && !way.cib)
 		job_add(job, pcs_prepare, setup, NULL, "Prepare the nodes for pcs");
-	if (verifies)
-		job_add(job, certificates_make, &certificates, NULL, "Make TLS certificates in " CERTIFICATES_DIRECTORY "%s", all);
-	for (size_t i = 0; verifies && i < setup->nodes.count; i++)
-		ssl_ca_step_add(job, setup->nodes.items[i], &authority);
 	if (lines.creating)
 		job_add(job, lines_run, &create, NULL, "%s",
 			!way.cib		   ? "Create the cluster, and start it"

@@ -11,11 +11,6 @@
 
 static const char channel[] = SYSTOLE_MODULEDIR "/channel";
 
-const char *certificates_directory(const struct config *config)
-{
-	return config->certificates ? config->certificates : CERTIFICATES_DIRECTORY;
-}
-
 void authority_clear(struct authority *authority)
 {
 	secret_free(&authority->secret);
@@ -47,6 +42,9 @@ int authority_find(const struct words *nodes, struct authority *authority, struc
 		if (file_compare(nodes->items[i], authority->config, CERTIFICATE_CA, &authority->trusted, err) ||
 		    file_compare(nodes->items[i], authority->config, CERTIFICATE_CA_KEY, &authority->secret, err))
 			return -1;
+	/* The administrator's CA has taken the place of the cluster's, which now signs only the nodes' client certificates. */
+	if (authority->trusted && !certificates_trust(authority->trusted, authority->secret))
+		secret_free(&authority->secret);
 	return 0;
 }
 
@@ -85,19 +83,6 @@ int tls_library_check(const struct words *nodes, const struct config *config, st
 	return 0;
 }
 
-char *certificate_names_join(const char *names, const struct config *config)
-{
-	struct strbuf out = {0};
-	strbuf_add(&out, names);
-	for (const char *at = OR_EMPTY(config->certificate_names); *(at += strspn(at, " ,")); at += strcspn(at, " ,")) {
-		size_t length = strcspn(at, " ,");
-		_cleanup_free_ char *name = str_ndup(at, length - (at[length - 1] == '.'));
-		if (!str_in_list(out.text, name))
-			strbuf_addf(&out, " %s", name);
-	}
-	return strbuf_take(&out);
-}
-
 int certificate_make(const char *node, const char *names, struct authority *authority, struct error *err)
 {
 	_cleanup_free_ char *all = certificate_names_join(names, authority->config);
@@ -119,33 +104,16 @@ int certificate_inspect(const char *node, const char *address, struct authority 
 	return rc;
 }
 
-/* Returns the file that the node's ssl_ca names, or nothing. The caller frees. */
-static char *ssl_ca_find(const char *node, const struct config *config)
+enum tls database_tls(const struct database *database)
 {
-	char *file = NULL;
-	(void)remote_run(
-	    node, WORDS("authority_option", config->binary, config->config, OR_EMPTY(config->additional_parameters), config->datadir),
-	    &file, &(struct error){0});
-	return file;
-}
-
-static int ssl_ca_append(const struct job_step *step)
-{
-	const struct authority *authority = step->data;
-	const struct config *config = authority->config;
-	_cleanup_free_ char *file = ssl_ca_find(step->node, config),
-			    *ours = str_printf("%s/" CERTIFICATE_CA, certificates_directory(config));
-	struct error err = {0};
-	if (str_empty(file) || remote_run(step->node, WORDS("authority_append", file, ours, config->user), NULL, &err) == 0)
-		return 0;
-	return job_say("Not done: %s. Let ssl_ca name a file that also has %s, or MySQL cannot load a renewed certificate, and MariaDB's "
-		       "clients from 11.4 on cannot connect.",
-		       err.sentence, ours);
-}
-
-void ssl_ca_step_add(struct job *job, const char *node, struct authority *authority)
-{
-	_cleanup_free_ char *file = ssl_ca_find(node, authority->config);
-	if (!str_empty(file))
-		job_add(job, ssl_ca_append, authority, node, "Add the cluster's CA to the ssl_ca of %s, %s", node, file);
+	enum tls least = TLS_VERIFY;
+	bool is_known = false;
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		if (node->published.role == ROLE_WITNESS || !node->published.tls.known)
+			continue;
+		is_known = true;
+		if (node->published.tls.level < least)
+			least = node->published.tls.level;
+	}
+	return is_known ? least : TLS_OFF;
 }

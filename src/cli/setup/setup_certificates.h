@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "cli/job/job.h"
+#include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/setup/setup.h"
 
@@ -15,7 +16,8 @@ struct authority {
 	uint64_t inspected_until_s;  /* see certificate_inspect() */
 };
 
-const char *certificates_directory(const struct config *config);
+/* Returns the level that all running servers offer, which is what an unset parameter tls comes to. */
+enum tls database_tls(const struct database *database);
 void authority_clear(struct authority *authority);
 bool authority_is_foreign(const struct authority *authority);
 /* Reads the nodes' CA certificate and key into authority; each stays NULL if no node has it. Fails if two nodes have different ones. */
@@ -28,10 +30,5 @@ int tls_library_check(const struct words *nodes, const struct config *config, st
 int certificate_make(const char *node, const char *names, struct authority *authority, struct error *err);
 /* Checks that the other nodes would accept the node's certificate for that address, and stores its expiry in inspected_until_s. */
 int certificate_inspect(const char *node, const char *address, struct authority *authority, struct error *err);
-/* Adds a step that appends the cluster's CA to the node's ssl_ca, if its option files set one. */
-void ssl_ca_step_add(struct job *job, const char *node, struct authority *authority);
-
-/* Returns a list of names, followed by those of the parameter certificate_names. The caller frees. */
-char *certificate_names_join(const char *names, const struct config *config);
 
 #endif

@@ -89,7 +89,7 @@ static int parameters_choose(struct job *job, struct preparation *work)
 	_cleanup_(config_clear) struct config checked = {0};
 	const struct site_view *site = &job->database->site;
 	words_take(&work->parameters, str_printf("other_site=%s", job->request->other_address));
-	if (work->config.tls == TLS_VERIFY) {
+	if (work->config.tls == TLS_VERIFY || work->config.tls == TLS_UNSET) {
 		_cleanup_free_ char *names = certificate_names_join(work->address.host, &work->config);
 		words_take(&work->parameters, str_printf("certificate_names=%s", names));
 	}

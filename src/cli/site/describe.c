@@ -138,7 +138,8 @@ static void parameters_describe(const struct database *database, struct site_des
 	if (site_config_load(database, &config, &ignored))
 		return;
 	site->port = str_printf("%llu", (unsigned long long)config.port);
-	site->tls = str_dup(config.tls == TLS_VERIFY ? "verify" : config.tls ? "true" : "false");
+	static const char *const tls_values[] = {[TLS_OFF] = "false", [TLS_ENCRYPT] = "true", [TLS_VERIFY] = "verify"};
+	site->tls = str_dup(tls_values[config.tls == TLS_UNSET ? database_tls(database) : config.tls]);
 	site->credentials = str_dup(config.credentials);
 	site->certificates = str_dup(certificates_directory(&config));
 	site->binary = str_dup(config.binary);

@@ -6,7 +6,6 @@
 #include "cli/network/networks.h"
 #include "cli/query/other_site.h"
 #include "cli/upkeep/restart.h"
-#include "cli/upkeep/tls_steps.h"
 #include "cli/view/judge.h"
 #include "core/address/address_agents.h"
 #include "core/config/certificates.h"
@@ -41,15 +40,15 @@ static char *certificate_names(const struct job *job, const char *node, const st
 }
 
 /* Reads the nodes' CA into *authority. Refuses a node whose Systole lacks this command, an invalid certificate of an administrator's CA,
- * and making the cluster's first own CA while another CA is relied on. */
-static int authority_check(struct job *job, const struct words *nodes, struct authority *authority)
+ * and beginning to present certificates of the cluster's own CA while another CA is relied on. */
+static int authority_check(struct job *job, const struct words *nodes, struct authority *authority, bool is_presented)
 {
 	if (remote_run_each(nodes, WORDS("systole_require", "0.3.0"), &job->err) || authority_find(nodes, authority, &job->err))
 		return -1;
 	for (size_t i = 0; authority_is_foreign(authority) && i < nodes->count; i++)
 		if (certificate_inspect(nodes->items[i], node_address(job, nodes->items[i]), authority, &job->err))
 			return -1;
-	if (!authority->trusted && !authority->secret && own_authority_check(nodes, authority, &job->err))
+	if (!authority_is_foreign(authority) && !(is_presented && authority->secret) && own_authority_check(nodes, authority, &job->err))
 		return error_remedy(&job->err, "See \"With your own CA\" in the guide");
 	return 0;
 }
@@ -64,7 +63,6 @@ void certificate_add(struct job *job, const char *node, struct authority *author
 {
 	_cleanup_free_ char *own = certificate_names(job, node, authority), *names = certificate_names_join(own, authority->config);
 	job_add(job, certificate_renew, authority, node, "Make a certificate on %s, for: %s", node, names);
-	ssl_ca_step_add(job, node, authority);
 }
 
 static char *why_not_loaded(const struct job *job, const struct node_view *node)
@@ -138,19 +136,22 @@ int certificates_command(struct job *job)
 	_cleanup_(words_clear) struct words nodes = {0};
 	if (job_begin(job, JOB_UPKEEP) || config_load(job->database->parameters, &config, &job->err))
 		return -1;
-	bool reloads = config.certificates, verifies = config.tls == TLS_VERIFY;
+	bool by_default = config.tls == TLS_UNSET && database_tls(job->database) == TLS_VERIFY;
+	bool is_presented = config.certificates || by_default, reloads = is_presented, verifies = config.tls == TLS_VERIFY || by_default;
 	for (const struct node_view *node = job->database->nodes; node < job->database->nodes + job->database->count; node++) {
 		if ((node->why_not_allowed && node->stopped) || node_is_witness(node))
 			continue;
 		words_add_one(&nodes, node->name);
 		reloads = reloads && (!node->published.series || node->published.series >= SERIES_RELOADS);
 	}
-	if (!config.tls && tls_library_check(&nodes, &config, &job->err))
+	if (!verifies && config.tls != TLS_ENCRYPT && tls_library_check(&nodes, &config, &job->err))
 		return -1;
-	if (authority_check(job, &nodes, &authority) || (job->request->names && names_add_step(job, &authority, &config)))
+	if (authority_check(job, &nodes, &authority, is_presented) || (job->request->names && names_add_step(job, &authority, &config)))
 		return -1;
+	/* By default a server presents only a certificate of the cluster's CA, from its next start. */
+	verifies = verifies && !(by_default && authority_is_foreign(&authority));
 	certificates_add(job, &nodes, &authority, reloads);
-	words_add(&present.parameters, config.certificates ? "" : "certificates=" CERTIFICATES_DIRECTORY);
+	words_add(&present.parameters, is_presented ? "" : "certificates=" CERTIFICATES_DIRECTORY);
 	words_add(&verify.parameters, "tls=verify");
 	if (!verifies && job_is_at_standby(job) && other_site_check(job, &verify.parameters))
 		return -1;
@@ -160,7 +161,6 @@ int certificates_command(struct job *job)
 	verify.primary = present.successor;
 	if (!verifies && restart_add(job, &verify))
 		return -1;
-	require_tls_step_add(job, &config);
 	job_say("%s, in %s. %s",
 		authority_is_foreign(&authority) ? "The certificates of your CA are valid on all nodes"
 		: authority.secret		 ? "Each node gets a new certificate of the cluster's CA"

@@ -176,7 +176,7 @@ static struct verdict decide_monitor_up(const struct config *config, const struc
 		return v;
 	/* With nothing more urgent to do. */
 	if (facts->server.accounts_lapse == TRI_YES && !facts_disk_ill(facts))
-		return verdict_step(STEP_KEEP_ACCOUNTS, "one of Systole's accounts is locked, or its password would expire");
+		return verdict_step(STEP_KEEP_ACCOUNTS, "one of Systole's accounts is locked, would expire, or has the wrong REQUIRE");
 	struct verdict binlogs = decide_binlogs(config, facts);
 	return binlogs.step == STEP_NONE ? v : binlogs;
 }

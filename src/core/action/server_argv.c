@@ -52,8 +52,7 @@ static void argv_add_rivals(struct argv *argv, const struct user_options *option
 		argv_add_words(argv, "--plugin-load-add=semisync_master.so --plugin-load-add=semisync_slave.so");
 }
 
-static void argv_add_certificates(struct argv *argv, const struct config *config, const struct dialect *dialect,
-				  const struct user_options *options)
+static void argv_add_certificates(struct argv *argv, const struct config *config, const struct user_options *options)
 {
 	if (!config->certificates)
 		return;
@@ -63,9 +62,6 @@ static void argv_add_certificates(struct argv *argv, const struct config *config
 	 * not know only when the server sends it along. The user's may be for clients' certificates. */
 	if (!user_options_get(options, "ssl_ca"))
 		argv_add(argv, str_printf("--ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
-	/* CLONE checks the CA and no name: the agent's own session to the donor, just before, has done that. */
-	if (config->tls == TLS_VERIFY && dialect_statement(dialect, STATEMENT_CLONE))
-		argv_add(argv, str_printf("--loose-clone-ssl-ca=%s/" CERTIFICATE_CA, config->certificates));
 }
 
 static void argv_add_binlog(struct argv *argv, const struct config *config, const struct dialect *dialect,
@@ -108,7 +104,7 @@ char **server_argv(const struct config *config, const struct dialect *dialect, c
 	argv_add(&argv, str_printf("--server-id=%lu", server_id_choose(config, options)));
 	_cleanup_free_ char *by_table = option_arguments(dialect, options);
 	argv_add_words(&argv, by_table);
-	argv_add_certificates(&argv, config, dialect, options);
+	argv_add_certificates(&argv, config, options);
 	if (config->manage_events && scheduler_configured(config, dialect, options) == SCHEDULER_ON)
 		argv_add(&argv, str_dup("--event-scheduler=OFF"));
 	if (config->power_safe)
@@ -163,7 +159,7 @@ static bool is_incidental(const char *argument)
 					       "--rpl_semi_sync_slave_enabled=",
 					       "--replicate-same-server-id=",
 					       "--expire_logs_days=",
-					       "--binlog_expire_logs_"};
+					       "--binlog_expire_logs_", "--ssl-"};
 	for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++)
 		if (str_starts(argument, prefixes[i]))
 			return true;

@@ -1,6 +1,7 @@
 #include "core/config/certificates.h"
 
 #include <arpa/inet.h>
+#include <string.h>
 
 #include "base/str.h"
 #include "core/config/config.h"
@@ -9,9 +10,53 @@
 #define DAY_S 86400
 #define WARNED_DAYS 30
 
-char *certificates_ca(const struct config *config)
+#define PEM_BEGIN "-----BEGIN CERTIFICATE-----"
+#define PEM_END "-----END CERTIFICATE-----"
+
+const char *certificates_directory(const struct config *config)
 {
-	return config->tls == TLS_VERIFY ? str_printf("%s/" CERTIFICATE_CA, config->certificates) : NULL;
+	return config->certificates ? config->certificates : CERTIFICATES_DIRECTORY;
+}
+
+char *certificates_path(const struct config *config, const char *name)
+{
+	return str_printf("%s/%s", certificates_directory(config), name);
+}
+
+char *certificates_of(const char *text)
+{
+	struct strbuf out = {0};
+	for (const char *begin = text ? strstr(text, PEM_BEGIN) : NULL; begin; begin = strstr(begin + 1, PEM_BEGIN)) {
+		const char *end = strstr(begin + strlen(PEM_BEGIN), "-----");
+		if (end && str_starts(end, PEM_END))
+			strbuf_addf(&out, "%.*s" PEM_END "\n", (int)(end - begin), begin);
+	}
+	return strbuf_take(&out);
+}
+
+bool certificates_trust(const char *trusted, const char *authority)
+{
+	const char *line = authority ? strstr(authority, PEM_BEGIN) : NULL;
+	if (!line || !trusted)
+		return false;
+	line += strlen(PEM_BEGIN);
+	line += strspn(line, "\r\n");
+	/* Its first line has the serial number, and is the same with any kind of line end. */
+	_cleanup_free_ char *first = str_ndup(line, strcspn(line, "\r\n"));
+	return *first && strstr(trusted, first);
+}
+
+char *certificate_names_join(const char *names, const struct config *config)
+{
+	struct strbuf out = {0};
+	strbuf_add(&out, names);
+	for (const char *at = config->certificate_names ? config->certificate_names : ""; *(at += strspn(at, " ,")); at += strcspn(at, " ,")) {
+		size_t length = strcspn(at, " ,");
+		_cleanup_free_ char *name = str_ndup(at, length - (at[length - 1] == '.'));
+		if (!str_in_list(out.text, name))
+			strbuf_addf(&out, " %s", name);
+	}
+	return strbuf_take(&out);
 }
 
 char *certificate_warning(uint64_t until_s, uint64_t now_s)
@@ -19,7 +64,7 @@ char *certificate_warning(uint64_t until_s, uint64_t now_s)
 	uint64_t days = until_s > now_s ? (until_s - now_s) / DAY_S : 0;
 	if (days >= WARNED_DAYS)
 		return NULL;
-	return str_printf("the TLS certificate expires in %llu day%s: renew it, then run systole certificates --ssh",
+	return str_printf("the TLS certificate expires in %llu day%s: replace cert.pem and key.pem, or change the CA",
 			  (unsigned long long)days, days == 1 ? "" : "s");
 }
 

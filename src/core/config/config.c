@@ -138,6 +138,10 @@ static int param_store(const struct param *param, const char *value, struct conf
 		config->durability = DURABILITY_UNSET;
 		return 0;
 	}
+	if (param->offset == FIELD(tls) && !*value) {
+		config->tls = TLS_UNSET;
+		return 0;
+	}
 	if (param_parse(param, value, field, err))
 		return -1;
 	if (param->offset == FIELD(credentials) && !*value && config->instance.clone_max > 1)

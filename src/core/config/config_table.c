@@ -352,28 +352,29 @@ const struct param param_table[] = {
 		 "never reported."},
     {.name = "tls",
      .type = PARAM_TLS,
-     .fallback = "false",
+     .fallback = "",
      .offset = FIELD(tls),
-     .shortdesc = "Require TLS for replication",
-     .longdesc = "true: replication connections and copies are encrypted or fail, and no certificate is checked. verify: the other "
-		 "server's certificate must also come from a CA in ca.pem of the parameter certificates, and name that server. With "
-		 "either, the replication account is created so that it demands TLS."},
+     .shortdesc = "TLS between the nodes",
+     .longdesc = "Unset: the nodes make their own certificates, encrypt and verify, and only they can use the replication account. Where a "
+		 "server cannot do that, they do the next best, and systole says so. verify: a connection fails unless the other server's "
+		 "certificate comes from a CA in ca.pem of the parameter certificates, and names that server. Set it with your own CA. "
+		 "true: connections are encrypted or fail, and no server's certificate is checked. false: no TLS."},
     {.name = "certificates",
      .type = PARAM_PATH,
      .fallback = "",
      .offset = FIELD(certificates),
      .shortdesc = "Directory of the TLS certificates",
      .longdesc = "A directory with ca.pem, and this node's cert.pem and key.pem. The server presents that certificate, to clients too. "
-		 "Replaced files are checked and loaded within half a minute. systole certificates makes them. With tls=verify the "
-		 "default is " CERTIFICATES_DIRECTORY "."},
+		 "Replaced files are checked and loaded within seconds. Unless tls is false, the default is " CERTIFICATES_DIRECTORY
+		 ", where Systole makes the files."},
     {.name = "certificate_names",
      .type = PARAM_STRING,
      .fallback = "",
      .offset = FIELD(certificate_names),
      .reloadable = true,
      .shortdesc = "More names for the TLS certificates",
-     .longdesc = "DNS names or addresses that clients connect to, separated by blanks or commas. Every certificate that systole makes "
-		 "from now on is valid for them too. systole certificates --names sets this, and renews the certificates."},
+     .longdesc = "DNS names or addresses that clients connect to, separated by blanks or commas. The nodes renew their certificates "
+		 "with these names. systole certificates --names sets this too."},
     {.name = "on_role_change",
      .type = PARAM_PATH,
      .fallback = "",

@@ -242,6 +242,7 @@ const struct dialect dialect_mysql_8011 = {
 #define MYSQL_80_RECEIVER                                                                                       \
 	"CHANGE REPLICATION SOURCE TO SOURCE_HOST = {host}, SOURCE_PORT = {port:raw}, SOURCE_SSL = {tls:raw}, " \
 	"SOURCE_SSL_CA = {ca}, SOURCE_SSL_VERIFY_SERVER_CERT = {verify:raw}, "                                  \
+	"SOURCE_SSL_CERT = {client}, SOURCE_SSL_KEY = {client}, "                                               \
 	"GET_SOURCE_PUBLIC_KEY = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 0, SOURCE_HEARTBEAT_PERIOD = 0.5"
 
 /* Milliseconds are in the statement's own row, where the administrator has not switched those off. */
@@ -309,6 +310,7 @@ const struct dialect dialect_mysql_80 = {
 	    [STATEMENT_CLONE_DONOR] = "SET GLOBAL clone_valid_donor_list = {donor}",
 	    /* Each is for one of the two sides, of which only this one is asked. */
 	    [STATEMENT_CLONE_RATE] = "SET GLOBAL clone_max_data_bandwidth = {rate:raw}, GLOBAL clone_max_network_bandwidth = {rate:raw}",
+	    [STATEMENT_CLONE_TLS] = "SET GLOBAL clone_ssl_ca = {ca}, GLOBAL clone_ssl_cert = {client}, GLOBAL clone_ssl_key = {client}",
 	    [STATEMENT_CLONE] = "CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} {tls:raw}",
 	    [STATEMENT_CLONE_BESIDE] =
 		"CLONE INSTANCE FROM {user}@{host}:{port:raw} IDENTIFIED BY {password} DATA DIRECTORY = {directory} {tls:raw}",

@@ -158,8 +158,8 @@ static const struct {
 	"...\", \"FILE says skip_networking: ...\", \"... remove skip_networking from the server's options\"",
 	"The other nodes could not connect. The message says what to change."},
     [REASON_TLS_REQUIRED] = {"tls-required", SEVERITY_PROBLEM, TOPIC_OPTIONS,
-	"\"FILE says require_secure_transport=ON, and the nodes replicate without TLS: set tls=true\"",
-	"Set `tls=true`, or remove the line. Otherwise replicas are refused as if their password were wrong."},
+	"\"FILE says require_secure_transport=ON, and the nodes replicate without TLS: remove tls=false\"",
+	"Unset the parameter `tls`, or remove the line. Otherwise replicas are refused as if their password were wrong."},
     [REASON_CERTIFICATE] = {"certificate", SEVERITY_WARNING, TOPIC_OPTIONS,
 	"\"the TLS certificate expires in N days: ...\", \"the TLS certificate is not valid: ...\", \"restart pending: the server has the "
 	"old TLS certificate ...\", \"parameter certificates: FILE is not there: ...\"",

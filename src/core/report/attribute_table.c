@@ -32,6 +32,8 @@ const struct attribute_row attribute_rows[] = {
     [ATTRIBUTE_FIRST] = {"systole-%:first", .meaning =
 	"At the first start: the node's address, and 16 bits of an HMAC of the [replication] account, keyed with /etc/corosync/authkey."
 	" Without that key, differing passwords are reported only once a server refuses one"},
+    [ATTRIBUTE_HANDOVER] = {"systole-%:handover", .meaning =
+	"While [a new node asks for them](../how-to/tls.md#new-nodes): the CA and the passwords, encrypted with Corosync's key"},
     [ATTRIBUTE_DRILL] = {"systole-%:drill", .meaning = "The request of `systole drill` to the primary"},
     [ATTRIBUTE_RUN_ALONE] = {"systole-%-run-alone", .meaning = "The request of `systole run-alone` to the primary"},
     [ATTRIBUTE_ARCHIVE_NOW] = {"systole-%:archive-now", .meaning =

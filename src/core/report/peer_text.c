@@ -115,9 +115,10 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 	bool confirms = facts->local_role == ROLE_PRIMARY || (leaves_known && !facts_leaf(facts) && facts->promised > 0);
 	/* Its last one as the primary may have reached nobody before it became a leaf. */
 	bool own = str_equal(facts->record.primary, config->instance.node);
-	_cleanup_free_ char *record = confirms || own ? record_fields(&facts->record) : NULL, *rare = rare_fields(facts);
+	_cleanup_free_ char *record = confirms || own ? record_fields(&facts->record) : NULL, *rare = rare_fields(facts),
+			    *tls = tls_offer_format(&facts->tls);
 	return str_printf("v=1 role=%s epoch=%llu promised=%llu address=%s port=%llu server_id=%llu series=%llu data=%s%s%s%s%s%s%s"
-			  " default=majority systole=" PACKAGE_VERSION,
+			  " tls=%s default=majority systole=" PACKAGE_VERSION,
 			  role_name(role),
 			  (unsigned long long)(role != ROLE_PRIMARY	      ? 0
 					       : facts->opened_now == TRI_YES ? facts->promised
@@ -127,7 +128,7 @@ char *state_text(const struct config *config, const struct facts *facts, bool le
 			  facts->reads_before == TRI_YES ? " reads=yes" : "",
 			  standing_is_diverged(&standing) || server_met_incident(&facts->server) ? " diverged=yes" : "",
 			  facts->worker == TRI_YES || facts->detached == TRI_YES ? " worker=yes" : "",
-			  is_ill(config, facts) ? " ill=yes" : "", rare, record ? record : "");
+			  is_ill(config, facts) ? " ill=yes" : "", rare, record ? record : "", tls);
 }
 
 char *report_text(const struct facts *facts, const char *candidate)
@@ -198,6 +199,7 @@ void peer_state(struct peer_facts *peer, const struct fields *fields)
 	peer->loading = tri_of(str_equal(fields_get(fields, "loading"), "yes"));
 	str_set(&peer->channels, fields_get(fields, "channels"));
 	str_set(&peer->address, fields_get(fields, "address"));
+	peer->tls = tls_offer_parse(fields_get(fields, "tls"));
 	peer->assumes_adaptive = tri_of(!fields_get(fields, "default")); /* COMPAT 0.6.0: it lacks that field */
 	peer->released = tri_of(str_equal(fields_get(fields, "released"), "yes"));
 	if (peer->role != ROLE_WITNESS && (str_empty(peer->address) || peer->port == 0 || peer->port > 65535))

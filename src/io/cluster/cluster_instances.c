@@ -110,12 +110,11 @@ char *address_loose(xmlNode *configuration, const char *resource)
 	return name;
 }
 
-char *addresses_led(xmlNode *configuration, const char *resource)
+static char *addresses_list(xmlNode *configuration, const char *resource, const char *values)
 {
 	struct strbuf list = {0};
 	xmlXPathContext *xpath = addresses_look(configuration, resource);
-	/* No node sees an elastic IP: the provider translates it. */
-	xmlXPathObject *found = look(xpath, configuration, "$addresses[ancestor-or-self::*/@id=$led][@type!='awseip']/" ADDRESS_VALUE);
+	xmlXPathObject *found = look(xpath, configuration, values);
 	for (int i = 0; found && found->nodesetval && i < found->nodesetval->nodeNr; i++) {
 		xmlChar *value = xmlNodeGetContent(found->nodesetval->nodeTab[i]);
 		_cleanup_free_ char *ip = value ? str_ndup((const char *)value, strcspn((const char *)value, "/")) : NULL;
@@ -126,6 +125,17 @@ char *addresses_led(xmlNode *configuration, const char *resource)
 	xmlXPathFreeObject(found);
 	xmlXPathFreeContext(xpath);
 	return strbuf_take(&list);
+}
+
+char *addresses_led(xmlNode *configuration, const char *resource)
+{
+	/* No node sees an elastic IP: the provider translates it. */
+	return addresses_list(configuration, resource, "$addresses[ancestor-or-self::*/@id=$led][@type!='awseip']/" ADDRESS_VALUE);
+}
+
+char *addresses_all(xmlNode *configuration, const char *resource)
+{
+	return addresses_list(configuration, resource, "resources//primitive[" IS_ADDRESS "]/" ADDRESS_VALUE);
 }
 
 /* Appends a line for each primitive that an expression finds: what the expression `line` says of it. */

@@ -14,6 +14,7 @@ bool instance_unprobed(xmlNode *configuration, const char *resource, const char 
 char *address_loose(xmlNode *configuration, const char *resource);
 /* The addresses that go with the primary, with spaces between them; "": there are none. The caller frees. */
 char *addresses_led(xmlNode *configuration, const char *resource);
+char *addresses_all(xmlNode *configuration, const char *resource);
 /* Returns `places` of struct cluster_clone. The caller frees. */
 char *address_places(xmlNode *configuration, const char *resource);
 /* Returns the text of cluster_other_actions(), from the whole CIB. The caller frees. */

@@ -105,6 +105,7 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		message_put(reply, clone.places);
 		message_put(reply, clone.hazard);
 		message_put(reply, clone.halted ? "halted" : NULL);
+		message_put(reply, clone.addresses);
 		cluster_clone_clear(&clone);
 		return 0;
 	case OPERATION_ATTR_LOCAL:

@@ -78,6 +78,10 @@ static struct sql *prepare(const struct sql_target *target)
 	mysql_options(sql->mysql, MYSQL_OPT_MAX_ALLOWED_PACKET, &largest);
 	if (target->ca)
 		mysql_options(sql->mysql, MYSQL_OPT_SSL_CA, target->ca);
+	if (target->client) {
+		mysql_options(sql->mysql, MYSQL_OPT_SSL_CERT, target->client);
+		mysql_options(sql->mysql, MYSQL_OPT_SSL_KEY, target->client);
+	}
 	set_driver_options(sql->mysql, !target->socket && target->tls_required, target->ca != NULL);
 	logins_restrict(sql->mysql, target->refuses_sha2);
 	return sql;

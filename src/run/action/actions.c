@@ -102,6 +102,18 @@ static int datadir_check(const struct context *ctx, struct error *err)
 			     "parameter datadir: \"%.200s\" is not valid: expected an absolute path", given);
 }
 
+/* Writes the derived passwords into a new node's credentials file. Corosync may get another key, and the accounts keep theirs. */
+static int credentials_complete(const struct context *ctx, struct error *err)
+{
+	_cleanup_(secret_free) char *text = NULL;
+	if (!ctx->config.credentials || file_read_secret(ctx->config.credentials, 65536, &text, err) || !text)
+		return 0; /* it was read a moment ago */
+	_cleanup_(secret_free) char *derived = context_credentials_derived(ctx, text);
+	if (derived)
+		log_info("the empty passwords of %s are derived from Corosync's key", ctx->config.credentials);
+	return derived ? file_write_durably(ctx->config.credentials, derived, 0600, err) : 0;
+}
+
 static struct verdict start_server(struct context *ctx)
 {
 	const struct instance *in = &ctx->config.instance;
@@ -116,7 +128,7 @@ static struct verdict start_server(struct context *ctx)
 	struct verdict disk = disk_refusal(ctx);
 	if (disk.step != STEP_NONE)
 		return disk;
-	if (datadir_check(ctx, &err) || validate_patiently(ctx, &err) || datadir_judge(ctx, &err))
+	if (datadir_check(ctx, &err) || validate_patiently(ctx, &err) || credentials_complete(ctx, &err) || datadir_judge(ctx, &err))
 		return action_failed(&err);
 	if (property_keep(ctx, &err) || (in->clustered && lost_ask(ctx, &err)))
 		return action_failed(&err);

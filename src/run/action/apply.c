@@ -395,7 +395,7 @@ int apply(struct context *ctx, const struct facts *facts, const struct verdict *
 		ctx->last_session = 0; /* an event may have begun since writes were closed */
 		return events_stop(ctx, err);
 	case STEP_KEEP_ACCOUNTS:
-		return accounts_keep(ctx, err);
+		return accounts_keep(ctx, facts, err);
 	case STEP_UNTANGLE:
 		return appliers_untangle(ctx, err);
 	case STEP_CUT_OUTSIDERS:

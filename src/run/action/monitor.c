@@ -58,9 +58,11 @@
 #include "run/replication/acknowledgement.h"
 #include "run/replication/server_watch.h"
 #include "run/replication/site_watch.h"
+#include "run/server/accounts.h"
 #include "run/server/certificates.h"
 #include "run/server/server.h"
 #include "run/shown/shown.h"
+#include "run/tls/handover.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/group_commit.h"
 #include "run/traffic/throttle.h"
@@ -210,11 +212,13 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 		note_remove(ctx, NOTE_ESCAPED);
 	disconnected_note(ctx, facts);
 	/* Twice a minute, while all is well. */
-	if (facts->published != TRI_YES) {
+	if (facts->published != TRI_YES)
 		server_edits_note(ctx);
-		certificates_tend(ctx);
-	}
+	if (ctx->config.instance.interval_ms)
+		handover_tend(ctx, facts);
+	certificates_tend(ctx, facts);
 	if (facts->published != TRI_YES && ctx->config.instance.interval_ms) {
+		accounts_outsiders_note(ctx, facts);
 		server_arguments_note(ctx);
 		backup_needs_tend(ctx, facts);
 	}

@@ -117,8 +117,7 @@ static void settings_gather(const struct context *ctx, const struct verdict *ver
 	warnings->of[WARNING_PARAMETER] = str_dup(ctx->config.doubt);
 	warnings->of[ctx->shut_out ? WARNING_SHUT_OUT : WARNING_VARIABLE] = str_dup(ctx->contradiction);
 	warnings->of[WARNING_SYSVARS] = note_get(ctx, NOTE_SYSVARS);
-	if (ctx->config.certificates)
-		warnings->of[WARNING_CERTIFICATE] = note_get(ctx, NOTE_TLS_TROUBLE);
+	warnings->of[WARNING_CERTIFICATE] = note_get(ctx, NOTE_TLS_TROUBLE);
 	warnings->of[WARNING_LOGIN] = note_get(ctx, NOTE_DENIED);
 	if (ctx->config.instance.clustered && verdict->code == OCF_SUCCESS)
 		warnings->of[WARNING_RESTART] = str_dup(parameter_stale(ctx));

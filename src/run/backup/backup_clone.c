@@ -29,6 +29,7 @@
 #include "run/provision/files.h"
 #include "run/provision/keyring.h"
 #include "run/provision/scratch_server.h"
+#include "run/tls/peer_session.h"
 
 #define KEYRING_EMPTY_MAX 64 /* bytes of a keyring file without a key */
 
@@ -43,9 +44,12 @@ static int clone_run(struct context *ctx, const struct peer_facts *donor, const 
 	    context_do(ctx, STATEMENT_CLONE_RATE, err, "rate", limit, NULL) ||
 	    context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, NULL))
 		return -1;
+	const char *tls = clone_tls_prepare(ctx, donor, err);
+	if (!tls)
+		return -1;
 	ctx->answer_ms = COPY_DEADLINE_MS;
 	int rc = context_do(ctx, STATEMENT_CLONE_BESIDE, err, "user", account->user, "host", donor->address, "port", port, "password",
-			    account->password, "directory", data, "tls", ctx->config.tls ? "REQUIRE SSL" : "", NULL);
+			    account->password, "directory", data, "tls", tls, NULL);
 	ctx->answer_ms = answer_ms;
 	return rc;
 }

@@ -17,6 +17,7 @@
 #include "run/binlog/skipped.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
+#include "run/tls/peer_session.h"
 
 /* As the server says it when its applier tries again: only a copy mends that. */
 #define UNCOMMITTED "error 1950: its binary log counts a transaction that could not be written"

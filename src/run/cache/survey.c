@@ -6,6 +6,7 @@
 #include "io/clock.h"
 #include "run/compare/reads_counter.h"
 #include "run/node/store.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	ANSWER_MS = 5000,

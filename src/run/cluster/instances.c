@@ -43,7 +43,7 @@ static void clone_ask(struct context *ctx)
 	uint64_t limit_ms = clock_now_ms() + 2000;
 	if (cluster_clone(ctx->config.instance.resource, &clone, limit_ms < ctx->deadline_ms ? limit_ms : ctx->deadline_ms, &ctx->last))
 		return;
-	_cleanup_free_ char *first = clone.first, *led = clone.led;
+	_cleanup_free_ char *first = clone.first, *led = clone.led, *addresses = clone.addresses;
 	_cleanup_strbuf_ struct strbuf now = {0};
 	strbuf_addf(&now, "%llu%s", (unsigned long long)clone.instances, clone.notified ? "" : SILENT);
 	if (clone.loose)
@@ -55,7 +55,7 @@ static void clone_ask(struct context *ctx)
 	free(clone.places);
 	free(clone.hazard);
 	if (note_set(ctx, NOTE_FIRST, first ? first : "", &err) || note_set(ctx, NOTE_LED, led ? led : "", &err) ||
-	    note_set(ctx, NOTE_INSTANCES, now.text, &err))
+	    note_set(ctx, NOTE_ADDRESSES, addresses ? addresses : "", &err) || note_set(ctx, NOTE_INSTANCES, now.text, &err))
 		log_warning("%s", err.sentence);
 }
 

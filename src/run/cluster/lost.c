@@ -19,6 +19,7 @@
 #include "run/node/store.h"
 #include "run/node/workers.h"
 #include "run/system/corosync.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	KNOCK_MS = 300, /* short, because a start waits that long for each node that is off */

@@ -28,6 +28,7 @@
 #include "run/node/marks.h"
 #include "run/node/store.h"
 #include "run/system/corosync.h"
+#include "run/tls/peer_session.h"
 
 /* What one node says in one attribute; false when that is another resource's. */
 static bool peer_read(struct context *ctx, const char *suffix, const struct attr_value *said, struct facts *facts)

@@ -28,6 +28,7 @@
 #include "run/node/warmth.h"
 #include "run/node/workers.h"
 #include "run/system/systemctl.h"
+#include "run/tls/tls_mode.h"
 
 #define ASIDE_MAX 20 /* an attribute has no room for more */
 
@@ -85,9 +86,9 @@ static void notes_say(struct context *ctx, const struct facts *facts, bool renew
 			    *before = attribute_published(ctx, ATTRIBUTE_ARCHIVE);
 	_cleanup_free_ char *failure = archives ? note_get(ctx, NOTE_BACKUP_FAILURE) : NULL;
 	_cleanup_free_ char *upgrade = note_get(ctx, NOTE_UPGRADE_FAILURE), *keys = note_get(ctx, NOTE_KEYS),
-			    *power = note_get(ctx, NOTE_POWER_SAFETY);
+			    *power = note_get(ctx, NOTE_POWER_SAFETY), *tls = tls_shortfall(ctx, facts);
 	const char *late = fails && !status.primary ? why.sentence : NULL, *first = "";
-	const char *const notes[] = {delay, restart_pending(ctx), upgrade, late, behind_number(failure), behind_number(keys), power};
+	const char *const notes[] = {delay, restart_pending(ctx), upgrade, late, behind_number(failure), behind_number(keys), power, tls};
 	for (size_t i = 0; i < ARRAY_LENGTH(notes) && !*first; i++)
 		first = notes[i] ? notes[i] : "";
 	promotion_say(ctx, facts, renew);
@@ -129,8 +130,8 @@ void explain(struct context *ctx, const struct facts *facts, const struct verdic
 	notes_say(ctx, facts, renew);
 	_cleanup_free_ char *unready = facts->local_role == ROLE_REPLICA ? note_get(ctx, NOTE_REHEARSAL) : NULL;
 	attribute_publish(ctx, ATTRIBUTE_UNREADY, unready, renew);
-	_cleanup_free_ char *until = renew && ctx->config.certificates ? note_get(ctx, NOTE_TLS_UNTIL) : NULL;
-	if (renew)
+	_cleanup_free_ char *until = note_get(ctx, NOTE_TLS_UNTIL), *until_before = attribute_published(ctx, ATTRIBUTE_CERTIFICATE);
+	if (renew || !str_equal(until ? until : "", until_before))
 		attribute_publish(ctx, ATTRIBUTE_CERTIFICATE, until, true);
 	_cleanup_free_ char *asides = asides_list(ctx);
 	attribute_publish(ctx, ATTRIBUTE_ASIDE, asides, renew);

@@ -10,6 +10,7 @@
 #include "run/compare/results_store.h"
 #include "run/node/attributes.h"
 #include "run/node/store.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	ANSWER_MS = 2000,

@@ -6,6 +6,7 @@
 #include "core/dialect/dialect_mark.h"
 #include "core/dialect/dialect_text.h"
 #include "io/clock.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	CONNECT_MS = 2000,

@@ -14,6 +14,7 @@
 #include "run/node/store.h"
 #include "run/observe/position.h"
 #include "run/replication/acknowledgement.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	ANSWER_MS = 400,

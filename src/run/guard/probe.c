@@ -14,6 +14,7 @@
 #include "io/sql.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	FAILS_MS = 3500, /* without one success */

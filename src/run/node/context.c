@@ -9,7 +9,6 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
-#include "core/config/certificates.h"
 #include "core/config/config.h"
 #include "core/config/credentials.h"
 #include "core/config/instance.h"
@@ -26,6 +25,7 @@
 #include "io/proc.h"
 #include "io/sql.h"
 #include "run/node/store.h"
+#include "run/system/cluster_key.h"
 #include "run/system/units.h"
 
 static void deadlines_set(struct context *ctx)
@@ -52,6 +52,15 @@ static void next_credentials_read(struct context *ctx)
 	explicit_bzero(text, strlen(text));
 }
 
+char *context_credentials_derived(const struct context *ctx, const char *text)
+{
+	_cleanup_(credentials_clear) struct credentials parsed = {0};
+	/* A node that has run has had passwords, which need not be the derived ones. */
+	if (credentials_parse("", text, &parsed, &(struct error){0}) == 0 || note_exists(ctx, NOTE_PARAMETERS) != PRESENCE_NO)
+		return NULL;
+	return cluster_key_fill(text);
+}
+
 int context_read_credentials(struct context *ctx, struct error *err)
 {
 	_cleanup_free_ char *text = NULL;
@@ -68,7 +77,8 @@ int context_read_credentials(struct context *ctx, struct error *err)
 				     "credentials %s does not exist on this node: create it, readable for root only",
 				     ctx->config.credentials);
 	struct credentials parsed;
-	int rc = credentials_parse(ctx->config.credentials, text, &parsed, err);
+	_cleanup_(secret_free) char *derived = context_credentials_derived(ctx, text);
+	int rc = credentials_parse(ctx->config.credentials, derived ? derived : text, &parsed, err);
 	explicit_bzero(text, strlen(text));
 	if (rc)
 		return -1;
@@ -213,9 +223,8 @@ static enum sql_outcome session_open(const struct sql_target *target, uint64_t d
 	return outcome;
 }
 
-/* Of two passwords, the one that the server has taken is the account's from here on. */
-static enum sql_outcome session_open_as(struct account *account, struct sql_target *target, uint64_t deadline_ms, struct sql **ret,
-					struct error *err)
+enum sql_outcome session_open_as(struct account *account, struct sql_target *target, uint64_t deadline_ms, struct sql **ret,
+				 struct error *err)
 {
 	enum sql_outcome outcome = session_open(target, deadline_ms, ret, err);
 	if (outcome != SQL_DENIED || !account->other)
@@ -227,7 +236,7 @@ static enum sql_outcome session_open_as(struct account *account, struct sql_targ
 	return outcome;
 }
 
-static enum sql_outcome dialect_of_connection(struct context *ctx, struct error *err)
+enum sql_outcome dialect_of_connection(struct context *ctx, struct error *err)
 {
 	struct server_version version;
 	const char *info = sql_server_info(ctx->sql);
@@ -281,63 +290,6 @@ bool context_as_root(struct context *ctx)
 	return dialect_of_connection(ctx, &ignored) == SQL_OK;
 }
 
-const struct account *context_account(const struct context *ctx, const struct peer_facts *peer)
-{
-	return str_equal(peer->name, SITE_NAME) ? &ctx->credentials.site : &ctx->credentials.replication;
-}
-
-/* Goes by the program's name and not by the dialect, which may come from what another machine has said. */
-static bool program_is_mariadb(const struct context *ctx)
-{
-	_cleanup_free_ char *program = ctx->config.binary ? realpath(ctx->config.binary, NULL) : NULL;
-	return program && str_equal(basename(program), "mariadbd");
-}
-
-enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_facts *peer, uint64_t deadline_ms, struct sql **ret,
-				      struct error *err)
-{
-	struct account *account =
-	    context_account(ctx, peer) == &ctx->credentials.site ? &ctx->credentials.site : &ctx->credentials.replication;
-	_cleanup_free_ char *ca = certificates_ca(&ctx->config);
-	struct sql_target target = {.host = peer->address,
-				    .port = (unsigned int)peer->port,
-				    .user = account->user,
-				    .password = account->password,
-				    .tls_required = ctx->config.tls,
-				    .refuses_sha2 = program_is_mariadb(ctx),
-				    .ca = ca};
-	if (!target.user) {
-		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "no replication account is configured");
-		return SQL_DENIED;
-	}
-	enum sql_outcome outcome = session_open_as(account, &target, deadline_ms, ret, err);
-	if (outcome == SQL_DENIED && ctx->credentials.doubt)
-		error_wrap(err, "%s", ctx->credentials.doubt);
-	return outcome;
-}
-
-enum sql_outcome context_connect_follower(struct context *ctx, const struct follower *follower, uint64_t deadline_ms, struct error *err)
-{
-	const struct account *account = &ctx->credentials.followers;
-	_cleanup_free_ char *ca = certificates_ca(&ctx->config);
-	struct sql_target target = {.host = follower->host,
-				    .port = (unsigned int)follower->port,
-				    .user = account->user,
-				    .password = account->password,
-				    .tls_required = ctx->config.tls,
-				    .refuses_sha2 = program_is_mariadb(ctx),
-				    .ca = ca};
-	if (!target.user) {
-		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS,
-			      "credentials %s has no [followers] section: user= and password= of an account there are needed",
-			      ctx->config.credentials ? ctx->config.credentials : "");
-		return SQL_DENIED;
-	}
-	context_disconnect(ctx);
-	enum sql_outcome outcome = session_open(&target, deadline_ms, &ctx->sql, err);
-	return outcome == SQL_OK ? dialect_of_connection(ctx, err) : outcome;
-}
-
 static char *quote(void *context, const char *text)
 {
 	return sql_quote(context, text);
@@ -382,7 +334,7 @@ enum sql_outcome context_run_text(struct context *ctx, struct sql *sql, const ch
 	return outcome;
 }
 
-#define ARGS_MAX 8
+#define ARGS_MAX 9
 
 static size_t args_collect(va_list list, struct statement_arg args[ARGS_MAX])
 {

@@ -40,6 +40,7 @@
 #include "run/server/accounts.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
+#include "run/tls/tls_mode.h"
 
 static enum tri tri_presence(enum presence presence)
 {
@@ -235,6 +236,7 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		sources_observe(ctx, look & LOOK_PEERS, &facts);
 	if (ctx->config.instance.clustered && (look & LOOK_PEERS))
 		peers_observe(ctx, &facts);
+	tls_observe(ctx, &facts);
 	bool is_monitor = ctx->config.instance.interval_ms && !ctx->detached;
 	if (is_monitor && facts.peers_known == TRI_YES && !facts_primary(&facts))
 		peers_maintenance_observe(ctx, &facts);
@@ -266,7 +268,7 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 	if ((look & LOOK_BINLOGS) && due && facts.server.state == SERVER_UP && ctx->sql)
 		binlogs_observe(ctx, &facts.binlogs);
 	if ((look & LOOK_BINLOGS) && due && facts.server.state == SERVER_UP && ctx->sql && !facts_disk_ill(&facts))
-		facts.server.accounts_lapse = accounts_lapse(ctx);
+		facts.server.accounts_lapse = accounts_lapse(ctx, &facts);
 	if (ctx->reported) {
 		_cleanup_free_ char *now = report_text(&facts, ctx->config.instance.notify_promote);
 		facts.reported = tri_of(str_equal(now, ctx->reported));

@@ -13,6 +13,7 @@
 #include "run/node/store.h"
 #include "run/node/workers.h"
 #include "run/system/corosync.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	EVERY_MS = 45000,

@@ -5,6 +5,7 @@
 
 #include "base/parse.h"
 #include "io/clock.h"
+#include "run/tls/peer_session.h"
 
 #define LIMITED_LOCK PAGES_LOCK "-limited"
 /* The server writes any other character of a table's name as a code in the name of its file. */

@@ -40,6 +40,7 @@
 #include "run/server/datadir.h"
 #include "run/server/server.h"
 #include "run/server/server_options.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	FILES_MAX = 100000,  /* binary logs that are searched */

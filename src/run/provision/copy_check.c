@@ -16,6 +16,7 @@
 #include "run/provision/copy.h"
 #include "run/rows/row_copy.h"
 #include "run/rows/snapshot.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	ANSWER_MS = 600000, /* MariaDB opens every table for it */

@@ -10,7 +10,6 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
-#include "core/config/certificates.h"
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
@@ -27,6 +26,7 @@
 #include "run/replication/trust.h"
 #include "run/rows/snapshot.h"
 #include "run/server/datadir.h"
+#include "run/tls/peer_session.h"
 
 #define MARIADB_DUMP "/usr/bin/mariadb-dump"
 #define MARIADB_CLIENT "/usr/bin/mariadb"
@@ -84,9 +84,8 @@ static int mariadb_definitions(const struct context *ctx, const struct peer_fact
 		return -1;
 	_cleanup_free_ char *plugins = str_printf("--plugin-dir=%s", note_path(ctx, NOTE_LOGIN_PLUGINS_DIR));
 	_cleanup_free_ char *host = str_printf("--host=%s", donor->address),
-			    *port = str_printf("--port=%llu", (unsigned long long)donor->port), *ca = certificates_ca(&ctx->config),
-			    *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL,
-			    *secret = option_file(ANY_SERVER, remote->user, remote->password);
+			    *port = str_printf("--port=%llu", (unsigned long long)donor->port), *tls = dump_tls_options(ctx, donor),
+			    *secret = option_file(tls, remote->user, remote->password);
 	/* The accounts come with the tables of the mysql schema, and so do the routines: --routines would drop and create them once more,
 	 * and the DROP revokes all grants on them. */
 	const char *const argv[] = {MARIADB_DUMP,
@@ -103,9 +102,6 @@ static int mariadb_definitions(const struct context *ctx, const struct peer_fact
 				    "--hex-blob",
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
-				    ctx->config.tls ? "--ssl" : NULL,
-				    trusted,
-				    "--ssl-verify-server-cert", /* behind NULL where nothing is checked */
 				    NULL};
 	const struct proc_helper dump = {
 	    .argv = (char *const *)argv, .input = -1, .output = output, .secret = secret, .remote_port = (unsigned int)donor->port};

@@ -1,5 +1,4 @@
 #include "run/provision/dump_mysql.h"
-#include "core/config/certificates.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +13,7 @@
 #include "io/proc.h"
 #include "run/node/context.h"
 #include "run/provision/copy.h"
+#include "run/tls/peer_session.h"
 
 #define SED "/bin/sed"
 
@@ -44,8 +44,7 @@ int dump_mysql_definitions(const struct context *ctx, const struct peer_facts *d
 	const struct account *remote = context_account(ctx, donor);
 	_cleanup_free_ char *dump = program_path(ctx, "mysqldump"), *host = str_printf("--host=%s", donor->address),
 			    *port = str_printf("--port=%llu", (unsigned long long)donor->port),
-			    *secret = option_file("", remote->user, remote->password), *ca = certificates_ca(&ctx->config),
-			    *trusted = ca ? str_printf("--ssl-ca=%s", ca) : NULL;
+			    *tls = dump_tls_options(ctx, donor), *secret = option_file(tls, remote->user, remote->password);
 	/* The tables that are left out are each server's own, or are filled by the statements that make routines and events. */
 	const char *const from[] = {dump,
 				    "--defaults-file=@SECRET@",
@@ -68,10 +67,6 @@ int dump_mysql_definitions(const struct context *ctx, const struct peer_facts *d
 				    "--ignore-table=mysql.event",
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
-				    ca		      ? "--ssl-mode=VERIFY_IDENTITY"
-				    : ctx->config.tls ? "--ssl-mode=REQUIRED"
-						      : NULL,
-				    trusted,
 				    NULL};
 	const char *const filter[] = {SED, "-E", mending, NULL};
 	const struct proc_helper helpers[] = {

@@ -28,6 +28,7 @@
 #include "run/provision/keyring.h"
 #include "run/provision/scratch_server.h"
 #include "run/server/datadir.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	DONOR_MS = 90000, /* until the donor's next monitor has seen it; none runs while it is being promoted */

@@ -42,6 +42,7 @@
 #include "run/provision/files.h"
 #include "run/replication/cause.h"
 #include "run/server/datadir.h"
+#include "run/tls/peer_session.h"
 
 #define LITTLE (64ull << 20) /* bytes */
 #define CURRENT_TRIES 5
@@ -140,14 +141,15 @@ static int clone_from(struct context *ctx, const struct peer_facts *donor, struc
 			    *port = str_printf("%llu", (unsigned long long)donor->port);
 	uint64_t answer_ms = ctx->answer_ms;
 	copy_progress(ctx, 0, "copies from %s", donor->name);
-	if (context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) ||
+	const char *tls = clone_tls_prepare(ctx, donor, err);
+	if (!tls || context_do(ctx, STATEMENT_STOP_REPLICATION, err, NULL) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) ||
 	    clone_limit(ctx, err) || context_do(ctx, STATEMENT_CLONE_DONOR, err, "donor", listed, NULL) ||
 	    store_write_durably(ctx, ctx->filling_marker, FILLING_CLONED, err))
 		return -1;
 	ctx->answer_ms = COPY_DEADLINE_MS;
 	uint64_t began_ms = clock_now_ms();
 	enum sql_outcome outcome = context_run(ctx, ctx->sql, STATEMENT_CLONE, err, "user", account->user, "host", donor->address, "port",
-					       port, "password", account->password, "tls", ctx->config.tls ? "REQUIRE SSL" : "", NULL);
+					       port, "password", account->password, "tls", tls, NULL);
 	unsigned int number = sql_errno(ctx->sql);
 	ctx->answer_ms = answer_ms;
 	context_disconnect(ctx);

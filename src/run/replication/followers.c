@@ -22,6 +22,7 @@
 #include "run/node/store.h"
 #include "run/node/workers.h"
 #include "run/observe/observe_server.h"
+#include "run/tls/peer_session.h"
 
 #define AGAIN_MS 15000	  /* between two looks at one that is well, or not */
 #define ANSWER_MS 10000	  /* a statement on one; STOP REPLICA may take some seconds */

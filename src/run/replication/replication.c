@@ -7,7 +7,6 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
-#include "core/config/certificates.h"
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -31,6 +30,8 @@
 #include "run/observe/amnesia.h"
 #include "run/observe/observe_server.h"
 #include "run/replication/trust.h"
+#include "run/tls/peer_session.h"
+#include "run/tls/tls_mode.h"
 
 struct impatience {
 	const struct proc *server;
@@ -152,11 +153,12 @@ static int replicate(struct context *ctx, const struct facts *facts, const struc
 {
 	const struct account *account = account_for(ctx, peer);
 	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port),
-			    *delay = str_printf("%llu", (unsigned long long)delay_s), *ca = certificates_ca(&ctx->config);
+			    *delay = str_printf("%llu", (unsigned long long)delay_s);
+	_cleanup_(tls_files_clear) struct tls_files tls = tls_files_of(&ctx->config, tls_mode_to(ctx, peer));
 	if (context_do(ctx, STATEMENT_SET_SOURCE, err, "host", peer->address, "port", port, "user", account->user, "password",
-		       account->password, "tls", ctx->config.tls ? "1" : "0", "ca", ca ? ca : "", "verify", ca ? "1" : "0", "delay", delay,
-		       NULL))
+		       account->password, TLS_ARGUMENTS(tls), "delay", delay, NULL))
 		return -1;
+	tls_receiver_note(ctx, peer);
 	if (facts->server.has_source == TRI_NO && dialect_statement(ctx->dialect, STATEMENT_CLEAR_FILTERS))
 		(void)context_run(ctx, ctx->sql, STATEMENT_CLEAR_FILTERS, &(struct error){0}, NULL);
 	return context_do(ctx, STATEMENT_START_REPLICATION, err, "user", account->user, "password", account->password, NULL);
@@ -215,12 +217,13 @@ static bool applier_stays(const struct context *ctx, const struct facts *facts, 
 static int receiver_move(struct context *ctx, const struct facts *facts, const struct peer_facts *peer, struct error *err)
 {
 	const struct account *account = account_for(ctx, peer);
-	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port), *ca = certificates_ca(&ctx->config);
+	_cleanup_free_ char *port = str_printf("%llu", (unsigned long long)peer->port);
+	_cleanup_(tls_files_clear) struct tls_files tls = tls_files_of(&ctx->config, tls_mode_to(ctx, peer));
 	if ((facts->server.receiver != THREAD_STOPPED && replication_stop_receiver(ctx, facts, err)) ||
 	    semisync_for(ctx, facts, peer, err) ||
-	    context_do(ctx, STATEMENT_SET_RECEIVER, err, "host", peer->address, "port", port, "tls", ctx->config.tls ? "1" : "0", "ca",
-		       ca ? ca : "", "verify", ca ? "1" : "0", NULL))
+	    context_do(ctx, STATEMENT_SET_RECEIVER, err, "host", peer->address, "port", port, TLS_ARGUMENTS(tls), NULL))
 		return -1;
+	tls_receiver_note(ctx, peer);
 	return context_do(ctx, STATEMENT_START_RECEIVER, err, "user", account->user, "password", account->password, NULL);
 }
 

@@ -9,6 +9,7 @@
 #include "io/log.h"
 #include "run/cluster/peers.h"
 #include "run/replication/site_grant.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	CONNECT_MS = 2000,

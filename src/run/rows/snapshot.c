@@ -7,6 +7,7 @@
 #include "base/str.h"
 #include "core/dialect/dialect.h"
 #include "io/clock.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	CONNECT_MS = 10000,

@@ -5,15 +5,22 @@
 
 #include "base/error.h"
 #include "base/str.h"
+#include "core/config/certificates.h"
 #include "core/config/credentials.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_grants.h"
 #include "core/facts/facts.h"
 #include "core/facts/ownership.h"
+#include "core/facts/topology.h"
+#include "core/facts/witness.h"
+#include "io/clock.h"
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/marks.h"
+#include "run/node/store.h"
+#include "run/tls/peer_session.h"
+#include "run/tls/tls_mode.h"
 
 #define ACCOUNT_EXISTS 1396 /* the answer to CREATE USER */
 
@@ -33,6 +40,15 @@ static char *password_hash(struct context *ctx, const struct account *account, s
 	return hash;
 }
 
+/* Returns what a new account demands. Only a first start knows that it is the nodes who will use it: elsewhere the monitors add that. */
+static const char *require_clause(const struct context *ctx, const struct account *account)
+{
+	bool is_for_other_site = ctx->config.other_site.host && str_equal(account->user, ctx->credentials.site.user);
+	if (ctx->demands_certificates && !is_for_other_site)
+		return REQUIRE_NODE;
+	return ctx->config.tls == TLS_ENCRYPT || ctx->config.tls == TLS_VERIFY ? "REQUIRE SSL" : "";
+}
+
 static int account_create(struct context *ctx, const struct account *account, const char *host, const char *const *statements, bool renew,
 			  struct error *err)
 {
@@ -43,7 +59,7 @@ static int account_create(struct context *ctx, const struct account *account, co
 					     {"host", host},
 					     {"password", account->password},
 					     {"hash", hash},
-					     {"require", ctx->config.tls ? "REQUIRE SSL" : ""}};
+					     {"require", require_clause(ctx, account)}};
 	for (size_t i = 0; account->user && statements[i]; i++) {
 		enum sql_outcome outcome = context_run_text(ctx, ctx->sql, statements[i], args, ARRAY_LENGTH(args), err);
 		bool exists = i == 0 && outcome == SQL_REFUSED && sql_errno(ctx->sql) == ACCOUNT_EXISTS;
@@ -149,17 +165,78 @@ static enum sql_outcome lapsing(struct context *ctx, struct sql_rows *ret, struc
 			     name_of(&c->replication), "three", name_of(&c->site), NULL);
 }
 
-enum tri accounts_lapse(struct context *ctx)
+/* Returns the clause that an account for all hosts must get, or NULL if it is right as it is. */
+static const char *require_due(const struct context *ctx, const struct facts *facts, const struct account *account)
+{
+	enum tri wanted = tls_demand(ctx, facts, str_equal(account->user, ctx->credentials.site.user));
+	if (wanted == TRI_UNKNOWN)
+		return NULL;
+	enum account_demand demand = account_demand_ask(ctx, ctx->sql, account->user);
+	if (wanted == TRI_YES)
+		return demand == DEMAND_NO_CERTIFICATE ? REQUIRE_NODE : NULL;
+	return demand == DEMAND_NODE ? "REQUIRE NONE" : NULL;
+}
+
+static int require_keep(struct context *ctx, const struct facts *facts, const struct account *account, struct error *err)
+{
+	const char *clause = require_due(ctx, facts, account);
+	if (!clause)
+		return 0;
+	log_info("the account %s gets %s", account->user, clause);
+	return context_do(ctx, STATEMENT_ACCOUNT_REQUIRE, err, "user", account->user, "require", clause, NULL);
+}
+
+/* Counts the machines that replicate from a server with the replication account. */
+static size_t replicas_count(struct context *ctx, struct sql *sql)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	_cleanup_strbuf_ struct strbuf hosts = {0};
+	size_t count = 0;
+	(void)context_query(ctx, sql, STATEMENT_DUMPS, &rows, &(struct error){0}, NULL);
+	for (size_t i = 0; i < rows.rows; i++) {
+		const char *from = sql_value(&rows, i, "host"), *port = from ? strrchr(from, ':') : NULL;
+		_cleanup_free_ char *host = port ? str_ndup(from, (size_t)(port - from)) : str_dup(from);
+		if (!host || !str_equal(sql_value(&rows, i, "user"), ctx->credentials.replication.user) || str_in_list(hosts.text, host))
+			continue;
+		strbuf_addf(&hosts, "%s ", host);
+		count++;
+	}
+	return count;
+}
+
+#define PRIMARY_MS 700 /* an election would wait for this monitor */
+
+void accounts_outsiders_note(struct context *ctx, const struct facts *facts)
+{
+	const struct peer_facts *primary = facts->server.receiver == THREAD_RUNNING ? facts_primary(facts) : NULL;
+	struct sql *its = NULL;
+	if (!ctx->sql || !facts->tls.ca || facts->peers_known != TRI_YES)
+		return;
+	if (account_demand_ask(ctx, ctx->sql, ctx->credentials.replication.user) != DEMAND_NO_CERTIFICATE) {
+		note_remove(ctx, NOTE_TLS_OUTSIDER);
+		return;
+	}
+	if (primary)
+		(void)context_connect_peer(ctx, primary, clock_now_ms() + PRIMARY_MS, &its, &(struct error){0});
+	uint64_t other_nodes = ctx->config.instance.clone_max - witness_count(facts) - 1;
+	if (replicas_count(ctx, its ? its : ctx->sql) > other_nodes && note_exists(ctx, NOTE_TLS_OUTSIDER) == PRESENCE_NO)
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_TLS_OUTSIDER), "", NULL);
+	sql_close(its);
+}
+
+enum tri accounts_lapse(struct context *ctx, const struct facts *facts)
 {
 	struct sql_rows rows = {0};
 	struct error ignored;
 	enum tri lapse = !ctx->accounts_kept && lapsing(ctx, &rows, &ignored) == SQL_OK ? tri_of(rows.rows > 0) : TRI_UNKNOWN;
 	sql_rows_clear(&rows);
+	if (lapse == TRI_NO)
+		lapse = tri_of(require_due(ctx, facts, &ctx->credentials.replication) || require_due(ctx, facts, &ctx->credentials.site));
 	ctx->accounts_kept = lapse != TRI_YES;
 	return lapse;
 }
 
-int accounts_keep(struct context *ctx, struct error *err)
+int accounts_keep(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	struct sql_rows rows = {0};
 	ctx->accounts_kept = true;
@@ -171,6 +248,7 @@ int accounts_keep(struct context *ctx, struct error *err)
 				    sql_value(&rows, i, "host"), NULL);
 	}
 	sql_rows_clear(&rows);
+	failed = failed || require_keep(ctx, facts, &ctx->credentials.replication, err) || require_keep(ctx, facts, &ctx->credentials.site, err);
 	context_disconnect(ctx); /* a mark must be logged */
 	return failed ? -1 : 0;
 }
@@ -180,6 +258,7 @@ int bootstrap(struct context *ctx, const struct facts *facts, struct error *err)
 	/* A cluster that has had a primary works with both. */
 	if (!facts->record.epoch && (credentials_certain(&ctx->credentials, err) || anonymous_check(ctx, err)))
 		return -1;
+	ctx->demands_certificates = tls_demand(ctx, facts, false) == TRI_YES;
 	if (context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || accounts_grant(ctx, false, err))
 		return -1;
 	/* Now, while no commit waits: MySQL locks a schema that waits for its acknowledgement, and then no mark can be read. */

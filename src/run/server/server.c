@@ -169,6 +169,10 @@ static int launch(struct context *ctx, enum launch_as as, bool sandboxed, struct
 		    str_printf("--loose-%s_replication_account=%s", dialect_plugin_name(ctx->dialect), ctx->credentials.replication.user);
 		argv = argv_append(argv, account);
 	}
+	_cleanup_(serving_clear) struct serving serving = serving_prepare(ctx, &options);
+	_cleanup_(words_clear) struct words tls = serving_arguments(ctx, &serving);
+	for (size_t i = 0; i < tls.count; i++)
+		argv = argv_append(argv, tls.items[i]);
 	const struct proc_server server = {.argv = argv,
 					   .uid = uid,
 					   .gid = gid,
@@ -189,7 +193,7 @@ static int launch(struct context *ctx, enum launch_as as, bool sandboxed, struct
 	if (rc)
 		return rc;
 	parameters_launched(ctx);
-	certificates_loaded(ctx);
+	certificates_loaded(ctx, &serving);
 	_cleanup_free_ char *lines = origins_lines(&ctx->config);
 	(void)store_write(ctx, ctx->lines_file, lines, NULL);
 	store_remove(ctx->edited_file);

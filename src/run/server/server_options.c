@@ -21,8 +21,10 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/server/origins.h"
+#include "run/system/cluster_key.h"
 #include "run/system/confinement.h"
 #include "run/system/tmpdir.h"
+#include "run/tls/keys.h"
 
 /* What the user has said, in the file and then on the command line, where the last word counts. */
 int server_options(struct context *ctx, struct user_options *ret, struct error *err)
@@ -128,11 +130,16 @@ static int paths_check(const struct context *ctx, uid_t uid, struct error *err)
 static int certificates_there(const struct config *config, struct error *err)
 {
 	static const char *const names[] = {CERTIFICATE_CA, CERTIFICATE_FILE, CERTIFICATE_KEY};
-	for (size_t i = 0; config->certificates && i < ARRAY_LENGTH(names); i++) {
+	if (!config->certificates)
+		return 0;
+	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(config);
+	_cleanup_free_ char *key = cluster_key_path();
+	bool will_be_made = config->tls != TLS_OFF && ca.signs_servers && (ca.secret || key);
+	for (size_t i = 0; !will_be_made && i < ARRAY_LENGTH(names); i++) {
 		_cleanup_free_ char *path = str_printf("%s/%s", config->certificates, names[i]);
 		if (path_exists(path) != PRESENCE_YES)
 			return error_because(err, REASON_CERTIFICATE, OCF_ERR_ARGS,
-					     "parameter certificates: %s is not there: systole certificates --ssh", path);
+					     "parameter certificates: %s is not there: put it there, or unset the parameter", path);
 	}
 	return 0;
 }

@@ -170,6 +170,12 @@ bool confinement_apparmor_denies_directory(const char *binary, const char *direc
 	return profile && permission_ask("", profile, file, ACCESS_WRITE) == PERMISSION_DENIED;
 }
 
+bool confinement_apparmor_denies_reading(const char *binary, const char *path)
+{
+	_cleanup_free_ char *program = path_resolved(binary), *profile = profile_enforced("", program);
+	return profile && permission_ask("", profile, path, ACCESS_READ) == PERMISSION_DENIED;
+}
+
 int confinement_explain(const struct config *config, struct error *err)
 {
 	_cleanup_free_ char *denied = confinement_apparmor_denied(config);

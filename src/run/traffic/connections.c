@@ -13,6 +13,7 @@
 #include "run/cluster/permanent.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
+#include "run/tls/peer_session.h"
 #include "run/traffic/filter.h"
 
 enum {

@@ -6,6 +6,7 @@
 #include "base/str.h"
 #include "core/dialect/dialect.h"
 #include "io/clock.h"
+#include "run/tls/peer_session.h"
 
 #define WATCH_MS 1000 /* see rate_keep() */
 

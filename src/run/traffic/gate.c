@@ -10,6 +10,7 @@
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/tls/peer_session.h"
 
 enum {
 	LEAST_US = 4000, /* a shorter wait costs more than it does */

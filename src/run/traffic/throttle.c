@@ -24,6 +24,7 @@
 #include "run/node/store.h"
 #include "run/node/workers.h"
 #include "run/shown/shown.h"
+#include "run/tls/peer_session.h"
 #include "run/traffic/gate.h"
 
 enum {

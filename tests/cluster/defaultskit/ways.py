@@ -14,8 +14,6 @@ from upkeepkit.command import ends
 # As a site has them that comes from MHA, and has events.
 SITE_OPTIONS = "binlog_format = MIXED\nrelay_log_purge = 0\nevent_scheduler = ON\n"
 OWN_PARAMETERS = {"binary", "config", "additional_parameters"}      # the lab's files, and the address to listen on
-TLS_PARAMETERS = {"tls", "certificates"}
-TLS_VARIABLES = re.compile(r".*ssl.*")
 # These name a machine, or are state. The agent suspends the expiry at each start, so the one that it has stored is compared.
 STATE = re.compile(r"hostname|report_host|server_u?u?id|gtid_.*(pos|state|executed|purged|owned)|.*_log_file|log_slow_query_file|wsrep_node_name|"
                    r".*expire_logs.*|max_connections|binlog_.*commit_(wait|sync).*")
@@ -52,7 +50,7 @@ def parameters_set(lab):
 def parameters(lab):
     """Returns the resource's parameters in effect."""
     found = {**resources.defaults(lab.node(1).run([AGENT, "meta-data"], check=True).stdout), **parameters_set(lab)}
-    return {name: value for name, value in found.items() if name not in TLS_PARAMETERS}
+    return found
 
 
 def settings(lab):
@@ -61,7 +59,7 @@ def settings(lab):
     lab.wait_until(lambda: lab.node(primary).run("test -e /run/systole/db/events-resumed").ok, 10, "the primary to start its events")
     for node in lab.nodes:
         rows = [row for row in lab.sql(node, "SHOW GLOBAL VARIABLES") if len(row) > 1]      # a GTID set goes on in further lines
-        own = {name: value for name, *value in rows if not STATE.fullmatch(name) and not TLS_VARIABLES.fullmatch(name)}
+        own = {name: value for name, *value in rows if not STATE.fullmatch(name) and not name.startswith("clone_ssl_")}
         own["expiry"] = [node.run("cat /run/systole/db/expiry", check=True).stdout]
         for name, value in own.items():
             found.setdefault(("primary" if node.name == primary else "replica", name), set()).add("".join(value))
@@ -91,7 +89,7 @@ class Ways:
             self.remember(lab)
             nodes_up(lab, self.server)
             by_setup(lab, *words)
-            more = set(parameters_set(lab)) - OWN_PARAMETERS - TLS_PARAMETERS
+            more = set(parameters_set(lab)) - OWN_PARAMETERS
             check(not more, f"setup has set {sorted(more)}")
             expect_equal(self.reference[0], parameters(lab))
             expect_equal(self.reference[1], settings(lab))

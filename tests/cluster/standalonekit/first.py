@@ -18,7 +18,7 @@ def error_log_goes_on(lab):
 
 def one_dead_end(lab):
     for node in lab.nodes:
-        node.run(f"cp -p {CREDENTIALS} /root; sed -i 's/^password=.*/password=/' {CREDENTIALS}; echo bind-address=127.0.0.1 >> {LAB_CNF}", check=True)
+        node.run(f"cp -p {CREDENTIALS} /root; sed -i 's/^user=.*/user=/' {CREDENTIALS}; echo bind-address=127.0.0.1 >> {LAB_CNF}", check=True)
     lab.on_live_node("pcs property set stonith-enabled=false && pcs cluster cib /root/db.cib && "
                      f"pcs -f /root/db.cib resource create db ocf:systole:mysql binary={lab.flavour.daemon} config={LAB_CNF} "
                      "op stop timeout=120s on-fail=ignore promotable && "
@@ -26,7 +26,7 @@ def one_dead_end(lab):
     reason = shown(lab, BOTH)
     check("See: crm_resource --validate -r db." in reason, f"the way to the cures is cut off: {reason}")
     done = lab.node(1).run("crm_resource --validate -r db 2>&1")
-    check(not done.ok and "needs a password=" in done.stdout and "add --bind-address=*" in done.stdout, f"validate says: {done.stdout}")
+    check(not done.ok and "needs user=" in done.stdout and "add --bind-address=*" in done.stdout, f"validate says: {done.stdout}")
 
     for node in lab.nodes:
         node.run(f"cp -p /root/credentials {CREDENTIALS}", check=True)

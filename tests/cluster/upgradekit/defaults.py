@@ -10,6 +10,7 @@ from labkit import build
 from labkit.resources import CREDENTIALS, LAB_CNF
 from labkit.shell import read_text
 from standalonekit import recipes
+from tlskit import look as tls
 from topologykit import followers
 from upkeepkit import restarts
 from upkeepkit.command import ends, ready
@@ -70,23 +71,25 @@ class Defaults:
         recipes.create(lab, lines.replace("10.0.0.50", lab.vip))
         lab.wait_settled(60, failures_ok=True)
         lab.set_up_application()
-        self.use(lab)
+        self.use(lab, shares_account=True)
 
     def by_setup(self, lab):
         """That release's manual has a site with tables in /home set sandbox=false."""
         self.nodes_up(lab, self.since)
         ways.by_setup(lab, "--ssh", parameters="sandbox=false")
-        self.use(lab)
+        self.use(lab, shares_account=False)
 
-    def use(self, lab):
-        """Gives the cluster events, a table in /home, and two external replicas: with an account of their own, and with Systole's."""
+    def use(self, lab, shares_account):
+        """Gives the cluster events, a table in /home, and an external replica with an account of its own. A second one may have Systole's."""
         primary = wait_whole(lab)
         safe.events_create(lab)
         lab.sql(primary, f"CREATE DATABASE home; CREATE TABLE home.far (id INT PRIMARY KEY) DATA DIRECTORY = '{HOME}'; "
                          f"INSERT INTO home.far VALUES (1); {followers.ACCOUNT}")
         credentials = lab.node(1).run(["cat", CREDENTIALS], check=True).stdout
         first = follower(lab, 1, None, ("follower", "follower-password"))
-        self.followers = [first, follower(lab, 2, first, re.search(r"\[replication\]\nuser=(.*)\npassword=(.*)", credentials).groups())]
+        self.followers = [first]
+        if shares_account:
+            self.followers.append(follower(lab, 2, first, re.search(r"\[replication\]\nuser=(.*)\npassword=(.*)", credentials).groups()))
         for one in self.followers:
             one.start()
             one.follow()
@@ -148,6 +151,11 @@ class Defaults:
         ways.expect_equal(self.reference, ways.settings(lab))
         lab.wait_until(lambda: all(node.run(ARGUMENTS_CHECKED).ok for node in lab.nodes), 20, "each node to check its server's command line")
         check(not any(node.run(OUTDATED).ok for node in lab.nodes), "a node asks for another restart")
+        tls.expect_replication(lab, verified=True, certified=True)
+        if len(self.followers) > 1:
+            says(lab, 1, "an external replica logs in as systole_repl")
+        else:
+            tls.wait_demanded(lab, True)
         said = plain(systole(lab, 1)[1])
         check(ASKED not in said and "systole accounts" not in said, said)
 

@@ -6,6 +6,7 @@ from commandkit.ask import says, systole
 from durabilitykit.look import others
 from labkit.resources import LAB_CNF
 from rejoinkit.data import wait_refilled
+from tlskit.look import wait_demanded
 from versionskit.life import diverge_at_once
 
 from .command import ends, killed_at, moves, ready
@@ -98,9 +99,9 @@ def moved(lab):
         text = ends(lab, 2, 0, "Done", *RENEW)
     check(moves(trial.log) == 2, f"the role has moved {moves(trial.log)} times")
     expect_verified(lab)
-    lab.node(3).run(f"openssl verify -CAfile /etc/mysql/clients.pem {DIRECTORY}/cert.pem /var/tmp/cert.pem", check=True)
-    check(lab.sql(1, "SELECT ssl_type FROM mysql.user WHERE User = 'systole_repl'") == [["ANY"]], f"the account needs no TLS: {text}")
-    ends(lab, 1, 1, "ALTER USER `systole_repl`@'%' REQUIRE NONE;", "restart", "--yes", "--set", "tls=false")
+    trusted = lab.sql(3, "SELECT @@ssl_ca")[0][0]
+    lab.node(3).run(f"openssl verify -CAfile {trusted} {DIRECTORY}/cert.pem /var/tmp/cert.pem", check=True)
+    wait_demanded(lab, True)
     check(len({presented(lab, node) for node in lab.nodes}) == len(lab.nodes), "two nodes have one certificate")
     for node in lab.nodes:
         node.run("systole check | grep -i 'tls\\|ssl\\|certif'; test $? = 1", check=True)
@@ -145,10 +146,11 @@ def named(lab):
 
 
 def expires(lab):
-    """Its files are replaced, and no command is run."""
+    """Its files are replaced, and no command is run. Without the CA's key the node cannot renew them."""
     primary = verifying(lab)
     node = lab.node(others(lab, primary)[0])
-    node.run(f"cp {DIRECTORY}/ca.pem {THEIRS}/ours.pem; cp {DIRECTORY}/ca-key.pem {THEIRS}/ours.key", check=True)
+    node.run(f"cp {DIRECTORY}/ca.pem {THEIRS}/ours.pem; cp {DIRECTORY}/ca-key.pem {THEIRS}/ours.key; "
+             f"mv {DIRECTORY}/ca-key.pem {DIRECTORY}/client-ca-key.pem", check=True)
     issue(node, "ours", days=10)
     text = says(lab, primary, "the TLS certificate expires in 9 days")
     ends_at = dict(re.findall(EXPIRY, systole(lab, primary, "metrics")[1]))
@@ -168,7 +170,8 @@ def impostor(ca, name):
     def test(lab):
         primary = lab.node(verifying(lab))
         reload = "FLUSH LOCAL SSL" if lab.flavour.name == "mariadb" else "ALTER INSTANCE RELOAD TLS"
-        primary.run(f"cd {DIRECTORY}; cp ca.pem {THEIRS}/ours.pem; cp ca-key.pem {THEIRS}/ours.key; mkdir kept; cp -p cert.pem key.pem kept", check=True)
+        primary.run(f"cd {DIRECTORY}; cp ca.pem {THEIRS}/ours.pem; cp ca-key.pem {THEIRS}/ours.key; mkdir kept; cp -p cert.pem key.pem kept; "
+                    "cp -p ca-key.pem client-ca-key.pem; mv ca-key.pem kept", check=True)       # or the agent would renew the certificate
         with Trial(lab, expect_move=False) as trial:
             issue(primary, ca, name=name)
             lab.sql(primary, f"{reload}; SET GLOBAL general_log_file = '/var/log/mysql/logins-{ca}', GLOBAL general_log = ON")

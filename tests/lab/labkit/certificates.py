@@ -1,4 +1,4 @@
-"""The nodes' TLS certificates, made with the script and the program of `systole setup`."""
+"""The nodes' TLS certificates, for the agents that do not make them."""
 import concurrent.futures
 
 from .paths import PROJECT
@@ -6,6 +6,16 @@ from .shell import read_text
 
 DIRECTORY = "/etc/systole-tls"
 CHANNEL = "/usr/lib/systole/channel"
+
+
+def parameters(lab) -> dict[str, str]:
+    """Returns what the lab's resource says of TLS. An earlier release gets certificates and tls=verify, as its `systole setup` did it."""
+    wanted = lab.facts.get("tls")
+    if lab.database_nodes[0].run(["grep", "-qF", "self-sign", CHANNEL]).ok:
+        return {} if wanted or lab.flavour.yassl else {"tls": "false"}
+    if wanted:
+        make(lab)
+    return {"tls": "verify"} if wanted else {}
 
 
 def make(lab) -> None:

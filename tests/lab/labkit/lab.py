@@ -201,7 +201,7 @@ class Lab:
         no Corosync; binlog_disk: the binary logs have a disk of their own, which the faults of disks are about then.
         timing: of resources.TIMINGS, as `systole setup` gives it to a new cluster; fenced: there is a fencing device.
         old_kernel: in the nodes every system call that is newer than Linux 4.18 answers ENOSYS, and nft has no egress hook.
-        tls: resource() makes certificates and sets tls=verify, as `systole setup` does.
+        tls: False sets tls=false; see certificates.parameters().
         lived_in: set_up_application() adds the schema of lived_in.py.
         customised: the nodes have the names, the data directory and the option file of lived_in.py.
         initialised: resource() takes new data directories from a cache; False where the first start is the test.
@@ -466,9 +466,8 @@ class Lab:
     def resource(self, stateful=False, properties=None, stickiness=resources.STICKINESS, **params):
         """The recommended configuration: ocf:systole:mysql with more parameters, or ocf:pacemaker:Stateful."""
         spec = resources.STATEFUL if stateful else resources.systole(self.flavour, datadir=self.datadir)
-        if not stateful and self.facts.get("tls"):
-            certificates.make(self)
-            spec = spec.with_params(tls="verify")
+        if not stateful:
+            spec = spec.with_params(**certificates.parameters(self))
         if not stateful and self.facts.get("initialised"):
             initial_data.place(self)
         self.configure(spec.with_params(**params), properties, stickiness)

@@ -30,19 +30,3 @@ certificate_option() { { "$1" --defaults-file="$2" --print-defaults; printf %s "
 
 # Prints the path of the server $1 if it was built with yaSSL.
 yassl_server_print() { grep -ls _ZN5yaSSL "$(command -v "$1")" || :; }
-
-# Prints the path in the option ssl_ca, with the same arguments. A relative one lies in the data directory $4.
-authority_option() {
-	file=$(options=$("$1" --defaults-file="$2" --print-defaults) arguments=$3 option 'ssl[-_]ca')
-	case $file in '' | /*) printf %s "$file" ;; *) printf %s "$4/$file" ;; esac
-}
-
-# Appends the CAs in the file $2 to the file $1, unless it has the first already. Root writes only where the server's user $3
-# cannot have replaced the path, and never into the system's list, which all programs trust.
-authority_append() {
-	! grep -qF -e "$(grep -m 1 -A 1 'BEGIN CERTIFICATE' "$2" | tail -n 1)" "$1" || return 0
-	case $(realpath "$1") in /etc/ssl/certs/* | /etc/pki/ca-trust/* | /usr/*) refuse "$1 is among the system's CAs" ;; esac
-	writer=root
-	! namei --owners "$1" | awk 'NR > 1 && $2 != "root"' | grep -q . || writer=$3
-	{ echo; cat "$2"; } | setpriv --reuid "$writer" --regid "$(id -g "$writer")" --init-groups tee -a "$1" > /dev/null
-}

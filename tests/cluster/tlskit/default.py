@@ -1,0 +1,108 @@
+"""A cluster for which nobody has made a certificate or a password."""
+import re
+
+from suite import Trial, check, check_law
+from commandkit.ask import plain, says, systole
+from durabilitykit.look import others, wait_whole
+from labkit.resources import CREDENTIALS, LAB_CNF
+from rejoinkit.purge import standby
+from standalonekit import safe
+from upkeepkit.certificates import THEIRS, issue, presented, servers
+
+from .look import DIRECTORY, expect_replication, wait_demanded
+
+EMPTY_PASSWORDS = f"sed -i -e '/^.site/,$d' -e 's/^password=.*/password=/' {CREDENTIALS}"
+SECRETS = f"cat {CREDENTIALS} {DIRECTORY}/ca.pem {DIRECTORY}/ca-key.pem"
+
+
+def start(lab, prepare):
+    for node in lab.nodes:
+        node.run(prepare, check=True)
+    lab.resource()
+    lab.wait_settled(90, failures_ok=True)
+    lab.set_up_application()
+
+
+def all_agree(lab):
+    return len({node.run(SECRETS).stdout for node in lab.nodes}) == 1
+
+
+def derived(lab):
+    start(lab, EMPTY_PASSWORDS)
+    check(all_agree(lab), "the nodes have different passwords or CAs")
+    expect_replication(lab, verified=True, certified=True)
+    wait_demanded(lab, True)
+    for node in lab.nodes:
+        check_law(not node.run(f"setpriv --reuid mysql --regid mysql --clear-groups cat {DIRECTORY}/ca-key.pem").ok, "the server can read the CA's key")
+        check_law(not node.run(f"setpriv --reuid nobody --regid nogroup --clear-groups cat {DIRECTORY}/client.pem").ok, "anybody can be a node")
+    said = plain(systole(lab, 1)[1])
+    check(not re.search("encrypt|verif|certificate|restart", said), said)
+
+
+def renewed(lab):
+    """The primary's certificate is about to end, and the cluster gets another address."""
+    node = lab.node(wait_whole(lab))
+    before = servers(lab)
+    with Trial(lab, expect_move=False):
+        node.run(f"cp {DIRECTORY}/ca.pem {THEIRS}/ours.pem; cp {DIRECTORY}/ca-key.pem {THEIRS}/ours.key", check=True)
+        shown = presented(lab, node)
+        issue(node, "ours", days=10)
+        lab.wait_until(lambda: node.run(f"openssl x509 -in {DIRECTORY}/cert.pem -checkend 100000000").ok and presented(lab, node) != shown, 15,
+                       "the server to present a renewed certificate")
+        lab.on_live_node("pcs resource create other ocf:heartbeat:IPaddr2 ip=192.0.2.7 nic=lo --disabled")
+        verify = f"openssl s_client -starttls mysql -connect localhost:3306 -CAfile {DIRECTORY}/ca.pem -verify_ip 192.0.2.7 -verify_return_error"
+        lab.wait_until(lambda: all(one.run(verify + " < /dev/null").ok for one in lab.nodes), 20, "the certificates to name the address")
+        lab.on_live_node("pcs resource delete other")
+    check(servers(lab) == before, "a server was restarted")
+
+
+def joins(lab):
+    """A new machine takes a replica's place after Corosync's key has changed, so it derives other secrets than the cluster has."""
+    new = lab.node(others(lab, wait_whole(lab))[0])
+    with Trial(lab, expect_move=False):
+        lab.expect_restart(new)
+        standby(lab, new.name, True)
+        for node in lab.nodes:
+            node.run("echo another key of at least thirty-two characters > /etc/corosync/authkey", check=True)
+        new.run(f"find {lab.datadir} -mindepth 1 -delete; rm -r {DIRECTORY} /var/lib/systole/db /run/systole/db; {EMPTY_PASSWORDS}", check=True)
+        standby(lab, new.name, False)
+        lab.wait_until(lambda: all_agree(lab), 45, "the new node to have the cluster's secrets")
+        wait_whole(lab)
+    expect_replication(lab, verified=True, certified=True)
+    secrets = [*re.findall("password=(.+)", new.run(SECRETS).stdout), new.run(f"tail -3 {DIRECTORY}/ca-key.pem | head -1").stdout.strip()]
+    for node in lab.nodes:
+        found = node.run("grep -rlFf - /var/log/pacemaker /var/log/corosync /var/log/mysql /var/lib/pacemaker", stdin="\n".join(secrets)).stdout
+        check_law(not found, f"a secret is in {found}")
+
+
+def own_certificate(lab):
+    """Clients may rely on the certificate in the option file, so it stays."""
+    for node in lab.nodes:
+        issue(node, "company", to="/etc/mysql/own")
+    start(lab, f"printf '[mysqld]\\nssl_cert = /etc/mysql/own/cert.pem\\nssl_key = /etc/mysql/own/key.pem\\n' >> {LAB_CNF}")
+    expect_replication(lab, verified=False, certified=True)
+    for node in lab.nodes:
+        node.run(f"openssl s_client -starttls mysql -connect {node.name}:3306 -CAfile {THEIRS}/company.pem -verify_return_error < /dev/null", check=True)
+    says(lab, 1, "is not verified, because its option file has ssl_cert")
+    wait_demanded(lab, True)
+
+
+def without_key(lab):
+    start(lab, "sed -i -E 's/(crypto_(cipher|hash)): .*/\\1: none/' /etc/corosync/corosync.conf")
+    expect_replication(lab, verified=False, certified=False)
+    says(lab, 1, "is not verified, because Corosync has no key")
+
+
+def yassl(lab):
+    start(lab, EMPTY_PASSWORDS)
+    expect_replication(lab, verified=False, certified=False, encrypted=False)
+    says(lab, 1, "is not encrypted, because this server has yaSSL")
+
+
+FIRST = ("the nodes derive their passwords and their CA, and verify each other", derived)
+TESTS = [*safe.TESTS[:2],
+         ("a certificate is renewed before its end, and for a new address, without a restart", renewed),
+         ("a node that joins after a change of Corosync's key gets the cluster's secrets", joins)]
+NEXT_BEST = [("a certificate in the option file stays, and replication is encrypted", own_certificate),
+             ("without a key of Corosync, replication is encrypted", without_key)]
+YASSL = [("a server with yaSSL replicates without TLS, and systole says so", yassl)]
