@@ -45,6 +45,7 @@ UNIT_TESTS = \
 	tests/unit/test_enumerate_writes \
 	tests/unit/test_evidence \
 	tests/unit/test_server_error \
+	tests/unit/test_tls_offer \
 	tests/unit/test_explain \
 	tests/unit/test_facts \
 	tests/unit/test_fetch \
@@ -166,6 +167,7 @@ tests_unit_test_enumerate_writes_SOURCES = tests/unit/test_enumerate_writes.c $(
 tests_unit_test_enumerate_writes_LDADD = $(CORE_LDADD)
 tests_unit_test_evidence_LDADD = $(CORE_LDADD)
 tests_unit_test_server_error_LDADD = $(CORE_LDADD)
+tests_unit_test_tls_offer_LDADD = $(CORE_LDADD)
 tests_unit_test_explain_SOURCES = src/cli/term/fold.c src/cli/term/fold.h src/cli/commands/explain_words.c tests/unit/test_explain.c
 tests_unit_test_explain_LDADD = $(CORE_LDADD)
 tests_unit_test_facts_LDADD = $(CORE_LDADD)

@@ -118,7 +118,8 @@ static int pair_print(const struct pair *pair)
 static int authority_print(struct pair *own)
 {
 	int rc = gnutls_x509_crt_set_basic_constraints(own->certificate, 1, 0);
-	if (rc < 0 || (rc = gnutls_x509_crt_set_key_usage(own->certificate, GNUTLS_KEY_KEY_CERT_SIGN)) < 0 || (rc = pair_sign(own, own)) < 0)
+	if (rc < 0 || (rc = gnutls_x509_crt_set_key_usage(own->certificate, GNUTLS_KEY_KEY_CERT_SIGN)) < 0 ||
+	    (rc = pair_sign(own, own)) < 0)
 		return rc;
 	return pair_print(own);
 }

@@ -13,6 +13,7 @@
 #include "core/facts/facts.h"
 #include "io/cluster.h"
 #include "run/node/context.h"
+#include "run/tls/peer_session.h"
 
 static int fake_attr_query(const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err);
 static int fake_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err);

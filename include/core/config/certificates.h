@@ -12,7 +12,7 @@
 #define CERTIFICATE_FILE "cert.pem"
 #define CERTIFICATE_KEY "key.pem"
 /* These two are Systole's, whatever directory the parameter names. */
-#define CERTIFICATE_CLIENT CERTIFICATES_DIRECTORY "/client.pem"		   /* with its key: what the node logs in to the others with */
+#define CERTIFICATE_CLIENT CERTIFICATES_DIRECTORY "/client.pem"		      /* with its key: what the node logs in to the others with */
 #define CERTIFICATE_CLIENT_CA_KEY CERTIFICATES_DIRECTORY "/client-ca-key.pem" /* signs that where the CA is the administrator's */
 #define CERTIFICATE_CLIENT_NAME "Systole node"
 /* The clause of an account that only nodes can use. It names no issuer, so it holds through a change of the CA, and in a restored copy. */

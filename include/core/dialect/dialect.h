@@ -98,7 +98,7 @@ enum statement {
 	STATEMENT_RELOAD_TLS,	      /* NULL: it reads its certificate only when it starts */
 	STATEMENT_SET_SOURCE,	      /* {host} {port} {user} {password} {tls} {ca} {verify} {client} {delay} */
 	STATEMENT_START_REPLICATION,  /* {user} {password} */
-	STATEMENT_SET_RECEIVER,	      /* {host} {port} {tls} {ca} {verify} {client}: while the applier runs; NULL where it must be stopped for that */
+	STATEMENT_SET_RECEIVER, /* {host} {port} {tls} {ca} {verify} {client}: while the applier runs; NULL where it must be stopped for that */
 	STATEMENT_START_RECEIVER,     /* {user} {password} */
 	STATEMENT_STOP_RECEIVER,
 	STATEMENT_START_APPLIER,

@@ -48,8 +48,7 @@
 				   "plugin_type IN ('STORAGE ENGINE', 'AUTHENTICATION', 'FTPARSER', 'DATA TYPE', 'FUNCTION')",         \
 	[STATEMENT_SITE_ROUTINE_GRANTS] = "SELECT COUNT(*) AS found FROM mysql.procs_priv",                                            \
 	[STATEMENT_SITE_FORMAT] = "SELECT NULLIF(@@GLOBAL.binlog_format, 'ROW') AS found",                                             \
-	[STATEMENT_OWN_ACCOUNT] = "SHOW CREATE USER CURRENT_USER",                                                                     \
-	[STATEMENT_ACCOUNT_SHOW] = "SHOW CREATE USER {user}@'%'",                                                                      \
+	[STATEMENT_OWN_ACCOUNT] = "SHOW CREATE USER CURRENT_USER", [STATEMENT_ACCOUNT_SHOW] = "SHOW CREATE USER {user}@'%'",           \
 	[STATEMENT_ACCOUNT_REQUIRE] = "ALTER USER {user}@'%' {require:raw}",                                                           \
 	[STATEMENT_SITE_MEMORY] =                                                                                                      \
 	    "SELECT GROUP_CONCAT(table_schema, '.', table_name SEPARATOR ', ') AS found " SITE_TABLES "engine = 'MEMORY'"

@@ -18,7 +18,7 @@ struct tls_files {
 struct tls_files tls_files_of(const struct config *config, struct tls_mode mode);
 void tls_files_clear(struct tls_files *files);
 /* The arguments {tls}, {verify}, {ca} and {client} of a statement. */
-#define TLS_ARGUMENTS(files) \
+#define TLS_ARGUMENTS(files)                                                                                                 \
 	"tls", (files).required ? "1" : "0", "verify", (files).ca ? "1" : "0", "ca", (files).ca ? (files).ca : "", "client", \
 	    (files).client ? (files).client : ""
 

@@ -125,7 +125,8 @@ static int old_catch_up(struct survey *survey)
 		if (!has_instance(survey, i))
 			continue;
 		if (!follows && !gtid_set_contains(old->facts.executed, survey->seen.servers[i].facts.executed) &&
-		    outside_follow(link, survey->links[i], survey->seen.servers[i].name, survey->config.port, &link->credentials.replication, err))
+		    outside_follow(link, survey->links[i], survey->seen.servers[i].name, survey->config.port,
+				   &link->credentials.replication, err))
 			return error_wrap(err, "%s", old->name);
 		if (catch_up_wait(survey, OLD, i, ARRIVAL_MS) || server_observe(survey, OLD))
 			return -1;

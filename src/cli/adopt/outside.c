@@ -131,7 +131,8 @@ static int semisync_off(struct context *link, struct error *err)
 	return 0;
 }
 
-int outside_follow(struct context *link, const struct context *source, const char *host, uint64_t port, const struct account *account, struct error *err)
+int outside_follow(struct context *link, const struct context *source, const char *host, uint64_t port, const struct account *account,
+		   struct error *err)
 {
 	_cleanup_(server_facts_clear) struct server_facts now = {0};
 	if (context_do(link, STATEMENT_STOP_CHANNELS, err, NULL) || semisync_off(link, err) || outside_observe(link, &now, err))

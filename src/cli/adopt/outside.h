@@ -28,7 +28,8 @@ int outside_open(struct context *link, struct error *err);
 int outside_mark(struct context *link, const char *name, uint64_t above, bool always, struct error *err);
 /* Makes a read-only server replicate from host in place of any earlier source, switches its semi-sync off, and sets slave_net_timeout. It
  * does not wait. The source's certificate is not verified, even with tls=verify. */
-int outside_follow(struct context *link, const struct context *source, const char *host, uint64_t port, const struct account *account, struct error *err);
+int outside_follow(struct context *link, const struct context *source, const char *host, uint64_t port, const struct account *account,
+		   struct error *err);
 /* Gives the primary the account systole_follower with a new password, makes the read-only replica replicate from host with it, and waits
  * until it has caught up. Fails after 30 s without progress. */
 int outside_attach(struct context *replica, struct context *primary, const char *host, uint64_t port, struct error *err);

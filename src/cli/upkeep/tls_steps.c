@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "cli/job/remote.h"
 #include "cli/query/gather.h"
 #include "cli/view/judge.h"
 #include "core/dialect/dialect_text.h"
-#include "cli/job/remote.h"
 
 int plain_replication_check(struct job *job)
 {

@@ -159,7 +159,8 @@ static bool is_incidental(const char *argument)
 					       "--rpl_semi_sync_slave_enabled=",
 					       "--replicate-same-server-id=",
 					       "--expire_logs_days=",
-					       "--binlog_expire_logs_", "--ssl-"};
+					       "--binlog_expire_logs_",
+					       "--ssl-"};
 	for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++)
 		if (str_starts(argument, prefixes[i]))
 			return true;

@@ -50,7 +50,8 @@ char *certificate_names_join(const char *names, const struct config *config)
 {
 	struct strbuf out = {0};
 	strbuf_add(&out, names);
-	for (const char *at = config->certificate_names ? config->certificate_names : ""; *(at += strspn(at, " ,")); at += strcspn(at, " ,")) {
+	for (const char *at = config->certificate_names ? config->certificate_names : ""; *(at += strspn(at, " ,"));
+	     at += strcspn(at, " ,")) {
 		size_t length = strcspn(at, " ,");
 		_cleanup_free_ char *name = str_ndup(at, length - (at[length - 1] == '.'));
 		if (!str_in_list(out.text, name))

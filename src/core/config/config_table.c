@@ -192,10 +192,11 @@ const struct param param_table[] = {
      .at_start = true,
      .reloadable = true,
      .shortdesc = "Protect the system from the server",
-     .longdesc = "Where systemd runs, /usr, /boot and /etc are read-only for the server, and /home, /root and /run/user are hidden, as in "
-		 "MariaDB's own unit. A directory that the server needs for its tables, or by a parameter or an option, is exempt. A change "
-		 "takes effect at the server's next start. Unset, a server that cannot start in this way starts without the protection, and "
-		 "so does the second server of a backup or restore where the system permits no namespaces. Set to true, neither starts."},
+     .longdesc =
+	 "Where systemd runs, /usr, /boot and /etc are read-only for the server, and /home, /root and /run/user are hidden, as in "
+	 "MariaDB's own unit. A directory that the server needs for its tables, or by a parameter or an option, is exempt. A change "
+	 "takes effect at the server's next start. Unset, a server that cannot start in this way starts without the protection, and "
+	 "so does the second server of a backup or restore where the system permits no namespaces. Set to true, neither starts."},
     {.name = "disk_timeout",
      .type = PARAM_DURATION,
      .fallback = "4s",

@@ -312,8 +312,8 @@ static int tls_check(const struct config *config, const struct user_options *opt
 {
 	bool required = false;
 	const char *value = user_options_get(options, "require_secure_transport");
-	if (config->tls != TLS_OFF || (config->instance.clone_max < 2 && !config->other_site.host) || !value || !parse_bool(value, &required) ||
-	    !required)
+	if (config->tls != TLS_OFF || (config->instance.clone_max < 2 && !config->other_site.host) || !value ||
+	    !parse_bool(value, &required) || !required)
 		return 0;
 	return error_because(err, REASON_TLS_REQUIRED, OCF_ERR_ARGS,
 			     "%s says require_secure_transport=%.64s, and the nodes replicate without TLS: remove tls=false",

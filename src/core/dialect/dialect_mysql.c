@@ -279,10 +279,10 @@ const struct dialect dialect_mysql_80 = {
 		"Dump GTID', 'Daemon') AND SUBSTRING_INDEX(name, '_', 1) NOT IN ('thread/sql/replica', 'thread/sql/slave')",
 	    /* A replica that will acknowledge says so in a variable of its session. */
 	    [STATEMENT_DUMPS] = MYSQL_DUMPS("") MYSQL_IS_DUMP,
-	    [STATEMENT_WATCH] = MYSQL_DUMPS(", IF(" MYSQL_IS_DUMP ", NULL, IF(" MYSQL_AWAITS ", t.processlist_state, '')) AS awaited, "
-					    "t.processlist_time AS seconds")
-		"t.processlist_command <> 'Sleep' AND (" /* one comparison dismisses most sessions */
-		MYSQL_IS_DUMP " OR " MYSQL_AWAITS " OR " LASTS("t.processlist_command", "t.processlist_time", "t.processlist_state") ")",
+	    [STATEMENT_WATCH] = MYSQL_DUMPS(
+		", IF(" MYSQL_IS_DUMP ", NULL, IF(" MYSQL_AWAITS ", t.processlist_state, '')) AS awaited, "
+		"t.processlist_time AS seconds") "t.processlist_command <> 'Sleep' AND (" /* one comparison dismisses most sessions */
+	    MYSQL_IS_DUMP " OR " MYSQL_AWAITS " OR " LASTS("t.processlist_command", "t.processlist_time", "t.processlist_state") ")",
 	    /* SHOW STATUS would first copy all rows into a temporary table, and takes no time limit. Every account may read this table. */
 	    [STATEMENT_SEMISYNC_STATUS] = "SELECT variable_name AS Variable_name, variable_value AS Value FROM "
 					  "performance_schema.session_status WHERE variable_name LIKE 'Rpl\\_semi\\_sync\\_%'",
@@ -317,9 +317,8 @@ const struct dialect dialect_mysql_80 = {
 	    [STATEMENT_CLONE_LOSES] = MYSQL_CLONE_LOSES,
 	    [STATEMENT_XA_DETACHED] = "SELECT trx_id FROM information_schema.innodb_trx WHERE trx_mysql_thread_id = 0 AND "
 				      "trx_rows_modified > 0 LIMIT 1",
-	    [STATEMENT_SKIP_GTIDS] =
-		"SET GLOBAL gtid_purged = CONCAT('+', @@server_uuid, ':{first:raw}-{number:raw},', "
-		"GTID_SUBTRACT({set}, CONCAT(@@server_uuid, ':1-{number:raw},', @@GLOBAL.gtid_executed)))",
+	    [STATEMENT_SKIP_GTIDS] = "SET GLOBAL gtid_purged = CONCAT('+', @@server_uuid, ':{first:raw}-{number:raw},', "
+				     "GTID_SUBTRACT({set}, CONCAT(@@server_uuid, ':1-{number:raw},', @@GLOBAL.gtid_executed)))",
 	    [STATEMENT_CLONE_PROGRESS] =
 		"SELECT FLOOR(100 * SUM(data) / GREATEST(SUM(estimate), 1)) AS percent FROM performance_schema.clone_progress",
 	    ADOPT_MYSQL_80,

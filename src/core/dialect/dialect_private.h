@@ -191,7 +191,8 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 	[STATEMENT_XA_PREPARED] = "XA RECOVER",                                                                                 \
 	[STATEMENT_XA_ENDED] = "SHOW GLOBAL STATUS WHERE variable_name IN ('Com_xa_commit', 'Com_xa_rollback')"
 
-#define MASTER_TLS "MASTER_SSL = {tls:raw}, MASTER_SSL_CA = {ca}, MASTER_SSL_VERIFY_SERVER_CERT = {verify:raw}, " \
+#define MASTER_TLS                                                                                     \
+	"MASTER_SSL = {tls:raw}, MASTER_SSL_CA = {ca}, MASTER_SSL_VERIFY_SERVER_CERT = {verify:raw}, " \
 	"MASTER_SSL_CERT = {client}, MASTER_SSL_KEY = {client}"
 
 /* By InnoDB's statistics, for which no table is opened and no privilege on it is needed. */

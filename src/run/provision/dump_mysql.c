@@ -43,8 +43,8 @@ int dump_mysql_definitions(const struct context *ctx, const struct peer_facts *d
 	bool triggers = part == DUMP_TRIGGERS;
 	const struct account *remote = context_account(ctx, donor);
 	_cleanup_free_ char *dump = program_path(ctx, "mysqldump"), *host = str_printf("--host=%s", donor->address),
-			    *port = str_printf("--port=%llu", (unsigned long long)donor->port),
-			    *tls = dump_tls_options(ctx, donor), *secret = option_file(tls, remote->user, remote->password);
+			    *port = str_printf("--port=%llu", (unsigned long long)donor->port), *tls = dump_tls_options(ctx, donor),
+			    *secret = option_file(tls, remote->user, remote->password);
 	/* The tables that are left out are each server's own, or are filled by the statements that make routines and events. */
 	const char *const from[] = {dump,
 				    "--defaults-file=@SECRET@",

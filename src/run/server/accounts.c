@@ -248,7 +248,8 @@ int accounts_keep(struct context *ctx, const struct facts *facts, struct error *
 				    sql_value(&rows, i, "host"), NULL);
 	}
 	sql_rows_clear(&rows);
-	failed = failed || require_keep(ctx, facts, &ctx->credentials.replication, err) || require_keep(ctx, facts, &ctx->credentials.site, err);
+	failed =
+	    failed || require_keep(ctx, facts, &ctx->credentials.replication, err) || require_keep(ctx, facts, &ctx->credentials.site, err);
 	context_disconnect(ctx); /* a mark must be logged */
 	return failed ? -1 : 0;
 }

@@ -61,7 +61,8 @@ static void answer_tend(struct context *ctx, const struct facts *facts)
 			answer(ctx, facts->peers[i].name);
 			return;
 		}
-	if (note_exists(ctx, NOTE_TLS_ANSWERED) == PRESENCE_YES && attribute_set(ctx, ATTRIBUTE_HANDOVER, NULL, ctx->deadline_ms, &ctx->last) == 0)
+	if (note_exists(ctx, NOTE_TLS_ANSWERED) == PRESENCE_YES &&
+	    attribute_set(ctx, ATTRIBUTE_HANDOVER, NULL, ctx->deadline_ms, &ctx->last) == 0)
 		note_remove(ctx, NOTE_TLS_ANSWERED);
 }
 

@@ -32,7 +32,8 @@ struct cluster_ca cluster_ca_read(const struct config *config)
 {
 	struct cluster_ca ca = {0};
 	bool is_default = str_equal(certificates_directory(config), CERTIFICATES_DIRECTORY);
-	bool is_empty = directory_lacks(config, CERTIFICATE_CA) && directory_lacks(config, CERTIFICATE_FILE) && directory_lacks(config, CERTIFICATE_KEY);
+	bool is_empty = directory_lacks(config, CERTIFICATE_CA) && directory_lacks(config, CERTIFICATE_FILE) &&
+			directory_lacks(config, CERTIFICATE_KEY);
 	bool is_ours = !directory_lacks(config, CERTIFICATE_CA_KEY) || (is_default && is_empty);
 	ca.path = is_ours ? certificates_path(config, CERTIFICATE_CA_KEY) : str_dup(CERTIFICATE_CLIENT_CA_KEY);
 	ca.secret = store_read(ca.path, PEM_MAX);
@@ -145,8 +146,8 @@ int keys_provide(const struct context *ctx, struct error *err)
 int cluster_ca_replace(const struct context *ctx, const char *secret, const char *trusted, struct error *err)
 {
 	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(&ctx->config);
-	_cleanup_free_ char *ca_file = certificates_path(&ctx->config, CERTIFICATE_CA), *file = certificates_path(&ctx->config, CERTIFICATE_FILE),
-			    *own = certificates_of(secret);
+	_cleanup_free_ char *ca_file = certificates_path(&ctx->config, CERTIFICATE_CA),
+			    *file = certificates_path(&ctx->config, CERTIFICATE_FILE), *own = certificates_of(secret);
 	if (!ca.is_derived || !*own)
 		return error_set(err, OCF_ERR_GENERIC, "only a derived CA is replaced, and only by a CA");
 	/* In this order, an interruption leaves a derived CA that no longer signs for the server, and the next call finishes. */

@@ -70,8 +70,9 @@ enum account_demand account_demand_ask(const struct context *ctx, struct sql *sq
 	struct context asking = *ctx;
 	struct server_version version;
 	asking.dialect = server_version_parse(sql_server_info(sql), &version) ? dialect_for(&version) : NULL;
-	if (!user || !asking.dialect || context_query(&asking, sql, STATEMENT_ACCOUNT_SHOW, &rows, &asking.last, "user", user, NULL) != SQL_OK ||
-	    !rows.rows || !rows.values[0])
+	if (!user || !asking.dialect ||
+	    context_query(&asking, sql, STATEMENT_ACCOUNT_SHOW, &rows, &asking.last, "user", user, NULL) != SQL_OK || !rows.rows ||
+	    !rows.values[0])
 		return DEMAND_UNKNOWN;
 	const char *clause = strstr(rows.values[0], " REQUIRE ");
 	if (!clause || str_starts(clause, " REQUIRE NONE") || str_starts(clause, " REQUIRE SSL"))
@@ -91,7 +92,8 @@ static enum sql_outcome outside_log_in(const struct context *ctx, const struct l
 		found.mode = (struct tls_mode){TLS_VERIFY, tls_served(ctx).ca != 0};
 	if (ctx->config.tls != TLS_UNSET)
 		found.mode.level = least = ctx->config.tls;
-	else if (before.known && note_age_ms(ctx, NOTE_TLS_OUTSIDE) < RETRY_BETTER_MS && log_in(ctx, login, before.mode, ret, err) == SQL_OK)
+	else if (before.known && note_age_ms(ctx, NOTE_TLS_OUTSIDE) < RETRY_BETTER_MS &&
+		 log_in(ctx, login, before.mode, ret, err) == SQL_OK)
 		return SQL_OK;
 	enum sql_outcome outcome = log_in_as_possible(ctx, login, &found.mode, least, ret, err);
 	if (outcome != SQL_OK)
@@ -105,12 +107,14 @@ enum sql_outcome context_connect_peer(struct context *ctx, const struct peer_fac
 				      struct error *err)
 {
 	bool is_site = str_equal(peer->name, SITE_NAME), is_outside = is_site || str_equal(peer->name, OLD_PRIMARY_NAME);
-	const struct login login = {peer->address, peer->port, is_site ? &ctx->credentials.site : &ctx->credentials.replication, deadline_ms};
+	const struct login login = {peer->address, peer->port, is_site ? &ctx->credentials.site : &ctx->credentials.replication,
+				    deadline_ms};
 	if (!login.account->user) {
 		error_because(err, REASON_CREDENTIALS_FILE, OCF_ERR_ARGS, "no replication account is configured");
 		return SQL_DENIED;
 	}
-	enum sql_outcome outcome = is_outside ? outside_log_in(ctx, &login, is_site, ret, err) : log_in(ctx, &login, tls_mode_to(ctx, peer), ret, err);
+	enum sql_outcome outcome =
+	    is_outside ? outside_log_in(ctx, &login, is_site, ret, err) : log_in(ctx, &login, tls_mode_to(ctx, peer), ret, err);
 	if (outcome == SQL_DENIED && ctx->credentials.doubt)
 		error_wrap(err, "%s", ctx->credentials.doubt);
 	return outcome;

@@ -105,7 +105,8 @@ static struct serving certificate_choose(const struct context *ctx, const struct
 	if (config->tls == TLS_VERIFY || (!why && ca->signs_servers && (config->certificates || !user_options_get(options, "ssl_cert"))))
 		return serving_of(PRESENTED_DIRECTORY, TLS_VERIFY, NULL);
 	if (config->certificates)
-		return serving_of(PRESENTED_DIRECTORY, TLS_ENCRYPT, str_dup(NOT_VERIFIED "its certificate is of your own CA: set tls=verify"));
+		return serving_of(PRESENTED_DIRECTORY, TLS_ENCRYPT,
+				  str_dup(NOT_VERIFIED "its certificate is of your own CA: set tls=verify"));
 	/* Its clients may rely on that certificate. */
 	if (user_options_get(options, "ssl_cert"))
 		return serving_of(PRESENTED_AS_CONFIGURED, TLS_ENCRYPT,
@@ -137,8 +138,8 @@ struct serving serving_prepare(const struct context *ctx, const struct user_opti
 	struct error err = {0};
 	if (serving.offer.known)
 		return serving;
-	bool has_keys = store_make(ctx, STORE_BOOT, &err) == 0 && keys_provide(ctx, &err) == 0 && is_readable(config, CERTIFICATE_CLIENT, &err) &&
-			is_readable(config, note_path(ctx, NOTE_TLS_CLIENT_CAS), &err);
+	bool has_keys = store_make(ctx, STORE_BOOT, &err) == 0 && keys_provide(ctx, &err) == 0 &&
+			is_readable(config, CERTIFICATE_CLIENT, &err) && is_readable(config, note_path(ctx, NOTE_TLS_CLIENT_CAS), &err);
 	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(config);
 	serving = certificate_choose(ctx, options, &ca, has_keys ? NULL : err.sentence);
 	if (config->tls == TLS_ENCRYPT)
@@ -170,7 +171,8 @@ struct words serving_arguments(const struct context *ctx, const struct serving *
 
 void serving_note(const struct context *ctx, const struct serving *serving)
 {
-	_cleanup_free_ char *offer = tls_offer_format(&serving->offer), *text = str_printf("%s%s", offer, presented_flags[serving->presented]);
+	_cleanup_free_ char *offer = tls_offer_format(&serving->offer),
+			    *text = str_printf("%s%s", offer, presented_flags[serving->presented]);
 	(void)note_set(ctx, NOTE_TLS_SERVED, text, NULL);
 }
 

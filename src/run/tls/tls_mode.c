@@ -63,7 +63,8 @@ struct tls_outside tls_outside_read(const struct context *ctx, const char *host)
 
 void tls_outside_note(const struct context *ctx, const char *host, struct tls_outside found)
 {
-	const struct tls_offer offer = {.known = true, .level = found.mode.level, .certified = found.mode.certifies, .site = found.certified};
+	const struct tls_offer offer = {
+	    .known = true, .level = found.mode.level, .certified = found.mode.certifies, .site = found.certified};
 	_cleanup_free_ char *word = tls_offer_format(&offer), *text = str_printf("%s %s", word, host);
 	(void)note_set(ctx, NOTE_TLS_OUTSIDE, text, NULL);
 }
@@ -144,8 +145,9 @@ char *tls_shortfall(const struct context *ctx, const struct facts *facts)
 	if (facts->server.has_source == TRI_YES && tls_receiver_is_outdated(ctx, facts))
 		return str_dup(RESTART_FOR_TLS);
 	if (note_exists(ctx, NOTE_TLS_OUTSIDER) == PRESENCE_YES)
-		return str_printf("an external replica logs in as %s, so that account needs no certificate of a node. See \"Accounts\" in the guide",
-				  ctx->credentials.replication.user);
+		return str_printf(
+		    "an external replica logs in as %s, so that account needs no certificate of a node. See \"Accounts\" in the guide",
+		    ctx->credentials.replication.user);
 	if (config->tls != TLS_UNSET || !link.known || link.mode.level == TLS_VERIFY)
 		return NULL;
 	return str_printf("connections to %s are %s, because that server has no certificate of this cluster's CA", outside,
