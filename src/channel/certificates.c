@@ -250,6 +250,29 @@ static enum leaf_state leaf_judge(const struct pair *issuer, const char *path, c
 	return fits_key && lasts ? LEAF_SOUND : LEAF_DUE;
 }
 
+/* Returns the names, followed by the DNS names and addresses that the certificate in a file has. The caller frees. */
+static char *names_extend(const char *names, const char *path)
+{
+	_cleanup_(pair_clear) struct pair old = {0};
+	_cleanup_(datum_forget) gnutls_datum_t text = {0};
+	struct strbuf all = {0};
+	strbuf_add(&all, names);
+	bool is_read = pair_open(&old) >= 0 && gnutls_load_file(path, &text) >= 0 &&
+		       gnutls_x509_crt_import(old.certificate, &text, GNUTLS_X509_FMT_PEM) >= 0;
+	for (unsigned int i = 0; is_read; i++) {
+		char name[256] = "", address[INET6_ADDRSTRLEN];
+		size_t size = sizeof(name) - 1;
+		int type = gnutls_x509_crt_get_subject_alt_name(old.certificate, i, name, &size, NULL);
+		const char *found = type == GNUTLS_SAN_DNSNAME ? name : NULL;
+		if (type == GNUTLS_SAN_IPADDRESS)
+			found = inet_ntop(size == 4 ? AF_INET : AF_INET6, name, address, sizeof(address));
+		if (found && !str_in_list(all.text, found))
+			strbuf_addf(&all, " %s", found);
+		is_read = type >= 0;
+	}
+	return strbuf_take(&all);
+}
+
 /* Prints a new certificate of the CA args[0], and its key, if the one in args[1] is missing, ends soon, does not fit the key args[2], or
  * lacks one of the names args[3]. Prints nothing otherwise, nor for a certificate of another CA, which somebody has put there. */
 int renew(char **args)
@@ -258,7 +281,9 @@ int renew(char **args)
 	if (issuer_read(&issuer, args[0]))
 		return -1;
 	enum leaf_state state = leaf_judge(&issuer, args[1], args[2], args[3]);
-	return state == LEAF_MISSING || state == LEAF_DUE ? server_print(&issuer, args[3], args[2]) : 0;
+	/* Another database on this node may need the names that it has. */
+	_cleanup_free_ char *names = names_extend(args[3], args[1]);
+	return state == LEAF_MISSING || state == LEAF_DUE ? server_print(&issuer, names, args[2]) : 0;
 }
 
 /* Prints a client certificate of the CA args[0], and its key, unless the file args[1] has a sound pair. Each login signs with this key, which

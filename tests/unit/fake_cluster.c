@@ -459,7 +459,7 @@ static const char *script_answer(const char *arguments, const char *script, char
 	else if (str_equal(name, "site_describe"))
 		output = site_description();
 	else if (str_equal(name, "file_print") && strstr(call, ".pem") && is("tls"))
-		output = "a CA";
+		output = "-----BEGIN CERTIFICATE-----\na CA\n-----END CERTIFICATE-----\n";
 	else if (str_equal(name, "path_print") && is("used") && is_newcomer(arguments))
 		output = "found";
 	else if (str_equal(name, "installation_configured") && is("used-data") && is_newcomer(arguments))

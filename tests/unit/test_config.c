@@ -71,7 +71,7 @@ TEST(without_any_parameter_everything_has_its_default)
 	assert_int_equal(config.binlog_keep_ms, 604800000);
 	assert_true(config.binlog_keep_size == 21474836480u);
 	assert_false(config_keeps_binlogs(&config));
-	assert_false(config.tls);
+	assert_int_equal(config.tls, TLS_UNSET);
 	assert_null(config.credentials);
 	assert_null(config.replication_address);
 	assert_string_equal(config.instance.resource, "default");

@@ -23,6 +23,8 @@ void cluster_ca_clear(struct cluster_ca *ca);
 
 /* Makes what is missing or due: the CA, if Corosync has a key; the server's certificate; the client certificate. */
 int keys_provide(const struct context *ctx, struct error *err);
+/* Keeps a copy of a file that is about to be replaced, as PATH.before-TIME, for root only. */
+int secret_retire(const char *path, struct error *err);
 /* Destructive: replaces a derived CA, and the certificate that it has signed, by the CA of another node. trusted: that node's ca.pem. */
 int cluster_ca_replace(const struct context *ctx, const char *secret, const char *trusted, struct error *err);
 /* Returns the names that this node's certificate must have, the one that the others connect to first. The caller frees. */

@@ -246,7 +246,7 @@ const struct alert_rule alert_rules[] = {
     {"CertificateExpires", .trouble = TROUBLE_CERTIFICATE, .runbook = "other-problems",
 	.of_node = true, .holds = certificate_expires, .metric = METRIC_CERTIFICATE,
 	.expression = "min " BY_NODE "(systole_certificate_expiry_timestamp_seconds) - time() < " TEXT(MONTH_S),
-	.summary = "The TLS certificate of " NODE " expires within 30 days, and Systole cannot renew it. Replace cert.pem and key.pem"},
+	.summary = "The TLS certificate of " NODE " expires within 30 days. Run on any node: systole certificates --ssh"},
     {"ArchiveIsLate", .wait = "5m", .trouble = TROUBLE_ARCHIVE, .runbook = "archive-late",
 	.of_node = true, .holds = is_set_or_has_reason, .metric = METRIC_ARCHIVE, .reason = REASON_ARCHIVE_LATE,
 	.expression = "max " BY_NODE "(systole_archive_failing == 1 or systole_reason{reason=\"archive-late\"})",

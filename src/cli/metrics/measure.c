@@ -40,7 +40,7 @@ static struct sql *source_open(struct context *ctx, const struct database *datab
 {
 	const struct node_view *primary = database_primary(database);
 	const struct follower *outside = ctx->config.old_primary.host ? &ctx->config.old_primary : &ctx->config.other_site;
-	char *name = outside == &ctx->config.other_site ? (char *)SITE_NAME : outside->host;
+	char *name = outside == &ctx->config.other_site ? (char *)SITE_NAME : (char *)OLD_PRIMARY_NAME;
 	const struct node_view other = {.published = {.name = name, .address = outside->host, .port = outside->port}};
 	return server_open(ctx, primary ? primary : &other);
 }

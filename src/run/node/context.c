@@ -55,10 +55,12 @@ static void next_credentials_read(struct context *ctx)
 char *context_credentials_derived(const struct context *ctx, const char *text)
 {
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
-	/* A node that has run has had passwords, which need not be the derived ones. */
-	if (credentials_parse("", text, &parsed, &(struct error){0}) == 0 || note_exists(ctx, NOTE_PARAMETERS) != PRESENCE_NO)
+	if (credentials_parse("", text, &parsed, &(struct error){0}) == 0)
 		return NULL;
-	return cluster_key_fill(text);
+	/* A node that has run, or has a cluster's data, has had passwords, which need not be the derived ones. */
+	_cleanup_free_ char *schema = str_printf("%s/systole", ctx->config.datadir);
+	bool is_new = note_exists(ctx, NOTE_PARAMETERS) == PRESENCE_NO && path_exists(schema) == PRESENCE_NO;
+	return is_new ? cluster_key_fill(text) : NULL;
 }
 
 int context_read_credentials(struct context *ctx, struct error *err)

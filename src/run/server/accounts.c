@@ -16,6 +16,7 @@
 #include "io/clock.h"
 #include "io/log.h"
 #include "io/sql.h"
+#include "run/cluster/peers.h"
 #include "run/node/context.h"
 #include "run/node/marks.h"
 #include "run/node/store.h"
@@ -174,7 +175,13 @@ static const char *require_due(const struct context *ctx, const struct facts *fa
 	enum account_demand demand = account_demand_ask(ctx, ctx->sql, account->user);
 	if (wanted == TRI_YES)
 		return demand == DEMAND_NO_CERTIFICATE ? REQUIRE_NODE : NULL;
-	return demand == DEMAND_NODE ? "REQUIRE NONE" : NULL;
+	bool all_encrypt = ctx->config.tls == TLS_ENCRYPT || ctx->config.tls == TLS_VERIFY;
+	for (size_t i = 0; i < facts->peer_count; i++)
+		if (facts->peers[i].tls.known && facts->peers[i].tls.level == TLS_OFF && facts->peers[i].role != ROLE_WITNESS)
+			all_encrypt = false;
+	if (demand != DEMAND_NODE)
+		return NULL;
+	return all_encrypt ? "REQUIRE SSL" : "REQUIRE NONE";
 }
 
 static int require_keep(struct context *ctx, const struct facts *facts, const struct account *account, struct error *err)
@@ -186,12 +193,13 @@ static int require_keep(struct context *ctx, const struct facts *facts, const st
 	return context_do(ctx, STATEMENT_ACCOUNT_REQUIRE, err, "user", account->user, "require", clause, NULL);
 }
 
-/* Counts the machines that replicate from a server with the replication account. */
-static size_t replicas_count(struct context *ctx, struct sql *sql)
+/* Counts the machines that replicate from a server with the replication account, other than those in the list `known`. */
+static size_t replicas_count(struct context *ctx, struct sql *sql, const char *known)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	_cleanup_strbuf_ struct strbuf hosts = {0};
 	size_t count = 0;
+	strbuf_addf(&hosts, "%s ", known);
 	(void)context_query(ctx, sql, STATEMENT_DUMPS, &rows, &(struct error){0}, NULL);
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *from = sql_value(&rows, i, "host"), *port = from ? strrchr(from, ':') : NULL;
@@ -202,6 +210,19 @@ static size_t replicas_count(struct context *ctx, struct sql *sql)
 		count++;
 	}
 	return count;
+}
+
+/* Tells whether a machine that is no node replicates from this replica. */
+static bool replica_has_outsider(struct context *ctx, const struct facts *facts)
+{
+	if (!replicas_count(ctx, ctx->sql, ""))
+		return false;
+	_cleanup_free_ char *addresses = peers_own_addresses(facts);
+	_cleanup_strbuf_ struct strbuf nodes = {0};
+	strbuf_add(&nodes, addresses);
+	for (size_t i = 0; i < facts->peer_count; i++)
+		strbuf_addf(&nodes, " %s %s", facts->peers[i].name, facts->peers[i].address ? facts->peers[i].address : "");
+	return replicas_count(ctx, ctx->sql, nodes.text) > 0;
 }
 
 #define PRIMARY_MS 700 /* an election would wait for this monitor */
@@ -219,7 +240,8 @@ void accounts_outsiders_note(struct context *ctx, const struct facts *facts)
 	if (primary)
 		(void)context_connect_peer(ctx, primary, clock_now_ms() + PRIMARY_MS, &its, &(struct error){0});
 	uint64_t other_nodes = ctx->config.instance.clone_max - witness_count(facts) - 1;
-	if (replicas_count(ctx, its ? its : ctx->sql) > other_nodes && note_exists(ctx, NOTE_TLS_OUTSIDER) == PRESENCE_NO)
+	bool is_seen = replicas_count(ctx, its ? its : ctx->sql, "") > other_nodes || (its && replica_has_outsider(ctx, facts));
+	if (is_seen && note_exists(ctx, NOTE_TLS_OUTSIDER) == PRESENCE_NO)
 		(void)store_write_durably(ctx, note_path(ctx, NOTE_TLS_OUTSIDER), "", NULL);
 	sql_close(its);
 }

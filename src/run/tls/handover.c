@@ -94,7 +94,8 @@ static char *field_unwrap(const struct fields *fields, const char *name)
 static int credentials_replace(struct context *ctx, const char *text, struct error *err)
 {
 	_cleanup_(credentials_clear) struct credentials parsed = {0};
-	if (credentials_parse(ctx->config.credentials, text, &parsed, err) || file_write_durably(ctx->config.credentials, text, 0600, err))
+	if (credentials_parse(ctx->config.credentials, text, &parsed, err) || secret_retire(ctx->config.credentials, err) ||
+	    file_write_durably(ctx->config.credentials, text, 0600, err))
 		return -1;
 	return context_read_credentials(ctx, err);
 }

@@ -7,6 +7,7 @@
 
 #include "base/str.h"
 #include "core/config/certificates.h"
+#include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "io/proc_program.h"
@@ -71,6 +72,9 @@ static int server_let_read(const struct config *config, const char *path, struct
 	gid_t gid;
 	if (account_ids(config->user, config->group, &uid, &gid, err))
 		return -1;
+	gid_t before = 0;
+	if (path_owner(path, &uid, &before, err) == 0 && before != 0 && before != gid)
+		return error_set(err, OCF_ERR_PERM, "%s belongs to another group than %s", path, config->group);
 	return lchown(path, 0, gid) ? error_set(err, OCF_ERR_PERM, "cannot give %s to the group %s", path, config->group) : 0;
 }
 
@@ -143,6 +147,15 @@ int keys_provide(const struct context *ctx, struct error *err)
 	return rc;
 }
 
+int secret_retire(const char *path, struct error *err)
+{
+	char stamp[17];
+	clock_stamp(stamp);
+	_cleanup_(secret_free) char *text = store_read(path, PEM_MAX);
+	_cleanup_free_ char *kept = str_printf("%s.before-%s", path, stamp);
+	return text ? file_write_durably(kept, text, 0600, err) : 0;
+}
+
 int cluster_ca_replace(const struct context *ctx, const char *secret, const char *trusted, struct error *err)
 {
 	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(&ctx->config);
@@ -150,7 +163,9 @@ int cluster_ca_replace(const struct context *ctx, const char *secret, const char
 			    *file = certificates_path(&ctx->config, CERTIFICATE_FILE), *own = certificates_of(secret);
 	if (!ca.is_derived || !*own)
 		return error_set(err, OCF_ERR_GENERIC, "only a derived CA is replaced, and only by a CA");
-	/* In this order, an interruption leaves a derived CA that no longer signs for the server, and the next call finishes. */
+	if (ca.signs_servers && (secret_retire(file, err) || secret_retire(ca_file, err)))
+		return -1;
+	/* The key comes last, so that the node asks again after an interruption. */
 	if (ca.signs_servers &&
 	    (file_remove(file, err) || file_write_durably(ca_file, certificates_trust(trusted, secret) ? trusted : own, 0644, err)))
 		return -1;

@@ -85,18 +85,21 @@ enum account_demand account_demand_ask(const struct context *ctx, struct sql *sq
 static enum sql_outcome outside_log_in(const struct context *ctx, const struct login *login, bool is_site, struct sql **ret,
 				       struct error *err)
 {
-	const struct tls_outside before = tls_outside_read(ctx, login->host);
+	const char *configured = is_site ? ctx->config.other_site.host : ctx->config.old_primary.host;
+	bool is_noted = str_equal(login->host, configured); /* and not one of that site's nodes */
+	const struct tls_outside before = tls_outside_read(ctx, configured);
 	struct tls_outside found = {.mode = {TLS_ENCRYPT, false}};
 	enum tls least = before.mode.level == TLS_VERIFY ? TLS_VERIFY : TLS_OFF;
 	if (is_site && (tls_mode_common(ctx).level == TLS_VERIFY || least == TLS_VERIFY))
 		found.mode = (struct tls_mode){TLS_VERIFY, tls_served(ctx).ca != 0};
 	if (ctx->config.tls != TLS_UNSET)
 		found.mode.level = least = ctx->config.tls;
-	else if (before.known && note_age_ms(ctx, NOTE_TLS_OUTSIDE) < RETRY_BETTER_MS &&
-		 log_in(ctx, login, before.mode, ret, err) == SQL_OK)
+	bool is_fresh = is_noted && before.known && note_age_ms(ctx, NOTE_TLS_OUTSIDE) < RETRY_BETTER_MS;
+	bool is_allowed = ctx->config.tls == TLS_UNSET || before.mode.level == ctx->config.tls;
+	if (is_fresh && is_allowed && log_in(ctx, login, before.mode, ret, err) == SQL_OK)
 		return SQL_OK;
 	enum sql_outcome outcome = log_in_as_possible(ctx, login, &found.mode, least, ret, err);
-	if (outcome != SQL_OK)
+	if (outcome != SQL_OK || !is_noted)
 		return outcome;
 	found.certified = found.mode.certifies && account_demand_ask(ctx, *ret, ctx->credentials.replication.user) == DEMAND_NODE;
 	tls_outside_note(ctx, login->host, found);

@@ -40,6 +40,32 @@ static bool options_switch_tls_off(const struct user_options *options)
 	return (ssl && parse_bool(ssl, &on) && !on) || (versions && !*versions);
 }
 
+/* SET PERSIST beats the command line. */
+static bool is_persisted(const struct config *config, const char *variable)
+{
+	_cleanup_free_ char *path = str_printf("%s/mysqld-auto.cnf", config->datadir), *quoted = str_printf("\"%s\"", variable);
+	_cleanup_(secret_free) char *text = store_read(path, PEM_MAX);
+	return text && strstr(text, quoted);
+}
+
+/* MySQL also takes server-cert.pem from its data directory. Where it has made that by itself, its CA's key lies beside it. */
+static bool has_own_certificate(const struct config *config, const struct user_options *options)
+{
+	_cleanup_free_ char *found = str_printf("%s/server-cert.pem", config->datadir), *key = str_printf("%s/ca-key.pem", config->datadir);
+	bool was_put_there = path_exists(found) == PRESENCE_YES && path_exists(key) == PRESENCE_NO;
+	return user_options_get(options, "ssl_cert") || is_persisted(config, "ssl_cert") || was_put_there;
+}
+
+/* With a revocation list, the server refuses the certificates of every CA that has none. */
+static bool can_accept_nodes(const struct config *config, const struct user_options *options, struct error *err)
+{
+	static const char *const lists[] = {"ssl_crl", "ssl_crlpath"};
+	for (size_t i = 0; i < ARRAY_LENGTH(lists); i++)
+		if (!str_empty(user_options_get(options, lists[i])) || is_persisted(config, lists[i]))
+			return !error_set(err, OCF_ERR_ARGS, "the server has %s", lists[i]);
+	return !is_persisted(config, "ssl_ca") || !error_set(err, OCF_ERR_ARGS, "SET PERSIST has set ssl_ca");
+}
+
 /* Returns the file of the CAs that the server would trust without Systole, or NULL. MySQL has made one in its data directory. */
 static char *own_cas_path(const struct config *config, const struct user_options *options)
 {
@@ -102,15 +128,15 @@ static struct serving certificate_choose(const struct context *ctx, const struct
 {
 	const struct config *config = &ctx->config;
 	struct error err = {0};
-	if (config->tls == TLS_VERIFY || (!why && ca->signs_servers && (config->certificates || !user_options_get(options, "ssl_cert"))))
+	if (config->tls == TLS_VERIFY || (!why && ca->signs_servers && (config->certificates || !has_own_certificate(config, options))))
 		return serving_of(PRESENTED_DIRECTORY, TLS_VERIFY, NULL);
 	if (config->certificates)
 		return serving_of(PRESENTED_DIRECTORY, TLS_ENCRYPT,
 				  str_dup(NOT_VERIFIED "its certificate is of your own CA: set tls=verify"));
 	/* Its clients may rely on that certificate. */
-	if (user_options_get(options, "ssl_cert"))
+	if (has_own_certificate(config, options))
 		return serving_of(PRESENTED_AS_CONFIGURED, TLS_ENCRYPT,
-				  str_dup(NOT_VERIFIED "its option file has ssl_cert. See \"With your own CA\" in the guide"));
+				  str_dup(NOT_VERIFIED "it has a certificate of its own. See \"With your own CA\" in the guide"));
 	if (self_signed_provide(ctx, &err) || !is_readable(config, note_path(ctx, NOTE_TLS_SELF_SIGNED), &err))
 		return serving_of(PRESENTED_AS_CONFIGURED, TLS_OFF, str_printf(NOT_ENCRYPTED "%s", err.sentence));
 	return serving_of(PRESENTED_SELF_SIGNED, TLS_ENCRYPT,
@@ -144,7 +170,8 @@ struct serving serving_prepare(const struct context *ctx, const struct user_opti
 	serving = certificate_choose(ctx, options, &ca, has_keys ? NULL : err.sentence);
 	if (config->tls == TLS_ENCRYPT)
 		str_set(&serving.shortfall, NULL);
-	if (has_keys && serving.offer.level != TLS_OFF && client_cas_write(ctx, options, &serving, &ca, &err) == 0)
+	if (has_keys && serving.offer.level != TLS_OFF && can_accept_nodes(config, options, &err) &&
+	    client_cas_write(ctx, options, &serving, &ca, &err) == 0)
 		serving.offer.ca = ca.checksum;
 	else if (!serving.shortfall)
 		serving.shortfall = str_printf("the replication account needs no certificate of a node, because %s", err.sentence);

@@ -5,6 +5,7 @@
 
 #include "base/str.h"
 #include "core/config/certificates.h"
+#include "core/facts/topology.h"
 #include "core/facts/witness.h"
 #include "io/log.h"
 #include "run/node/store.h"
@@ -111,13 +112,12 @@ static void common_mode_follow(const struct context *ctx, const struct facts *fa
 
 void tls_receiver_note(const struct context *ctx, const struct peer_facts *source)
 {
-	/* What the nodes offer says nothing of a server outside. */
-	mode_write(ctx, NOTE_TLS_RECEIVER, str_in_list(OUTSIDE_NAMES, source->name) ? best : tls_mode_to(ctx, source));
+	mode_write(ctx, NOTE_TLS_RECEIVER, tls_mode_to(ctx, source));
 }
 
 bool tls_receiver_is_outdated(const struct context *ctx, const struct facts *facts)
 {
-	struct tls_mode wanted = tls_mode_common(ctx);
+	struct tls_mode wanted = facts_on_site(facts) ? tls_mode_to(ctx, &facts->site) : tls_mode_common(ctx);
 	if (ctx->config.tls != TLS_UNSET)
 		wanted.level = TLS_OFF; /* it has had the configured level since the server's start */
 	return facts->local_role != ROLE_PRIMARY && !tls_mode_covers(mode_read(ctx, NOTE_TLS_RECEIVER), wanted);

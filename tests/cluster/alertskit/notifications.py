@@ -96,6 +96,7 @@ def scarce_disk(lab, _primary: str, replica: str) -> Iterator[None]:
 def expiring_certificates(lab, primary: str, _replica: str) -> Iterator[None]:
     lab.node(primary).run(f"cp {DIRECTORY}/ca.pem {THEIRS}/ours.pem; cp {DIRECTORY}/ca-key.pem {THEIRS}/ours.key", check=True)
     for name in others(lab, primary):       # these certificates lack the virtual IP, which the primary's must have
+        lab.node(name).run(f"mv {DIRECTORY}/ca-key.pem {DIRECTORY}/client-ca-key.pem", check=True)      # or the agent would renew it
         issue(lab.node(name), "ours", days=10)
     try:
         lab.wait_until(lambda: systole(lab, primary, "metrics")[1].count('alert="CertificateExpires"') == 2, 60, "both replicas to see that", interval=2)

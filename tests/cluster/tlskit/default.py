@@ -83,8 +83,19 @@ def own_certificate(lab):
     expect_replication(lab, verified=False, certified=True)
     for node in lab.nodes:
         node.run(f"openssl s_client -starttls mysql -connect {node.name}:3306 -CAfile {THEIRS}/company.pem -verify_return_error < /dev/null", check=True)
-    says(lab, 1, "is not verified, because its option file has ssl_cert")
+    says(lab, 1, "is not verified, because it has a certificate of its own")
     wait_demanded(lab, True)
+
+
+def revocation_list(lab):
+    """The server would refuse the nodes' client certificates, whose CA has no list."""
+    issue(lab.node(1), "company", to="/var/tmp")
+    lab.node(1).run(f"""cd {THEIRS}; : > index; printf '[ca]\\ndefault_ca = ca\\ndatabase = index\\n' > ca.cnf
+        openssl ca -config ca.cnf -gencrl -crldays 30 -md sha256 -cert company.pem -keyfile company.key -out company.crl""", check=True)
+    start(lab, f"cp {THEIRS}/company.crl {THEIRS}/company.pem /etc/mysql; "
+               f"printf '[mysqld]\\nssl_ca = /etc/mysql/company.pem\\nssl_crl = /etc/mysql/company.crl\\n' >> {LAB_CNF}")
+    expect_replication(lab, verified=False, certified=False)
+    says(lab, 1, "because the server has ssl_crl")
 
 
 def without_key(lab):
@@ -104,5 +115,6 @@ TESTS = [*safe.TESTS[:2],
          ("a certificate is renewed before its end, and for a new address, without a restart", renewed),
          ("a node that joins after a change of Corosync's key gets the cluster's secrets", joins)]
 NEXT_BEST = [("a certificate in the option file stays, and replication is encrypted", own_certificate),
+             ("with a revocation list, replication is encrypted", revocation_list),
              ("without a key of Corosync, replication is encrypted", without_key)]
 YASSL = [("a server with yaSSL replicates without TLS, and systole says so", yassl)]
