@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "run/compare/chunk_proof.h"
 #include "run/compare/comparison.h"
+#include "run/node/store.h"
 
 enum {
 	NODES = 2,
@@ -90,6 +91,7 @@ int main(int argc, char **argv)
 	struct error err;
 	if (argc < 9)
 		return 2;
+	store_open(&ctx, "db"); /* whose notes say whether to present the node's certificate */
 	ctx.config.credentials = argv[1];
 	ctx.config.tls = str_equal(argv[2], "tls") ? TLS_ENCRYPT : TLS_OFF;
 	if (context_read_credentials(&ctx, &err)) {

@@ -21,6 +21,9 @@ int accounts_grant_events(const struct context *ctx, struct error *err);
 enum tri accounts_lapse(struct context *ctx, const struct facts *facts);
 /* Ends that, on this server only. A replica is left open to administrators, for the next step to close it. */
 int accounts_keep(struct context *ctx, const struct facts *facts, struct error *err);
+/* Drops the demand for a node's certificate on a server that was started without the cluster's CA. A promotion may come before any monitor,
+ * and needs a replica that can log in. */
+void accounts_relax(struct context *ctx, const struct facts *facts);
 /* Notes if more machines replicate with the replication account than there are other nodes. An external replica has no certificate of a
  * node, so the account is then left as it is, until a person changes it. */
 void accounts_outsiders_note(struct context *ctx, const struct facts *facts);

@@ -52,6 +52,7 @@
 #include "run/replication/replication.h"
 #include "run/replication/server_watch.h"
 #include "run/replication/site_watch.h"
+#include "run/server/accounts.h"
 #include "run/server/disk.h"
 #include "run/server/initialise.h"
 #include "run/server/preflight.h"
@@ -146,6 +147,8 @@ static struct verdict start_server(struct context *ctx)
 	/* The start that has launched it may have been killed before it came to this. */
 	if (verdict.code == OCF_SUCCESS && facts.server.state == SERVER_UP && server_secure(ctx, &err))
 		verdict = action_failed(&err);
+	if (verdict.code == OCF_SUCCESS && facts.server.state == SERVER_UP)
+		accounts_relax(ctx, &facts);
 	if (verdict.code == OCF_SUCCESS)
 		syncer_start(ctx, &facts, server_watch);
 	facts_clear(&facts);

@@ -276,6 +276,19 @@ int accounts_keep(struct context *ctx, const struct facts *facts, struct error *
 	return failed ? -1 : 0;
 }
 
+void accounts_relax(struct context *ctx, const struct facts *facts)
+{
+	struct error err = {0};
+	if (!ctx->sql || facts->tls.ca || facts->server.writable != TRI_NO)
+		return;
+	if (!require_due(ctx, facts, &ctx->credentials.replication) && !require_due(ctx, facts, &ctx->credentials.site))
+		return;
+	if (accounts_keep(ctx, facts, &err))
+		log_warning("the accounts still demand a certificate: %s", err.sentence);
+	if (context_connect(ctx, ctx->deadline_ms, &err) != SQL_OK || context_do(ctx, STATEMENT_CLOSE_WRITES, &err, NULL))
+		log_warning("%s", err.sentence);
+}
+
 int bootstrap(struct context *ctx, const struct facts *facts, struct error *err)
 {
 	/* A cluster that has had a primary works with both. */

@@ -157,6 +157,8 @@ char *tls_shortfall(const struct context *ctx, const struct facts *facts)
 enum tri tls_demand(const struct context *ctx, const struct facts *facts, bool of_site)
 {
 	bool all_certified = facts->tls.certified, site_certified = facts->tls.site;
+	if (facts->tls.known && !facts->tls.ca)
+		return TRI_NO; /* nobody could meet the demand */
 	if (!facts->tls.known || (facts->peers_known != TRI_YES && ctx->config.instance.clone_max > 1))
 		return TRI_UNKNOWN;
 	for (const struct peer_facts *peer = facts->peers; peer < facts->peers + facts->peer_count; peer++) {

@@ -1,7 +1,7 @@
 """What holds on a cluster that has no parameter set, with the option file of ways.SITE_OPTIONS."""
 import time
 
-from suite import check
+from suite import check, check_law
 from durabilitykit.look import others, wait_whole
 from webkit.older import FUNCTION
 from webkit.sites import account, as_account
@@ -26,9 +26,9 @@ def values_kept(lab):
     primary = wait_whole(lab)
     lab.sql(primary, VALUES)
     written = lab.sql(primary, "SELECT third, week FROM lab.computed")
-    check(written == [["0.333333333333333333", "53"]], f"the primary has stored {written}")
+    check_law(written == [["0.333333333333333333", "53"]], f"the primary has stored {written}")
     read = lab.sql(switch_over(lab), "SELECT third, week FROM lab.computed")
-    check(read == written, f"{written} has become {read}")
+    check_law(read == written, f"{written} has become {read}")
 
 
 def events_create(lab):

@@ -3,11 +3,12 @@ import re
 
 from suite import Trial, check, check_law
 from commandkit.ask import plain, says, systole
-from durabilitykit.look import others, wait_whole
+from durabilitykit.look import others, set_parameters, wait_whole
 from labkit.resources import CREDENTIALS, LAB_CNF
 from rejoinkit.purge import standby
 from standalonekit import safe
 from upkeepkit.certificates import THEIRS, issue, presented, servers
+from upkeepkit.restarts import restarted
 
 from .look import DIRECTORY, expect_replication, wait_demanded
 
@@ -75,6 +76,16 @@ def joins(lab):
         check_law(not found, f"a secret is in {found}")
 
 
+def switched_off_and_on(lab):
+    """First all servers restart at once, and then one after the other."""
+    set_parameters(lab, tls="false")
+    expect_replication(lab, verified=False, certified=False, encrypted=False)
+    restarted(lab, "--set", "tls=verify")
+    wait_demanded(lab, True)
+    restarted(lab, "--set", "tls=false")
+    expect_replication(lab, verified=False, certified=False, encrypted=False)
+
+
 def own_certificate(lab):
     """Clients may rely on the certificate in the option file, so it stays."""
     for node in lab.nodes:
@@ -113,7 +124,8 @@ def yassl(lab):
 FIRST = ("the nodes derive their passwords and their CA, and verify each other", derived)
 TESTS = [*safe.TESTS[:2],
          ("a certificate is renewed before its end, and for a new address, without a restart", renewed),
-         ("a node that joins after a change of Corosync's key gets the cluster's secrets", joins)]
+         ("a node that joins after a change of Corosync's key gets the cluster's secrets", joins),
+         ("TLS is switched off and on without a step for the accounts", switched_off_and_on)]
 NEXT_BEST = [("a certificate in the option file stays, and replication is encrypted", own_certificate),
              ("with a revocation list, replication is encrypted", revocation_list),
              ("without a key of Corosync, replication is encrypted", without_key)]

@@ -21,10 +21,11 @@ def expect_new(lab, before):
     old, new = (re.findall(r"user=(\w+)\npassword=(\S+)", min(texts)) for texts in (before, now))
     check([one == other for one, other in zip(old, new, strict=True)] == [False, False, True], "not exactly administration and replication have changed")
     tls = "--ssl" if lab.flavour.name == "mariadb" else "--ssl-mode=REQUIRED"       # the replication account demands it on the socket too
+    client = "ssl-cert=/etc/systole-tls/client.pem\nssl-key=/etc/systole-tls/client.pem\n"
     for node in lab.nodes:
         for accounts, admitted in ((old, False), (new, True)):
             for user, password in accounts[:2]:
-                node.run("cat > /run/trial.cnf", stdin=f"[client]\nuser={user}\npassword={password}\nsocket=/run/mysqld/mysqld.sock\n")
+                node.run("cat > /run/trial.cnf", stdin=f"[client]\nuser={user}\npassword={password}\nsocket=/run/mysqld/mysqld.sock\n{client}")
                 check(node.run([lab.flavour.client, "--defaults-file=/run/trial.cnf", tls, "-e", "DO 1"]).ok == admitted, f"{user} on {node.name}: not {admitted}")
         found = node.run(f"grep -rlF -f - /var/log/pacemaker /var/log/mysql /var/lib/pacemaker /var/lib/systole {lab.datadir}/binlog*",
                          stdin="".join(password + "\n" for _, password in new)).stdout
