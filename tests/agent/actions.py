@@ -396,6 +396,7 @@ def root_has_a_password(agent):
     plugin = "WITH caching_sha2_password" if agent.mysql else ""
     closed = f"ALTER USER root@localhost IDENTIFIED {plugin} BY 'rootsecret'"
     guide = " ".join(line for line in read_text(PROJECT + "/doc/how-to/migrate.md").splitlines() if line.startswith("    ") and "systole@localhost" in line)
+    guide = guide.replace("<password>", "'choose-one'")
 
     def database(statements):
         agent.started()

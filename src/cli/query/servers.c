@@ -199,7 +199,7 @@ static void nodes_ask(struct context *ctx, struct database *database)
 static void old_primary_ask(struct context *ctx, struct database *database)
 {
 	const struct follower *old = &ctx->config.old_primary;
-	struct peer_facts server = {.name = old->host, .address = old->host, .port = old->port};
+	struct peer_facts server = {.name = (char *)OLD_PRIMARY_NAME, .address = old->host, .port = old->port};
 	enum sql_outcome outcome;
 	struct error ignored;
 	struct sql *sql = server_connect(ctx, &server, &outcome);

@@ -2,6 +2,7 @@
 
 #include "base/parse.h"
 #include "core/cache/warmth.h"
+#include "core/facts/topology.h"
 #include "io/clock.h"
 #include "io/log.h"
 #include "run/cache/scan.h"
@@ -150,6 +151,8 @@ static bool round_is_due(const struct context *ctx, const char *primary)
 void warmer_tend(struct context *ctx, const struct facts *facts)
 {
 	struct warmer warmer = {.ctx = ctx, .primary = {.address = facts->server.source_host, .port = facts->server.source_port}};
+	if (facts_adopts(facts) && facts_on_site(facts))
+		warmer.primary.name = (char *)OLD_PRIMARY_NAME;
 	if (ctx->config.instance.by_hand)
 		return;
 	if (!warming_is_wanted(&ctx->config, facts)) {
