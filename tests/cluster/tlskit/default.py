@@ -77,10 +77,10 @@ def joins(lab):
 
 
 def switched_off_and_on(lab):
-    """First all servers restart at once, and then one after the other."""
+    """The first time all servers restart at once to switch it off, and the second time one after the other."""
     set_parameters(lab, tls="false")
     expect_replication(lab, verified=False, certified=False, encrypted=False)
-    restarted(lab, "--set", "tls=verify")
+    set_parameters(lab, tls="verify")
     wait_demanded(lab, True)
     restarted(lab, "--set", "tls=false")
     expect_replication(lab, verified=False, certified=False, encrypted=False)
