@@ -1,6 +1,8 @@
 # --- Systole's plugin, in one file for MariaDB and one for MySQL. A server takes plugins from its own directory only ---
 serverplugin_LTLIBRARIES = systole_kill.la systole_mysql.la
 PLUGIN_COMMON = \
+	src/plugin/admission.c \
+	src/plugin/admission.h \
 	src/plugin/common.h \
 	src/plugin/outsider.c \
 	src/plugin/outsider.h

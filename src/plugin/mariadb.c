@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "admission.h"
 #include "kill.h"
 #include "outsider.h"
 #include "read_only.h"
@@ -21,6 +22,10 @@ static bool is_command(const struct audit_event *event, const char *name)
 static void notify(struct session *session, unsigned int class, const void *data)
 {
 	const struct audit_event *event = data;
+	/* After a login, and after a change of the user. The server shows no request for its binary log, and takes no refusal from a plugin. */
+	if (class == AUDIT_CONNECTION && event->kind != AUDIT_DISCONNECTED &&
+	    admission_refuses(session_account(session), thd_client_ip(session)))
+		session_close_socket(session);
 	if (class != AUDIT_GENERAL || !event->query)
 		return;
 	if (event->kind == AUDIT_ENDED)
@@ -109,7 +114,7 @@ static int end(void *plugin)
 	return 0;
 }
 
-static struct audit audit = {.interface = AUDIT_INTERFACE, .notify = notify, .classes = 1ul << AUDIT_GENERAL};
+static struct audit audit = {.interface = AUDIT_INTERFACE, .notify = notify, .classes = 1ul << AUDIT_GENERAL | 1ul << AUDIT_CONNECTION};
 
 int plugin_interface EXPORTED("_maria_plugin_interface_version_") = PLUGIN_INTERFACE;
 int plugin_size EXPORTED("_maria_sizeof_struct_st_plugin_") = sizeof(struct plugin);

@@ -15,6 +15,8 @@ enum {
 	AUDIT_GENERAL = 0,
 	AUDIT_RECEIVED = 0, /* a command, before it is parsed */
 	AUDIT_ENDED = 3,    /* a statement, also one of several in a command */
+	AUDIT_CONNECTION = 1, /* its event begins with a kind too */
+	AUDIT_DISCONNECTED = 1,
 	KILLED_HARD = 100,  /* of thd_kill_level() */
 	OPTION_LOGS_BINARY = 1 << 18,
 };

@@ -10,22 +10,31 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "admission.h"
 #include "outsider.h"
 
 /* The server replaces the version by the service's address. */
 const struct accounts *accounts EXPORTED("security_context_service") = (const struct accounts *)ACCOUNTS_INTERFACE;
 
-const char *session_account(struct session *session)
+static const char *session_attribute(struct session *session, const char *name)
 {
 	void *account = NULL;
-	struct string name = {0};
-	if (accounts->of_session(session, &account) || accounts->attribute(account, "priv_user", &name))
+	struct string value = {0};
+	if (accounts->of_session(session, &account) || accounts->attribute(account, name, &value))
 		return NULL;
-	return name.text;
+	return value.text;
 }
 
+const char *session_account(struct session *session)
+{
+	return session_attribute(session, "priv_user");
+}
+
+/* A result other than 0 aborts the command. The server would take no refusal of a change of the user, so each command is looked at. */
 static int notify(struct session *session, int class, const void *data)
 {
+	if (class == AUDIT_COMMAND)
+		return admission_refuses(session_account(session), session_attribute(session, "ip"));
 	const struct parse_event *event = data;
 	if (class == AUDIT_PARSE && event->kind == AUDIT_BEFORE_PARSING && event->query)
 		outsider_received(session, thd_get_thread_id(session), event->query, event->query_length);
@@ -101,7 +110,9 @@ static int end(void *plugin)
 	return 0;
 }
 
-static struct audit audit = {.interface = AUDIT_INTERFACE, .notify = notify, .kinds[AUDIT_PARSE] = AUDIT_BEFORE_PARSING};
+static struct audit audit = {.interface = AUDIT_INTERFACE,
+			     .notify = notify,
+			     .kinds = {[AUDIT_PARSE] = AUDIT_BEFORE_PARSING, [AUDIT_COMMAND] = AUDIT_COMMAND_BEGINS}};
 
 int plugin_interface EXPORTED("_mysql_plugin_interface_version_") = PLUGIN_INTERFACE;
 int plugin_size EXPORTED("_mysql_sizeof_struct_st_plugin_") = sizeof(struct plugin);

@@ -5,14 +5,16 @@
 #include <string.h>
 #include <strings.h>
 
-static char *own_account;
+#include "admission.h"
+
+char *replication_account;
 
 static struct text_option account_option = {.flags = OPTION_STARTUP_TEXT,
 					    .name = "replication_account",
 					    .help = "Only replicas of this account acknowledge commits",
-					    .value = &own_account};
+					    .value = &replication_account};
 
-struct text_option *outsider_options[] = {&account_option, NULL};
+struct text_option *outsider_options[] = {&account_option, &site_account_option, &admission_file_option, NULL};
 
 /* The IDs of outsiders' sessions, each at its remainder. An entry is needed only for the few statements with which a replica begins. */
 #define PLACES 1024
@@ -33,9 +35,9 @@ void outsider_received(struct session *session, unsigned long session_id, char *
 {
 	static const char variable[] = "rpl_semi_sync_";
 	atomic_ulong *place = &outsiders[session_id % PLACES];
-	if (own_account && announces_replica(text, length)) {
+	if (replication_account && announces_replica(text, length)) {
 		const char *account = session_account(session);
-		if (!account || strcmp(account, own_account) != 0)
+		if (!account || strcmp(account, replication_account) != 0)
 			*place = session_id;
 		return;
 	}

@@ -7,7 +7,9 @@
 
 #include "common.h"
 
-/* The plugin's options, with NULL at the end: --PLUGIN_replication_account=NAME. Without it, no replica counts as an outsider. */
+/* Of --PLUGIN_replication_account=NAME. Without it, no replica counts as an outsider. */
+extern char *replication_account;
+/* The plugin's options, with NULL at the end: that one, and those of admission.h. */
 extern struct text_option *outsider_options[];
 
 /* Looks at a statement before it is parsed, and changes its text in place if it is that question. */

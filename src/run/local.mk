@@ -175,11 +175,13 @@ librun_a_SOURCES = \
 	include/run/system/systemctl.h \
 	include/run/system/tmpdir.h \
 	include/run/system/units.h \
+	include/run/tls/admission.h \
 	include/run/tls/handover.h \
 	include/run/tls/keys.h \
 	include/run/tls/peer_session.h \
 	include/run/tls/serving.h \
 	include/run/tls/tls_mode.h \
+	include/run/traffic/batching.h \
 	include/run/traffic/connections.h \
 	include/run/traffic/copy_rate.h \
 	include/run/traffic/filter.h \
@@ -368,11 +370,13 @@ librun_a_SOURCES = \
 	src/run/system/systemctl.c \
 	src/run/system/tmpdir.c \
 	src/run/system/units.c \
+	src/run/tls/admission.c \
 	src/run/tls/handover.c \
 	src/run/tls/keys.c \
 	src/run/tls/peer_session.c \
 	src/run/tls/serving.c \
 	src/run/tls/tls_mode.c \
+	src/run/traffic/batching.c \
 	src/run/traffic/connections.c \
 	src/run/traffic/copy_rate.c \
 	src/run/traffic/filter.c \

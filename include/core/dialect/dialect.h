@@ -187,6 +187,9 @@ enum statement {
 	STATEMENT_SET_GROUP_WAIT, /* {delay} {count} */
 	STATEMENT_SLOW_COMMITS,	  /* {delay}: each group waits that many microseconds */
 	STATEMENT_APPLYING,	  /* one row: applying, appliers that have a transaction; NULL where that is not seen, or of no use */
+	STATEMENT_BATCHING_ON,	  /* unless the wait is somebody's own, or the appliers are few; NULL where a replica does not batch */
+	STATEMENT_BATCHING_OFF,	  /* if the wait is still that of STATEMENT_BATCHING_ON */
+	STATEMENT_BATCHES,	  /* one row: commits; timeouts, the groups of them that have waited in vain for more */
 	STATEMENT_SWAP_GROUP_WAIT, /* {delay}, if it is {value} now */
 	/* The gate, see run/traffic/gate.c; NULL where nothing ends that wait early. */
 	STATEMENT_GATE_SESSION,

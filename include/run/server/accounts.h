@@ -24,8 +24,8 @@ int accounts_keep(struct context *ctx, const struct facts *facts, struct error *
 /* Drops the demand for a node's certificate on a server that was started without the cluster's CA. A promotion may come before any monitor,
  * and needs a replica that can log in. */
 void accounts_relax(struct context *ctx, const struct facts *facts);
-/* Notes if more machines replicate with the replication account than there are other nodes. An external replica has no certificate of a
- * node, so the account is then left as it is, until a person changes it. */
+/* Notes the external replicas that use the replication account. They have no certificate of a node, so the account then works from their
+ * addresses and the nodes', until a person changes it. */
 void accounts_outsiders_note(struct context *ctx, const struct facts *facts);
 
 #endif

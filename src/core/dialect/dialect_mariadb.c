@@ -8,6 +8,17 @@
 #include "core/dialect/dialect_events.h"
 #include "dialect_private.h"
 
+/* The wait of a replica's commits for each other. The odd number tells it from an administrator's, and from throttling. */
+#define BATCH_US "10007"
+#define GROUP_WAIT_DEFAULT_US "100000"
+#define MAY_BATCH                                                                                             \
+	"@@GLOBAL.binlog_commit_wait_count = 0 AND @@GLOBAL.binlog_commit_wait_usec = " GROUP_WAIT_DEFAULT_US \
+	" AND @@GLOBAL.slave_parallel_threads >= 8 AND @@GLOBAL.slave_parallel_mode <> 'none'"
+/* The server computes both values before it sets either. */
+#define GROUP_WAIT_SET(condition, delay, count)                                                                 \
+	"SET GLOBAL binlog_commit_wait_usec = IF(" condition ", " delay ", @@GLOBAL.binlog_commit_wait_usec), " \
+	"GLOBAL binlog_commit_wait_count = IF(" condition ", " count ", @@GLOBAL.binlog_commit_wait_count)"
+
 /* Keeps MariaDB from opening MEMORY tables for create_options: the first opening after a restart writes a GTID, which would be errant on the
  * donor and in its copy. Only a condition on the names is evaluated before a table is opened. */
 #define TABLE_KEY "HEX(CONCAT(table_schema, '/', table_name, '/'))"
@@ -157,6 +168,11 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_SET_PASSWORD_POLICY] = "SET GLOBAL strict_password_validation = {strict:raw}",
 	    EXPIRY_STATEMENTS("expire_logs_days", KEPT_DAYS),
 	    GROUP_STATEMENTS("binlog_commit_wait_usec", "binlog_commit_wait_count", "1000000"),
+	    [STATEMENT_BATCHING_ON] = GROUP_WAIT_SET(MAY_BATCH, BATCH_US, "@@GLOBAL.slave_parallel_threads"),
+	    [STATEMENT_BATCHING_OFF] = GROUP_WAIT_SET("@@GLOBAL.binlog_commit_wait_usec = " BATCH_US, GROUP_WAIT_DEFAULT_US, "0"),
+	    [STATEMENT_BATCHES] =
+		"SELECT SUM(IF(variable_name = 'BINLOG_COMMITS', variable_value, 0)) AS commits, SUM(IF(variable_name = "
+		"'BINLOG_GROUP_COMMIT_TRIGGER_TIMEOUT', variable_value, 0)) AS timeouts FROM information_schema.global_status",
 	    [STATEMENT_DUMP_LOCK] = "FLUSH TABLES WITH READ LOCK",
 	    [STATEMENT_GATE_SESSION] = "SET SESSION wait_timeout = 2",
 	    [STATEMENT_WAITS_CUT] = "SELECT variable_value AS waits FROM information_schema.global_status WHERE variable_name = "

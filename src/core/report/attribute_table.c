@@ -34,6 +34,8 @@ const struct attribute_row attribute_rows[] = {
 	" Without that key, differing passwords are reported only once a server refuses one"},
     [ATTRIBUTE_HANDOVER] = {"systole-%:handover", .meaning =
 	"While [a new node asks for them](../how-to/tls.md#new-nodes): the CA and the passwords, encrypted with Corosync's key"},
+    [ATTRIBUTE_ADDRESSES] = {"systole-%:addresses", .copy = "addresses-said", .stays = true, .is_list = true, .meaning =
+	"The addresses from which the node may [log in to the others](../how-to/tls.md#accounts)"},
     [ATTRIBUTE_DRILL] = {"systole-%:drill", .meaning = "The request of `systole drill` to the primary"},
     [ATTRIBUTE_RUN_ALONE] = {"systole-%-run-alone", .meaning = "The request of `systole run-alone` to the primary"},
     [ATTRIBUTE_ARCHIVE_NOW] = {"systole-%:archive-now", .meaning =

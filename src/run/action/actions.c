@@ -58,6 +58,8 @@
 #include "run/server/preflight.h"
 #include "run/server/server_options.h"
 #include "run/shown/shown.h"
+#include "run/tls/admission.h"
+#include "run/traffic/batching.h"
 
 /* The file that Pacemaker's tools made writes; a quiet monitor says nothing at all. */
 static void outcome_log(const char *action, const struct verdict *verdict)
@@ -134,6 +136,7 @@ static struct verdict start_server(struct context *ctx)
 	if (property_keep(ctx, &err) || (in->clustered && lost_ask(ctx, &err)))
 		return action_failed(&err);
 	first_foresee(ctx);
+	admission_publish(ctx);
 	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);
 	if (verdict.code == OCF_SUCCESS)
 		publish_score(ctx, &facts);
@@ -228,6 +231,7 @@ static struct verdict promote(struct context *ctx)
 				       "the server had the old value of parameter %s, and is restarted first: nothing to do", stale);
 	if (lost_check(ctx, &err) || site_promotion_check(ctx, &err))
 		return action_failed(&err);
+	batching_end(ctx);
 	ctx->reads_round = true;
 	/* The others attach in their notification after this, at the latest. */
 	ctx->patience_ms = clock_now_ms() + 1000;

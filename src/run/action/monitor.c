@@ -62,7 +62,9 @@
 #include "run/server/certificates.h"
 #include "run/server/server.h"
 #include "run/shown/shown.h"
+#include "run/tls/admission.h"
 #include "run/tls/handover.h"
+#include "run/traffic/batching.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/group_commit.h"
 #include "run/traffic/throttle.h"
@@ -219,6 +221,7 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 	certificates_tend(ctx, facts);
 	if (facts->published != TRI_YES && ctx->config.instance.interval_ms) {
 		accounts_outsiders_note(ctx, facts);
+		admission_publish(ctx);
 		server_arguments_note(ctx);
 		backup_needs_tend(ctx, facts);
 	}
@@ -227,7 +230,8 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 	if (ctx->config.instance.interval_ms) {
 		position_note(ctx, facts);
 		connections_tend(ctx, facts);
-		gather_tend(ctx, facts); /* first: the pace takes the delay that it finds for the configured one */
+		batching_tend(ctx, facts);
+		gather_tend(ctx, facts); /* these first: the pace takes the delay that it finds for the configured one */
 		pace_tend(ctx, facts);
 	}
 	if (facts->promotions_failed && facts_receives(facts))

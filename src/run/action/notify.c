@@ -40,6 +40,7 @@
 #include "run/server/disk.h"
 #include "run/shown/shown.h"
 #include "run/system/corosync.h"
+#include "run/traffic/batching.h"
 #include "run/traffic/connections.h"
 #include "run/traffic/throttle.h"
 
@@ -419,6 +420,8 @@ struct verdict action_notify(struct context *ctx)
 		demotion_make_up(ctx);
 	}
 	answers_hurry(ctx);
+	if (round)
+		batching_end(ctx);
 	verdict = round ? notify_round(ctx) : notify_follow(ctx);
 	/* Pacemaker ignores the code; a reason that is no failure is for the log. */
 	verdict.code = OCF_SUCCESS;

@@ -40,6 +40,7 @@
 #include "run/server/accounts.h"
 #include "run/server/datadir.h"
 #include "run/server/disk.h"
+#include "run/tls/admission.h"
 #include "run/tls/tls_mode.h"
 
 static enum tri tri_presence(enum presence presence)
@@ -265,6 +266,8 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 	facts.published = published_state(ctx, &facts);
 	/* A lone node has no peers to look at: as often as it would. */
 	bool due = facts.peers_known == TRI_YES || (ctx->config.instance.clone_max <= 1 && facts.published == TRI_NO);
+	if (due && ctx->config.instance.clustered && !ctx->witness)
+		admission_follow(ctx, &facts);
 	if ((look & LOOK_BINLOGS) && due && facts.server.state == SERVER_UP && ctx->sql)
 		binlogs_observe(ctx, &facts.binlogs);
 	if ((look & LOOK_BINLOGS) && due && facts.server.state == SERVER_UP && ctx->sql && !facts_disk_ill(&facts))

@@ -16,6 +16,7 @@
 #include "run/node/workers.h"
 #include "run/observe/observe_server.h"
 #include "run/observe/position.h"
+#include "run/traffic/batching.h"
 
 enum {
 	FILTER_MS = 3000, /* a replica is looked at after so long without a monitor, whatever the monitor's interval */
@@ -34,6 +35,8 @@ static enum sql_outcome server_ask(struct context *ctx, struct facts *facts)
 	enum sql_outcome outcome = context_connect(ctx, clock_now_ms() + ANSWER_MS, &ctx->last);
 	if (outcome == SQL_OK)
 		outcome = server_glance(ctx, facts);
+	if (ctx->sql)
+		batching_end(ctx); /* no monitor would see it if that held the appliers up */
 	context_disconnect(ctx);
 	credentials_clear(&ctx->credentials);
 	return outcome;

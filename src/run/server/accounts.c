@@ -13,7 +13,9 @@
 #include "core/facts/ownership.h"
 #include "core/facts/topology.h"
 #include "core/facts/witness.h"
+#include "core/setup/setup_words.h"
 #include "io/clock.h"
+#include "io/knock.h"
 #include "io/log.h"
 #include "io/sql.h"
 #include "run/cluster/peers.h"
@@ -193,36 +195,41 @@ static int require_keep(struct context *ctx, const struct facts *facts, const st
 	return context_do(ctx, STATEMENT_ACCOUNT_REQUIRE, err, "user", account->user, "require", clause, NULL);
 }
 
-/* Counts the machines that replicate from a server with the replication account, other than those in the list `known`. */
-static size_t replicas_count(struct context *ctx, struct sql *sql, const char *known)
+/* Returns the hosts that replicate from a server with the replication account, each once. */
+static struct words replica_hosts(struct context *ctx, struct sql *sql)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	_cleanup_strbuf_ struct strbuf hosts = {0};
-	size_t count = 0;
-	strbuf_addf(&hosts, "%s ", known);
+	_cleanup_strbuf_ struct strbuf seen = {0};
+	struct words hosts = {0};
 	(void)context_query(ctx, sql, STATEMENT_DUMPS, &rows, &(struct error){0}, NULL);
 	for (size_t i = 0; i < rows.rows; i++) {
 		const char *from = sql_value(&rows, i, "host"), *port = from ? strrchr(from, ':') : NULL;
 		_cleanup_free_ char *host = port ? str_ndup(from, (size_t)(port - from)) : str_dup(from);
-		if (!host || !str_equal(sql_value(&rows, i, "user"), ctx->credentials.replication.user) || str_in_list(hosts.text, host))
-			continue;
-		strbuf_addf(&hosts, "%s ", host);
-		count++;
+		if (host && str_equal(sql_value(&rows, i, "user"), ctx->credentials.replication.user) && !str_in_list(seen.text, host))
+			strbuf_addf(&seen, "%s ", host);
 	}
-	return count;
+	words_add(&hosts, seen.text ? seen.text : "");
+	return hosts;
 }
 
-/* Tells whether a machine that is no node replicates from this replica. */
-static bool replica_has_outsider(struct context *ctx, const struct facts *facts)
+#define RESOLVE_MS 200
+
+/* Adds the addresses of the hosts that are no nodes, unless the list has them. */
+static void outsiders_add(const struct facts *facts, const struct words *hosts, struct strbuf *list)
 {
-	if (!replicas_count(ctx, ctx->sql, ""))
-		return false;
-	_cleanup_free_ char *addresses = peers_own_addresses(facts);
+	_cleanup_free_ char *others = hosts->count ? peers_own_addresses(facts) : NULL;
 	_cleanup_strbuf_ struct strbuf nodes = {0};
-	strbuf_add(&nodes, addresses);
-	for (size_t i = 0; i < facts->peer_count; i++)
-		strbuf_addf(&nodes, " %s %s", facts->peers[i].name, facts->peers[i].address ? facts->peers[i].address : "");
-	return replicas_count(ctx, ctx->sql, nodes.text) > 0;
+	strbuf_addf(&nodes, "%s ", others ? others : "");
+	own_addresses_add(&nodes);
+	for (size_t i = 0; i < hosts->count; i++) {
+		_cleanup_strbuf_ struct strbuf resolved = {0};
+		_cleanup_(words_clear) struct words addresses = {0};
+		host_addresses_add(&resolved, hosts->items[i], clock_now_ms() + RESOLVE_MS);
+		words_add(&addresses, resolved.text ? resolved.text : "");
+		for (size_t k = 0; k < addresses.count; k++)
+			if (!str_in_list(nodes.text, addresses.items[k]) && !str_in_list(list->text, addresses.items[k]))
+				strbuf_addf(list, "%s ", addresses.items[k]);
+	}
 }
 
 #define PRIMARY_MS 700 /* an election would wait for this monitor */
@@ -230,20 +237,29 @@ static bool replica_has_outsider(struct context *ctx, const struct facts *facts)
 void accounts_outsiders_note(struct context *ctx, const struct facts *facts)
 {
 	const struct peer_facts *primary = facts->server.receiver == THREAD_RUNNING ? facts_primary(facts) : NULL;
+	_cleanup_free_ char *before = note_get(ctx, NOTE_TLS_OUTSIDER);
+	_cleanup_strbuf_ struct strbuf outsiders = {0};
 	struct sql *its = NULL;
-	if (!ctx->sql || !facts->tls.ca || facts->peers_known != TRI_YES)
+	if (!ctx->sql || facts->peers_known != TRI_YES)
 		return;
-	if (account_demand_ask(ctx, ctx->sql, ctx->credentials.replication.user) != DEMAND_NO_CERTIFICATE) {
+	enum account_demand demand = account_demand_ask(ctx, ctx->sql, ctx->credentials.replication.user);
+	if (demand == DEMAND_NODE)
 		note_remove(ctx, NOTE_TLS_OUTSIDER);
+	if (demand != DEMAND_NO_CERTIFICATE)
 		return;
-	}
 	if (primary)
 		(void)context_connect_peer(ctx, primary, clock_now_ms() + PRIMARY_MS, &its, &(struct error){0});
-	uint64_t other_nodes = ctx->config.instance.clone_max - witness_count(facts) - 1;
-	bool is_seen = replicas_count(ctx, its ? its : ctx->sql, "") > other_nodes || (its && replica_has_outsider(ctx, facts));
-	if (is_seen && note_exists(ctx, NOTE_TLS_OUTSIDER) == PRESENCE_NO)
-		(void)store_write_durably(ctx, note_path(ctx, NOTE_TLS_OUTSIDER), "", NULL);
+	_cleanup_(words_clear) struct words of_source = replica_hosts(ctx, its ? its : ctx->sql), of_replica = {0};
+	if (its)
+		of_replica = replica_hosts(ctx, ctx->sql);
 	sql_close(its);
+	strbuf_add(&outsiders, before ? before : "");
+	/* A node may connect from another address than it is known by, so a strange address alone proves nothing on the primary. */
+	if (of_source.count + witness_count(facts) >= ctx->config.instance.clone_max)
+		outsiders_add(facts, &of_source, &outsiders);
+	outsiders_add(facts, &of_replica, &outsiders);
+	if (outsiders.length && !str_equal(outsiders.text, before))
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_TLS_OUTSIDER), outsiders.text, NULL);
 }
 
 enum tri accounts_lapse(struct context *ctx, const struct facts *facts)

@@ -32,6 +32,7 @@
 #include "run/server/server_options.h"
 #include "run/system/confinement.h"
 #include "run/system/sandbox.h"
+#include "run/tls/admission.h"
 
 /* mysqld refuses to start while the process that a stale lock file names is there; zombies and reused numbers count for it. */
 static void socket_lock_remove(const struct context *ctx)
@@ -171,6 +172,7 @@ static int launch(struct context *ctx, enum launch_as as, bool sandboxed, struct
 	}
 	_cleanup_(serving_clear) struct serving serving = serving_prepare(ctx, &options);
 	_cleanup_(words_clear) struct words tls = serving_arguments(ctx, &serving);
+	admission_prepare(ctx, &tls);
 	for (size_t i = 0; i < tls.count; i++)
 		argv = argv_append(argv, tls.items[i]);
 	const struct proc_server server = {.argv = argv,

@@ -174,7 +174,8 @@ struct serving serving_prepare(const struct context *ctx, const struct user_opti
 	    client_cas_write(ctx, options, &serving, &ca, &err) == 0)
 		serving.offer.ca = ca.checksum;
 	else if (!serving.shortfall)
-		serving.shortfall = str_printf("the replication account needs no certificate of a node, because %s", err.sentence);
+		serving.shortfall =
+		    str_printf("the replication account is limited by addresses, and not by certificates, because %s", err.sentence);
 	return serving;
 }
 

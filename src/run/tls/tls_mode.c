@@ -145,9 +145,9 @@ char *tls_shortfall(const struct context *ctx, const struct facts *facts)
 	if (facts->server.has_source == TRI_YES && tls_receiver_is_outdated(ctx, facts))
 		return str_dup(RESTART_FOR_TLS);
 	if (note_exists(ctx, NOTE_TLS_OUTSIDER) == PRESENCE_YES)
-		return str_printf(
-		    "an external replica logs in as %s, so that account needs no certificate of a node. See \"Accounts\" in the guide",
-		    ctx->credentials.replication.user);
+		return str_printf("an external replica logs in as %s, so that account is limited by addresses, and not by certificates. "
+				  "See \"Accounts\" in the guide",
+				  ctx->credentials.replication.user);
 	if (config->tls != TLS_UNSET || !link.known || link.mode.level == TLS_VERIFY)
 		return NULL;
 	return str_printf("connections to %s are %s, because that server has no certificate of this cluster's CA", outside,

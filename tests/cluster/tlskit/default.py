@@ -10,7 +10,7 @@ from standalonekit import safe
 from upkeepkit.certificates import THEIRS, issue, presented, servers
 from upkeepkit.restarts import restarted
 
-from .look import DIRECTORY, expect_replication, wait_demanded
+from .look import DIRECTORY, expect_only_nodes_read, expect_replication, wait_demanded
 
 EMPTY_PASSWORDS = f"sed -i -e '/^.site/,$d' -e 's/^password=.*/password=/' {CREDENTIALS}"
 SECRETS = f"cat {CREDENTIALS} {DIRECTORY}/ca.pem {DIRECTORY}/ca-key.pem"
@@ -84,6 +84,14 @@ def switched_off_and_on(lab):
     wait_demanded(lab, True)
     restarted(lab, "--set", "tls=false")
     expect_replication(lab, verified=False, certified=False, encrypted=False)
+    expect_only_nodes_read(lab)
+
+
+def survives(lab):
+    """The primary's machine dies, and comes back. The limit to the nodes' addresses must keep none of them out, and must hold afterwards."""
+    with Trial(lab, expect_move=True) as trial:
+        lab.fault("kill-node", trial.before)
+    expect_only_nodes_read(lab)
 
 
 def own_certificate(lab):
@@ -107,18 +115,23 @@ def revocation_list(lab):
                f"printf '[mysqld]\\nssl_ca = /etc/mysql/company.pem\\nssl_crl = /etc/mysql/company.crl\\n' >> {LAB_CNF}")
     expect_replication(lab, verified=False, certified=False)
     says(lab, 1, "because the server has ssl_crl")
+    expect_only_nodes_read(lab)
 
 
 def without_key(lab):
     start(lab, "sed -i -E 's/(crypto_(cipher|hash)): .*/\\1: none/' /etc/corosync/corosync.conf")
     expect_replication(lab, verified=False, certified=False)
     says(lab, 1, "is not verified, because Corosync has no key")
+    expect_only_nodes_read(lab)
+    survives(lab)
 
 
 def yassl(lab):
     start(lab, EMPTY_PASSWORDS)
     expect_replication(lab, verified=False, certified=False, encrypted=False)
     says(lab, 1, "is not encrypted, because this server has yaSSL")
+    expect_only_nodes_read(lab)
+    survives(lab)
 
 
 FIRST = ("the nodes derive their passwords and their CA, and verify each other", derived)
@@ -129,4 +142,4 @@ TESTS = [*safe.TESTS[:2],
 NEXT_BEST = [("a certificate in the option file stays, and replication is encrypted", own_certificate),
              ("with a revocation list, replication is encrypted", revocation_list),
              ("without a key of Corosync, replication is encrypted", without_key)]
-YASSL = [("a server with yaSSL replicates without TLS, and systole says so", yassl)]
+YASSL = [("a server with yaSSL replicates without TLS, admits only nodes, and systole says so", yassl)]
