@@ -21,8 +21,9 @@ struct cluster_ca {
 struct cluster_ca cluster_ca_read(const struct config *config);
 void cluster_ca_clear(struct cluster_ca *ca);
 
-/* Makes what is missing or due: the CA, if Corosync has a key; the server's certificate; the client certificate. */
-int keys_provide(const struct context *ctx, struct error *err);
+/* Makes what is missing or due: the CA, if Corosync has a key; the server's certificate; the client certificate. The CA takes
+ * seconds. Unless `may_wait`, it is made in the background, and this call fails. */
+int keys_provide(const struct context *ctx, bool may_wait, struct error *err);
 /* Keeps a copy of a file that is about to be replaced, as PATH.before-TIME, for root only. */
 int secret_retire(const char *path, struct error *err);
 /* Destructive: replaces a derived CA, and the certificate that it has signed, by the CA of another node. trusted: that node's ca.pem. */

@@ -21,8 +21,8 @@ struct serving {
 void serving_clear(struct serving *serving);
 
 /* Makes the keys that are missing or due, and returns what a server with these options would be started with now. It never fails: a server
- * without them runs with the next best. */
-struct serving serving_prepare(const struct context *ctx, const struct user_options *options);
+ * without them runs with the next best. may_wait: see keys_provide(). */
+struct serving serving_prepare(const struct context *ctx, const struct user_options *options, bool may_wait);
 /* Returns the arguments for that, which must come last. The caller frees. */
 struct words serving_arguments(const struct context *ctx, const struct serving *serving);
 /* Notes what the server has got, for tls_served() and serving_presented(). */

@@ -118,7 +118,7 @@ static void earlier_server_note(const struct context *ctx)
 /* Renews what is due, and has the server load it. Returns the trouble, or NULL. The caller frees. */
 static char *certificates_renew(struct context *ctx, const struct user_options *options)
 {
-	_cleanup_(serving_clear) struct serving possible = serving_prepare(ctx, options);
+	_cleanup_(serving_clear) struct serving possible = serving_prepare(ctx, options, false);
 	struct serving running = {.presented = serving_presented(ctx), .offer = tls_served(ctx)};
 	_cleanup_free_ char *until = NULL;
 	struct error err = {0};

@@ -170,7 +170,7 @@ static int launch(struct context *ctx, enum launch_as as, bool sandboxed, struct
 		    str_printf("--loose-%s_replication_account=%s", dialect_plugin_name(ctx->dialect), ctx->credentials.replication.user);
 		argv = argv_append(argv, account);
 	}
-	_cleanup_(serving_clear) struct serving serving = serving_prepare(ctx, &options);
+	_cleanup_(serving_clear) struct serving serving = serving_prepare(ctx, &options, true);
 	_cleanup_(words_clear) struct words tls = serving_arguments(ctx, &serving);
 	admission_prepare(ctx, &tls);
 	for (size_t i = 0; i < tls.count; i++)

@@ -11,7 +11,7 @@
 #include "io/proc_program.h"
 #include "run/system/corosync.h"
 
-#define CHANNEL_MS 15000 /* to derive a CA takes a second on an idle machine */
+#define CHANNEL_MS 90000 /* to derive a CA takes some seconds of a processor, which a busy machine may be slow to give */
 
 static bool is_switched_on(const char *conf, const char *key, const char *off)
 {

@@ -1,5 +1,6 @@
 #include "run/tls/keys.h"
 
+#include <limits.h>
 #include <string.h>
 #include <sys/file.h>
 #include <unistd.h>
@@ -9,11 +10,13 @@
 #include "core/config/certificates.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/kernel.h"
 #include "io/log.h"
 #include "io/proc_program.h"
 #include "run/node/store.h"
 #include "run/system/cluster_key.h"
 
+#define NO_KEY "Corosync has no key"
 #define PEM_MAX (1 << 20)
 #define DERIVED "Derived from Corosync's key.\n" /* the first line of such a CA's file */
 
@@ -86,14 +89,32 @@ int server_secret_write(const struct config *config, const char *path, const cha
 static int ca_derive(const char *path, struct error *err)
 {
 	_cleanup_free_ char *key = cluster_key_path();
-	if (!key)
-		return error_set(err, OCF_ERR_CONFIGURED, "Corosync has no key");
-	_cleanup_(secret_free) char *pair = channel_output(WORDS("derive", key), NULL, err);
+	_cleanup_(secret_free) char *pair = key ? channel_output(WORDS("derive", key), NULL, err) : NULL;
 	if (!pair)
-		return -1;
+		return key ? -1 : error_set(err, OCF_ERR_CONFIGURED, NO_KEY);
 	_cleanup_(secret_free) char *text = str_printf(DERIVED "%s", pair);
+	if (path_exists(path) != PRESENCE_NO) /* somebody has put one there meanwhile */
+		return 0;
 	log_info("the cluster's CA is derived from %s, and kept in %s", key, path);
 	return file_write_durably(path, text, 0600, err);
+}
+
+static void ca_derive_later(void *path)
+{
+	struct error err;
+	log_close();
+	(void)kernel_close_range(3, INT_MAX); /* the action's connections and locks must end with it */
+	if (ca_derive(path, &err))
+		log_warning("the cluster's CA cannot be derived: %s", err.sentence);
+}
+
+/* Has another process derive the CA, and fails. An election would wait for a monitor that did it itself. */
+static int ca_derive_in_background(const char *path, struct error *err)
+{
+	_cleanup_free_ char *key = cluster_key_path();
+	if (key && proc_later(ca_derive_later, (char *)path, err))
+		return -1;
+	return error_set(err, OCF_ERR_CONFIGURED, key ? "the cluster's CA is being derived" : NO_KEY);
 }
 
 /* The key stays the same, so a server that starts meanwhile finds a pair that fits. */
@@ -124,10 +145,10 @@ static int client_certificate_provide(const struct config *config, const struct 
 	return *pair ? server_secret_write(config, CERTIFICATE_CLIENT, pair, err) : server_let_read(config, CERTIFICATE_CLIENT, err);
 }
 
-static int keys_provide_locked(const struct context *ctx, struct error *err)
+static int keys_provide_locked(const struct context *ctx, bool may_wait, struct error *err)
 {
 	_cleanup_(cluster_ca_clear) struct cluster_ca before = cluster_ca_read(&ctx->config);
-	if (path_exists(before.path) == PRESENCE_NO && ca_derive(before.path, err))
+	if (path_exists(before.path) == PRESENCE_NO && (may_wait ? ca_derive : ca_derive_in_background)(before.path, err))
 		return -1;
 	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(&ctx->config);
 	if (ca.signs_servers && server_certificate_provide(ctx, &ca, err))
@@ -135,14 +156,14 @@ static int keys_provide_locked(const struct context *ctx, struct error *err)
 	return client_certificate_provide(&ctx->config, &ca, err);
 }
 
-int keys_provide(const struct context *ctx, struct error *err)
+int keys_provide(const struct context *ctx, bool may_wait, struct error *err)
 {
 	int directory = -1;
 	if (dir_make(CERTIFICATES_DIRECTORY, 0755, 0, 0, err) || dir_open(CERTIFICATES_DIRECTORY, &directory, err))
 		return -1;
 	/* Two databases on one node share the files. */
 	(void)flock(directory, LOCK_EX);
-	int rc = keys_provide_locked(ctx, err);
+	int rc = keys_provide_locked(ctx, may_wait, err);
 	close(directory);
 	return rc;
 }

@@ -6,6 +6,7 @@
 #include "base/str.h"
 #include "core/config/certificates.h"
 #include "io/files.h"
+#include "io/log.h"
 #include "io/proc_program.h"
 #include "run/node/store.h"
 #include "run/system/cluster_key.h"
@@ -157,15 +158,17 @@ static struct serving serving_without_tls(const struct context *ctx, const struc
 	return (struct serving){0};
 }
 
-struct serving serving_prepare(const struct context *ctx, const struct user_options *options)
+struct serving serving_prepare(const struct context *ctx, const struct user_options *options, bool may_wait)
 {
 	const struct config *config = &ctx->config;
 	struct serving serving = serving_without_tls(ctx, options);
 	struct error err = {0};
 	if (serving.offer.known)
 		return serving;
-	bool has_keys = store_make(ctx, STORE_BOOT, &err) == 0 && keys_provide(ctx, &err) == 0 &&
+	bool has_keys = store_make(ctx, STORE_BOOT, &err) == 0 && keys_provide(ctx, may_wait, &err) == 0 &&
 			is_readable(config, CERTIFICATE_CLIENT, &err) && is_readable(config, note_path(ctx, NOTE_TLS_CLIENT_CAS), &err);
+	if (!has_keys && may_wait)
+		log_warning("the server starts without certificates of the cluster's CA, because %s", err.sentence);
 	_cleanup_(cluster_ca_clear) struct cluster_ca ca = cluster_ca_read(config);
 	serving = certificate_choose(ctx, options, &ca, has_keys ? NULL : err.sentence);
 	if (config->tls == TLS_ENCRYPT)
