@@ -11,7 +11,5 @@
 int knock(const char *host, const char *port, uint64_t deadline_ms, struct error *err);
 /* Appends the numeric addresses of a host, each followed by a blank. It appends nothing if the name is not resolved in time. */
 void host_addresses_add(struct strbuf *list, const char *host, uint64_t deadline_ms);
-/* Appends the addresses of this machine's interfaces in the same way, without IPv6's link-local ones. */
-void own_addresses_add(struct strbuf *list);
 
 #endif

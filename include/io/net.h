@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "base/error.h"
+#include "base/str.h"
 #include "core/address/address.h"
 
 /* From now on this process sees and changes the network of this namespace of `ip netns`. */
@@ -20,6 +21,8 @@ bool net_is_ours(const struct hardware *hardware);
 int net_link_raise(const struct net_link *link, struct error *err);
 /* All of the address's family; the caller frees the items. */
 int net_addresses(const struct ip *family, struct net_addresses *ret, struct error *err);
+/* Appends the addresses of this machine, each followed by a blank, without IPv6's link-local ones. */
+void net_own_addresses_add(struct strbuf *list);
 /* Those of the main table that lead to a network without a gateway; the caller frees the items. */
 int net_routes(const struct ip *family, struct net_routes *ret, struct error *err);
 

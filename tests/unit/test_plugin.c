@@ -1,10 +1,13 @@
 /* The plugin as MariaDB's loader and audit interface meet it, for the versions that the lab cannot run. This file plays the server. */
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/str.h"
 #include "core/dialect/dialect.h"
+#include "plugin/admission.h"
 #include "plugin/mariadb_abi.h"
 #include "plugin/outsider.h"
 #include "plugin/statement.h"
@@ -265,6 +268,28 @@ TEST(only_an_outsiders_question_about_semi_sync_is_spoiled)
 	assert_true(is_left_alone("reports", replica, "SET @rpl_semi_sync_slave= 1"));
 }
 
+TEST(an_account_with_addresses_is_refused_from_all_others)
+{
+	static char ours[] = "systole_repl", site[] = "systole_site", path[] = "/tmp/test_plugin.XXXXXX";
+	static const char lines[] = "10.0.0.11 systole_repl\nfd00::2 systole_repl\n10.0.0.9 systole_repl_old\n10.0.0.8 reports\n";
+	*outsider_options[0]->value = ours;
+	*site_account_option.value = site;
+	*admission_file_option.value = path;
+	int fd = mkstemp(path);
+	assert_int_equal(write(fd, lines, strlen(lines)), strlen(lines));
+	close(fd);
+	assert_false(admission_refuses(ours, "10.0.0.11"));
+	assert_false(admission_refuses(ours, "fd00::2"));
+	assert_false(admission_refuses(ours, NULL));
+	assert_true(admission_refuses(ours, "10.0.0.1"));
+	assert_true(admission_refuses(ours, "10.0.0.111"));
+	assert_true(admission_refuses(ours, "10.0.0.9"));
+	assert_false(admission_refuses(site, "10.0.0.1"));
+	assert_false(admission_refuses("reports", "10.0.0.1"));
+	assert_int_equal(unlink(path), 0);
+	assert_false(admission_refuses(ours, "10.0.0.1"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -275,6 +300,7 @@ int main(void)
 	    cmocka_unit_test(only_the_server_and_local_sessions_of_systole_pass_read_only),
 	    cmocka_unit_test(upkeep_is_told_from_writes),
 	    cmocka_unit_test(only_an_outsiders_question_about_semi_sync_is_spoiled),
+	    cmocka_unit_test(an_account_with_addresses_is_refused_from_all_others),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -304,6 +304,20 @@ int net_address_take(struct place place, const struct ip *ip, struct error *err)
 	return gone ? 0 : failed(err, "the kernel does not remove the address");
 }
 
+void net_own_addresses_add(struct strbuf *list)
+{
+	static const struct ip families[] = {{.length = 4}, {.length = 16}};
+	struct net_addresses own = {0};
+	char text[IP_TEXT];
+	for (size_t family = 0; family < ARRAY_LENGTH(families); family++) {
+		(void)net_addresses(&families[family], &own, NULL);
+		for (size_t i = 0; i < own.count; i++)
+			if (!str_starts(ip_text(&own.items[i].ip, text), "fe80:"))
+				strbuf_addf(list, "%s ", text);
+	}
+	free(own.items);
+}
+
 unsigned int net_drop_addresses(const char *addresses)
 {
 	unsigned int count = 0;

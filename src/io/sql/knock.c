@@ -1,11 +1,8 @@
 #include "io/knock.h"
 
 #include <errno.h>
-#include <ifaddrs.h>
 #include <netdb.h>
-#include <netinet/in.h>
 #include <poll.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -50,19 +47,4 @@ void host_addresses_add(struct strbuf *list, const char *host, uint64_t deadline
 	struct error ignored;
 	for (int count = resolve_host(host, deadline_ms, addresses, &ignored), i = 0; i < count; i++)
 		strbuf_addf(list, "%s ", addresses[i].text);
-}
-
-void own_addresses_add(struct strbuf *list)
-{
-	struct ifaddrs *all = NULL;
-	if (getifaddrs(&all))
-		return;
-	for (const struct ifaddrs *one = all; one; one = one->ifa_next) {
-		char text[NI_MAXHOST];
-		bool is_ip = one->ifa_addr && (one->ifa_addr->sa_family == AF_INET || one->ifa_addr->sa_family == AF_INET6);
-		socklen_t size = is_ip && one->ifa_addr->sa_family == AF_INET ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6);
-		if (is_ip && getnameinfo(one->ifa_addr, size, text, sizeof(text), NULL, 0, NI_NUMERICHOST) == 0 && !strchr(text, '%'))
-			strbuf_addf(list, "%s ", text);
-	}
-	freeifaddrs(all);
 }

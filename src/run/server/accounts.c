@@ -17,6 +17,7 @@
 #include "io/clock.h"
 #include "io/knock.h"
 #include "io/log.h"
+#include "io/net.h"
 #include "io/sql.h"
 #include "run/cluster/peers.h"
 #include "run/node/context.h"
@@ -220,7 +221,7 @@ static void outsiders_add(const struct facts *facts, const struct words *hosts, 
 	_cleanup_free_ char *others = hosts->count ? peers_own_addresses(facts) : NULL;
 	_cleanup_strbuf_ struct strbuf nodes = {0};
 	strbuf_addf(&nodes, "%s ", others ? others : "");
-	own_addresses_add(&nodes);
+	net_own_addresses_add(&nodes);
 	for (size_t i = 0; i < hosts->count; i++) {
 		_cleanup_strbuf_ struct strbuf resolved = {0};
 		_cleanup_(words_clear) struct words addresses = {0};

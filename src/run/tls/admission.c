@@ -8,6 +8,7 @@
 #include "io/files.h"
 #include "io/knock.h"
 #include "io/log.h"
+#include "io/net.h"
 #include "run/node/attributes.h"
 #include "run/node/store.h"
 #include "run/system/confinement.h"
@@ -36,7 +37,7 @@ void admission_publish(struct context *ctx)
 	if (outsiders)
 		strbuf_addf(&own, EXTERNAL " %s ", outsiders);
 	host_addresses_add(&own, config_address(&ctx->config), clock_now_ms() + RESOLVE_MS);
-	own_addresses_add(&own);
+	net_own_addresses_add(&own);
 	list_extend(&list, own.text, virtual_ips); /* which move, and which no connection comes from */
 	attribute_publish(ctx, ATTRIBUTE_ADDRESSES, list.text, true);
 }

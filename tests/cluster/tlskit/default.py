@@ -119,7 +119,10 @@ def revocation_list(lab):
 
 
 def without_key(lab):
-    start(lab, "sed -i -E 's/(crypto_(cipher|hash)): .*/\\1: none/' /etc/corosync/corosync.conf")
+    for node in lab.nodes:
+        node.run("sed -i -E 's/(crypto_(cipher|hash)): .*/\\1: none/' /etc/corosync/corosync.conf", check=True)
+    lab.node(1).run("corosync-cfgtool -R", check=True)
+    start(lab, "true")
     expect_replication(lab, verified=False, certified=False)
     says(lab, 1, "is not verified, because Corosync has no key")
     expect_only_nodes_read(lab)
