@@ -29,7 +29,7 @@ static struct batches batches_count(struct context *ctx)
 }
 
 /* Tells whether commits wait in vain although there is much to apply. That happens when each transaction needs the one before it to have
- * ended, and the server does not see it, as with the lock of a MyISAM table. The replica then applies one transaction for each wait. */
+ * ended, and the server does not see it, as with the lock of an Aria table. The replica then applies one transaction for each wait. */
 static bool holds_appliers_up(struct context *ctx, const struct facts *facts)
 {
 	if (server_left(&facts->server) < BEHIND_LEAST)
