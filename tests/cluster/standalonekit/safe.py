@@ -147,7 +147,8 @@ def event_outlives_failover(lab):
     lab.sql(primary, "SET GLOBAL event_scheduler = ON")
     lab.sql(primary, "CREATE TABLE lab.ticks (id INT AUTO_INCREMENT PRIMARY KEY, server INT UNSIGNED, at DATETIME); "
                      "CREATE EVENT lab.tick ON SCHEDULE EVERY 1 SECOND DO INSERT INTO lab.ticks VALUES (NULL, @@server_id, NOW())")
-    lab.wait_until(lambda: runs_on(primary), 10, "the event to run")
+    # The manual names the limit: an event of the last two seconds before a crash stays disabled, and the primary says so.
+    lab.wait_until(lambda: len(lab.sql(primary, "SELECT id FROM lab.ticks")) > 3, 10, "the event to run for three seconds")
     with Trial(lab, expect_move=True) as trial:
         lab.fault("kill-node", primary)
     try:
