@@ -82,6 +82,7 @@ struct cluster_clone {
 	char *hazard;	    /* the message about a harmful setting, see cluster_hazards.h; NULL: there is none. The caller frees */
 	bool halted;	    /* Pacemaker starts no resource, because fencing is on and has no device */
 	char *addresses;    /* like `led`, of all addresses in the CIB */
+	char *lost;	    /* like `led`, of the nodes that `systole force-quorum` has declared lost */
 };
 int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t deadline_ms, struct error *err);
 static inline void cluster_clone_clear(struct cluster_clone *clone)
@@ -92,6 +93,7 @@ static inline void cluster_clone_clear(struct cluster_clone *clone)
 	free(clone->places);
 	free(clone->hazard);
 	free(clone->addresses);
+	free(clone->lost);
 }
 /* The local node's attribute; value NULL deletes it. Success: a query on this node has seen the new value. Failure does not mean that
  * nothing happened: what a hanging cluster was told before the deadline it may do when it wakes up. */

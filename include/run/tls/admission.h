@@ -11,6 +11,8 @@
 void admission_publish(struct context *ctx);
 /* Brings the list up to date. The other nodes must be known, if there are any. */
 void admission_follow(const struct context *ctx, const struct facts *facts);
+/* For each monitor. While a replica is not connected, perhaps because it has a new address, that is published and admitted at once. */
+void admission_hurry(struct context *ctx, const struct facts *facts);
 /* Writes the plugin's file as the list was last, and adds the plugin's options to the arguments of a server that is about to start. */
 void admission_prepare(const struct context *ctx, struct words *arguments);
 

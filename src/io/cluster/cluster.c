@@ -186,7 +186,7 @@ int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t dead
 {
 	_cleanup_message_ struct message reply = {0};
 	const char *notified = NULL, *loose = NULL, *led = NULL, *first = NULL, *unfenced = NULL, *freezes = NULL, *places = NULL;
-	const char *hazard = NULL, *halted = NULL, *addresses = NULL;
+	const char *hazard = NULL, *halted = NULL, *addresses = NULL, *lost = NULL;
 
 	if (call(OPERATION_CLONE, 0, resource, NULL, &reply, deadline_ms, err) < 0)
 		return -1;
@@ -200,6 +200,7 @@ int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t dead
 	message_get(&reply, &hazard);
 	message_get(&reply, &halted);
 	message_get(&reply, &addresses);
+	message_get(&reply, &lost);
 	*ret = (struct cluster_clone){(uint64_t)reply.header.detail,
 				      notified != NULL,
 				      str_dup(loose),
@@ -210,7 +211,8 @@ int cluster_clone(const char *resource, struct cluster_clone *ret, uint64_t dead
 				      str_dup(places),
 				      str_dup(hazard),
 				      halted != NULL,
-				      str_dup(addresses)};
+				      str_dup(addresses),
+				      str_dup(lost)};
 	return 0;
 }
 

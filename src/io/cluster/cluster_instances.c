@@ -138,6 +138,11 @@ char *addresses_all(xmlNode *configuration, const char *resource)
 	return addresses_list(configuration, resource, "resources//primitive[" IS_ADDRESS "]/" ADDRESS_VALUE);
 }
 
+char *addresses_lost(xmlNode *configuration, const char *resource)
+{
+	return addresses_list(configuration, resource, "crm_config//nvpair[contains(@name, '.lost.systole-')]/@value");
+}
+
 /* Appends a line for each primitive that an expression finds: what the expression `line` says of it. */
 static void lines_add(struct strbuf *list, xmlXPathContext *xpath, xmlNode *configuration, const char *primitives, const char *line)
 {

@@ -15,6 +15,7 @@ char *address_loose(xmlNode *configuration, const char *resource);
 /* The addresses that go with the primary, with spaces between them; "": there are none. The caller frees. */
 char *addresses_led(xmlNode *configuration, const char *resource);
 char *addresses_all(xmlNode *configuration, const char *resource);
+char *addresses_lost(xmlNode *configuration, const char *resource);
 /* Returns `places` of struct cluster_clone. The caller frees. */
 char *address_places(xmlNode *configuration, const char *resource);
 /* Returns the text of cluster_other_actions(), from the whole CIB. The caller frees. */

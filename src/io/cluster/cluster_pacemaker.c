@@ -355,6 +355,7 @@ static int pacemaker_clone(const char *resource, struct cluster_clone *ret, stru
 		ret->unfenced = cib_unfenced(configuration, resource) && !pair_ignores_quorum(&sources);
 		ret->led = addresses_led(configuration, resource);
 		ret->addresses = addresses_all(configuration, resource);
+		ret->lost = addresses_lost(configuration, resource);
 		ret->freezes = cib_freezes(configuration);
 		ret->places = address_places(configuration, resource);
 		ret->hazard = hazard_message(&sources, resource);

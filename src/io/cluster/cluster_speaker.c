@@ -106,6 +106,7 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		message_put(reply, clone.hazard);
 		message_put(reply, clone.halted ? "halted" : NULL);
 		message_put(reply, clone.addresses);
+		message_put(reply, clone.lost);
 		cluster_clone_clear(&clone);
 		return 0;
 	case OPERATION_ATTR_LOCAL:

@@ -228,6 +228,7 @@ static void monitor_tend(struct context *ctx, const struct facts *facts, const s
 	if (facts->published != TRI_YES && facts->local_role == ROLE_PRIMARY)
 		hook_confirm(ctx);
 	if (ctx->config.instance.interval_ms) {
+		admission_hurry(ctx, facts);
 		position_note(ctx, facts);
 		connections_tend(ctx, facts);
 		batching_tend(ctx, facts);

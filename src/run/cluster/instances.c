@@ -38,12 +38,12 @@ static bool configuration_changed(const struct context *ctx)
 
 static void clone_ask(struct context *ctx)
 {
-	struct cluster_clone clone;
+	_cleanup_(cluster_clone_clear) struct cluster_clone clone = {0};
 	struct error err;
 	uint64_t limit_ms = clock_now_ms() + 2000;
 	if (cluster_clone(ctx->config.instance.resource, &clone, limit_ms < ctx->deadline_ms ? limit_ms : ctx->deadline_ms, &ctx->last))
 		return;
-	_cleanup_free_ char *first = clone.first, *led = clone.led, *addresses = clone.addresses;
+	const char *first = clone.first, *led = clone.led, *addresses = clone.addresses;
 	_cleanup_strbuf_ struct strbuf now = {0};
 	strbuf_addf(&now, "%llu%s", (unsigned long long)clone.instances, clone.notified ? "" : SILENT);
 	if (clone.loose)
@@ -51,9 +51,6 @@ static void clone_ask(struct context *ctx)
 	if (clone.hazard)
 		strbuf_addf(&now, HAZARD "%.600s", clone.hazard);
 	ctx->instances_asked = true;
-	free(clone.loose);
-	free(clone.places);
-	free(clone.hazard);
 	if (note_set(ctx, NOTE_FIRST, first ? first : "", &err) || note_set(ctx, NOTE_LED, led ? led : "", &err) ||
 	    note_set(ctx, NOTE_ADDRESSES, addresses ? addresses : "", &err) || note_set(ctx, NOTE_INSTANCES, now.text, &err))
 		log_warning("%s", err.sentence);

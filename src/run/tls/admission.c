@@ -5,6 +5,7 @@
 #include "base/str.h"
 #include "core/facts/witness.h"
 #include "io/clock.h"
+#include "io/cluster.h"
 #include "io/files.h"
 #include "io/knock.h"
 #include "io/log.h"
@@ -15,6 +16,7 @@
 #include "run/tls/tls_mode.h"
 
 #define RESOLVE_MS 200
+#define CIB_MS 1000
 #define EXTERNAL "external" /* among a node's addresses: some are those of an external replica */
 
 /* Adds the words of a list that are in neither of the other two. */
@@ -27,7 +29,7 @@ static void list_extend(struct strbuf *list, const char *more, const char *excep
 			strbuf_addf(list, "%s%s", list->length ? " " : "", words.items[i]);
 }
 
-void admission_publish(struct context *ctx)
+static void own_publish(struct context *ctx, bool renew)
 {
 	_cleanup_free_ char *virtual_ips = note_get(ctx, NOTE_ADDRESSES), *outsiders = note_get(ctx, NOTE_TLS_OUTSIDER);
 	_cleanup_strbuf_ struct strbuf own = {0}, list = {0};
@@ -38,8 +40,13 @@ void admission_publish(struct context *ctx)
 		strbuf_addf(&own, EXTERNAL " %s ", outsiders);
 	host_addresses_add(&own, config_address(&ctx->config), clock_now_ms() + RESOLVE_MS);
 	net_own_addresses_add(&own);
-	list_extend(&list, own.text, virtual_ips); /* which move, and which no connection comes from */
-	attribute_publish(ctx, ATTRIBUTE_ADDRESSES, list.text, true);
+	list_extend(&list, own.text, virtual_ips); /* which move, and which every node admits anyway */
+	attribute_publish(ctx, ATTRIBUTE_ADDRESSES, list.text, renew);
+}
+
+void admission_publish(struct context *ctx)
+{
+	own_publish(ctx, true);
 }
 
 static void lines_add(struct strbuf *lines, const struct words *addresses, const char *account)
@@ -78,42 +85,94 @@ static bool has_older_agent(const struct facts *facts)
 	return false;
 }
 
-/* Returns the list as it is to be now, or NULL for no limit. A limit begins when all nodes have published. An address leaves it only while
- * they all do, because a node that is down may come back before the next look. The caller frees. */
-static char *list_wanted(const struct context *ctx, const struct facts *facts, const char *before)
+/* The addresses that the nodes have published, and the virtual IPs, from which the kernel connects in some networks. */
+struct published {
+	struct strbuf list;
+	uint64_t nodes;
+	bool has_external;
+};
+
+static void published_clear(struct published *published)
 {
-	_cleanup_(attr_values_clear) struct attr_values published = {0};
-	_cleanup_strbuf_ struct strbuf list = {0};
-	bool has_external = false;
-	uint64_t count = 0;
-	if (tls_demand(ctx, facts, false) == TRI_YES || ctx->config.old_primary.host || has_older_agent(facts))
-		return NULL;
-	if (attribute_query(ctx->config.instance.resource, ATTRIBUTE_ADDRESSES, ctx->deadline_ms, &published))
-		return str_dup(before);
-	for (size_t i = 0; i < published.count; i++) {
-		count += !str_empty(published.items[i].value);
-		has_external = has_external || str_in_list(published.items[i].value, EXTERNAL);
-		list_extend(&list, published.items[i].value, EXTERNAL);
-	}
-	bool has_all = count + witness_count(facts) >= ctx->config.instance.clone_max;
-	bool will_demand_certificates = tls_mode_common(ctx).certifies && !has_external;
-	if (!before && (!has_all || will_demand_certificates))
-		return NULL;
-	if (!has_all)
-		list_extend(&list, before, NULL);
-	return strbuf_take(&list);
+	strbuf_clear(&published->list);
 }
 
-void admission_follow(const struct context *ctx, const struct facts *facts)
+static int published_read(const struct context *ctx, struct published *ret)
 {
-	_cleanup_free_ char *before = note_get(ctx, NOTE_ADMITTED_ADDRESSES), *list = list_wanted(ctx, facts, before);
-	if (!list && !before)
-		return;
+	_cleanup_(attr_values_clear) struct attr_values values = {0};
+	_cleanup_(words_clear) struct words virtual_ips = {0};
+	_cleanup_free_ char *noted = note_get(ctx, NOTE_ADDRESSES);
+	if (attribute_query(ctx->config.instance.resource, ATTRIBUTE_ADDRESSES, ctx->deadline_ms, &values))
+		return -1;
+	for (size_t i = 0; i < values.count; i++) {
+		ret->nodes += !str_empty(values.items[i].value);
+		ret->has_external = ret->has_external || str_in_list(values.items[i].value, EXTERNAL);
+		list_extend(&ret->list, values.items[i].value, EXTERNAL);
+	}
+	words_add(&virtual_ips, noted ? noted : "");
+	for (size_t i = 0; i < virtual_ips.count; i++) {
+		struct ip ip;
+		if (ip_parse(virtual_ips.items[i], &ip))
+			list_extend(&ret->list, ip_text(&ip, (char[IP_TEXT]){0}), NULL);
+	}
+	return 0;
+}
+
+/* Returns the list as it is to be now, or NULL for no limit. A limit begins when all nodes have published. An address leaves it only while
+ * they all do, because a node that is down may come back before the next look. A node that was declared lost must be let in as well: it
+ * learns that from the server, and would otherwise become a second primary. The caller frees. */
+static char *list_wanted(const struct context *ctx, const struct facts *facts, const char *before)
+{
+	_cleanup_(published_clear) struct published published = {0};
+	_cleanup_(cluster_clone_clear) struct cluster_clone clone = {0};
+	if (tls_demand(ctx, facts, false) == TRI_YES || ctx->config.old_primary.host || has_older_agent(facts))
+		return NULL;
+	if (published_read(ctx, &published))
+		return str_dup(before);
+	bool has_all = published.nodes + witness_count(facts) >= ctx->config.instance.clone_max;
+	bool will_demand_certificates = tls_mode_common(ctx).certifies && !published.has_external;
+	if (!before && (!has_all || will_demand_certificates))
+		return NULL;
+	bool may_change = has_all && !str_equal(published.list.text, before);
+	if (may_change && cluster_clone(ctx->config.instance.resource, &clone, clock_now_ms() + CIB_MS, &(struct error){0}))
+		return str_dup(before);
+	if (!has_all || !str_empty(clone.lost))
+		list_extend(&published.list, before, NULL);
+	list_extend(&published.list, clone.lost, NULL);
+	return strbuf_take(&published.list);
+}
+
+static void list_store(const struct context *ctx, const char *list, const char *before)
+{
 	if (!list)
 		note_remove(ctx, NOTE_ADMITTED_ADDRESSES);
 	else if (!str_equal(list, before))
 		(void)store_write_durably(ctx, note_path(ctx, NOTE_ADMITTED_ADDRESSES), list, NULL);
 	file_update(ctx, list);
+}
+
+void admission_follow(const struct context *ctx, const struct facts *facts)
+{
+	_cleanup_free_ char *before = note_get(ctx, NOTE_ADMITTED_ADDRESSES), *list = list_wanted(ctx, facts, before);
+	if (list || before)
+		list_store(ctx, list, before);
+}
+
+void admission_hurry(struct context *ctx, const struct facts *facts)
+{
+	_cleanup_(published_clear) struct published published = {0};
+	_cleanup_strbuf_ struct strbuf list = {0};
+	bool is_not_connected = facts->server.has_source == TRI_YES && facts->server.receiver != THREAD_RUNNING;
+	bool misses_a_replica =
+	    facts->local_role == ROLE_PRIMARY && facts->server.ours + 1 + witness_count(facts) < ctx->config.instance.clone_max;
+	_cleanup_free_ char *before = is_not_connected || misses_a_replica ? note_get(ctx, NOTE_ADMITTED_ADDRESSES) : NULL;
+	if (before && is_not_connected)
+		own_publish(ctx, false);
+	if (!before || !misses_a_replica || published_read(ctx, &published))
+		return;
+	list_extend(&list, before, NULL);
+	list_extend(&list, published.list.text, NULL);
+	list_store(ctx, list.text, before);
 }
 
 void admission_prepare(const struct context *ctx, struct words *arguments)

@@ -1,5 +1,6 @@
 """A cluster for which nobody has made a certificate or a password."""
 import re
+import time
 
 from suite import Trial, check, check_law
 from commandkit.ask import plain, says, systole
@@ -8,11 +9,13 @@ from labkit.resources import CREDENTIALS, LAB_CNF
 from rejoinkit.purge import standby
 from standalonekit import safe
 from upkeepkit.certificates import THEIRS, issue, presented, servers
+from upkeepkit.command import ends
 from upkeepkit.restarts import restarted
 
 from .look import DIRECTORY, expect_only_nodes_read, expect_replication, wait_demanded
 
 EMPTY_PASSWORDS = f"sed -i -e '/^.site/,$d' -e 's/^password=.*/password=/' {CREDENTIALS}"
+FOLLOWED_S = 35     # by then a node has brought its list of addresses up to date
 SECRETS = f"cat {CREDENTIALS} {DIRECTORY}/ca.pem {DIRECTORY}/ca-key.pem"
 
 
@@ -129,6 +132,46 @@ def without_key(lab):
     survives(lab)
 
 
+def limited(lab):
+    lab.resource(tls="false")
+    lab.wait_settled(90, failures_ok=True)
+    expect_only_nodes_read(lab)
+
+
+def connects_from(lab, name, address):
+    """Has a replica reconnect from an address of its own, as the kernel does with a virtual IP of IPv6."""
+    primary = lab.node(lab.primary())
+    lab.node(name).run(f"ip route replace {primary.address} dev eth0 src {address}", check=True)
+    for (session,) in lab.sql(primary, "SELECT id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'"):
+        lab.sql(primary, f"KILL {session}")
+    hosts = "SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'"
+    lab.wait_until(lambda: address in str(found := lab.sql(primary, hosts)) or found, 5, f"{name} to connect from {address}")
+
+
+def other_addresses(lab):
+    first, second = others(lab, wait_whole(lab))
+    network = lab.node(first).address.rpartition(".")[0]
+    lab.node(first).run(f"ip address add {network}.61/24 dev eth0", check=True)
+    connects_from(lab, first, f"{network}.61")
+    lab.on_live_node(f"pcs resource create reads ocf:heartbeat:IPaddr2 ip={network}.62 cidr_netmask=24 --disabled && "
+                     f"pcs constraint location reads prefers {second} && pcs resource enable reads --wait=60", timeout=90)
+    connects_from(lab, second, f"{network}.62")
+    lab.on_live_node("pcs resource delete reads", timeout=90)
+
+
+def lost_node_returns(lab):
+    survivor = wait_whole(lab)
+    lost = others(lab, survivor)
+    for name in lost:
+        lab.node(name).power_off()
+    lab.wait_until(lambda: "majority is lost" in plain(systole(lab, survivor)[1]), 30, "the survivor to know that it is alone")
+    ends(lab, survivor, 0, "is the primary", "force-quorum", *lost, "--yes")
+    time.sleep(FOLLOWED_S)
+    for name in lost:
+        lab.node(name).power_on()
+    lab.wait_until(lambda: all(lab.node(name).run("test -e /var/lib/systole/db/lost").ok for name in lost), 30, "the lost nodes to learn that they are")
+
+
 def yassl(lab):
     start(lab, EMPTY_PASSWORDS)
     expect_replication(lab, verified=False, certified=False, encrypted=False)
@@ -145,4 +188,6 @@ TESTS = [*safe.TESTS[:2],
 NEXT_BEST = [("a certificate in the option file stays, and replication is encrypted", own_certificate),
              ("with a revocation list, replication is encrypted", revocation_list),
              ("without a key of Corosync, replication is encrypted", without_key)]
+LIMITED = [("a replica may connect from a new address, and from a virtual IP", other_addresses),
+           ("a node that was declared lost is let in to learn that", lost_node_returns)]
 YASSL = [("a server with yaSSL replicates without TLS, admits only nodes, and systole says so", yassl)]
