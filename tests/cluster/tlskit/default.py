@@ -135,6 +135,7 @@ def without_key(lab):
 def limited(lab):
     lab.resource(tls="false")
     lab.wait_settled(90, failures_ok=True)
+    lab.set_up_application()
     expect_only_nodes_read(lab)
 
 
