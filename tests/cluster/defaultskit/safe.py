@@ -26,7 +26,8 @@ def values_kept(lab):
     primary = wait_whole(lab)
     lab.sql(primary, VALUES)
     written = lab.sql(primary, "SELECT third, week FROM lab.computed")
-    check_law(written == [["0.333333333333333333", "53"]], f"the primary has stored {written}")
+    # MySQL 9 computes the twelve digits that were asked for, and the others eighteen. Without the setting it is at most nine.
+    check_law(written in ([["0.333333333333333333", "53"]], [["0.333333333333000000", "53"]]), f"the primary has stored {written}")
     read = lab.sql(switch_over(lab), "SELECT third, week FROM lab.computed")
     check_law(read == written, f"{written} has become {read}")
 
