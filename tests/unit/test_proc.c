@@ -93,6 +93,20 @@ static void a_helper_s_output_and_status_are_captured(void **state)
 	assert_string_equal(errors, "err\n");
 }
 
+static void a_helper_may_open_as_many_files_as_the_hard_limit_allows(void **)
+{
+	_cleanup_free_ char *out = NULL, *errors = NULL;
+	struct rlimit before;
+	struct error err = {0};
+	int status = -1;
+	assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
+	assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){100, before.rlim_max}), 0);
+	int rc = shell("ulimit -Sn", 5000, &status, &out, &errors, &err);
+	assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
+	assert_int_equal(rc, 0);
+	assert_int_equal(strtoull(out, NULL, 10), before.rlim_max < 524288 ? before.rlim_max : 524288);
+}
+
 static void a_helper_gets_a_clean_environment_and_no_descriptors(void **state)
 {
 	_cleanup_free_ char *out = NULL;
@@ -741,6 +755,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_time_is_read_as_programs_print_it),
 	    cmocka_unit_test(a_helper_s_output_and_status_are_captured),
+	    cmocka_unit_test(a_helper_may_open_as_many_files_as_the_hard_limit_allows),
 	    cmocka_unit_test(a_helper_gets_a_clean_environment_and_no_descriptors),
 	    cmocka_unit_test(a_late_helper_is_killed_with_all_it_started),
 	    cmocka_unit_test(a_helper_that_leaves_somebody_behind_does_not_hold_us),

@@ -182,14 +182,16 @@ static bool leave_session(const struct child *child, pid_t parent)
 
 /* What the system's own service gives a server. Pacemaker's children have 1024, which a server that is no longer root cannot always raise; an
  * unlimited number costs it gigabytes. */
-#define FILES 32768
+#define SERVER_FILES 32768
+/* The hard limit that systemd gives. mariadb-backup holds the file of every table and partition open. */
+#define HELPER_FILES 524288
 
-static void raise_files(void)
+static void raise_files(rlim_t wanted)
 {
 	struct rlimit files;
-	if (getrlimit(RLIMIT_NOFILE, &files) < 0 || files.rlim_cur >= FILES)
+	if (getrlimit(RLIMIT_NOFILE, &files) < 0 || files.rlim_cur >= wanted)
 		return;
-	files.rlim_cur = files.rlim_max < FILES ? files.rlim_max : FILES;
+	files.rlim_cur = files.rlim_max < wanted ? files.rlim_max : wanted;
 	setrlimit(RLIMIT_NOFILE, &files);
 }
 
@@ -254,10 +256,9 @@ __attribute__((noreturn)) static void run_child(const struct child *child, pid_t
 		_exit(127);
 	if (child->no_core)
 		setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
-	if (child->kind == CHILD_SERVER) {
-		raise_files();
+	raise_files(child->kind == CHILD_SERVER ? SERVER_FILES : HELPER_FILES);
+	if (child->kind == CHILD_SERVER)
 		unit_allow_memory_locks();
-	}
 	if (child->owns_filter)
 		filter_owner_open();
 	report.step = STEP_EXEC;
