@@ -34,6 +34,12 @@ static const char *behind_version(const char *at, const char *end)
 	return at;
 }
 
+/* Two dashes need a blank or a control character behind them, such as the end of the line. */
+static bool begins_dashed_comment(const char *at, const char *end)
+{
+	return end - at > 2 && begins(at, end, "--") && (unsigned char)at[2] <= ' ';
+}
+
 static const char *next_word(const char *at, const char *end)
 {
 	while (at < end && !isalpha((unsigned char)*at)) {
@@ -41,7 +47,7 @@ static const char *next_word(const char *at, const char *end)
 			at++;
 		else if (begins(at, end, "/*") && !is_executed_comment(at, end))
 			at = behind(at + 2, end, "*/");
-		else if (*at == '#' || begins(at, end, "-- "))
+		else if (*at == '#' || begins_dashed_comment(at, end))
 			at = behind(at, end, "\n");
 		else
 			break;

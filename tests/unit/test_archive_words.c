@@ -137,6 +137,7 @@ static const struct {
     {"/* app 7 */ truncate\n orders", "`shop`.`orders`", true},
     {"TRUNCATE TABLE other . \"order-lines\"", "other.order-lines", true},
     {"/*!40000 DROP DATABASE IF EXISTS `shop`*/", "shop.orders", true},
+    {"--\n-- Current Database: `shop`\n--\n\n/*!40000 DROP DATABASE IF EXISTS `shop`*/", "shop.orders", true},
     {"drop schema shop", "shop", true},
     {"CREATE OR REPLACE TABLE `a``b` (id INT)", "a`b", true},
     {"DROP TABLE größen", "größen", true},

@@ -223,9 +223,13 @@ TEST(only_the_server_and_local_sessions_of_systole_pass_read_only)
 
 TEST(upkeep_is_told_from_writes)
 {
-	static const char *const upkeep[] = {"SET GLOBAL read_only = 0",      "/* x */ set @@global.read_only=0",
-					     "/*!40101 SET sql_log_bin=0 */", "START ALL SLAVES",
-					     "ANALYZE LOCAL TABLE t",	      "SHOW"};
+	static const char *const upkeep[] = {"SET GLOBAL read_only = 0",
+					     "/* x */ set @@global.read_only=0",
+					     "/*!40101 SET sql_log_bin=0 */",
+					     "START ALL SLAVES",
+					     "ANALYZE LOCAL TABLE t",
+					     "SHOW",
+					     "--\nSHOW"};
 	static const char *const others[] = {"",
 					     "SET",
 					     "SET @",

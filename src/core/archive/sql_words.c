@@ -12,7 +12,7 @@ static void blanks_skip(const char **at)
 	for (;;) {
 		const char *end;
 		*at += strspn(*at, " \t\r\n");
-		if (**at == '#' || str_starts(*at, "-- "))
+		if (**at == '#' || (str_starts(*at, "--") && (unsigned char)(*at)[2] <= ' '))
 			*at += strcspn(*at, "\n");
 		else if (str_starts(*at, "/*!"))
 			*at += 3 + strspn(*at + 3, "0123456789");
