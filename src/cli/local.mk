@@ -88,8 +88,12 @@ libsystole_a_SOURCES = \
 	src/cli/find/changes.c \
 	src/cli/find/changes.h \
 	src/cli/find/find.c \
+	src/cli/find/ranking.c \
+	src/cli/find/ranking.h \
 	src/cli/find/search.c \
 	src/cli/find/search.h \
+	src/cli/find/series.c \
+	src/cli/find/series.h \
 	src/cli/help.c \
 	src/cli/help.h \
 	src/cli/job/job.c \

@@ -113,11 +113,11 @@ const struct command commands[] = {
 	.example = "systole backups", .page = "how-to/backup-restore.md"},
     {"find", "[TABLE] [--around TIME | --since TIME]", "find what has destroyed or changed most, with its GTID", .show = find_command, OPERAND("TABLE", table),
 	.more = "It lists each DROP, TRUNCATE and RENAME, and the largest DELETE and UPDATE, of TABLE or of any table. Write TABLE with or without "
-		"its schema, or name a schema. Without a time it searches the last day. If its output is not a terminal, it goes back to the last "
-		"DROP or TRUNCATE instead, and prints that first.",
+		"its schema, or name a schema. Without a time it searches the last day. Statements that belong together, such as those of a dump, "
+		"are shown as one series, and the printed commands restore to before its first.",
 	.options = {{"--around TIME", AT(around), "Search 20 minutes before and after this time. Without TABLE, also show the transactions next to it.", .excludes = "--since --until"},
 		    {"--since TIME", AT(since), "Search from this time on."}, {"--until TIME", AT(until), "Search up to this time."}, OPTION_HISTORY(), OPTION_FROM()},
-	.exits = "0: found. 1: nothing was found, or the archive cannot be read. Without a terminal and a time, only a DROP or TRUNCATE counts.",
+	.exits = "0: found. 1: nothing was found, or the archive cannot be read.",
 	.example = "systole find shop.orders", .page = "runbooks/dropped-table.md"},
 
     {"setup", "[--apply [--ssh]] [OPTION]...", "create the cluster, or print the commands that would", .job = setup_command,

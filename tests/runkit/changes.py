@@ -41,7 +41,8 @@ TABLE = {
     "src/run/replication/ src/core/replica/": "standing-mariadb/diverged topology-mariadb/1 topology-mariadb/2 as-mysql80 silent-mariadb rejoin-mariadb/1",
     "src/run/restore/replay src/cli/restore/verify":
         "restore-mariadb/verification restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/obstacles restore-mysql80/undo restore-mariadb",
-    "src/run/restore/ src/cli/restore/ src/cli/find/": "restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/one-table restore-mariadb/obstacles restore-mariadb/story restore-mysql80/undo restore-mariadb",
+    "src/cli/find/": "restore-mariadb/series restore-mariadb/undo restore-mariadb/month restore-mysql80/series",
+    "src/run/restore/ src/cli/restore/": "restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/one-table restore-mariadb/obstacles restore-mariadb/story restore-mysql80/undo restore-mariadb",
     "src/run/tls/ src/core/tls/": "tls-mariadb tls-mysql84 tls-mysql57",
     "src/run/server/ src/core/config/": "agent-mariadb defaults-mariadb files-mariadb agent-mysql80 silent-mariadb upkeep-mariadb/2 mistakes-mariadb",
     "src/run/storage/": "restore-mariadb/month restore-mariadb/rounds restore-mariadb/remote restore-mariadb/sftp restore-mariadb/store upkeep-mariadb/year",

@@ -4,12 +4,11 @@
 #include <string.h>
 
 #include "base/str.h"
+#include "cli/job/remote.h"
 
 enum {
-	LARGE_ROWS = 100,
-	STANDS_OUT = 10, /* times the size of the next */
 	ROW_BYTES = 200, /* assumed where rows cannot be counted */
-	WHOLE_MAX = 20000,
+	KEPT = 10000,	 /* changes of a list, which grows to twice that */
 };
 
 static void table_change_clear(struct table_change *change)
@@ -24,135 +23,129 @@ void table_change_add(struct table_changes *list, struct table_change change)
 	list->items[list->count++] = change;
 }
 
-static void list_shorten(struct table_changes *list, size_t count)
-{
-	while (list->count > count)
-		table_change_clear(&list->items[--list->count]);
-}
-
 void table_changes_clear(struct table_changes *list)
 {
-	list_shorten(list, 0);
+	while (list->count)
+		table_change_clear(&list->items[--list->count]);
 	free(list->items);
 	list->items = NULL;
 }
 
-static uint64_t size_of(const struct table_change *change)
+uint64_t change_size(const struct table_change *change)
 {
 	return change->rows ? change->rows : 1 + change->bytes / ROW_BYTES;
 }
 
-static int descending(uint64_t one, uint64_t other)
+bool change_is_of_rows(const struct table_change *change)
 {
-	return (one < other) - (one > other);
+	return (change->effect.kind == EFFECT_UPDATE || change->effect.kind == EFFECT_DELETE) && !change->effect.all_rows;
 }
 
-static int newest_first(const void *one, const void *other)
+static int ascending(uint64_t one, uint64_t other)
+{
+	return (one > other) - (one < other);
+}
+
+int change_order(const struct table_change *one, const struct table_change *other)
+{
+	if (one->history != other->history)
+		return ascending(one->history, other->history);
+	return one->piece != other->piece ? ascending(one->piece, other->piece) : ascending(one->offset, other->offset);
+}
+
+static int oldest_first(const void *one, const void *other)
+{
+	return change_order(one, other);
+}
+
+static int wanted_and_newest_first(const void *one, const void *other)
 {
 	const struct table_change *a = one, *b = other;
-	if (a->history != b->history)
-		return descending(a->history, b->history);
-	return a->piece != b->piece ? descending(a->piece, b->piece) : descending(a->offset, b->offset);
+	return a->is_wanted != b->is_wanted ? b->is_wanted - a->is_wanted : change_order(b, a);
 }
 
 static int largest_first(const void *one, const void *other)
 {
-	return size_of(one) != size_of(other) ? descending(size_of(one), size_of(other)) : newest_first(one, other);
+	int order = ascending(change_size(other), change_size(one));
+	return order ? order : change_order(other, one);
 }
 
-static void list_sort(struct table_changes *list, int (*order)(const void *, const void *), size_t kept)
+static int schema_order(const struct table_change *one, const struct table_change *other)
+{
+	int order = ascending(one->history, other->history);
+	return order ? order : strcmp(OR_EMPTY(one->effect.table.schema), OR_EMPTY(other->effect.table.schema));
+}
+
+/* A schema's own changes have no table name, and so come before those of its tables. */
+static int by_table(const void *one, const void *other)
+{
+	const struct table_change *a = one, *b = other;
+	int order = schema_order(a, b);
+	if (!order)
+		order = strcmp(OR_EMPTY(a->effect.table.name), OR_EMPTY(b->effect.table.name));
+	return order ? order : change_order(a, b);
+}
+
+static void list_sort(struct table_changes *list, int (*order)(const void *, const void *))
 {
 	if (list->count)
 		qsort(list->items, list->count, sizeof(*list->items), order);
-	list_shorten(list, kept);
 }
 
-void ranking_add(struct ranking *ranking, struct table_change change)
+/* Forgets the last half of a list that is full. */
+static void list_trim(struct collection *collection, struct table_changes *list, int (*order)(const void *, const void *))
 {
-	enum effect_kind kind = change.effect.kind;
-	if (kind >= EFFECT_TRUNCATE || kind == EFFECT_CREATE || change.effect.all_rows) {
-		table_change_add(&ranking->whole, change);
-		if (ranking->whole.count > WHOLE_MAX)
-			list_sort(&ranking->whole, newest_first, WHOLE_MAX / 2);
-	} else if (kind == EFFECT_UPDATE || kind == EFFECT_DELETE) {
-		table_change_add(&ranking->rows, change);
-		list_sort(&ranking->rows, largest_first, CHANGES_SHOWN);
-	} else {
-		table_change_clear(&change);
+	if (list->count < 2 * KEPT)
+		return;
+	list_sort(list, order);
+	while (list->count > KEPT) {
+		struct table_change *change = &list->items[--list->count];
+		collection->forgotten += change->is_wanted;
+		if (list == &collection->rows && change_size(change) > collection->forgotten_size)
+			collection->forgotten_size = change_size(change);
+		if (list == &collection->whole && change->time_s > collection->forgotten_s)
+			collection->forgotten_s = change->time_s;
+		table_change_clear(change);
 	}
 }
 
-static bool largest_stands_out(const struct table_changes *rows)
+void collection_add(struct collection *collection, struct table_change change)
 {
-	return rows->count && size_of(rows->items) >= STANDS_OUT * (rows->count > 1 ? size_of(&rows->items[1]) : 1);
+	bool is_of_rows = change_is_of_rows(&change);
+	struct table_changes *list = is_of_rows ? &collection->rows : &collection->whole;
+	table_change_add(list, change);
+	list_trim(collection, list, is_of_rows ? largest_first : wanted_and_newest_first);
 }
 
-static bool drops_table(const struct effect *effect, const struct table *table)
+/* Tells whether the last that happened to a table or its schema, before this change, has removed it. `schema` is the first of the schema's
+ * changes in a list that is sorted by table. */
+static bool was_gone(const struct table_change *schema, const struct table_change *change)
 {
-	if (!str_equal(effect->table.schema, table->schema))
-		return false;
-	return effect->kind == EFFECT_DROP_SCHEMA || (effect->kind == EFFECT_DROP_TABLE && str_equal(effect->table.name, table->name));
+	const struct table_change *last = NULL;
+	if (change > schema && str_equal(change[-1].effect.table.name, change->effect.table.name))
+		last = &change[-1];
+	for (; schema < change && !schema->effect.table.name && change_order(schema, change) < 0; schema++)
+		if (!last || change_order(last, schema) < 0)
+			last = schema;
+	enum effect_kind kind = last ? last->effect.kind : EFFECT_CREATE;
+	return kind == EFFECT_DROP_TABLE || kind == EFFECT_DROP_SCHEMA || kind == EFFECT_RENAME;
 }
 
-bool ranking_singles_out(const struct ranking *ranking, const struct table_change *first)
+void collection_finish(struct collection *collection)
 {
-	if (first == ranking->rows.items)
-		return largest_stands_out(&ranking->rows);
-	for (size_t i = 0; i < ranking->rows.count; i++) {
-		const struct table_change *other = &ranking->rows.items[i];
-		if (newest_first(other, first) < 0 && (size_of(other) >= LARGE_ROWS || drops_table(&first->effect, &other->effect.table)))
-			return false;
+	struct table_change *items = collection->whole.items;
+	list_sort(&collection->whole, by_table);
+	for (size_t i = 0, schema = 0; i < collection->whole.count; i++) {
+		if (schema_order(&items[schema], &items[i]))
+			schema = i;
+		items[i].drops_nothing = items[i].effect.kind == EFFECT_DROP_TABLE && was_gone(&items[schema], &items[i]);
 	}
-	return true;
+	list_sort(&collection->whole, oldest_first);
+	list_sort(&collection->rows, oldest_first);
 }
 
-/* Tells whether a change drops a table that was gone already, as a dump does before it is loaded. The list has the newest first. */
-static bool drops_nothing(const struct table_changes *list, size_t index)
+void collection_clear(struct collection *collection)
 {
-	const struct table_change *drop = &list->items[index];
-	for (size_t i = index + 1; drop->effect.kind == EFFECT_DROP_TABLE && i < list->count && list->items[i].history == drop->history;
-	     i++) {
-		const struct effect *earlier = &list->items[i].effect;
-		if (str_equal(earlier->table.schema, drop->effect.table.schema) &&
-		    (!earlier->table.name || str_equal(earlier->table.name, drop->effect.table.name)))
-			return earlier->kind == EFFECT_DROP_TABLE || earlier->kind == EFFECT_DROP_SCHEMA || earlier->kind == EFFECT_RENAME;
-	}
-	return false;
-}
-
-size_t ranking_list(struct ranking *ranking, const struct table_change *ret[static 2 * CHANGES_SHOWN])
-{
-	const struct table_changes *rows = &ranking->rows;
-	bool stands_out = largest_stands_out(rows);
-	size_t count = 0, next = 0;
-	list_sort(&ranking->whole, newest_first, WHOLE_MAX);
-	for (size_t i = 0; i < ranking->whole.count && count < CHANGES_SHOWN; i++) {
-		const struct table_change *change = &ranking->whole.items[i];
-		if (change->effect.kind == EFFECT_CREATE || drops_nothing(&ranking->whole, i))
-			continue;
-		if (stands_out && !next && newest_first(rows->items, change) < 0)
-			ret[count++] = &rows->items[next++];
-		ret[count++] = change;
-	}
-	while (next < rows->count)
-		ret[count++] = &rows->items[next++];
-	return count;
-}
-
-const struct table_change *ranking_last_drop(struct ranking *ranking, uint64_t from_s, uint64_t to_s)
-{
-	list_sort(&ranking->whole, newest_first, WHOLE_MAX);
-	for (size_t i = 0; i < ranking->whole.count; i++) {
-		const struct table_change *change = &ranking->whole.items[i];
-		bool drops = change->effect.kind >= EFFECT_TRUNCATE && change->effect.kind <= EFFECT_REPLACE_TABLE;
-		if (drops && change->time_s >= from_s && change->time_s <= to_s && !drops_nothing(&ranking->whole, i))
-			return change;
-	}
-	return NULL;
-}
-
-void ranking_clear(struct ranking *ranking)
-{
-	table_changes_clear(&ranking->whole);
-	table_changes_clear(&ranking->rows);
+	table_changes_clear(&collection->whole);
+	table_changes_clear(&collection->rows);
 }

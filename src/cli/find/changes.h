@@ -1,21 +1,20 @@
-/* changes.h - collects what the transactions of an archive have done to tables, and ranks that. */
+/* changes.h - collects what the transactions of an archive have done to tables, in a bounded amount of memory. */
 #ifndef SYSTOLE_CLI_FIND_CHANGES_H
 #define SYSTOLE_CLI_FIND_CHANGES_H
 
 #include "core/archive/effect.h"
 #include "run/archive/archive.h"
 
-enum {
-	CHANGES_SHOWN = 10, /* of those that destroy, and of those that change rows */
-};
-
-/* What one transaction has done to one table. */
+/* What one transaction has done to one table. An EFFECT_INSERT stands for the ENABLE KEYS with which a dump ends the rows of a table. */
 struct table_change {
 	struct effect effect;
 	uint64_t rows, bytes; /* 0: not known */
 	char *statement;      /* may be NULL */
 	char gtid[BINLOG_GTID_TEXT];
 	uint64_t time_s, history, piece, offset;
+	uint32_t session;   /* the client's connection; 0: not logged, as with MariaDB's rows */
+	bool is_wanted;	    /* of the table that was asked for. The others only show where a series begins */
+	bool drops_nothing; /* its table was gone already, as when a dump is loaded after a DROP DATABASE */
 };
 struct table_changes {
 	struct table_change *items;
@@ -24,20 +23,25 @@ struct table_changes {
 void table_change_add(struct table_changes *list, struct table_change change);
 void table_changes_clear(struct table_changes *list);
 
+/* Returns its rows, which are estimated where they cannot be counted. */
+uint64_t change_size(const struct table_change *change);
+/* Tells whether it is an UPDATE or DELETE that may have left some rows alone. */
+bool change_is_of_rows(const struct table_change *change);
+/* Compares as qsort does, in the order of the archive. */
+int change_order(const struct table_change *one, const struct table_change *other);
+
 /* Zeroed at first. */
-struct ranking {
-	struct table_changes whole; /* of whole tables, with the creations between them */
-	struct table_changes rows;  /* the largest of rows, the largest first */
+struct collection {
+	struct table_changes whole; /* the newest of whole tables, with the creations and loads between them */
+	struct table_changes rows;  /* the largest of rows */
+	uint64_t forgotten;	    /* wanted changes for which there was no room */
+	uint64_t forgotten_s;	    /* the time of the newest change that `whole` has lost */
+	uint64_t forgotten_size;    /* of the largest that `rows` has lost */
 };
-/* Takes over a change, and keeps it if it may be shown. */
-void ranking_add(struct ranking *ranking, struct table_change change);
-/* Lists what to show, and returns how many: first what has hit a whole table or stands out by its size, the newest first; then by size. */
-size_t ranking_list(struct ranking *ranking, const struct table_change *ret[static 2 * CHANGES_SHOWN]);
-/* Tells whether the first of that list is likely to be the mistake: it stands out by its size, or it has hit a whole table and was
- * followed neither by a large change nor by one of what it had dropped. */
-bool ranking_singles_out(const struct ranking *ranking, const struct table_change *first);
-/* Returns the newest DROP, TRUNCATE or replacement of a table or schema between these times, or NULL. It lasts until ranking_add(). */
-const struct table_change *ranking_last_drop(struct ranking *ranking, uint64_t from_s, uint64_t to_s);
-void ranking_clear(struct ranking *ranking);
+/* Takes over a change. */
+void collection_add(struct collection *collection, struct table_change change);
+/* Sets drops_nothing, and sorts both lists in the order of the archive. */
+void collection_finish(struct collection *collection);
+void collection_clear(struct collection *collection);
 
 #endif

@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "cli/find/ranking.h"
 #include "cli/find/search.h"
 #include "cli/job/local_node.h"
 #include "cli/job/remote.h"
@@ -17,19 +17,18 @@
 
 enum {
 	AROUND_S = 1200,
-	NEAR_S = 300,
 	DAY_S = 86400,
+};
+
+static const char *const DOUBTS[] = {
+    [DOUBT_WHICH] = "No line stands out. Choose the mistake, and put in its GTID.",
+    [DOUBT_TOGETHER] = "The first line may belong to one mistake with earlier ones. Put in the GTID with which the mistake begins.",
+    [DOUBT_BEGINNING] = "The mistake may have begun before the first line. Search other times, and put in the GTID with which it begins.",
 };
 
 struct time_span {
 	uint64_t from_s, to_s; /* from_s 0: from the beginning */
 };
-
-/* Tells whether the caller may be a script of 0.3.0, which takes the first GTID and the printed command for the last DROP or TRUNCATE. */
-static bool wants_drop(const struct request *request)
-{
-	return !isatty(STDOUT_FILENO) && !request->since && !request->until;
-}
 
 static int request_read(const struct request *request, struct search *search, struct time_span *span, struct error *err)
 {
@@ -42,7 +41,7 @@ static int request_read(const struct request *request, struct search *search, st
 	if (request->around)
 		*span = (struct time_span){around_s > AROUND_S ? around_s - AROUND_S : 1, around_s + AROUND_S};
 	search->table = request->table;
-	search->around_s = request->table && !wants_drop(request) ? 0 : around_s;
+	search->around_s = request->table ? 0 : around_s;
 	return span->from_s < span->to_s ? 0 : error_set(err, OCF_ERR_ARGS, "--since is not before --until");
 }
 
@@ -58,26 +57,6 @@ static int archive_search(const struct archive *archive, struct search *search, 
 	if (!span->from_s && end_s && end_s > archive->histories[0].began_s + DAY_S)
 		span->from_s = end_s - DAY_S;
 	return search_span(search, archive, span->from_s, span->to_s, err);
-}
-
-/* Searches back from the span's beginning, in ever longer steps, until there is a DROP or TRUNCATE. */
-static int search_extend(const struct archive *archive, struct search *search, struct time_span *span, struct error *err)
-{
-	for (uint64_t step_s = DAY_S; span->from_s && !ranking_last_drop(&search->ranking, 0, UINT64_MAX); step_s *= 2) {
-		uint64_t to_s = span->from_s;
-		span->from_s = to_s > archive->histories[0].began_s + step_s ? to_s - step_s : 0;
-		if (search_span(search, archive, span->from_s, to_s, err))
-			return -1;
-	}
-	return 0;
-}
-
-/* Returns the last DROP or TRUNCATE that was found, with --around the last that is near that time, or NULL. */
-static const struct table_change *drop_find(struct search *search)
-{
-	if (search->around_s > NEAR_S)
-		return ranking_last_drop(&search->ranking, search->around_s - NEAR_S, search->around_s + NEAR_S);
-	return ranking_last_drop(&search->ranking, 0, UINT64_MAX);
 }
 
 static char *name_printable(const struct table *table)
@@ -101,42 +80,73 @@ static void change_print(const struct table_change *change, bool with_history)
 	printf("%s%s\n", change->statement ? "  " : "", OR_EMPTY(change->statement));
 }
 
-/* Returns what the changes have in common, with a placeholder or 0 for the rest. It borrows their names. */
-static struct table_change changes_blank(const struct table_change *const *changes, size_t count)
+static void series_print(const struct series *series, bool with_history)
 {
-	struct table_change blank = {.gtid = "GTID", .history = changes[0]->history};
-	struct table *common = &blank.effect.table;
-	for (size_t i = 0; i < count; i++) {
-		const struct table *table = &changes[i]->effect.table;
-		if (changes[i]->history != blank.history)
-			blank.history = 0;
-		if (!common->name)
-			*common = *table;
-		else if (table->name && !(str_equal(common->schema, table->schema) && str_equal(common->name, table->name)))
-			*common = (struct table){(char *)"SCHEMA", (char *)"TABLE"};
+	change_print(series->wanted[0], with_history);
+	if (series->statements > 1)
+		printf("  A series of %zu statements begins at %s with %s, and ends at %s with %s.\n", series->statements,
+		       moment_format(series->first->time_s).text, series->first->gtid, moment_format(series->last->time_s).text,
+		       series->last->gtid);
+	for (size_t i = 1; i < series->wanted_count && i < CHANGES_SHOWN; i++) {
+		fputs("  ", stdout);
+		change_print(series->wanted[i], false);
 	}
-	return blank;
+	if (series->wanted_count > CHANGES_SHOWN)
+		printf("  It has %zu more such lines.\n", series->wanted_count - CHANGES_SHOWN);
 }
 
-/* Prints the commands that restore the table, and all data, as they were before a change. */
+/* What the printed commands restore. It borrows its texts. */
+struct offer {
+	const char *gtid, *table_gtid; /* for all data, and for one table, which a series may have hit later */
+	const char *moment;	       /* in words */
+	uint64_t history;	       /* 0: not known */
+	struct table table;
+};
+
+/* Offers the first series. In doubt, it has what all series have in common, and placeholders for the rest. */
+static struct offer offer_make(const struct ranking *ranking, bool is_only_line)
+{
+	const struct series *first = &ranking->shown[0];
+	struct offer offer = {"GTID", "GTID", " it", first->history, {0}};
+	if (!ranking->doubt) {
+		const char *line = is_only_line ? "" : " the first line";
+		offer = (struct offer){
+		    first->first->gtid, first->wanted[0]->gtid, first->statements > 1 ? " the first series" : line, first->history, {0}};
+	}
+	for (const struct series *series = first; series < first + (ranking->doubt ? ranking->count : 1); series++) {
+		if (series->history != offer.history)
+			offer.history = 0;
+		for (size_t i = 0; i < series->wanted_count && i < CHANGES_SHOWN; i++) {
+			const struct table *table = &series->wanted[i]->effect.table;
+			if (!offer.table.name)
+				offer.table = *table;
+			else if (table->name && !(str_equal(offer.table.schema, table->schema) && str_equal(offer.table.name, table->name)))
+				offer.table = (struct table){(char *)"SCHEMA", (char *)"TABLE"};
+		}
+	}
+	return offer;
+}
+
+/* Prints the commands that restore all data, and one table. */
 static void commands_print(const struct request *request, const struct database *database, const struct archive *archive,
-			   const struct table_change *change, const char *which)
+			   const struct offer *offer)
 {
 	const struct node_view *primary = database_primary(database);
 	_cleanup_(table_clear) struct table typed = table_typed(OR_EMPTY(request->table), NULL);
-	const struct table *table = change->effect.table.name ? &change->effect.table : &typed;
-	_cleanup_free_ char *history = change->history ? str_printf("%llu", (unsigned long long)change->history) : str_dup("N");
-	uint64_t oldest = change->history ? change->history : archive->histories[0].number;
+	const struct table *table = offer->table.name ? &offer->table : &typed;
+	_cleanup_free_ char *history = offer->history ? str_printf("%llu", (unsigned long long)offer->history) : str_dup("N");
+	uint64_t oldest = offer->history ? offer->history : archive->histories[0].number;
 	_cleanup_free_ char *from = request->from || oldest < archive->owned_from ? word_quoted(archive->dir) : NULL,
-			    *command = str_printf("systole restore --before %s --history %s%s%s%s%s", change->gtid,
-						  history, request->database ? " --database " : "",
-						  OR_EMPTY(request->database), from ? " --from " : "", OR_EMPTY(from));
-	printf("\nTo get the data as it was just before%s, beside the cluster:\n    %s --to /var/tmp/restored\n", which, command);
+			    *source = str_printf("--history %s%s%s%s%s", history, request->database ? " --database " : "",
+						 OR_EMPTY(request->database), from ? " --from " : "", OR_EMPTY(from));
+	printf(
+	    "\nTo get the data as it was just before%s, beside the cluster:\n    systole restore --before %s %s --to /var/tmp/restored\n",
+	    offer->moment, offer->gtid, source);
 	if (!primary || !table->name)
 		return;
 	_cleanup_free_ char *name = name_printable(table), *word = word_quoted(name);
-	printf("To put only that table on the primary, with _before added to its name:\n    %s --table %s%s\n", command, word,
-	       node_is_here(primary->name) ? "" : " --ssh");
+	printf("To put only one table on the primary, with _before added to its name:\n    systole restore --before %s %s --table %s%s\n",
+	       offer->table_gtid, source, word, node_is_here(primary->name) ? "" : " --ssh");
 }
 
 static void neighbours_print(const struct search *search)
@@ -154,32 +164,25 @@ int find_command(const struct request *request, struct overview *overview)
 	_cleanup_(archive_clear) struct archive archive = {0};
 	_cleanup_(search_clear) struct search search = {0};
 	const struct database *database = request_database(request, overview);
-	const struct table_change *shown[2 * CHANGES_SHOWN];
+	struct ranking ranking;
 	struct time_span span;
 	struct error err = {0};
-	bool behind, needs_drop = wants_drop(request) && !request->around;
+	bool behind;
 	if (!database)
 		return 2;
 	if (request_read(request, &search, &span, &err))
 		return failure_print(stderr, "Refused", &err) + 1;
-	if (source_open(request, database, span.to_s, &archive, &behind, &err) || archive_search(&archive, &search, &span, &err) ||
-	    (needs_drop && search_extend(&archive, &search, &span, &err)))
+	if (source_open(request, database, span.to_s, &archive, &behind, &err) || archive_search(&archive, &search, &span, &err))
 		return failure_print(stderr, "The archive cannot be searched", &err);
-	size_t count = ranking_list(&search.ranking, shown), neighbours = search.before.count + search.after.count;
-	const struct table_change *drop = wants_drop(request) ? drop_find(&search) : NULL;
-	if (needs_drop && !drop && count) {
-		job_say("The archive has no DROP or TRUNCATE%s%s. To list its other changes, add --since TIME, or use a terminal.",
-			request->table ? " of " : "", OR_EMPTY(request->table));
-		return 1;
-	}
-	bool open = !drop && count > 1 && !ranking_singles_out(&search.ranking, shown[0]);
-	const struct table_change blank = open ? changes_blank(shown, count) : (struct table_change){0};
+	ranking_make(&search.found, span.from_s, &ranking);
+	size_t count = ranking.count, neighbours = search.before.count + search.after.count;
+	const struct offer offer = count ? offer_make(&ranking, count + neighbours == 1) : (struct offer){0};
 	const char *searched = span.from_s ? "That part of the archive" : "The archive";
-	if (drop)
-		change_print(drop, false);
 	for (size_t i = 0; i < count; i++)
-		if (shown[i] != drop)
-			change_print(shown[i], open && !blank.history);
+		series_print(&ranking.shown[i], !offer.history);
+	if (ranking.unlisted)
+		printf("Older or smaller changes that are not listed: %llu. To see others, name a table, or use --since and --until.\n",
+		       (unsigned long long)ranking.unlisted);
 	if (!count)
 		job_say("%s has no DELETE or UPDATE, and no DROP or TRUNCATE%s%s.", searched, request->table ? " of " : "",
 			OR_EMPTY(request->table));
@@ -191,12 +194,9 @@ int find_command(const struct request *request, struct overview *overview)
 		job_say("The archive has everything up to %s only.", moment_format(archive_newest(&archive)->until_s).text);
 	if (neighbours)
 		neighbours_print(&search);
-	if (open) {
-		puts("\nNo line stands out. Choose the mistake, and put in its GTID.");
-		commands_print(request, database, &archive, &blank, " it");
-	} else if (count) {
-		const struct table_change *first = drop ? drop : shown[0];
-		commands_print(request, database, &archive, first, count + neighbours > 1 ? " the first line" : "");
-	}
+	if (ranking.doubt)
+		printf("\n%s\n", DOUBTS[ranking.doubt]);
+	if (count)
+		commands_print(request, database, &archive, &offer);
 	return count || neighbours ? 0 : 1;
 }

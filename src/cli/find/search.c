@@ -26,13 +26,19 @@ struct reader {
 	struct table_map maps[MAPS]; /* the latest ones; they last as long as its row events */
 	size_t map_count;
 	char *annotation;
+	uint32_t session;
 	struct strbuf words;
 };
+
+static bool is_own(const struct table *table)
+{
+	return str_equal(table->schema, "systole");
+}
 
 static bool is_wanted(const struct search *search, const struct table *table)
 {
 	if (!search->table)
-		return !str_equal(table->schema, "systole");
+		return !is_own(table);
 	return table_matches(table, search->table) || strcasecmp(table->schema, search->table) == 0;
 }
 
@@ -41,11 +47,19 @@ static void statement_read(struct reader *reader, const struct binlog_event *eve
 	const char *schema = "";
 	_cleanup_free_ char *text = statement_text(event, &schema);
 	_cleanup_(effects_clear) struct effects effects = effects_parse(OR_EMPTY(text), schema);
+	if (text)
+		reader->session = (uint32_t)number(event->body, sizeof(reader->session)); /* the first field of a statement's event */
+	if (text && !effects.count && strcasestr(text, " ENABLE KEYS"))
+		table_change_add(&reader->changes, (struct table_change){.effect.kind = EFFECT_INSERT});
 	for (size_t i = 0; i < effects.count; i++) {
-		if (effects.items[i].kind == EFFECT_INSERT || !is_wanted(reader->search, &effects.items[i].table))
+		struct effect *effect = &effects.items[i];
+		struct table_change change = {.effect = *effect, .is_wanted = is_wanted(reader->search, &effect->table)};
+		bool is_harmless = effect->kind == EFFECT_INSERT || effect->kind == EFFECT_DEFINE || effect->kind == EFFECT_ENGINE;
+		if (is_harmless || (!change.is_wanted && (change_is_of_rows(&change) || is_own(&effect->table))))
 			continue;
-		table_change_add(&reader->changes, (struct table_change){.effect = effects.items[i], .statement = event_summary(event)});
-		effects.items[i].table = (struct table){0};
+		change.statement = change.is_wanted ? event_summary(event) : NULL;
+		table_change_add(&reader->changes, change);
+		effect->table = (struct table){0};
 	}
 }
 
@@ -67,7 +81,8 @@ static struct table_change *change_find(struct reader *reader, enum effect_kind 
 			return &list->items[i];
 	}
 	table_change_add(list, (struct table_change){.effect = {.kind = kind, .table = {str_dup(map->schema), str_dup(map->name)}},
-						     .statement = str_dup(reader->annotation)});
+						     .statement = str_dup(reader->annotation),
+						     .is_wanted = true});
 	return &list->items[list->count - 1];
 }
 
@@ -131,7 +146,7 @@ static void neighbour_add(struct search *search, uint64_t time_s, const char *gt
 	names_add(lines, str_printf("%s  %s  %s", moment_format(time_s).text, gtid, words ? words : "(nothing)"));
 }
 
-/* Moves the changes of the transaction that has just ended into the ranking. */
+/* Moves the changes of the transaction that has just ended into the collection. */
 static void transaction_keep(struct reader *reader, const struct opened_piece *opened, uint64_t piece)
 {
 	char gtid[BINLOG_GTID_TEXT];
@@ -144,7 +159,8 @@ static void transaction_keep(struct reader *reader, const struct opened_piece *o
 		change->history = reader->history;
 		change->piece = piece;
 		change->offset = opened->binlog.begins_at + i;
-		ranking_add(&reader->search->ranking, *change);
+		change->session = reader->session;
+		collection_add(&reader->search->found, *change);
 	}
 	reader->changes.count = 0;
 }
@@ -152,7 +168,7 @@ static void transaction_keep(struct reader *reader, const struct opened_piece *o
 static void transaction_forget(struct reader *reader)
 {
 	table_changes_clear(&reader->changes);
-	reader->map_count = 0;
+	reader->map_count = reader->session = 0;
 	str_set(&reader->annotation, NULL);
 	strbuf_clear(&reader->words);
 }
@@ -192,7 +208,7 @@ int search_span(struct search *search, const struct archive *archive, uint64_t f
 
 void search_clear(struct search *search)
 {
-	ranking_clear(&search->ranking);
+	collection_clear(&search->found);
 	names_clear(&search->before);
 	names_clear(&search->after);
 }

@@ -2,12 +2,12 @@
 #ifndef SYSTOLE_CLI_FIND_SEARCH_H
 #define SYSTOLE_CLI_FIND_SEARCH_H
 
-#include "cli/find/changes.h"
+#include "cli/find/series.h"
 
 struct search {
 	const char *table;	    /* as typed; NULL: any */
 	uint64_t history, around_s; /* 0: any history, and no neighbours */
-	struct ranking ranking;
+	struct collection found;
 	struct names before, after; /* lines about the transactions next to around_s */
 	uint64_t pieces;
 };

@@ -27,14 +27,13 @@ def piece(number: int, second: int, statement: bytes) -> bytes:
             + event(QUERY, second, bytes(14) + statement))
 
 
-def history(store: StandIn, name: str, marker: str, days: int, a_day: int, padding: int = 0, truncation: int = 0) -> str:
+def history(store: StandIn, name: str, marker: str, days: int, a_day: int, padding: int = 0) -> str:
     """Makes an archive whose history has ended just now, with a backup at the start of each 24 hours. Returns its path for rclone.
-    The pieces of the first day get the padding. The piece with the number `truncation` has a TRUNCATE."""
+    The pieces of the first day get the padding."""
     top, end = f"{name}/history-000001", int(time.time())
     began = end - days * DAY_S
     for number, second in enumerate(range(began, end, DAY_S // a_day), 1):
-        statement = b"TRUNCATE shop.orders" if number == truncation else b"DELETE FROM shop.orders WHERE id = 1"
-        data = piece(number, second + 1, statement + b" " * (padding if number <= a_day else 0))
+        data = piece(number, second + 1, b"DELETE FROM shop.orders WHERE id = 1" + b" " * (padding if number <= a_day else 0))
         store.put(f"{top}/{stamp(second + 1)[:8]}/{number:010}_{stamp(second + 1)}_0-1-{number + 1}..{number + 1}_{zlib.crc32(data):08x}.binlog", data)
         if number % a_day == 1:
             store.put(f"{top}/{stamp(second)}.backup", b"systole-backup=1 database=db node=n server=10.11.1-MariaDB form=stream taken=1\n"

@@ -22,10 +22,13 @@ CONTENT = "SELECT id, score * 1e0, HEX(name), code, wide, HEX(photo), flags + 0,
 COMPRESSED = {"mariadb": "SET GLOBAL log_bin_compress = ON, log_bin_compress_min_len = 10", "mysql": "SET binlog_transaction_compression = ON"}
 
 
-def found(lab, node, first, *words):
-    """Runs `systole find`, checks its first line, and returns the commands that it prints."""
+def found(lab, node, first, *words, may_doubt=False):
+    """Runs `systole find`, checks its first line, and returns the commands that it prints.
+    may_doubt: the table had another change just before, so that they may leave it to the user to put in that line's GTID."""
     said = ends(lab, node, 0, first, "find", *words, terminal=True)
     check(first in said.splitlines()[0], said)
+    check(may_doubt or "--before GTID" not in said, said)
+    said = said.replace("--before GTID", "--before " + said.split("  ")[1])
     return [shlex.split(line) for line in re.findall(r"^    systole (restore .*)", said, re.M)]
 
 
@@ -63,7 +66,7 @@ def kinds(lab):
                              ("ALTER TABLE password_resets ADD INDEX (a), DROP b", "ALTER TABLE password_resets ADD INDEX (a), DROP b"),
                              ("RENAME TABLE password_resets TO old; DROP TABLE old", "RENAME o-d.password_resets")]:
         lab.sql(primary, f"USE `o-d`; {COMPRESSED[lab.flavour.name]}; {statement}")
-        command = found(lab, primary, first, "o-d.Password_Resets")[1]
+        command = found(lab, primary, first, "o-d.Password_Resets", may_doubt=True)[1]
     ends(lab, primary, 0, "o-d.password_resets_before is on the primary, with 841 rows", *command)
     ends(lab, primary, 1, "there was no table o-d.old", "restore", "--latest", "--table", "o-d.old")
 
@@ -107,7 +110,7 @@ def dropped_schema(lab):
         lab.node(primary).run(f"PATH=$(dirname {lab.flavour.daemon}):$PATH; {dump} --databases --routines --events crm > {BESIDE}/sql && {load} < {BESIDE}/sql",
                               check=True)
     check_law(lab.sql(primary, "SELECT crm.one(), COUNT(*) FROM crm.customers") == [["1", "2"]], "the schema is not whole")
-    check(found(lab, primary, "DROP DATABASE crm", "crm.customers")[0] == whole, "it leads to another moment")
+    check(found(lab, primary, "DROP DATABASE crm", "crm.customers", may_doubt=True)[0] == whole, "it leads to another moment")
 
 
 TESTS = [("a DELETE without WHERE is the first line, and its table is put beside the present one", delete_without_where),

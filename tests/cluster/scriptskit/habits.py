@@ -1,13 +1,11 @@
 """What scripts rely on beyond one line's status on a healthy cluster."""
-import pathlib
 import re
-import types
 
 from suite import check
 from labkit.paths import PROJECT
 from labkit.resources import LAB_CNF
 from labkit.shell import read_text
-from restorekit import forged, look
+from restorekit import look
 from topologykit import site
 
 from .lines import BACKUP
@@ -15,28 +13,9 @@ from .pacemaker import POLICY
 from .releases import V2, V3, V4, expect_same, run
 
 
-def expect_same_gtid(lab, line: str) -> None:
-    outputs = expect_same(lab, V3, line)
-    for pattern in [r"--before \S+"] if "--around" in line else [r"--before \S+", r" 0-\d+-\d+ "]:
-        old, new = (re.findall(pattern, text)[:1] for text in outputs)
-        check(old and old == new, f"`{line}` led to {old}, and now to {new}")
-
-
-def last_drop(lab) -> None:
-    for words in ("", "shop.orders", f"--around {lab.mistake[1]}"):
-        expect_same_gtid(lab, "systole find " + words)
-    expect_same(lab, V3, "systole find shop.visits", 1)
+def rows_are_found(lab) -> None:
     expect_same(lab, V4, "systole find shop.visits --since '1 hour ago'")
     expect_same(lab, V4, "script -qec 'systole find shop.visits' /dev/null")
-
-
-def old_drop(lab) -> None:
-    def put(name: str, data: bytes) -> None:
-        path = pathlib.Path(lab.shared, name)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(data)
-    forged.history(types.SimpleNamespace(put=put), "week", "systole-archive=1 database=db\n", 7, 4, truncation=6)
-    expect_same_gtid(lab, "systole find shop.orders --from /run/systole-lab/week")
 
 
 def restore_repeated(lab) -> None:
@@ -98,8 +77,7 @@ def standby_site(lab) -> None:
     check(takes_writes(lab, "db") and not takes_writes(lab, "db2"), "the manual's test is wrong for sites of `systole site`")
 
 
-TESTS = [("find leads to the last DROP or TRUNCATE", last_drop),
-         ("find reaches a TRUNCATE of last week", old_drop),
+TESTS = [("find counts a DELETE as found", rows_are_found),
          ("a failed restore --to can be repeated", restore_repeated),
          ("check passes a cluster with the quorum policy of 0.3.0", policy_of_its_time),
          ("restart --set loads an edited option file", edited_options),
