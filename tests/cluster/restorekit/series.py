@@ -4,6 +4,7 @@ import shlex
 
 from suite import check, check_law
 from durabilitykit.look import wait_whole
+from labkit.resources import SOCKET
 from upkeepkit.command import ends
 
 from .automatic import wait_for_backup
@@ -19,8 +20,8 @@ def content(schema: str) -> str:
 
 def dump_take(lab, primary: str, schema: str, options: str) -> None:
     without_gtids = "--set-gtid-purged=OFF" if lab.flavour.name == "mysql" else ""
-    lab.node(primary).run(f"PATH=$(dirname {lab.flavour.daemon}):$PATH; mysqldump -uroot {without_gtids} {options} --databases {schema} > /run/dump.sql",
-                          check=True)
+    lab.node(primary).run(f"PATH=$(dirname {lab.flavour.daemon}):$PATH; mysqldump -uroot --socket={SOCKET} {without_gtids} {options} "
+                          f"--databases {schema} > /run/dump.sql", check=True)
 
 
 def dump_loaded(options: str):
