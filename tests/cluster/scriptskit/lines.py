@@ -10,10 +10,11 @@ import re
 import time
 
 from suite import check
-from durabilitykit.look import set_parameter, wait_whole
+from durabilitykit.look import set_parameter, set_parameters, wait_whole
 from labkit import build
 from labkit.resources import LAB_CNF
 from restorekit import look
+from tlskit.look import expect_replication, wait_demanded
 
 from .releases import RELEASES, V2, V3, V4, losses, page, run
 
@@ -141,6 +142,10 @@ def of_setup(lab) -> str:
 def archive_begin(lab) -> None:
     """After the backups, shop.orders is truncated, filled again and purged. shop.visits is only purged."""
     fill = "INSERT INTO {} SELECT seq FROM seq_1_to_500"
+    # The released commands run on this cluster too, and cannot present a node's certificate.
+    set_parameters(lab, tls="false")
+    expect_replication(lab, verified=False, certified=False, encrypted=False)
+    wait_demanded(lab, False)
     os.mkdir(look.outside(lab, look.ARCHIVE), 0o700)
     for name, value in (("backup_at", "off"), ("archive_within", f"{look.WITHIN_S}s"), ("archive", look.ARCHIVE)):
         set_parameter(lab, name, value)

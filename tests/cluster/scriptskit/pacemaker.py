@@ -22,7 +22,8 @@ def metadata(lab) -> str:
                 {(one.get("name"),) for one in top.iter("action")})
     released = set().union(*(promised(f"{PLACE}/{release}{AGENT}") for release in RELEASES))
     present = promised(AGENT)
-    safer = {("durability", "0", "adaptive"), ("power_safe", "0", "false")}       # defaults that 0.7.0 has changed, see NEWS
+    # The defaults that 0.7.0 has changed, see NEWS.
+    safer = {("durability", "0", "adaptive"), *((name, "0", "false") for name in ("power_safe", "manage_events", "sandbox", "prefer_row_format", "tls"))}
     check(released - present == safer, f"gone or changed: {released - present}")
     check({one[:2] for one in safer} <= {one[:2] for one in present}, "a parameter with a new default is gone, or required")
     return f"{len(released)} of them"
