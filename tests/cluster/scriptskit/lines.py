@@ -10,11 +10,11 @@ import re
 import time
 
 from suite import check
-from durabilitykit.look import set_parameter, set_parameters, wait_whole
+from durabilitykit.look import set_parameter, wait_whole
 from labkit import build
 from labkit.resources import LAB_CNF
 from restorekit import look
-from tlskit.look import expect_replication, wait_demanded
+from tlskit.look import wait_demanded
 
 from .releases import RELEASES, V2, V3, V4, losses, page, run
 
@@ -25,7 +25,7 @@ BACKUP = "/var/tmp/monday"
 MORE = {V2: """--json; -j -d db; status --json --database db-clone; status --database typo; history --json; check --json; may-stop node1; why typo
     why --json; may-stop node3 --json; metrics --json; explain -j; history --watch; status db; check --yes; status --rate 5 --to node2
     -d typo -d db status; rebuild node3 --yes --json; give-up node1 --yes; switchover --json --yes -t node1; setup --crmsh""",
-        V3: """backups --json --from /srv/archive; find shop.orders --history 1 --from /srv/archive --json; find; find typo; find typo --around TIME
+        V3: """backups --json --from /srv/archive; find shop.orders --history 1 --from /srv/archive --json; find; find typo; find --around TIME
     may-stop --node node3; backups --latest --verify; backup --verify --rate 50 --latest --from /srv/archive; backup --scheduled --json
     accounts --yes --json; restart --json --watch; restore --latest --rate 5 --to /var/tmp/restored; drill --node --yes --database typo
     setup --without-fencing --timing fast --yes; metrics -""",
@@ -143,8 +143,9 @@ def archive_begin(lab) -> None:
     """After the backups, shop.orders is truncated, filled again and purged. shop.visits is only purged."""
     fill = "INSERT INTO {} SELECT seq FROM seq_1_to_500"
     # The released commands run on this cluster too, and cannot present a node's certificate.
-    set_parameters(lab, tls="false")
-    expect_replication(lab, verified=False, certified=False, encrypted=False)
+    lab.node(1).run("systole restart --set tls=false --yes", timeout=300, check=True)
+    if wait_whole(lab) != "node1":
+        lab.node(1).run("systole switchover node1", timeout=120, check=True)
     wait_demanded(lab, False)
     os.mkdir(look.outside(lab, look.ARCHIVE), 0o700)
     for name, value in (("backup_at", "off"), ("archive_within", f"{look.WITHIN_S}s"), ("archive", look.ARCHIVE)):
