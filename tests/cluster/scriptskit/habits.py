@@ -64,7 +64,7 @@ def writes_beside_status(lab) -> None:
 def standby_site(lab) -> None:
     """db2 is the standby of db, on the same nodes. It then gets the meta attribute that `systole site` writes."""
     line = "systole status --json --database db2"
-    site.create(lab)
+    site.create(lab, tls="false")       # as db has, for the released commands
     lab.wait_until(lambda: site.said(lab).count("replica of the other site") == 3 and site.replicates(lab, "db2"), 180, "a standby site", interval=2)
     lab.wait_until(lambda: run(lab, V4, line).ok, 60, "it to be healthy")
     for release in (V2, V3):

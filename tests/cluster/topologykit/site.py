@@ -75,10 +75,10 @@ def acknowledging(lab, db):
     return int(ask(lab, db, primary(lab, db), f"SHOW GLOBAL STATUS LIKE '{name}'").stdout.split()[-1])
 
 
-def create(lab):
-    """db gets an address for the other site and a ticket; db2 is the other site, with empty nodes."""
+def create(lab, **parameters):
+    """db gets an address for the other site and a ticket; db2 is the other site, with empty nodes and these parameters."""
     ticket(lab, "db", "--grant")
-    instances.configure(lab, ids=101, tickets=SITES, other_site="{}:{}".format(*address(lab, "db")))
+    instances.configure(lab, ids=101, tickets=SITES, other_site="{}:{}".format(*address(lab, "db")), **parameters)
     for db in SITES:
         reads.create(lab, "reads-" + db, db, address(lab, db)[0])
     lab.on_live_node(["crm_resource", "--resource", "db", "--set-parameter", "other_site", "--parameter-value",
