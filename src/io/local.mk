@@ -25,6 +25,7 @@ libio_a_SOURCES = \
 	include/io/proc_isolation.h \
 	include/io/proc_listeners.h \
 	include/io/proc_program.h \
+	include/io/spare.h \
 	include/io/sql.h \
 	include/io/sql_module.h \
 	src/io/cluster/cluster.c \
@@ -76,7 +77,8 @@ libio_a_SOURCES = \
 	src/io/system/clock.c \
 	src/io/system/kernel.c \
 	src/io/system/kernel_account.c \
-	src/io/system/module.c
+	src/io/system/module.c \
+	src/io/system/spare.c
 
 # --- What only some actions load: Pacemaker's side of the cluster door, libqb's side of the log, the client library's side of the door to the server ---
 moduledir = $(libdir)/systole

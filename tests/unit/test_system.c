@@ -8,6 +8,7 @@
 #include "core/config/config.h"
 #include "core/config/options.h"
 #include "io/files.h"
+#include "io/spare.h"
 #include "run/system/confinement.h"
 #include "run/system/sandbox.h"
 #include "run/system/units.h"
@@ -236,6 +237,42 @@ TEST(what_a_connection_has_sent_is_known_without_its_socket)
 	close(listener);
 }
 
+TEST(half_of_the_available_memory_can_be_spared_and_none_that_is_unknown)
+{
+	assert_int_equal(spare_measure_below(root).memory_bytes, 0);
+	put("/proc/meminfo", "MemTotal:        8192 kB\nMemFree:  1024 kB\nMemAvailable:    4096 kB\n");
+	put("/proc/self/cgroup", "0::/a\n");
+	put("/sys/fs/cgroup/a/memory.max", "max\n");
+	put("/sys/fs/cgroup/a/cpu.max", "max 100000\n");
+	assert_int_equal(spare_measure_below(root).memory_bytes, 2 << 20);
+	assert_true(spare_measure_below(root).processors >= spare_measure().processors);
+}
+
+TEST(the_limits_of_a_control_group_above_count_too)
+{
+	put("/proc/meminfo", "MemAvailable:    4096 kB\n");
+	put("/proc/self/cgroup", "0::/a/b\n");
+	put("/sys/fs/cgroup/a/b/memory.max", "9000\n");
+	put("/sys/fs/cgroup/a/memory.max", "5000\n");
+	put("/sys/fs/cgroup/a/memory.stat", "anon_thp 7\nanon 1000\nfile 4000\n");
+	put("/sys/fs/cgroup/cpu.max", "50000 100000\n");
+	assert_int_equal(spare_measure_below(root).memory_bytes, 2000);
+	assert_int_equal(spare_measure_below(root).processors, 1);
+}
+
+TEST(control_groups_of_version_1_limit_what_can_be_spared)
+{
+	put("/proc/meminfo", "MemAvailable:    4096 kB\n");
+	put("/proc/self/cgroup", "5:memory:/a\n4:cpu,cpuacct:/b\n1:name=systemd:/\n");
+	put("/sys/fs/cgroup/memory/a/memory.limit_in_bytes", "5000\n");
+	put("/sys/fs/cgroup/memory/a/memory.stat", "rss 1\ntotal_rss 3000\n");
+	put("/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1\n");
+	put("/sys/fs/cgroup/cpu/b/cpu.cfs_quota_us", "100000\n");
+	put("/sys/fs/cgroup/cpu/b/cpu.cfs_period_us", "100000\n");
+	assert_int_equal(spare_measure_below(root).memory_bytes, 1000);
+	assert_int_equal(spare_measure_below(root).processors, 1);
+}
+
 #define IN_ROOT(test) cmocka_unit_test_setup_teardown(test, root_make, root_remove)
 
 int main(void)
@@ -253,6 +290,9 @@ int main(void)
 	    IN_ROOT(selinux_counts_when_it_enforces),
 	    IN_ROOT(the_sandbox_leaves_out_what_the_server_needs),
 	    IN_ROOT(the_sandbox_finds_paths_in_lists_and_in_the_data_directory),
+	    IN_ROOT(half_of_the_available_memory_can_be_spared_and_none_that_is_unknown),
+	    IN_ROOT(the_limits_of_a_control_group_above_count_too),
+	    IN_ROOT(control_groups_of_version_1_limit_what_can_be_spared),
 	    cmocka_unit_test(what_a_connection_has_sent_is_known_without_its_socket),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
