@@ -94,7 +94,9 @@ static enum sql_outcome outside_log_in(const struct context *ctx, const struct l
 		found.mode = (struct tls_mode){TLS_VERIFY, tls_served(ctx).ca != 0};
 	if (ctx->config.tls != TLS_UNSET)
 		found.mode.level = least = ctx->config.tls;
-	bool is_fresh = is_noted && before.known && note_age_ms(ctx, NOTE_TLS_OUTSIDE) < RETRY_BETTER_MS;
+	/* A start may have made the certificate that a better mode needs, and sets up the receiver with the mode that is noted. */
+	const uint64_t age_ms = note_age_ms(ctx, NOTE_TLS_OUTSIDE);
+	bool is_fresh = is_noted && before.known && age_ms < RETRY_BETTER_MS && age_ms < note_age_ms(ctx, NOTE_TLS_SERVED);
 	bool is_allowed = ctx->config.tls == TLS_UNSET || before.mode.level == ctx->config.tls;
 	if (is_fresh && is_allowed && log_in(ctx, login, before.mode, ret, err) == SQL_OK)
 		return SQL_OK;

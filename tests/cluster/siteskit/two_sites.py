@@ -182,6 +182,7 @@ def lag_shown(sites):
     active, standby = roles(sites)
     wait_standby(standby)
     text = says(standby, 1, f"standby site of {reads(active)}, healthy and in sync") + says(active, 1, f"The standby site, {reads(standby)}, is in sync")
+    check("restart pending" not in text, f"a new standby site needs a restart: {text}")
     check(site_of(standby) == ("standby", "ok", "0") and site_of(active) == ("active", None, "0"), f"{site_of(standby)}, {site_of(active)}")
     with lock_for(standby) as lock:
         lock()
