@@ -698,6 +698,32 @@ TEST(monthly_backups_of_another_database_and_files_of_people_stay)
 	assert_true(archive_has(monthly, "year-end.backup"));
 }
 
+/* Puts a link to itself in the place of a monthly backup. It is listed then, and cannot be read. */
+static void monthly_make_unreadable(const char *monthly, const char *name)
+{
+	_cleanup_free_ char *path = str_printf("%s/%s", monthly, name);
+	assert_true(unlink(path) == 0 && symlink(name, path) == 0);
+}
+
+TEST(a_monthly_backup_that_cannot_be_read_expires_if_it_is_known_to_be_a_copy_of_ours)
+{
+	_cleanup_free_ char *monthly = str_printf("%s/monthly-000001", dir);
+	_cleanup_(names_clear) struct names left = {0};
+	back_up(10, 0);
+	back_up(10, 10 * DAY);
+	back_up(10, 40 * DAY);
+	back_up(10, 41 * DAY);
+	assert_string_equal(monthly_after(3), "1228 0107 0206 ");
+	monthly_make_unreadable(monthly, "20261228T120000Z.backup");
+	monthly_make_unreadable(monthly, "20270107T120000Z.backup");
+	assert_int_equal(storage_remove(monthly, "20261228T120000Z.copied", &err), 0); /* as release 0.6.0 has made it */
+	assert_has(monthly_after(1), "20261228T120000Z.backup");
+	assert_int_equal(dir_list(monthly, &left, &err), 0);
+	assert_int_equal(left.count, 3);
+	assert_string_equal(left.items[0], "20261228T120000Z.backup");
+	assert_string_equal(left.items[1], "20270206T120000Z.backup");
+}
+
 TEST(only_a_path_in_a_monthly_directory_is_a_monthly_backup)
 {
 	assert_true(monthly_is_path("vault:db/monthly-000001/20270101T020000Z.backup") && monthly_is_path("vault:monthly-000002/x"));
@@ -1128,6 +1154,7 @@ int main(void)
 	    IN_ARCHIVE(a_truncated_backup_does_not_become_a_monthly_one),
 	    IN_ARCHIVE(nothing_expires_while_the_monthly_backup_cannot_be_stored),
 	    IN_ARCHIVE(monthly_backups_of_another_database_and_files_of_people_stay),
+	    IN_ARCHIVE(a_monthly_backup_that_cannot_be_read_expires_if_it_is_known_to_be_a_copy_of_ours),
 	    IN_ARCHIVE(only_a_path_in_a_monthly_directory_is_a_monthly_backup),
 	    IN_ARCHIVE(what_people_have_put_into_an_expired_history_stays),
 	    IN_ARCHIVE(a_damaged_backup_costs_no_good_one_its_place),

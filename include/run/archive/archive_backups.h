@@ -14,6 +14,7 @@ enum backup_mark {
 	MARK_FAILED = 1 << 1,	 /* its verification; the file says why */
 	MARK_TEMPORARY = 1 << 2, /* replicated temporary tables were open, which no backup has */
 	MARK_SKIPPED = 1 << 3,	 /* its verification was due, and the node could not do it; the file says why */
+	MARK_COPIED = 1 << 4,	 /* a monthly backup that Systole has copied there itself, after a check of its identity */
 };
 
 /* Lists a history's backups and their marks into it. */

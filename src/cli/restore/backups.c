@@ -99,13 +99,12 @@ static int monthly_keep(const struct archive *archive, uint64_t months, struct e
 static int old_monthly_remove(struct job *job, const struct archive *archive, uint64_t months)
 {
 	uint64_t removed;
-	job->failure = "The backup is complete, but no old monthly backup was removed";
-	if (monthly_expire(archive, months, &removed, &job->err))
-		return -1;
+	job->failure = "The backup is complete, but an old monthly backup was not removed";
+	int rc = monthly_expire(archive, months, &removed, &job->err);
 	if (removed)
 		job_say("Removed %llu monthly backup%s (backups_kept_monthly=%llu).", (unsigned long long)removed, removed == 1 ? "" : "s",
 			(unsigned long long)months);
-	return 0;
+	return rc;
 }
 
 static int old_remove(const struct job_step *step)

@@ -9,8 +9,12 @@
 #define MARK_MAX 1024 /* bytes */
 
 /* By the value of enum backup_mark; 0 is the backup itself. */
-static const char *const suffixes[] = {
-    ".backup", [MARK_VERIFIED] = ".verified", [MARK_FAILED] = ".failed", [MARK_TEMPORARY] = ".temporary", [MARK_SKIPPED] = ".skipped"};
+static const char *const suffixes[] = {".backup",
+				       [MARK_VERIFIED] = ".verified",
+				       [MARK_FAILED] = ".failed",
+				       [MARK_TEMPORARY] = ".temporary",
+				       [MARK_SKIPPED] = ".skipped",
+				       [MARK_COPIED] = ".copied"};
 
 static char *name_make(uint64_t time_s, unsigned int mark)
 {

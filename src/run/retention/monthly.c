@@ -164,7 +164,8 @@ static int monthly_copy(const struct archive *archive, const struct archive_hist
 		return 0;
 	if (archive_backup_identity_check(archive, path, err))
 		return -1;
-	if (storage_directory_make(own->dir, err) || drafts_remove(own->dir, NULL, err) || storage_copy(path, own->dir, err))
+	if (storage_directory_make(own->dir, err) || drafts_remove(own->dir, NULL, err) ||
+	    archive_backup_mark(own, backup->time_s, MARK_COPIED, "", err) || storage_copy(path, own->dir, err))
 		return error_wrap(err, "the monthly backup cannot be stored");
 	backup->copied = true;
 	return 0;
@@ -211,13 +212,15 @@ int monthly_add(const struct archive *archive, uint64_t months, uint64_t *ret_ad
 
 /* --- Removing --- */
 
-/* Only the copies that the store lists count here, so none goes for the sake of one that is yet to be made. Those that stay are not
- * read, so a site may move them to a cold storage class. */
+/* Only the copies that the store lists count here, so none goes for the sake of one that is yet to be made. A copy with
+ * MARK_COPIED is never read, so a site may move it to a cold storage class. Any other goes only if it shows this database's identity. If
+ * it does not, that is the error, and the others still go. */
 int monthly_expire(const struct archive *archive, uint64_t months, uint64_t *ret_removed, struct error *err)
 {
 	_cleanup_(choice_clear) struct choice choice = {0};
 	_cleanup_(names_clear) struct names names = {0};
 	uint64_t count = 0;
+	int rc = 0;
 	*ret_removed = 0;
 	if (!months || !archive->owner.cluster)
 		return 0;
@@ -228,13 +231,15 @@ int monthly_expire(const struct archive *archive, uint64_t months, uint64_t *ret
 		if (backup->chosen)
 			continue;
 		_cleanup_free_ char *path = archive_backup_path(&choice.own, backup->time_s);
-		if (archive_backup_identity_check(archive, path, err))
-			return -1;
+		if (!(backup->copied_marks & MARK_COPIED) && archive_backup_identity_check(archive, path, err)) {
+			rc = error_remedy(err, "It has expired. If it is this database's, delete it yourself");
+			continue;
+		}
 		archive_backup_names(backup->time_s, &names);
 		count++;
 	}
 	if (storage_remove_all(choice.own.dir, &names, err))
 		return -1;
 	*ret_removed = count;
-	return 0;
+	return rc;
 }

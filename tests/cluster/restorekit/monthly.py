@@ -108,9 +108,13 @@ def on_remote(archive: str):
         past_make(lab, archive, [2, 1])
         ends(lab, 1, 0, "Added 3 monthly backups", "backup")
         set_parameters(lab, backups_kept_monthly="2")
+        if archive == REMOTE:       # a rule of the bucket has moved the oldest to a cold storage class
+            name = f"{archive}/monthly-000001/{stamp(month_start(2))}.backup"
+            lab.store.cold = {rclone(lab, "cryptdecode", "--reverse", *name.replace(":", ": ", 1).split()).split()[-1]}
+            check(lab.store.cold <= set(lab.store.objects), f"the store has no {lab.store.cold}")
         ends(lab, 1, 0, "Removed 1 monthly backup", "backup")
         left = rclone(lab, "lsf", archive + "/monthly-000001").split()
-        check(len(left) == 2 and left[0] == stamp(month_start(1)) + ".backup", f"the directory has {left}")
+        check(len(left) == 4 and left[:2] == [stamp(month_start(1)) + suffix for suffix in (".backup", ".copied")], f"the directory has {left}")
         expect_restored(lab, archive, 1)
     return test
 
@@ -138,6 +142,6 @@ def variables(lab) -> None:
 TESTS = [("the first backup of each month is kept, listed and restored", kept),
          ("the retention of each earlier release leaves the monthly backups whole", beside_releases),
          ("no variable of the site, and no readable file of them, stops rclone", variables)]
-REMOTE_TESTS = [("monthly backups are kept, removed and restored on encrypted S3", on_remote(REMOTE)),
+REMOTE_TESTS = [("monthly backups are kept, restored, and removed from a cold storage class, on encrypted S3", on_remote(REMOTE)),
                 ("the same on a remote that is no object store", on_remote(BOX))]
 NEEDS = {TESTS[1][0]: {TESTS[0][0]}}

@@ -101,6 +101,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return self.list_objects()
         if not one:
             return self.answer(self.command, element("Error", Code="NoSuchKey"), 404)
+        if self.command == "GET" and self.key in self.store.cold:
+            return self.answer("GET", element("Error", Code="InvalidObjectState"), 403)
         about = {"ETag": one.tag, "Last_Modified": email.utils.formatdate(one.written, usegmt=True)}
         if "Range" not in self.headers:
             return self.answer(self.command, one.data, **about)
@@ -154,6 +156,7 @@ class StandIn:
         self.objects, self.keys, self.uploads, self.lock = {}, [], {}, threading.Lock()
         self.requests, self.connections = [], set()
         self.most_parts = 10000
+        self.cold = set()           # the keys of objects that are listed, and not handed out
         self.cut_after = None       # it goes away after so many more bytes of downloads
         self.directory, self.server, self.nodes = tempfile.mkdtemp(prefix="lab-s3-"), None, []
         atexit.register(shutil.rmtree, self.directory)
