@@ -25,7 +25,8 @@ struct reader {
 	struct table_changes changes;
 	struct table_map maps[MAPS]; /* the latest ones; they last as long as its row events */
 	size_t map_count;
-	char *annotation;
+	struct binlog_event annotation; /* the statement of the row events that follow; its body is annotation_text */
+	struct strbuf annotation_text;
 	uint32_t session;
 	struct strbuf words;
 };
@@ -81,7 +82,7 @@ static struct table_change *change_find(struct reader *reader, enum effect_kind 
 			return &list->items[i];
 	}
 	table_change_add(list, (struct table_change){.effect = {.kind = kind, .table = {str_dup(map->schema), str_dup(map->name)}},
-						     .statement = str_dup(reader->annotation),
+						     .statement = reader->annotation.type ? event_summary(&reader->annotation) : NULL,
 						     .is_wanted = true});
 	return &list->items[list->count - 1];
 }
@@ -105,13 +106,21 @@ static void summary_add(struct strbuf *words, const struct binlog_event *event)
 		strbuf_addf(words, "%s%s", words->length ? "; " : "", more);
 }
 
+/* Copies a statement's event, whose bytes do not last. Few statements are shown, so it is put into words only then. */
+static void annotation_keep(struct reader *reader, const struct binlog_event *event)
+{
+	reader->annotation_text.length = 0;
+	strbuf_addn(&reader->annotation_text, (const char *)event->body, event->body_length);
+	reader->annotation = (struct binlog_event){
+	    .type = event->type, .body = (const uint8_t *)reader->annotation_text.text, .body_length = event->body_length};
+}
+
 static void event_read(const struct binlog_event *event, void *data)
 {
 	struct reader *reader = data;
 	struct rows rows;
 	if (event_annotates(event)) {
-		free(reader->annotation);
-		reader->annotation = event_summary(event);
+		annotation_keep(reader, event);
 		return;
 	}
 	if (table_map_read(event, &reader->maps[reader->map_count % MAPS]))
@@ -169,7 +178,7 @@ static void transaction_forget(struct reader *reader)
 {
 	table_changes_clear(&reader->changes);
 	reader->map_count = reader->session = 0;
-	str_set(&reader->annotation, NULL);
+	reader->annotation = (struct binlog_event){0};
 	strbuf_clear(&reader->words);
 }
 
@@ -201,6 +210,7 @@ int search_span(struct search *search, const struct archive *archive, uint64_t f
 		if (!search->history || search->history == reader.history)
 			rc = pieces_forward(&archive->histories[i], from_s, piece_search, &reader, err);
 		gtid_set_free(reader.seen);
+		strbuf_clear(&reader.annotation_text);
 	}
 	progress_count(NULL, 0, 0);
 	return rc;
