@@ -215,6 +215,8 @@ TEST(the_archive_is_reported_when_it_is_later_than_promised)
 	/* What the primary does is not a replica's trouble. */
 	assert_string_equal(judged((struct archiver_status){false, 1, 990, 500, 0, false, "no backup"}), "");
 	assert_has(judged((struct archiver_status){false, 1, 990, 500, 0, true, "not mounted"}), "could not archive: not mounted");
+	/* No archiver is meant to run. */
+	assert_string_equal(judged((struct archiver_status){.until_s = 500}), "");
 }
 
 TEST(a_backup_that_is_older_than_allowed_is_named)

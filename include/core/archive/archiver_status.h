@@ -12,7 +12,7 @@
 /* The result of the archiver's last round. Times are seconds since 1970; 0 means never, or unknown. */
 struct archiver_status {
 	bool primary;	   /* the archiver works as the primary's */
-	uint64_t since_s;  /* when the archiver began in this role */
+	uint64_t since_s;  /* when the archiver began in this role; 0: none is meant to run, as while there is no primary */
 	uint64_t round_s;  /* when its last round ended */
 	uint64_t until_s;  /* the archive has all transactions up to this time */
 	uint64_t backup_s; /* when the newest backup was complete */
@@ -28,7 +28,7 @@ bool archiver_is_late(const struct config *config, const struct archiver_status 
 /* Tells whether the newest backup is known to be older than backup_max_age. */
 bool backup_is_too_old(const struct config *config, const struct archiver_status *status, uint64_t now_s);
 /* Returns -1, with a reason and a message, if the archiver is silent, a primary's archive is late or lacks a recent backup, or a replica's
- * round has failed; else 0. In its first archive_within in a role, only the backup counts. */
+ * round has failed; else 0. In its first archive_within in a role, only the backup counts. While no archiver is meant to run, nothing does. */
 int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err);
 /* Returns the parameter archive_within in seconds, raised to its minimum. The archiver runs two rounds in that time. */
 uint64_t archive_within_s(const struct config *config);

@@ -68,6 +68,8 @@ static int backup_age_check(const struct config *config, const struct archiver_s
 
 int archiver_status_check(const struct config *config, const struct archiver_status *status, uint64_t now_s, struct error *err)
 {
+	if (!status->since_s)
+		return 0;
 	uint64_t within_s = archive_within_s(config), heard_s = status->round_s ? status->round_s : status->since_s;
 	bool overdue = is_older(status->since_s, within_s, now_s), silent = is_older(heard_s, within_s, now_s);
 	bool late = status->primary && archiver_is_late(config, status, now_s);

@@ -114,6 +114,14 @@ static char *purpose_of(const struct context *ctx, bool primary)
 	return str_printf("%d %d", primary, primary ? (int)ctx->server.pid : 0);
 }
 
+/* Notes that no archiver is meant to write the status now, or its age would be blamed on the archive. What it knew of the archive stays. */
+static void status_pause(const struct context *ctx)
+{
+	struct archiver_status status;
+	if (archiver_status_read(ctx, &status) && status.since_s)
+		(void)archiver_status_write(ctx, &(struct archiver_status){.until_s = status.until_s, .backup_s = status.backup_s}, NULL);
+}
+
 void archiver_tend(struct context *ctx, const struct facts *facts, bool primary)
 {
 	enum archiver_mode mode = decide_archiver_mode(&ctx->config, facts, primary);
@@ -156,8 +164,10 @@ void archiver_finish(struct context *ctx, const struct facts *facts)
 		return;
 	/* A monitor must have seen this very process as the primary: crash recovery commits what no replica has acknowledged. */
 	_cleanup_free_ char *purpose = purpose_of(ctx, true);
-	if (worker_was_for(ctx, WORKER_ARCHIVER, purpose))
-		(void)worker_start(ctx, WORKER_ARCHIVER, LAST_ROUND, last_round_main, &archiver);
+	if (!worker_was_for(ctx, WORKER_ARCHIVER, purpose))
+		return;
+	(void)worker_start(ctx, WORKER_ARCHIVER, LAST_ROUND, last_round_main, &archiver);
+	status_pause(ctx);
 }
 
 void archiver_await(struct context *ctx)
@@ -176,4 +186,5 @@ void archiver_await(struct context *ctx)
 void archiver_end(const struct context *ctx)
 {
 	worker_stop(ctx, WORKER_ARCHIVER);
+	status_pause(ctx);
 }
