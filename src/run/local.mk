@@ -171,6 +171,7 @@ librun_a_SOURCES = \
 	include/run/system/cluster_key.h \
 	include/run/system/confinement.h \
 	include/run/system/corosync.h \
+	include/run/system/engine_files.h \
 	include/run/system/sandbox.h \
 	include/run/system/systemctl.h \
 	include/run/system/tmpdir.h \
@@ -366,6 +367,7 @@ librun_a_SOURCES = \
 	src/run/system/cluster_key.c \
 	src/run/system/confinement.c \
 	src/run/system/corosync.c \
+	src/run/system/engine_files.c \
 	src/run/system/sandbox.c \
 	src/run/system/systemctl.c \
 	src/run/system/tmpdir.c \

@@ -388,25 +388,6 @@ TEST(a_server_that_names_no_logs_gets_none_made_up)
 	assert_false(log_files_parse(&PLAIN_MYSQL, "\nlog-bin " UNSET "\nrelay-log relay-bin\n", &files));
 }
 
-static void assert_elsewhere(const char *printed, const char *expected)
-{
-	struct user_options list = {0};
-	struct config config = {.datadir = (char *)"/data"};
-
-	user_options_parse(printed, &list);
-	const struct user_option *found = option_elsewhere(&config, &list);
-	assert_string_equal(found ? found->value : "none", expected);
-	user_options_clear(&list);
-}
-
-TEST(data_that_stands_outside_of_the_data_directory_is_found)
-{
-	assert_elsewhere("--log-bin=/logs/bin --innodb-data-home-dir=", "none");
-	assert_elsewhere("--innodb-log-group-home-dir=./ --innodb-undo-directory=/data/undo --innodb-data-home-dir=/data", "none");
-	assert_elsewhere("--innodb-log-group-home-dir=/redo", "/redo");
-	assert_elsewhere("--innodb_undo_directory=/data2", "/data2");
-}
-
 TEST(a_server_starts_read_only_and_with_what_the_laws_need)
 {
 	const struct dialect *const all[] = {MYSQL57, MYSQL84, MARIADB};
@@ -741,7 +722,6 @@ int main(void)
 	    cmocka_unit_test(the_indexes_of_the_logs_are_where_the_server_has_them),
 	    cmocka_unit_test(an_index_of_mysql_8_lies_beside_its_log_unless_the_options_name_it),
 	    cmocka_unit_test(a_server_that_names_no_logs_gets_none_made_up),
-	    cmocka_unit_test(data_that_stands_outside_of_the_data_directory_is_found),
 	    cmocka_unit_test(a_server_starts_read_only_and_with_what_the_laws_need),
 	    cmocka_unit_test(each_server_gets_its_own_words),
 	    cmocka_unit_test(a_crashed_mariadb_drops_what_is_undecided_only_behind_another_primary),

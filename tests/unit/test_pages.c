@@ -150,6 +150,9 @@ TEST(a_sound_page_in_the_wrong_place_is_damage_except_in_the_doublewrite_buffer)
 	memcpy(image[70], image[9], SIZE);
 	expect_clean(image_check_as("ibdata1", sizeof(image), &(struct page_evidence){0}), PAGE_SKIP_NONE);
 	expect_damage(image_check(), 70);
+	/* The system tablespace may be in a subdirectory, and a table may have any name. */
+	expect_clean(image_check_as("./ibdata1", sizeof(image), &(struct page_evidence){0}), PAGE_SKIP_NONE);
+	expect_damage(image_check_as("ibdata1.ibd", sizeof(image), &(struct page_evidence){0}), 70);
 }
 
 TEST(a_damaged_first_page_is_no_other_format)

@@ -1,7 +1,9 @@
 /* What is found out about the system around the server, in a made-up root: units, AppArmor, SELinux, the sandbox; and what old kernels are asked. */
 #include "unit.h"
 
+#include <grp.h>
 #include <netinet/in.h>
+#include <pwd.h>
 #include <sys/socket.h>
 
 #include "../../src/io/proc/proc_diag.h"
@@ -10,6 +12,7 @@
 #include "io/files.h"
 #include "io/spare.h"
 #include "run/system/confinement.h"
+#include "run/system/engine_files.h"
 #include "run/system/sandbox.h"
 #include "run/system/units.h"
 
@@ -273,6 +276,76 @@ TEST(control_groups_of_version_1_limit_what_can_be_spared)
 	assert_int_equal(spare_measure_below(root).processors, 1);
 }
 
+/* Returns the option that puts engine files elsewhere, and the arguments for a copy. */
+static const char *engine_files_said(const char *printed, enum engine_files which)
+{
+	static char said[512];
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_(names_clear) struct names arguments = {0};
+	user_options_parse(printed, &options);
+	const char *elsewhere = engine_files_elsewhere(&config, &options);
+	snprintf(said, sizeof(said), "%s:", elsewhere ? elsewhere : "");
+	engine_files_arguments(&config, &options, which, &arguments);
+	for (size_t i = 0; i < arguments.count; i++)
+		snprintf(said + strlen(said), sizeof(said) - strlen(said), " %s", arguments.items[i]);
+	return said;
+}
+
+TEST(engine_files_outside_of_the_data_directory_are_found_and_no_copy_uses_them)
+{
+	static const struct {
+		const char *printed, *inside, *all;
+	} cases[] = {
+	    {"--log-bin=/logs/bin --innodb-data-file-path=ibdata1:12M", ":", ":"},
+	    {"--innodb-data-home-dir=/var/lib/mysql/", ": --loose-innodb_data_home_dir=./", ": --loose-innodb_data_home_dir=./"},
+	    {"--innodb-undo-directory=/a --innodb-undo-directory=undo", ": --loose-innodb_undo_directory=./",
+	     ": --loose-innodb_undo_directory=./"},
+	    {"--innodb_undo_directory=/var/lib/mysql2",
+	     "innodb_undo_directory:", "innodb_undo_directory: --loose-innodb_undo_directory=./"},
+	    {"--aria-log-dir-path=../logs", "aria_log_dir_path:", "aria_log_dir_path: --loose-aria_log_dir_path=./"},
+	    {"--innodb-data-file-path=/var/lib/mysql/a:1M;/disk/b:1M:autoextend",
+	     "innodb_data_file_path:", "innodb_data_file_path: --innodb_data_file_path=a:1M;b:1M:autoextend"},
+	};
+	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+		assert_string_equal(engine_files_said(cases[i].printed, ENGINE_FILES_INSIDE), cases[i].inside);
+		assert_string_equal(engine_files_said(cases[i].printed, ENGINE_FILES_ALL), cases[i].all);
+	}
+}
+
+TEST(engine_files_move_to_the_subdirectories_that_the_options_name)
+{
+	static const char *const files[][2] = {{"one", "innodb"},	{"two", "innodb"},	{"ib_logfile0", "logs/redo"},
+					       {"undo001", "innodb"},	{"undo_002", "innodb"}, {"aria_log_control", "."},
+					       {"ib_buffer_pool", "."}, {"undone", "."}};
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_free_ char *copy = str_printf("%s/copy", root), *link = str_printf("%s/link", root),
+			    *printed =
+				str_printf("--innodb-data-home-dir=%s/data/innodb/ --innodb-data-file-path=one:1M;two:1M "
+					   "--innodb-log-group-home-dir=./logs/redo --innodb-undo-directory=innodb --aria-log-dir-path=/a",
+					   root);
+	put("/data/tables", "");
+	link_put("/link", "data");
+	config = (struct config){.datadir = link, .user = getpwuid(getuid())->pw_name, .group = getgrgid(getgid())->gr_name};
+	user_options_parse(printed, &options);
+	for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
+		_cleanup_free_ char *name = str_printf("/copy/%s", files[i][0]);
+		put(name, "");
+	}
+	assert_int_equal(engine_files_place(&config, &options, copy, NULL), 0);
+	assert_int_equal(engine_files_place(&config, &options, copy, NULL), 0);
+	for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
+		_cleanup_free_ char *path = str_printf("%s/%s/%s", copy, files[i][1], files[i][0]);
+		assert_int_equal(path_exists(path), PRESENCE_YES);
+	}
+	put("/data/innodb/one", "");
+	put("/data/logs/t.frm", "");
+	put("/data/shop/t.txt", "");
+	assert_true(engine_files_own_directory(&config, &options, "innodb"));
+	assert_false(engine_files_own_directory(&config, &options, "logs") || engine_files_own_directory(&config, &options, "shop"));
+	put("/copy/one", "another");
+	assert_int_equal(engine_files_place(&config, &options, copy, NULL), -1);
+}
+
 #define IN_ROOT(test) cmocka_unit_test_setup_teardown(test, root_make, root_remove)
 
 int main(void)
@@ -293,6 +366,8 @@ int main(void)
 	    IN_ROOT(half_of_the_available_memory_can_be_spared_and_none_that_is_unknown),
 	    IN_ROOT(the_limits_of_a_control_group_above_count_too),
 	    IN_ROOT(control_groups_of_version_1_limit_what_can_be_spared),
+	    IN_ROOT(engine_files_outside_of_the_data_directory_are_found_and_no_copy_uses_them),
+	    IN_ROOT(engine_files_move_to_the_subdirectories_that_the_options_name),
 	    cmocka_unit_test(what_a_connection_has_sent_is_known_without_its_socket),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -50,9 +50,6 @@ char *option_contradiction(const char *name, const char *value);
 /* server_id from the user's file, else the cluster's node number, else 1. */
 unsigned long server_id_choose(const struct config *config, const struct user_options *options);
 
-/* The option by which a part of the data stands outside of the data directory, where nothing replaces it; NULL: none. */
-const struct user_option *option_elsewhere(const struct config *config, const struct user_options *options);
-
 /* Our own directories in the data directory. MariaDB would take them for schemas. */
 #define OWN_COPY ".systole-copy"	  /* a copy that comes in */
 #define OWN_REPLACED ".systole-set-aside" /* what a copy has replaced, a directory each time */

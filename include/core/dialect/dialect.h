@@ -28,7 +28,7 @@ enum statement {
 	/* One row: committing, 1 while transactions have their GTID and are not yet executed; NULL where no replica gets such a one. */
 	STATEMENT_COMMITTING,
 	STATEMENT_REPLICA_STATUS,  /* rows with the columns of struct dialect */
-	STATEMENT_USER_DATA,	   /* one row when there is a schema that is not the server's own */
+	STATEMENT_USER_DATA,	   /* name: each schema that is not the server's own */
 	STATEMENT_STOP_CHANNELS,   /* every replication connection */
 	STATEMENT_SKIP_NUMBERS,	   /* {number}: of this session's next transaction; NULL where that is not needed */
 	STATEMENT_XA_DETACHED,	   /* a row if a prepared transaction has no session */

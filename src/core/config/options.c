@@ -358,22 +358,6 @@ unsigned long server_id_choose(const struct config *config, const struct user_op
 	return id >= 1 && id <= UINT32_MAX ? (unsigned long)id : 1;
 }
 
-const struct user_option *option_elsewhere(const struct config *config, const struct user_options *options)
-{
-	static const char *const names[] = {"innodb_log_group_home_dir", "innodb_data_home_dir", "innodb_undo_directory",
-					    "aria_log_dir_path"};
-	size_t length = strlen(config->datadir);
-	for (size_t i = 0; i < options->count; i++) {
-		const struct user_option *option = &options->items[i];
-		bool inside = *option->value != '/' || (strncmp(option->value, config->datadir, length) == 0 &&
-							(option->value[length] == '/' || !option->value[length]));
-		for (size_t n = 0; n < ARRAY_LENGTH(names) && !inside; n++)
-			if (strcmp(option->name, names[n]) == 0)
-				return option;
-	}
-	return NULL;
-}
-
 static const char *row_spelling(const struct option_row *row, const struct dialect *dialect)
 {
 	/* MySQL's new names came with 8.0.26, MariaDB has the old ones only; log_slave_updates and skip_slave_start are accepted by all. */

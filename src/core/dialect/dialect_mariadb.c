@@ -80,8 +80,7 @@ const struct dialect dialect_mariadb_105 = {
 	    [STATEMENT_SEMISYNC_STATUS] = "SHOW GLOBAL STATUS LIKE 'Rpl\\_semi\\_sync\\_%'",
 	    [STATEMENT_LOGGED] = "SHOW GLOBAL STATUS LIKE 'Binlog\\_bytes\\_written'",
 	    [STATEMENT_REPLICA_STATUS] = "SHOW ALL SLAVES STATUS",
-	    [STATEMENT_USER_DATA] =
-		"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS " LIMIT 1",
+	    [STATEMENT_USER_DATA] = "SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS,
 	    [STATEMENT_ACCOUNT_EXISTS] = "SELECT 1 AS found FROM mysql.global_priv WHERE User = {user} LIMIT 1",
 	    [STATEMENT_ANONYMOUS] =
 		"SELECT Host AS host FROM mysql.global_priv WHERE User = '' AND Host NOT IN ('localhost', '%', '') LIMIT 1",

@@ -95,8 +95,7 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_SEMISYNC_STATUS] = "SHOW STATUS LIKE 'Rpl\\_semi\\_sync\\_%'", /* GLOBAL would add up all sessions */
 	    [STATEMENT_COMMITTING] = "SELECT LENGTH(@@GLOBAL.gtid_owned) > 0 AS committing",
 	    [STATEMENT_REPLICA_STATUS] = "SHOW SLAVE STATUS",
-	    [STATEMENT_USER_DATA] =
-		"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS " LIMIT 1",
+	    [STATEMENT_USER_DATA] = "SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " OWN_SCHEMAS,
 	    [STATEMENT_ACCOUNT_EXISTS] = "SELECT 1 AS found FROM mysql.user WHERE user = {user} LIMIT 1",
 	    [STATEMENT_ANONYMOUS] = "SELECT host AS host FROM mysql.user WHERE user = '' AND host NOT IN ('localhost', '%') LIMIT 1",
 	    [STATEMENT_SESSIONS] = SESSIONS,

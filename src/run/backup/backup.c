@@ -164,7 +164,7 @@ int backup_make(struct context *ctx, const struct backup_order *order, struct ba
 	if (store_make(ctx, STORE_BOOT, err) || proc_lock(note_path(ctx, NOTE_BACKUP_LOCK), &lock, err))
 		return error_wrap(err, "another backup is being taken here");
 	ctx->deadline_ms = clock_now_ms() + COPY_DEADLINE_MS;
-	int rc = context_connect(ctx, clock_now_ms() + 5000, err) == SQL_OK ? data_is_together(ctx, err) : -1;
+	int rc = context_connect(ctx, clock_now_ms() + 5000, err) == SQL_OK ? 0 : -1;
 	if (rc == 0 && !server_version_parse(sql_server_info(ctx->sql), &about->server))
 		rc = error_set(err, OCF_ERR_GENERIC, "the server did not report its version");
 	if (rc == 0) {

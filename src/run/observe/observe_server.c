@@ -33,6 +33,8 @@
 #include "run/observe/watch.h"
 #include "run/server/disk.h"
 #include "run/server/idle.h"
+#include "run/server/server_options.h"
+#include "run/system/engine_files.h"
 
 static enum tri tri_on(const char *value)
 {
@@ -300,11 +302,16 @@ static void observe_accounts(struct context *ctx, struct server_facts *server)
 
 static void observe_user_data(struct context *ctx, struct server_facts *server)
 {
-	struct sql_rows rows = {0};
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	_cleanup_(user_options_clear) struct user_options options = {0};
 	if (context_query(ctx, ctx->sql, STATEMENT_USER_DATA, &rows, &ctx->last, NULL) != SQL_OK)
 		return;
-	server->user_data = tri_of(rows.rows > 0);
-	sql_rows_clear(&rows);
+	server->user_data = TRI_NO;
+	/* Without the options, every directory counts as a schema. */
+	if (rows.rows)
+		(void)server_options(ctx, &options, &(struct error){0});
+	for (size_t i = 0; i < rows.rows && server->user_data == TRI_NO; i++)
+		server->user_data = tri_of(!engine_files_own_directory(&ctx->config, &options, sql_value(&rows, i, "name")));
 }
 
 /* Shorter than this, a broken connection says nothing of the process: it may be shutting down. */

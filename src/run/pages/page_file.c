@@ -70,6 +70,12 @@ static enum page_skip page_size_read(struct page_file *file)
 	return why == PAGE_SKIP_UNWRITTEN && (file->bytes <= HEAD_BYTES || file->is_new) ? PAGE_SKIP_NONE : why;
 }
 
+/* innodb_data_home_dir may name a subdirectory. The file of a table has a suffix. */
+static bool is_system_tablespace(const char *name)
+{
+	return str_starts(basename(name), "ibdata") && !strchr(basename(name), '.');
+}
+
 /* Leaves page_size 0 if there is nothing to check, and returns whether that is worth naming. The caller closes file->fd. */
 static enum page_skip file_open(const char *datadir, const char *name, struct page_file *file)
 {
@@ -78,7 +84,7 @@ static enum page_skip file_open(const char *datadir, const char *name, struct pa
 	if (!crc)
 		crc = crc32c_choose(kernel_has_crc32c());
 	_cleanup_free_ char *path = str_printf("%s/%s", datadir, name);
-	*file = (struct page_file){.fd = path_open(path, O_RDONLY | O_NONBLOCK, 0), .is_system = str_starts(name, "ibdata"), .crc = crc};
+	*file = (struct page_file){.fd = path_open(path, O_RDONLY | O_NONBLOCK, 0), .is_system = is_system_tablespace(name), .crc = crc};
 	if (file->fd < 0 && errno == ENOENT)
 		return PAGE_SKIP_NONE;
 	if (file->fd < 0)

@@ -40,6 +40,7 @@
 #include "run/server/datadir.h"
 #include "run/server/server.h"
 #include "run/server/server_options.h"
+#include "run/system/engine_files.h"
 #include "run/tls/peer_session.h"
 
 enum {
@@ -362,12 +363,12 @@ int data_is_together(struct context *ctx, struct error *err)
 	struct user_options options = {0};
 	if (server_options(ctx, &options, err))
 		return -1;
-	const struct user_option *elsewhere = option_elsewhere(&ctx->config, &options);
+	const char *elsewhere = engine_files_elsewhere(&ctx->config, &options);
 	_cleanup_free_ char *mounted = entry_mounted(ctx->config.datadir);
 	int rc = 0;
 	if (elsewhere) {
 		error_set(err, OCF_ERR_GENERIC, "%s says %s=%.100s, and a copy replaces only what is in %s",
-			  user_option_origin(&ctx->config, &options, elsewhere->name), elsewhere->name, elsewhere->value,
+			  user_option_origin(&ctx->config, &options, elsewhere), elsewhere, user_options_get(&options, elsewhere),
 			  ctx->config.datadir);
 		rc = error_remedy(err, "To rebuild this node: put it into standby and empty both");
 	} else if (mounted)

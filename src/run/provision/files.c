@@ -28,6 +28,8 @@
 #include "run/provision/keyring.h"
 #include "run/provision/scratch_server.h"
 #include "run/server/datadir.h"
+#include "run/server/server_options.h"
+#include "run/system/engine_files.h"
 #include "run/tls/peer_session.h"
 
 enum {
@@ -279,12 +281,13 @@ uint64_t copy_counted(const struct context *ctx)
 
 int copy_place(struct context *ctx, struct error *err)
 {
+	_cleanup_(user_options_clear) struct user_options options = {0};
 	int lock = -1, datadir = -1, copy = -1;
-	if (datadir_lock(ctx, &lock, err))
+	if (server_options(ctx, &options, err) || datadir_lock(ctx, &lock, err))
 		return -1;
 	int rc = dir_open(ctx->config.datadir, &datadir, err) || dir_enter(datadir, OWN_COPY, &copy, err) ? -1 : 0;
 	if (rc == 0 && copy >= 0) {
-		rc = entries_move(copy, datadir, err);
+		rc = engine_files_place(&ctx->config, &options, ctx->copy_dir, err) ? -1 : entries_move(copy, datadir, err);
 		close(copy);
 	}
 	if (rc)

@@ -21,34 +21,15 @@
 #include "run/provision/copy.h"
 #include "run/provision/keyring.h"
 #include "run/server/server_options.h"
+#include "run/system/engine_files.h"
 #include "run/system/sandbox.h"
+
+#define NO_NAMESPACES "this system permits no mount and network namespaces, which keep a second server from production's files"
 
 enum {
 	ANSWER_MS = 5000,
 	POLL_MS = 100,
 };
-
-/* Adds options that point the storage engines' absolute paths into the copy, because the production server still uses the originals.
- * Fails for a path other than the data directory, and on MySQL, which records such paths in its data. */
-static int engine_paths_add(const struct context *ctx, const struct user_options *options, char ***argv, struct error *err)
-{
-	static const char *const names[] = {
-	    "innodb_data_home_dir",	   "innodb_log_group_home_dir",	 "innodb_undo_directory", "innodb_doublewrite_dir",
-	    "innodb_temp_tablespaces_dir", "innodb_temp_data_file_path", "innodb_data_file_path", "aria_log_dir_path"};
-	bool mariadb = ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
-	_cleanup_free_ char *datadir = path_identity(ctx->config.datadir);
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
-		const char *value = user_options_get(options, names[i]);
-		if (!value || *value != '/')
-			continue;
-		_cleanup_free_ char *place = path_identity(value), *inside = str_printf("--%s=./", names[i]);
-		if (!mariadb || !str_equal(place, datadir))
-			return error_set(err, OCF_ERR_ARGS, "%s says %s=%.100s, and a second server cannot look at the copy with that",
-					 user_option_origin(&ctx->config, options, names[i]), names[i], value);
-		*argv = argv_append(*argv, inside);
-	}
-	return 0;
-}
 
 /* How a scratch server is started. It owns what `isolation` points to. */
 struct launch {
@@ -74,6 +55,19 @@ static void path_option_add(struct launch *launch, const char *name, const char 
 	launch->argv = argv_append(launch->argv, option);
 }
 
+/* Points the storage engines to their files in the copy, because the production server still uses the originals. */
+static void engine_paths_add(struct launch *launch, const struct config *config, const struct user_options *options)
+{
+	_cleanup_(names_clear) struct names arguments = {0};
+	engine_files_arguments(config, options, ENGINE_FILES_ALL, &arguments);
+	for (size_t i = 0; i < arguments.count; i++)
+		launch->argv = argv_append(launch->argv, arguments.items[i]);
+	if (user_options_get(options, "innodb_doublewrite_dir"))
+		path_option_add(launch, "innodb_doublewrite_dir", "./", "");
+	if (user_options_get(options, "innodb_temp_data_file_path"))
+		path_option_add(launch, "innodb_temp_data_file_path", "", "ibtmp1:12M:autoextend");
+}
+
 /* Points the options for temporary files and logs to the server's own directory. A server deletes all temporary tables in its tmpdir at start. */
 static void temporary_paths_add(struct launch *launch, const struct user_options *options)
 {
@@ -81,6 +75,7 @@ static void temporary_paths_add(struct launch *launch, const struct user_options
 		const char *name, *file;
 	} paths[] = {
 	    {"innodb_tmpdir", ""},
+	    {"innodb_temp_tablespaces_dir", ""},
 	    {"innodb_directories", ""}, /* or it takes the tablespaces of production for its own */
 	    {"replica_load_tmpdir", ""},
 	    {"slave_load_tmpdir", ""},
@@ -169,7 +164,8 @@ static int launch_prepare(const struct scratch_server *scratch, const char *cons
 	temporary_paths_add(launch, &options);
 	if (launch->keyring.option)
 		path_option_add(launch, launch->keyring.option, home, "/" KEYRING_COPY);
-	if (engine_paths_add(scratch->ctx, &options, &launch->argv, err) || isolation_plan(scratch, home, launch, err))
+	engine_paths_add(launch, &scratch->ctx->config, &options);
+	if (isolation_plan(scratch, home, launch, err))
 		return -1;
 	dir_label_copy(launch->socket_dir, scratch->ctx->config.datadir);
 	if (dir_make(launch->tmpdir, 0700, scratch->uid, scratch->gid, err))

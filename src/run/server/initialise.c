@@ -22,6 +22,7 @@
 #include "run/server/preflight.h"
 #include "run/server/server_options.h"
 #include "run/system/confinement.h"
+#include "run/system/engine_files.h"
 
 /* A schema that no initialisation makes; NULL: there is none. The caller frees. */
 static char *schema_find(const struct context *ctx)
@@ -84,18 +85,14 @@ enum {
 	ARGV_MAX = 16,
 };
 
-/* What the option file wants in the data directory comes to stand in the one that is being made, and with it in its place. */
-static void argv_add_inside(const struct context *ctx, const struct user_options *options, char **argv, size_t count)
+/* Keeps what the option file wants in the data directory inside the one that is being made. */
+static char **argv_add_inside(const struct context *ctx, const struct user_options *options, char **argv)
 {
-	static const char *const names[] = {"innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory",
-					    "aria_log_dir_path"};
-	size_t length = strlen(ctx->config.datadir);
-	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
-		const char *value = user_options_get(options, names[i]);
-		if (value && strncmp(value, ctx->config.datadir, length) == 0 && (!value[length] || value[length] == '/'))
-			argv[count++] = str_printf("--%s=.%s", names[i], value + length);
-	}
-	argv[count] = NULL;
+	_cleanup_(names_clear) struct names arguments = {0};
+	engine_files_arguments(&ctx->config, options, ENGINE_FILES_INSIDE, &arguments);
+	for (size_t i = 0; i < arguments.count; i++)
+		argv = argv_append(argv, arguments.items[i]);
+	return argv;
 }
 
 /* While MySQL initialises it loads no plugin, and refuses their variables: it gets the user's options as such that it need not know. */
@@ -110,7 +107,7 @@ static int options_loosen(const struct context *ctx, struct error *err)
 /* dir: where. lock: whoever of it outlives us holds that, and no other begins meanwhile. */
 static int initialise_run(struct context *ctx, const char *dir, int lock, struct error *err)
 {
-	struct user_options options = {0};
+	_cleanup_(user_options_clear) struct user_options options = {0};
 	bool mariadb = ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
 	const char *program = mariadb ? install_db_find() : ctx->config.binary;
 	_cleanup_free_ char *out = NULL, *errors = NULL, *cause = NULL;
@@ -120,10 +117,8 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 	if (server_options(ctx, &options, err))
 		return -1;
 	bool plugins = !mariadb && (user_options_begin(&options, "plugin_load") || user_options_begin(&options, "rpl_semi_sync"));
-	if (plugins && options_loosen(ctx, err)) {
-		user_options_clear(&options);
+	if (plugins && options_loosen(ctx, err))
 		return -1;
-	}
 	char **argv = mem_alloc(ARGV_MAX * sizeof(*argv));
 	size_t count = 0;
 	argv[count++] = str_dup(program);
@@ -146,9 +141,8 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 		argv[count++] = str_dup("--loose-validate-password=OFF");
 	/* One that the option file names would be looked up in tables that are yet to be made. */
 	argv[count++] = str_dup("--default-time-zone=SYSTEM");
-	argv_add_inside(ctx, &options, argv, count);
+	argv = argv_add_inside(ctx, &options, argv);
 	argv = server_tmpdir_add(ctx, &options, argv);
-	user_options_clear(&options);
 	const struct proc_helper helper = {.argv = argv, .input = -1, .lock = lock};
 	int rc = proc_help(&helper, ctx->deadline_ms, &status, &out, &errors, err);
 	argv_free(argv);
@@ -156,7 +150,7 @@ static int initialise_run(struct context *ctx, const char *dir, int lock, struct
 		return rc;
 	if (status == 0) {
 		ctx->starts_failed = 0;
-		return 0;
+		return engine_files_place(&ctx->config, &options, dir, err);
 	}
 	cause = !str_empty(errors) ? text_cause(errors) : log_cause(ctx->config.log);
 	ctx->starts_failed++;
