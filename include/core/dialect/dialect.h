@@ -15,6 +15,7 @@ struct server_version {
 
 /* Whoever holds this lock in a server has its node check its pages. */
 #define PAGES_LOCK "systole-pages"
+#define DRILL_LOCK "systole-drill-asked"
 
 /* Statements have arguments in braces: {host} is quoted text, {port} a number, {id} a number, {k} a number. */
 enum statement {

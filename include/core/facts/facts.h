@@ -134,6 +134,7 @@ struct server_facts {
 	enum tri accounts;    /* the configured accounts exist */
 	enum tri accounts_lapse; /* one of them is locked, its password will expire, or it demands another certificate than it should */
 	enum tri copy_wanted; /* another node asks for a copy of this server's files */
+	enum tri drill_wanted; /* a command asks for a drill, by a node attribute */
 	uint64_t pages_wanted; /* the session that asks for a check of its pages; 0: none */
 	uint64_t sessions;    /* of clients, that have done nothing new for a second; once writes are closed: those of before with a
 			       * statement or a transaction under way */

@@ -41,6 +41,16 @@ static int probe_prepare(struct job *job, struct probe *probe, const struct node
 	return job->ctx.dialect ? 0 : job_fail(job, "the server of %s does not answer", primary->name);
 }
 
+/* Takes the lock that makes the primary's next monitor look for the request. Without it, the drill only begins later. The caller closes. */
+static struct sql *monitor_call(struct job *job, const struct node_view *primary)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	struct sql *sql = server_open(&job->ctx, primary);
+	if (sql)
+		(void)context_query(&job->ctx, sql, STATEMENT_LOCK_TAKE, &rows, &(struct error){0}, "name", DRILL_LOCK, NULL);
+	return sql;
+}
+
 /* Writes probes until a new primary acknowledges one. Fails on a signal, if nothing is killed in 50 s, or after a 5-minute outage. */
 static int failover_wait(struct job *job, struct probe *probe, const struct node_view *primary)
 {
@@ -104,8 +114,10 @@ static int failover_measure(const struct job_step *step)
 	probe->drill = str_printf("%llu", (unsigned long long)clock_wall_s());
 	const struct peer_facts virtual_ip = {.address = probe->address, .port = primary->published.port};
 	bool waits = probe->address && waiter_start(&job->ctx, &virtual_ip);
+	struct sql *lock = monitor_call(job, primary);
 	bool failed = drill_ask(&job->ctx, probe->drill, primary->published.epoch, job->request->whole_node, &job->err) ||
 		      failover_wait(job, probe, primary) || probe_verify(probe, &lost, &job->err);
+	sql_close(lock);
 	if (!failed) {
 		job_say("Writes paused for %.2f s.", (double)probe->pause_ms / 1000);
 		if (waits)
@@ -154,7 +166,7 @@ int drill_command(struct job *job)
 		"over. A probe writes to the table systole.drill through %s.",
 		primary->name, more, probe.address ? probe.address : "the nodes' own addresses");
 	job_leaves(job, "Nothing more is killed, and the cluster recovers by itself.");
-	job_add(job, failover_measure, &probe, NULL, "Kill the server within half a minute, and measure the failover");
+	job_add(job, failover_measure, &probe, NULL, "Kill the server, and measure the failover");
 	job_add(job, recovery_wait, NULL, NULL, "Wait until %s is back and in sync", primary->name);
 	return job_run(job) ? -1 : job_say("Done: the cluster has fully recovered.");
 }

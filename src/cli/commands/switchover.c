@@ -26,7 +26,8 @@ enum {
 	FAILOVER_MS = 60000,
 	LOOK_MS = 500,	    /* between two looks at the cluster */
 	WATCH_MS = 10,	    /* and at the servers */
-	HISTORY_MS = 12000, /* the new primary writes its history some four seconds after a client's first write */
+	ARRIVAL_MS = 100,   /* and at the cluster, once the target is the primary */
+	HISTORY_MS = 12000, /* the new primary writes its history at most four seconds after a client's first write */
 };
 
 /* Returns a node's rank as the next primary, by its promotion score. With --reboot the local node loses a tie, as it reboots last. A
@@ -65,14 +66,33 @@ struct switchover {
 	const struct node_view *instead; /* it was promoted, and not the target */
 	struct sql *old_server, *new_server;
 	uint64_t closed_ms, opened_ms; /* when the old primary stopped taking writes, and the new one began */
+	char *executed;		       /* by the old primary at the last look */
+	bool has_writers;	       /* that has changed since the request */
 };
 
-static bool server_is_writable(struct context *ctx, struct sql *sql)
+/* Tells whether a server takes writes. *ret_executed, unless NULL, gets its GTIDs if it does. */
+static bool server_is_writable(struct context *ctx, struct sql *sql, char **ret_executed)
 {
 	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
 	struct error ignored;
-	return context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) == SQL_OK &&
-	       tri_read_only(sql_value(&rows, 0, "read_only")) == TRI_NO;
+	bool is_writable = context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &ignored, NULL) == SQL_OK &&
+			   tri_read_only(sql_value(&rows, 0, "read_only")) == TRI_NO;
+	if (is_writable && ret_executed)
+		str_set(ret_executed, sql_value(&rows, 0, "executed"));
+	return is_writable;
+}
+
+/* Notes whether clients write to the old primary, when it stops taking writes, and when the new one begins. */
+static void servers_watch(struct switchover *move)
+{
+	struct context *ctx = &move->job->ctx;
+	_cleanup_free_ char *before = str_dup(move->executed);
+	if (!move->closed_ms && move->old_server && !server_is_writable(ctx, move->old_server, &move->executed))
+		move->closed_ms = clock_now_ms();
+	if (before && !str_equal(before, move->executed))
+		move->has_writers = true;
+	if (!move->opened_ms && move->closed_ms && move->new_server && server_is_writable(ctx, move->new_server, NULL))
+		move->opened_ms = clock_now_ms();
 }
 
 /* Fails because a node other than the target was promoted. Returns 0 while its virtual IP has yet to start. */
@@ -107,13 +127,9 @@ static int outcome_read(struct switchover *move)
 /* Waits until the target is the primary, and notes when writes end and begin. Fails on a refusal, a signal, or after three minutes. */
 static int move_wait(struct switchover *move)
 {
-	struct context *ctx = &move->job->ctx;
 	uint64_t next_ms = 0;
 	for (struct wait wait = {.limit_ms = MOVE_MS, .every_ms = WATCH_MS}; wait_more(&wait);) {
-		if (!move->closed_ms && move->old_server && !server_is_writable(ctx, move->old_server))
-			move->closed_ms = clock_now_ms();
-		if (!move->opened_ms && move->closed_ms && move->new_server && server_is_writable(ctx, move->new_server))
-			move->opened_ms = clock_now_ms();
+		servers_watch(move);
 		if (clock_left_ms(next_ms) && !move->opened_ms)
 			continue;
 		int outcome = outcome_read(move);
@@ -124,16 +140,31 @@ static int move_wait(struct switchover *move)
 	return job_fail(move->job, "the switchover to %s %s", move->to->name, signals_cancelled() ? "was cancelled" : "has timed out");
 }
 
-/* Prints the write downtime from the history, for which it waits up to 12 s; else as the servers showed it, if they did.
- * Fails if the target loses the role meanwhile. */
+/* Tells whether the target has the address, and the old primary replicates from it. */
+static bool move_is_complete(const struct switchover *move)
+{
+	_cleanup_(overview_clear) struct overview overview = {0};
+	const struct database *now = database_gather_again(move->job->database, &overview);
+	const struct node_view *primary = now ? database_node(now, move->to->name) : NULL,
+			       *former = now ? database_node(now, move->from->name) : NULL;
+	_cleanup_free_ char *unaddressed = primary ? why_not_addressed(&overview, now, primary) : NULL;
+	return primary && !unaddressed && former && node_receives(now, former);
+}
+
+/* Waits up to 12 s for the end of the switchover, and prints the write downtime. The history has that once a client has written, so it is
+ * awaited only if clients write. Otherwise the downtime is the one that the servers showed, if they did. Fails if the target loses the
+ * role meanwhile. */
 static int pause_print(const struct switchover *move)
 {
 	_cleanup_free_ char *text = NULL;
-	for (struct wait wait = {HISTORY_MS, LOOK_MS, .since_ms = clock_now_ms()};
-	     !text && !witness_is_here(move->job->database) && wait_more(&wait);) {
-		text = history_pause(move->job->database, (move->instead ? move->instead : move->to)->name);
+	bool has_ended = false;
+	for (struct wait wait = {HISTORY_MS, move->has_writers ? LOOK_MS : ARRIVAL_MS, .since_ms = clock_now_ms()};
+	     !has_ended && wait_more(&wait);) {
+		if (move->has_writers)
+			text = history_pause(move->job->database, (move->instead ? move->instead : move->to)->name);
 		if (!move->instead && new_primary_check(move->job, move->to->name))
 			return -1;
+		has_ended = move->has_writers ? text != NULL : move->instead || move_is_complete(move);
 	}
 	if (text)
 		job_say("%s", text);
@@ -201,6 +232,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 		job->ctx.answer_ms = 1000;
 		move.old_server = server_open(&job->ctx, move.from);
 		move.new_server = server_open(&job->ctx, move.to);
+		servers_watch(&move);
 	}
 	signals_set(SIGNALS_CANCEL, NULL); /* the constraint must not stay */
 	uint64_t began_ms = clock_now_ms();
@@ -225,6 +257,7 @@ static int switchover_run(struct job *job, const struct node_view *target)
 		failover_print(&move, began_ms);
 	sql_close(move.old_server);
 	sql_close(move.new_server);
+	free(move.executed);
 	if (rc == 0 && has_failure_on_record(job, move.from->name))
 		recovery_wait(job, move.from->name);
 	signals_set(SIGNALS_END, NULL);

@@ -72,7 +72,7 @@ const struct dialect dialect_mariadb_105 = {
 		"'' AS purged, @@GLOBAL.gtid_domain_id AS domain, @@GLOBAL.event_scheduler AS scheduler, " LAWS
 		"@@GLOBAL.replicate_events_marked_for_skip AS replicate_events_marked_for_skip, IS_USED_LOCK(" COPY_LOCK
 		") AS copy_wanted, "
-		"IS_USED_LOCK('" PAGES_LOCK "') AS pages_wanted",
+		"IS_USED_LOCK('" DRILL_LOCK "') AS drill_wanted, IS_USED_LOCK('" PAGES_LOCK "') AS pages_wanted",
 	    [STATEMENT_SEMISYNC] =
 		"SELECT @@GLOBAL.rpl_semi_sync_master_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_slave_enabled AS replica_enabled, "
 		"1 AS wait_count, @@GLOBAL.rpl_semi_sync_master_wait_point AS wait_point, "

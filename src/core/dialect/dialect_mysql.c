@@ -87,7 +87,7 @@ const struct dialect dialect_mysql_57 = {
 		"@@GLOBAL.server_uuid AS server_uuid, @@GLOBAL.gtid_executed AS executed, @@GLOBAL.gtid_purged AS purged, "
 		"@@GLOBAL.gtid_mode AS gtid_mode, @@GLOBAL.event_scheduler AS scheduler, " LAWS
 		"@@GLOBAL.binlog_error_action AS binlog_error_action, IS_USED_LOCK(" COPY_LOCK ") AS copy_wanted, "
-		"IS_USED_LOCK('" PAGES_LOCK "') AS pages_wanted",
+		"IS_USED_LOCK('" DRILL_LOCK "') AS drill_wanted, IS_USED_LOCK('" PAGES_LOCK "') AS pages_wanted",
 	    [STATEMENT_SEMISYNC] =
 		"SELECT @@GLOBAL.rpl_semi_sync_master_enabled AS source_enabled, @@GLOBAL.rpl_semi_sync_slave_enabled AS replica_enabled, "
 		"@@GLOBAL.rpl_semi_sync_master_wait_for_slave_count AS wait_count, @@GLOBAL.rpl_semi_sync_master_wait_point AS wait_point, "

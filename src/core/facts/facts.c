@@ -165,6 +165,7 @@ static const struct fact_row own_rows[] = {
     {"server.user_data", FACT_NAMES, SERVER(user_data), tri_names},
     {"server.accounts", FACT_NAMES, SERVER(accounts), tri_names},
     {"server.copy_wanted", FACT_NAMES, SERVER(copy_wanted), tri_names},
+    {"server.drill_wanted", FACT_NAMES, SERVER(drill_wanted), tri_names},
     {"server.pages_wanted", FACT_NUMBER, SERVER(pages_wanted), NULL},
     {"server.sessions", FACT_NUMBER, SERVER(sessions), NULL},
     {"server.sessions_known", FACT_NAMES, SERVER(sessions_known), tri_names},

@@ -161,8 +161,9 @@ static void request_take(struct context *ctx, uint64_t epoch, const struct field
 
 void drill_tend(struct context *ctx, const struct facts *facts)
 {
-	if (facts->peers_known != TRI_YES || facts->local_role != ROLE_PRIMARY || !facts->primary_epoch ||
-	    facts->server.writable != TRI_YES)
+	/* A quiet monitor reads attributes twice a minute. COMPAT 0.6.0: its command takes no lock, and waits for that. */
+	bool may_be_asked = facts->server.drill_wanted == TRI_YES || facts->peers_known == TRI_YES;
+	if (!may_be_asked || facts->local_role != ROLE_PRIMARY || !facts->primary_epoch || facts->server.writable != TRI_YES)
 		return;
 	struct attr_values requests = {0};
 	(void)attribute_query(ctx->config.instance.resource, ATTRIBUTE_DRILL, clock_now_ms() + ANSWER_MS, &requests);

@@ -41,6 +41,7 @@ enum {
 	RECENT_S = 300,		 /* what is to be its cause has come to pass not longer ago */
 	PACEMAKER_MS = 10000,
 	SAID_MS = 3000, /* an attribute stays so long */
+	REJOINED_MS = 100,
 	LATE_MS = 3000, /* in a move by the score the old primary's failure is known after the new one is open */
 };
 
@@ -422,6 +423,17 @@ static char *awaited_observe(const struct context *ctx, const struct begun *begu
 	return awaited_find(actions, steps_ms, ARRAY_LENGTH(steps_ms));
 }
 
+/* Waits until a failure of the old primary would be known. One that replicates from this node has none, or it is on record already. */
+static void failure_await(const struct context *ctx, const char *old_primary)
+{
+	for (uint64_t end_ms = clock_now_ms() + LATE_MS; clock_left_ms(end_ms); clock_pause_ms(REJOINED_MS)) {
+		_cleanup_(attr_values_clear) struct attr_values values = {0};
+		(void)attribute_query(ctx->config.instance.resource, ATTRIBUTE_RECEIVES, end_ms, &values);
+		if (number_or(attr_values_get(&values, old_primary), 0))
+			return;
+	}
+}
+
 static void write_down(void *data)
 {
 	struct later *later = data;
@@ -435,7 +447,9 @@ static void write_down(void *data)
 	moments->served_ms = client_wait(ctx);
 	change_measure(&change, moments);
 	change.awaited = change.from ? awaited_observe(ctx, &later->begun, failed_at) : NULL;
-	if (change.from)
+	if (change.from && ending.moved)
+		failure_await(ctx, change.from);
+	else if (change.from)
 		clock_pause_ms(LATE_MS);
 	uint64_t promoted = change.from ? promoted_at(ctx, change.from, &ending) : 0,
 		 since = clock_wall_s() - (clock_now_ms() - moments->begun_ms) / 1000 - RECENT_S;

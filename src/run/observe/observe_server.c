@@ -99,6 +99,7 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 	server->purged = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "purged"));
 	server->domain = number_or(sql_value(&rows, 0, "domain"), 0);
 	server->copy_wanted = tri_of(sql_value(&rows, 0, "copy_wanted") != NULL);
+	server->drill_wanted = sql_value(&rows, 0, "drill_wanted") ? TRI_YES : TRI_UNKNOWN;
 	server->pages_wanted = number_or(sql_value(&rows, 0, "pages_wanted"), 0);
 	observe_laws(ctx, &rows, server);
 	sql_rows_clear(&rows);

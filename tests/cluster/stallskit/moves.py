@@ -11,6 +11,8 @@ from incidents import Incidents
 from labkit import process
 from upkeepkit.command import ends, ready
 
+STONITH_ADMIN = "/usr/sbin/stonith_admin"
+
 
 def target_of(lab, primary):
     """Returns a replica that has not just refused a switchover."""
@@ -49,14 +51,16 @@ def target_stalls(lab, fault):
 
 
 def target_dies(lab):
-    """The new primary's server dies while the command waits for the history."""
+    """The new primary's server dies while the command waits for the history, which a slow stonith_admin holds up."""
     target = target_of(lab, ready(lab))
+    lab.node(target).run(f"printf '#!/bin/sh\\nsleep 8\\n' > /tmp/slow; chmod +x /tmp/slow; mount --bind /tmp/slow {STONITH_ADMIN}", check=True)
     with Trial(lab) as trial, concurrent.futures.ThreadPoolExecutor() as pool:
         command = pool.submit(systole, lab, trial.before, "switchover", "--to", target)
         until_read_only(lab, trial.before)
         trial.application.wait_for_ack(after=time.monotonic() + 0.5)
         lab.fault("kill-mysqld", target)
         status, text = command.result()
+        lab.node(target).run(f"umount -l {STONITH_ADMIN}", check=True)
         check(status == 1 and "could write for" in plain(text), f"status {status}: {text}")
     return f"{plain(text)}; {trial.note}"
 
