@@ -20,6 +20,7 @@
 #include "core/backup/backup.h"
 #include "io/clock.h"
 #include "io/files.h"
+#include "io/spare.h"
 
 enum {
 	SHOW_MS = 500,
@@ -127,7 +128,7 @@ static int block_write(struct archive *archive, const char *bytes, size_t size)
 /* Makes the compressor, with a thread for half of the processors, and at least two. A library without threads uses none. */
 static int packer_make(struct archive *archive)
 {
-	long workers = sysconf(_SC_NPROCESSORS_ONLN) / 2;
+	unsigned int workers = spare_measure().processors / 2;
 	if (!(archive->packer = ZSTD_createCCtx()))
 		return complain("no memory for the compression");
 	ZSTD_CCtx_setParameter(archive->packer, ZSTD_c_checksumFlag, 1);

@@ -38,5 +38,7 @@ const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct
 
 /* Returns the path of a client program: beside the server, or where packages have it. The caller frees. */
 char *program_path(const struct context *ctx, const char *name);
+/* Returns how many threads the programs that read or unpack files get. Half of the processors are left to a server with clients. */
+unsigned int copy_threads(void);
 
 #endif

@@ -212,9 +212,10 @@ static int dir_judge(const struct context *ctx, struct error *err)
 static int extract(const struct context *ctx, const struct backup *about, int input, const char *dir, const struct copy_programs *programs,
 		   uid_t uid, gid_t gid, struct error *err)
 {
-	_cleanup_free_ char *line = backup_format(about), *count = backup_count_path(ctx);
+	_cleanup_free_ char *line = backup_format(about), *count = backup_count_path(ctx),
+			    *parallel = str_printf("--parallel=%u", copy_threads());
 	char *const from[] = {(char *)CHANNEL_PROGRAM, (char *)"unpack", line, (char *)(storage_waits() ? SILENT_STORE_S : SILENT_S), count, NULL};
-	char *const stream[] = {programs ? (char *)programs->extract : NULL, (char *)"-x", (char *)"-C", (char *)dir, NULL};
+	char *const stream[] = {programs ? (char *)programs->extract : NULL, (char *)"-x", parallel, (char *)"-C", (char *)dir, NULL};
 	char *const tree[] = {(char *)"/bin/tar", (char *)"-x", (char *)"--no-same-owner", (char *)"-C", (char *)dir, NULL};
 	char *const none[] = {(char *)"/usr/bin/wc", (char *)"-c", NULL};
 	const struct proc_helper reader = {.argv = from, .input = input},

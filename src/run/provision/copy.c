@@ -13,6 +13,7 @@
 #include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
+#include "io/spare.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -62,6 +63,16 @@ const struct copy_programs *copy_programs_find(enum gtid_flavour flavour, struct
 	error_set(err, OCF_ERR_INSTALLED, "%s are not installed",
 		  flavour == GTID_FLAVOUR_MARIADB ? "mariadb-backup and mbstream" : "xtrabackup and xbstream");
 	return NULL;
+}
+
+#define THREADS_MAX 8 /* each has buffers of its own, and all of them share one pipe */
+
+unsigned int copy_threads(void)
+{
+	unsigned int half = spare_measure().processors / 2;
+	if (half > THREADS_MAX)
+		return THREADS_MAX;
+	return half ? half : 1;
 }
 
 void copy_wait_for_donor(struct context *ctx, const char *donor)

@@ -19,6 +19,7 @@
 #include "io/log.h"
 #include "io/proc.h"
 #include "io/proc_isolation.h"
+#include "io/spare.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
@@ -36,6 +37,8 @@ enum {
 	DONOR_MS = 90000, /* until the donor's next monitor has seen it; none runs while it is being promoted */
 	END_MS = 30000,	  /* until it has told how its side ended */
 	INFO_MAX = 1 << 20,
+	PREPARE_LEAST_MB = 100, /* the programs' default */
+	PREPARE_MOST_MB = 4096, /* the server of another database may be warming up meanwhile */
 };
 
 /* The copy that is being made; its attempt tells its answers from those of another. */
@@ -215,11 +218,21 @@ static int places_forget(const char *dir, uid_t uid, gid_t gid, struct error *er
 	return status == 0 ? 0 : error_set(err, OCF_ERR_GENERIC, "%s cannot be searched", dir);
 }
 
+/* Returns the megabytes for the buffer pool in which a copy is prepared. With too few, the redo log is read again for each batch of pages. */
+static uint64_t prepare_memory_mb(void)
+{
+	uint64_t spare_mb = spare_measure().memory_bytes >> 20;
+	if (spare_mb > PREPARE_MOST_MB)
+		return PREPARE_MOST_MB;
+	return spare_mb > PREPARE_LEAST_MB ? spare_mb : PREPARE_LEAST_MB;
+}
+
 /* The redo log that came along is applied to the files: from here on it is a data directory. */
 static int prepare(struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid, struct error *err)
 {
 	_cleanup_free_ char *target = str_printf("--target-dir=%s", dir), *tmpdir = str_printf("--tmpdir=%s", dir), *errors = NULL;
-	char *const argv[] = {(char *)programs->backup, (char *)"--prepare", target, tmpdir, NULL};
+	_cleanup_free_ char *memory = str_printf("--use-memory=%lluM", (unsigned long long)prepare_memory_mb());
+	char *const argv[] = {(char *)programs->backup, (char *)"--prepare", target, tmpdir, memory, NULL};
 	/* The program has an InnoDB of its own, and the copy's backup-my.cnf may name production's directories. */
 	const struct isolation isolation = {.writable = {dir}, .network = keyring_is_remote(ctx)};
 	const struct proc_helper helper = {
@@ -352,7 +365,8 @@ static int copy_make(struct context *ctx, struct order *order, const struct peer
 	gid_t gid;
 	if (!programs || account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || dir_make(ctx->copy_dir, 0700, uid, gid, err))
 		return -1;
-	char *const to[] = {(char *)programs->extract, (char *)"-x", (char *)"-C", ctx->copy_dir, NULL};
+	_cleanup_free_ char *parallel = str_printf("--parallel=%u", copy_threads());
+	char *const to[] = {(char *)programs->extract, (char *)"-x", parallel, (char *)"-C", ctx->copy_dir, NULL};
 	const struct proc_helper writer = {.argv = to, .input = -1, .uid = uid, .gid = gid};
 	copy_progress(ctx, bytes, "copies from %s", donor->name);
 	if (receive(ctx, order, donor->name, &writer, err) || answer_wait(ctx, order, donor->name, "done", END_MS, err))

@@ -83,6 +83,7 @@ int files_read(struct context *ctx, const char *notes, const struct proc_helper 
 	if (account_ids(ctx->config.user, ctx->config.group, &uid, &gid, err) || (notes && dir_make(notes, 0700, uid, gid, err)) ||
 	    (relayed && (relay = proc_relay(relayed, ctx->config.socket, uid, err)) < 0))
 		return -1;
+	_cleanup_free_ char *parallel = str_printf("--parallel=%u", copy_threads());
 	char *secret = backup_secret(ctx);
 	char *const from[] = {(char *)programs->backup,
 			      (char *)"--defaults-file=@SECRET@",
@@ -91,6 +92,7 @@ int files_read(struct context *ctx, const char *notes, const struct proc_helper 
 			      socket,
 			      data,
 			      target,
+			      parallel,
 			      extra,
 			      NULL};
 	_cleanup_free_ char *patience = str_printf("%d", STUCK_MS);
