@@ -25,6 +25,8 @@ libsystole_a_SOURCES = \
 	src/cli/check/check_address.h \
 	src/cli/check/check_alerts.c \
 	src/cli/check/check_alerts.h \
+	src/cli/check/check_backups.c \
+	src/cli/check/check_backups.h \
 	src/cli/check/check_local.c \
 	src/cli/check/check_local.h \
 	src/cli/check/check_network.c \

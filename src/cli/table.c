@@ -65,6 +65,7 @@ const struct command commands[] = {
 	.options = {OPTION_JSON, {"--ssh", AT(ssh), "Check on all nodes, and show each finding once."}, OPTION_SSH_USER,
 		    {"--options", AT(options_only), "Only check that this node's server accepts its option files.", .excludes = "FILE --json --ssh"},
 		    {"--set LIST", AT(set), "With --options: as it would with these parameters.", .needs = "--options"},
+		    {"--newcomer IDENTITY", AT(newcomer), .excludes = "FILE --json --ssh --options --apparmor"}, /* Only what backups need. `systole add` runs this on the new machine. */
 		    {"--apparmor PROGRAM", AT(apparmor), .excludes = "FILE --json --ssh --options"}}, /* Only print the command that its profile needs. Setup runs this on each node. */
 	.exits = "0: no problems. 1: something must be fixed. 2: something could not be checked.",
 	.over_ssh = "Runs the checks on each node, and changes nothing",

@@ -26,6 +26,7 @@ librun_a_SOURCES = \
 	include/run/backup/backup_clone.h \
 	include/run/backup/backup_needs.h \
 	include/run/backup/backup_place.h \
+	include/run/backup/backup_rehearsal.h \
 	include/run/backup/backup_size.h \
 	include/run/binlog/binlogs.h \
 	include/run/binlog/held_copy.h \
@@ -220,6 +221,7 @@ librun_a_SOURCES = \
 	src/run/backup/backup_clone.c \
 	src/run/backup/backup_needs.c \
 	src/run/backup/backup_place.c \
+	src/run/backup/backup_rehearsal.c \
 	src/run/backup/backup_size.c \
 	src/run/binlog/binlogs.c \
 	src/run/binlog/held_copy.c \

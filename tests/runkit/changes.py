@@ -46,6 +46,8 @@ TABLE = {
     "src/run/tls/ src/core/tls/": "tls-mariadb tls-mysql84 tls-mysql57",
     "src/run/server/ src/core/config/": "agent-mariadb defaults-mariadb files-mariadb agent-mysql80 silent-mariadb upkeep-mariadb/2 mistakes-mariadb",
     "src/run/storage/": "restore-mariadb/month restore-mariadb/rounds restore-mariadb/remote restore-mariadb/sftp restore-mariadb/store upkeep-mariadb/year",
+    "src/run/system/engine_files": "restore-mariadb/places restore-mysql80/places",
+    "src/run/backup/backup_rehearsal src/cli/check/check_backups": "restore-mariadb/foresight restore-mariadb/places",
     "src/run/system/": "agent-mariadb cnf-mariadb machines-bookworm/readme",
     "src/run/traffic/": "switchover-mariadb filter load-mariadb fencing-mariadb",
     "src/io/cluster/": "failover-mariadb topology-mariadb/1 unit-unstable failover-mysql",

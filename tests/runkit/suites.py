@@ -208,7 +208,7 @@ IN_LABS = [
     *on("mysql57", "adopt", "the same for replicas without GTIDs", suite("cluster/adopt", *only("without GTIDs")), 2),
     *on("mysql84", "adopt", "the same for one server", suite("cluster/adopt", *only("one server, whose")), 2),
     *on("mariadb", "restore", "the archive under faults, and restores to a point in time", suite("cluster/restore", "--outage", "60"), 35),
-    *on("mysql80", "restore", "the same for MySQL's backups and binary logs", suite("cluster/restore", "--outage", "180", *parts("bad-hour one-table story stop disaster by-hand isolation keyring obstacles undo series")), 28),
+    *on("mysql80", "restore", "the same for MySQL's backups and binary logs", suite("cluster/restore", "--outage", "180", *parts("bad-hour one-table story stop disaster by-hand isolation keyring obstacles places undo series")), 28),
     *on("mysql", "restore", "the same for the newest binary logs", suite("cluster/restore", *parts("undo one-table")), 5),
     *on("mariadb", "mistakes", "what people get wrong at the first set-up is named", suite("cluster/mistakes"), 7),
     *on("mariadb", "alerts", "each alert rule fires for its situation, and none on a healthy cluster under load; notifications; the dashboard", suite("cluster/alerts"), 24),

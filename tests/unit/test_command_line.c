@@ -61,8 +61,9 @@ static void assert_accepted(const struct command *command, const char *words, bo
 		fail_msg("%s: %s", line, meaning);
 }
 
-#define INNER_OPTIONS                                                                                                        \
-	"check--apparmor=copy backup--if-due adopt--node site--prepare=copy site--promise=copy site--revoke site--describe " \
+#define INNER_OPTIONS                                                                                                              \
+	"check--apparmor=copy check--newcomer=copy backup--if-due adopt--node site--prepare=copy site--promise=copy site--revoke " \
+	"site--describe "                                                                                                          \
 	"force-quorum--check"
 
 #define READERS "status why may-stop check history explain metrics backups find"

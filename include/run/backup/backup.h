@@ -47,5 +47,7 @@ int backup_adopt(struct context *ctx, struct error *err);
 /* Bytes so far, of a backup that is made or unpacked; may be asked from another thread. */
 uint64_t backup_counted(const char *count_path);
 char *backup_count_path(const struct context *ctx); /* the caller frees */
+/* Returns the form that a backup taken on this node has. The dialect must be known. */
+enum backup_form backup_form_choose(const struct context *ctx);
 
 #endif

@@ -35,5 +35,7 @@ int scratch_server_launch(const struct scratch_server *scratch, struct error *er
 /* Waits until the scratch server answers, and logs in with the administration account of `session`. That is a copy of the context,
  * which gets the server's socket and the connection. */
 int scratch_server_connect(const struct scratch_server *scratch, const struct proc *server, struct context *session, struct error *err);
+/* Fails if no such server could be started on this node, whatever its data. */
+int scratch_server_check(struct context *ctx, struct error *err);
 
 #endif

@@ -43,6 +43,8 @@ int storage_map(const char *path, enum storage_part part, struct file_map *ret, 
 /* Reads a text of at most `max` bytes; *ret is NULL if the file does not exist. The caller frees. */
 int storage_read(const char *path, size_t max, char **ret, struct error *err);
 
+/* Fails if a local directory is missing, or nothing can be written to it. A remote passes: only a write would tell. */
+int storage_write_check(const char *dir, struct error *err);
 int storage_directory_make(const char *dir, struct error *err);
 /* Writes the parts as a file, in place of any old one. No reader sees it incomplete. */
 int storage_put(const char *dir, const char *name, const struct file_map *parts, size_t count, struct error *err);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/parse.h"
+#include "cli/check/check_backups.h"
 #include "cli/check/check_passwords.h"
 #include "cli/check/check_site.h"
 #include "cli/check/check_upgrade.h"
@@ -288,6 +289,8 @@ void local_node_check(struct check_report *report, const struct database *databa
 			servers_check(report, database, &ctx);
 		printed_passwords_check(report, database, &ctx);
 		node_advise(&(struct adviser){database, advice_report, report}, &ctx);
+		if (ctx.dialect)
+			backups_check(report, database, &ctx);
 		context_close(&ctx);
 	}
 	argv_free(env);

@@ -136,7 +136,7 @@ static void objects_check(const struct site_check *check, struct sql *sql, enum 
 		tell(check, SITE_NOTE, (struct finding){.what = finding.what, .present = err.sentence});
 		return;
 	}
-	_cleanup_free_ char *found = str_dup(sql_value(&rows, 0, "found"));
+	_cleanup_free_ char *found = str_dup(sql_value(&rows, 0, statement == STATEMENT_FILES_LOSE ? "lost" : "found"));
 	if (found)
 		str_plain(found, '?');
 	finding.present = found;
@@ -177,6 +177,12 @@ static void tables_check(const struct site_check *check)
 		.right = "InnoDB",
 		.why = "because a restart or a rebuild empties them on that node, and a change of a missing row stops its replication",
 		.command = "ALTER TABLE NAME ENGINE=InnoDB"});
+	if (check->ctx->config.archive)
+		objects_check(check, sql, STATEMENT_FILES_LOSE, SITE_PROBLEM,
+			      (struct finding){.what = "tables that forbid a backup",
+					       .right = "none",
+					       .why = "because their files are outside of the data directory. Recreate them inside it:",
+					       .command = "CREATE TABLE NEW LIKE NAME"});
 	if (check->ctx->dialect->from.flavour == GTID_FLAVOUR_MYSQL)
 		engines_check(check, sql);
 	sql_close(sql);

@@ -4,13 +4,15 @@
 #include "cli/view/judge.h"
 #include "cli/view/overview.h"
 #include "core/facts/facts.h"
+#include "run/backup/backup_rehearsal.h"
 
 /* Tells whether a node reports that it is a replica with data and without trouble. It ignores db-state, which may be seconds older. */
 static bool is_healthy_replica(const struct node_view *node)
 {
 	const struct peer_facts *published = &node->published;
+	bool is_untroubled = str_empty(node->trouble) || str_starts(node->trouble, RESTORE_WOULD_FAIL);
 	return node->online && (published->role == ROLE_REPLICA || published->role == ROLE_LEAF) && published->data == TRI_YES &&
-	       published->diverged != TRI_YES && published->worker != TRI_YES && str_empty(node->trouble);
+	       published->diverged != TRI_YES && published->worker != TRI_YES && is_untroubled;
 }
 
 /* Rates a node as the donor of a backup: higher is better, and 0 is unfit. Voters rank first, because a non-voting replica may

@@ -5,6 +5,7 @@
 
 #include "cli/check/check_address.h"
 #include "cli/check/check_alerts.h"
+#include "cli/check/check_backups.h"
 #include "cli/check/check_local.h"
 #include "cli/check/check_network.h"
 #include "cli/check/check_nodes.h"
@@ -19,6 +20,7 @@
 #include "cli/view/notes.h"
 #include "cli/view/safety.h"
 #include "cli/view/summary.h"
+#include "core/archive/archiver_status.h"
 #include "core/report/history.h"
 #include "io/cluster.h"
 #include "io/files.h"
@@ -60,22 +62,30 @@ static void versions_check(struct check_report *report, const struct database *d
 	report->passed += first && same;
 }
 
+static bool trouble_is_problem(const struct node_view *node)
+{
+	enum reason id = node->trouble_id;
+	/* On this node, backups_check() has just seen that for itself. */
+	if (id == REASON_BACKUP_REHEARSAL_FAILED)
+		return !node_is_here(node->name);
+	return reason_severity(id) == SEVERITY_PROBLEM || id == REASON_REPLICATION_DENIED || id == REASON_ARCHIVE_LATE;
+}
+
 static void troubles_report(struct check_report *report, const struct database *database)
 {
-	for (size_t i = 0; i < database->count; i++) {
-		_cleanup_free_ char *what = str_printf("%s says", database->nodes[i].name),
-				    *trouble = agent_text_shorten(database->nodes[i].trouble, database->nodes[i].name);
-		const struct finding finding = {
-		    .what = what, .where = database->name, .present = trouble, .reason = node_reason(&database->nodes[i])};
+	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++) {
+		_cleanup_free_ char *what = str_printf("%s says", node->name), *trouble = agent_text_shorten(node->trouble, node->name);
+		const struct finding finding = {.what = what, .where = database->name, .present = trouble, .reason = node_reason(node)};
 		if (str_empty(trouble))
-			report->passed += database->nodes[i].published.role != ROLE_UNKNOWN;
-		else if (reason_severity(database->nodes[i].trouble_id) == SEVERITY_PROBLEM ||
-			 database->nodes[i].trouble_id == REASON_REPLICATION_DENIED)
+			report->passed += node->published.role != ROLE_UNKNOWN;
+		else if (trouble_is_problem(node))
 			problem_report(report, &finding);
 		else
 			finding_print(report, "note", &finding);
-		if (database->nodes[i].note)
-			note_report(report, database, what, database->nodes[i].note);
+		if (str_starts(node->note, REPLICA_CANNOT_ARCHIVE) && !node_is_here(node->name))
+			problem_report(report, &(struct finding){.what = what, .where = database->name, .present = node->note});
+		else if (node->note)
+			note_report(report, database, what, node->note);
 	}
 }
 
@@ -215,6 +225,8 @@ int check_command(const struct request *request)
 	_cleanup_(overview_clear) struct overview overview = {0};
 	if (request->apparmor)
 		return apparmor_remedy_print(request->apparmor);
+	if (request->newcomer)
+		return newcomer_backups_answer(request->newcomer);
 	if (request->options_only)
 		return option_files_check(request);
 	return request->ssh && !request->file ? nodes_check(request) : local_check(request, &overview);

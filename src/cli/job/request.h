@@ -12,7 +12,7 @@ struct request {
 	const char *run, *set, *names, *settings, *rate, *user, *ssh_user;
 	const char *until, *before, *around, *since, *history, *from;
 	const char *backup, *without, *keyring, *as, *old_data, *parameters, *archive;
-	const char *answers[SETUP_QUESTIONS], *save_data, *alert, *apparmor;
+	const char *answers[SETUP_QUESTIONS], *save_data, *alert, *apparmor, *newcomer;
 	bool help, version, json, watch, yes, dry_run, verbose, ssh;
 	bool whole_node, reboot, force, options_only, notify;
 	bool latest, cluster, empty, verify, scheduled, if_due, take_over;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/parse.h"
+#include "cli/check/check_backups.h"
 #include "cli/commands/switchover.h"
 #include "cli/job/local_node.h"
 #include "cli/job/pacemaker.h"
@@ -189,7 +190,8 @@ int add_command(struct job *job)
 	if (lacks_fencing(job, name))
 		return job_fail(job, "no device could fence %s. First: pcs stonith create fence-%s ... pcmk_host_list=%s", name, name,
 				name);
-	if (packages_check(job, &change) || remote_run(name, WORDS("file_print", COROSYNC_CONF), &its_corosync, &job->err) ||
+	if (packages_check(job, &change) || newcomer_backups_check(job, name) ||
+	    remote_run(name, WORDS("file_print", COROSYNC_CONF), &its_corosync, &job->err) ||
 	    newcomer_addresses_find(job, change.corosync, job_source(job)->name, &change.newcomer))
 		return -1;
 	change.authority.new_address = change.newcomer.replication ? change.newcomer.replication : name;

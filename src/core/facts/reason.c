@@ -449,6 +449,10 @@ static const struct {
 	"Binary logs can be applied only to a backup of the same history, and the older it is, the longer a restore takes. "
 	"A node takes one by itself, unless `backup_at` is off. `systole backup` takes one now. "
 	"`systole backups` says why a verification has failed or was skipped."},
+    [REASON_BACKUP_REHEARSAL_FAILED] = {"backup-rehearsal-failed", SEVERITY_WARNING, TOPIC_ARCHIVE,
+	"\"a backup would fail: ...\", \"a restore would fail: ...\"",
+	"Clients are not affected, but this node lacks something that [backups and restores need](../explanation/rehearsal.md#backups-and-restores). "
+	"Fix what the message names. It disappears within `archive_within`."},
     /* clang-format on */
 };
 _Static_assert(ARRAY_LENGTH(reasons) == REASON_COUNT, "every reason has a row");

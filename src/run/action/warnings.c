@@ -133,7 +133,10 @@ static void archive_gather(const struct context *ctx, struct warnings *warnings)
 {
 	struct archiver_status status;
 	struct error why;
-	if (archiver_status_read(ctx, &status) && status.primary && archiver_status_check(&ctx->config, &status, clock_wall_s(), &why))
+	if (!archiver_status_read(ctx, &status) || !status.since_s)
+		return;
+	warnings->of[WARNING_BACKUP_REHEARSAL] = note_get(ctx, NOTE_BACKUP_OBSTACLE);
+	if (status.primary && archiver_status_check(&ctx->config, &status, clock_wall_s(), &why))
 		warning_set(warnings, why.reason == REASON_ARCHIVE_LATE ? WARNING_ARCHIVE : WARNING_BACKUP, &why);
 }
 

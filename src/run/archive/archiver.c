@@ -18,6 +18,7 @@
 #include "run/archive/archive_backups.h"
 #include "run/archive/round.h"
 #include "run/archive/schedule.h"
+#include "run/backup/backup_rehearsal.h"
 #include "run/node/archiver_status.h"
 #include "run/node/attributes.h"
 #include "run/node/context.h"
@@ -28,6 +29,7 @@ enum {
 	POLL_MS = 500,
 	RETRY_MS = 2000,
 	RENEW_MS = 600000,
+	ROUNDS_A_REHEARSAL = 10,
 	LAST_TRIES = 3, /* the last round may collide with one of the archiver that it replaces */
 	LAST_RETRY_MS = 200,
 	LAST_WAIT_MS = 5000,
@@ -84,6 +86,21 @@ static void verified_publish(const struct archiver *archiver)
 	cluster_close();
 }
 
+/* Rehearses a backup and a restore now and then, and in each round while that fails. The monitors report the note. */
+static void obstacle_note(struct context *ctx)
+{
+	static unsigned int rounds_left;
+	struct error err;
+	if (rounds_left && --rounds_left)
+		return;
+	if (backup_rehearse(ctx, &err)) {
+		(void)note_set(ctx, NOTE_BACKUP_OBSTACLE, err.sentence, NULL);
+		return;
+	}
+	note_remove(ctx, NOTE_BACKUP_OBSTACLE);
+	rounds_left = ROUNDS_A_REHEARSAL;
+}
+
 static int archiver_main(void *data)
 {
 	struct archiver *archiver = data;
@@ -102,6 +119,7 @@ static int archiver_main(void *data)
 		if (worker_goes_on(ctx, WORKER_ARCHIVER) && archiver->owns && !archiver->status.failed)
 			schedule_tend(ctx, archiver->backup_due);
 		verified_publish(archiver);
+		obstacle_note(ctx);
 	}
 	free(archiver->cursor.key);
 	recall_clear(&archiver->recall);

@@ -93,7 +93,8 @@ static int round_archive_open(struct round *round, struct error *err)
 	if (facts.marker == MARKER_MISSING)
 		return error_set(err, OCF_ERR_GENERIC, "%s is not mounted, or was emptied. Mount it; or to begin a new archive: touch %s",
 				 dir, marker);
-	return rc;
+	/* A replica would notice that only as the primary. */
+	return rc || status->primary ? rc : storage_write_check(dir, err);
 }
 
 /* Reads the history's tip, and then the server's committed binary logs and generation. The storage can block for hours, and the

@@ -132,7 +132,7 @@ static int make(struct context *ctx, const struct backup_order *order, const str
 	return 0;
 }
 
-static enum backup_form form_choose(const struct context *ctx)
+enum backup_form backup_form_choose(const struct context *ctx)
 {
 	enum gtid_flavour flavour = ctx->dialect->from.flavour;
 	bool dumps = flavour == GTID_FLAVOUR_MYSQL && !copy_programs_find(flavour, NULL) && dump_possible(ctx, NULL) == 0;
@@ -143,7 +143,7 @@ bool backup_disturbs(struct context *ctx, const struct peer_facts *donor)
 {
 	if (context_find_dialect(ctx, &ctx->last))
 		return true;
-	return !ctx->dialect->has_clone && form_choose(ctx) == BACKUP_TREE && dump_disturbs(ctx, donor);
+	return !ctx->dialect->has_clone && backup_form_choose(ctx) == BACKUP_TREE && dump_disturbs(ctx, donor);
 }
 
 /* Notes where the keys of encrypted tables are. CLONE encrypts its copy with those of this node. */
@@ -169,7 +169,7 @@ int backup_make(struct context *ctx, const struct backup_order *order, struct ba
 		rc = error_set(err, OCF_ERR_GENERIC, "the server did not report its version");
 	if (rc == 0) {
 		about->taken_s = clock_wall_s();
-		about->form = form_choose(ctx);
+		about->form = backup_form_choose(ctx);
 		keys_note(ctx, about);
 		if (about->form == BACKUP_TREE && space_check(order->place, order->bytes, "the temporary copy", err))
 			rc = error_remedy(err, "For backups into the archive, the parameter backup_tmpdir names the place");

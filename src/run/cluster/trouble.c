@@ -88,7 +88,7 @@ static void notes_say(struct context *ctx, const struct facts *facts, bool renew
 	_cleanup_free_ char *upgrade = note_get(ctx, NOTE_UPGRADE_FAILURE), *keys = note_get(ctx, NOTE_KEYS),
 			    *power = note_get(ctx, NOTE_POWER_SAFETY), *tls = tls_shortfall(ctx, facts);
 	const char *late = fails && !status.primary ? why.sentence : NULL, *first = "";
-	const char *const notes[] = {delay, restart_pending(ctx), upgrade, late, behind_number(failure), behind_number(keys), power, tls};
+	const char *const notes[] = {delay, late, restart_pending(ctx), upgrade, behind_number(failure), behind_number(keys), power, tls};
 	for (size_t i = 0; i < ARRAY_LENGTH(notes) && !*first; i++)
 		first = notes[i] ? notes[i] : "";
 	promotion_say(ctx, facts, renew);

@@ -42,6 +42,7 @@ static const struct {
     [NOTE_BACK] = {STORE_BOOT, "back", "with replicas in place, commits were not acknowledged: how long ago", .member = OWN(back_file)},
     [NOTE_BACKUP_LOCK] = {STORE_BOOT, "backup-lock", .meaning = "held while a backup is taken here"},
     [NOTE_BACKUP_FAILURE] = {STORE_BOOT, "backup-failure", .meaning = "how often automatic backups have failed here in a row, and why"},
+    [NOTE_BACKUP_OBSTACLE] = {STORE_BOOT, "backup-obstacle", .meaning = "why a backup or a restore would fail here"},
     [NOTE_BACKUP_SERVER_DIR] = {STORE_BOOT, "backup-server", .meaning = "has the socket of the server on that copy"},
     [NOTE_BACKUP_STATEMENTS] = {STORE_BOOT, "backup.sql", .meaning = "what that server is to do"},
     [NOTE_CHANGE] = {STORE_BOOT, "change", .meaning = "when the last election began, and of the old primary: struct begun"},

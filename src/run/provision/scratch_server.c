@@ -93,11 +93,27 @@ static void temporary_paths_add(struct launch *launch, const struct user_options
 			path_option_add(launch, paths[i].name, launch->tmpdir, paths[i].file);
 }
 
+/* Fails where the server needs namespaces of its own, which the system does not permit. */
+static int isolation_require(const struct context *ctx, const struct keyring *keyring, struct error *err)
+{
+	if (!keyring->settings && !sandbox_is_demanded(ctx->env))
+		return 0;
+	return error_set(err, OCF_ERR_PERM, NO_NAMESPACES ": give the node CAP_SYS_ADMIN%s",
+			 keyring->settings ? "" : ", or set sandbox=false");
+}
+
+int scratch_server_check(struct context *ctx, struct error *err)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_(keyring_clear) struct keyring keyring = {0};
+	if (server_options(ctx, &options, err) || keyring_find(ctx, &options, &keyring, err))
+		return -1;
+	return isolation_is_permitted() ? 0 : isolation_require(ctx, &keyring, err);
+}
+
 /* Plans what the server may reach. Production's socket is covered, because a FEDERATED table could write through it. */
 static int isolation_plan(const struct scratch_server *scratch, const char *home, struct launch *launch, struct error *err)
 {
-	static const char refused[] =
-	    "this system permits no mount and network namespaces, which keep a second server from production's files";
 	const struct keyring *keyring = &launch->keyring;
 	launch->socket_dir = str_ndup(scratch->socket, (size_t)(basename(scratch->socket) - scratch->socket));
 	launch->keyring_config = str_printf("%s/" KEYRING_COPY ".cnf", home);
@@ -110,10 +126,9 @@ static int isolation_plan(const struct scratch_server *scratch, const char *home
 	launch->isolated = isolation_is_permitted();
 	if (launch->isolated)
 		return 0;
-	if (keyring->settings || sandbox_is_demanded(scratch->ctx->env))
-		return error_set(err, OCF_ERR_PERM, "%s: give the node CAP_SYS_ADMIN%s", refused,
-				 keyring->settings ? "" : ", or set sandbox=false");
-	log_warning("%s: it starts without them", refused);
+	if (isolation_require(scratch->ctx, keyring, err))
+		return -1;
+	log_warning(NO_NAMESPACES ": it starts without them");
 	return 0;
 }
 

@@ -72,6 +72,13 @@ int storage_read(const char *path, size_t max, char **ret, struct error *err)
 
 /* --- Writing --- */
 
+int storage_write_check(const char *dir, struct error *err)
+{
+	if (path_is_remote(dir) || access(dir, W_OK) == 0)
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC, "%s cannot be written to: %s", dir, strerror(errno));
+}
+
 int storage_directory_make(const char *dir, struct error *err)
 {
 	if (path_is_remote(dir) || mkdir(dir, 0700) == 0 || errno == EEXIST)

@@ -46,6 +46,13 @@ cluster_units() {
 	! cluster_has_device || systemctl "$@" corosync-qdevice
 }
 
+# Fails unless this machine could archive, back up and restore for the cluster with the identity $1. The resource's parameters follow.
+backups_require() {
+	identity=$1
+	shift
+	said=$(env "$@" systole check --newcomer "$identity" 2>&1) || refuse "$said"
+}
+
 quorum_device_require() { command -v corosync-qdevice > /dev/null || refuse 'the cluster has a quorum device: install corosync-qdevice there'; }
 
 # Fails if the data directory $1 has anything that would make the agent take this machine for a database node.
