@@ -13,6 +13,7 @@ from upkeepkit.command import ends, ready
 
 RETURN_S = 2            # after the new primary has become writable; judged by tests/bench/times
 NO_HISTORY_S = 10       # a command that waits for the history of an idle cluster gives up later than this
+FULL_LOOK_S = 30        # between two monitors that look at everything
 PUBLISHED = "/run/systole/db/published"
 
 
@@ -41,11 +42,12 @@ def idle_switchovers(lab):
         target = others(lab, primary)[0]
         with ThreadPoolExecutor() as pool:
             opened = pool.submit(until_writable, lab, target)
-            text = ends(lab, primary, 0, "No server took writes for", "switchover", target)
+            text = ends(lab, primary, 0, "is the primary now", "switchover", target)
             taken.append(time.monotonic() - opened.result())
         check(f"is on {target}." in lab.node(target).run("systole").stdout, f"it has returned before the virtual IP has moved: {text}")
         check(taken[-1] < NO_HISTORY_S, f"it has returned {taken[-1]:.1f} s after {target} had become writable")
         check_time(taken[-1], RETURN_S, "the return")
+        check("No server took writes for" in text, text)
         primary = target
     return "returned after " + ", ".join(f"{seconds:.2f}" for seconds in taken) + " s"
 
@@ -74,7 +76,9 @@ def certificates(lab):
     with only_quiet_monitors(lab):
         began = time.monotonic()
         ends(lab, primary, 0, "Done", "certificates", "--ssh", "--yes")
-    return f"{time.monotonic() - began:.1f} s"
+        taken = time.monotonic() - began
+    check(taken < FULL_LOOK_S, f"it has taken {taken:.1f} s")
+    return f"{taken:.1f} s"
 
 
 def drill(lab):
