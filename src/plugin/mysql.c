@@ -76,13 +76,15 @@ static int after_wait(void *parameters, const char *file, unsigned long long pos
 
 static struct binlog_observer observer = {.size = sizeof(observer), .after_sync = after_wait};
 
-/* Returns the address of a status variable of another plugin, or NULL if that is not loaded. The plugin's file then stays loaded. */
+static void *semisync_library; /* kept loaded while `unacknowledged` points into it */
+
+/* Returns the address of a status variable of semi-sync's plugin, or NULL if that is not loaded from this file. */
 static const unsigned long *counter_find(const char *file, const char *name)
 {
 	char path[PATH_MAX];
 	snprintf(path, sizeof(path), "%s/%s", opt_plugin_dir, file);
-	void *library = dlopen(path, RTLD_LAZY | RTLD_NOLOAD);
-	const struct plugin *plugin = library ? dlsym(library, "_mysql_plugin_declarations_") : NULL;
+	semisync_library = dlopen(path, RTLD_LAZY | RTLD_NOLOAD);
+	const struct plugin *plugin = semisync_library ? dlsym(semisync_library, "_mysql_plugin_declarations_") : NULL;
 	if (!plugin)
 		return NULL;
 	for (const struct status *status = is_57() ? plugin->tail_57.status : plugin->tail.status; status && status->name; status++)
@@ -107,6 +109,10 @@ static int begin(void *plugin)
 static int end(void *plugin)
 {
 	(void)unregister_binlog_storage_observer(&observer, plugin);
+	/* If that file stayed loaded, its destructors would run at exit, after the Performance Schema's end. MySQL 5.7 then crashes. */
+	if (semisync_library)
+		dlclose(semisync_library);
+	semisync_library = NULL;
 	return 0;
 }
 
