@@ -15,7 +15,7 @@ def many_files(lab):
                      "INSERT INTO lab.parted VALUES (1), (1799)", timeout=120)
     lab.wait_in_sync()
     for words in (["backup"], ["backup", "--verify"]):
-        lab.node(1).run(["prlimit", "--nofile=1024:", "systole", *words], timeout=600, check=True)
+        lab.node(1).run(["systole", *words], timeout=600, check=True)
     check_law(value_at(lab, "SELECT SUM(id) FROM lab.parted", "--latest")[0] == "1800", "the rows are not restored")
 
 

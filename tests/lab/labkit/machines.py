@@ -9,7 +9,7 @@ from .flavours import OUTSIDE
 from .lab import Lab, require_root
 from .machine import Machine
 from .network import BRIDGE
-from .node import INSIDE, Node
+from .node import INSIDE, LOGIN_LIMITS, Node
 from .paths import CACHE, NODE_FILES, lock_of
 from .shell import LabError, locked, read_text, run, write_text
 
@@ -73,7 +73,7 @@ class SystemdNode(Node):
         init = self.init()
         if init is None:
             raise LabError(f"{self.name} is off")
-        return ["nsenter", "--target", str(init[0]), "--all", "--no-fork", "--wdns=/root", *INSIDE, "DEBIAN_FRONTEND=noninteractive",
+        return [*LOGIN_LIMITS, "nsenter", "--target", str(init[0]), "--all", "--no-fork", "--wdns=/root", *INSIDE, "DEBIAN_FRONTEND=noninteractive",
                 *environment, "sh", "-c", '"$@"; exit', "sh", *command]
 
     def wait_booted(self):

@@ -22,6 +22,7 @@ NO_LOG_FLUSH = 2            # drops what was not synced, as a power cut does
 BINLOGS = "/var/lib/mysql-binlogs"
 STATE_DIR = "/var/lib/systole"
 INSIDE = ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LANG=C.UTF-8"]
+LOGIN_LIMITS = ["prlimit", "--nofile=1024:"]        # the soft limit that systemd gives a login
 # Leaks are left to the unit tests: that check needs ptrace, which the agent forbids.
 SANITIZERS = [f"{name}_OPTIONS=abort_on_error=1:detect_leaks=0:log_path=/run/systole-lab/crashes/sanitizer" for name in ("ASAN", "UBSAN")]
 
@@ -207,7 +208,7 @@ class Node:
         init = self.init()
         if init is None:
             raise LabError(f"{self.name} is off")
-        return [*self.lab.kernel, "nsenter", "-t", str(init[0]), "-p", "-m", "-u", "-i", "-n", "-r", "-w", "--",
+        return [*LOGIN_LIMITS, *self.lab.kernel, "nsenter", "-t", str(init[0]), "-p", "-m", "-u", "-i", "-n", "-r", "-w", "--",
                 *INSIDE, *SANITIZERS, *environment, *command]
 
     def run(self, command, timeout=30.0, stdin=None, check=False):
