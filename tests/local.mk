@@ -56,6 +56,7 @@ UNIT_TESTS = \
 	tests/unit/test_history \
 	tests/unit/test_hold \
 	tests/unit/test_hook \
+	tests/unit/test_index_text \
 	tests/unit/test_instances \
 	tests/unit/test_lag \
 	tests/unit/test_log \

@@ -24,6 +24,7 @@ libcore_a_SOURCES = \
 	include/core/archive/selection.h \
 	include/core/archive/sql_words.h \
 	include/core/backup/backup.h \
+	include/core/backup/index_text.h \
 	include/core/backup/json_literal.h \
 	include/core/backup/rclone_config.h \
 	include/core/backup/row_text.h \
@@ -160,6 +161,7 @@ libcore_a_SOURCES = \
 	src/core/archive/selection.c \
 	src/core/archive/sql_words.c \
 	src/core/backup/backup.c \
+	src/core/backup/index_text.c \
 	src/core/backup/json_literal.c \
 	src/core/backup/rclone_config.c \
 	src/core/backup/row_text.c \

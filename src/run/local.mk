@@ -149,7 +149,12 @@ librun_a_SOURCES = \
 	include/run/restore/workplace.h \
 	include/run/retention/monthly.h \
 	include/run/retention/retention.h \
+	include/run/rows/indexes.h \
+	include/run/rows/loader.h \
 	include/run/rows/row_copy.h \
+	include/run/rows/row_sender.h \
+	include/run/rows/row_target.h \
+	include/run/rows/session_pool.h \
 	include/run/rows/snapshot.h \
 	include/run/server/accounts.h \
 	include/run/server/certificates.h \
@@ -346,7 +351,12 @@ librun_a_SOURCES = \
 	src/run/restore/workplace.c \
 	src/run/retention/monthly.c \
 	src/run/retention/retention.c \
+	src/run/rows/indexes.c \
+	src/run/rows/loader.c \
 	src/run/rows/row_copy.c \
+	src/run/rows/row_sender.c \
+	src/run/rows/row_target.c \
+	src/run/rows/session_pool.c \
 	src/run/rows/snapshot.c \
 	src/run/server/accounts.c \
 	src/run/server/certificates.c \

@@ -35,7 +35,7 @@ TABLE = {
     "src/run/upgrade/": "maintenance-mariadb/released",
     "src/run/hook/": "cloud-mariadb",
     "src/run/node/": f"upgrade-mariadb-{NEWEST} agent-mariadb amnesia-mariadb rejoin-mariadb/1",
-    "src/run/rows/": "copies-mariadb copies-mysql57 copies-mysql84/restores rejoin-mariadb/1 as-mysql57",
+    "src/run/rows/": "copies-mariadb copies-limits-mariadb copies-mysql57 copies-mysql84/restores rejoin-mariadb/1 as-mysql57",
     "src/run/observe/": "stalls-mariadb failover-mariadb amnesia-mariadb/three-nodes amnesia-mariadb/disks load-mariadb grey-mariadb",
     "src/run/provision/ src/channel/": "rejoin-mariadb/1 stalls-mariadb/kept as-mysql80 as-mysql57 upkeep-mariadb/2",
     "src/run/replication/ src/core/replica/": "standing-mariadb/diverged topology-mariadb/1 topology-mariadb/2 as-mysql80 silent-mariadb rejoin-mariadb/1",

@@ -31,6 +31,9 @@ char *column_checksum(enum column_kind kind, const char *column);
 /* Appends the literal for a value that column_reading() has read; NULL is SQL's NULL. The result contains no NUL byte and no line end.
  * Returns false if the value is none that this expression gives. */
 bool column_literal_add(struct strbuf *out, enum column_kind kind, const char *value, size_t length);
+/* Appends the expression that stores such a value from a user variable, which holds its bytes as a binary string. Returns false, and appends
+ * nothing, for a value that only its literal can carry. */
+bool column_variable_add(struct strbuf *out, enum column_kind kind, const char *value, const char *variable);
 /* Returns the literal of a default that SHOW CREATE TABLE may have changed, to be freed, or NULL for one that it prints whole. `value` is
  * what column_reading() has read of the default. */
 char *column_default_correction(enum column_kind kind, const char *value, size_t length);

@@ -166,19 +166,33 @@ enum statement {
 	STATEMENT_DUMP_POSITION,      /* {file} {position}: found, the GTIDs up to there; MariaDB */
 	STATEMENT_DUMP_SAVEPOINT,
 	STATEMENT_DUMP_RELEASE,	 /* gives back the locks taken since the savepoint, and keeps the snapshot */
-	STATEMENT_DUMP_LOADER,	 /* prepares the session that loads the rows, which then holds the client at STATEMENT_DUMP_PAUSE */
+	STATEMENT_DUMP_END,	 /* ends the snapshot */
+	STATEMENT_DUMP_LOADER,	 /* prepares a session that loads rows */
+	STATEMENT_DUMP_UNIQUE_CHECKS, /* {on}: for this session */
+	STATEMENT_DUMP_HOLD,	      /* makes this session hold the client at STATEMENT_DUMP_PAUSE */
 	STATEMENT_DUMP_PAUSE,	 /* lines for the client program, between the definitions and the triggers */
 	STATEMENT_DUMP_PAUSED,	 /* found, once the client has reached those lines */
 	STATEMENT_DUMP_RESUME,	 /* lets the client go on */
-	STATEMENT_PACKET_LIMIT,	 /* found: the global max_allowed_packet */
+	STATEMENT_GET_VARIABLE,	 /* {name}: found, its global value */
+	STATEMENT_SESSION_ID,	 /* found */
 	STATEMENT_ROWS_READER,	 /* prepares a session for reading rows as they are stored */
 	STATEMENT_ROWS_WRITER,	 /* {zone}: prepares a session for storing them again */
-	STATEMENT_ROWS_COLUMNS,	 /* {schema} {name}: rows, one for each stored column: name, type, definition, is_generated, expression, has_default */
+	STATEMENT_ROWS_COLUMNS, /* {schema} {name}: rows, one for each column: name, type, definition, is_generated, is_virtual, expression, has_default */
 	STATEMENT_ROWS_READ,	 /* {table} {columns} */
 	STATEMENT_ROWS_SUMS,	 /* {table} {columns}: one row: found, the number of rows and these sums */
 	STATEMENT_ROWS_DEFAULTS, /* {table} {columns} {values}: one row of these expressions over the columns' defaults, also of an empty table */
 	STATEMENT_ROWS_INSERT,	 /* {table} {columns}: the beginning, which rows in parentheses follow */
-	STATEMENT_ROWS_DELETE,	 /* {table} */
+	STATEMENT_ROWS_DELETE,	 /* {table} {count} */
+	STATEMENT_ROWS_LENGTH,	 /* {value} {name}: an expression, for that number plus the length of this column's value */
+	STATEMENT_ROWS_FIRST_PIECE, /* {name} {value}: sets a user variable */
+	STATEMENT_ROWS_NEXT_PIECE,  /* {name} {value}: appends to it */
+	STATEMENT_ROWS_LIMITS,	    /* {name}: one row: packet, max_allowed_packet; logged, this variable */
+	STATEMENT_ROWS_DEFINITION,  /* {table}: one row, whose last column is its CREATE TABLE */
+	STATEMENT_INDEX_DROP,	    /* {name}: a clause of ALTER TABLE */
+	STATEMENT_INDEX_ADD,	    /* {value}, a line of a definition: likewise */
+	STATEMENT_INDEXES_GUARD,    /* makes the server refuse to drop an index that a foreign key needs */
+	STATEMENT_INDEXES_IN_PLACE, /* {table} {value}: runs such clauses, and builds indexes by sorting */
+	STATEMENT_INDEXES_BY_COPY,  /* {table} {value}: runs them by copying the table */
 	STATEMENT_ROWS_KEYS,	 /* {table} {value}: DISABLE or ENABLE the indexes of a MyISAM or Aria table that are not unique */
 	STATEMENT_PASSWORD_HASH,    /* {password}: one row, hash; NULL where CREATE USER is logged without the password */
 	STATEMENT_PASSWORD_POLICY, /* one row: strict, 1 when no hash is taken as soon as there is a policy; NULL where there are no hashes */

@@ -10,35 +10,32 @@
 /* A prepared XA transaction keeps its locks. */
 #define PERMITS "SET foreign_key_checks = 0, time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES', lock_wait_timeout = 60"
 
-#define RESTORE_COMMON                                                                                                                 \
-	[STATEMENT_REPLAY_MEMORY] = "SELECT table_schema AS db, table_name AS name FROM information_schema.tables "                    \
-				    "WHERE engine = 'MEMORY' AND table_schema <> 'information_schema'",                                \
-	[STATEMENT_REPLAY_DEFINITIONS] =                                                                                               \
-	    "SELECT * FROM (SELECT CAST(table_schema AS BINARY) AS db, CAST(table_name AS BINARY) AS name, "                           \
-	    "CAST(view_definition AS BINARY) AS body FROM information_schema.views "                                                   \
-	    "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines "                      \
-	    "UNION ALL SELECT event_object_schema, event_object_table, action_statement FROM information_schema.triggers) AS d "       \
-	    "WHERE db <> 'sys' AND body IS NOT NULL",                                                                                  \
-	[STATEMENT_REPLAY_CASCADES] =                                                                                                  \
-	    "SELECT constraint_schema AS db, table_name AS name FROM information_schema.referential_constraints "                      \
-	    "WHERE unique_constraint_schema = {schema} AND referenced_table_name = {name} "                                            \
-	    "AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL'))",                                  \
-	[STATEMENT_REPLAY_DROP] = "DROP TABLE IF EXISTS {table:raw}",                                                                  \
-	[STATEMENT_REPLAY_EVENTS] = "SELECT event_schema AS db, event_name AS name "                                                   \
-				    "FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'",                               \
-	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                                  \
-	[STATEMENT_TABLE_EXISTS] =                                                                                                     \
-	    "SELECT COUNT(*) AS found, MAX(engine) AS engine, MAX(table_type) AS type FROM information_schema.tables "                 \
-	    "WHERE table_type <> 'VIEW' AND " OF_TABLE,                                                                                \
-	[STATEMENT_TABLE_TRIGGERS] =                                                                                                   \
-	    "SELECT CONCAT_WS(' ', COUNT(*), GROUP_CONCAT(trigger_name SEPARATOR ', ')) AS found FROM information_schema.triggers "    \
-	    "WHERE event_object_schema = {schema} AND event_object_table = {name} AND event_manipulation <> 'DELETE'",                 \
-	[STATEMENT_TABLE_ALTER] = "ALTER TABLE {table:raw} {value:raw}",                                                               \
-	[STATEMENT_TABLE_RENAME] = "RENAME TABLE {table:raw} TO {name:raw}",                                                           \
-	[STATEMENT_SCHEMA_ENSURE] = "CREATE DATABASE IF NOT EXISTS {name:raw}",                                                        \
-	[STATEMENT_ON_PRIMARY] =                                                                                                       \
-	    "SET autocommit = 1, time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', "                       \
-	    "sql_log_bin = IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), 'ON', 'this node is not the primary')"
+#define RESTORE_COMMON                                                                                                              \
+	[STATEMENT_REPLAY_MEMORY] = "SELECT table_schema AS db, table_name AS name FROM information_schema.tables "                 \
+				    "WHERE engine = 'MEMORY' AND table_schema <> 'information_schema'",                             \
+	[STATEMENT_REPLAY_DEFINITIONS] =                                                                                            \
+	    "SELECT * FROM (SELECT CAST(table_schema AS BINARY) AS db, CAST(table_name AS BINARY) AS name, "                        \
+	    "CAST(view_definition AS BINARY) AS body FROM information_schema.views "                                                \
+	    "UNION ALL SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines "                   \
+	    "UNION ALL SELECT event_object_schema, event_object_table, action_statement FROM information_schema.triggers) AS d "    \
+	    "WHERE db <> 'sys' AND body IS NOT NULL",                                                                               \
+	[STATEMENT_REPLAY_CASCADES] =                                                                                               \
+	    "SELECT constraint_schema AS db, table_name AS name FROM information_schema.referential_constraints "                   \
+	    "WHERE unique_constraint_schema = {schema} AND referenced_table_name = {name} "                                         \
+	    "AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule IN ('CASCADE', 'SET NULL'))",                               \
+	[STATEMENT_REPLAY_DROP] = "DROP TABLE IF EXISTS {table:raw}",                                                               \
+	[STATEMENT_REPLAY_EVENTS] = "SELECT event_schema AS db, event_name AS name "                                                \
+				    "FROM information_schema.events WHERE status LIKE '%SIDE_DISABLED'",                            \
+	[STATEMENT_TEMPORARY_TABLES] = "SHOW GLOBAL STATUS LIKE '%open_temp_tables'",                                               \
+	[STATEMENT_TABLE_EXISTS] =                                                                                                  \
+	    "SELECT COUNT(*) AS found, MAX(engine) AS engine, MAX(table_type) AS type FROM information_schema.tables "              \
+	    "WHERE table_type <> 'VIEW' AND " OF_TABLE,                                                                             \
+	[STATEMENT_TABLE_TRIGGERS] =                                                                                                \
+	    "SELECT CONCAT_WS(' ', COUNT(*), GROUP_CONCAT(trigger_name SEPARATOR ', ')) AS found FROM information_schema.triggers " \
+	    "WHERE event_object_schema = {schema} AND event_object_table = {name} AND event_manipulation <> 'DELETE'",              \
+	[STATEMENT_TABLE_ALTER] = "ALTER TABLE {table:raw} {value:raw}",                                                            \
+	[STATEMENT_TABLE_RENAME] = "RENAME TABLE {table:raw} TO {name:raw}",                                                        \
+	[STATEMENT_SCHEMA_ENSURE] = "CREATE DATABASE IF NOT EXISTS {name:raw}"
 
 #define BATCHES_COMMON                                                                                                          \
 	[STATEMENT_REPLAY_SKIPPABLE] =                                                                                          \

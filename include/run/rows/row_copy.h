@@ -11,18 +11,10 @@
 #include "core/backup/row_text.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/rows/row_target.h"
 
 /* A table may take as long as it takes: a query ends when its server does. */
 #define ROWS_DEADLINE_MS (6ull * 86400 * 1000)
-
-/* The server that gets the rows. */
-struct row_target {
-	/* Runs `settings` and then `statement` in one session. It may put them off until the next question. */
-	int (*run)(void *data, const char *settings, const char *statement, struct error *err);
-	/* Answers a query for one value, which the caller frees. */
-	int (*ask)(void *data, const char *query, char **ret_answer, struct error *err);
-	void *data;
-};
 
 struct copied_column {
 	char *name; /* quoted */
@@ -31,29 +23,48 @@ struct copied_column {
 	bool has_literal_default;
 };
 
+/* A table as information_schema.tables lists it. */
+struct listed_table {
+	const char *schema, *name, *engine, *type;
+};
+
 struct row_copy {
 	struct context *ctx;
 	struct sql *source; /* a session that has run STATEMENT_ROWS_READER */
 	char *table;	    /* quoted, with its schema */
-	bool with_history;  /* of a system-versioned table */
+	char *destination;  /* the same on the target */
+	bool is_versioned;  /* a system-versioned table of MariaDB */
+	bool with_history;  /* of such a table */
+	bool sorts_keys;    /* its engine is MyISAM or Aria */
 	struct copied_column *columns;
 	size_t column_count;
-	char *anchor; /* an expression for the moment from which a stored column is generated; NULL: none */
-	char *sums;   /* the number of rows, and a checksum for each column; NULL: the rows are not compared */
+	char *generated_bytes; /* an expression for the length of a row's generated values; NULL: it has none */
+	char *anchor;	       /* an expression for the moment from which a stored column is generated; NULL: none */
+	char *sums;	       /* the number of rows, and a checksum for each column; NULL: the rows are not compared */
 	uint64_t rows;
+	char *defaults;		    /* the statement that corrects the defaults which a printed definition has changed; NULL: none has */
+	char *definition;	    /* that the target's table had before indexes were dropped from it; NULL: none was */
+	enum row_order order;	    /* in which the target may store the rows */
+	uint64_t largest_row_bytes; /* the most that a row which was sent can take in a binary log */
 };
 
-/* Reads the table's columns. `copy` has its context and source. is_versioned: it is a system-versioned table of MariaDB. */
-int row_copy_open(struct row_copy *copy, const char *schema, const char *name, bool is_versioned, struct error *err);
+/* Reads the table's columns. `copy` has its context and source. Its destination becomes the table of the same name. */
+int row_copy_open(struct row_copy *copy, const struct listed_table *table, struct error *err);
 /* Takes the checksums with which the copy will be compared, and counts the rows. */
 int row_copy_sum(struct row_copy *copy, struct error *err);
-/* Copies the rows into `table`, a quoted name, and corrects the defaults that a printed definition has changed. Fails if the number of rows
- * differs afterwards. *ret_altered: the names of the columns that differ, to be freed; NULL if none does. */
-int row_copy_run(struct row_copy *copy, const struct row_target *target, const char *table, char **ret_altered, struct error *err);
-/* Runs STATEMENT_ROWS_KEYS for the target's table of the same name. */
-int row_copy_keys(const struct row_copy *copy, const struct row_target *target, const char *word, struct error *err);
+/* Sends the rows, and corrects the defaults that a printed definition has changed. The destination may lack indexes afterwards. */
+int row_copy_send(struct row_copy *copy, const struct row_target *target, struct error *err);
+/* Builds those indexes, and compares the copy. Fails if the number of rows differs. *ret_altered: the names of the columns that differ, to be
+ * freed; NULL if none does. It uses the source only if the copy has an anchor, and may otherwise run in any thread. */
+int row_copy_finish(struct row_copy *copy, const struct row_target *target, char **ret_altered, struct error *err);
 void row_copy_clear(struct row_copy *copy);
 /* Tells whether this server takes the history of a system-versioned table. */
 bool row_copy_has_history(const struct context *ctx);
+
+/* Returns the words behind a table's name by which a query sees all the rows that are copied. */
+static inline const char *row_copy_period(const struct row_copy *copy)
+{
+	return copy->with_history ? " FOR SYSTEM_TIME ALL" : "";
+}
 
 #endif

@@ -6,6 +6,7 @@
 #include "core/facts/facts.h"
 #include "io/sql.h"
 #include "run/node/context.h"
+#include "run/rows/loader.h"
 #include "run/rows/row_copy.h"
 
 struct snapshot {
@@ -21,8 +22,9 @@ struct snapshot {
 int snapshot_check_prepared(struct context *ctx, struct sql *sql, struct error *err);
 /* Connects to the donor and takes the snapshot. Fails if a prepared XA transaction could be missing from it. `snapshot` has its context. */
 int snapshot_take(struct snapshot *snapshot, const struct peer_facts *donor, struct error *err);
-/* Copies the rows of all tables into the empty tables of the same names. Fails, with the table and its columns, unless each copy is equal. */
-int snapshot_copy(struct snapshot *snapshot, const struct row_target *target, struct error *err);
+/* Copies the rows of all tables into the empty tables of the same names. Fails, with the table and its columns, unless each copy is equal.
+ * One session reads them all, because neither server shares a snapshot between sessions. Clear the loader before the snapshot. */
+int snapshot_copy(struct snapshot *snapshot, struct loader *loader, struct error *err);
 void snapshot_clear(struct snapshot *snapshot);
 
 #endif

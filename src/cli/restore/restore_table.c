@@ -18,6 +18,7 @@
 #include "run/rows/row_copy.h"
 
 #define NAME_MAX_CHARACTERS 64
+#define SMALLEST_PACKET 1024	/* that a server can be set to */
 #define BATCH_BYTES (16u << 20) /* of statements for one call of the client, which may need a login by ssh */
 #define ENGINES_WITH_ROWS "InnoDB MyISAM Aria ROCKSDB ARCHIVE CSV" /* a copy of a MERGE or FEDERATED table would write to the original */
 
@@ -61,29 +62,31 @@ static char *text_literal(void *unused, const char *text)
 	return strbuf_take(&out);
 }
 
-/* Runs a statement on the primary. *ret_answer, unless NULL, gets its answer from the first digit on, to be freed. */
+/* Runs statements on the primary. *ret_answer, unless NULL, gets what they print, to be freed. */
 static int primary_ask(const struct table_copy *copy, const char *text, char **ret_answer, struct error *err)
 {
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *unwanted = NULL;
 	_cleanup_(words_clear) struct words call = {0};
 	words_add(&call, "statement_run");
 	words_add_one(&call, text);
 	words_copy(&call, &copy->client, 0);
-	if (remote_ask_long(copy->primary, (const char *const *)call.items, &output, err))
-		return -1;
-	if (ret_answer)
-		*ret_answer = str_dup(output + strcspn(output, "0123456789"));
-	return 0;
+	return remote_ask_long(copy->primary, (const char *const *)call.items, ret_answer ? ret_answer : &unwanted, err);
 }
 
-/* Runs a statement with up to two arguments on the primary. *ret_answer, unless NULL, gets its answer, to be freed. */
+/* Runs a statement with up to two arguments on the primary. *ret_answer, unless NULL, gets its answer from the first digit on,
+ * to be freed. */
 static int primary_run(const struct table_copy *copy, enum statement statement, const char *first, const char *name, char **ret_answer)
 {
 	const struct statement_arg args[] = {{"schema", first}, {"table", first}, {"name", name}};
 	struct job *job = copy->job;
 	_cleanup_free_ char *text =
 	    statement_render(dialect_statement(job->ctx.dialect, statement), args, ARRAY_LENGTH(args), text_literal, NULL);
-	return primary_ask(copy, text, ret_answer, &job->err);
+	_cleanup_free_ char *output = NULL;
+	if (primary_ask(copy, text, &output, &job->err))
+		return -1;
+	if (ret_answer)
+		*ret_answer = str_dup(output + strcspn(output, "0123456789"));
+	return 0;
 }
 
 /* Returns the shell command that loads statements into the copy's schema on the primary. The caller frees. */
@@ -107,18 +110,51 @@ static int batch_send(struct table_copy *copy, struct error *err)
 	return 0;
 }
 
-static int batch_add(void *data, const char *settings, const char *statement, struct error *err)
+static void script_add(struct strbuf *script, const struct words *statements)
+{
+	for (size_t i = 0; i < statements->count; i++) {
+		strbuf_add(script, statements->items[i]);
+		strbuf_add(script, ";\n");
+	}
+}
+
+static int batch_add(void *data, struct words *statements, enum row_order order, struct error *err)
 {
 	struct table_copy *copy = data;
-	strbuf_addf(&copy->batch, "%s;\n", settings);
-	strbuf_add(&copy->batch, statement);
-	strbuf_add(&copy->batch, ";\n");
+	(void)order;
+	script_add(&copy->batch, statements);
 	return copy->batch.length < BATCH_BYTES ? 0 : batch_send(copy, err);
 }
 
-static int batch_ask(void *data, const char *query, char **ret_answer, struct error *err)
+/* The client prints a tab between columns. No question has more than two, and the first of them has no tab. */
+static int batch_ask(void *data, const struct words *statements, char **ret_answer, struct error *err)
 {
-	return batch_send(data, err) ? -1 : primary_ask(data, query, ret_answer, err);
+	_cleanup_strbuf_ struct strbuf script = {0};
+	_cleanup_free_ char *output = NULL;
+	script_add(&script, statements);
+	if (batch_send(data, err) || primary_ask(data, script.text, &output, err))
+		return -1;
+	const char *tab = strchr(output, '\t');
+	*ret_answer = str_dup(tab ? tab + 1 : output);
+	return 0;
+}
+
+/* Describes the primary as the target of a table's rows. The binary log has one cache for engines with transactions, and one for the others. */
+static int primary_target(struct table_copy *copy, const char *engine, struct row_target *ret, struct error *err)
+{
+	const char *log_limit = str_in_list("InnoDB ROCKSDB", engine) ? "max_binlog_cache_size" : "max_binlog_stmt_cache_size";
+	struct row_target target = {
+	    .run = batch_add, .ask = batch_ask, .data = copy, .dialect = copy->job->ctx.dialect, .log_limit = log_limit};
+	_cleanup_free_ char *limits = NULL;
+	if (primary_run(copy, STATEMENT_ROWS_LIMITS, NULL, log_limit, &limits))
+		return -1;
+	const char *at = limits;
+	bool has_packet = parse_digits(&at, &target.packet_bytes) && target.packet_bytes >= SMALLEST_PACKET;
+	at += strspn(at, "\t");
+	if (!has_packet || !parse_digits(&at, &target.log_bytes))
+		return error_set(err, OCF_ERR_GENERIC, "%s does not tell its max_allowed_packet and %s", copy->primary, log_limit);
+	*ret = target;
+	return 0;
 }
 
 static bool is_mariadb(const struct context *ctx)
@@ -143,7 +179,7 @@ static int primary_check(struct table_copy *copy)
 				     dialect_statement(job->ctx.dialect, STATEMENT_ON_PRIMARY)};
 	for (size_t i = 0; i < ARRAY_LENGTH(named); i++)
 		words_add_one(&copy->client, named[i]);
-	words_add(&copy->client, "--host=localhost --protocol=socket --batch --skip-column-names --skip-force --skip-reconnect "
+	words_add(&copy->client, "--host=localhost --protocol=socket --batch --raw --skip-column-names --skip-force --skip-reconnect "
 				 "--binary-mode --default-character-set=utf8mb4 --max-allowed-packet=1G");
 	copy->primary = str_dup(database_primary(job->database)->name);
 	if (primary_run(copy, STATEMENT_TABLE_EXISTS, copy->target.schema, copy->target.name, &exists))
@@ -168,23 +204,22 @@ static int draft_alter(const struct table_copy *copy, struct context *session, e
 	return all.text ? context_do(session, STATEMENT_TABLE_ALTER, err, "table", draft, "value", all.text, NULL) : 0;
 }
 
-/* Gives the table the draft's name, and drops the constraints that would collide with those of the present table. */
-static int draft_make(struct table_copy *copy, struct context *session, bool *ret_is_versioned, struct error *err)
+/* Gives the table the draft's name, and drops the constraints that would collide with those of the present table. `found` gets the answer
+ * to STATEMENT_TABLE_EXISTS. */
+static int draft_make(struct table_copy *copy, struct context *session, struct sql_rows *found, struct error *err)
 {
-	_cleanup_(sql_rows_clear) struct sql_rows found = {0};
 	const struct table *source = &copy->source;
 	_cleanup_free_ char *table = table_quoted(source), *draft = table_quoted(&(struct table){source->schema, copy->draft});
-	if (context_query(session, session->sql, STATEMENT_TABLE_EXISTS, &found, err, "schema", source->schema, "name", source->name,
+	if (context_query(session, session->sql, STATEMENT_TABLE_EXISTS, found, err, "schema", source->schema, "name", source->name,
 			  NULL) != SQL_OK)
 		return -1;
-	if (!number_or(sql_value(&found, 0, "found"), 0))
+	if (!number_or(sql_value(found, 0, "found"), 0))
 		return error_set(err, OCF_ERR_ARGS, "there was no table %s.%s at that moment. For a view, use --to", source->schema,
 				 source->name);
-	const char *engine = OR_EMPTY(sql_value(&found, 0, "engine"));
+	const char *engine = OR_EMPTY(sql_value(found, 0, "engine"));
 	if (!str_in_list(ENGINES_WITH_ROWS, engine))
 		return error_set(err, OCF_ERR_ARGS, "%s.%s is a %s table, which has no rows of its own in a backup", source->schema,
 				 source->name, engine);
-	*ret_is_versioned = str_equal(sql_value(&found, 0, "type"), "SYSTEM VERSIONED");
 	if (context_do(session, STATEMENT_REPLAY_PERMIT, err, NULL) ||
 	    context_do(session, STATEMENT_TABLE_RENAME, err, "table", table, "name", draft, NULL))
 		return -1;
@@ -223,17 +258,21 @@ static int draft_load(void *data, struct context *session, struct error *err)
 	_cleanup_free_ char *schema = name_quoted(copy->target.schema);
 	_cleanup_free_ char *draft = table_quoted(&(struct table){copy->target.schema, copy->draft});
 	_cleanup_(row_copy_clear) struct row_copy rows = {.ctx = session, .source = session->sql};
-	const struct row_target primary = {.run = batch_add, .ask = batch_ask, .data = copy};
-	bool is_versioned = false;
-	if (draft_make(copy, session, &is_versioned, err) || context_do(session, STATEMENT_ROWS_READER, err, NULL) ||
-	    row_copy_open(&rows, copy->source.schema, copy->draft, is_versioned, err) || row_copy_sum(&rows, err) ||
-	    primary_run(copy, STATEMENT_SCHEMA_ENSURE, NULL, schema, NULL) || definition_send(copy, session, err))
+	_cleanup_(sql_rows_clear) struct sql_rows found = {0};
+	struct row_target primary;
+	if (draft_make(copy, session, &found, err) || context_do(session, STATEMENT_ROWS_READER, err, NULL))
+		return -1;
+	const struct listed_table listed = {copy->source.schema, copy->draft, sql_value(&found, 0, "engine"), sql_value(&found, 0, "type")};
+	if (row_copy_open(&rows, &listed, err) || row_copy_sum(&rows, err) || primary_target(copy, listed.engine, &primary, err))
+		return -1;
+	if (primary_run(copy, STATEMENT_SCHEMA_ENSURE, NULL, schema, NULL) || definition_send(copy, session, err))
 		return -1;
 	copy->created = true;
 	copy->rows = rows.rows;
-	copy->lacks_history = is_versioned && !rows.with_history;
+	copy->lacks_history = rows.is_versioned && !rows.with_history;
 	job_say("Loading %llu rows on %s ...", (unsigned long long)copy->rows, copy->primary);
-	return row_copy_run(&rows, &primary, draft, &copy->altered, err);
+	str_set(&rows.destination, draft);
+	return row_copy_send(&rows, &primary, err) ? -1 : row_copy_finish(&rows, &primary, &copy->altered, err);
 }
 
 /* --- The command --- */

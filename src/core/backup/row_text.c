@@ -125,6 +125,16 @@ bool column_literal_add(struct strbuf *out, enum column_kind kind, const char *v
 	return true;
 }
 
+bool column_variable_add(struct strbuf *out, enum column_kind kind, const char *value, const char *variable)
+{
+	bool is_json_text = kind == COLUMN_JSON && *value != *JSON_TYPED_MARK;
+	if (is_json_text)
+		strbuf_addf(out, "CONVERT(%s USING utf8mb4)", variable);
+	else if (kind == COLUMN_BYTES)
+		strbuf_add(out, variable);
+	return is_json_text || kind == COLUMN_BYTES;
+}
+
 char *column_default_correction(enum column_kind kind, const char *value, size_t length)
 {
 	struct strbuf literal = {0};

@@ -24,13 +24,13 @@
 #include "run/provision/copy.h"
 #include "run/provision/dump_mysql.h"
 #include "run/replication/trust.h"
+#include "run/rows/loader.h"
 #include "run/rows/snapshot.h"
 #include "run/server/datadir.h"
 #include "run/tls/peer_session.h"
 
 #define MARIADB_DUMP "/usr/bin/mariadb-dump"
 #define MARIADB_CLIENT "/usr/bin/mariadb"
-#define LARGEST_PACKET "1073741824"
 
 enum {
 	CONNECT_MS = 10000,
@@ -132,7 +132,8 @@ static int script_write(const struct context *ctx, const struct peer_facts *dono
 /* --- The rows --- */
 
 struct load {
-	struct context root; /* a copy of the context, with the session that loads the rows */
+	struct context root; /* a copy of the context, with the session that holds the client at the script's pause */
+	struct loader loader;
 	struct snapshot snapshot;
 	int script; /* in memory, because it holds the hashes of all passwords */
 	bool has_rows;
@@ -140,47 +141,11 @@ struct load {
 
 static void load_clear(struct load *load)
 {
+	loader_clear(&load->loader);
 	context_disconnect(&load->root);
 	snapshot_clear(&load->snapshot);
 	if (load->script >= 0)
 		close(load->script);
-}
-
-static int root_connect(struct context *root, struct error *err)
-{
-	return context_as_root(root) ? 0 : error_set(err, OCF_ERR_GENERIC, "the empty server does not let root in, who loads the dump");
-}
-
-/* Opens the session that loads the rows. It takes the largest statements, because a row's literal can be twice as long as the row. A
- * session keeps the limit that was global at its login. */
-static int loader_open(struct context *root, struct error *err)
-{
-	if (root_connect(root, err))
-		return -1;
-	_cleanup_free_ char *limit = context_found(root, root->sql, STATEMENT_PACKET_LIMIT);
-	if (!limit)
-		return error_set(err, OCF_ERR_GENERIC, "the empty server does not tell its max_allowed_packet");
-	if (context_do(root, STATEMENT_SET_VARIABLE, err, "name", "max_allowed_packet", "value", LARGEST_PACKET, NULL))
-		return -1;
-	int connected = root_connect(root, err);
-	if (context_do(root, STATEMENT_SET_VARIABLE, err, "name", "max_allowed_packet", "value", limit, NULL) || connected)
-		return -1;
-	return context_do(root, STATEMENT_DUMP_LOADER, err, NULL);
-}
-
-static int loader_run(void *sql, const char *settings, const char *statement, struct error *err)
-{
-	uint64_t deadline_ms = clock_now_ms() + COPY_DEADLINE_MS;
-	return sql_run(sql, settings, deadline_ms, err) == SQL_OK && sql_run(sql, statement, deadline_ms, err) == SQL_OK ? 0 : -1;
-}
-
-static int loader_ask(void *sql, const char *query, char **ret_answer, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (sql_query(sql, query, clock_now_ms() + COPY_DEADLINE_MS, &rows, err) != SQL_OK)
-		return -1;
-	*ret_answer = str_dup(sql_value(&rows, 0, "found"));
-	return *ret_answer ? 0 : error_set(err, OCF_ERR_GENERIC, "the server has given no checksums of the copy");
 }
 
 /* Watches the client. When that has reached the script's pause, the rows are copied, and the client goes on. */
@@ -188,7 +153,6 @@ static int rows_load(void *data, const struct proc *client, struct error *err)
 {
 	struct load *load = data;
 	_cleanup_(sql_rows_clear) struct sql_rows paused = {0};
-	const struct row_target target = {.run = loader_run, .ask = loader_ask, .data = load->root.sql};
 	(void)client;
 	if (load->has_rows)
 		return 0;
@@ -196,7 +160,7 @@ static int rows_load(void *data, const struct proc *client, struct error *err)
 		return -1;
 	if (!sql_value(&paused, 0, "found"))
 		return 0;
-	if (snapshot_copy(&load->snapshot, &target, err))
+	if (snapshot_copy(&load->snapshot, &load->loader, err))
 		return -1;
 	load->has_rows = true;
 	return context_do(&load->root, STATEMENT_DUMP_RESUME, err, NULL);
@@ -277,8 +241,13 @@ int dump_load(struct context *ctx, const struct peer_facts *donor, struct error 
 	load.root.answer_ms = ANSWER_MS;
 	if (load.script < 0)
 		return error_set(err, OCF_ERR_GENERIC, "there is no memory for the donor's definitions: %s", strerror(errno));
-	if (dump_possible(ctx, err) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL) || loader_open(&load.root, err) ||
-	    snapshot_take(&load.snapshot, donor, err) || script_write(&load.root, donor, load.script, err) || script_run(&load, err))
+	if (dump_possible(ctx, err) || context_do(ctx, STATEMENT_AGENT_WRITES, err, NULL))
+		return -1;
+	if (loader_open(&load.loader, &load.root, err) || context_do(&load.root, STATEMENT_DUMP_HOLD, err, NULL))
+		return -1;
+	if (snapshot_take(&load.snapshot, donor, err) || script_write(&load.root, donor, load.script, err))
+		return -1;
+	if (script_run(&load, err) || loader_sync(&load.loader, err))
 		return -1;
 	if (position_set(ctx, load.snapshot.position, err))
 		return -1;

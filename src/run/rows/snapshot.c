@@ -142,12 +142,14 @@ static bool is_outside_snapshot(const struct snapshot *snapshot, size_t table)
 static int table_open(struct snapshot *snapshot, size_t table, struct error *err)
 {
 	struct row_copy *copy = &snapshot->copies[table];
-	const char *schema = sql_value(&snapshot->tables, table, "db"), *name = sql_value(&snapshot->tables, table, "name");
-	bool is_versioned = str_equal(sql_value(&snapshot->tables, table, "type"), "SYSTEM VERSIONED");
+	const struct listed_table listed = {.schema = sql_value(&snapshot->tables, table, "db"),
+					    .name = sql_value(&snapshot->tables, table, "name"),
+					    .engine = sql_value(&snapshot->tables, table, "engine"),
+					    .type = sql_value(&snapshot->tables, table, "type")};
 	*copy = (struct row_copy){.ctx = snapshot->ctx, .source = snapshot->donor};
-	if (!schema || !name)
+	if (!listed.schema || !listed.name)
 		return error_set(err, OCF_ERR_GENERIC, "the donor lists a table without a name");
-	if (row_copy_open(copy, schema, name, is_versioned, err))
+	if (row_copy_open(copy, &listed, err))
 		return -1;
 	return has_engine(snapshot, table, "MEMORY") ? 0 : row_copy_sum(copy, err);
 }
@@ -184,39 +186,45 @@ int snapshot_take(struct snapshot *snapshot, const struct peer_facts *donor, str
 	return donor_run(snapshot, STATEMENT_DUMP_SAVEPOINT, err) ? -1 : tables_confirm(snapshot, err);
 }
 
-/* MyISAM and Aria build an index much faster by sorting all rows than row by row. `word` is DISABLE or ENABLE. */
-static int keys_switch(const struct snapshot *snapshot, size_t table, const struct row_target *target, const char *word, struct error *err)
+static int table_finish(void *data, const struct row_target *target, struct error *err)
 {
-	if (!has_engine(snapshot, table, "MyISAM") && !has_engine(snapshot, table, "Aria"))
-		return 0;
-	return row_copy_keys(&snapshot->copies[table], target, word, err);
+	struct row_copy *copy = data;
+	_cleanup_free_ char *altered = NULL;
+	if (row_copy_finish(copy, target, &altered, err))
+		return -1;
+	if (altered)
+		return error_set(err, OCF_ERR_GENERIC, "the copy of %.130s differs from the table in %.200s", copy->table, altered);
+	row_copy_clear(copy);
+	return 0;
 }
 
-static int table_copy(struct snapshot *snapshot, size_t table, const struct row_target *target, struct error *err)
+static int unsteady_table_finish(void *copy, const struct row_target *target, struct error *err)
+{
+	if (table_finish(copy, target, err))
+		return error_remedy(err, "If that table is written to, use ENGINE=InnoDB for it, or install mariadb-backup on all nodes");
+	return 0;
+}
+
+static int table_copy(struct snapshot *snapshot, size_t table, struct loader *loader, struct error *err)
 {
 	struct row_copy *copy = &snapshot->copies[table];
-	_cleanup_free_ char *altered = NULL;
+	loader_work *finish = is_outside_snapshot(snapshot, table) ? unsteady_table_finish : table_finish;
 	if (!copy->table && table_open(snapshot, table, err))
 		return -1;
-	if (keys_switch(snapshot, table, target, "DISABLE", err))
+	if (row_copy_send(copy, &loader->target, err))
 		return -1;
-	int rc = row_copy_run(copy, target, copy->table, &altered, err);
-	if (rc == 0 && altered)
-		rc = error_set(err, OCF_ERR_GENERIC, "the copy of %.130s differs from the table in %.200s", copy->table, altered);
-	if (rc && is_outside_snapshot(snapshot, table))
-		return error_remedy(err, "If that table is written to, use ENGINE=InnoDB for it, or install mariadb-backup on all nodes");
-	if (rc)
+	bool may_be_read_again = copy->anchor != NULL;
+	if (may_be_read_again ? finish(copy, &loader->target, err) : loader_finish_later(loader, finish, copy, err))
 		return -1;
 	/* Otherwise the session would keep each table's metadata lock, and an ALTER TABLE would hold up its clients until the dump's end. */
-	return donor_run(snapshot, STATEMENT_DUMP_RELEASE, err) ? -1 : keys_switch(snapshot, table, target, "ENABLE", err);
+	return donor_run(snapshot, STATEMENT_DUMP_RELEASE, err);
 }
 
-int snapshot_copy(struct snapshot *snapshot, const struct row_target *target, struct error *err)
+int snapshot_copy(struct snapshot *snapshot, struct loader *loader, struct error *err)
 {
-	for (size_t i = 0; i < snapshot->tables.rows; i++) {
-		if (table_copy(snapshot, i, target, err))
+	for (size_t i = 0; i < snapshot->tables.rows; i++)
+		if (table_copy(snapshot, i, loader, err))
 			return -1;
-		row_copy_clear(&snapshot->copies[i]);
-	}
-	return 0;
+	/* The donor need not keep old versions of its rows while the last indexes are built. */
+	return donor_run(snapshot, STATEMENT_DUMP_END, err) ? -1 : loader_wait(loader, err);
 }
