@@ -137,6 +137,7 @@ IN_LABS = [
     *on("mariadb mysql57 mysql84", "copies", "every column type keeps its values in rebuilds, backups and restores",
         suite("cluster/copies", *parts("rebuilds restores")), 7),
     *on("mariadb mysql57 mysql84", "copies-limits", "a table is restored within the primary's limits", suite("cluster/copies", *parts("limits")), 4),
+    *on("mariadb", "copies-sizes", "the size of a donor that has just started", suite("cluster/copies", *parts("sizes")), 6),
     *on("mariadb", "copies-donors", "dumps of an older series, and by an ed25519 account", suite("cluster/copies", *parts("donors")), 2),
     *on("mariadb mysql57 mysql84", "copies-site", "and at a second site", suite("cluster/copies", *parts("site")), 3, labs=2),
     *on("mariadb mysql", "switchover", "planned moves of the primary, and who may become one", suite("cluster/switchover", "--switchovers", "5"), 9),

@@ -94,8 +94,8 @@ TEST(every_server_is_spoken_to_in_its_own_words)
 	/* It would be set before every change of the source. */
 	assert_statement("9.7.0", STATEMENT_SET_POSITION, NULL);
 	assert_statement("9.7.0", STATEMENT_SET_BINLOG_STATE, "SET GLOBAL gtid_purged = {set}");
-	assert_statement("5.7.44", STATEMENT_DATA_SIZE, "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_sys_tablespaces");
-	assert_statement("8.0.11", STATEMENT_DATA_SIZE, "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_tablespaces");
+	assert_non_null(strstr(dialect_statement(of("5.7.44"), STATEMENT_DATA_SIZE), "information_schema.innodb_sys_tablespaces"));
+	assert_non_null(strstr(dialect_statement(of("8.0.11"), STATEMENT_DATA_SIZE), "information_schema.innodb_tablespaces"));
 	assert_statement("5.7.44", STATEMENT_SET_BINLOG_EXPIRY, "SET GLOBAL expire_logs_days = {value:raw}");
 	assert_statement("8.0.11", STATEMENT_SET_BINLOG_EXPIRY, "SET GLOBAL binlog_expire_logs_seconds = {value:raw}");
 	assert_statement("8.0.28", STATEMENT_SET_BINLOG_EXPIRY, "SET GLOBAL binlog_expire_logs_seconds = {value:raw}");

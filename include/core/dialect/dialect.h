@@ -132,7 +132,8 @@ enum statement {
 	STATEMENT_COPY_WAITERS,	    /* {ms}: one row: waiters, statements that a copy has held up for so long; MariaDB */
 	STATEMENT_COPY_HOLDERS,	    /* id, user of the session that has the lock */
 	STATEMENT_COPY_LOCK,	    /* {attempt}: one row: taken, 1 when this session has it now; NULL where files are not copied */
-	STATEMENT_DATA_SIZE,	    /* one row: bytes; refused without PROCESS */
+	STATEMENT_DATA_SIZE,	    /* one row: bytes, of InnoDB's files; refused without PROCESS */
+	STATEMENT_OTHER_DATA_SIZE,  /* one row: bytes, of the other engines' tables; NULL where the usual copies refuse those */
 	STATEMENT_SECURE_ROOT,	    /* NULL where a new data directory is secure */
 	STATEMENT_SET_VARIABLE,	    /* {name} raw, {value} raw: both were checked when the parameter was read */
 	STATEMENT_CLONE_DONOR,	    /* {donor} */

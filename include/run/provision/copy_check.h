@@ -16,6 +16,8 @@ enum copy_way {
 };
 /* -1: the donor shows tables that would not arrive whole, by name, or cannot be asked. Nothing is changed. */
 int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_way way, struct error *err);
+/* Returns the size of the donor's data files in bytes. Returns 0 if it does not say, as to an account of an older release. */
+uint64_t copy_size(struct context *ctx, const struct peer_facts *donor);
 /* Returns whether files that CLONE has staged are in the data directory. A starting server puts them in place or removes them, by a list that it
  * never syncs. Those that it leaves after a power cut make each later CLONE fail. */
 bool clone_is_unfinished(const struct context *ctx);

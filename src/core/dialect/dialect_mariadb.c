@@ -25,6 +25,15 @@
 #define AND_NOT_IN_MEMORY                                                                                                           \
 	" AND NOT FIND_IN_SET(" TABLE_KEY ", (SELECT IFNULL(GROUP_CONCAT(" TABLE_KEY "), '') FROM information_schema.tables WHERE " \
 	"engine = 'MEMORY' AND table_schema <> 'information_schema'))"
+/* MariaDB lists only the files of tables that were opened since its start. Reading innodb_sys_tablestats opens all of InnoDB's, and no
+ * others. The condition on `opened` makes the server do that first. */
+#define MARIADB_DATA_SIZE                                                                                                                 \
+	"SELECT (SELECT SUM(file_size) FROM information_schema.innodb_sys_tablespaces WHERE opened >= 0 AND name <> 'innodb_temporary') " \
+	"AS bytes "                                                                                                                       \
+	"FROM (SELECT COUNT(*) AS opened FROM information_schema.innodb_sys_tablestats) AS opening"
+#define MARIADB_OTHER_DATA_SIZE                                                                      \
+	"SELECT IFNULL(SUM(data_length + index_length), 0) AS bytes FROM information_schema.tables " \
+	"WHERE engine IN ('MyISAM', 'Aria', 'ARCHIVE', 'ROCKSDB') AND table_schema <> 'information_schema'"
 /* InnoDB's are taken in from there, see copy_make(). */
 #define MARIADB_FILES_LOSE                                                                                                               \
 	"SELECT " LOST_TABLES(                                                                                                           \
@@ -154,7 +163,8 @@ const struct dialect dialect_mariadb_105 = {
 				      "(SELECT epoch FROM systole.mark WHERE epoch > 0 ORDER BY id DESC LIMIT 1) ORDER BY id DESC LIMIT 1",
 	    [STATEMENT_POSITION] = "SELECT @@GLOBAL.gtid_slave_pos AS position",
 	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",
-	    [STATEMENT_DATA_SIZE] = "SELECT SUM(FILE_SIZE) AS bytes FROM information_schema.innodb_sys_tablespaces",
+	    [STATEMENT_DATA_SIZE] = MARIADB_DATA_SIZE,
+	    [STATEMENT_OTHER_DATA_SIZE] = MARIADB_OTHER_DATA_SIZE AND_NOT_IN_MEMORY,
 	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_binlog_state = {set}",
 	    [STATEMENT_TRUST_OFF] = "SELECT NULLIF(@@GLOBAL." TRUST_VARIABLE ", 1) AS found",
 	    [STATEMENT_SET_VARIABLE] = "SET GLOBAL {name:raw} = {value:raw}",

@@ -49,6 +49,10 @@
 	    "IF(table_schema = 'mysql' AND table_name IN ('general_log', 'slow_log'), NULL, CONCAT(table_schema, '.', table_name, ' (', " \
 	    "engine, ')'))") " FROM information_schema.tables WHERE engine NOT IN ('InnoDB', 'MEMORY', 'BLACKHOLE', 'FEDERATED', "        \
 			     "'MRG_MYISAM', 'PERFORMANCE_SCHEMA')"
+/* The list of tablespaces lacks the system's, which has all tables if innodb_file_per_table is off. */
+#define MYSQL_DATA_SIZE(tablespaces)                                                                                            \
+	"SELECT IFNULL(SUM(file_size), 0) + (SELECT IFNULL(SUM(total_extents * extent_size), 0) FROM information_schema.files " \
+	"WHERE tablespace_name = 'innodb_system') AS bytes FROM information_schema." tablespaces
 /* CLONE brings them; with files their place here would be that of older ones. */
 #define MYSQL_FILES_LOSE                                                                                        \
 	"SELECT " LOST_TABLES("file_name") " FROM information_schema.files WHERE file_type = 'TABLESPACE' AND " \
@@ -150,7 +154,7 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_RESET_BINLOG] = "RESET MASTER",
 	    /* Of a server without binary logs. By it MySQL also knows from where it replicates. */
 	    [STATEMENT_SET_BINLOG_STATE] = "SET GLOBAL gtid_purged = {set}",
-	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_sys_tablespaces",
+	    [STATEMENT_DATA_SIZE] = MYSQL_DATA_SIZE("innodb_sys_tablespaces"),
 	    [STATEMENT_FILES_LOSE] = MYSQL_FILES_LOSE,
 	    [STATEMENT_DUMP_LOSES] = MYSQL_CLONE_LOSES " AND table_schema NOT IN ('mysql', 'information_schema')",
 	    [STATEMENT_DUMP_HANGS] = "SELECT GROUP_CONCAT(event_schema, '.', event_name SEPARATOR ', ') AS lost "
@@ -209,7 +213,7 @@ const struct dialect dialect_mysql_8011 = {
 					"REPLICATE_DO_TABLE = (), REPLICATE_IGNORE_TABLE = (), REPLICATE_WILD_DO_TABLE = (), "
 					"REPLICATE_WILD_IGNORE_TABLE = (), REPLICATE_REWRITE_DB = ()" OURS,
 	    [STATEMENT_SESSION] = SESSION "transaction_isolation = 'REPEATABLE-READ', transaction_read_only = 0, max_execution_time = 0",
-	    [STATEMENT_DATA_SIZE] = "SELECT SUM(file_size) AS bytes FROM information_schema.innodb_tablespaces",
+	    [STATEMENT_DATA_SIZE] = MYSQL_DATA_SIZE("innodb_tablespaces"),
 	    [STATEMENT_HOLDERS] = MYSQL_HOLDERS,
 	    [STATEMENT_LOCKERS] = MYSQL_LOCKERS,
 	    [STATEMENT_FAILED_COUNTS] = FAILED_COUNTS("applying_transaction"),

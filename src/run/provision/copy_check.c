@@ -5,12 +5,14 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/dialect/dialect.h"
 #include "core/dialect/dialect_text.h"
 #include "core/facts/facts.h"
 #include "io/clock.h"
+#include "io/log.h"
 #include "io/sql.h"
 #include "run/node/context.h"
 #include "run/provision/copy.h"
@@ -200,6 +202,28 @@ int copy_check(struct context *ctx, const struct peer_facts *donor, enum copy_wa
 	if (way != COPY_STATEMENTS)
 		return 0;
 	return prepared_check(ctx, donor, err) ? -1 : values_check(ctx, donor, err);
+}
+
+uint64_t copy_size(struct context *ctx, const struct peer_facts *donor)
+{
+	static const enum statement parts[] = {STATEMENT_DATA_SIZE, STATEMENT_OTHER_DATA_SIZE};
+	struct sql *sql = NULL;
+	struct error why;
+	uint64_t answer_ms = ctx->answer_ms, bytes = 0;
+	enum sql_outcome outcome = context_connect_peer(ctx, donor, clock_now_ms() + 5000, &sql, &why);
+	ctx->answer_ms = ANSWER_MS;
+	for (size_t i = 0; outcome == SQL_OK && i < ARRAY_LENGTH(parts); i++) {
+		_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+		if (dialect_statement(ctx->dialect, parts[i]))
+			outcome = context_query(ctx, sql, parts[i], &rows, &why, NULL);
+		bytes += number_or(sql_value(&rows, 0, "bytes"), 0);
+	}
+	ctx->answer_ms = answer_ms;
+	sql_close(sql);
+	if (outcome == SQL_OK)
+		return bytes;
+	log_info("provisioning: the size of the data on %s is not known: %s", donor->name, why.sentence);
+	return 0;
 }
 
 /* Tells whether a query on the donor finds something, or is not answered. */

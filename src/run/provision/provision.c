@@ -47,30 +47,18 @@
 #define LITTLE (64ull << 20) /* bytes */
 #define CURRENT_TRIES 5
 
-static uint64_t number_of(const struct sql_rows *rows, const char *column)
-{
-	uint64_t number;
-	const char *text = rows->rows ? sql_value(rows, 0, column) : NULL;
-	return text && parse_u64(text, 0, UINT64_MAX / 4, &number) ? number : 0;
-}
-
 /* It has all that the primary had a moment ago: no backlog, nothing broken. */
-static bool is_current(struct context *ctx, const struct peer_facts *peer, const struct gtid_set *wanted, uint64_t *ret_bytes)
+static bool is_current(struct context *ctx, const struct peer_facts *peer, const struct gtid_set *wanted)
 {
 	struct sql *sql = NULL;
 	struct sql_rows rows = {0};
 	struct error why;
 	bool current = false;
-	*ret_bytes = 0;
 	if (context_connect_peer(ctx, peer, clock_now_ms() + 3000, &sql, &why) == SQL_OK &&
 	    context_query(ctx, sql, STATEMENT_OBSERVE, &rows, &why, NULL) == SQL_OK) {
 		_cleanup_gtid_ struct gtid_set *executed =
 		    gtid_set_parse(ctx->dialect->from.flavour, rows.rows ? sql_value(&rows, 0, "executed") : NULL);
 		current = gtid_set_contains(executed, wanted);
-		sql_rows_clear(&rows);
-		/* An older account may not ask that: then the server that is filled checks it by itself. */
-		if (current && context_query(ctx, sql, STATEMENT_DATA_SIZE, &rows, &why, NULL) == SQL_OK)
-			*ret_bytes = number_of(&rows, "bytes");
 		sql_rows_clear(&rows);
 	} else {
 		log_info("provisioning: %s cannot be the donor: %s", peer->name, why.sentence);
@@ -103,8 +91,7 @@ static bool may_donate(const struct facts *facts, const struct peer_facts *peer,
 
 /* A healthy replica or leaf before the primary, which has clients to serve. Failed attempts take turns. One that has diverged may have all that
  * the primary shows, and its copy would have diverged, too. */
-static const struct peer_facts *donor_choose(struct context *ctx, const struct facts *facts, const struct peer_facts *primary,
-					     uint64_t *ret_bytes)
+static const struct peer_facts *donor_choose(struct context *ctx, const struct facts *facts, const struct peer_facts *primary)
 {
 	size_t first = facts->peer_count ? facts->copies_failed % facts->peer_count : 0;
 	/* MariaDB's appliers note their position only after an XA PREPARE or XA COMMIT, so a replica's files may hold one more than they say.
@@ -119,11 +106,10 @@ static const struct peer_facts *donor_choose(struct context *ctx, const struct f
 		const struct peer_facts *peer = &facts->peers[(first + n) % facts->peer_count];
 		if (!results_admit_donor(&results, peer->name))
 			continue;
-		if (may_donate(facts, peer, primary) && is_current(ctx, peer, primary->position, ret_bytes) && has_history(ctx, peer, primary))
+		if (may_donate(facts, peer, primary) && is_current(ctx, peer, primary->position) && has_history(ctx, peer, primary))
 			return peer;
 		clock_pause_ms(100); /* it may be a commit behind */
 	}
-	(void)is_current(ctx, primary, primary->position, ret_bytes);
 	return primary;
 }
 
@@ -216,7 +202,8 @@ static enum copy_way way_wanted(struct context *ctx, const struct facts *facts, 
 		return comes_as_files(ctx, donor) ? COPY_FILES : COPY_STATEMENTS;
 	if (!comes_as_files(ctx, donor))
 		return COPY_STATEMENTS;
-	bool dump_is_quicker = bytes <= LITTLE && facts->copies_failed % 2 == 0;
+	bool is_little = bytes > 0 && bytes <= LITTLE; /* 0 is not known */
+	bool dump_is_quicker = is_little && facts->copies_failed % 2 == 0;
 	bool is_first_attempt = facts->copies_failed == 0;
 	return dump_is_quicker && !(is_first_attempt && dump_is_in_doubt(ctx, donor)) ? COPY_STATEMENTS : COPY_FILES;
 }
@@ -279,8 +266,8 @@ static int fill_from(struct context *ctx, const struct facts *facts, const struc
 		     struct error *err)
 {
 	bool empty = server_is_empty(facts);
-	uint64_t bytes = 0;
-	const struct peer_facts *donor = donor_choose(ctx, facts, primary, &bytes);
+	const struct peer_facts *donor = donor_choose(ctx, facts, primary);
+	uint64_t bytes = copy_size(ctx, donor);
 	/* Both the old data and the copy have room, or nothing is begun. What an attempt that broke off has left would take it. */
 	if (copy_dir_remove(ctx, err) || space_check(ctx->config.datadir, bytes, "the copy", err))
 		return -1;
