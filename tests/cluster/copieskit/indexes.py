@@ -4,7 +4,7 @@ import re
 from suite import Trial, check, check_law
 from durabilitykit.look import others, wait_whole
 from labkit.large_schema import numbers, printed
-from rejoinkit.data import shown, wait_refilled, worker_log
+from rejoinkit.data import wait_refilled, worker_log
 from rejoinkit.objects import GATE, replaced
 from versionskit.life import diverge_at_once
 
@@ -111,15 +111,15 @@ def synced_at_the_end(lab):
         lab.wait_until(lambda: node.run("test -e /tmp/dumps").ok, 60, "the dump to begin")
         during = lab.sql(name, settings)
         node.run("sleep 12")
-        said = shown(lab) + node.run("systole").stdout
         node.run(f"rm /tmp/wait; while test -e {lab.datadir}/.systole-filling; do sleep 0.01; done", timeout=120, check=True)
         after, log = lab.sql(name, settings), worker_log(lab, name)
+        tainted = node.run("test -e /var/lib/systole/db/not-power-safe").ok
         lab.expect_restart(name)
         node.power_off(powercut=True)
         node.power_on()
         wait_refilled(lab, name, schema)
-    check(during[0][:2] == ["0", "0"] and after == before, f"the settings were {before}, then {during}, and at the end {after}")
-    check("innodb_flush_log" not in said, f"the dump's own setting is reported: {said}")
+    check(during[0][:2] == ["1", "0"] and after == before, f"the settings were {before}, then {during}, and at the end {after}")
+    check(not tainted, f"after the dump, {name} does not count as power-safe")
     check(worker_log(lab, name).count("copies from") == log.count("copies from"), "the copy was made again after the power cut")
     found, wanted = (lab.sql(each, "CHECKSUM TABLE lab.zz; SHOW CREATE TABLE lab.zz") for each in (name, primary))
     check_law(found == wanted, f"{name} has {found}, and the primary {wanted}")
@@ -127,4 +127,4 @@ def synced_at_the_end(lab):
 
 
 TESTS = [*(("a dump builds indexes afterwards, and keeps each definition", dumped, server) for server in ("mariadb", "mysql57")),
-         ("a dump syncs nothing until its end, and then survives a power cut", synced_at_the_end, "mariadb")]
+         ("a node stays power-safe through a dump, which then survives a power cut", synced_at_the_end, "mariadb")]
