@@ -141,6 +141,8 @@ static char **scratch_argv(const struct scratch_server *scratch, const struct us
 					     "--relay-log-index=relay.index",
 					     "--loose-master-info-file=master.info",
 					     "--loose-relay-log-info-file=relay-log.info",
+					     "--loose-slave-preserve-commit-order=OFF", /* MySQL 5.7 has it only with a binary log */
+					     "--loose-replica-preserve-commit-order=OFF",
 					     "--general-log=OFF",
 					     "--slow-query-log=OFF",
 					     "--event-scheduler=OFF",
