@@ -80,6 +80,7 @@ UNIT_TESTS = \
 	tests/unit/test_record \
 	tests/unit/test_redact \
 	tests/unit/test_relay \
+	tests/unit/test_join \
 	tests/unit/test_replay \
 	tests/unit/test_voters \
 	tests/unit/test_amnesia \

@@ -45,6 +45,8 @@ void file_unmap(struct file_map *map);
  * judged is then what is changed, wherever the name leads by now. The caller closes; path is for sentences. */
 int file_open_of(const char *path, uid_t owner, int *ret_fd, struct error *err);
 int file_map_open(int fd, const char *path, struct file_map *ret, struct error *err);
+/* Maps a file that file_open_of() accepts. */
+int file_map_of(const char *path, uid_t owner, struct file_map *ret, struct error *err);
 /* Text that changes whenever the file is replaced or written to; the caller frees. */
 char *file_state(const char *path);
 /* A new file, for root only, of these bytes, one after the other; on its disk with its directory's entry when this returns. Nothing

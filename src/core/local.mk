@@ -31,6 +31,7 @@ libcore_a_SOURCES = \
 	include/core/binlog/binlog.h \
 	include/core/binlog/binlog_bytes.h \
 	include/core/binlog/encrypted.h \
+	include/core/binlog/event_writing.h \
 	include/core/binlog/gtid.h \
 	include/core/binlog/log_files.h \
 	include/core/binlog/rows.h \
@@ -99,6 +100,9 @@ libcore_a_SOURCES = \
 	include/core/health/sessions.h \
 	include/core/health/throttle.h \
 	include/core/health/totem.h \
+	include/core/join/lanes.h \
+	include/core/join/round.h \
+	include/core/join/table_groups.h \
 	include/core/pages/crc32c.h \
 	include/core/pages/page.h \
 	include/core/pages/page_reports.h \
@@ -168,6 +172,7 @@ libcore_a_SOURCES = \
 	src/core/binlog/binlog.c \
 	src/core/binlog/binlog_gtids.c \
 	src/core/binlog/encrypted.c \
+	src/core/binlog/event_writing.c \
 	src/core/binlog/gtid.c \
 	src/core/binlog/gtid_mariadb.c \
 	src/core/binlog/gtid_mysql.c \
@@ -236,6 +241,9 @@ libcore_a_SOURCES = \
 	src/core/health/sessions.c \
 	src/core/health/throttle.c \
 	src/core/health/totem.c \
+	src/core/join/lanes.c \
+	src/core/join/round.c \
+	src/core/join/table_groups.c \
 	src/core/pages/crc32c.c \
 	src/core/pages/page.c \
 	src/core/pages/page_reports.c \

@@ -140,9 +140,11 @@ librun_a_SOURCES = \
 	include/run/restore/applier.h \
 	include/run/restore/batches.h \
 	include/run/restore/checkpoint.h \
+	include/run/restore/ending.h \
 	include/run/restore/expansion.h \
 	include/run/restore/forecast.h \
 	include/run/restore/inspection.h \
+	include/run/restore/joining.h \
 	include/run/restore/omitting.h \
 	include/run/restore/relay_files.h \
 	include/run/restore/replay.h \
@@ -342,9 +344,11 @@ librun_a_SOURCES = \
 	src/run/restore/applier.c \
 	src/run/restore/batches.c \
 	src/run/restore/checkpoint.c \
+	src/run/restore/ending.c \
 	src/run/restore/expansion.c \
 	src/run/restore/forecast.c \
 	src/run/restore/inspection.c \
+	src/run/restore/joining.c \
 	src/run/restore/omitting.c \
 	src/run/restore/relay_files.c \
 	src/run/restore/replay.c \

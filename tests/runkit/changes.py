@@ -41,6 +41,8 @@ TABLE = {
     "src/run/replication/ src/core/replica/": "standing-mariadb/diverged topology-mariadb/1 topology-mariadb/2 as-mysql80 silent-mariadb rejoin-mariadb/1",
     "src/run/restore/replay src/cli/restore/verify":
         "restore-mariadb/verification restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/obstacles restore-mysql80/undo restore-mariadb",
+    "src/core/join/ src/run/restore/joining src/run/restore/batches src/run/restore/relay_files":
+        "restore-mariadb/joined restore-mariadb/bad-hour restore-mariadb/one-table restore-mysql84/joined restore-mysql57/joined",
     "src/cli/find/": "restore-mariadb/series restore-mariadb/undo restore-mariadb/month restore-mysql80/series",
     "src/run/restore/ src/cli/restore/": "restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/one-table restore-mariadb/obstacles restore-mariadb/story restore-mysql80/undo restore-mariadb",
     "src/run/tls/ src/core/tls/": "tls-mariadb tls-mysql84 tls-mysql57",

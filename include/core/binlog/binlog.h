@@ -26,6 +26,8 @@ struct binlog_gtid {
 };
 #define BINLOG_GTID_TEXT 96
 void binlog_gtid_format(const struct binlog_gtid *gtid, char ret[static BINLOG_GTID_TEXT]); /* "" when it is UNKNOWN */
+/* Adds it to a list with commas, which is the text of a set. */
+void binlog_gtid_append(const struct binlog_gtid *gtid, struct strbuf *list);
 /* A set of this one; NULL when it is UNKNOWN, or no server gives such a number. The caller frees. */
 struct gtid_set *binlog_gtid_set(const struct binlog_gtid *gtid);
 

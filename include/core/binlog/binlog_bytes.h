@@ -17,8 +17,21 @@ enum {
 	QUERY_BYTES = 4 + 4 + 1 + 2 + 2,    /* session, duration, length of the schema's name, error, length of the variables */
 	GTID_BYTES = 8 + 4 + 1,		    /* MariaDB: sequence, domain, flags */
 	MYSQL_GTID_BYTES = 1 + 16 + 8,	    /* flags, uuid, sequence */
+	MYSQL_CLOCK_BYTES = 1 + 8 + 8,	    /* behind that: its kind, last_committed, sequence_number */
+	TABLE_ID_BYTES = 6,
+	ROWS_HEAD_BYTES = TABLE_ID_BYTES + 2, /* with the flags; a table map begins alike */
 	IN_USE = 0x1,			    /* of a description: set in place, without a new checksum */
+	ROWS_STATEMENT_END = 0x1,
+};
+
+/* The flags of MariaDB's GTID event. */
+enum {
 	GTID_STANDALONE = 0x1,
+	GTID_GROUP_COMMIT = 0x2,
+	GTID_TRANSACTIONAL = 0x4,
+	GTID_ALLOW_PARALLEL = 0x8,
+	GTID_WAITED = 0x10,
+	GTID_DDL = 0x20,
 };
 
 enum event_type {

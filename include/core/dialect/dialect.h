@@ -286,6 +286,10 @@ enum statement {
 	STATEMENT_REPLAY_EVENTS,      /* rows: db, name, of the events that replication has disabled */
 	STATEMENT_REPLAY_SKIPPABLE,   /* rows: db, name, of the users' InnoDB tables */
 	STATEMENT_REPLAY_REFERENCES,  /* rows: db, name, parent_db, parent, of each foreign key */
+	STATEMENT_REPLAY_PLAIN,	      /* rows: db, name, plain: 1 for a user's InnoDB table that is not versioned, nor a sequence */
+	STATEMENT_REPLAY_INDEXES,     /* rows: db, name, is_primary, of primary keys, and of special indexes such as FULLTEXT */
+	STATEMENT_REPLAY_UNUSUAL,     /* rows: the settings by which an applier treats a large statement otherwise than small ones */
+	STATEMENT_REPLAY_MODE,	      /* {value}: optimistic or conservative; NULL where appliers never speculate */
 	STATEMENT_REPLAY_EMPTY,	      /* {table} */
 	STATEMENT_REPLAY_RECOVERS,    /* one row: found, if InnoDB's crash recovery alone brings back transactions and position */
 	STATEMENT_REPLAY_SYNCING,     /* {value}: of innodb_flush_log_at_trx_commit */

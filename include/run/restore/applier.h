@@ -5,8 +5,10 @@
 #include "run/node/context.h"
 #include "run/restore/relay_files.h"
 
-/* Starts the applier on the new files of the relay log. Unless `position` is NULL, the server is first told that it has that. */
-int applier_start(struct context *session, struct relay_files *relay, const struct gtid_set *position, struct error *err);
+/* Tells the server that it has exactly this position. Its applier must be stopped. */
+int applier_position_set(struct context *session, const struct gtid_set *position, struct error *err);
+/* Starts the applier on these files of the relay log. `has_lanes`: they have joined transactions. */
+int applier_start(struct context *session, struct relay_span files, bool has_lanes, struct error *err);
 /* Adds what the server has executed to `position`. */
 int applier_position_add(struct context *session, struct gtid_set *position, struct error *err);
 /* Fails if the applier has stopped. If its error names a transaction, *ret_failed is that, which the caller frees. */

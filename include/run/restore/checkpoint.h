@@ -5,15 +5,16 @@
 
 #include "core/archive/selection.h"
 #include "run/archive/plan.h"
+#include "run/restore/relay_files.h"
 
 struct checkpoint {
-	struct plan_cursor cursor; /* the data has at least this position; without one, there is no checkpoint */
+	struct plan_cursor cursor; /* where the data is after the pending files; without a position, there is no checkpoint */
+	struct relay_span pending; /* of the relay log: the server may have applied any part of them */
 	struct selection selection;
 };
 
 /* Writes the checkpoint of the data in the directory `home`. `name` is a text with all that the data depends on. */
-int checkpoint_write(const char *home, const char *name, const struct plan_cursor *cursor, const struct selection *selection,
-		     struct error *err);
+int checkpoint_write(const char *home, const char *name, const struct checkpoint *checkpoint, struct error *err);
 /* Returns the checkpoint that was written under this name, or zeroes. The caller clears. */
 struct checkpoint checkpoint_read(const char *home, const char *name, enum gtid_flavour flavour);
 int checkpoint_remove(const char *home, struct error *err);

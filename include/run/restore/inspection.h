@@ -8,6 +8,8 @@ struct traits {
 	bool needed;  /* it has a statement, or rows that are not left out */
 	bool masked;  /* it has rows that are left out */
 	bool fragile; /* a kill of the server could leave a part of it */
+	bool has_statement; /* other than those that begin and end it, and savepoints */
+	bool redefines;	    /* it may change the definition of a table */
 	bool drops_temporary;
 	bool crosses; /* see selection_is_crossed() */
 };

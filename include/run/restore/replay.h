@@ -10,6 +10,7 @@
 #include "run/archive/plan.h"
 #include "run/node/context.h"
 #include "run/restore/checkpoint.h"
+#include "run/restore/ending.h"
 #include "run/restore/forecast.h"
 #include "run/restore/omitting.h"
 
@@ -25,6 +26,7 @@ struct replay {
 	void (*show)(const char *unit, uint64_t done, uint64_t all);
 	struct omissions without; /* the tables that the user leaves out */
 	const char *keyring;	  /* a file that the server gets in place of this node's keyring; may be NULL */
+	struct gtid_set *joins_until; /* unless NULL, later transactions are applied as they were logged. The caller frees */
 	bool accepts_inexact;
 	bool frugal; /* the server takes little memory */
 	/* Called on the complete data while the server runs; may be NULL. The session's administration account may do everything. */
@@ -37,7 +39,9 @@ struct replay {
 		bool postponed;		/* for want of room or of the store; the checkpoint holds */
 		bool unreadable;	/* the error is that of a piece */
 		bool needs_all;		/* the error may come from skipping other tables than the wanted one */
+		bool needs_logged;	/* the error came from joined transactions, and joins_until now ends before them */
 		struct restore_measure measure;
+		struct ending ending;
 		struct obstacle obstacle;
 		struct error inexact;
 		uint64_t tables;		/* how many were checked */

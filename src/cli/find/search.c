@@ -13,8 +13,7 @@
 #include "run/restore/expansion.h"
 
 enum {
-	WORDS_MAX = 200, /* bytes about one transaction, and one more table or statement */
-	MAPS = 128,	 /* tables of one statement */
+	MAPS = 128, /* tables of one statement */
 };
 
 struct reader {
@@ -98,14 +97,6 @@ static void rows_add(struct reader *reader, const struct rows *rows)
 	change->bytes += (uint64_t)(rows->end - rows->images);
 }
 
-static void summary_add(struct strbuf *words, const struct binlog_event *event)
-{
-	_cleanup_free_ char *more = words->length < WORDS_MAX ? event_summary(event) : NULL;
-	_cleanup_free_ char *listed = str_printf("; %s;", OR_EMPTY(words->text)), *entry = str_printf("; %s;", OR_EMPTY(more));
-	if (more && !(words->length && (strstr(listed, entry) || event->ends)))
-		strbuf_addf(words, "%s%s", words->length ? "; " : "", more);
-}
-
 /* Copies a statement's event, whose bytes do not last. Few statements are shown, so it is put into words only then. */
 static void annotation_keep(struct reader *reader, const struct binlog_event *event)
 {
@@ -130,7 +121,7 @@ static void event_read(const struct binlog_event *event, void *data)
 	else
 		statement_read(reader, event);
 	if (reader->search->around_s && reader->search->after.count < CHANGES_SHOWN)
-		summary_add(&reader->words, event);
+		event_summary_add(event, &reader->words);
 }
 
 static bool is_new(struct reader *reader, const struct binlog *binlog)

@@ -253,8 +253,9 @@ static bool attempt_follow(struct restoring *restoring, struct obstacle *before,
 		return false;
 	if (result->needs_all)
 		replay->wanted = NULL;
-	if (result->needs_all || replay->checkpoint.cursor.position) {
-		job_say("Beginning again%s: %s.", result->needs_all ? " with the rows of all tables" : "", why->sentence);
+	if (result->needs_all || result->needs_logged || replay->checkpoint.cursor.position) {
+		const char *how = result->needs_logged ? ", to apply joined transactions one by one" : "";
+		job_say("Beginning again%s: %s.", result->needs_all ? " with the rows of all tables" : how, why->sentence);
 		return true;
 	}
 	bool repeats = *before->gtid && str_equal(before->gtid, result->obstacle.gtid);
@@ -382,6 +383,18 @@ int restoring_verdict(const struct restoring *restoring)
 	return job_fail(job, "%s", restoring->replay.result.inexact.sentence);
 }
 
+static void ending_print(const struct ending *ending)
+{
+	if (!ending->count)
+		return;
+	job_say("Its last transactions:");
+	for (const struct last_transaction *last = ending->items; last < ending->items + ending->count; last++)
+		printf("    %s  %s  %s\n", moment_format(last->point.time_s).text, last->point.gtid, last->words);
+	if (ending->is_in_doubt)
+		job_say("This server logs when a statement began, so one of them may have ended after your time. To leave it out, "
+			"restore with --before and its GTID.");
+}
+
 void restoring_end_print(const struct restoring *restoring)
 {
 	const struct plan *plan = &restoring->plan;
@@ -397,6 +410,7 @@ void restoring_end_print(const struct restoring *restoring)
 			moment_format(restoring->input.about.taken_s).text);
 	const struct request *request = restoring->job->request;
 	const struct replay_result *result = &restoring->replay.result;
+	ending_print(&result->ending);
 	if (request->table)
 		return;
 	if (result->emptied.text)
@@ -413,6 +427,7 @@ void restoring_clear(struct restoring *restoring)
 	omissions_clear(&restoring->replay.without);
 	checkpoint_clear(&restoring->replay.checkpoint);
 	replay_result_clear(&restoring->replay.result);
+	gtid_set_free(restoring->replay.joins_until);
 	gtid_set_free(restoring->before);
 	if (restoring->locked)
 		close(restoring->lock);

@@ -73,3 +73,17 @@ char *event_summary(const struct binlog_event *event)
 	_cleanup_free_ char *line = printable_line(text, shown), *in = printable_line(schema, strlen(schema));
 	return str_printf("%s%s%s%s", in, *in ? "> " : "", line, shown < length && !strstr(line, " ...") ? "..." : "");
 }
+
+void event_summary_add(const struct binlog_event *event, struct strbuf *words)
+{
+	_cleanup_free_ char *more = words->length < SUMMARY_MAX ? event_summary(event) : NULL;
+	if (!more)
+		return;
+	if (!words->length) {
+		strbuf_add(words, more);
+		return;
+	}
+	_cleanup_free_ char *listed = str_printf("; %s;", words->text), *entry = str_printf("; %s;", more);
+	if (!strstr(listed, entry) && !event->ends)
+		strbuf_addf(words, "; %s", more);
+}

@@ -8,6 +8,7 @@
 #include "base/str.h"
 #include "core/binlog/binlog.h"
 #include "core/binlog/binlog_bytes.h"
+#include "core/binlog/event_writing.h"
 #include "core/binlog/gtid.h"
 
 enum {
@@ -72,32 +73,16 @@ void piece_clear(struct piece *piece)
 	gtid_set_freep(&piece->after);
 }
 
-static void little_endian_add(struct strbuf *out, uint64_t value, size_t count)
-{
-	for (; count > 0; count--, value >>= 8)
-		strbuf_addn(out, &(char){(char)(value & 0xff)}, 1);
-}
-
-static void checksum_add(struct strbuf *out, size_t from)
-{
-	little_endian_add(out, piece_sum(0, (const uint8_t *)out->text + from, out->length - from), CHECKSUM_BYTES);
-}
-
 /* Appends a binary log event to `out`. The format description in `head` gives its time and server id, and says whether it has a
  * checksum. */
 static void event_add(struct strbuf *out, const uint8_t *head, size_t length, enum event_type type, const char *body, size_t body_length)
 {
 	bool summed = head[length - CHECKSUM_BYTES - 1] == 1;
 	size_t from = out->length;
-	strbuf_addn(out, (const char *)head + MAGIC_BYTES, 4);
-	little_endian_add(out, type, 1);
-	strbuf_addn(out, (const char *)head + MAGIC_BYTES + 5, 4);
-	little_endian_add(out, HEADER_BYTES + body_length + (summed ? CHECKSUM_BYTES : 0), 4);
-	little_endian_add(out, 0, 4);
-	little_endian_add(out, type == EVENT_ROTATE ? 0 : MAY_BE_IGNORED, 2);
+	event_header_add(out, (uint32_t)number(head + MAGIC_BYTES, 4), type, (uint32_t)number(head + MAGIC_BYTES + 5, 4),
+			 type == EVENT_ROTATE ? 0 : MAY_BE_IGNORED);
 	strbuf_addn(out, body, body_length);
-	if (summed)
-		checksum_add(out, from);
+	event_finish(out, from, summed);
 }
 
 void piece_begin(const struct piece *piece, const uint8_t *head, size_t length, struct strbuf *out)
@@ -113,7 +98,7 @@ void piece_begin(const struct piece *piece, const uint8_t *head, size_t length, 
 	/* Mark the file as closed, and not as the first after a restart, which would end the sessions. */
 	out->text[from + FLAGS_AT] &= (char)~IN_USE;
 	memset(out->text + from + CREATED_AT, 0, 4);
-	checksum_add(out, from);
+	event_finish(out, from, true);
 	event_add(out, head, length, EVENT_IGNORABLE, note, strlen(note));
 }
 
@@ -172,7 +157,7 @@ void piece_as_relay(const uint8_t *bytes, size_t size, enum gtid_flavour flavour
 	strbuf_addn(out, (const char *)bytes + from, length - from);
 	if (fresh && flavour == GTID_FLAVOUR_MYSQL)
 		event_add(out, bytes, length, EVENT_MYSQL_PREVIOUS, no_gtids, sizeof(no_gtids));
-	little_endian_add(&rotation, MAGIC_BYTES, 8);
+	number_add(&rotation, MAGIC_BYTES, 8);
 	strbuf_addf(&rotation, "archive.%06llu", (unsigned long long)number);
 	event_add(out, bytes, length, EVENT_ROTATE, rotation.text, rotation.length);
 }

@@ -104,6 +104,15 @@ void binlog_gtid_format(const struct binlog_gtid *gtid, char ret[static BINLOG_G
 	}
 }
 
+void binlog_gtid_append(const struct binlog_gtid *gtid, struct strbuf *list)
+{
+	char text[BINLOG_GTID_TEXT];
+	binlog_gtid_format(gtid, text);
+	if (list->length)
+		strbuf_add(list, ",");
+	strbuf_add(list, text);
+}
+
 struct gtid_set *binlog_gtid_set(const struct binlog_gtid *gtid)
 {
 	char text[BINLOG_GTID_TEXT];

@@ -4,8 +4,6 @@
 #include "core/binlog/binlog_bytes.h"
 
 enum {
-	ID_BYTES = 6,
-	HEAD_BYTES = ID_BYTES + 2,
 	COLUMNS_MAX = 8192,
 };
 
@@ -39,11 +37,11 @@ bool table_map_read(const struct binlog_event *event, struct table_map *ret)
 	const uint8_t *at = event->body, *end = at + event->body_length;
 	struct table_map map;
 	uint64_t columns, length;
-	if (event->type != EVENT_TABLE || !take(&at, end, HEAD_BYTES) || !(map.schema = name_take(&at, end)) ||
+	if (event->type != EVENT_TABLE || !take(&at, end, ROWS_HEAD_BYTES) || !(map.schema = name_take(&at, end)) ||
 	    !(map.name = name_take(&at, end)) || !packed_read(&at, end, &columns) || !(map.types = take(&at, end, columns)) ||
 	    !packed_read(&at, end, &length) || !(map.metadata = take(&at, end, length)))
 		return false;
-	map.id = number(event->body, ID_BYTES);
+	map.id = number(event->body, TABLE_ID_BYTES);
 	map.columns = (size_t)columns;
 	map.metadata_length = (size_t)length;
 	*ret = map;
@@ -57,13 +55,13 @@ bool rows_read(const struct binlog_event *event, struct rows *ret)
 	bool extended = event->type >= EVENT_ROWS;
 	unsigned int kind = rows.partial ? ROWS_UPDATED : event->type - (extended ? EVENT_ROWS : EVENT_ROWS_V1);
 	uint64_t columns;
-	if (kind > ROWS_DELETED || !take(&at, end, HEAD_BYTES) || (extended && (end - at < 2 || !take(&at, end, number(at, 2)))) ||
+	if (kind > ROWS_DELETED || !take(&at, end, ROWS_HEAD_BYTES) || (extended && (end - at < 2 || !take(&at, end, number(at, 2)))) ||
 	    !packed_read(&at, end, &columns) || columns > COLUMNS_MAX)
 		return false;
 	for (size_t image = 0; image <= (size_t)(kind == ROWS_UPDATED); image++)
 		if (!(rows.present[image] = take(&at, end, (columns + 7) / 8)))
 			return false;
-	rows.table_id = number(event->body, ID_BYTES);
+	rows.table_id = number(event->body, TABLE_ID_BYTES);
 	rows.kind = kind;
 	rows.columns = (size_t)columns;
 	rows.images = at;

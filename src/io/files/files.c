@@ -238,6 +238,12 @@ int file_map(const char *path, struct file_map *ret, struct error *err)
 	return fd < 0 ? fail_errno(err, "open", path) : file_map_open(fd, path, ret, err);
 }
 
+int file_map_of(const char *path, uid_t owner, struct file_map *ret, struct error *err)
+{
+	_cleanup_close_ int fd = -1;
+	return file_open_of(path, owner, &fd, err) ? -1 : file_map_open(fd, path, ret, err);
+}
+
 int file_map_open(int fd, const char *path, struct file_map *ret, struct error *err)
 {
 	struct stat st;

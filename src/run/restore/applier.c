@@ -8,7 +8,7 @@
 
 #define FAILED_TRANSACTION "transaction '" /* in the error of a parallel applier of MySQL */
 
-static int position_set(struct context *session, const struct gtid_set *position, struct error *err)
+int applier_position_set(struct context *session, const struct gtid_set *position, struct error *err)
 {
 	_cleanup_free_ char *text = gtid_set_position(position);
 	if (dialect_statement(session->dialect, STATEMENT_SET_POSITION))
@@ -18,12 +18,15 @@ static int position_set(struct context *session, const struct gtid_set *position
 	return context_do(session, STATEMENT_SET_BINLOG_STATE, err, "set", text, NULL);
 }
 
-int applier_start(struct context *session, struct relay_files *relay, const struct gtid_set *position, struct error *err)
+/* An optimistic MariaDB would run rounds at once and roll them back. It can also repeat an earlier transaction after a lane has begun. */
+int applier_start(struct context *session, struct relay_span files, bool has_lanes, struct error *err)
 {
-	if (position && position_set(session, position, err))
+	_cleanup_free_ char *first = relay_files_name(files.first);
+	const char *mode = has_lanes ? "conservative" : "optimistic";
+	if (dialect_statement(session->dialect, STATEMENT_REPLAY_MODE) &&
+	    context_do(session, STATEMENT_REPLAY_MODE, err, "value", mode, NULL))
 		return -1;
-	_cleanup_free_ char *first = relay_files_list(relay, err);
-	if (!first || context_do(session, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
+	if (context_do(session, STATEMENT_REPLAY_SOURCE, err, "file", first, NULL))
 		return -1;
 	return context_do(session, STATEMENT_START_APPLIER, err, NULL);
 }

@@ -49,18 +49,19 @@ static char *heading_make(const char *home, const char *name)
 	uint32_t sum = 0;
 	if (!boot || other_engines_sum(home, &sum))
 		return NULL;
-	return str_printf("systole-checkpoint=1\n%s\n%s %08x\n%s", name, data, sum, boot);
+	return str_printf("systole-checkpoint=2\n%s\n%s %08x\n%s", name, data, sum, boot);
 }
 
-int checkpoint_write(const char *home, const char *name, const struct plan_cursor *cursor, const struct selection *selection,
-		     struct error *err)
+int checkpoint_write(const char *home, const char *name, const struct checkpoint *checkpoint, struct error *err)
 {
 	_cleanup_free_ char *path = str_printf(CHECKPOINT, home), *heading = heading_make(home, name);
 	if (!heading)
 		return checkpoint_remove(home, err);
-	_cleanup_free_ char *position = gtid_set_format(cursor->position), *skipped = selection_format(selection);
-	_cleanup_free_ char *text = str_printf("%spiece=%llu day=%llu position=%s skipped=%s", heading, (unsigned long long)cursor->piece,
-					       (unsigned long long)cursor->day_s, position, skipped);
+	const struct plan_cursor *cursor = &checkpoint->cursor;
+	_cleanup_free_ char *position = gtid_set_format(cursor->position), *skipped = selection_format(&checkpoint->selection);
+	_cleanup_free_ char *text =
+	    str_printf("%spiece=%llu day=%llu position=%s first=%u last=%u skipped=%s", heading, (unsigned long long)cursor->piece,
+		       (unsigned long long)cursor->day_s, position, checkpoint->pending.first, checkpoint->pending.last, skipped);
 	return file_write(path, text, 0600, err);
 }
 
@@ -72,10 +73,12 @@ struct checkpoint checkpoint_read(const char *home, const char *name, enum gtid_
 	bool parsed = heading && str_starts(text, heading) && fields_parse(text + strlen(heading), &fields);
 	if (!parsed || !fields_get(&fields, "skipped"))
 		return (struct checkpoint){0};
-	return (struct checkpoint){.cursor = {.position = gtid_set_parse(flavour, fields_get(&fields, "position")),
-					      .piece = number_or(fields_get(&fields, "piece"), 0),
-					      .day_s = number_or(fields_get(&fields, "day"), 0)},
-				   .selection = selection_parse(fields_get(&fields, "skipped"))};
+	return (struct checkpoint){
+	    .cursor = {.position = gtid_set_parse(flavour, fields_get(&fields, "position")),
+		       .piece = number_or(fields_get(&fields, "piece"), 0),
+		       .day_s = number_or(fields_get(&fields, "day"), 0)},
+	    .pending = {(unsigned int)number_or(fields_get(&fields, "first"), 0), (unsigned int)number_or(fields_get(&fields, "last"), 0)},
+	    .selection = selection_parse(fields_get(&fields, "skipped"))};
 }
 
 int checkpoint_remove(const char *home, struct error *err)

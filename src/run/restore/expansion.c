@@ -83,3 +83,21 @@ int event_expand(const struct binlog_event *event, event_visit *visit, void *dat
 	visit(event, data);
 	return 0;
 }
+
+/* The reader of the piece has verified these events, so they are only taken apart. */
+int transaction_expand(const struct opened_piece *piece, event_visit *visit, void *data, struct error *err)
+{
+	const size_t overhead = HEADER_BYTES + (piece->binlog.checksums ? CHECKSUM_BYTES : 0);
+	for (size_t at = (size_t)piece->binlog.begins_at, length; at < piece->at; at += length) {
+		const uint8_t *header = piece->map.bytes + at;
+		length = (size_t)number(header + 9, 4);
+		const struct binlog_event event = {.type = header[4],
+						   .time_s = (uint32_t)number(header, 4),
+						   .body = header + HEADER_BYTES,
+						   .body_length = length - overhead,
+						   .ends = at + length == piece->at};
+		if (event_expand(&event, visit, data, err))
+			return -1;
+	}
+	return 0;
+}

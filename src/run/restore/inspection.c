@@ -8,16 +8,14 @@
 #include "run/restore/expansion.h"
 
 enum {
-	EVENT_LOAD = 18,	  /* LOAD DATA as a statement */
-	GTID_TRANSACTIONAL = 0x4, /* flags of MariaDB */
-	GTID_DDL = 0x20,
+	EVENT_LOAD = 18, /* LOAD DATA as a statement */
 };
 
 struct inspection {
 	const struct omitting *omitting;
 	struct names *temporaries;
 	struct traits traits;
-	bool has_statement, has_xid, transactional;
+	bool has_xid, transactional;
 };
 
 static void temporary_note(struct names *temporaries, const char *table, bool open)
@@ -57,6 +55,14 @@ static void temporaries_follow(struct inspection *inspection, uint64_t session, 
 	} while (keywords_skip(&at, ","));
 }
 
+/* Tells whether a statement may give a table a name, another engine, or other keys. It does so for all that it does not know. */
+static bool may_redefine(const char *at)
+{
+	if (keywords_skip(&at, "DROP"))
+		return !keywords_skip(&at, "TABLE TABLES TEMPORARY");
+	return !keywords_skip(&at, "INSERT REPLACE UPDATE DELETE LOAD ROLLBACK XA TRUNCATE GRANT REVOKE FLUSH ANALYZE");
+}
+
 static void event_inspect(const struct binlog_event *event, void *data)
 {
 	struct inspection *inspection = data;
@@ -73,7 +79,8 @@ static void event_inspect(const struct binlog_event *event, void *data)
 	}
 	if (!text || str_equal(text, "BEGIN") || str_equal(text, "COMMIT") || str_starts(text, "SAVEPOINT "))
 		return;
-	inspection->has_statement = traits->needed = true;
+	traits->has_statement = traits->needed = true;
+	traits->redefines |= may_redefine(text);
 	traits->crosses |= selection_is_crossed(&inspection->omitting->selection, text, schema);
 	if (event->type == EVENT_QUERY)
 		temporaries_follow(inspection, number(event->body, 4), text, schema);
@@ -83,13 +90,10 @@ int transaction_inspect(const struct opened_piece *piece, const struct omitting 
 			struct error *err)
 {
 	struct inspection inspection = {.omitting = omitting, .temporaries = temporaries};
-	struct binlog reader = piece->binlog;
-	struct binlog_event event;
-	for (size_t at = (size_t)reader.begins_at; binlog_next(&reader, piece->map.bytes, piece->at, &at, &event) == BINLOG_WHOLE;)
-		if (event_expand(&event, event_inspect, &inspection, err))
-			return -1;
+	if (transaction_expand(piece, event_inspect, &inspection, err))
+		return -1;
 	/* MySQL logs the rows of other engines apart, but not their statements. */
-	bool atomic = reader.gtid.flavour == GTID_FLAVOUR_MARIADB ? inspection.transactional : !inspection.has_statement;
+	bool atomic = piece->binlog.gtid.flavour == GTID_FLAVOUR_MARIADB ? inspection.transactional : !inspection.traits.has_statement;
 	*ret = inspection.traits;
 	ret->fragile = temporaries->count || (ret->needed && !(atomic && inspection.has_xid));
 	return 0;

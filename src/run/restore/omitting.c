@@ -5,6 +5,7 @@
 #include "base/str.h"
 #include "core/archive/effect.h"
 #include "core/binlog/binlog_bytes.h"
+#include "core/binlog/event_writing.h"
 #include "core/binlog/rows.h"
 #include "io/sql.h"
 #include "run/restore/expansion.h"
@@ -107,12 +108,6 @@ bool omitting_masks(const struct omitting *omitting, const struct binlog_event *
 						 selection_skips(&omitting->selection, table.schema, table.name));
 }
 
-static void number_put(uint8_t *bytes, uint32_t value)
-{
-	for (size_t i = 0; i < sizeof(value); i++)
-		bytes[i] = (uint8_t)(value >> 8 * i);
-}
-
 /* Writes an event whose header precedes its body, and masks the names of a table that is left out. A filter for the real name would also
  * skip the table's DDL, and a later table of that name. */
 static void event_rewrite(const struct binlog_event *event, void *data)
@@ -126,8 +121,8 @@ static void event_rewrite(const struct binlog_event *event, void *data)
 		memset(copy + ((const uint8_t *)table.schema - header), *MASK, strlen(table.schema));
 		memset(copy + ((const uint8_t *)table.name - header), *MASK, strlen(table.name));
 	}
-	number_put(copy + 9, (uint32_t)whole);
-	number_put(copy + length, piece_sum(0, copy, length));
+	number_put(copy + 9, whole, 4);
+	number_put(copy + length, piece_sum(0, copy, length), CHECKSUM_BYTES);
 	fwrite(copy, 1, whole, omitting->relay);
 }
 
@@ -211,11 +206,7 @@ static void table_note(const struct binlog_event *event, void *data)
 
 void obstacle_describe(const struct opened_piece *piece, struct obstacle *ret)
 {
-	struct binlog reader = piece->binlog;
-	struct binlog_event event;
 	*ret->table = '\0';
-	binlog_gtid_format(&reader.gtid, ret->gtid);
-	for (size_t at = (size_t)reader.begins_at;
-	     !*ret->table && binlog_next(&reader, piece->map.bytes, piece->at, &at, &event) == BINLOG_WHOLE;)
-		(void)event_expand(&event, table_note, ret, &(struct error){0});
+	binlog_gtid_format(&piece->binlog.gtid, ret->gtid);
+	(void)transaction_expand(piece, table_note, ret, &(struct error){0});
 }

@@ -19,6 +19,7 @@
 #include "io/files.h"
 #include "io/files_links.h"
 #include "io/proc.h"
+#include "io/spare.h"
 #include "io/sql.h"
 #include "run/archive/plan.h"
 #include "run/node/context.h"
@@ -180,30 +181,30 @@ static int account_prepare(struct work *work, struct error *err)
  * before the end. Most of the memory is left to a production server on the same node. */
 static int server_run(struct work *work, struct error *err)
 {
-	long processors = sysconf(_SC_NPROCESSORS_ONLN), appliers = processors < APPLIERS_MAX / 2 ? 2 * processors : APPLIERS_MAX;
+	long processors = spare_measure().processors, appliers = processors < APPLIERS_MAX / 2 ? 2 * processors : APPLIERS_MAX;
 	long memory_mb = sysconf(_SC_PHYS_PAGES) / (1048576 / sysconf(_SC_PAGESIZE));
-	bool mariadb = work->scratch.ctx->dialect->from.flavour == GTID_FLAVOUR_MARIADB;
 	const char *name = work->scratch.ctx->dialect->says_source ? "replica" : "slave";
 	_cleanup_free_ char *init = str_printf("--init-file=%s/init.sql", work->scratch.dir),
 			    *pool = str_printf("--innodb-buffer-pool-size=%ldM",
 					       memory_mb / 16 > 128 && !work->replay->frugal ? memory_mb / 16 : 128),
-			    *workers = str_printf("--%s-parallel-workers=%ld", name, appliers),
-			    *order =
-				mariadb ? str_dup("--slave-parallel-mode=optimistic") : str_printf("--%s-preserve-commit-order=OFF", name);
-	const char *const options[] = {init,
-				       pool,
-				       workers,
-				       order,
-				       "--skip-log-bin",
-				       "--server-id=4294967294", /* an applier skips transactions with its own server id */
-				       "--read-only=OFF",
-				       "--loose-super-read-only=OFF",
-				       "--loose-strict-password-validation=OFF",
-				       "--innodb-flush-log-at-trx-commit=0",
-				       "--innodb-doublewrite=0",
-				       "--sync-relay-log-info=0",
-				       "--wait-timeout=31536000",      /* the session is idle while the store is away */
-				       "--sql-mode=NO_DIR_IN_CREATE"}; /* the one mode that an applier keeps */
+			    *workers = str_printf("--%s-parallel-workers=%ld", name, appliers);
+	const char *const options[] = {
+	    init,
+	    pool,
+	    workers,
+	    "--skip-log-bin",
+	    "--server-id=4294967294", /* an applier skips transactions with its own server id */
+	    "--read-only=OFF",
+	    "--loose-super-read-only=OFF",
+	    "--loose-strict-password-validation=OFF",
+	    "--innodb-flush-log-at-trx-commit=0",
+	    "--innodb-doublewrite=0",
+	    "--sync-relay-log-info=0",
+	    "--loose-slave-parallel-type=LOGICAL_CLOCK",
+	    "--relay-log-purge=0",		    /* a checkpoint needs the running batch's */
+	    "--loose-slave-parallel-max-queued=4M", /* or the reader waits for one lane before it deals the next */
+	    "--wait-timeout=31536000",		    /* the session is idle while the store is away */
+	    "--sql-mode=NO_DIR_IN_CREATE"};	    /* the one mode that an applier keeps */
 	char **all = mem_alloc(sizeof(*all));
 	for (size_t i = 0; i < ARRAY_LENGTH(options); i++)
 		all = argv_append(all, options[i]);
@@ -235,7 +236,7 @@ static int files_prepare(struct work *work, struct error *err)
 	if (account_prepare(work, err))
 		return -1;
 	if (work->replay->checkpoint.cursor.position)
-		return relay_files_remove(&work->scratch, err);
+		return relay_files_remove(&work->scratch, work->replay->checkpoint.pending, err);
 	return work->replay->keyring ? keyring_give(work, err) : 0;
 }
 
@@ -244,13 +245,9 @@ static void log_keep(const struct work *work)
 	const struct context *ctx = work->scratch.ctx;
 	_cleanup_free_ char *path = str_printf("%s/error.log", work->scratch.dir);
 	_cleanup_(file_unmap) struct file_map log = {0};
-	int fd;
 	note_remove(ctx, NOTE_RESTORE_LOG);
-	if (file_open_of(path, work->scratch.uid, &fd, NULL))
-		return;
-	if (file_map_open(fd, path, &log, NULL) == 0 && store_make(ctx, STORE_LASTING, NULL) == 0)
+	if (file_map_of(path, work->scratch.uid, &log, NULL) == 0 && store_make(ctx, STORE_LASTING, NULL) == 0)
 		work->replay->result.logged = file_save(note_path(ctx, NOTE_RESTORE_LOG), &log, 1, NULL) == 0;
-	close(fd);
 }
 
 int replay_run(struct context *ctx, struct replay *replay, struct error *err)
@@ -262,6 +259,8 @@ int replay_run(struct context *ctx, struct replay *replay, struct error *err)
 		return -1;
 	work.began_ms = clock_now_ms();
 	int rc = files_prepare(&work, err) ? -1 : server_run(&work, err);
+	if (rc == 0 && replay->checkpoint.pending.first)
+		rc = relay_files_remove(&work.scratch, (struct relay_span){0}, err);
 	replay->result.readable = rc == 0;
 	if (work.failure.code)
 		*err = work.failure;

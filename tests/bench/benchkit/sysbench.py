@@ -23,13 +23,14 @@ def transactions(lab, node) -> int:
 
 class Sysbench:
     """One load: start, then end."""
+    schema = "sbtest"
 
-    def __init__(self, lab, clients: int, node=None) -> None:
+    def __init__(self, lab, clients: int, node=None, tables=TABLES) -> None:
         """node: the one that is written to, where there is no virtual IP."""
         self.lab, self.node, self.process = lab, node, None
         self.host = node.address if node else lab.vip
         self.command = ["sysbench", "oltp_write_only", "--db-driver=mysql", f"--mysql-host={self.host}", "--mysql-user=sbtest",
-                        "--mysql-password=sbtest-password", f"--tables={TABLES}", f"--table-size={ROWS}", f"--threads={clients}", "--time=0", "--events=0",
+                        "--mysql-password=sbtest-password", f"--tables={tables}", f"--table-size={ROWS}", f"--threads={clients}", "--time=0", "--events=0",
                         "--mysql-ignore-errors=all"]
 
     def log_in(self) -> None:
@@ -50,6 +51,9 @@ class Sysbench:
         said = self.lab.client([*self.command, f"--time={seconds}", "run"], timeout=seconds + 60, check=True).stdout
         count, rate = re.search(r"transactions: +(\d+) +\((\S+)", said).groups()
         return int(count), float(rate)
+
+    def write(self, count: int) -> None:
+        self.lab.client([*self.command, f"--events={count}", "run"], timeout=3600, check=True)
 
     def start(self) -> None:
         self.log_in()

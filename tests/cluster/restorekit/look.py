@@ -35,8 +35,8 @@ def begin(lab, server, archived=None, lived_in=True, parameters=None, before=Non
         shutil.copytree(archived, outside(lab, ARCHIVE), dirs_exist_ok=True)
     if before:
         before(lab)
-    # MariaDB 10.5 counts the expiry of binary logs in whole days.
-    expiry = "--expire-logs-days=1" if server == "mariadb105" else f"--binlog-expire-logs-seconds={EXPIRY_S}"
+    # MariaDB 10.5 and MySQL 5.7 count the expiry of binary logs in whole days.
+    expiry = "--expire-logs-days=1" if server in ("mariadb105", "mysql57") else f"--binlog-expire-logs-seconds={EXPIRY_S}"
     lab.resource(**{"archive": ARCHIVE, "archive_within": f"{WITHIN_S}s", "backup_at": "off",
                     "additional_parameters": expiry, **(parameters or {})})
     lab.wait_settled(180, failures_ok=True)

@@ -98,6 +98,23 @@ def long_statement(lab):
     check_law(value_at(lab, "SELECT SUM(id) FROM lab.totals", "--until", f"@{second}")[0] == "7", "it has an UPDATE that was committed later")
 
 
+def statement_in_doubt(lab):
+    """The statement begins before the time of the restore and ends after it. It is too short for the archiver to notice that."""
+    primary = lab.primary()
+    with ThreadPoolExecutor() as pool:
+        running = pool.submit(lab.sql, primary, "UPDATE lab.totals SET id = id + 100 + SLEEP(1.2); UPDATE lab.totals SET id = id - 100")
+        time.sleep(0.3)
+        second = int(time.time()) + 1
+        running.result()
+    lab.sql(primary, "INSERT INTO lab.writes VALUES (2, 0, '')")
+    total, said = value_at(lab, "SELECT SUM(id) FROM lab.totals", "--until", f"@{second}", says="Its last transactions:")
+    listed = re.findall(r"\d\d:\d\d:\d\d.*? (\S+[-:]\d+) changes rows of lab.totals", said.partition("Its last transactions:")[2])
+    check(listed and f"ends with transaction {listed[-1]}," in said, said)
+    check(("may have ended after your time" in said) == (lab.flavour.name == "mariadb"), said)
+    if total != "27":
+        check_law(value_at(lab, "SELECT SUM(id) FROM lab.totals", "--before", listed[-1])[0] == "27", "the GTID that is shown does not leave it out")
+
+
 def altered_backup(lab):
     synced_backup(lab)
     newest = max(backups(lab))
@@ -144,6 +161,7 @@ TESTS = [("a temporary table was open at the backup", temporary_table),
          ("a table with a DATA DIRECTORY, and an event, from after the backup", data_directory),
          ("clients set their own timestamps", clients_time),
          ("a long statement counts at its commit", long_statement),
+         ("a restore by time shows its last transactions", statement_in_doubt),
          ("an altered backup fails a dry run, and the one before is used", altered_backup),
          ("the cluster is restored on a nearly full disk", full_disk)]
 KEYRING_TESTS = [("the archive goes on after binary logs were encrypted for a while", encrypted_logs)]

@@ -8,11 +8,12 @@ from suite import Trial, check, check_law
 from labkit import initial_data
 from labkit.install import install
 from labkit.resources import LAB_CNF, SOCKET
-from restorekit import look
+from restorekit import joined, look
 from upkeepkit import restarts, ssh
 from upkeepkit.command import ends, ready
 from versionskit import life
 
+from . import zabbix as monitoring
 from .older import FUNCTION, TRUST
 from .sites import MediaWiki, WordPress, account, as_account, editing, packages
 
@@ -125,6 +126,19 @@ def restored(lab):
             check_law(earlier <= shown and not later & shown, f"{site.name} lacks {earlier - shown}, and has the later {later & shown}")
 
 
+def work_joined(lab):
+    monitoring.data_load(lab)
+    joined.release_install(lab)
+    lab.wait_in_sync(300)
+    look.back_up(lab)
+    with monitoring.running(lab), editing(lab.sites):
+        monitoring.wait_for_values(lab, 2000)
+    lab.wait_in_sync()
+    saved = joined.compare(lab, ["wiki", "blog", "zabbix"], "--latest")
+    check(saved > 100, f"joining has saved only {saved} commits")
+    return f"{saved} fewer commits"
+
+
 TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
          ("setup makes the cluster", set_up),
          ("certificates refuses a server with yaSSL", yassl_refused, "mysql57"),
@@ -136,3 +150,5 @@ TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
          ("pages are edited through a switchover", edited_through(life.switchover)),
          ("pages are edited through a rolling restart", edited_through(restarts.restarted)),
          ("a restore serves the pages of its second", restored)]
+WORK_TESTS = [*(test for test in TESTS if test[1] in (set_up, installed, myisam_converted, zabbix)),
+              ("the logs of their work give the same joined and as logged", work_joined)]

@@ -1,0 +1,22 @@
+/* lanes.h - writes a round as a few transactions for a relay log. Each is a lane: one statement with all rows of some groups of tables.
+ * Within a group the rows keep their order. Lanes share no group, so a server's appliers take them at once and never conflict. They carry
+ * the GTIDs of the round's last transactions. Pure. */
+#ifndef SYSTOLE_CORE_JOIN_LANES_H
+#define SYSTOLE_CORE_JOIN_LANES_H
+
+#include "core/join/round.h"
+
+struct lanes {
+	struct lane {
+		struct binlog_gtid gtid;
+		struct strbuf events;
+	} items[LANES_MAX];
+	size_t count;
+};
+
+/* Returns up to `most` lanes, and at least one unless the round is empty. MySQL's must stand between two rotations of the relay log,
+ * because they have a logical clock of their own. MariaDB must not apply them optimistically. The caller clears. */
+struct lanes lanes_make(const struct round *round, size_t most);
+void lanes_clear(struct lanes *lanes);
+
+#endif

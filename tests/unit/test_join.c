@@ -1,0 +1,307 @@
+/* Made-up transactions are joined, and the lanes are read again: every row is there once, and in its place. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/binlog/binlog_bytes.h"
+#include "core/binlog/event_writing.h"
+#include "core/binlog/rows.h"
+#include "core/join/lanes.h"
+#include "unit.h"
+
+enum {
+	SEEDS = 300,
+	TABLES = 6,
+	ROWS_MAX = 4096,
+	NO_FOREIGN_KEY_CHECKS = 0x2,
+};
+
+/* The table b refers to a, and c to b. The table e has no primary key, and v is versioned. */
+static const char *const names[] = {"a", "b", "c", "d", "e", "f", "v"};
+static const size_t group_of[TABLES] = {0, 0, 0, 1, 2, 3};
+
+static struct table_groups groups;
+static struct round tested = {.groups = &groups};
+static struct round_offer offer;
+static enum gtid_flavour flavour;
+static unsigned int seed;
+static bool spoils; /* a random byte of some events is changed, or they are cut */
+
+static unsigned int draw(unsigned int below)
+{
+	return (unsigned int)rand_r(&seed) % below;
+}
+
+static struct grouped_table *table(const char *name)
+{
+	return table_groups_find(&groups, "s", name);
+}
+
+static void tables_add(void)
+{
+	for (size_t i = ARRAY_LENGTH(names); i-- > 0;)
+		table_groups_add(&groups, "s", names[i], *names[i] != 'v');
+	table_groups_sort(&groups);
+	for (size_t i = 0; i < ARRAY_LENGTH(names); i++)
+		table(names[i])->has_primary_key = *names[i] != 'e';
+	table_groups_link(&groups, table("b"), table("a"));
+	table_groups_link(&groups, table("c"), table("b"));
+}
+
+static int prepare(void **state)
+{
+	(void)state;
+	tables_add();
+	table_groups_settle(&groups);
+	flavour = GTID_FLAVOUR_MARIADB;
+	spoils = false;
+	return 0;
+}
+
+static int forget(void **state)
+{
+	(void)state;
+	round_clear(&tested);
+	table_groups_clear(&groups);
+	return 0;
+}
+
+/* Offers an event from memory of exactly its size, so that a sanitizer sees a read past its end. */
+static void event_offer(unsigned int type, struct strbuf *body, bool is_omitted)
+{
+	size_t length = spoils && !draw(30) ? draw((unsigned int)body->length) : body->length;
+	_cleanup_free_ uint8_t *bytes = memcpy(mem_alloc(length ? length : 1), body->text, length);
+	if (spoils && length && !draw(10))
+		bytes[draw((unsigned int)length)] = (uint8_t)draw(256);
+	round_offer_event(&offer, &(struct binlog_event){.type = type, .body = bytes, .body_length = length}, is_omitted);
+	strbuf_clear(body);
+}
+
+static void statement(const char *text)
+{
+	struct strbuf body = {0};
+	strbuf_addn(&body, (char[QUERY_BYTES + 1]){0}, QUERY_BYTES + 1);
+	strbuf_add(&body, text);
+	event_offer(EVENT_QUERY, &body, false);
+}
+
+static void begin(uint64_t sequence, unsigned int flags)
+{
+	struct strbuf body = {0};
+	offer = round_offer_begin(&tested, &(struct binlog){.gtid = {.flavour = flavour, .server = 1, .sequence = sequence}});
+	if (flavour == GTID_FLAVOUR_MARIADB) {
+		number_add(&body, sequence, 8);
+		number_add(&body, 0, 4);
+		number_add(&body, flags, 1);
+		event_offer(EVENT_GTID, &body, false);
+		return;
+	}
+	strbuf_addn(&body, (char[MYSQL_GTID_BYTES - 8]){0}, MYSQL_GTID_BYTES - 8);
+	number_add(&body, sequence, 8);
+	strbuf_addn(&body, (char[MYSQL_CLOCK_BYTES]){2}, MYSQL_CLOCK_BYTES);
+	event_offer(EVENT_MYSQL_GTID, &body, false);
+	statement("BEGIN");
+}
+
+/* Inserts or deletes one row of a table whose only column is an INT. The table's id is a random one, as it is after a restart. */
+static void change(const char *name, uint32_t value, unsigned int flags, bool is_omitted)
+{
+	struct strbuf body = {0};
+	const unsigned int id = draw(3);
+	number_add(&body, id, ROWS_HEAD_BYTES);
+	strbuf_addn(&body, (char[]){1, 's', 0, 1, *name, 0, 1, 3, 0, 0}, 10);
+	event_offer(EVENT_TABLE, &body, is_omitted);
+	number_add(&body, id, TABLE_ID_BYTES);
+	number_add(&body, flags | ROWS_STATEMENT_END, 2);
+	strbuf_addn(&body, (char[]){1, 1, 0}, 3);
+	number_add(&body, value, 4);
+	event_offer(EVENT_ROWS_V1 + (value % 5 ? ROWS_INSERTED : ROWS_DELETED), &body, false);
+}
+
+static bool commit(void)
+{
+	struct strbuf body = {0};
+	number_add(&body, 7, 8);
+	event_offer(EVENT_XID, &body, false);
+	return round_offer_end(&offer);
+}
+
+/* What the lanes have. A row's value is its number. */
+struct found {
+	char table_of_row[ROWS_MAX];
+	uint32_t last_of_group[TABLES];
+	const struct lane *lane_of_group[TABLES];
+};
+
+static void rows_check(const struct rows *rows, char name, const struct lane *lane, struct found *found)
+{
+	const size_t group = group_of[name - 'a'];
+	assert_true(name != 'e' || rows->end - rows->images == 5);
+	assert_true(!found->lane_of_group[group] || found->lane_of_group[group] == lane);
+	found->lane_of_group[group] = lane;
+	for (const uint8_t *row = rows->images; row < rows->end; row += 5) {
+		const uint32_t value = (uint32_t)number(row + 1, 4);
+		assert_in_range(value, found->last_of_group[group] + 1, ROWS_MAX - 1);
+		assert_int_equal(rows->kind, value % 5 ? ROWS_INSERTED : ROWS_DELETED);
+		found->last_of_group[group] = value;
+		found->table_of_row[value] = name;
+	}
+}
+
+/* Expects one whole transaction of one statement. Its rows are judged unless `found` is NULL. */
+static void lane_read(const struct lane *lane, struct found *found)
+{
+	const uint8_t *bytes = (const uint8_t *)lane->events.text - MAGIC_BYTES;
+	const size_t size = lane->events.length + MAGIC_BYTES;
+	struct binlog reader = {0};
+	struct binlog_event event = {0};
+	char name_of_id[TABLES + 1] = {0};
+	size_t statement_ends = 0;
+	for (size_t at = MAGIC_BYTES; at < size;) {
+		struct table_map map;
+		struct rows rows;
+		assert_int_equal(binlog_next(&reader, bytes, size, &at, &event), BINLOG_WHOLE);
+		assert_int_equal(event.ends, at == size);
+		if (table_map_read(&event, &map))
+			name_of_id[map.id] = *map.name;
+		if (!rows_read(&event, &rows))
+			continue;
+		assert_int_equal(statement_ends, 0);
+		statement_ends += event.body[TABLE_ID_BYTES] & ROWS_STATEMENT_END;
+		if (found)
+			rows_check(&rows, name_of_id[rows.table_id], lane, found);
+	}
+	assert_int_equal(statement_ends, 1);
+	assert_true(!found || reader.gtid.sequence == lane->gtid.sequence);
+}
+
+/* Offers random transactions, of which some must be refused. Returns the sequence number of the last that was taken. */
+static uint64_t round_fill(char table_of_row[static ROWS_MAX])
+{
+	uint64_t last = 0;
+	uint32_t value = 1;
+	for (uint64_t sequence = 1, count = 1 + draw(60); sequence <= count; sequence++) {
+		const uint32_t first = value;
+		const bool is_refused = !draw(8);
+		begin(sequence, GTID_TRANSACTIONAL);
+		for (unsigned int left = 1 + draw(4); left > 0; left--, value++) {
+			table_of_row[value] = *names[draw(TABLES)];
+			change(&table_of_row[value], value, 0, false);
+			if (!draw(9))
+				change("m", ROWS_MAX, 0, true);
+		}
+		if (is_refused)
+			change("v", value, 0, false);
+		const bool is_taken = commit();
+		assert_true(spoils || is_taken != is_refused);
+		if (is_taken)
+			last = sequence;
+		else
+			memset(table_of_row + first, 0, value - first);
+	}
+	return last;
+}
+
+static void rounds_try(void)
+{
+	for (unsigned int i = 1; i <= SEEDS; i++) {
+		char wanted[ROWS_MAX] = {0};
+		struct found found = {0};
+		seed = i;
+		flavour = i % 2 ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
+		const uint64_t last = round_fill(wanted);
+		const size_t most = 1 + draw(12);
+		_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, most);
+		assert_in_range(lanes.count, last ? 1 : 0, last ? most : 0);
+		for (size_t lane = 0; lane < lanes.count; lane++) {
+			lane_read(&lanes.items[lane], spoils ? NULL : &found);
+			assert_true(lane == 0 || lanes.items[lane].gtid.sequence > lanes.items[lane - 1].gtid.sequence);
+		}
+		assert_true(!last || lanes.items[lanes.count - 1].gtid.sequence == last);
+		assert_true(spoils || memcmp(found.table_of_row, wanted, sizeof(wanted)) == 0);
+		round_clear(&tested);
+	}
+}
+
+static void lanes_have_every_row_once_and_keep_the_order_of_a_group(void **state)
+{
+	(void)state;
+	rounds_try();
+}
+
+static void damaged_events_give_whole_lanes_or_none(void **state)
+{
+	(void)state;
+	spoils = true;
+	rounds_try();
+}
+
+static void independent_tables_get_a_lane_each(void **state)
+{
+	(void)state;
+	for (uint32_t i = 1; i <= 12; i++) {
+		begin(i, GTID_TRANSACTIONAL | GTID_WAITED);
+		change(names[i % TABLES], i, 0, false);
+		assert_true(commit());
+	}
+	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, LANES_MAX);
+	assert_int_equal(lanes.count, 4);
+}
+
+static void what_is_not_understood_is_refused(void **state)
+{
+	(void)state;
+	begin(1, GTID_TRANSACTIONAL);
+	change("a", 1, NO_FOREIGN_KEY_CHECKS, false);
+	assert_false(commit());
+	begin(2, GTID_TRANSACTIONAL | GTID_DDL);
+	change("a", 1, 0, false);
+	assert_false(commit());
+	begin(3, GTID_TRANSACTIONAL);
+	change("x", 1, 0, false);
+	assert_false(commit());
+	begin(4, GTID_TRANSACTIONAL);
+	statement("SAVEPOINT `s`");
+	change("a", 1, 0, false);
+	statement("ROLLBACK TO `s`");
+	assert_false(commit());
+	begin(5, GTID_TRANSACTIONAL);
+	change("a", 1, 0, false);
+	assert_false(round_offer_end(&offer));
+	begin(6, GTID_TRANSACTIONAL);
+	statement("SAVEPOINT `s`");
+	change("a", 1, 0, false);
+	assert_true(commit());
+}
+
+static void a_table_is_plain_only_if_its_whole_group_is(void **state)
+{
+	(void)state;
+	tables_add();
+	table_groups_link(&groups, table("v"), table("c"));
+	table_groups_settle(&groups);
+	assert_false(table("a")->is_plain);
+	assert_true(table("d")->is_plain);
+}
+
+static void a_key_to_a_missing_table_leaves_one_group(void **state)
+{
+	(void)state;
+	tables_add();
+	table_groups_link(&groups, table("d"), table("gone"));
+	table_groups_settle(&groups);
+	assert_int_equal(table("a")->group, table("f")->group);
+	assert_true(table("a")->is_plain);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup_teardown(lanes_have_every_row_once_and_keep_the_order_of_a_group, prepare, forget),
+	    cmocka_unit_test_setup_teardown(damaged_events_give_whole_lanes_or_none, prepare, forget),
+	    cmocka_unit_test_setup_teardown(independent_tables_get_a_lane_each, prepare, forget),
+	    cmocka_unit_test_setup_teardown(what_is_not_understood_is_refused, prepare, forget),
+	    cmocka_unit_test_teardown(a_table_is_plain_only_if_its_whole_group_is, forget),
+	    cmocka_unit_test_teardown(a_key_to_a_missing_table_leaves_one_group, forget),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
