@@ -158,6 +158,7 @@ librun_a_SOURCES = \
 	include/run/rows/row_target.h \
 	include/run/rows/session_pool.h \
 	include/run/rows/snapshot.h \
+	include/run/rows/table_checks.h \
 	include/run/server/accounts.h \
 	include/run/server/certificates.h \
 	include/run/server/datadir.h \
@@ -362,6 +363,7 @@ librun_a_SOURCES = \
 	src/run/rows/row_target.c \
 	src/run/rows/session_pool.c \
 	src/run/rows/snapshot.c \
+	src/run/rows/table_checks.c \
 	src/run/server/accounts.c \
 	src/run/server/certificates.c \
 	src/run/server/datadir.c \

@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "base/error.h"
-#include "base/server_error.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
 #include "core/config/options.h"
@@ -29,6 +28,7 @@
 #include "run/provision/scratch_server.h"
 #include "run/restore/batches.h"
 #include "run/restore/relay_files.h"
+#include "run/rows/table_checks.h"
 #include "run/server/accounts.h"
 #include "run/server/server_options.h"
 
@@ -53,35 +53,6 @@ static int server_file_write(const struct work *work, const char *dir, const cha
 }
 
 /* --- What is done while the server runs --- */
-
-static int table_check(struct work *work, const char *table, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(&work->session, work->session.sql, STATEMENT_REPLAY_CHECK, &rows, err, "table", table, NULL) != SQL_OK)
-		return error_wrap(err, "CHECK TABLE %.200s", table);
-	for (size_t i = 0; i < rows.rows; i++) {
-		const char *type = sql_value(&rows, i, "Msg_type");
-		if (!type || strcasecmp(type, "error") != 0)
-			continue;
-		const char *text = sql_value(&rows, i, "Msg_text");
-		_cleanup_free_ char *shown = server_error_without_values(text ? text : "");
-		return error_set(err, OCF_ERR_GENERIC, "the table %.200s is damaged: %.300s", table, shown);
-	}
-	return 0;
-}
-
-static int tables_check(struct work *work, struct error *err)
-{
-	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
-	if (context_query(&work->session, work->session.sql, STATEMENT_REPLAY_TABLES, &rows, err, NULL) != SQL_OK)
-		return -1;
-	for (; work->replay->result.tables < rows.rows; work->replay->result.tables++) {
-		work->replay->show("tables checked", work->replay->result.tables, rows.rows);
-		if (table_check(work, sql_value(&rows, work->replay->result.tables, "name"), err))
-			return -1;
-	}
-	return 0;
-}
 
 /* Lists the tables or events that a statement finds. */
 static int objects_list(struct context *session, enum statement statement, struct strbuf *list, struct error *err)
@@ -110,7 +81,9 @@ static int data_finish(struct work *work, struct error *err)
 	struct replay *replay = work->replay;
 	replay->result.applied = true;
 	replay->show(NULL, 0, 0);
-	if ((replay->checks && tables_check(work, err)) || (replay->use && replay->use(replay->use_data, &work->session, err)))
+	if (replay->checks && table_checks_run(&work->session, copy_threads(), replay->show, &replay->result.tables, err))
+		return -1;
+	if (replay->use && replay->use(replay->use_data, &work->session, err))
 		return -1;
 	work->session.credentials = work->scratch.ctx->credentials;
 	return replay->accounts ? accounts_make(&work->session, true, err) : 0;
