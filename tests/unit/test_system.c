@@ -346,6 +346,37 @@ TEST(engine_files_move_to_the_subdirectories_that_the_options_name)
 	assert_int_equal(engine_files_place(&config, &options, copy, NULL), -1);
 }
 
+static bool is_there(const char *name)
+{
+	_cleanup_free_ char *path = str_printf("%s%s", root, name);
+	return path_exists(path) == PRESENCE_YES;
+}
+
+TEST(placing_goes_on_after_a_subdirectory_has_reached_the_data_directory)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_free_ char *copy = str_printf("%s/copy", root), *data = str_printf("%s/data", root);
+	config = (struct config){.datadir = data, .user = getpwuid(getuid())->pw_name, .group = getgrgid(getgid())->gr_name};
+	user_options_parse("--innodb-data-home-dir=innodb --innodb-undo-directory=undo", &options);
+	put("/data/innodb/ibdata1", "");
+	put("/copy/undo001/table.frm", "");
+	assert_int_equal(engine_files_place(&config, &options, copy, NULL), 0);
+	assert_false(is_there("/copy/innodb"));
+	assert_true(is_there("/copy/undo") && is_there("/copy/undo001/table.frm"));
+}
+
+TEST(the_copy_of_a_former_data_directory_gets_its_engine_files_at_the_top)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	_cleanup_free_ char *copy = str_printf("%s/copy", root);
+	config = (struct config){.datadir = (char *)"/var/lib/mysql"};
+	user_options_parse("--innodb-data-home-dir=innodb --innodb-log-group-home-dir=logs/redo --aria-log-dir-path=aria", &options);
+	put("/copy/innodb/ibdata1", "");
+	put("/copy/logs/redo/ib_logfile0", "");
+	assert_int_equal(engine_files_gather(&config, &options, copy, NULL), 0);
+	assert_true(is_there("/copy/ibdata1") && is_there("/copy/ib_logfile0"));
+}
+
 #define IN_ROOT(test) cmocka_unit_test_setup_teardown(test, root_make, root_remove)
 
 int main(void)
@@ -368,6 +399,8 @@ int main(void)
 	    IN_ROOT(control_groups_of_version_1_limit_what_can_be_spared),
 	    IN_ROOT(engine_files_outside_of_the_data_directory_are_found_and_no_copy_uses_them),
 	    IN_ROOT(engine_files_move_to_the_subdirectories_that_the_options_name),
+	    IN_ROOT(placing_goes_on_after_a_subdirectory_has_reached_the_data_directory),
+	    IN_ROOT(the_copy_of_a_former_data_directory_gets_its_engine_files_at_the_top),
 	    cmocka_unit_test(what_a_connection_has_sent_is_known_without_its_socket),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

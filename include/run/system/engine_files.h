@@ -27,5 +27,7 @@ void engine_files_arguments(const struct config *config, const struct user_optio
 /* Moves the files at the top of `dir` to the subdirectories that the options name for the data directory, which `dir` is to become. It
  * replaces nothing, and goes on where an earlier call was ended. */
 int engine_files_place(const struct config *config, const struct user_options *options, const char *dir, struct error *err);
+/* Does the opposite in the copy of a former data directory, so that it is like any other copy. */
+int engine_files_gather(const struct config *config, const struct user_options *options, const char *dir, struct error *err);
 
 #endif

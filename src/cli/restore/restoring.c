@@ -26,6 +26,7 @@
 #include "run/restore/workplace.h"
 #include "run/server/server_options.h"
 #include "run/storage/storage.h"
+#include "run/system/engine_files.h"
 
 enum {
 	FIRST_PATIENCE_MIN = 5, /* a wrong key or address looks like an outage */
@@ -183,6 +184,14 @@ static int archive_apply(struct restoring *restoring, const char *data, struct e
 	return rc;
 }
 
+static int kept_data_copy(struct restoring *restoring, const char *data, struct error *err)
+{
+	_cleanup_(user_options_clear) struct user_options options = {0};
+	if (server_options(restoring->ctx, &options, err) || kept_input_copy(restoring->job, data, restoring->uid, restoring->gid, err))
+		return -1;
+	return engine_files_gather(&restoring->ctx->config, &options, data, err);
+}
+
 static int attempt_run(struct restoring *restoring, const char *data, struct error *err)
 {
 	struct replay *replay = &restoring->replay;
@@ -198,9 +207,7 @@ static int attempt_run(struct restoring *restoring, const char *data, struct err
 		plan_clear(plan);
 		plan->from = gtid_set_parse(restoring->ctx->dialect->from.flavour, "");
 		plan->to = gtid_set_copy(plan->from);
-		if (kept_input_copy(restoring->job, data, restoring->uid, restoring->gid, err))
-			return -1;
-		return archive_apply(restoring, data, err);
+		return kept_data_copy(restoring, data, err) ? -1 : archive_apply(restoring, data, err);
 	}
 	if (program_transcript)
 		job_say("Unpacking the backup ...");

@@ -2,6 +2,7 @@
 
 #include <fnmatch.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/str.h"
 
@@ -109,7 +110,7 @@ const char *engine_files_elsewhere(const struct config *config, const struct use
 	return NULL;
 }
 
-/* A schema has its db.opt from CREATE DATABASE, and a .frm for each table. A directory that cannot be read may have them. */
+/* A schema has its db.opt from CREATE DATABASE, and a .frm or .ibd for each table. A directory that cannot be read may have them. */
 static bool may_be_schema(const char *datadir, const char *name)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", datadir, name);
@@ -117,7 +118,7 @@ static bool may_be_schema(const char *datadir, const char *name)
 	if (dir_list(path, &files, NULL))
 		return true;
 	for (size_t i = 0; i < files.count; i++)
-		if (fnmatch("@(db.opt|*.frm)", files.items[i], FNM_EXTMATCH) == 0)
+		if (fnmatch("@(db.opt|*.frm|*.ibd)", files.items[i], FNM_EXTMATCH) == 0)
 			return true;
 	return false;
 }
@@ -168,23 +169,50 @@ void engine_files_arguments(const struct config *config, const struct user_optio
 		names_add(arguments, data_files_argument(named));
 }
 
-static int place_fill(const struct config *config, const struct place *place, const char *dir, struct error *err)
+static int directory_provide(const struct config *config, const char *directory, struct error *err)
 {
-	_cleanup_free_ char *directory = str_printf("%s%s", dir, place->inside);
-	_cleanup_(names_clear) struct names names = {0};
 	uid_t uid;
 	gid_t gid;
-	if (account_ids(config->user, config->group, &uid, &gid, err) || dir_make(directory, 0700, uid, gid, err) ||
-	    dir_list(dir, &names, err))
+	if (path_exists(directory) == PRESENCE_YES)
+		return 0;
+	return account_ids(config->user, config->group, &uid, &gid, err) ? -1 : dir_make(directory, 0700, uid, gid, err);
+}
+
+/* Tells whether a directory's entry is one of a place's files. A schema may have such a name too. */
+static bool belongs_to(const struct place *place, const char *path)
+{
+	struct stat st;
+	if (fnmatch(place->pattern, basename(path), FNM_EXTMATCH) != 0)
+		return false;
+	return *basename(path) == '#' || lstat(path, &st) != 0 || !S_ISDIR(st.st_mode);
+}
+
+/* Moves a place's files from one directory to another, which it makes if there are any. It replaces nothing. */
+static int place_move(const struct config *config, const struct place *place, const char *source, const char *target, struct error *err)
+{
+	_cleanup_(names_clear) struct names names = {0};
+	if (dir_list(source, &names, err))
 		return -1;
 	for (size_t i = 0; i < names.count; i++) {
-		if (fnmatch(place->pattern, names.items[i], FNM_EXTMATCH) != 0)
+		_cleanup_free_ char *from = str_printf("%s/%s", source, names.items[i]), *to = str_printf("%s/%s", target, names.items[i]);
+		if (!belongs_to(place, from))
 			continue;
-		_cleanup_free_ char *from = str_printf("%s/%s", dir, names.items[i]), *to = str_printf("%s/%s", directory, names.items[i]);
+		if (directory_provide(config, target, err))
+			return -1;
 		if (path_exists(to) != PRESENCE_NO || !file_claim(from, to))
-			return error_set(err, OCF_ERR_GENERIC, "%s cannot be moved to %s, where %s wants it", from, directory,
-					 place->option);
+			return error_set(err, OCF_ERR_GENERIC, "%s cannot be moved to %s, for %s", from, target, place->option);
 	}
+	return 0;
+}
+
+/* The server needs a place's directory even if it is empty. An earlier call may have made it, and it may be in the data directory by now. */
+static int place_fill(const struct config *config, const struct place *place, const char *dir, struct error *err)
+{
+	_cleanup_free_ char *directory = str_printf("%s%s", dir, place->inside), *placed = str_printf("%s%s", config->datadir, place->inside);
+	if (place_move(config, place, dir, directory, err))
+		return -1;
+	if (path_exists(placed) != PRESENCE_YES && directory_provide(config, directory, err))
+		return -1;
 	return dir_sync_all(dir, err);
 }
 
@@ -194,5 +222,18 @@ int engine_files_place(const struct config *config, const struct user_options *o
 	for (size_t i = 0; i < places.count; i++)
 		if (!str_empty(places.items[i].inside) && place_fill(config, &places.items[i], dir, err))
 			return -1;
+	return 0;
+}
+
+int engine_files_gather(const struct config *config, const struct user_options *options, const char *dir, struct error *err)
+{
+	_cleanup_(places_clear) struct places places = places_find(config, options);
+	for (const struct place *place = places.items; place < places.items + places.count; place++) {
+		if (str_empty(place->inside))
+			continue;
+		_cleanup_free_ char *directory = str_printf("%s%s", dir, place->inside);
+		if (path_exists(directory) != PRESENCE_NO && place_move(config, place, directory, dir, err))
+			return -1;
+	}
 	return 0;
 }

@@ -93,6 +93,13 @@ def restored_inside(lab):
     expect_in_place(lab, lab.inside)
 
 
+def kept_inside(lab):
+    """The restore of the cluster has kept the old data, with its subdirectories."""
+    kept = lab.node(lab.inside).run(f"find {DATADIR}/.systole-damaged -name ibdata1", check=True).stdout.split()[-1].removesuffix("/innodb/ibdata1")
+    with beside(lab, lab.inside, kept):
+        expect_rows({int(row[0]) for row in beside_sql(lab, lab.inside, "SELECT id FROM lab.writes")}, set(lab.rows(lab.primary())), "the kept data")
+
+
 def elsewhere(lab):
     """A copy cannot replace a redo log outside of the data directory. A backup can read it."""
     primary = wait_whole(lab)
@@ -115,4 +122,5 @@ TESTS = [("the option file repeats the data directory: backup, verification and 
          ("a system tablespace in a subdirectory is not taken for damaged", pages_inside),
          ("a node with engine files in subdirectories is rebuilt", rebuilt_inside),
          ("the cluster is restored on such nodes", restored_inside),
+         ("the data that this has kept can be opened", kept_inside),
          ("a redo log elsewhere is named beforehand, and does not forbid a backup", elsewhere)]
