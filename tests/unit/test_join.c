@@ -210,7 +210,7 @@ static void rounds_try(void)
 		flavour = i % 2 ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
 		const uint64_t last = round_fill(wanted);
 		const size_t most = 1 + draw(12);
-		_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, most);
+		_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, most, i);
 		assert_in_range(lanes.count, last ? 1 : 0, last ? most : 0);
 		for (size_t lane = 0; lane < lanes.count; lane++) {
 			lane_read(&lanes.items[lane], spoils ? NULL : &found);
@@ -243,7 +243,7 @@ static void independent_tables_get_a_lane_each(void **state)
 		change(names[i % TABLES], i, 0, false);
 		assert_true(commit());
 	}
-	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, LANES_MAX);
+	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, LANES_MAX, 0);
 	assert_int_equal(lanes.count, 4);
 }
 

@@ -48,9 +48,12 @@
 					"WHERE referenced_table_name IS NOT NULL AND ordinal_position = 1",                              \
 	[STATEMENT_REPLAY_PLAIN] = "SELECT table_schema AS db, table_name AS name, engine = 'InnoDB' AND table_type = 'BASE TABLE' AND " \
 				   "table_schema <> 'mysql' AS plain FROM information_schema.tables WHERE " OF_STORED_SCHEMAS,           \
-	[STATEMENT_REPLAY_INDEXES] = "SELECT table_schema AS db, table_name AS name, index_name = 'PRIMARY' AS is_primary "              \
-				     "FROM information_schema.statistics WHERE seq_in_index = 1 AND " OF_STORED_SCHEMAS                  \
-				     " AND (index_name = 'PRIMARY' OR index_type NOT IN ('BTREE', 'HASH'))",                             \
+	[STATEMENT_REPLAY_INDEXES] =                                                                                                     \
+	    "SELECT table_schema AS db, table_name AS name, IF(index_name = 'PRIMARY', 'PRIMARY', index_type) AS kind "                  \
+	    "FROM information_schema.statistics WHERE seq_in_index = 1 AND " OF_STORED_SCHEMAS                                           \
+	    " AND (index_name = 'PRIMARY' OR index_type <> 'BTREE')",                                                                    \
+	[STATEMENT_REPLAY_VIRTUAL] = "SELECT table_schema AS db, table_name AS name FROM information_schema.columns "                    \
+				     "WHERE extra LIKE '%VIRTUAL%' AND " OF_STORED_SCHEMAS,                                              \
 	[STATEMENT_REPLAY_UNUSUAL] = "SHOW GLOBAL VARIABLES WHERE (variable_name, value) NOT IN (('slave_exec_mode', 'STRICT'), "        \
 				     "('slave_skip_errors', 'OFF'), ('slave_run_triggers_for_rbr', 'NO')) AND variable_name IN "         \
 				     "('slave_exec_mode', 'slave_skip_errors', 'slave_run_triggers_for_rbr') OR "                        \

@@ -11,6 +11,7 @@ struct grouped_table {
 	struct table table;
 	bool is_plain; /* an InnoDB table whose rows do not depend on when, or in which transaction, they are written */
 	bool has_primary_key;
+	bool has_virtual_column;
 	size_t group;
 };
 
@@ -25,8 +26,9 @@ void table_groups_add(struct table_groups *groups, const char *schema, const cha
 void table_groups_sort(struct table_groups *groups);
 /* Returns the table of exactly this name, or NULL. */
 struct grouped_table *table_groups_find(const struct table_groups *groups, const char *schema, const char *name);
-/* Unites the groups of two tables that a foreign key connects. Either may be NULL, if it was not found. */
-void table_groups_link(struct table_groups *groups, const struct grouped_table *child, const struct grouped_table *parent);
+/* Unites the groups of two tables that a foreign key connects. Either may be NULL, if it was not found. A child with a virtual column is not
+ * plain: MariaDB opens children only for the kind of a statement's first change, and crashes if a later one cascades to such a child. */
+void table_groups_link(struct table_groups *groups, struct grouped_table *child, const struct grouped_table *parent);
 /* Gives the tables of a group one number. They stay plain only if all of them are, because a cascade may reach any. After a loose key, all
  * tables are one group: the server may know the missing table by another spelling. */
 void table_groups_settle(struct table_groups *groups);

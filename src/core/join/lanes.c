@@ -204,15 +204,14 @@ static size_t least(size_t a, size_t b)
 	return a < b ? a : b;
 }
 
-struct lanes lanes_make(const struct round *round, size_t most)
+struct lanes lanes_make(const struct round *round, size_t most, uint32_t serial)
 {
 	if (!round->member_count)
 		return (struct lanes){0};
 	_cleanup_(layout_clear) struct layout layout = layout_make(round);
 	struct lanes lanes = {.count = least(least(most, LANES_MAX), least(layout.chain_count, round->member_count))};
 	const size_t first_member = round->member_count - lanes.count;
-	/* No server's own commit ids come near this bit, and the next round has another sequence number. */
-	const uint64_t commit_id = UINT64_C(1) << 62 | round->last_members[first_member % LANES_MAX].gtid.sequence;
+	const uint64_t commit_id = UINT64_C(1) << 62 | serial; /* no server's own ids come near that bit */
 	chains_deal(&layout, lanes.count);
 	for (size_t lane = 0; lane < lanes.count; lane++) {
 		const struct round_member *member = &round->last_members[(first_member + lane) % LANES_MAX];

@@ -47,8 +47,10 @@ static size_t root_find(struct table_groups *groups, size_t index)
 	return index;
 }
 
-void table_groups_link(struct table_groups *groups, const struct grouped_table *child, const struct grouped_table *parent)
+void table_groups_link(struct table_groups *groups, struct grouped_table *child, const struct grouped_table *parent)
 {
+	if (child && child->has_virtual_column)
+		child->is_plain = false;
 	if (!child || !parent) {
 		groups->has_loose_key = true;
 		return;

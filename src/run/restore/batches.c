@@ -174,7 +174,7 @@ static int staged_extend(struct feed *feed, const struct binlog_gtid *gtid, stru
 /* Ends the round, if there is one, and stages its lanes. MySQL's stand between two rotations. */
 static int round_stage(struct feed *feed, struct error *err)
 {
-	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&feed->joining.round, feed->joining.lanes);
+	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&feed->joining.round, feed->joining.lanes, (uint32_t)feed->staged.count);
 	if (!lanes.count)
 		return 0;
 	round_clear(&feed->joining.round);

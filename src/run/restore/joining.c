@@ -46,24 +46,40 @@ static struct grouped_table *table_of_row(const struct table_groups *groups, con
 	return table_groups_find(groups, sql_value(rows, row, "db"), sql_value(rows, row, "name"));
 }
 
-/* A table with a special index is not plain. A FULLTEXT index, for one, loses a row that one statement changes several times. */
+/* Notes primary keys, and MariaDB's long unique keys, which have a hidden virtual column. With any other special index a table is not plain.
+ * A FULLTEXT index, for one, loses a row that one statement changes several times. */
 static void indexes_note(struct table_groups *groups, const struct sql_rows *indexes)
 {
 	for (size_t i = 0; i < indexes->rows; i++) {
 		struct grouped_table *table = table_of_row(groups, indexes, i);
-		if (table && str_equal(sql_value(indexes, i, "is_primary"), "1"))
+		const char *kind = sql_value(indexes, i, "kind");
+		if (!table)
+			continue;
+		if (str_equal(kind, "PRIMARY"))
 			table->has_primary_key = true;
-		else if (table)
+		else if (str_equal(kind, "HASH"))
+			table->has_virtual_column = true;
+		else
 			table->is_plain = false;
+	}
+}
+
+static void virtual_columns_note(struct table_groups *groups, const struct sql_rows *columns)
+{
+	for (size_t i = 0; i < columns->rows; i++) {
+		struct grouped_table *table = table_of_row(groups, columns, i);
+		if (table)
+			table->has_virtual_column = true;
 	}
 }
 
 int joining_read_tables(struct joining *joining, struct context *session, struct error *err)
 {
-	_cleanup_(sql_rows_clear) struct sql_rows tables = {0}, indexes = {0}, keys = {0};
+	_cleanup_(sql_rows_clear) struct sql_rows tables = {0}, indexes = {0}, columns = {0}, keys = {0};
 	struct table_groups *groups = &joining->groups;
 	if (context_query(session, session->sql, STATEMENT_REPLAY_PLAIN, &tables, err, NULL) != SQL_OK ||
 	    context_query(session, session->sql, STATEMENT_REPLAY_INDEXES, &indexes, err, NULL) != SQL_OK ||
+	    context_query(session, session->sql, STATEMENT_REPLAY_VIRTUAL, &columns, err, NULL) != SQL_OK ||
 	    context_query(session, session->sql, STATEMENT_REPLAY_REFERENCES, &keys, err, NULL) != SQL_OK)
 		return -1;
 	table_groups_clear(groups);
@@ -72,6 +88,7 @@ int joining_read_tables(struct joining *joining, struct context *session, struct
 				 str_equal(sql_value(&tables, i, "plain"), "1"));
 	table_groups_sort(groups);
 	indexes_note(groups, &indexes);
+	virtual_columns_note(groups, &columns);
 	for (size_t i = 0; i < keys.rows; i++)
 		table_groups_link(groups, table_of_row(groups, &keys, i),
 				  table_groups_find(groups, sql_value(&keys, i, "parent_db"), sql_value(&keys, i, "parent")));

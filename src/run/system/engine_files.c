@@ -208,7 +208,8 @@ static int place_move(const struct config *config, const struct place *place, co
 /* The server needs a place's directory even if it is empty. An earlier call may have made it, and it may be in the data directory by now. */
 static int place_fill(const struct config *config, const struct place *place, const char *dir, struct error *err)
 {
-	_cleanup_free_ char *directory = str_printf("%s%s", dir, place->inside), *placed = str_printf("%s%s", config->datadir, place->inside);
+	_cleanup_free_ char *directory = str_printf("%s%s", dir, place->inside),
+			    *placed = str_printf("%s%s", config->datadir, place->inside);
 	if (place_move(config, place, dir, directory, err))
 		return -1;
 	if (path_exists(placed) != PRESENCE_YES && directory_provide(config, directory, err))

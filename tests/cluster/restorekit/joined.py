@@ -166,6 +166,22 @@ def failure_named(lab):
         check_law(beside_sql(lab, 1, "SELECT n, (SELECT COUNT(*) FROM failing.large) FROM failing.small") == [["3000", "3000"]], "the way on gives other data")
 
 
+def cascades_to_virtual_columns(lab):
+    """In one statement that begins with an UPDATE, such a cascade crashes MariaDB."""
+    long_key = "words TEXT, UNIQUE (words)" if lab.flavour.name == "mariadb" else "words TEXT"
+    children = {"shown": "twice INT AS (id * 2) VIRTUAL, KEY (twice)", "hashed": long_key}
+    for name, columns in children.items():
+        lab.sql(1, f"CREATE DATABASE {name}; USE {name}; CREATE TABLE parent (id INT PRIMARY KEY, n INT); INSERT INTO parent VALUES (0, 0);"
+                   f"CREATE TABLE child (id INT PRIMARY KEY, parent INT, {columns}, FOREIGN KEY (parent) REFERENCES parent (id) ON DELETE CASCADE)")
+    back_up(lab)
+    for name in children:
+        lab.sql(1, f"USE {name};" + 500 * "BEGIN; UPDATE parent SET n = n + 1; INSERT INTO parent VALUES (1, 0); INSERT INTO child (id, parent) VALUES (1, 1); "
+                                          "DELETE FROM parent WHERE id = 1; COMMIT;", timeout=120)
+    with beside(lab, 1, "--latest") as said:
+        check("Beginning again" not in said, said)
+        expect_same(values(lab, list(children), socket=BESIDE + "/socket"), values(lab, list(children)), "the restore and the primary differ")
+
+
 def killed_in_rounds(lab):
     """The lane of the small table commits long before the other, or waits for it, so many kills leave half a round."""
     two_tables(lab, "killed")
@@ -187,6 +203,7 @@ def killed_in_rounds(lab):
 
 def tests(seed: int):
     return [("a failure among joined transactions names its transaction", failure_named),
+            ("cascades to tables with virtual columns do not fail", cascades_to_virtual_columns),
             ("a restore goes on exactly after kills within rounds", killed_in_rounds),
             (RANDOM, random_workload(seed)),
             (CHECKSUMS, checksums_change)]
