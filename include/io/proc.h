@@ -95,6 +95,8 @@ struct proc_helper {
 	/* Asked every few seconds; -1: it is killed, and err says why. NULL: nobody is asked. */
 	int (*watch)(void *data, const struct proc *helper, struct error *err);
 	uint64_t watch_ms; /* if it is to be asked more often */
+	/* Of the first helper of a pipe: called when that has succeeded, and may write more to its output. NULL: nothing follows. */
+	int (*append)(void *data, int output, struct error *err);
 	void *data;
 	const struct isolation *isolation; /* NULL: it sees the machine as it is */
 	bool site;			   /* it also gets the variables of io/files_environment.h */

@@ -43,6 +43,7 @@ TABLE = {
         "restore-mariadb/verification restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/obstacles restore-mysql80/undo restore-mariadb",
     "src/core/join/ src/run/restore/joining src/run/restore/batches src/run/restore/relay_files":
         "restore-mariadb/joined restore-mariadb/bad-hour restore-mariadb/one-table restore-mysql84/joined restore-mysql57/joined",
+    "src/run/provision/reader": "restore-mariadb/foreign restore-mariadb/mariadb-backup",
     "src/cli/find/": "restore-mariadb/series restore-mariadb/undo restore-mariadb/month restore-mysql80/series",
     "src/run/restore/ src/cli/restore/": "restore-mariadb/undo restore-mariadb/bad-hour restore-mariadb/one-table restore-mariadb/obstacles restore-mariadb/story restore-mysql80/undo restore-mariadb",
     "src/run/tls/ src/core/tls/": "tls-mariadb tls-mysql84 tls-mysql57",

@@ -126,17 +126,14 @@ static enum sql_outcome fake_query(struct context *ctx, struct sql *sql, enum st
 }
 
 /* In place of the node's own backup program. */
-int files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
+struct gtid_set *files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
 {
-	_cleanup_free_ char *data = in_dir("data"), *note = notes ? str_printf("%s/mariadb_backup_info", notes) : NULL;
+	_cleanup_free_ char *data = in_dir("data");
 	char *const from[] = {(char *)(breaks ? "/bin/false" : "/bin/cat"), data, NULL};
 	const struct proc_helper reader = {.argv = from, .input = -1};
 	assert_string_equal(ctx->config.instance.node, "node2");
 	assert_non_null(notes);
-	if (dir_make(notes, 0700, 0, 0, err) ||
-	    file_write(note, "binlog_pos = filename 'b.000001', position '759', GTID of the last change '" POSITION "'\n", 0600, err))
-		return -1;
-	return proc_help_pipe(&reader, writer, clock_now_ms() + 20000, err);
+	return proc_help_pipe(&reader, writer, clock_now_ms() + 20000, err) ? NULL : gtid_set_parse(GTID_FLAVOUR_MARIADB, POSITION);
 }
 
 /* --- The two nodes --- */

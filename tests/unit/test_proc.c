@@ -267,6 +267,28 @@ static void a_sender_that_says_nothing_does_not_outlive_its_receiver_s_failure(v
 	assert_true(clock_now_ms() - start < 20000);
 }
 
+static int word_append(void *word, int output, struct error *err)
+{
+	if (!word)
+		return error_set(err, OCF_ERR_GENERIC, "there is nothing to append");
+	return write(output, word, strlen(word)) > 0 ? 0 : -1;
+}
+
+static void what_is_appended_follows_the_sender_and_its_failure_is_the_pipe_s(void **state)
+{
+	static char word[] = "more\n";
+	const char *from_argv[] = {"/bin/echo", "-n", "data ", NULL}, *to_argv[] = {"/bin/grep", "-x", "data more", NULL};
+	struct proc_helper from = {.argv = ARGV(from_argv), .uid = geteuid(), .gid = getegid(), .input = -1, .append = word_append};
+	const struct proc_helper to = {.argv = ARGV(to_argv), .uid = geteuid(), .gid = getegid(), .input = -1};
+	struct error err = {0};
+
+	(void)state;
+	assert_int_equal(proc_help_pipe(&from, &to, in_ms(5000), &err), -1);
+	assert_string_equal(err.sentence, "there is nothing to append");
+	from.data = word;
+	assert_int_equal(proc_help_pipe(&from, &to, in_ms(5000), &err), 0);
+}
+
 static void a_receiver_may_write_where_it_is_told_to(void **state)
 {
 	_cleanup_free_ char *path = in_dir("written"), *text = NULL;
@@ -764,6 +786,7 @@ int main(void)
 	    cmocka_unit_test(an_unprivileged_call_has_the_groups_of_its_user),
 	    cmocka_unit_test(a_secret_is_in_no_argument),
 	    cmocka_unit_test(a_pipe_succeeds_only_when_both_ends_do),
+	    cmocka_unit_test(what_is_appended_follows_the_sender_and_its_failure_is_the_pipe_s),
 	    cmocka_unit_test(a_helper_ends_when_whoever_watches_it_has_enough),
 	    cmocka_unit_test(a_sender_that_says_nothing_does_not_outlive_its_receiver_s_failure),
 	    cmocka_unit_test(a_receiver_may_write_where_it_is_told_to),

@@ -113,6 +113,7 @@ enum statement {
 	STATEMENT_APPLIER, /* id of the applier's thread, for KILL; NULL where it can always be stopped */
 	STATEMENT_FORGET_SOURCE,
 	STATEMENT_CLEAR_FILTERS, /* of the cluster's own channel; NULL where all channels share them */
+	STATEMENT_COPY_ORIGINS,	 /* one row: logged, applied: two lists of GTIDs; own: the server_id. MariaDB */
 	STATEMENT_COMMITTED,	/* one row: counted, committed: two positions; NULL where a server ends when they could differ */
 	STATEMENT_EPOCH_BEGIN,	/* found: the first GTID of the newest epoch, if its marker has it; NULL as for the one before */
 	STATEMENT_POSITION,	/* one row: position: up to where it has replicated; NULL where its set says it */

@@ -21,6 +21,7 @@ char *option_file(const char *first, const char *user, const char *password);
 #define ANY_SERVER "[client]\nloose-ssl-verify-server-cert=0\n"
 
 /* The files themselves, as the donor's backup program reads them. */
+#define COPY_AMENDMENT "systole_binlog_info"   /* replaces the next file if the backup program has noted too early a position */
 #define COPY_INFO "mariadb_backup_binlog_info" /* in the copy: where it was taken, in the last column */
 #ifndef CHANNEL_PROGRAM			       /* a test has one that is not installed */
 #define CHANNEL_PROGRAM SYSTOLE_MODULEDIR "/channel"

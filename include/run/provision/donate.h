@@ -7,8 +7,6 @@
 #include "io/proc.h"
 #include "run/node/context.h"
 
-/* As files_read(), and where the copy was taken; NULL, with the reason, when there is none. */
-struct gtid_set *files_read_noted(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err);
 /* Certificate and key of this copy, as a secret for the channel, and its fingerprint. The caller frees. */
 int channel_identity(char **ret_identity, char **ret_fingerprint, struct error *err);
 /* Private attributes of both sides: a list of fields. */

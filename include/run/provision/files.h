@@ -20,7 +20,7 @@ int files_from(struct context *ctx, const struct peer_facts *donor, uint64_t byt
 uint64_t copy_counted(const struct context *ctx); /* bytes that have come in so far */
 /* Where the copy is made: beside the data, in the same file system. Empty once the copy is in place; else what an attempt has left. */
 int copy_dir_remove(const struct context *ctx, struct error *err);
-/* As files_read_noted(), of another node, whose agent reads them. They come in by a port that is free here, for this node's server runs on. */
+/* As files_read(), of another node, whose agent reads them. They come in by a port that is free here, for this node's server runs on. */
 struct gtid_set *files_fetch(struct context *ctx, const struct peer_facts *donor, const struct proc_helper *writer, struct error *err);
 /* What has come into this directory becomes that of a server. programs NULL: it is one already. Returns where the copy was taken, or NULL. */
 struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid,

@@ -3,11 +3,12 @@
 #define SYSTOLE_RUN_PROVISION_READER_H
 
 #include "base/error.h"
+#include "core/binlog/gtid.h"
 #include "io/proc.h"
 #include "run/node/context.h"
 
-/* The files of this node, as its backup program streams them to the writer. notes: a directory which is made, and in which that program
- * says where the copy was taken; NULL: not asked for. */
-int files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err);
+/* Streams the files of this node to the writer, and returns where the copy was taken; NULL on failure. The caller frees. `notes` is a
+ * directory that is made anew for the backup program. */
+struct gtid_set *files_read(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err);
 
 #endif

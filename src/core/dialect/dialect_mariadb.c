@@ -156,6 +156,8 @@ const struct dialect dialect_mariadb_105 = {
 					"GLOBAL replicate_wild_ignore_table = ''",
 	    [STATEMENT_SET_POSITION] = "SET GLOBAL gtid_slave_pos = {set}",
 	    [STATEMENT_CHECKPOINT] = "SHOW GLOBAL STATUS LIKE 'Innodb_lsn_%'",
+	    [STATEMENT_COPY_ORIGINS] =
+		"SELECT @@GLOBAL.gtid_binlog_state AS logged, @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.server_id AS own",
 	    [STATEMENT_COMMITTED] = "SELECT CONCAT_WS(',', NULLIF(@@GLOBAL.gtid_binlog_state, ''), NULLIF(@@GLOBAL.gtid_slave_pos, '')) "
 				    "AS counted, @@GLOBAL.gtid_current_pos AS committed",
 	    [STATEMENT_EPOCH_BEGIN] = "SELECT SUBSTRING_INDEX(SUBSTRING(reason, 6), ' ', 1) AS found FROM systole.mark "

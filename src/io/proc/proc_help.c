@@ -31,18 +31,21 @@ struct run {
 	struct child child;
 	int pidfd; /* -1: this kernel has none, and its end is looked for */
 	struct capture out, err;
-	bool ended;
+	bool ended, has_failed_to_append;
 	int status;
 	unsigned int remote_port; /* until its connection is watched */
 	const struct proc_helper *helper;
 	uint64_t watched_ms;
-	struct error given_up; /* by whoever watches it */
+	struct error given_up; /* by whoever watches it, or appends to it */
+	int output;	       /* its pipe, while that is kept open for appending; 0: it is not */
 };
 
 static void run_clear(struct run *run)
 {
 	if (run->child.pid > 0 && !run->ended)
 		child_kill(&run->child);
+	if (run->output)
+		close(run->output);
 	fd_closep(&run->pidfd);
 	fd_closep(&run->out.fd);
 	fd_closep(&run->err.fd);
@@ -239,7 +242,18 @@ static int runs_tend(struct run *runs, size_t count, uint64_t left_ms)
 
 static bool run_failed(const struct run *run)
 {
-	return !WIFEXITED(run->status) || WEXITSTATUS(run->status) != 0;
+	return !WIFEXITED(run->status) || WEXITSTATUS(run->status) != 0 || run->has_failed_to_append;
+}
+
+/* Lets the caller append to the output of a helper that has ended, and then closes that. */
+static void run_append(struct run *run)
+{
+	if (!run->output)
+		return;
+	if (!run_failed(run))
+		run->has_failed_to_append = run->helper->append(run->helper->data, run->output, &run->given_up) != 0;
+	close(run->output);
+	run->output = 0;
 }
 
 #define ORPHAN_MS 5000 /* for a sender whose receiver has failed */
@@ -277,8 +291,10 @@ static int runs_wait(struct run *runs, size_t count, uint64_t deadline_ms)
 				continue;
 			capture_read(&runs[i].out);
 			capture_read(&runs[i].err);
-			if (child_has_ended(&runs[i].child))
-				run_reap(&runs[i]);
+			if (!child_has_ended(&runs[i].child))
+				continue;
+			run_reap(&runs[i]);
+			run_append(&runs[i]);
 		}
 	}
 }
@@ -456,6 +472,10 @@ static int runs_start(struct run *runs, const struct proc_helper *helpers, size_
 		output = writer;
 		if (rc < 0)
 			return -1;
+	}
+	if (helpers[0].append) {
+		runs[0].output = writer;
+		writer = -1;
 	}
 	return run_start(&runs[0], &helpers[0], helpers[0].input, output, deadline_ms, err);
 }

@@ -29,10 +29,10 @@
 #include "run/provision/aside.h"
 #include "run/provision/copy.h"
 #include "run/provision/copy_check.h"
-#include "run/provision/donate.h"
 #include "run/provision/dump.h"
 #include "run/provision/files.h"
 #include "run/provision/keyring.h"
+#include "run/provision/reader.h"
 #include "run/provision/scratch_server.h"
 #include "run/server/datadir.h"
 #include "run/server/initialise.h"
@@ -98,8 +98,7 @@ static struct gtid_set *backup_files(struct context *ctx, const struct backup_or
 	}
 	if (copy_check(ctx, donor, COPY_FILES, err))
 		return NULL;
-	return order->here ? files_read_noted(ctx, note_path(ctx, NOTE_BACKUP_NOTES_DIR), writer, err)
-			   : files_fetch(ctx, donor, writer, err);
+	return order->here ? files_read(ctx, note_path(ctx, NOTE_BACKUP_NOTES_DIR), writer, err) : files_fetch(ctx, donor, writer, err);
 }
 
 /* The last line: all programs have ended well. */

@@ -125,10 +125,9 @@ static int send_files(struct context *ctx, const struct fields *order, const cha
 	_cleanup_(rate_watch_clear) struct rate_watch watch = {.ctx = ctx};
 	if (ctx->config.provision_rate)
 		rate_watch_attach(&watch, &writer);
-	if (!str_equal(fields_get(order, "position"), "wanted"))
-		return files_read(ctx, NULL, &writer, err);
-	_cleanup_gtid_ struct gtid_set *set = files_read_noted(ctx, ctx->donor_notes_dir, &writer, err);
-	*ret_position = gtid_set_format(set);
+	_cleanup_gtid_ struct gtid_set *set = files_read(ctx, ctx->donor_notes_dir, &writer, err);
+	if (str_equal(fields_get(order, "position"), "wanted"))
+		*ret_position = gtid_set_format(set);
 	return set ? 0 : -1;
 }
 
@@ -236,32 +235,4 @@ int donate(struct context *ctx, struct error *err)
 	context_disconnect(ctx); /* a connection is not shared with a child */
 	cluster_close();
 	return proc_detach(ctx->donor_marker, ctx->worker_log, donor_main, ctx, err);
-}
-
-/* "binlog_pos = filename 'b.000001', position '759', GTID of the last change '0-3-3'" */
-static struct gtid_set *position_noted(const struct context *ctx, const char *notes, struct error *err)
-{
-	static const char *const names[] = {"xtrabackup_info", "mariadb_backup_info"};
-	static const char before[] = "GTID of the last change '";
-	_cleanup_free_ char *text = NULL;
-	for (size_t i = 0; !text && i < ARRAY_LENGTH(names); i++) {
-		_cleanup_free_ char *path = str_printf("%s/%s", notes, names[i]);
-		if (file_read(path, BACKUP_END_MAX, &text, err))
-			return NULL;
-	}
-	const char *at = text ? strstr(text, before) : NULL;
-	_cleanup_free_ char *position = at ? str_ndup(at + strlen(before), strcspn(at + strlen(before), "'")) : NULL;
-	struct gtid_set *set = gtid_set_parse(ctx->dialect->from.flavour, position);
-	if (set && !gtid_set_empty(set))
-		return set;
-	gtid_set_free(set);
-	error_set(err, OCF_ERR_GENERIC, "the backup program does not say where the copy was taken");
-	return NULL;
-}
-
-struct gtid_set *files_read_noted(struct context *ctx, const char *notes, const struct proc_helper *writer, struct error *err)
-{
-	if (store_remove_tree(notes, err) || files_read(ctx, notes, writer, err))
-		return NULL;
-	return position_noted(ctx, notes, err);
 }

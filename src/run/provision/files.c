@@ -268,10 +268,19 @@ static struct gtid_set *position_read(const struct context *ctx, const char *dir
 	return set;
 }
 
+/* Puts the donor's amendment, if there is one, in the place of the backup program's note. */
+static int amendment_apply(const char *dir, struct error *err)
+{
+	_cleanup_free_ char *amendment = str_printf("%s/" COPY_AMENDMENT, dir), *note = str_printf("%s/" COPY_INFO, dir);
+	if (path_exists(amendment) == PRESENCE_NO || file_claim(amendment, note))
+		return 0;
+	return error_set(err, OCF_ERR_GENERIC, "%s cannot be renamed", amendment);
+}
+
 struct gtid_set *files_finish(struct context *ctx, const char *dir, const struct copy_programs *programs, uid_t uid, gid_t gid,
 			      struct error *err)
 {
-	if (programs && (places_forget(dir, uid, gid, err) || prepare(ctx, dir, programs, uid, gid, err)))
+	if (programs && (places_forget(dir, uid, gid, err) || prepare(ctx, dir, programs, uid, gid, err) || amendment_apply(dir, err)))
 		return NULL;
 	/* Most copies have none, and start all the same. */
 	struct error why;
