@@ -139,7 +139,7 @@ IN_LABS = [
     *on("mariadb mysql57 mysql84", "copies-limits", "a table is restored within the primary's limits", suite("cluster/copies", *parts("limits")), 4),
     *on("mariadb mysql57 mysql84", "copies-large", "thousands of tables, long values and large indexes, in each way of copying and restoring",
         suite("cluster/copies", *parts("large")), 12),
-    *on("mariadb", "copies-sizes", "the size of a donor that has just started", suite("cluster/copies", *parts("sizes")), 6),
+    *on("mariadb", "copies-sizes", "the size of a donor that has just started, and dumps with the last release", suite("cluster/copies", *parts("sizes releases")), 6),
     *on("mariadb", "copies-donors", "dumps of an older series, and by an ed25519 account", suite("cluster/copies", *parts("donors")), 2),
     *on("mariadb mysql57 mysql84", "copies-site", "and at a second site", suite("cluster/copies", *parts("site")), 3, labs=2),
     *on("mariadb mysql", "switchover", "planned moves of the primary, and who may become one", suite("cluster/switchover", "--switchovers", "5"), 9),
