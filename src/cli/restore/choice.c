@@ -51,8 +51,6 @@ static int target_take(struct restoring *restoring, const struct request *reques
 	if (request->before && !target->before)
 		return error_set(err, OCF_ERR_ARGS, "--before takes the GTID of one transaction, such as %s. To look for it: systole find",
 				 flavour == GTID_FLAVOUR_MARIADB ? "0-1-42" : "UUID:42");
-	if (request->until && (flavour == GTID_FLAVOUR_MARIADB || restoring->ctx->dialect->from.major < 8))
-		job_say("This server logs no time of commit, so a statement that was running then may be included. --before is exact.");
 	if (source_history(request, &target->history, err) || (request->until && time_take(request->until, &target->until_s, err)) ||
 	    (request->backup && moment_parse(request->backup, clock_wall_s(), &target->backup_s, err)))
 		return -1;

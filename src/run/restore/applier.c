@@ -4,15 +4,39 @@
 
 #include "base/server_error.h"
 #include "core/dialect/dialect.h"
+#include "io/clock.h"
 #include "io/sql.h"
 
 #define FAILED_TRANSACTION "transaction '" /* in the error of a parallel applier of MySQL */
+
+enum {
+	LOCK_WAIT_TIMEOUT = 1205, /* the server's error */
+	PURGE_WAIT_MS = 600000,
+	RETRY_MS = 20,
+};
+
+/* MariaDB empties its table of positions for this, which InnoDB refuses while a round of its purge has that table open. So the statement
+ * is spared where the server has the position already, and is repeated otherwise. */
+static int mariadb_position_set(struct context *session, const char *position, struct error *err)
+{
+	_cleanup_(sql_rows_clear) struct sql_rows rows = {0};
+	if (context_query(session, session->sql, STATEMENT_POSITION, &rows, err, NULL) != SQL_OK)
+		return -1;
+	if (str_equal(sql_value(&rows, 0, "position"), position))
+		return 0;
+	for (const uint64_t deadline_ms = clock_now_ms() + PURGE_WAIT_MS;; clock_pause_ms(RETRY_MS)) {
+		if (context_run(session, session->sql, STATEMENT_SET_POSITION, err, "set", position, NULL) == SQL_OK)
+			return 0;
+		if (sql_errno(session->sql) != LOCK_WAIT_TIMEOUT || !clock_left_ms(deadline_ms))
+			return -1;
+	}
+}
 
 int applier_position_set(struct context *session, const struct gtid_set *position, struct error *err)
 {
 	_cleanup_free_ char *text = gtid_set_position(position);
 	if (dialect_statement(session->dialect, STATEMENT_SET_POSITION))
-		return context_do(session, STATEMENT_SET_POSITION, err, "set", text, NULL);
+		return mariadb_position_set(session, text, err);
 	if (context_do(session, STATEMENT_RESET_BINLOG, err, NULL))
 		return -1;
 	return context_do(session, STATEMENT_SET_BINLOG_STATE, err, "set", text, NULL);

@@ -11,6 +11,7 @@ import time
 from suite import check, check_law
 from commandkit.ask import plain
 from labkit import all_types, build
+from labkit.resources import LAB_CNF
 from upkeepkit.command import ends
 
 from . import bad_hour
@@ -185,14 +186,17 @@ def cascades_to_virtual_columns(lab):
 def killed_in_rounds(lab):
     """The lane of the small table commits long before the other, or waits for it, so many kills leave half a round."""
     two_tables(lab, "killed")
-    lab.sql(1, "CALL killed.work(60000)", timeout=600)
+    lab.sql(1, "CALL killed.work(80000)", timeout=600)
     words, draw = ("--latest", "--to", BESIDE), random.Random(1)
+    end = int(re.search(r"\d+$", lab.position(1))[0])
     for _ in range(4):
         before = bad_hour.text_of(lab, BESIDE + "/.systole-checkpoint")
+        if before and int(re.search(r"(\d+) first=", before)[1]) > end - 40000:      # the next run could end before its kill
+            break
         bad_hour.start(lab, *words)
         bad_hour.await_running(lab, lambda old=before: (note := bad_hour.text_of(lab, BESIDE + "/.systole-checkpoint")) != old and re.search("first=[1-9]", note),
                                "a batch to begin")
-        time.sleep(draw.uniform(0.02, 0.2))
+        time.sleep(draw.uniform(0, 0.1))
         lab.node(1).run(f"kill -9 $(cat /run/restoring) $(pgrep -f 'datadir={BESIDE}'); until [ -s /run/status ]; do sleep 0.1; done", timeout=90)
         check("Beginning again" not in bad_hour.text_of(lab, "/run/said"), bad_hour.text_of(lab, "/run/said"))
     with beside(lab, 1, "--latest", says="Going on where") as said:
@@ -201,9 +205,27 @@ def killed_in_rounds(lab):
         check(not lab.node(1).run(f"ls {BESIDE}/data/archive.*").ok, "a relay log is left")
 
 
-def tests(seed: int):
+def busy_purge(lab):
+    """MariaDB empties a table when it is told its position, and refuses that while a long purge has the table open. The second domain
+    makes a restore tell it before each batch."""
+    lab.sql(1, "CREATE DATABASE hot; USE hot; CREATE TABLE t (id INT PRIMARY KEY, k INT, pad CHAR(200), KEY (k)); INSERT INTO t SELECT seq, 0, '' FROM seq_0_to_49;"
+               "CREATE PROCEDURE work(count INT) WHILE count > 0 DO SET gtid_domain_id = IF(count % 500, 0, 9), count = count - 1; "
+               "UPDATE t SET k = k + 1, pad = REPEAT(MD5(count), 6) WHERE id IN (count % 50, count % 7); END WHILE")
+    back_up(lab)
+    lab.sql(1, "CALL hot.work(60000)", timeout=600)
+    lab.node(1).run(f"cp {LAB_CNF} /run/options; printf '[mysqld]\\ninnodb_purge_batch_size = 5000\\n' >> {LAB_CNF}", check=True)
+    try:
+        with beside(lab, 1, "--latest") as said:
+            check("Beginning again" not in said and "Another backup" not in said, said)
+            expect_same(values(lab, ["hot"], socket=BESIDE + "/socket"), values(lab, ["hot"]), "the restore and the primary differ")
+    finally:
+        lab.node(1).run(f"cp /run/options {LAB_CNF}", check=True)
+
+
+def tests(server: str, seed: int):
+    of_mariadb = [("a busy purge does not end a restore", busy_purge)] if server.startswith("mariadb") else []
     return [("a failure among joined transactions names its transaction", failure_named),
             ("cascades to tables with virtual columns do not fail", cascades_to_virtual_columns),
             ("a restore goes on exactly after kills within rounds", killed_in_rounds),
             (RANDOM, random_workload(seed)),
-            (CHECKSUMS, checksums_change)]
+            (CHECKSUMS, checksums_change), *of_mariadb]

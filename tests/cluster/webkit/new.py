@@ -132,11 +132,12 @@ def work_joined(lab):
     lab.wait_in_sync(300)
     look.back_up(lab)
     with monitoring.running(lab), editing(lab.sites):
-        monitoring.wait_for_values(lab, 2000)
+        monitoring.wait_for_values(lab, 6000)
     lab.wait_in_sync()
     saved = joined.compare(lab, ["wiki", "blog", "zabbix"], "--latest")
-    check(saved > 100, f"joining has saved only {saved} commits")
-    return f"{saved} fewer commits"
+    count = int(re.search(r"and\s+(\d+)\s+transactions", ends(lab, 1, 0, "dry run", "restore", "--latest", "--to", look.BESIDE, "--dry-run"))[1])
+    check(saved > count // 4, f"of {count} commits, joining has saved only {saved}")
+    return f"{count} transactions, {saved} fewer commits"
 
 
 TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
