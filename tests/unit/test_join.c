@@ -97,7 +97,9 @@ static void begin(uint64_t sequence, unsigned int flags)
 	}
 	strbuf_addn(&body, (char[MYSQL_GTID_BYTES - 8]){0}, MYSQL_GTID_BYTES - 8);
 	number_add(&body, sequence, 8);
-	strbuf_addn(&body, (char[MYSQL_CLOCK_BYTES]){2}, MYSQL_CLOCK_BYTES);
+	number_add(&body, 2, 1);
+	number_add(&body, 0, 8);
+	number_add(&body, sequence, 8);
 	event_offer(EVENT_MYSQL_GTID, &body, false);
 	statement("BEGIN");
 }
@@ -247,6 +249,24 @@ static void independent_tables_get_a_lane_each(void **state)
 	assert_int_equal(lanes.count, 4);
 }
 
+static void the_lanes_of_mysql_wait_for_all_before_them_and_leave_a_gap(void **state)
+{
+	(void)state;
+	flavour = GTID_FLAVOUR_MYSQL;
+	for (uint32_t i = 0; i < 3; i++) {
+		begin(10 + i, 0);
+		change(names[3 + i], 1 + i, 0, false);
+		assert_true(commit());
+	}
+	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&tested, LANES_MAX, 0);
+	assert_int_equal(lanes.count, 2);
+	for (size_t lane = 0; lane < lanes.count; lane++) {
+		const uint8_t *body = (const uint8_t *)lanes.items[lane].events.text + HEADER_BYTES;
+		assert_int_equal(number(body + MYSQL_LAST_COMMITTED_AT, 8), 9);
+		assert_int_equal(number(body + MYSQL_SEQUENCE_NUMBER_AT, 8), 10 + lane);
+	}
+}
+
 static void what_is_not_understood_is_refused(void **state)
 {
 	(void)state;
@@ -299,6 +319,7 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(lanes_have_every_row_once_and_keep_the_order_of_a_group, prepare, forget),
 	    cmocka_unit_test_setup_teardown(damaged_events_give_whole_lanes_or_none, prepare, forget),
 	    cmocka_unit_test_setup_teardown(independent_tables_get_a_lane_each, prepare, forget),
+	    cmocka_unit_test_setup_teardown(the_lanes_of_mysql_wait_for_all_before_them_and_leave_a_gap, prepare, forget),
 	    cmocka_unit_test_setup_teardown(what_is_not_understood_is_refused, prepare, forget),
 	    cmocka_unit_test_teardown(a_table_is_plain_only_if_its_whole_group_is, forget),
 	    cmocka_unit_test_teardown(a_key_to_a_missing_table_leaves_one_group, forget),

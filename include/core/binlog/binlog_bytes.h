@@ -18,6 +18,8 @@ enum {
 	GTID_BYTES = 8 + 4 + 1,		    /* MariaDB: sequence, domain, flags */
 	MYSQL_GTID_BYTES = 1 + 16 + 8,	    /* flags, uuid, sequence */
 	MYSQL_CLOCK_BYTES = 1 + 8 + 8,	    /* behind that: its kind, last_committed, sequence_number */
+	MYSQL_LAST_COMMITTED_AT = MYSQL_GTID_BYTES + 1,
+	MYSQL_SEQUENCE_NUMBER_AT = MYSQL_LAST_COMMITTED_AT + 8,
 	TABLE_ID_BYTES = 6,
 	ROWS_HEAD_BYTES = TABLE_ID_BYTES + 2, /* with the flags; a table map begins alike */
 	IN_USE = 0x1,			    /* of a description: set in place, without a new checksum */

@@ -15,8 +15,7 @@ struct lanes {
 };
 
 /* Returns up to `most` lanes, and at least one unless the round is empty. The caller clears.
- * MySQL's must stand between two rotations of the relay log, because they have a logical clock of their own. MariaDB must not apply them
- * optimistically, and tells a round from the next by its `serial`. */
+ * MariaDB must not apply them optimistically, and tells a round from the next by its `serial`. */
 struct lanes lanes_make(const struct round *round, size_t most, uint32_t serial);
 void lanes_clear(struct lanes *lanes);
 

@@ -50,6 +50,7 @@ struct round {
 	size_t table_count, change_count, change_room;
 	struct round_member last_members[LANES_MAX]; /* member number N is at N % LANES_MAX */
 	size_t member_count;
+	uint64_t first_clock; /* MySQL's sequence_number of the first */
 	bool checksums;
 	uint32_t writer; /* the server's id in the piece */
 };

@@ -135,14 +135,14 @@ static void mariadb_gtid_write(struct writer *writer, uint64_t commit_id)
 	event_close(writer);
 }
 
-/* Gives all lanes one last_committed, and consecutive numbers after it. */
+/* Numbers the lanes like the round's first transactions, and lets each wait for all that precedes the round. The numbers of the others
+ * remain unused. After such a gap MySQL waits for all earlier transactions, so whatever follows the round waits for its lanes. */
 static void mysql_gtid_write(struct writer *writer, size_t lane)
 {
 	event_open(writer, EVENT_MYSQL_GTID);
 	slice_add(writer, writer->member->numbering);
-	uint8_t *clock = open_body(writer) + MYSQL_GTID_BYTES + 1;
-	number_put(clock, 1, 8);
-	number_put(clock + 8, 2 + lane, 8);
+	number_put(open_body(writer) + MYSQL_LAST_COMMITTED_AT, writer->round->first_clock - 1, 8);
+	number_put(open_body(writer) + MYSQL_SEQUENCE_NUMBER_AT, writer->round->first_clock + lane, 8);
 	event_close(writer);
 	event_write(writer, EVENT_QUERY, writer->member->begin);
 }
@@ -209,7 +209,8 @@ struct lanes lanes_make(const struct round *round, size_t most, uint32_t serial)
 	if (!round->member_count)
 		return (struct lanes){0};
 	_cleanup_(layout_clear) struct layout layout = layout_make(round);
-	struct lanes lanes = {.count = least(least(most, LANES_MAX), least(layout.chain_count, round->member_count))};
+	const size_t leaving_a_gap = round->member_count > 1 ? round->member_count - 1 : 1;
+	struct lanes lanes = {.count = least(least(most, LANES_MAX), least(layout.chain_count, leaving_a_gap))};
 	const size_t first_member = round->member_count - lanes.count;
 	const uint64_t commit_id = UINT64_C(1) << 62 | serial; /* no server's own ids come near that bit */
 	chains_deal(&layout, lanes.count);

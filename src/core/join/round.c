@@ -44,11 +44,14 @@ static bool numbering_take(struct round_offer *offer, const struct binlog_event 
 	if (event->type == EVENT_GTID)
 		is_understood = event->body_length >= GTID_BYTES && (event->body[GTID_BYTES - 1] & ~hints) == GTID_TRANSACTIONAL;
 	else
-		is_understood = event->body_length >= MYSQL_GTID_BYTES + MYSQL_CLOCK_BYTES;
+		is_understood =
+		    event->body_length >= MYSQL_GTID_BYTES + MYSQL_CLOCK_BYTES && number(event->body + MYSQL_SEQUENCE_NUMBER_AT, 8);
 	if (!is_understood || offer->member.numbering.length)
 		return false;
 	offer->member.numbering = body_keep(offer->round, event);
 	offer->member.time_s = event->time_s;
+	if (event->type == EVENT_MYSQL_GTID && !offer->round->member_count)
+		offer->round->first_clock = number(event->body + MYSQL_SEQUENCE_NUMBER_AT, 8);
 	return true;
 }
 

@@ -171,22 +171,19 @@ static int staged_extend(struct feed *feed, const struct binlog_gtid *gtid, stru
 	return relay_files_extend(&feed->relay, err);
 }
 
-/* Ends the round, if there is one, and stages its lanes. MySQL's stand between two rotations. */
+/* Ends the round, if there is one, and stages its lanes. */
 static int round_stage(struct feed *feed, struct error *err)
 {
 	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&feed->joining.round, feed->joining.lanes, (uint32_t)feed->staged.count);
 	if (!lanes.count)
 		return 0;
 	round_clear(&feed->joining.round);
-	const bool rotates = lanes.items[0].gtid.flavour == GTID_FLAVOUR_MYSQL;
 	feed->staged.joined = true;
-	feed->relay.announced &= !rotates;
 	for (const struct lane *lane = lanes.items; lane < lanes.items + lanes.count; lane++) {
 		if (staged_extend(feed, &lane->gtid, err))
 			return -1;
 		fwrite(lane->events.text, 1, lane->events.length, feed->relay.file);
 	}
-	feed->relay.announced &= !rotates;
 	return 0;
 }
 
