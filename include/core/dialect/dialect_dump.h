@@ -43,8 +43,9 @@
 #define ROWS_SELECT "SELECT /*!40001 SQL_NO_CACHE */ "
 
 #define DUMP_ROWS_COMMON                                                                                                                   \
-	[STATEMENT_ROWS_READ] = ROWS_SELECT "{columns:raw} FROM {table:raw}",                                                              \
-	[STATEMENT_ROWS_SUMS] = ROWS_SELECT "CONCAT_WS(' ', COUNT(*){columns:raw}) AS found FROM {table:raw}",                             \
+	[STATEMENT_ROWS_READ] =                                                                                                            \
+	    ROWS_SELECT "{columns:raw} FROM {table:raw}", /* COUNT(*) would take Aria's own counter, which can be too low on a replica. */ \
+	    [STATEMENT_ROWS_SUMS] = ROWS_SELECT "CONCAT_WS(' ', IFNULL(SUM(1), 0){columns:raw}) AS found FROM {table:raw}",                \
 	[STATEMENT_ROWS_DEFAULTS] =                                                                                                        \
 	    "SELECT {values:raw} FROM (SELECT {columns:raw} FROM (SELECT 1) AS one LEFT JOIN {table:raw} AS source "                       \
 	    "ON FALSE LIMIT 1) AS blank",                                                                                                  \

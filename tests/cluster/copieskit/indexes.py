@@ -50,7 +50,7 @@ def fill(lab, node):
 def described(lab, node, table):
     """Returns a table's definition, and its rows as the table has them and as each B-tree counts them."""
     found = {"definition": printed(lab, node, "indexed." + table).replace(f"`{table}`", "`t`", 1),
-             "rows": lab.sql(node, f"SELECT COUNT(*), SUM(CRC32(CONCAT(id, a, b, note))) FROM indexed.{table}"),
+             "rows": lab.sql(node, f"SELECT SUM(1), SUM(CRC32(CONCAT(id, a, b, note))) FROM indexed.{table}"),
              "check": lab.sql(node, f"CHECK TABLE indexed.{table}", timeout=60)[-1][-1]}
     check("ENGINE=" in found["definition"], f"the definition of {table} is cut short: {found}")
     if "`price`" in found["definition"]:
