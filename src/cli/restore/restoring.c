@@ -92,7 +92,11 @@ static int local_lock_take(struct job *job, const char *path, int *ret_fd)
 static int context_take(struct restoring *restoring, struct error *err)
 {
 	struct context *ctx = restoring->ctx;
-	if (context_find_dialect(ctx, err) || data_is_together(ctx, err) ||
+	const struct request *request = restoring->job->request;
+	/* A backup has the engines' files at its top, so only the node's own data directory must have them all, now or as kept data. */
+	const bool is_beside = request->directory || request->table || restoring->replay.checks;
+	const bool needs_whole_datadir = !is_beside || kept_input_is_named(request);
+	if (context_find_dialect(ctx, err) || (needs_whole_datadir && data_is_together(ctx, err)) ||
 	    account_ids(ctx->config.user, ctx->config.group, &restoring->uid, &restoring->gid, err) || store_make(ctx, STORE_BOOT, err))
 		return -1;
 	restoring->locked = local_lock_take(restoring->job, note_path(ctx, NOTE_RESTORE_LOCK), &restoring->lock) == 0;

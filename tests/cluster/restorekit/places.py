@@ -114,8 +114,11 @@ def elsewhere(lab):
     lab.sql(primary, "INSERT INTO lab.writes VALUES (3, 0, '')")
     wait_whole(lab)
     ends(lab, name, 0, f"from {name}", "backup", "/run/systole-lab/elsewhere.backup")
-    with beside(lab, primary, "/run/systole-lab/elsewhere.backup"):
-        expect_rows({int(row[0]) for row in beside_sql(lab, primary, "SELECT id FROM lab.writes")}, set(lab.rows(primary)), "the backup")
+    for node in (primary, name):
+        with beside(lab, node, "/run/systole-lab/elsewhere.backup"):
+            expect_rows({int(row[0]) for row in beside_sql(lab, node, "SELECT id FROM lab.writes")}, set(lab.rows(primary)), "the backup")
+    ends(lab, name, 0, "Verified", "backup", "--verify")
+    expect_rows(set(lab.rows(name)), set(lab.rows(wait_whole(lab))), name)
 
 
 TESTS = [("the option file repeats the data directory: backup, verification and restore work", repeated),
@@ -123,4 +126,4 @@ TESTS = [("the option file repeats the data directory: backup, verification and 
          ("a node with engine files in subdirectories is rebuilt", rebuilt_inside),
          ("the cluster is restored on such nodes", restored_inside),
          ("the data that this has kept can be opened", kept_inside),
-         ("a redo log elsewhere is named beforehand, and does not forbid a backup", elsewhere)]
+         ("a redo log elsewhere is named beforehand, and forbids neither a backup nor a restore beside the cluster", elsewhere)]
