@@ -126,13 +126,24 @@ def restored(lab):
             check_law(earlier <= shown and not later & shown, f"{site.name} lacks {earlier - shown}, and has the later {later & shown}")
 
 
-def work_joined(lab):
+def with_zabbix(lab):
     monitoring.data_load(lab)
-    joined.release_install(lab)
     lab.wait_in_sync(300)
     look.back_up(lab)
     with monitoring.running(lab), editing(lab.sites):
         monitoring.wait_for_values(lab, 6000)
+    return work_compare(lab)
+
+
+def without_zabbix(lab):
+    look.back_up(lab)
+    with editing(lab.sites):
+        lab.wait_until(lambda: min(len(site.confirmed) for site in lab.sites) >= 250, 300, "250 edits of each site")
+    return work_compare(lab)
+
+
+def work_compare(lab):
+    joined.release_install(lab)
     lab.wait_in_sync()
     saved = joined.compare(lab, ["wiki", "blog", "zabbix"], "--latest")
     count = int(re.search(r"and\s+(\d+)\s+transactions", ends(lab, 1, 0, "dry run", "restore", "--latest", "--to", look.BESIDE, "--dry-run"))[1])
@@ -151,5 +162,10 @@ TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
          ("pages are edited through a switchover", edited_through(life.switchover)),
          ("pages are edited through a rolling restart", edited_through(restarts.restarted)),
          ("a restore serves the pages of its second", restored)]
-WORK_TESTS = [*(test for test in TESTS if test[1] in (set_up, installed, myisam_converted, zabbix)),
-              ("the logs of their work give the same joined and as logged", work_joined)]
+
+
+def work_tests(server):
+    """Zabbix's server refuses a MySQL before 5.7.28, and the lab has 5.7.20."""
+    who, work = ("MediaWiki's and WordPress's", without_zabbix) if server == "mysql57" else ("their", with_zabbix)
+    return [*(test for test in TESTS if test[1] in (set_up, installed, myisam_converted, zabbix)),
+            (f"the logs of {who} work give the same joined and as logged", work)]
