@@ -73,8 +73,6 @@ def expect_restored(lab, node, copy, table="orders"):
     for side in (found, wanted):
         side.pop("defaults", None)      # the server rounds a FLOAT's default when the foreign keys are dropped
         side["definition"] = re.sub(r" AUTO_INCREMENT=\d+", "", side["definition"])       # MySQL 5.7 keeps none in its files
-        # MySQL 8 also prints the character set of a column whose collation was named, as it is in any printed definition.
-        side["definition"] = side["definition"].replace(" CHARACTER SET utf8mb4 COLLATE ", " COLLATE ")
     check_law(found == wanted, f"the copy has {found}, and the table {wanted}")
 
 

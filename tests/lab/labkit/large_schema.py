@@ -33,8 +33,10 @@ def populate(lab, node):
 
 
 def printed(lab, node, table: str, socket=SOCKET) -> str:
-    """Returns a table's definition, all of its lines."""
-    return "\n".join(map("\t".join, lab.sql(node, f"SHOW CREATE TABLE {table}", socket=socket, timeout=120))).partition("\t")[2]
+    """Returns a table's definition, all of its lines. MySQL 8 also prints a column's character set if its collation was named, as it is
+    when a printed definition is loaded. The collation says the same, so that is left out."""
+    definition = "\n".join(map("\t".join, lab.sql(node, f"SHOW CREATE TABLE {table}", socket=socket, timeout=120))).partition("\t")[2]
+    return definition.replace(" CHARACTER SET utf8mb4 COLLATE ", " COLLATE ")
 
 
 def described(lab, node, table: str, socket=SOCKET) -> tuple[str, str]:
