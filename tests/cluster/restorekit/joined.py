@@ -1,12 +1,15 @@
 """A replay that joins transactions gives what one gives that applies them as they were logged, as release 0.6.0 does."""
 import contextlib
+import glob
 import hashlib
 import itertools
 import random
 import re
 import shlex
 import shutil
+import struct
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from suite import check, check_law
 from commandkit.ask import plain
@@ -21,6 +24,7 @@ from .workload import Workload
 AS_LOGGED, SHARED = "168f8761", "/run/systole-lab/as-logged"
 BINDS = "for new in $(cd /opt/as-logged; find usr -type f -perm -u+x -path '*systole*'); do mount --bind /opt/as-logged/$new /$new; done"
 TRANSACTIONS, MOMENTS = 14000, 3
+GTID_EVENTS = 33, 162
 SCHEMAS = ["w", "w-2"]
 AGAIN = "Beginning again, to apply joined transactions one by one"
 RANDOM, CHECKSUMS = "a random workload gives the same joined and as logged", "binary logs with and without checksums follow each other"
@@ -81,6 +85,32 @@ def beside_as_logged(lab, *words):
         yield lab.node(1).run(released(shlex.join(["systole", "restore", *words, "--to", BESIDE])), timeout=1200, check=True).stdout
     finally:
         lab.node(1).run(f"kill -9 $(cat {BESIDE}/pid); rm -rf {BESIDE}")
+
+
+def lanes_in(relay_log: bytes) -> int:
+    """Counts the lanes of a relay log. Unlike the transactions that are copied, they have no position in a source's log."""
+    at, count = 4, 0
+    while at < len(relay_log):
+        kind, length, position = struct.unpack_from("<4xB4xII", relay_log, at)
+        count += kind in GTID_EVENTS and position == 0
+        at += length
+    return count
+
+
+def lanes_of_restore(lab, *words) -> int:
+    """Restores a moment, and returns how many lanes it has applied. It holds the relay files open, because the server deletes them."""
+    def restore():
+        with beside(lab, 1, *words):
+            pass
+    with ThreadPoolExecutor() as pool, contextlib.ExitStack() as opened:
+        running, files = pool.submit(restore), {}
+        while not running.done():
+            for path in set(glob.glob(lab.node(1).path(BESIDE + "/data/archive.*"))) - files.keys():
+                with contextlib.suppress(FileNotFoundError):
+                    files[path] = opened.enter_context(open(path, "rb"))
+            time.sleep(0.005)
+        running.result()
+        return sum(lanes_in(file.read()) for file in files.values())
 
 
 def expect_same(found: dict, wanted: dict, what: str) -> None:

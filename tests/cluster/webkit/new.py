@@ -145,10 +145,10 @@ def without_zabbix(lab):
 def work_compare(lab):
     joined.release_install(lab)
     lab.wait_in_sync()
-    saved = joined.compare(lab, ["wiki", "blog", "zabbix"], "--latest")
-    count = int(re.search(r"and\s+(\d+)\s+transactions", ends(lab, 1, 0, "dry run", "restore", "--latest", "--to", look.BESIDE, "--dry-run"))[1])
-    check(saved > count // 4, f"of {count} commits, joining has saved only {saved}")
-    return f"{count} transactions, {saved} fewer commits"
+    joined.compare(lab, ["wiki", "blog", "zabbix"], "--latest")
+    lanes = joined.lanes_of_restore(lab, "--latest")
+    check(lanes >= 100, f"only {lanes} lanes were applied, so the comparison has shown little")
+    return f"{lanes} lanes"
 
 
 TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
