@@ -28,7 +28,7 @@
 
 enum {
 	ANSWER_MS = 5000,
-	POLL_MS = 100,
+	POLL_MS = 20,
 };
 
 /* How a scratch server is started. It owns what `isolation` points to. */

@@ -172,6 +172,7 @@ static int server_run(struct work *work, struct error *err)
 	    "--loose-strict-password-validation=OFF",
 	    "--innodb-flush-log-at-trx-commit=0",
 	    "--innodb-doublewrite=0",
+	    "--innodb-purge-batch-size=8", /* large batches lag, and then follow long chains of versions of each hot row */
 	    "--sync-relay-log-info=0",
 	    "--loose-slave-parallel-type=LOGICAL_CLOCK",
 	    "--relay-log-purge=0",		    /* a checkpoint needs the running batch's */
