@@ -10,6 +10,7 @@ uint64_t clock_now_ms(void);			   /* CLOCK_MONOTONIC */
 void clock_pause_ms(uint64_t ms);		   /* continues after signals */
 bool clock_posted_within(sem_t *sem, uint64_t ms); /* waits; continues after signals */
 uint64_t clock_left_ms(uint64_t deadline_ms);	   /* 0 when it has passed */
+uint64_t clock_processor_us(void);		   /* what this process has used of a processor */
 uint64_t clock_wall_s(void);			   /* seconds since 1970 */
 /* Of a time as ctime() writes it, "Tue Dec 22 03:07:00 2026"; 0: it is none. */
 uint64_t clock_parse(const char *text);

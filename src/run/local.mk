@@ -108,11 +108,13 @@ librun_a_SOURCES = \
 	include/run/observe/target.h \
 	include/run/observe/watch.h \
 	include/run/pages/data_files.h \
+	include/run/pages/own_files.h \
 	include/run/pages/page_checker.h \
 	include/run/pages/page_file.h \
 	include/run/pages/page_notes.h \
 	include/run/pages/page_request.h \
 	include/run/pages/reported_pages.h \
+	include/run/pages/unreadable_tables.h \
 	include/run/provision/aside.h \
 	include/run/provision/aside_binlogs.h \
 	include/run/provision/copy.h \
@@ -313,11 +315,13 @@ librun_a_SOURCES = \
 	src/run/observe/target.c \
 	src/run/observe/watch.c \
 	src/run/pages/data_files.c \
+	src/run/pages/own_files.c \
 	src/run/pages/page_checker.c \
 	src/run/pages/page_file.c \
 	src/run/pages/page_notes.c \
 	src/run/pages/page_request.c \
 	src/run/pages/reported_pages.c \
+	src/run/pages/unreadable_tables.c \
 	src/run/provision/aside.c \
 	src/run/provision/aside_binlogs.c \
 	src/run/provision/copy.c \

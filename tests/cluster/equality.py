@@ -8,7 +8,7 @@ import driver
 from suite import RECOVERY, Broken, check
 
 STATE = "/var/lib/systole"
-ALARM = "comparison: [^ ]+ differs from|has a wrong checksum"      # in worker.log, which outlasts a rebuild
+ALARM = "comparison: [^ ]+ differs from|has a wrong checksum|cannot read the table"      # in worker.log, which outlasts a rebuild
 # Makes the file in each database's directory. One that is not there yet is not made: `systole setup` would take the machine for a used one.
 EAGER = f'for dir in {STATE}/*/; do [ ! -d "$dir" ] || [ -e "$dir/compare-eager" ] || {{ : > "$dir/compare-eager"; sync "$dir"; }}; done'
 NEVER_COMPARED = {"engine"}       # the causes for which a table of a healthy cluster may be left out
@@ -46,9 +46,9 @@ def expect_no_alarm(lab) -> None:
     check(not found, f"the background comparison has raised an alarm: {found[:3]}")
 
 
-def compare(lab, node, *words: str) -> tuple[int, dict]:
+def compare(lab, node, *words: str, timeout: int = 600) -> tuple[int, dict]:
     """Returns the exit status and the JSON of `systole compare`."""
-    done = lab.node(node).run(["systole", "compare", "--json", *words], timeout=600)
+    done = lab.node(node).run(["systole", "compare", "--json", *words], timeout=timeout)
     try:
         return done.returncode, json.loads(done.stdout)
     except ValueError:

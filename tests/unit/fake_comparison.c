@@ -1,6 +1,7 @@
 /* The pages and rows of the cluster of fake_cluster.c. With "checks", its nodes publish what they know of their pages, unless nodeN-old. A
  * node may be nodeN-damaged, -skips, -unchecked, -deaf, -differs, -lacks-index, -lags, or -hiccups, which is a lag that passes. With
- * "passed" the background has compared them, and with "passing" it is halfway. With "tells", what the command publishes is printed. */
+ * "passed" the background has compared them, and with "passing" it is halfway. With "tells", what the command publishes is printed.
+ * With "large", the checks have taken days. */
 #include "core/compare/results.h"
 #include "fake_cluster.h"
 #include "io/clock.h"
@@ -49,6 +50,8 @@ static char *pages_text(const char *node)
 		status.request = REQUEST;
 		status.answered = true;
 	}
+	if (fake_is("large"))
+		status.took_s = 2 * 86400;
 	if (named_is(node, "skips"))
 		status.skipped = (struct skipped_files){3, "shop/cards.ibd", PAGE_SKIP_ENCRYPTED};
 	if ((is_requested && named_is(node, "damaged")) || named_is(node, "was-damaged"))
@@ -72,7 +75,7 @@ static char *results_text(void)
 		results_data_set(&results, names[i], named_is(names[i], "copied") ? 2 : 1);
 	}
 	results_reference_set(&results, reference, then);
-	results_pass_begin(&results, names, comparison.count, then);
+	results_pass_begin(&results, names, comparison.count, fake_is("large") ? then - 5 * 86400 : then);
 	for (int steps = 0; !step.pass_ended && !(fake_is("passing") && steps == 4); steps++) {
 		__wrap_comparison_step(&comparison, &(struct compare_place){.key = step.next.key}, &step);
 		if (!step.pass_ended)

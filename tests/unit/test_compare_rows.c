@@ -225,14 +225,38 @@ TEST(a_pass_meets_each_table_of_any_server_once)
 	expect(strbuf_take(&met), "SYS.t:125 a.t:250 a.t2:375 b.t:1000 ");
 }
 
+/* Returns how many chunks a million rows need, if a statement takes fixed_ms, and row_us for each row. */
+static unsigned int chunks_needed(uint64_t fixed_ms, uint64_t row_us, uint64_t *ret_last_ms)
+{
+	struct chunk_cost cost = {0};
+	unsigned int count = 0;
+	for (uint64_t done = 0, rows = CHUNK_ROWS_FIRST; done < 1000000; count++) {
+		done += rows;
+		*ret_last_ms = fixed_ms + rows * row_us / 1000;
+		rows = chunk_rows_next(&cost, rows, *ret_last_ms, 8, true);
+	}
+	return count;
+}
+
+TEST(the_fixed_cost_of_a_statement_does_not_shrink_the_chunks)
+{
+	uint64_t last_ms;
+	for (uint64_t fixed_ms = 100; fixed_ms < 1500; fixed_ms += 20) {
+		assert_true(chunks_needed(fixed_ms, 2, &last_ms) < 30);
+		assert_true(last_ms < 2000);
+	}
+	(void)chunks_needed(1, 500, &last_ms);
+	assert_true(last_ms > 40 && last_ms <= 110);
+}
+
 TEST(chunks_are_sized_by_time_and_by_the_length_of_keys)
 {
-	assert_int_equal(chunk_rows_next(100, 0, 8, false), 1000);
-	assert_int_equal(chunk_rows_next(10000, 5, 8, false), 10000);
-	assert_int_equal(chunk_rows_next(10000, 5, 8, true), 50000);
-	assert_int_equal(chunk_rows_next(10000, 999, 8, true), 1000);
-	assert_int_equal(chunk_rows_next(1, 1999, 8, true), 1);
-	assert_true(chunk_rows_next(10000, 5, 6000, true) < 1000);
+	assert_int_equal(chunk_rows_next(&(struct chunk_cost){0}, 100, 0, 8, false), 1000);
+	assert_int_equal(chunk_rows_next(&(struct chunk_cost){0}, 10000, 5, 8, false), 10000);
+	assert_int_equal(chunk_rows_next(&(struct chunk_cost){0}, 10000, 5, 8, true), 50000);
+	assert_int_equal(chunk_rows_next(&(struct chunk_cost){0}, 10000, 999, 8, true), 1000);
+	assert_int_equal(chunk_rows_next(&(struct chunk_cost){0}, 1, 1999, 8, true), 1);
+	assert_true(chunk_rows_next(&(struct chunk_cost){0}, 10000, 5, 6000, true) < 1000);
 }
 
 int main(void)
@@ -248,6 +272,7 @@ int main(void)
 	    cmocka_unit_test(a_suspect_is_cleared_only_by_a_match_on_its_node),
 	    cmocka_unit_test(too_many_suspects_or_a_missing_checksum_leave_the_node_open),
 	    cmocka_unit_test(a_pass_meets_each_table_of_any_server_once),
+	    cmocka_unit_test(the_fixed_cost_of_a_statement_does_not_shrink_the_chunks),
 	    cmocka_unit_test(chunks_are_sized_by_time_and_by_the_length_of_keys),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

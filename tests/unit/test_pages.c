@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "core/compare/decide_pace.h"
 #include "core/pages/page_reports.h"
 #include "io/files.h"
 #include "io/kernel.h"
@@ -240,6 +241,40 @@ TEST(a_page_that_changes_or_is_dropped_meanwhile_is_no_damage)
 	expect_clean(image_check_as("t.ibd", sizeof(image), &(struct page_evidence){.awaits_rewrite = table_is_dropped}), PAGE_SKIP_NONE);
 }
 
+TEST(a_later_file_of_the_system_tablespace_is_checked_by_the_first_ones_descriptor)
+{
+	enum {
+		IN_FIRST = 8
+	};
+	const struct page_evidence evidence = {.system_files = "one/two"};
+	image_make(true);
+	file_make("one", image, IN_FIRST * SIZE);
+	image[USED][100] ^= 1; /* which is free */
+	file_make("two", image[IN_FIRST], sizeof(image) - IN_FIRST * SIZE);
+	expect_clean(page_file_check(dir, "two", 0, UINT64_MAX, &evidence), PAGE_SKIP_NONE);
+	image[9][100] ^= 1;
+	file_make("two", image[IN_FIRST], sizeof(image) - IN_FIRST * SIZE);
+	expect_damage(page_file_check(dir, "two", 0, UINT64_MAX, &evidence), 9);
+	assert_false(page_file_check(dir, "two", 1, 1, &evidence).is_damaged);
+	(void)tree_remove(dir, "one", NULL);
+	expect_clean(page_file_check(dir, "two", 0, UINT64_MAX, &evidence), PAGE_SKIP_ELSEWHERE);
+	(void)tree_remove(dir, "two", NULL);
+}
+
+TEST(a_terabyte_is_checked_within_a_week_and_a_hundredth_of_a_processor)
+{
+	enum {
+		SLICE_BYTES = 4 << 20,
+		PROCESSOR_US = 2000
+	};
+	for (uint64_t took_ms = 2; took_ms <= 1000; took_ms++) { /* from 2 GB to 4 MB a second */
+		uint64_t slice_ms = took_ms + pages_rest_ms(took_ms, PROCESSOR_US, SLICE_BYTES);
+		assert_true(1000000000000 / SLICE_BYTES * slice_ms < 7 * 86400000ull);
+		assert_true(slice_ms * 1000 > 100 * PROCESSOR_US);
+	}
+	assert_true(pages_rest_ms(20, 0, SLICE_BYTES) >= 19 * 20);
+}
+
 static char *walk_after(const char *after)
 {
 	_cleanup_(data_files_end) struct data_files walk = {0};
@@ -296,8 +331,9 @@ TEST(both_servers_reports_give_the_pages_number)
 	assert_int_equal(reports.pages[PAGE_REPORTS_MAX - 1], 199);
 }
 
-#define FULL_STATUS \
-	"state=damaged data=7 checked=9 percent=40 skipped=2 example=a/b.ibd why=encrypted file=c/d.ibd page=5 request=3 answered=yes"
+#define FULL_STATUS                                                                                                               \
+	"state=damaged data=7 checked=9 took=8 percent=40 skipped=2 example=a/b.ibd why=encrypted file=c/d.ibd page=5 request=3 " \
+	"answered=yes"
 
 TEST(a_status_is_read_as_it_was_written)
 {
@@ -366,6 +402,8 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(what_cannot_be_checked_is_named),
 	    cmocka_unit_test(a_torn_page_is_damage_once_the_checkpoint_has_passed_it),
 	    cmocka_unit_test(a_page_that_changes_or_is_dropped_meanwhile_is_no_damage),
+	    cmocka_unit_test(a_later_file_of_the_system_tablespace_is_checked_by_the_first_ones_descriptor),
+	    cmocka_unit_test(a_terabyte_is_checked_within_a_week_and_a_hundredth_of_a_processor),
 	    cmocka_unit_test(a_walk_has_each_tablespace_once_and_goes_on_anywhere),
 	    cmocka_unit_test(both_servers_reports_give_the_pages_number),
 	    cmocka_unit_test(a_status_is_read_as_it_was_written),

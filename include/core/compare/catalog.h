@@ -36,7 +36,13 @@ enum {
 	CHUNK_ROWS_FIRST = 1000
 };
 
+/* What a table's chunks have cost so far. All zero before the first. */
+struct chunk_cost {
+	uint64_t rows, took_ms; /* of the last one */
+	uint64_t fixed_ms;	/* what a statement takes however few rows it reads, as when it opens a thousand partitions */
+};
+
 /* Returns the size of the next chunk, after one of `rows` rows was summed in `took_ms`. key_bytes: the length of a key's text. */
-uint64_t chunk_rows_next(uint64_t rows, uint64_t took_ms, size_t key_bytes, bool hurries);
+uint64_t chunk_rows_next(struct chunk_cost *cost, uint64_t rows, uint64_t took_ms, size_t key_bytes, bool hurries);
 
 #endif

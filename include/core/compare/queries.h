@@ -29,6 +29,7 @@ enum compare_query {
 	QUERY_TABLE_ROWS, /* rows: db, name, counted; by InnoDB's statistics */
 	QUERY_ENGINE,	  /* one row or none: engine, type; it does not open the table */
 	QUERY_HOLD,	  /* keeps DDL from the table until the transaction ends */
+	QUERY_READ_ALL,	  /* one row: Checksum, which is NULL if not all rows could be read */
 	QUERY_PRINT,	  /* one row: Create Table */
 	QUERY_COLUMNS,	  /* rows: see struct defined_column */
 	QUERY_INDEXES,	  /* rows: see struct index_part */

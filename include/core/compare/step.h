@@ -47,6 +47,7 @@ enum uncompared_cause {
 	UNCOMPARED_FILTERED,   /* a replication filter leaves changes out */
 	UNCOMPARED_DENIED,     /* the account lacks the SELECT privilege */
 	UNCOMPARED_SERIES,     /* the servers are of different series */
+	UNCOMPARED_FAR,	       /* a row that keeps changing did not match, and is not held for the round trip to a far node */
 	UNCOMPARED_COUNT,
 };
 
@@ -72,6 +73,7 @@ struct compare_finding {
 	 * table without a key has none. */
 	char *keys[COMPARE_KEYS_MAX];
 	size_t key_count;
+	bool is_broken;	    /* of COMPARE_NOT_COMPARED: its server cannot read the table, and the reference can */
 	bool has_more_keys; /* further rows did not match, and were not examined */
 };
 
@@ -80,9 +82,11 @@ struct compare_step {
 	char *schema, *table; /* NULL: the tables could not be listed, and the findings say why */
 	bool table_began;     /* the step has compared the definition, and the first rows */
 	bool table_ended;
+	bool reference_is_broken; /* its server cannot read the table, and a node can */
 	uint64_t rows;	    /* of the reference, in this chunk */
 	uint64_t rows_read; /* by how much the reference's counter of rows read has grown for this table */
-	uint64_t work_ms;   /* how long the slowest server has worked, without waits for a position */
+	uint64_t work_ms;   /* how long the slowest server has worked, without waited_ms */
+	uint64_t waited_ms; /* for positions, and for the network */
 	unsigned int pins;
 	unsigned int progress_permille;	  /* of all tables, after this step; an estimate */
 	struct compare_finding *findings; /* one for each node, in the caller's order */

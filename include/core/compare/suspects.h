@@ -3,6 +3,7 @@
 #ifndef SYSTOLE_CORE_COMPARE_SUSPECTS_H
 #define SYSTOLE_CORE_COMPARE_SUSPECTS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -14,6 +15,8 @@ enum {
 struct suspect {
 	char *key;
 	uint64_t nodes; /* on which the row has never matched */
+	char *entry;	/* the reference's, in the first look; NULL: it has no such row */
+	bool is_hot;	/* a later look has found another one there */
 };
 
 struct suspects {
@@ -34,6 +37,8 @@ void suspects_add(struct suspects *suspects, struct listing reference, struct li
 void suspects_narrow(struct suspects *suspects, const struct suspects *later, uint64_t nodes);
 /* Returns the nodes that have a suspect. */
 uint64_t suspects_nodes(const struct suspects *suspects);
+/* Returns the nodes that have a suspect which is not hot. */
+uint64_t suspects_still_nodes(const struct suspects *suspects);
 void suspects_clear(struct suspects *suspects);
 
 #endif

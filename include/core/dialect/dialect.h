@@ -123,6 +123,8 @@ enum statement {
 	STATEMENT_PAGES_SESSION,  /* before PAGES_LOCK is taken: the session may be idle for hours */
 	STATEMENT_LOCK_TAKE,	  /* {name}: one row: taken, 1 when this session has the lock; session, its number */
 	STATEMENT_PAGES_ASKED,	  /* {name}: one row: asked, 1 when the session with PAGES_LOCK has this lock too */
+	STATEMENT_SYSTEM_FILES,	  /* found: innodb_data_file_path */
+	STATEMENT_TABLESPACES,	  /* {name}: rows: file, the paths of InnoDB's files that end like this */
 	STATEMENT_CHECKPOINT,	  /* rows: Variable_name, Value: InnoDB's LSNs; NULL where a recovery leaves no page torn */
 	STATEMENT_SET_POSITION, /* {set}: where replication goes on from; MariaDB */
 	STATEMENT_ROTATE_BINLOG,

@@ -308,7 +308,7 @@ struct facts {
 	char *stranger;	       /* a server that this resource has not started works there: what ends it; NULL: none */
 	enum tri damaged;      /* the server has given up twice in this action, and its log says that its files are corrupt */
 	enum tri undo_refused; /* it has given up in this action because it cannot undo what nobody may have acknowledged */
-	char *damage;	       /* "page 5 of shop/orders.ibd", which was seen to be damaged in its file; NULL: none was */
+	char *damage;	       /* what was seen to be damaged, as damage_text() says it; NULL: nothing was */
 	char *differing;       /* with damage: the nodes whose rows are known to differ, with blanks between them; NULL: none */
 	enum tri pages_clean;  /* YES: this data has had a whole check of its pages, and no damage is known */
 	enum tri filling;      /* a copy into its data directory was begun and has not ended; what cannot be told is YES here */

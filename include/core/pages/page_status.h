@@ -29,6 +29,8 @@ enum page_skip {
 
 #define PAGE_FILE_SHOWN 128 /* bytes; a longer name is cut */
 
+#define WHOLE_TABLE ((uint64_t)UINT32_MAX + 1) /* as a damaged page: the server cannot read a table, whose name stands for the file */
+
 /* The files that a check has skipped, and the first of them. */
 struct skipped_files {
 	uint64_t count;
@@ -41,6 +43,7 @@ struct page_status {
 	enum pages_state state;
 	uint64_t data;		    /* changes whenever a copy or a restore replaces the node's data; 0: the node has none */
 	uint64_t checked_s;	    /* when the last whole check of this data ended, since 1970; 0: never */
+	uint64_t took_s;	    /* by that check, with its rests; 0: not known */
 	struct skipped_files skipped; /* by that check, or by the one of `answered` */
 	bool is_running;	    /* a check is under way */
 	uint64_t percent;	    /* of that check */
@@ -58,6 +61,9 @@ bool page_status_parse(const char *text, struct page_status *ret);
 bool page_status_answers(const struct page_status *status, uint64_t request);
 /* Stores a file's name as a status shows it. */
 void page_file_show(char shown[static PAGE_FILE_SHOWN], const char *file);
+
+/* Returns a clause such as "page 5 of shop/orders.ibd has a wrong checksum". The caller frees. */
+char *damage_text(const char *file, uint64_t page);
 
 const char *pages_state_word(enum pages_state state);
 /* Returns one word for JSON, such as "compressed". */

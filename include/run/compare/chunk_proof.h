@@ -1,7 +1,8 @@
 /* chunk_proof.h - compares the rows in one range of keys. Sets of nodes are as in sessions.h.
  *
  * A look reads each server in a snapshot. A match proves equality, and a mismatch nothing, because the snapshots are of different moments.
- * Only a pin proves a difference: it holds one row still on the reference while the nodes are read. */
+ * Only a pin proves a difference: it holds one row still on the reference while the nodes are read. A client would notice that if a
+ * node is far, so for such a node only a row is pinned that has not changed in any of several looks. */
 #ifndef SYSTOLE_RUN_COMPARE_CHUNK_PROOF_H
 #define SYSTOLE_RUN_COMPARE_CHUNK_PROOF_H
 
@@ -12,7 +13,7 @@
 #include "run/compare/table.h"
 
 /* Compares the rows that meet `range`, of which the reference had at most most_rows. It fills in the findings of the nodes that are equal
- * or differ, and adds to the step's counts. Returns how long the sums took; step->rows stays 0 if the reference gave none. */
+ * or differ, and adds to the step's counts. Returns how long the servers worked for the sums; step->rows stays 0 if the reference gave none. */
 uint64_t chunk_prove(struct sessions *sessions, uint64_t nodes, const struct compared_table *table, const char *range, uint64_t most_rows,
 		     struct compare_step *step);
 

@@ -30,6 +30,8 @@ struct session {
 	struct sql *sql;	/* NULL: not connected */
 	struct server_version version;
 	uint64_t answered_ms;
+	uint64_t sent_ms;
+	uint64_t round_trip_ms; /* the shortest time in which it has answered */
 	uint64_t retry_ms; /* no new attempt to connect before then */
 	bool in_transaction;
 	struct sql_rows answer; /* to the last statement */
@@ -44,7 +46,7 @@ struct sessions {
 	struct session reference;
 	struct session nodes[SESSION_NODES_MAX];
 	uint64_t better_off; /* the nodes that have answered in this step where the reference's table is broken */
-	uint64_t waited_ms; /* for connections, for positions and in pauses: no server has worked meanwhile */
+	uint64_t waited_ms;  /* for connections, round trips and positions, and in pauses: no server has worked meanwhile */
 };
 
 /* Whom a statement is for. */
@@ -58,6 +60,8 @@ enum asked {
  * connected also for no nodes. */
 uint64_t sessions_connect(struct sessions *sessions, uint64_t nodes);
 void sessions_disconnect(struct sessions *sessions);
+/* Returns the nodes for which a client would notice the round trips of a pin: all, if the reference itself is far from this process. */
+uint64_t sessions_far(const struct sessions *sessions, uint64_t nodes);
 
 /* Sends a statement to all, and then reads their answers. */
 uint64_t sessions_ask(struct sessions *sessions, uint64_t nodes, enum asked asked, const char *statement);

@@ -8,6 +8,7 @@
 
 #define DATA_FILE_MAX (2 * NAME_MAX + 2) /* bytes of "schema/table.ibd" */
 #define DATA_BATCH_NAMES 1024
+#define SYSTEM_FILES_USUAL "ibdata1"
 
 /* The next entries of one directory, in the order of their bytes. */
 struct data_batch {
@@ -18,10 +19,14 @@ struct data_batch {
 
 struct data_files {
 	const char *datadir;
+	const char *system_files; /* see system_files_load(); set it after data_files_begin() */
 	struct data_batch top, schema;
 	bool is_in_schema; /* in that of top.last */
 	char file[DATA_FILE_MAX];
 };
+
+/* Tells whether a file, named without its directory, is one of the system tablespace's. */
+bool system_files_have(const char *system_files, const char *name);
 
 /* Begins a walk at the first file behind `after`; "" for all files. */
 void data_files_begin(struct data_files *walk, const char *datadir, const char *after);

@@ -19,6 +19,7 @@ struct page_evidence {
 	/* Tells whether the server may still write this page anew, see page_awaits_rewrite(). NULL: it will not. */
 	bool (*awaits_rewrite)(const struct page *page, void *data);
 	void *data;
+	const char *system_files; /* see system_files_load() */
 };
 
 struct page_findings {
@@ -29,7 +30,8 @@ struct page_findings {
 	bool is_damaged; /* the page `next` is */
 };
 
-/* Checks up to `count` pages of a file from the page `first`, and at most a few megabytes. The file is not kept open, so a dropped table
+/* Checks up to `count` pages of a file from the page `first`, and at most a few megabytes. The pages of the system tablespace are numbered
+ * through all its files. The file is not kept open, so a dropped table
  * gives its room back, and the disk can be unmounted. */
 struct page_findings page_file_check(const char *datadir, const char *name, uint64_t first, uint64_t count,
 				     const struct page_evidence *evidence);

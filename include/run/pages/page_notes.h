@@ -16,6 +16,7 @@ struct page_place {
 struct page_pass {
 	struct page_place place; /* of the next page */
 	uint64_t done_bytes, total_bytes;
+	uint64_t began_s; /* since 1970; 0: not known */
 	struct skipped_files skipped;
 };
 

@@ -108,6 +108,7 @@ struct census {
 	struct words hindered; /* those of `left_out` that a pass has tried in vain */
 	uint64_t equal_at;     /* the oldest of `equal` */
 	uint64_t checked_at;   /* the oldest page check; 0: a node has had none */
+	uint64_t check_took_s; /* the longest */
 	uint64_t skipped;      /* files, on the node that has skipped most */
 	bool has_damage;
 };
@@ -141,6 +142,7 @@ static struct census census_take(const struct database *database, const struct c
 		census.publishing += page_status_parse(node->pages, &pages);
 		census.checked_at = pages.checked_s < census.checked_at ? pages.checked_s : census.checked_at;
 		census.skipped = pages.skipped.count > census.skipped ? pages.skipped.count : census.skipped;
+		census.check_took_s = pages.took_s > census.check_took_s ? pages.took_s : census.check_took_s;
 		census.has_damage = census.has_damage || pages.state == PAGES_DAMAGED;
 		census.equal_at = earliest(census.equal_at, equal_at);
 		_cleanup_free_ char *omission = str_printf("%s (%s)", node->name, why_left_out(results, node));
@@ -159,6 +161,14 @@ static void count_add(struct words *parts, uint64_t count, const char *noun)
 	_cleanup_free_ char *text = str_printf("%llu %s%s", (unsigned long long)count, noun, count == 1 ? "" : "s");
 	if (count)
 		words_add_one(parts, text);
+}
+
+/* Appends how long a pass has taken, which is how long a new fault can go unseen. Less than two minutes is not worth a sentence. */
+static void duration_add(struct strbuf *line, const char *work, uint64_t took_s)
+{
+	_cleanup_free_ char *duration = age_text(1, 1 + (int64_t)took_s);
+	if (took_s >= 120)
+		strbuf_addf(line, " %s took %s.", work, duration);
 }
 
 /* Appends what was left out, if anything was, and takes the line. */
@@ -180,6 +190,7 @@ static char *pages_line(const struct census *census, int64_t now)
 	if (!census->checked_at)
 		return str_dup("Not all pages have been checked yet.");
 	strbuf_addf(&line, "No page was damaged %s ago.", age);
+	duration_add(&line, "Checking them", census->check_took_s);
 	count_add(&parts, census->skipped, "file");
 	return line_end(&line, &parts);
 }
@@ -209,6 +220,9 @@ char *equality_line(const struct database *database, int64_t now)
 	_cleanup_free_ char *names = census.equal.count == census.count ? str_dup("All nodes") : names_text(&census.equal),
 			    *age = age_text((int64_t)census.equal_at, now);
 	strbuf_addf(&line, "%s had the same rows%s%s %s ago.", names, is_outside ? " as " : "", is_outside ? other : "", age);
+	duration_add(&line, "Comparing them",
+		     results.last.ended_at > results.last.began_at ? results.last.ended_at - results.last.began_at : 0);
+	duration_add(&line, "Checking their pages", census.check_took_s);
 	count_add(&census.left_out, results.last.omitted, "table");
 	count_add(&census.left_out, census.skipped, "file");
 	return line_end(&line, &census.left_out);

@@ -39,8 +39,7 @@ static void check_finish(struct page_check *check, struct result *result)
 	const struct skipped_files *skipped = &status->skipped;
 	check->has_ended = true;
 	if (status->state == PAGES_DAMAGED) {
-		_cleanup_free_ char *page =
-		    str_printf("page %llu of %s has a wrong checksum", (unsigned long long)status->damaged_page, status->damaged_file);
+		_cleanup_free_ char *page = damage_text(status->damaged_file, status->damaged_page);
 		(void)result_add(result, ENTRY_DAMAGED, check->node->name, NULL, NULL, page);
 		return;
 	}

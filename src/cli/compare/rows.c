@@ -7,6 +7,7 @@
 #include "io/clock.h"
 #include "run/compare/comparison.h"
 #include "run/compare/reads_counter.h"
+#include "run/pages/unreadable_tables.h"
 
 enum {
 	PAUSE_MS = 200,
@@ -15,6 +16,7 @@ enum {
 };
 
 struct rows_run {
+	const struct context *ctx;
 	struct comparison *comparison;
 	struct reads_counter *counter;
 	const struct parties *parties;
@@ -114,13 +116,27 @@ static void omission_add(struct rows_run *run, size_t node, const char *table, c
 		run->table_has_gap = true;
 }
 
+static void damage_add(struct rows_run *run, const struct node_view *node, const struct compare_step *step, const char *table)
+{
+	_cleanup_free_ char *why = str_printf("its server cannot read %s", table);
+	if (result_leaves_out(run->result, node->name))
+		return;
+	(void)result_add(run->result, ENTRY_DAMAGED, node->name, NULL, uncompared_word(UNCOMPARED_UNREADABLE), why);
+	unreadable_report(run->ctx, node->name, step->schema, step->table);
+}
+
 /* Counts a step's rows, and notes what it has not compared. */
 static void step_count(struct rows_run *run, const struct compare_step *step)
 {
 	_cleanup_free_ char *table = step->table ? table_shown(&(struct table){step->schema, step->table}) : NULL;
-	for (size_t i = 0; i < step->finding_count; i++)
+	for (size_t i = 0; i < step->finding_count; i++) {
 		if (!run->is_left_out[i] && step->findings[i].outcome == COMPARE_NOT_COMPARED)
 			omission_add(run, i, table, &step->findings[i]);
+		if (step->findings[i].is_broken)
+			damage_add(run, run->parties->nodes[i], step, table);
+	}
+	if (step->reference_is_broken && run->parties->reference.node)
+		damage_add(run, run->parties->reference.node, step, table);
 	run->table_rows += step->rows;
 	if (!step->table_ended)
 		return;
@@ -193,7 +209,8 @@ void rows_compare(struct context *ctx, const struct parties *parties, const stru
 					 uncompared_word(UNCOMPARED_NO_REFERENCE), obstacle);
 	if (obstacle || !parties->count)
 		return;
-	struct rows_run run = {.parties = parties,
+	struct rows_run run = {.ctx = ctx,
+			       .parties = parties,
 			       .result = result,
 			       .draft = draft,
 			       .is_left_out = mem_alloc(parties->count * sizeof(bool)),

@@ -132,9 +132,8 @@ static void damage_add(struct strbuf *out, const struct result *result)
 {
 	for (const struct entry *entry = result->entries; entry < result->entries + result->count; entry++)
 		if (entry->kind == ENTRY_DAMAGED)
-			sentence_add(out,
-				     "%s is damaged: %s. Its rows were not read. To see what Systole does about it:\n    systole why %s",
-				     entry->node, entry->why, entry->node);
+			sentence_add(out, "%s is damaged: %s.%s To see what Systole does about it:\n    systole why %s", entry->node,
+				     entry->why, entry->cause ? "" : " Its rows were not read.", entry->node);
 }
 
 static bool is_same_difference(const struct entry *one, const struct entry *other)

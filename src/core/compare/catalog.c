@@ -13,6 +13,7 @@
 enum {
 	TABLE_COST_ROWS = 3000, /* the statements for one empty table take as long as so many rows */
 	CHUNK_MS = 100,		/* for so long a chunk keeps DDL from its table */
+	CHUNK_MS_MAX = 400,	/* besides a fixed cost; a server ends a statement after 2 s */
 	CHUNK_ROWS_MAX = 10000,
 	CHUNK_ROWS_MAX_HURRIED = 50000,
 	CHUNK_GROWTH_MAX = 10,
@@ -109,14 +110,31 @@ void catalog_clear(struct catalog *catalog)
 	*catalog = (struct catalog){0};
 }
 
-uint64_t chunk_rows_next(uint64_t rows, uint64_t took_ms, size_t key_bytes, bool hurries)
+/* If half the rows take nearly as long, the time is not the rows'. Smaller chunks would then only make more statements. */
+static void cost_note(struct chunk_cost *cost, uint64_t rows, uint64_t took_ms)
 {
+	bool has_shrunk_in_vain = cost->took_ms > CHUNK_MS && 2 * rows <= cost->rows && 4 * took_ms >= 3 * cost->took_ms;
+	if (has_shrunk_in_vain || took_ms < cost->fixed_ms)
+		cost->fixed_ms = took_ms;
+	cost->rows = rows;
+	cost->took_ms = took_ms;
+}
+
+uint64_t chunk_rows_next(struct chunk_cost *cost, uint64_t rows, uint64_t took_ms, size_t key_bytes, bool hurries)
+{
+	cost_note(cost, rows, took_ms);
+	/* The rows get as long as the statement itself takes. */
+	uint64_t rows_ms = cost->fixed_ms < CHUNK_MS_MAX ? cost->fixed_ms : CHUNK_MS_MAX;
+	if (rows_ms < CHUNK_MS)
+		rows_ms = CHUNK_MS;
+	uint64_t fitting = rows * rows_ms / (took_ms - cost->fixed_ms + 1);
 	const uint64_t limits[] = {
-	    rows * CHUNK_MS / (took_ms + 1),
+	    fitting,
+	    fitting < rows && cost->fixed_ms < CHUNK_MS / 2 ? rows / 2 : UINT64_MAX, /* so that cost_note() can tell */
 	    rows * CHUNK_GROWTH_MAX,
 	    LISTING_BYTES_MAX / (key_bytes + LISTING_ENTRY_BYTES),
 	};
-	uint64_t next = hurries ? CHUNK_ROWS_MAX_HURRIED : CHUNK_ROWS_MAX;
+	uint64_t next = hurries || cost->fixed_ms > CHUNK_MS / 2 ? CHUNK_ROWS_MAX_HURRIED : CHUNK_ROWS_MAX;
 	for (size_t i = 0; i < ARRAY_LENGTH(limits); i++)
 		if (limits[i] < next)
 			next = limits[i];

@@ -25,6 +25,7 @@ static const char *const common[QUERY_COUNT] = {
     [QUERY_TABLE_ROWS] = "SELECT database_name AS db, table_name AS name, n_rows AS counted FROM mysql.innodb_table_stats WHERE n_rows > 0",
     [QUERY_ENGINE] = "SELECT engine AS engine, table_type AS type FROM information_schema.tables" OF_TABLE,
     [QUERY_HOLD] = "SELECT 1 FROM {table:raw} LIMIT 0",
+    [QUERY_READ_ALL] = "CHECKSUM TABLE {table:raw} EXTENDED",
     [QUERY_PRINT] = "SHOW CREATE TABLE {table:raw}",
     [QUERY_COLUMNS] = "SELECT column_name AS name, data_type AS data_type, column_type AS column_type, character_set_name AS charset, "
 		      "collation_name AS collation_name, extra AS extra, generation_expression AS expression, column_default AS "

@@ -111,6 +111,7 @@ static const struct {
     [UNCOMPARED_FILTERED] = {"filtered", "a replication filter leaves changes out", true},
     [UNCOMPARED_DENIED] = {"denied", "the replication account lacks the SELECT privilege; `systole accounts` grants it", true},
     [UNCOMPARED_SERIES] = {"series", "the servers are of different series", true},
+    [UNCOMPARED_FAR] = {"far", "a row changes too often to be compared on a node so far away", true},
 };
 _Static_assert(ARRAY_LENGTH(causes) == UNCOMPARED_COUNT, "each cause has a row");
 

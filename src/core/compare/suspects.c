@@ -16,19 +16,21 @@ static struct suspect *suspect_find(const struct suspects *suspects, const char 
 }
 
 /* Returns false if there is no room for the entry's key. */
-static bool suspect_add(struct suspects *suspects, const char *entry, uint64_t node)
+static bool suspect_add(struct suspects *suspects, const char *entry, bool is_of_reference, uint64_t node)
 {
 	_cleanup_free_ char *key = str_ndup(entry, strcspn(entry, LISTED_CHECKSUM_MARK));
 	struct suspect *known = suspect_find(suspects, key);
-	if (known) {
-		known->nodes |= node;
-		return true;
-	}
-	if (suspects->count == SUSPECTS_MAX)
+	if (!known && suspects->count == SUSPECTS_MAX)
 		return false;
 	if (!suspects->items)
 		suspects->items = mem_alloc(SUSPECTS_MAX * sizeof(*suspects->items));
-	suspects->items[suspects->count++] = (struct suspect){.key = str_dup(key), .nodes = node};
+	if (!known) {
+		known = &suspects->items[suspects->count++];
+		*known = (struct suspect){.key = str_dup(key)};
+	}
+	known->nodes |= node;
+	if (is_of_reference)
+		str_set(&known->entry, entry);
 	return true;
 }
 
@@ -57,14 +59,20 @@ void suspects_add(struct suspects *suspects, struct listing reference, struct li
 		if (in_reference < reference.count && in_listed < listed.count)
 			order = strcmp(reference.entries[in_reference], listed.entries[in_listed]);
 		if (order < 0)
-			is_complete = suspect_add(suspects, reference.entries[in_reference], node);
+			is_complete = suspect_add(suspects, reference.entries[in_reference], true, node);
 		if (order > 0)
-			is_complete = suspect_add(suspects, listed.entries[in_listed], node);
+			is_complete = suspect_add(suspects, listed.entries[in_listed], false, node);
 		in_reference += order <= 0;
 		in_listed += order >= 0;
 	}
 	if (!is_complete)
 		suspects->incomplete |= node;
+}
+
+static void suspect_free(struct suspect *suspect)
+{
+	free(suspect->key);
+	free(suspect->entry);
 }
 
 void suspects_narrow(struct suspects *suspects, const struct suspects *later, uint64_t nodes)
@@ -75,10 +83,12 @@ void suspects_narrow(struct suspects *suspects, const struct suspects *later, ui
 		const struct suspect *again = suspect_find(later, suspect.key);
 		uint64_t matched = nodes & ~later->incomplete & ~(again ? again->nodes : 0);
 		suspect.nodes &= ~matched;
+		if (again && !str_equal(again->entry, suspect.entry))
+			suspect.is_hot = true;
 		if (suspect.nodes)
 			suspects->items[kept++] = suspect;
 		else
-			free(suspect.key);
+			suspect_free(&suspect);
 	}
 	suspects->count = kept;
 }
@@ -91,10 +101,19 @@ uint64_t suspects_nodes(const struct suspects *suspects)
 	return nodes;
 }
 
+uint64_t suspects_still_nodes(const struct suspects *suspects)
+{
+	uint64_t nodes = 0;
+	for (size_t i = 0; i < suspects->count; i++)
+		if (!suspects->items[i].is_hot)
+			nodes |= suspects->items[i].nodes;
+	return nodes;
+}
+
 void suspects_clear(struct suspects *suspects)
 {
 	for (size_t i = 0; i < suspects->count; i++)
-		free(suspects->items[i].key);
+		suspect_free(&suspects->items[i]);
 	free(suspects->items);
 	*suspects = (struct suspects){0};
 }

@@ -155,6 +155,9 @@ const struct dialect dialect_mariadb_105 = {
 					"GLOBAL replicate_ignore_table = '', GLOBAL replicate_wild_do_table = '', "
 					"GLOBAL replicate_wild_ignore_table = ''",
 	    [STATEMENT_SET_POSITION] = "SET GLOBAL gtid_slave_pos = {set}",
+	    /* The list of tablespaces has only those that were opened. The flag 64 is that of DATA DIRECTORY. */
+	    [STATEMENT_TABLESPACES] = "SELECT CONCAT(name, '.ibd') AS file FROM information_schema.innodb_sys_tables WHERE space <> 0 "
+				      "AND (flag & 64) = 0 AND RIGHT(CONCAT(name, '.ibd'), CHAR_LENGTH({name})) = {name}",
 	    [STATEMENT_CHECKPOINT] = "SHOW GLOBAL STATUS LIKE 'Innodb_lsn_%'",
 	    [STATEMENT_COPY_ORIGINS] =
 		"SELECT @@GLOBAL.gtid_binlog_state AS logged, @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.server_id AS own",

@@ -117,6 +117,8 @@ const struct dialect dialect_mysql_57 = {
 	    [STATEMENT_KILL_SESSION] = "KILL {id:raw}",
 	    [STATEMENT_WRITE_COUNTS] = WRITE_COUNTS,
 	    [STATEMENT_SESSION_LIST] = "SHOW PROCESSLIST",
+	    [STATEMENT_TABLESPACES] =
+		"SELECT file_name AS file FROM information_schema.files WHERE RIGHT(file_name, CHAR_LENGTH({name})) = {name}",
 	    [STATEMENT_OTHER_SESSIONS] = OTHER_SESSIONS,
 	    [STATEMENT_AS_ACKNOWLEDGER] =
 		"SET @rpl_semi_sync_slave = 1, @rpl_semi_sync_replica = 1, @master_binlog_checksum = @@GLOBAL.binlog_checksum, "

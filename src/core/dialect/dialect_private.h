@@ -177,6 +177,7 @@ extern const struct dialect dialect_mariadb_105, dialect_mariadb_106, dialect_ma
 	[STATEMENT_PAGES_SESSION] = "SET SESSION wait_timeout = 28800",                                                                    \
 	[STATEMENT_LOCK_TAKE] = "SELECT GET_LOCK({name}, 0) AS taken, CONNECTION_ID() AS session",                                         \
 	[STATEMENT_PAGES_ASKED] = "SELECT IS_USED_LOCK({name}) = IS_USED_LOCK('" PAGES_LOCK "') AS asked",                                 \
+	[STATEMENT_SYSTEM_FILES] = "SELECT @@GLOBAL.innodb_data_file_path AS found",                                                       \
 	[STATEMENT_TURN] = "SELECT GET_LOCK('systole-turn', 0) AS taken"
 
 /* What a copy would lose: tables, by name. The server's own tables of logs are each node's, and what stands in memory or elsewhere is no part of

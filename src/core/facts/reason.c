@@ -390,7 +390,8 @@ static const struct {
 	"\"provisioning 43%: copies from NODE\", \"provisioning is not complete\"",
 	"Wait."},
     [REASON_PAGE_DAMAGED] = {"page-damaged", SEVERITY_PROBLEM, TOPIC_PROVISIONING,
-	"\"damaged: page N of FILE has a wrong checksum\", \"not provisioned: the primary NODE has a damaged page\"",
+	"\"damaged: page N of FILE has a wrong checksum\", \"damaged: the server cannot read the table NAME\", "
+	"\"not provisioned: the primary NODE has a damaged page\"",
 	"A replica is rebuilt, and a primary hands over first. The message says what that waits for. Check the node's disk and memory: "
 	"[A page is damaged](../runbooks/damaged-pages.md)."},
     [REASON_DIVERGED_KEPT] = {"diverged-kept", SEVERITY_WARNING, TOPIC_PROVISIONING,

@@ -51,11 +51,22 @@ void page_file_show(char shown[static PAGE_FILE_SHOWN], const char *file)
 			*at = '?';
 }
 
+char *damage_text(const char *file, uint64_t page)
+{
+	char shown[PAGE_FILE_SHOWN];
+	page_file_show(shown, file);
+	if (page == WHOLE_TABLE)
+		return str_printf("the server cannot read the table %s", shown);
+	return str_printf("page %llu of %s has a wrong checksum", (unsigned long long)page, shown);
+}
+
 char *page_status_format(const struct page_status *status)
 {
 	struct strbuf out = {0};
 	strbuf_addf(&out, "state=%s data=%llu checked=%llu", state_words[status->state], (unsigned long long)status->data,
 		    (unsigned long long)status->checked_s);
+	if (status->took_s)
+		strbuf_addf(&out, " took=%llu", (unsigned long long)status->took_s);
 	if (status->is_running)
 		strbuf_addf(&out, " percent=%llu", (unsigned long long)status->percent);
 	if (status->skipped.count)
@@ -94,6 +105,7 @@ bool page_status_parse(const char *text, struct page_status *ret)
 	ret->state = state_parse(fields_get(&fields, "state"));
 	ret->data = number_or(fields_get(&fields, "data"), 0);
 	ret->checked_s = number_or(fields_get(&fields, "checked"), 0);
+	ret->took_s = number_or(fields_get(&fields, "took"), 0);
 	const char *percent = fields_get(&fields, "percent");
 	ret->is_running = percent && parse_u64(percent, 0, 100, &ret->percent);
 	ret->skipped.count = number_or(fields_get(&fields, "skipped"), 0);

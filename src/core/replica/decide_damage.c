@@ -100,8 +100,7 @@ static struct verdict rebuild(const struct config *config, const struct facts *f
 	if (waits_for)
 		return (struct verdict){0};
 	const struct peer_facts *primary = facts_primary(facts);
-	_cleanup_free_ char *what = str_printf("%s has a wrong checksum", facts->damage);
-	return decide_replace(config, facts, primary ? primary : &facts->site, STATE_DAMAGED, what);
+	return decide_replace(config, facts, primary ? primary : &facts->site, STATE_DAMAGED, facts->damage);
 }
 
 struct verdict decide_damage(const struct config *config, const struct facts *facts)
@@ -126,8 +125,7 @@ static struct verdict say_primary(const struct facts *facts, struct verdict stat
 
 struct verdict say_damaged(const struct config *config, const struct facts *facts)
 {
-	const struct verdict state =
-	    verdict_because(REASON_PAGE_DAMAGED, OCF_DEGRADED, "damaged: %.200s has a wrong checksum", facts->damage);
+	const struct verdict state = verdict_because(REASON_PAGE_DAMAGED, OCF_DEGRADED, "damaged: %.200s", facts->damage);
 	if (facts->local_role == ROLE_PRIMARY)
 		return say_primary(facts, state);
 	if (facts->managed == TRI_NO)

@@ -48,7 +48,7 @@ static const struct row data_rows[] = {
 			   {NO,  NO,    READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, NULL}},
     [DATA_DIVERGED]     = {"diverged", "A comparison with the primary has found a lasting difference",
 			   {NO,  AFTER, READS_NO,        false, false}, {REASON_LACKS_TRANSACTIONS, DIFFERS}},
-    [DATA_DAMAGED]      = {"damaged", "A page in its files has a wrong checksum",
+    [DATA_DAMAGED]      = {"damaged", "A page in its files has a wrong checksum, or it cannot read a table",
 			   {NO,  LAST,  READS_NO,        false, false}, {REASON_PAGE_DAMAGED, "it has a damaged page"}},
     [DATA_DAMAGED_BORNE] = {"damaged, and needed", "The same of the primary; or of a replica, while a damaged primary has no whole one",
 			   {LAST, LAST, READS_YES,       true,  true},  {0}},

@@ -59,6 +59,7 @@ const struct attribute_row attribute_rows[] = {
 	"Whether its buffer pool is [cold](../explanation/warm-replicas.md)"},
     [ATTRIBUTE_PAGES] = {"systole-%:pages", .copy = "pages-said", .meaning =
 	"When the pages of its data files were last checked, what was skipped, and which page is [damaged](../runbooks/damaged-pages.md)"},
+    [ATTRIBUTE_UNREADABLE] = {"systole-%:unreadable", .meaning = "Which node could not read which table, in a comparison that ran on this node"},
     [ATTRIBUTE_COMPARED] = {"systole-%:compared", .meaning = "How far the comparison of rows is, and what it has found"},
     [ATTRIBUTE_COMPARED_BY_HAND] = {"systole-%:compared-by-hand", .meaning = "The same, as `systole compare` on this node has left it"},
     [ATTRIBUTE_COMPARED_READS] = {"systole-%:compared-reads", .meaning =

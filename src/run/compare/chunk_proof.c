@@ -10,6 +10,7 @@ enum {
 	LOOK_IDLE_S = 3, /* a server that has answered waits for the slowest */
 	PIN_IDLE_S = 1,
 	FURTHER_LOOKS = 3,
+	FURTHER_FAR_LOOKS = 8, /* a row with two values may seem to stand still in a few */
 	LOOK_PAUSE_MS = 5,
 	CONDITION_BYTES_MAX = 8000, /* of suspects in one statement */
 	PINS_FOR_PROOF = 2,
@@ -150,7 +151,9 @@ static void suspects_prove(struct sessions *sessions, uint64_t nodes, const stru
 		const struct suspect *suspect = &suspects->items[at];
 		_cleanup_free_ char *condition = layout_row(&table->layout, suspect->key);
 		uint64_t asked = condition && clock_left_ms(deadline_ms) ? suspect->nodes & pinned : 0, differing;
-		uint64_t decided = row_prove(sessions, asked, table, condition, deadline_ms, step, &differing);
+		uint64_t too_far = suspect->is_hot ? sessions_far(sessions, suspect->nodes & nodes) : 0;
+		sessions_drop(sessions, too_far, UNCOMPARED_FAR, NULL);
+		uint64_t decided = row_prove(sessions, asked & ~too_far, table, condition, deadline_ms, step, &differing);
 		open |= suspect->nodes & nodes & ~decided;
 		FOR_EACH_NODE (i, differing) {
 			struct compare_finding *finding = &step->findings[i];
@@ -230,11 +233,19 @@ static void keyed_prove(struct sessions *sessions, uint64_t nodes, const struct 
 	nodes = suspects_find(sessions, nodes, table, range, most_rows + SUSPECTS_MAX, &suspects);
 	step->rows_read += nodes ? sessions->reference.answer.rows : 0;
 	(void)sessions_end(sessions, 0);
-	for (int look = 0; look < FURTHER_LOOKS && (nodes & suspects_nodes(&suspects)); look++) {
+	for (int look = 0; look < FURTHER_FAR_LOOKS; look++) {
 		uint64_t suspected = nodes & suspects_nodes(&suspects);
+		if (look >= FURTHER_LOOKS)
+			suspected = sessions_far(sessions, nodes & suspects_still_nodes(&suspects));
+		if (!suspected)
+			break;
 		sessions_pause(sessions, LOOK_PAUSE_MS);
 		step->rows_read += suspects.count;
-		nodes = (nodes & ~suspected) | suspects_look(sessions, suspected, table, &suspects);
+		/* Apart, because a near node's snapshot would wait for the far ones, and be that much newer than the reference's. */
+		uint64_t far = sessions_far(sessions, suspected);
+		nodes &= ~suspected;
+		nodes |= suspects_look(sessions, suspected & ~far, table, &suspects);
+		nodes |= suspects_look(sessions, far, table, &suspects);
 	}
 	suspects_prove(sessions, nodes, table, &suspects, step);
 }
@@ -268,23 +279,41 @@ static void keyless_prove(struct sessions *sessions, uint64_t nodes, const struc
 	findings_set(step, differing, COMPARE_ROWS_DIFFER);
 }
 
+/* Sums a chunk on all servers, and gives the nodes that match their finding. Returns those that do not. */
+static uint64_t sums_take(struct sessions *sessions, uint64_t nodes, const char *query, struct compare_step *step, struct sum *ret_wanted,
+			  uint64_t *ret_slow, uint64_t *ret_took_ms)
+{
+	uint64_t began_ms = clock_now_ms(), waited_before_ms = sessions->waited_ms, differing;
+	uint64_t answered = sessions_ask(sessions, nodes, ASK_ALL, query);
+	uint64_t took_ms = clock_now_ms() - began_ms, waited_ms = sessions->waited_ms - waited_before_ms;
+	*ret_took_ms = took_ms > waited_ms ? took_ms - waited_ms : 0;
+	sum_clear(ret_wanted);
+	*ret_wanted = sum_answered(&sessions->reference);
+	/* A node may have far more rows in this range than the reference. A listing stops early, and still finds some. */
+	*ret_slow = ret_wanted->text ? nodes_with_cause(sessions, nodes & ~answered, UNCOMPARED_TOO_SLOW) : 0;
+	answered = sums_compare(sessions, answered, ret_wanted, &differing);
+	findings_set(step, answered & ~differing, COMPARE_EQUAL);
+	if (ret_wanted->text)
+		step->rows = ret_wanted->rows;
+	step->rows_read += ret_wanted->rows;
+	return differing;
+}
+
 uint64_t chunk_prove(struct sessions *sessions, uint64_t nodes, const struct compared_table *table, const char *range, uint64_t most_rows,
 		     struct compare_step *step)
 {
 	_cleanup_free_ char *query = layout_sum_query(&table->layout, range, false);
-	uint64_t differing;
+	_cleanup_(sum_clear) struct sum wanted = {0};
+	uint64_t slow, took_ms;
 
-	nodes = look_begin(sessions, nodes);
-	uint64_t began_ms = clock_now_ms(), answered = sessions_ask(sessions, nodes, ASK_ALL, query);
-	uint64_t took_ms = clock_now_ms() - began_ms;
-	_cleanup_(sum_clear) struct sum wanted = sum_answered(&sessions->reference);
-	/* A node may have far more rows in this range than the reference. A listing stops early, and still finds some. */
-	uint64_t slow = wanted.text ? nodes_with_cause(sessions, nodes & ~answered, UNCOMPARED_TOO_SLOW) : 0;
-	answered = sums_compare(sessions, answered, &wanted, &differing);
-	findings_set(step, answered & ~differing, COMPARE_EQUAL);
-	step->rows = wanted.rows;
-	step->rows_read += wanted.rows;
-
+	/* A look takes six round trips. Most chunks stand still, and match in one. */
+	if (sessions_far(sessions, nodes)) {
+		nodes = sums_take(sessions, nodes, query, step, &wanted, &slow, &took_ms);
+		nodes |= slow;
+		if (!nodes)
+			return took_ms;
+	}
+	uint64_t differing = sums_take(sessions, look_begin(sessions, nodes), query, step, &wanted, &slow, &took_ms);
 	if (table->layout.key_length)
 		keyed_prove(sessions, differing | slow, table, range, wanted.rows > most_rows ? wanted.rows : most_rows, step);
 	else

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 
 #include "base/str.h"
 #include "core/compare/decide_drift.h"
@@ -16,6 +15,7 @@
 #include "run/compare/roster.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
+#include "run/pages/unreadable_tables.h"
 
 enum {
 	PERMIT_MS = 30000, /* monitors end in maintenance mode */
@@ -55,14 +55,6 @@ struct comparer {
 };
 
 /* --- Resting --- */
-
-static uint64_t own_processor_ms(void)
-{
-	struct rusage usage = {0};
-	(void)getrusage(RUSAGE_SELF, &usage);
-	return (uint64_t)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000 +
-	       (uint64_t)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1000;
-}
 
 /* Rests for at least so long, and until a monitor permits more work. Returns false if the worker is to end. */
 static bool rest(const struct comparer *comparer, uint64_t rest_ms)
@@ -288,11 +280,20 @@ static void step_count(struct comparer *comparer, struct compare_step *step)
 		results_announce(comparer);
 }
 
+static void broken_tables_report(const struct comparer *comparer, const struct compare_step *step)
+{
+	if (step->reference_is_broken)
+		unreadable_report(comparer->ctx, comparer->reference->name, step->schema, step->table);
+	for (size_t i = 0; i < step->finding_count; i++)
+		if (step->findings[i].is_broken)
+			unreadable_report(comparer->ctx, comparer->participants.names[i], step->schema, step->table);
+}
+
 /* Makes one step, and returns how long to rest after it. */
 static uint64_t step_make(struct comparer *comparer)
 {
 	_cleanup_(compare_step_clear) struct compare_step step = {0};
-	uint64_t own_before_ms = own_processor_ms();
+	uint64_t own_before_us = clock_processor_us();
 	participants_fit(comparer);
 	comparison_step(comparer->participants.comparison, &comparer->place, &step);
 	reads_counter_add(comparer->participants.counter, &step);
@@ -300,6 +301,7 @@ static uint64_t step_make(struct comparer *comparer)
 	if (!worker_goes_on(comparer->ctx, WORKER_COMPARER) && (!step_is_cut_off(&step) || step_differs(&step)))
 		return 0;
 	uint64_t retry_ms = 0;
+	broken_tables_report(comparer, &step);
 	if (step.pass_ended) {
 		pass_end(comparer);
 	} else if (step_is_repeated(comparer, &step)) {
@@ -308,7 +310,8 @@ static uint64_t step_make(struct comparer *comparer)
 	} else {
 		step_count(comparer, &step);
 	}
-	return retry_ms + (comparer->is_eager ? 0 : compare_rest_ms(step.work_ms, own_processor_ms() - own_before_ms));
+	uint64_t own_ms = (clock_processor_us() - own_before_us) / 1000;
+	return retry_ms + (comparer->is_eager ? 0 : compare_rest_ms(step.work_ms, own_ms, step.waited_ms));
 }
 
 static bool reference_is_readable(const struct comparer *comparer)

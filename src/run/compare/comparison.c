@@ -34,6 +34,7 @@ struct comparison {
 
 	struct compared_table table; /* of the last step */
 	uint64_t chunk_rows;
+	struct chunk_cost chunk_cost;
 	uint64_t rows_done;
 	bool is_dense; /* at least one in DENSE_ONE_IN of the numbers in the last chunk's range was a key */
 };
@@ -229,7 +230,7 @@ static void chunk_compare(struct comparison *comparison, uint64_t nodes, const c
 	step->next.key = key_stamped(layout, last);
 	comparison->is_dense = range_is_dense(after, last, step->rows);
 	if (step->rows > comparison->chunk_rows / DENSE_ONE_IN)
-		comparison->chunk_rows = chunk_rows_next(step->rows, took_ms, strlen(last), comparison->hurries);
+		comparison->chunk_rows = chunk_rows_next(&comparison->chunk_cost, step->rows, took_ms, strlen(last), comparison->hurries);
 }
 
 static uint64_t nodes_undecided(const struct compare_step *step, uint64_t nodes)
@@ -273,21 +274,27 @@ static bool chunk_cut_off(struct comparison *comparison, uint64_t nodes, struct 
 	return true;
 }
 
-/* A table that one server calls broken, and the other does not, differs. Its file may be missing, cut short, or have a page of zeros. */
+/* A server that calls a table broken, while another reads it, is damaged. The file may be missing, cut short, or have a page of zeros.
+ * That says nothing of the other server's rows. Only a tablespace that is discarded is a difference: a person does that on purpose. */
 static void broken_tables_tell(struct sessions *sessions, uint64_t nodes, struct compare_step *step)
 {
 	const struct session *reference = &sessions->reference;
 	uint64_t undecided = nodes_undecided(step, nodes);
 	FOR_EACH_NODE (i, undecided) {
 		struct compare_finding *finding = &step->findings[i];
-		if (reference->unreadable && (sessions->better_off & NODE_BIT(i)))
-			finding->detail = str_printf("the primary cannot read it: error %u", reference->unreadable);
-		else if (!reference->unreadable && reference->sql && sessions->nodes[i].unreadable)
-			finding->detail = str_printf("the node cannot read it: error %u", sessions->nodes[i].unreadable);
-		/* A person discards a tablespace on purpose, as a definition is changed. */
-		bool is_discarded = reference->unreadable == DISCARDED_ERROR || sessions->nodes[i].unreadable == DISCARDED_ERROR;
-		if (finding->detail)
-			finding->outcome = is_discarded ? COMPARE_DEFINITION_DIFFERS : COMPARE_ROWS_DIFFER;
+		bool only_reference_fails = reference->unreadable && (sessions->better_off & NODE_BIT(i));
+		bool only_node_fails = !reference->unreadable && reference->sql && sessions->nodes[i].unreadable;
+		unsigned int error = only_reference_fails ? reference->unreadable : sessions->nodes[i].unreadable;
+		if (!only_reference_fails && !only_node_fails)
+			continue;
+		if (error == DISCARDED_ERROR) {
+			finding->outcome = COMPARE_DEFINITION_DIFFERS;
+			finding->detail = str_printf("the %s cannot read it: error %u", only_node_fails ? "node" : "primary", error);
+		} else if (only_node_fails) {
+			finding->is_broken = true;
+		} else {
+			step->reference_is_broken = true;
+		}
 	}
 }
 
@@ -336,6 +343,7 @@ static void table_enter(struct comparison *comparison, const struct listed_table
 		return;
 	compared_table_name(table, listed->schema, listed->name);
 	comparison->chunk_rows = CHUNK_ROWS_FIRST;
+	comparison->chunk_cost = (struct chunk_cost){0};
 	comparison->rows_done = 0;
 	comparison->is_dense = false;
 }
@@ -352,7 +360,7 @@ static bool listed_step(struct comparison *comparison, uint64_t nodes, const str
 
 	broken_tables_forget(&comparison->sessions);
 	bool is_table = table_step(comparison, nodes, key, step);
-	bool has_read_rows = nodes_undecided(step, nodes) != nodes;
+	bool has_read_rows = nodes_undecided(step, nodes) != nodes || chunk_failed_for(comparison, step, nodes, UNCOMPARED_FAR);
 	if (is_table)
 		broken_tables_tell(&comparison->sessions, nodes, step);
 	if (!place->key || !has_read_rows)
@@ -415,5 +423,6 @@ void comparison_step(struct comparison *comparison, const struct compare_place *
 	causes_tell(comparison, &step);
 	uint64_t took_ms = clock_now_ms() - began_ms;
 	step.work_ms = took_ms > sessions->waited_ms ? took_ms - sessions->waited_ms : 1;
+	step.waited_ms = sessions->waited_ms;
 	*ret = step;
 }

@@ -38,9 +38,9 @@ static uint64_t visible_read(struct sessions *sessions, uint64_t nodes, struct s
 
 static uint64_t position_await(struct sessions *sessions, uint64_t nodes, const char *set, const char *seconds)
 {
-	uint64_t began_ms = clock_now_ms();
+	uint64_t began_ms = clock_now_ms(), waited_ms = sessions->waited_ms;
 	nodes = sessions_query(sessions, nodes, ASK_NODES, QUERY_AWAIT, (struct statement_arg[]){{"set", set}, {"seconds", seconds}, {0}});
-	sessions->waited_ms += clock_now_ms() - began_ms;
+	sessions->waited_ms = waited_ms + clock_now_ms() - began_ms;
 	return sessions_demand(sessions, nodes, "1", UNCOMPARED_LAG);
 }
 

@@ -15,6 +15,7 @@ enum {
 	READ_MS = 200,	  /* for an answer that is read only after another server has used up the time */
 	LIST_MS = 20000,
 	STALE_MS = 500, /* a session that was not used for so long may have been ended */
+	FAR_MS = 15,	/* of a round trip */
 	RESTING_S = 28800,
 	ENGINE_ERROR = 1030, /* also of a full tmpdir */
 };
@@ -58,6 +59,7 @@ static bool session_send(struct session *session, const char *statement, uint64_
 	struct error err;
 	sql_rows_clear(&session->answer);
 	session->refusal = 0;
+	session->sent_ms = clock_now_ms();
 	if (!session->sql)
 		session->cause = UNCOMPARED_NO_ANSWER;
 	return session->sql && session_note(session, sql_send(session->sql, marked, deadline_ms, &err), &err);
@@ -68,7 +70,11 @@ static bool session_receive(struct session *session, uint64_t deadline_ms)
 	struct error err;
 	if (clock_left_ms(deadline_ms) < READ_MS)
 		deadline_ms = clock_now_ms() + READ_MS;
-	return session_note(session, sql_receive(session->sql, deadline_ms, &session->answer, &err), &err);
+	enum sql_outcome outcome = sql_receive(session->sql, deadline_ms, &session->answer, &err);
+	uint64_t took_ms = clock_now_ms() - session->sent_ms;
+	if (took_ms < session->round_trip_ms)
+		session->round_trip_ms = took_ms;
+	return session_note(session, outcome, &err);
 }
 
 static bool session_query(struct session *session, enum compare_query query)
@@ -103,6 +109,7 @@ static bool session_prepare(struct session *session)
 		session_blame(session, UNCOMPARED_SERIES, NULL);
 		return false;
 	}
+	session->round_trip_ms = ANSWER_MS;
 	/* init_connect may have begun a transaction. */
 	if (!session_query(session, QUERY_END) || !session_query(session, QUERY_SESSION))
 		return false;
@@ -113,8 +120,8 @@ static bool session_connect(struct sessions *sessions, struct session *session)
 {
 	struct error err = {.sentence = "its address is not known"};
 	uint64_t began_ms = clock_now_ms();
-	if (session->sql && began_ms - session->answered_ms > STALE_MS)
-		(void)session_query(session, QUERY_PING);
+	if (session->sql && began_ms - session->answered_ms > STALE_MS && session_query(session, QUERY_PING))
+		sessions->waited_ms += session->round_trip_ms;
 	if (session->sql)
 		return true;
 	if (clock_left_ms(session->retry_ms)) {
@@ -175,6 +182,15 @@ void sessions_disconnect(struct sessions *sessions)
 		session_close(&sessions->nodes[i]);
 }
 
+uint64_t sessions_far(const struct sessions *sessions, uint64_t nodes)
+{
+	uint64_t far = 0;
+	FOR_EACH_NODE (i, nodes)
+		if (sessions->nodes[i].round_trip_ms >= FAR_MS || sessions->reference.round_trip_ms >= FAR_MS)
+			far |= NODE_BIT(i);
+	return far;
+}
+
 /* --- Asking --- */
 
 /* Returns the nodes that have answered. *reference: whether it is asked too, and afterwards whether it has answered. */
@@ -191,6 +207,11 @@ static uint64_t exchange(struct sessions *sessions, bool *reference, uint64_t no
 	FOR_EACH_NODE (i, sent)
 		if (session_receive(&sessions->nodes[i], deadline_ms))
 			answered |= NODE_BIT(i);
+	uint64_t longest_ms = *reference ? sessions->reference.round_trip_ms : 0;
+	FOR_EACH_NODE (i, answered)
+		if (sessions->nodes[i].round_trip_ms > longest_ms)
+			longest_ms = sessions->nodes[i].round_trip_ms;
+	sessions->waited_ms += longest_ms;
 	return answered;
 }
 

@@ -266,6 +266,8 @@ static const struct {
     [NOTE_PAGES_ANSWER] = {STORE_BOOT, "pages-answer", .meaning = "how far the check is that a command has asked for"},
     [NOTE_LOG_SEARCHED] = {STORE_BOOT, "log-searched", .meaning = "up to where the server's log was searched for damaged pages"},
     [NOTE_PAGES_REPORTED] = {STORE_BOOT, "pages-reported", .meaning = "the pages that it names, until they are checked"},
+    [NOTE_TABLE_REPORTED] = {STORE_BOOT, "table-reported", .meaning = "a table that a comparison could not read here, until it is checked"},
+    [NOTE_SYSTEM_FILES] = {STORE_LASTING, "system-files", .meaning = "the files of InnoDB's system tablespace, as the server has named them"},
     [NOTE_MISMATCH] = {STORE_LASTING, "mismatch",
 	.meaning = "how this node's epoch markers differ from the primary's, until it is rebuilt"},
     [NOTE_COMPARE_EAGER] = {STORE_LASTING, "compare-eager", .meaning = "made by tests: pages are checked and rows compared without rest"},

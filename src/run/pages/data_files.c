@@ -17,20 +17,25 @@ static bool matches(const char *name, const char *const *patterns)
 	return false;
 }
 
-/* A file .isl names a tablespace that is elsewhere. */
-static bool is_tablespace(const char *name)
+bool system_files_have(const char *system_files, const char *name)
 {
-	static const char *const patterns[] = {"*.ibd", "*.isl", "*.ibu", "ibdata[0-9]", "undo[0-9][0-9][0-9]", "undo_[0-9][0-9][0-9]",
-					       NULL};
-	return matches(name, patterns);
+	_cleanup_free_ char *all = str_printf("/%s/", system_files ? system_files : SYSTEM_FILES_USUAL), *one = str_printf("/%s/", name);
+	return strstr(all, one);
+}
+
+/* A file .isl names a tablespace that is elsewhere. */
+static bool is_tablespace(const struct data_files *walk, const char *name)
+{
+	static const char *const patterns[] = {"*.ibd", "*.isl", "*.ibu", "undo[0-9][0-9][0-9]", "undo_[0-9][0-9][0-9]", NULL};
+	return matches(name, patterns) || system_files_have(walk->system_files, name);
 }
 
 /* What begins with a dot is Systole's. What begins with # is the server's work in progress, such as the new table of an ALTER. */
-static bool is_wanted(const struct dirent *entry, bool is_top)
+static bool is_wanted(const struct data_files *walk, const struct dirent *entry, bool is_top)
 {
 	if (entry->d_name[0] == '.' || entry->d_name[0] == '#' || str_equal(entry->d_name, "lost+found"))
 		return false;
-	return is_tablespace(entry->d_name) || (is_top && entry->d_type != DT_REG);
+	return is_tablespace(walk, entry->d_name) || (is_top && entry->d_type != DT_REG);
 }
 
 static void batch_empty(struct data_batch *batch)
@@ -60,7 +65,7 @@ static void batch_insert(struct data_batch *batch, const char *name)
 }
 
 /* Reads the entries that follow batch->last. Returns false if that is a directory, and cannot be read. */
-static bool batch_fill(struct data_batch *batch, const char *path, bool is_top)
+static bool batch_fill(const struct data_files *walk, struct data_batch *batch, const char *path, bool is_top)
 {
 	batch_empty(batch);
 	int resolved = directory_resolve(AT_FDCWD, path);
@@ -74,7 +79,7 @@ static bool batch_fill(struct data_batch *batch, const char *path, bool is_top)
 		return false;
 	}
 	for (const struct dirent *entry = readdir(directory); entry; entry = readdir(directory))
-		if (strcmp(entry->d_name, batch->last) > 0 && is_wanted(entry, is_top))
+		if (strcmp(entry->d_name, batch->last) > 0 && is_wanted(walk, entry, is_top))
 			batch_insert(batch, entry->d_name);
 	closedir(directory);
 	return true;
@@ -87,10 +92,10 @@ enum advance {
 };
 
 /* Moves batch->last to the next entry. A batch that was not full has had all that were left. */
-static enum advance batch_advance(struct data_batch *batch, const char *path, bool is_top)
+static enum advance batch_advance(const struct data_files *walk, struct data_batch *batch, const char *path, bool is_top)
 {
 	bool may_have_more = batch->count == 0 || batch->count == DATA_BATCH_NAMES;
-	if (batch->used == batch->count && may_have_more && !batch_fill(batch, path, is_top))
+	if (batch->used == batch->count && may_have_more && !batch_fill(walk, batch, path, is_top))
 		return ADVANCE_UNREADABLE;
 	if (batch->used == batch->count)
 		return ADVANCE_END;
@@ -110,7 +115,7 @@ void data_files_begin(struct data_files *walk, const char *datadir, const char *
 static const char *schema_next(struct data_files *walk)
 {
 	_cleanup_free_ char *path = str_printf("%s/%s", walk->datadir, walk->top.last);
-	enum advance advance = batch_advance(&walk->schema, path, false);
+	enum advance advance = batch_advance(walk, &walk->schema, path, false);
 	walk->is_in_schema = advance == ADVANCE_DONE;
 	if (!walk->is_in_schema)
 		return advance == ADVANCE_UNREADABLE ? walk->top.last : NULL;
@@ -124,9 +129,9 @@ const char *data_files_next(struct data_files *walk)
 		const char *file = walk->is_in_schema ? schema_next(walk) : NULL;
 		if (file)
 			return file;
-		if (batch_advance(&walk->top, walk->datadir, true) != ADVANCE_DONE)
+		if (batch_advance(walk, &walk->top, walk->datadir, true) != ADVANCE_DONE)
 			return NULL;
-		if (is_tablespace(walk->top.last))
+		if (is_tablespace(walk, walk->top.last))
 			return walk->top.last;
 		batch_empty(&walk->schema);
 		*walk->schema.last = '\0';

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/parse.h"
+#include "core/compare/decide_pace.h"
 #include "core/facts/ownership.h"
 #include "core/health/decide_grey.h"
 #include "core/replica/decide_damage.h"
@@ -10,15 +11,17 @@
 #include "io/log.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
+#include "run/pages/own_files.h"
 #include "run/pages/page_file.h"
 #include "run/pages/page_notes.h"
 #include "run/pages/page_request.h"
 #include "run/pages/reported_pages.h"
+#include "run/pages/unreadable_tables.h"
 
 enum {
 	EVERY_S = 86400,
 	EAGER_EVERY_S = 5,
-	REST_FACTOR = 149, /* times as long as it has worked, its waits for the disk included */
+	REST_FACTOR = 149, /* times as long as a check of a report or of known damage has taken */
 	SLICE_MS = 20,
 	WAKE_MS = 1000,
 	SAVE_MS = 10000,
@@ -46,7 +49,9 @@ struct checker {
 	bool is_limited; /* the request is for single tables */
 	struct page_status last;
 	struct page_pass pass;
+	const char *system_files; /* during a check */
 	uint64_t slice_began_ms, saved_ms;
+	uint64_t slice_began_bytes, slice_began_processor_us;
 	uint64_t reports_due_ms; /* reports that were false are followed by a rest too, because any client can make them */
 };
 
@@ -88,6 +93,7 @@ static bool awaits_rewrite(const struct page *page, void *data)
 
 static void reports_attend(struct checker *checker)
 {
+	unreadable_check(checker->ctx, checker->last.data);
 	uint64_t began_ms = clock_now_ms();
 	if (began_ms < checker->reports_due_ms || note_exists(checker->ctx, NOTE_PAGES_REPORTED) != PRESENCE_YES)
 		return;
@@ -142,6 +148,13 @@ static void progress_save(struct checker *checker)
 	checker->saved_ms = clock_now_ms();
 }
 
+static void slice_begin(struct checker *checker)
+{
+	checker->slice_began_ms = clock_now_ms();
+	checker->slice_began_bytes = checker->pass.done_bytes;
+	checker->slice_began_processor_us = clock_processor_us();
+}
+
 /* Ends a slice of work that is long enough: saves the place now and then, and rests. Returns false if the check is to end. */
 static bool slice_end(struct checker *checker)
 {
@@ -151,9 +164,10 @@ static bool slice_end(struct checker *checker)
 		return false;
 	if (clock_now_ms() - checker->saved_ms >= (checker->job == JOB_REQUEST ? ANSWER_MS : SAVE_MS))
 		progress_save(checker);
-	uint64_t rest_ms = checker->job == JOB_BACKGROUND ? (clock_now_ms() - checker->slice_began_ms) * REST_FACTOR : 0;
-	bool is_wanted = rest_until(checker, clock_now_ms() + rest_ms);
-	checker->slice_began_ms = clock_now_ms();
+	uint64_t rest_ms = pages_rest_ms(clock_now_ms() - checker->slice_began_ms, clock_processor_us() - checker->slice_began_processor_us,
+					 checker->pass.done_bytes - checker->slice_began_bytes);
+	bool is_wanted = rest_until(checker, clock_now_ms() + (checker->job == JOB_BACKGROUND ? rest_ms : 0));
+	slice_begin(checker);
 	return is_wanted;
 }
 
@@ -170,7 +184,8 @@ static void skip_note(struct skipped_files *skipped, const char *file, enum page
 /* Checks the rest of the file at which the pass stands. Returns false if the check is to end. */
 static bool file_check(struct checker *checker)
 {
-	const struct page_evidence evidence = {.awaits_rewrite = awaits_rewrite, .data = checker->ctx};
+	const struct page_evidence evidence = {
+	    .awaits_rewrite = awaits_rewrite, .data = checker->ctx, .system_files = checker->system_files};
 	struct page_pass *pass = &checker->pass;
 	struct page_findings found;
 	enum page_skip skip = PAGE_SKIP_NONE;
@@ -180,11 +195,17 @@ static bool file_check(struct checker *checker)
 		pass->done_bytes += found.bytes;
 		if (found.skip)
 			skip = found.skip;
-		if (found.is_damaged)
-			damage_save(checker->ctx, checker->last.data, &pass->place);
-		if (found.is_damaged || !slice_end(checker))
+		if (!found.is_damaged && !slice_end(checker))
 			return false;
-	} while (!found.has_ended);
+	} while (!found.has_ended && !found.is_damaged);
+	if (found.is_damaged) {
+		enum tri is_used = file_is_the_servers(checker->ctx, pass->place.file);
+		if (is_used == TRI_YES) {
+			damage_save(checker->ctx, checker->last.data, &pass->place);
+			return false;
+		}
+		skip = is_used == TRI_NO ? PAGE_SKIP_NONE : PAGE_SKIP_UNSURE;
+	}
 	if (skip)
 		skip_note(&pass->skipped, pass->place.file, skip);
 	return true;
@@ -195,8 +216,10 @@ static bool pass_begin(struct checker *checker)
 {
 	_cleanup_(data_files_end) struct data_files walk = {0};
 	uint64_t total_bytes = 1, bytes;
-	checker->pass = (struct page_pass){.total_bytes = UINT64_MAX};
+	checker->pass = (struct page_pass){.total_bytes = UINT64_MAX, .began_s = clock_wall_s()};
+	slice_begin(checker);
 	data_files_begin(&walk, checker->ctx->config.datadir, "");
+	walk.system_files = checker->system_files;
 	for (const char *file = data_files_next(&walk); file; file = data_files_next(&walk)) {
 		_cleanup_free_ char *path = str_printf("%s/%s", walk.datadir, file);
 		if (file_size(path, &bytes))
@@ -220,6 +243,7 @@ static bool pass_run(struct checker *checker)
 	if (*place->file && !file_check(checker))
 		return false;
 	data_files_begin(&walk, checker->ctx->config.datadir, place->file);
+	walk.system_files = checker->system_files;
 	for (const char *file = data_files_next(&walk); file; file = data_files_next(&walk)) {
 		*place = (struct page_place){0};
 		snprintf(place->file, sizeof(place->file), "%s", file);
@@ -237,18 +261,41 @@ static void check_run(struct checker *checker)
 		checker->pass = (struct page_pass){0};
 		checker->is_limited = page_request_is_limited(checker->ctx);
 	}
-	checker->slice_began_ms = checker->saved_ms = clock_now_ms();
+	system_files_learn(checker->ctx);
+	_cleanup_free_ char *system_files = system_files_load(checker->ctx);
+	checker->system_files = system_files;
+	checker->saved_ms = clock_now_ms();
+	slice_begin(checker);
 	if (!pass_run(checker))
 		return;
 	if (!checker->is_limited) {
 		if (skipped->count && skipped->count != checker->last.skipped.count)
 			log_info("files whose pages were not all checked: %llu, such as %s, because %s", (unsigned long long)skipped->count,
 				 skipped->example, page_skip_text(skipped->why));
-		checker->last = (struct page_status){PAGES_CLEAN, checker->last.data, clock_wall_s(), *skipped, .is_running = false};
+		uint64_t now_s = clock_wall_s(), began_s = checker->pass.began_s;
+		checker->last = (struct page_status){.state = PAGES_CLEAN,
+						     .data = checker->last.data,
+						     .checked_s = now_s,
+						     .took_s = began_s && began_s < now_s ? now_s - began_s : 0,
+						     .skipped = *skipped};
 		pages_save(checker->ctx, &checker->last, &(struct page_pass){0});
 	}
 	if (checker->job == JOB_REQUEST)
 		answer_save(checker, true);
+}
+
+/* Goes on until the damage has ended. To read a large table again is much work, and is followed by a long rest. */
+static void damage_attend(const struct checker *checker)
+{
+	for (uint64_t due_ms = 0; goes_on(checker); clock_pause_ms(WAKE_MS)) {
+		uint64_t began_ms = clock_now_ms();
+		if (began_ms < due_ms)
+			continue;
+		if (!damage_watch(checker->ctx))
+			return;
+		uint64_t took_ms = clock_now_ms() - began_ms;
+		due_ms = clock_now_ms() + (took_ms < RECHECK_MS ? RECHECK_MS : took_ms * REST_FACTOR);
+	}
 }
 
 static int checker_main(void *data)
@@ -257,12 +304,12 @@ static int checker_main(void *data)
 	checker->ctx->deadline_ms = UINT64_MAX;
 	checker->ctx->answer_ms = QUERY_MS;
 	if (checker->job == JOB_DAMAGE) {
-		while (goes_on(checker) && damage_recheck(checker->ctx))
-			clock_pause_ms(RECHECK_MS);
+		damage_attend(checker);
 	} else if (checker->job == JOB_LAUNCH) {
 		reported_pages_check_at_launch(checker->ctx, checker->last.data);
 		return 0;
 	} else if (checker->job == JOB_REPORTS) {
+		system_files_learn(checker->ctx);
 		reports_attend(checker);
 		(void)rest_until(checker, checker->reports_due_ms);
 	} else {
@@ -300,6 +347,8 @@ static enum job job_choose(const struct checker *checker, const struct facts *fa
 {
 	const struct context *ctx = checker->ctx;
 	bool has_reports = reported_pages_collect(ctx), is_answered = request_is_answered(ctx, checker->request);
+	if (unreadable_collect(ctx, facts->published != TRI_YES))
+		has_reports = true;
 	if (facts->damage)
 		return JOB_DAMAGE;
 	if (checker->request && !is_answered)

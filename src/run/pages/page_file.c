@@ -8,8 +8,10 @@
 
 #include "base/str.h"
 #include "io/clock.h"
+#include "io/files.h"
 #include "io/files_links.h"
 #include "io/kernel.h"
+#include "run/pages/data_files.h"
 
 enum {
 	ALIGNMENT = 4096, /* of O_DIRECT, on any usual disk */
@@ -27,10 +29,12 @@ static alignas(ALIGNMENT) uint8_t other_page[PAGE_SIZE_MAX];
 
 struct page_file {
 	int fd;
-	bool is_system; /* the system tablespace */
+	const char *datadir, *name;
+	const char *system_files; /* NULL unless it is one of them */
+	uint64_t begin;		  /* how many bytes of its tablespace are in the files before it */
 	size_t page_size, logical_size;
 	bool is_new; /* it was changed within a day */
-	uint64_t bytes;
+	uint64_t bytes;	   /* with those */
 	size_t head_bytes; /* so many of its first bytes are in the buffer */
 	crc32c_function *crc;
 };
@@ -44,11 +48,47 @@ static ssize_t bytes_read(const struct page_file *file, uint8_t *into, size_t si
 	return got;
 }
 
+/* Goes through the files of the system tablespace that precede this one, up to that with the byte at `offset`. Returns its path, or NULL
+ * if the byte is in none of them. *ret_begin: the size of those that were passed; UINT64_MAX if one is missing. The caller frees. */
+static char *earlier_file_find(const struct page_file *file, uint64_t offset, uint64_t *ret_begin)
+{
+	_cleanup_free_ char *names = str_dup(file->system_files);
+	const char *own = basename(file->name);
+	*ret_begin = 0;
+	for (char *rest = names, *name; (name = strsep(&rest, "/")) && !str_equal(name, own);) {
+		_cleanup_free_ char *path = str_printf("%s/%.*s%s", file->datadir, (int)(own - file->name), file->name, name);
+		uint64_t bytes;
+		if (!file_size(path, &bytes)) {
+			*ret_begin = UINT64_MAX;
+			return NULL;
+		}
+		if (offset < *ret_begin + bytes)
+			return str_dup(path);
+		*ret_begin += bytes;
+	}
+	return NULL;
+}
+
+/* Reads from the tablespace, which may be in an earlier file at that offset. */
+static ssize_t space_read(const struct page_file *file, uint8_t *into, size_t size, uint64_t offset)
+{
+	if (offset >= file->begin)
+		return bytes_read(file, into, size, offset - file->begin);
+	uint64_t begin;
+	_cleanup_free_ char *path = earlier_file_find(file, offset, &begin);
+	int fd = path ? path_open(path, O_RDONLY | O_NONBLOCK, 0) : -1;
+	if (fd < 0)
+		return -1;
+	ssize_t got = pread(fd, into, size, (off_t)(offset - begin));
+	close(fd);
+	return got;
+}
+
 /* Reads one more page beside those in the buffer. Returns false if it is not there. */
 static bool other_read(const struct page_file *file, uint64_t number, struct page *ret)
 {
 	*ret = (struct page){other_page, file->page_size, number, file->logical_size};
-	return bytes_read(file, other_page, file->page_size, number * file->page_size) == (ssize_t)file->page_size;
+	return space_read(file, other_page, file->page_size, number * file->page_size) == (ssize_t)file->page_size;
 }
 
 static enum page_skip page_size_read(struct page_file *file)
@@ -57,7 +97,7 @@ static enum page_skip page_size_read(struct page_file *file)
 	enum page_skip why = PAGE_SKIP_NONE;
 	/* A small file is read whole, and only once. */
 	for (size_t i = file->bytes <= HEAD_BYTES ? 1 : 0; i < ARRAY_LENGTH(lengths) && !file->page_size; i++) {
-		ssize_t got = bytes_read(file, buffer, lengths[i], 0);
+		ssize_t got = space_read(file, buffer, lengths[i], 0);
 		if (got < 0)
 			return PAGE_SKIP_UNREADABLE;
 		file->head_bytes = (size_t)got;
@@ -70,21 +110,17 @@ static enum page_skip page_size_read(struct page_file *file)
 	return why == PAGE_SKIP_UNWRITTEN && (file->bytes <= HEAD_BYTES || file->is_new) ? PAGE_SKIP_NONE : why;
 }
 
-/* innodb_data_home_dir may name a subdirectory. The file of a table has a suffix. */
-static bool is_system_tablespace(const char *name)
-{
-	return str_starts(basename(name), "ibdata") && !strchr(basename(name), '.');
-}
-
 /* Leaves page_size 0 if there is nothing to check, and returns whether that is worth naming. The caller closes file->fd. */
-static enum page_skip file_open(const char *datadir, const char *name, struct page_file *file)
+static enum page_skip file_open(const char *datadir, const char *name, const char *system_files, struct page_file *file)
 {
 	static crc32c_function *crc;
 	struct stat st;
 	if (!crc)
 		crc = crc32c_choose(kernel_has_crc32c());
 	_cleanup_free_ char *path = str_printf("%s/%s", datadir, name);
-	*file = (struct page_file){.fd = path_open(path, O_RDONLY | O_NONBLOCK, 0), .is_system = is_system_tablespace(name), .crc = crc};
+	*file = (struct page_file){.fd = path_open(path, O_RDONLY | O_NONBLOCK, 0), .datadir = datadir, .name = name, .crc = crc};
+	if (system_files_have(system_files, basename(name))) /* innodb_data_home_dir may name a subdirectory */
+		file->system_files = system_files ? system_files : SYSTEM_FILES_USUAL;
 	if (file->fd < 0 && errno == ENOENT)
 		return PAGE_SKIP_NONE;
 	if (file->fd < 0)
@@ -93,7 +129,10 @@ static enum page_skip file_open(const char *datadir, const char *name, struct pa
 		return PAGE_SKIP_ELSEWHERE;
 	if (fstat(file->fd, &st) < 0 || !S_ISREG(st.st_mode))
 		return PAGE_SKIP_UNREADABLE;
-	file->bytes = (uint64_t)st.st_size;
+	free(earlier_file_find(file, UINT64_MAX, &file->begin));
+	if (file->begin == UINT64_MAX)
+		return PAGE_SKIP_ELSEWHERE;
+	file->bytes = file->begin + (uint64_t)st.st_size;
 	file->is_new = (uint64_t)st.st_mtime + DAY_S > clock_wall_s();
 	(void)fcntl(file->fd, F_SETFL, O_DIRECT);
 	return page_size_read(file);
@@ -117,9 +156,9 @@ static enum tri is_damage(const struct page_file *file, const struct page *page,
 {
 	struct page other;
 	*ret_why = PAGE_SKIP_UNREADABLE;
-	if (file->is_system && !other_read(file, PAGE_DOUBLEWRITE_LIST, &other))
+	if (file->system_files && !other_read(file, PAGE_DOUBLEWRITE_LIST, &other))
 		return TRI_UNKNOWN;
-	if (file->is_system && page_is_doublewrite(page, &other))
+	if (file->system_files && page_is_doublewrite(page, &other))
 		return TRI_NO;
 	if (!other_read(file, page_descriptor_number(page), &other))
 		return TRI_UNKNOWN;
@@ -154,13 +193,15 @@ struct page_findings page_file_check(const char *datadir, const char *name, uint
 				     const struct page_evidence *evidence)
 {
 	struct page_file file;
-	struct page_findings findings = {.next = first, .skip = file_open(datadir, name, &file)};
+	struct page_findings findings = {.next = first, .skip = file_open(datadir, name, evidence->system_files, &file)};
 	findings.has_ended = !file.page_size;
+	if (file.page_size && first < file.begin / file.page_size)
+		findings.next = file.begin / file.page_size;
 	while (!findings.has_ended && !findings.is_damaged && findings.next - first < count && findings.bytes < CALL_BYTES) {
 		uint64_t left = count - (findings.next - first), most = READ_BYTES / file.page_size, wanted = left < most ? left : most;
 		bool is_in_buffer = findings.next == 0 && file.head_bytes == file.bytes && file.bytes <= wanted * file.page_size;
 		ssize_t got =
-		    is_in_buffer ? (ssize_t)file.bytes : bytes_read(&file, buffer, wanted * file.page_size, findings.next * file.page_size);
+		    is_in_buffer ? (ssize_t)file.bytes : space_read(&file, buffer, wanted * file.page_size, findings.next * file.page_size);
 		/* An error may be the storage's for a moment, so it proves no damage. The check goes on behind it. */
 		if (got < 0) {
 			findings.skip = PAGE_SKIP_UNREADABLE;

@@ -35,6 +35,7 @@ static bool pass_parse(char *text, struct page_pass *ret)
 	if (!at || !page_status_parse(line, &present) || !parse_digits(&at, &ret->total_bytes) || *at != ' ')
 		return false;
 	ret->skipped = present.skipped;
+	ret->began_s = present.checked_s;
 	return place_parse(at + 1, &ret->done_bytes, &ret->place);
 }
 
@@ -52,7 +53,7 @@ void pages_load(const struct context *ctx, uint64_t data, struct page_status *re
 void pages_save(const struct context *ctx, const struct page_status *last, const struct page_pass *pass)
 {
 	_cleanup_free_ char *before = page_status_format(last),
-			    *present = page_status_format(&(struct page_status){.skipped = pass->skipped});
+			    *present = page_status_format(&(struct page_status){.checked_s = pass->began_s, .skipped = pass->skipped});
 	_cleanup_free_ char *text =
 	    str_printf("%s\n%s\n%llu %llu %llu %s", before, present, (unsigned long long)pass->total_bytes,
 		       (unsigned long long)pass->done_bytes, (unsigned long long)pass->place.page, pass->place.file);
@@ -81,9 +82,8 @@ bool damage_load(const struct context *ctx, struct page_place *ret)
 
 void damage_save(const struct context *ctx, uint64_t data, const struct page_place *place)
 {
-	char shown[PAGE_FILE_SHOWN];
-	page_file_show(shown, place->file);
-	log_error("damaged: page %llu of %s has a wrong checksum", (unsigned long long)place->page, shown);
+	_cleanup_free_ char *what = damage_text(place->file, place->page);
+	log_error("damaged: %s", what);
 	_cleanup_free_ char *text = str_printf("%llu %llu %s", (unsigned long long)data, (unsigned long long)place->page, place->file);
 	if (store_write_durably(ctx, note_path(ctx, NOTE_PAGE_DAMAGE), text, NULL))
 		(void)note_set(ctx, NOTE_PAGE_DAMAGE_UNTIL_BOOT, text, NULL);
@@ -115,8 +115,7 @@ void pages_observe(const struct context *ctx, struct facts *facts)
 	struct page_status last;
 	struct page_pass pass;
 	if (damage_load(ctx, &damage)) {
-		page_file_show(last.damaged_file, damage.file);
-		facts->damage = str_printf("page %llu of %s", (unsigned long long)damage.page, last.damaged_file);
+		facts->damage = damage_text(damage.file, damage.page);
 		facts->differing = differing_read(ctx);
 		return;
 	}

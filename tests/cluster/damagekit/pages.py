@@ -100,8 +100,17 @@ def plant(lab, name):
     overwrite(lab.node(name).path(f"{lab.datadir}/{FILE}"), LEAF * PAGE_BYTES + 5000)
 
 
+def plant_zeros(lab, name):
+    write_out(lab, name)
+    evict(lab, name)
+    with open(lab.node(name).path(f"{lab.datadir}/{FILE}"), "r+b") as file:
+        file.seek(LEAF * PAGE_BYTES)
+        file.write(bytes(PAGE_BYTES))
+        os.fsync(file.fileno())
+
+
 def checkpoint(lab, name):
-    """Waits until a MySQL server's redo log no longer has what it has done so far. A crash recovery would make a new page from there."""
+    """Waits until a server's redo log no longer has what it has done so far. A crash recovery would make a new page from there."""
     def lsn(label):
         return int(re.search(label + r" +(\d+)", lab.sql(name, "SHOW ENGINE INNODB STATUS", check=False).stdout)[1])
     reached = lsn("Log sequence number")

@@ -244,15 +244,10 @@ def page_of_zeros(lab):
     """No checksum covers such a page, so the comparison of rows meets it. MariaDB refuses the query. MySQL may crash, and then only once."""
     primary = pages.make_table(lab)
     name = others(lab, primary)[0]
-    pages.write_out(lab, name)
-    pages.evict(lab, name)
-    with open(lab.node(name).path(f"{lab.datadir}/{pages.FILE}"), "r+b") as file:
-        file.seek(pages.LEAF * pages.PAGE_BYTES)
-        file.write(bytes(pages.PAGE_BYTES))
-        os.fsync(file.fileno())
+    pages.plant_zeros(lab, name)
     _, said = equality.compare(lab, primary, "damage.orders")
-    found = {(finding["node"], finding["cause"] or finding["result"]) for finding in said["findings"] if finding["table"] == "damage.orders"}
-    named = {(name, "rows differ"), (name, "cut-off")} if lab.flavour.name == "mysql" else {(name, "rows differ")}
+    found = {(finding["node"], finding["cause"] or finding["result"]) for finding in said["findings"]}
+    named = {(name, "unreadable"), (name, "cut-off")} if lab.flavour.name == "mysql" else {(name, "unreadable")}
     check(found & named, f"systole compare says {said}")
     lab.sql(primary, "DROP TABLE damage.orders")
     return str(found & named)
