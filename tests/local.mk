@@ -33,6 +33,7 @@ UNIT_TESTS = \
 	tests/unit/test_cluster \
 	tests/unit/test_compare_results \
 	tests/unit/test_compare_rows \
+	tests/unit/test_objects \
 	tests/unit/test_config \
 	tests/unit/test_credentials \
 	tests/unit/test_datadir \
@@ -159,6 +160,7 @@ tests_unit_test_archive_words_LDADD = $(CORE_LDADD)
 tests_unit_test_archiver_LDADD = $(CORE_LDADD)
 tests_unit_test_binlog_LDADD = $(CORE_LDADD)
 tests_unit_test_compare_rows_LDADD = $(CORE_LDADD)
+tests_unit_test_objects_LDADD = $(CORE_LDADD)
 tests_unit_test_config_LDADD = $(CORE_LDADD)
 tests_unit_test_credentials_LDADD = $(CORE_LDADD)
 tests_unit_test_dialect_LDADD = $(CORE_LDADD)
@@ -203,6 +205,7 @@ tests_unit_test_commands_LDFLAGS = $(AM_LDFLAGS) $(FAKED:%=-Wl,--wrap=%)
 tests_unit_test_commands_LDADD = $(CLI_LIBS) $(CMOCKA_LIBS)
 FAKED += survey_take compare_options outside_observe outside_wait
 FAKED += attribute_query attribute_set reads_counter_open reads_counter_close
+FAKED += objects_compare
 FAKED += page_request_begin comparison_open comparison_close comparison_restrict comparison_leave_out comparison_hurry comparison_step
 tests_unit_test_kinds_SOURCES = tests/unit/fake_adoption.c tests/unit/fake_cluster.c tests/unit/fake_cluster.h tests/unit/fake_comparison.c tests/unit/test_kinds.c
 tests_unit_test_kinds_CPPFLAGS = $(tests_unit_test_commands_CPPFLAGS)

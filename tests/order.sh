@@ -4,9 +4,9 @@
 # The rules: in core, io, run and cli a folder calls only itself and those before it in its list; files call each other in no ring but those named
 # here; a folder has 12 sources at most, and a header of core or run declares 25 functions at most.
 
-core='binlog dialect config tls facts pages health replica election action report backup archive join address setup clients cache compare'
+core='binlog dialect config tls facts pages health replica election action report backup archive join address setup clients cache compare objects'
 io='system log files net sql proc hazards cluster'
-run='system node tls address shown cluster hook server pages binlog observe traffic replication rows compare provision storage backup archive retention restore contents guard clients cache upgrade action'
+run='system node tls address shown cluster hook server pages binlog observe traffic replication rows compare objects provision storage backup archive retention restore contents guard clients cache upgrade action'
 cli='term cib view rules query job kept compare network alert setup check commands upkeep nodes quorum restore find metrics report adopt site .'
 # A set of GTIDs has a table of functions for each flavour. Parameters and options judge each other. A step starts the worker, which runs the loop.
 rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/action/apply,loop,worker'

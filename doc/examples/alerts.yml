@@ -131,7 +131,7 @@ groups:
         expr: max by (cluster, database, node) (systole_differs) == 1
         labels: {severity: warning}
         annotations:
-          summary: "A table of {{ $labels.database }} differs between {{ $labels.node }} and the primary. Run on any node: systole"
+          summary: "A table or an account of {{ $labels.database }} differs between {{ $labels.node }} and the primary. Run on any node: systole"
           runbook_url: file:///usr/share/doc/resource-agents-systole/doc/runbooks/nodes-differ.md
       - alert: PageIsDamaged
         expr: max by (cluster, database, node) (systole_damaged == 1 or systole_reason{reason="page-damaged"})

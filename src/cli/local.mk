@@ -342,6 +342,8 @@ libsystole_a_SOURCES += \
 	src/cli/commands/check.h \
 	src/cli/commands/history.c \
 	src/cli/commands/history.h \
+	src/cli/compare/objects.c \
+	src/cli/compare/objects.h \
 	src/cli/commands/status.c
 sbin_PROGRAMS = src/cli/systole
 src_cli_systole_SOURCES = src/cli/main.c

@@ -70,11 +70,11 @@ const struct command commands[] = {
 	.exits = "0: no problems. 1: something must be fixed. 2: something could not be checked.",
 	.over_ssh = "Runs the checks on each node, and changes nothing",
 	.example = "systole check", .page = "how-to/configure-cluster.md"},
-    {"compare", "[TABLE] [--json]", "check the nodes' pages and compare their rows, now", .show = compare_command, OPERAND("TABLE", table),
+    {"compare", "[TABLE] [--json]", "check pages, and compare the nodes' rows and accounts, now", .show = compare_command, OPERAND("TABLE", table),
 	.more = "It does at full speed what the nodes do slowly in the background. It writes nothing, and clients go on writing. Write TABLE with or "
 		"without its schema, or name a schema. A standby site is compared with the active site, and nodes that adopt a database with its old primary.",
 	.options = {OPTION_JSON},
-	.exits = "0: all is equal, and no page is damaged. 1: a node differs, or is damaged. 2: neither was found, but something could not be compared.",
+	.exits = "0: all that can be equal is, and no page is damaged. 1: a node differs, or is damaged. 2: neither was found, but something could not be compared.",
 	.example = "systole compare shop.orders", .page = "explanation/comparison.md"},
     {"history", "[--json]", "list every failover and switchover, with its write downtime", .show = history_command,
 	.options = {OPTION_JSON},

@@ -103,6 +103,10 @@ libcore_a_SOURCES = \
 	include/core/join/lanes.h \
 	include/core/join/round.h \
 	include/core/join/table_groups.h \
+	include/core/objects/object_findings.h \
+	include/core/objects/object_list.h \
+	include/core/objects/object_sources.h \
+	include/core/objects/printed.h \
 	include/core/pages/crc32c.h \
 	include/core/pages/page.h \
 	include/core/pages/page_reports.h \
@@ -244,6 +248,10 @@ libcore_a_SOURCES = \
 	src/core/join/lanes.c \
 	src/core/join/round.c \
 	src/core/join/table_groups.c \
+	src/core/objects/object_findings.c \
+	src/core/objects/object_list.c \
+	src/core/objects/object_sources.c \
+	src/core/objects/printed.c \
 	src/core/pages/crc32c.c \
 	src/core/pages/page.c \
 	src/core/pages/page_reports.c \

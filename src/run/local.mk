@@ -95,6 +95,8 @@ librun_a_SOURCES = \
 	include/run/node/store.h \
 	include/run/node/warmth.h \
 	include/run/node/workers.h \
+	include/run/objects/objects_compare.h \
+	include/run/objects/objects_tend.h \
 	include/run/observe/amnesia.h \
 	include/run/observe/drain.h \
 	include/run/observe/grey.h \
@@ -302,6 +304,8 @@ librun_a_SOURCES = \
 	src/run/node/store.c \
 	src/run/node/warmth.c \
 	src/run/node/workers.c \
+	src/run/objects/objects_compare.c \
+	src/run/objects/objects_tend.c \
 	src/run/observe/amnesia.c \
 	src/run/observe/drain.c \
 	src/run/observe/grey.c \

@@ -11,7 +11,7 @@ STATE = "/var/lib/systole"
 ALARM = "comparison: [^ ]+ differs from|has a wrong checksum|cannot read the table"      # in worker.log, which outlasts a rebuild
 # Makes the file in each database's directory. One that is not there yet is not made: `systole setup` would take the machine for a used one.
 EAGER = f'for dir in {STATE}/*/; do [ ! -d "$dir" ] || [ -e "$dir/compare-eager" ] || {{ : > "$dir/compare-eager"; sync "$dir"; }}; done'
-NEVER_COMPARED = {"engine"}       # the causes for which a table of a healthy cluster may be left out
+NEVER_COMPARED = {"no-rows"}      # the causes for which a table of a healthy cluster may be left out
 END = "systole compare finds the nodes equal"
 
 

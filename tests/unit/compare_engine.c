@@ -1,6 +1,7 @@
 /* Drives the engine of run/compare in a lab's node, with any server as the reference. It prints lines of fields with tabs between them.
  *
  *   engine CREDENTIALS tls|plain REFERENCE NODE NODE passes SCHEMA COUNT      table, node's number, outcome or cause, rows, detail and keys
+ *   engine CREDENTIALS tls|plain REFERENCE NODE NODE stepped SCHEMA COUNT     the same, but it waits for a line after the first step
  *   engine CREDENTIALS tls|plain REFERENCE NODE NODE pins SCHEMA TABLE COUNT KEY...      pins with an answer for both nodes, differences, attempts */
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,10 +18,14 @@ enum {
 	ATTEMPTS_PER_PIN = 10
 };
 
+static bool awaits_a_line;
+
 static void step_print(const struct compare_step *step)
 {
-	static const char *const outcomes[] = {
-	    [COMPARE_EQUAL] = "equal", [COMPARE_ROWS_DIFFER] = "rows differ", [COMPARE_DEFINITION_DIFFERS] = "definition differs"};
+	static const char *const outcomes[] = {[COMPARE_EQUAL] = "equal",
+					       [COMPARE_ROWS_DIFFER] = "rows differ",
+					       [COMPARE_DEFINITION_DIFFERS] = "definition differs",
+					       [COMPARE_GENERATED_DIFFERS] = "generated differs"};
 	_cleanup_free_ char *table = str_dup(step->table ? step->table : "");
 	str_plain(table, '?');
 	for (size_t i = 0; i < step->finding_count; i++) {
@@ -41,6 +46,9 @@ static void pass(struct comparison *comparison)
 		comparison_step(comparison, &place, &step);
 		if (!step.pass_ended)
 			step_print(&step);
+		if (awaits_a_line && (fflush(stdout) || getchar() == EOF))
+			abort();
+		awaits_a_line = false;
 		ended = !step.table;
 		/* Through its text, as when another node goes on with the pass. */
 		_cleanup_free_ char *text = compare_place_format(&step.next, true);
@@ -100,7 +108,8 @@ int main(int argc, char **argv)
 	}
 	for (size_t i = 0; i < ARRAY_LENGTH(servers); i++)
 		servers[i] = (struct peer_facts){.name = argv[3 + i], .address = argv[3 + i], .port = 3306};
-	if (str_equal(argv[6], "passes"))
+	awaits_a_line = str_equal(argv[6], "stepped");
+	if (awaits_a_line || str_equal(argv[6], "passes"))
 		return passes(&ctx, servers, argv + 7);
 	return argc > 10 ? pins(&ctx, servers, argv + 7, (size_t)argc - 10) : 2;
 }

@@ -1,13 +1,14 @@
 /* The pages and rows of the cluster of fake_cluster.c. With "checks", its nodes publish what they know of their pages, unless nodeN-old. A
  * node may be nodeN-damaged, -skips, -unchecked, -deaf, -differs, -lacks-index, -lags, or -hiccups, which is a lag that passes. With
  * "passed" the background has compared them, and with "passing" it is halfway. With "tells", what the command publishes is printed.
- * With "large", the checks have taken days. */
+ * With "large", the checks have taken days. A node may also have nodeN-other-password. */
 #include "core/compare/results.h"
 #include "fake_cluster.h"
 #include "io/clock.h"
 #include "run/compare/comparison.h"
 #include "run/compare/reads_counter.h"
 #include "run/node/attributes.h"
+#include "run/objects/objects_compare.h"
 #include "run/pages/page_request.h"
 
 #include <signal.h>
@@ -89,6 +90,8 @@ static char *results_text(void)
 int __wrap_attribute_set(const struct context *ctx, enum attribute attribute, const char *value, uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_(results_clear) struct compare_results results = {0};
+	if (attribute == ATTRIBUTE_COMPARED_OBJECTS)
+		return 0;
 	if (attribute != ATTRIBUTE_COMPARED_BY_HAND || !results_parse(value, &results))
 		abort();
 	for (size_t i = 0; fake_is("tells") && i < results.node_count; i++) {
@@ -155,6 +158,18 @@ void __wrap_comparison_hurry(struct comparison *comparison)
 {
 }
 
+struct object_findings *__wrap_objects_compare(struct context *ctx, const struct objects_request *request)
+{
+	static struct object password = {"USER", "%", "app", PART_PASSWORD, 1, 2};
+	struct object_findings *findings = mem_alloc((request->count + 1) * sizeof(*findings));
+	for (size_t i = 0; i < request->count; i++) {
+		findings[i].node = request->nodes[i]->name;
+		if (named_is(findings[i].node, "other-password"))
+			object_findings_add(&findings[i], &(struct object_list){&password, 1});
+	}
+	return findings;
+}
+
 struct reads_counter *__wrap_reads_counter_open(struct context *ctx, const struct peer_facts *reference,
 						const struct peer_facts *const *nodes, size_t node_count, const struct compare_place *place,
 						bool is_hurried)
@@ -183,7 +198,7 @@ static struct compare_finding finding_of(const char *node, const char *table)
 	if (named_is(node, "lags") || (named_is(node, "hiccups") && ++hiccups < 20))
 		return (struct compare_finding){.cause = UNCOMPARED_LAG};
 	if (str_starts(table, "search"))
-		return (struct compare_finding){.cause = UNCOMPARED_ENGINE};
+		return (struct compare_finding){.cause = UNCOMPARED_NO_ROWS};
 	if (is_orders && fake_is("altering"))
 		return (struct compare_finding){.cause = UNCOMPARED_LOCKED};
 	if (is_orders && named_is(node, "lacks-index"))
@@ -194,7 +209,7 @@ static struct compare_finding finding_of(const char *node, const char *table)
 	return (struct compare_finding){.outcome = COMPARE_EQUAL};
 }
 
-/* Each table has two chunks of 500 rows. The schema wiki, whose tables are not InnoDB's, exists only with "myisam". */
+/* Each table has two chunks of 500 rows. The schema wiki, whose tables are in MEMORY, exists only with "myisam". */
 void __wrap_comparison_step(struct comparison *comparison, const struct compare_place *place, struct compare_step *ret)
 {
 	static const char *const tables[][2] = {{"log", "a\"b\033"}, {"log", "items"},	  {"shop", "items"},   {"shop", "orders"},

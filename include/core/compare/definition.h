@@ -36,6 +36,10 @@ struct definition {
 	size_t part_count;
 };
 
+/* Tells whether the tables of an engine are opened and compared. `engine` may be NULL. */
+bool engine_is_compared(const char *engine);
+/* Tells whether an engine's tables keep no rows of their own on a disk, so that there is nothing which could be equal. */
+bool engine_keeps_no_rows(const char *engine);
 /* Returns how many parts the index has that begins at parts[first]. */
 size_t definition_index_length(const struct definition *definition, size_t first);
 /* Returns the text of SHOW CREATE TABLE without the AUTO_INCREMENT counter, which each server keeps for itself. The caller frees. */

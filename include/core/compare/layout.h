@@ -34,6 +34,7 @@ struct key_column {
 struct layout {
 	char *source;	/* the quoted table, with the index to read it by */
 	char *checksum; /* an expression for 32 bits of one row */
+	char *written;	/* the same without the stored generated columns; NULL: there are none */
 	struct key_column *key;
 	size_t key_length;  /* 0: the table has no key that can be used */
 	uint32_t key_stamp; /* changes with the key's definition */

@@ -30,6 +30,9 @@ enum compare_query {
 	QUERY_ENGINE,	  /* one row or none: engine, type; it does not open the table */
 	QUERY_HOLD,	  /* keeps DDL from the table until the transaction ends */
 	QUERY_READ_ALL,	  /* one row: Checksum, which is NULL if not all rows could be read */
+	QUERY_LOCK,	  /* keeps all writers from a table without transactions, until QUERY_UNLOCK */
+	QUERY_UNLOCK,
+	QUERY_ALL_LOGGED, /* found: 1 if each change of such a table is in the binary log, and none waits for the end of a transaction */
 	QUERY_PRINT,	  /* one row: Create Table */
 	QUERY_COLUMNS,	  /* rows: see struct defined_column */
 	QUERY_INDEXES,	  /* rows: see struct index_part */

@@ -25,6 +25,7 @@ enum compare_outcome {
 	COMPARE_EQUAL,
 	COMPARE_ROWS_DIFFER,	    /* proved */
 	COMPARE_DEFINITION_DIFFERS, /* proved; also a table that only one of the two servers has */
+	COMPARE_GENERATED_DIFFERS,  /* proved: only values of stored generated columns, which each server may have computed for itself */
 };
 
 /* Why a node was not compared. */
@@ -39,7 +40,8 @@ enum uncompared_cause {
 	UNCOMPARED_LOCKED,	 /* DDL or a lock was in the way */
 	UNCOMPARED_CHANGING,	 /* rows did not match, and could not be held still */
 	/* These last, for the table or for the node. */
-	UNCOMPARED_ENGINE,     /* the table is not InnoDB's */
+	UNCOMPARED_ENGINE,     /* Systole does not know the table's engine */
+	UNCOMPARED_NO_ROWS,    /* the table keeps no rows of its own on a disk: MEMORY, BLACKHOLE, FEDERATED, MERGE */
 	UNCOMPARED_NO_KEY,     /* it has no usable key, does not match, and is too large to be held still */
 	UNCOMPARED_TOO_SLOW,   /* not even its smallest chunk is read in time */
 	UNCOMPARED_UNREADABLE, /* the server cannot read the table */
@@ -76,6 +78,9 @@ struct compare_finding {
 	bool is_broken;	    /* of COMPARE_NOT_COMPARED: its server cannot read the table, and the reference can */
 	bool has_more_keys; /* further rows did not match, and were not examined */
 };
+
+/* Leaves the finding COMPARE_NOT_COMPARED. */
+void compare_finding_clear(struct compare_finding *finding);
 
 struct compare_step {
 	bool pass_ended;      /* no table was left: nothing else is filled in */

@@ -34,6 +34,7 @@ struct session {
 	uint64_t round_trip_ms; /* the shortest time in which it has answered */
 	uint64_t retry_ms; /* no new attempt to connect before then */
 	bool in_transaction;
+	bool has_table_lock;	/* which sessions_end() gives up with the transaction */
 	struct sql_rows answer; /* to the last statement */
 	unsigned int refusal;	/* the error number of the last statement; 0: none */
 	unsigned int unreadable; /* the error number with which it has said in this step that its table is broken; 0: it has not */
@@ -70,11 +71,17 @@ uint64_t sessions_query(struct sessions *sessions, uint64_t nodes, enum asked as
 			const struct statement_arg *args);
 /* Asks one server, whatever nodes take part, and lets it work for longer. Returns false if it has not answered with rows. */
 bool session_list(struct session *session, enum compare_query query);
+/* The same for any statement that only reads. */
+bool session_read(struct session *session, const char *statement);
+/* Returns a session's answer, which the caller then owns. */
+struct sql_rows session_answer_take(struct session *session);
 /* Returns the column `found` of a session's answer, or NULL. */
 const char *session_found(const struct session *session);
 
 /* Lets these nodes drop out for a cause. */
 void sessions_drop(struct sessions *sessions, uint64_t nodes, enum uncompared_cause cause, const char *detail);
+/* Lets them drop out for what has happened to the reference. Returns the nodes that are left: none. */
+uint64_t sessions_reference_failed(struct sessions *sessions, uint64_t nodes);
 /* Lets the nodes drop out whose answer is not `found`. */
 uint64_t sessions_demand(struct sessions *sessions, uint64_t nodes, const char *found, enum uncompared_cause cause);
 

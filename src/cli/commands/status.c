@@ -9,6 +9,7 @@
 
 #include "cli/check/check_report.h"
 #include "cli/compare/equality.h"
+#include "cli/compare/objects.h"
 #include "cli/job/lock.h"
 #include "cli/kept/kept.h"
 #include "cli/query/gather.h"
@@ -224,9 +225,11 @@ static void kept_print(const struct database *database, const struct node_view *
 
 static void difference_print(const struct database *database, const struct node_view *only)
 {
-	_cleanup_free_ char *text = equality_problem(database, only);
+	_cleanup_free_ char *text = equality_problem(database, only), *objects = objects_problem(database, only);
 	if (text)
 		printf("\n%s", text);
+	if (objects)
+		printf("\n%s", objects);
 }
 
 static void urgent_finding_print(void *data, const struct finding *finding)

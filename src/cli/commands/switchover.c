@@ -6,6 +6,7 @@
 #include "base/parse.h"
 #include "cli/commands/history.h"
 #include "cli/commands/switchover_address.h"
+#include "cli/compare/objects.h"
 #include "cli/job/local_node.h"
 #include "cli/job/pacemaker.h"
 #include "cli/job/signals.h"
@@ -31,13 +32,13 @@ enum {
 };
 
 /* Returns a node's rank as the next primary, by its promotion score. With --reboot the local node loses a tie, as it reboots last. A
- * node whose on_role_change fails, or whose promotion would begin with a restart, comes last. */
+ * node whose on_role_change fails, whose promotion would begin with a restart, or whose accounts or definitions differ, comes last. */
 static uint64_t node_rank(const struct job *job, const struct node_view *node)
 {
 	_cleanup_free_ char *score = overview_find(&job->overview, "string(//node_state[@uname='%s']//nvpair[@name='master-%s']/@value)",
 						   node->name, job->database->name);
 	_cleanup_free_ char *failure = hook_failure_text(job->database, node);
-	if (failure || node->trouble_id == REASON_RESTART_NEEDED)
+	if (failure || node->trouble_id == REASON_RESTART_NEEDED || objects_differ(job->database, node))
 		return 0;
 	return 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
 }
@@ -339,7 +340,9 @@ int primary_hand_over(const struct job_step *step)
 	if (database_node(job->database, step->node) != primary)
 		return 0;
 	_cleanup_free_ char *why = why_not_switch(job->database, planned);
-	if (switchover_run(job, why || planned == primary ? switchover_target(job) : planned))
+	if (why || planned == primary)
+		planned = switchover_target(job);
+	if (objects_switchover_check(job, planned, false) || switchover_run(job, planned))
 		return -1;
 	return signals_cancelled() ? job_fail(job, "interrupted after the switchover") : 0;
 }
@@ -404,6 +407,8 @@ int switchover_command(struct job *job)
 	if (target == primary)
 		return job_say("%s is the primary already", name);
 	if (job_require(job, JOB_NEEDS_REPLICA) || job_refuse(job, why_not_switch(job->database, target)))
+		return -1;
+	if (objects_switchover_check(job, target, name))
 		return -1;
 	job_leaves(job, "Pacemaker finishes what it has begun. `systole` shows which node is the primary.");
 	job_add(job, switchover_step, NULL, target->name, "Switch over from %s to %s", primary->name, target->name);

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "cli/compare/objects.h"
 #include "cli/compare/pages.h"
 #include "cli/compare/rows.h"
 #include "cli/compare/screen.h"
@@ -36,6 +37,7 @@ static int database_compare(struct context *ctx, const struct request *request, 
 	pages_await(ctx, &parties, scope.name, &result);
 	_cleanup_(draft_clear) struct publication_draft draft = draft_begin(ctx, database, &parties, &result);
 	rows_compare(ctx, &parties, &scope, &result, &draft);
+	objects_result_add(ctx, &parties, &scope, &result);
 	if (signals_cancelled())
 		raise(SIGINT);
 	result.is_rebuilt_automatically = draft_publish(ctx, database, &draft, !request->table);

@@ -14,6 +14,12 @@ struct entry *result_add(struct result *result, enum entry_kind kind, const char
 		if (entry->kind == kind && str_equal(entry->node, node) && str_equal(entry->table, table))
 			return entry;
 	}
+	return result_append(result, kind, node, table, cause, why);
+}
+
+struct entry *result_append(struct result *result, enum entry_kind kind, const char *node, const char *table, const char *cause,
+			    const char *why)
+{
 	result->entries = mem_grow(result->entries, result->count + 1, sizeof(*result->entries));
 	result->entries[result->count] =
 	    (struct entry){.kind = kind, .node = str_dup(node), .table = str_dup(table), .cause = cause, .why = str_dup(why)};
@@ -36,6 +42,13 @@ void result_add_difference(struct result *result, const char *node, const char *
 {
 	if (finding->outcome == COMPARE_DEFINITION_DIFFERS)
 		(void)result_add(result, ENTRY_DEFINITION_DIFFERS, node, table, NULL, finding->detail);
+	if (finding->outcome == COMPARE_GENERATED_DIFFERS) {
+		struct entry *entry = result_add(result, ENTRY_OBJECT_DIFFERS, node, table, NULL, "its stored generated values differ");
+		_cleanup_free_ char *title = str_printf("the table %s", table),
+				    *statement = str_printf("ALTER TABLE %s FORCE, ALGORITHM = COPY;", table);
+		str_set(&entry->object, title);
+		str_set(&entry->statements, statement);
+	}
 	if (finding->outcome != COMPARE_ROWS_DIFFER)
 		return;
 	struct entry *entry = result_add(result, ENTRY_ROWS_DIFFER, node, table, NULL, finding->detail);
@@ -69,10 +82,14 @@ bool result_node_differs(const struct result *result, const char *node)
 
 enum result_status result_status(const struct result *result)
 {
-	for (const struct entry *entry = result->entries; entry < result->entries + result->count; entry++)
-		if (entry_is_difference(entry) || entry->kind == ENTRY_DAMAGED)
+	enum result_status status = RESULT_EQUAL;
+	for (const struct entry *entry = result->entries; entry < result->entries + result->count; entry++) {
+		if (entry_is_difference(entry) || entry->kind == ENTRY_DAMAGED || entry->kind == ENTRY_OBJECT_DIFFERS)
 			return RESULT_DIFFERENT;
-	return result->count ? RESULT_INCOMPLETE : RESULT_EQUAL;
+		if (!str_equal(entry->cause, uncompared_word(UNCOMPARED_NO_ROWS)))
+			status = RESULT_INCOMPLETE;
+	}
+	return status;
 }
 
 void result_clear(struct result *result)
@@ -81,6 +98,8 @@ void result_clear(struct result *result)
 		free(entry->node);
 		free(entry->table);
 		free(entry->why);
+		free(entry->object);
+		free(entry->statements);
 		for (size_t i = 0; i < entry->key_count; i++)
 			free(entry->keys[i]);
 	}

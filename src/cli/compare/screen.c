@@ -77,6 +77,21 @@ static void equality_add(struct strbuf *out, const struct parties *parties, cons
 		sentence_add(out, "%s %s the same rows as %s: %s.", names, equal.count == 1 ? "has" : "have", parties->title, amount);
 }
 
+static void objects_equality_add(struct strbuf *out, const struct parties *parties, const struct result *result)
+{
+	_cleanup_(words_clear) struct words equal = {0};
+	for (size_t i = 0; result->has_compared_objects && i < parties->count; i++) {
+		const char *node = parties->nodes[i]->name;
+		bool is_open =
+		    has_entry(result, ENTRY_OBJECT_DIFFERS, node, NULL) || has_entry(result, ENTRY_OBJECTS_NOT_COMPARED, node, NULL);
+		if (!is_open && !result_leaves_out(result, node) && !has_entry(result, ENTRY_DEFINITION_DIFFERS, node, NULL))
+			words_add_one(&equal, node);
+	}
+	_cleanup_free_ char *names = equal.count == parties->count ? str_dup("all nodes") : names_text(&equal);
+	if (equal.count)
+		sentence_add(out, "Accounts, routines and definitions are the same on %s.", names);
+}
+
 /* --- What was left out --- */
 
 static bool has_same_cause(const struct entry *one, const struct entry *other)
@@ -117,6 +132,8 @@ static void omissions_add(struct strbuf *out, const struct parties *parties, con
 {
 	for (const struct entry *entry = result->entries; entry < result->entries + result->count; entry++) {
 		const struct entry *earlier = result->entries;
+		if (entry->kind == ENTRY_OBJECTS_NOT_COMPARED)
+			sentence_add(out, "Not compared on %s: %s (%s).", entry->node, entry->object, entry->why);
 		if (entry->kind != ENTRY_NOT_COMPARED && entry->kind != ENTRY_PAGES_NOT_CHECKED)
 			continue;
 		while (!has_same_cause(earlier, entry))
@@ -139,12 +156,24 @@ static void damage_add(struct strbuf *out, const struct result *result)
 static bool is_same_difference(const struct entry *one, const struct entry *other)
 {
 	if (one->kind != other->kind || !str_equal(one->table, other->table) || !str_equal(one->why, other->why) ||
-	    one->key_count != other->key_count)
+	    !str_equal(one->object, other->object) || one->key_count != other->key_count)
 		return false;
 	for (size_t i = 0; i < one->key_count; i++)
 		if (!str_equal(one->keys[i], other->keys[i]))
 			return false;
 	return true;
+}
+
+static void object_add(struct strbuf *out, const struct parties *parties, const struct words *nodes, const struct entry *entry)
+{
+	_cleanup_free_ char *names = names_text(nodes);
+	sentence_add(out, "%s %s from %s in %s: %s. To make all nodes like %s, run there:", names, nodes->count == 1 ? "differs" : "differ",
+		     parties->title, entry->object, entry->why, parties->reference.shown);
+	for (const char *line = entry->statements; *line; line += strspn(line, "\n")) {
+		size_t length = strcspn(line, "\n");
+		strbuf_addf(out, "    %.*s\n", (int)length, line);
+		line += length;
+	}
 }
 
 /* Adds the difference `first`, for all nodes that have the same one. */
@@ -155,8 +184,10 @@ static void difference_add(struct strbuf *out, const struct parties *parties, co
 		if (is_same_difference(entry, first))
 			words_add_one(&nodes, entry->node);
 	_cleanup_free_ char *names = names_text(&nodes),
-			    *subject = str_printf("%s on %s differs from %s", first->table, names, parties->title);
-	if (first->kind == ENTRY_DEFINITION_DIFFERS)
+			    *subject = str_printf("%s on %s differs from %s", first->table ? first->table : "", names, parties->title);
+	if (first->kind == ENTRY_OBJECT_DIFFERS)
+		object_add(out, parties, &nodes, first);
+	else if (first->kind == ENTRY_DEFINITION_DIFFERS)
 		sentence_add(out, "%s in its definition: %s.", subject, first->why ? first->why : "see SHOW CREATE TABLE");
 	else if (!first->key_count && first->why)
 		sentence_add(out, "%s: %s.", subject, first->why);
@@ -175,7 +206,7 @@ static void differences_add(struct strbuf *out, const struct parties *parties, c
 	size_t count = 0;
 	for (const struct entry *entry = result->entries; entry < result->entries + result->count; entry++) {
 		const struct entry *earlier = result->entries;
-		if (!entry_is_difference(entry))
+		if (!entry_is_difference(entry) && entry->kind != ENTRY_OBJECT_DIFFERS)
 			continue;
 		while (!is_same_difference(earlier, entry))
 			earlier++;
@@ -207,6 +238,7 @@ char *screen_text(const struct parties *parties, const struct result *result)
 	struct strbuf out = {0};
 	pages_add(&out, parties, result);
 	equality_add(&out, parties, result);
+	objects_equality_add(&out, parties, result);
 	omissions_add(&out, parties, result);
 	if (out.length && result_status(result) == RESULT_DIFFERENT)
 		strbuf_add(&out, "\n");
@@ -242,12 +274,18 @@ static void json_entry_add(struct strbuf *out, const struct entry *entry)
 					    [ENTRY_PAGES_NOT_CHECKED] = "pages not checked",
 					    [ENTRY_ROWS_DIFFER] = "rows differ",
 					    [ENTRY_DEFINITION_DIFFERS] = "definition differs",
-					    [ENTRY_DAMAGED] = "damaged"};
+					    [ENTRY_DAMAGED] = "damaged",
+					    [ENTRY_OBJECT_DIFFERS] = "object differs",
+					    [ENTRY_OBJECTS_NOT_COMPARED] = "objects not compared"};
 	json_add(out, "\n      {\"result\": ", kinds[entry->kind]);
 	json_add(out, ", \"node\": ", entry->node);
 	json_add(out, ", \"table\": ", entry->table);
 	json_add(out, ", \"cause\": ", entry->cause);
 	json_add(out, ", \"why\": ", entry->why);
+	if (entry->object) {
+		json_add(out, ", \"object\": ", entry->object);
+		json_add(out, ", \"statements\": ", entry->statements);
+	}
 	strbuf_add(out, ", \"keys\": [");
 	for (size_t i = 0; i < entry->key_count; i++)
 		json_add(out, i ? ", " : "", entry->keys[i]);

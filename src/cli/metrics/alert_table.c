@@ -279,7 +279,7 @@ const struct alert_rule alert_rules[] = {
     {"NodesDiffer", .trouble = TROUBLE_DIFFERENCE, .runbook = "nodes-differ",
 	.of_node = true, .holds = is_set, .metric = METRIC_DIFFERS,
 	.expression = "max " BY_NODE "(systole_differs) == 1",
-	.summary = "A table of " DATABASE " differs between " NODE " and the primary. Run on any node: systole"},
+	.summary = "A table or an account of " DATABASE " differs between " NODE " and the primary. Run on any node: systole"},
     {"PageIsDamaged", .critical = true, .trouble = TROUBLE_DAMAGE, .runbook = "damaged-pages",
 	.of_node = true, .holds = is_set_or_has_reason, .metric = METRIC_DAMAGED, .reason = REASON_PAGE_DAMAGED,
 	.expression = "max " BY_NODE "(systole_damaged == 1 or systole_reason{reason=\"page-damaged\"})",

@@ -6,6 +6,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "cli/compare/equality.h"
+#include "cli/compare/objects.h"
 #include "cli/kept/kept.h"
 #include "cli/view/judge.h"
 #include "cli/view/notes.h"
@@ -50,7 +51,8 @@ static const struct {
 			"Since when a whole comparison or page check of some node is awaited.", false},
     [METRIC_EQUAL_AT] = {"systole_equal_timestamp_seconds",
 			 "When the node was last shown to have the primary's rows; 0: never, or it differs.", true},
-    [METRIC_DIFFERS] = {"systole_differs", "Whether a table of the node is proved to differ from the primary's.", true},
+    [METRIC_DIFFERS] = {"systole_differs",
+			"Whether a table, an account or another object of the node is proved to differ from the primary's.", true},
     [METRIC_TABLES_LEFT_OUT] = {"systole_tables_left_out", "How many tables the last whole comparison could not compare.", true},
     [METRIC_PAGES_CHECKED_AT] = {"systole_pages_checked_timestamp_seconds", "When the node last checked all its pages; 0: never.", true},
     [METRIC_DAMAGED] = {"systole_damaged", "Whether a page of the node is damaged.", true},
@@ -90,7 +92,7 @@ static uint64_t equality_value(enum metric metric, const struct database *databa
 {
 	_cleanup_(node_equality_clear) struct node_equality equality = node_equality(database, node);
 	const uint64_t values[METRIC_COUNT] = {[METRIC_EQUAL_AT] = equality.equal_at,
-					       [METRIC_DIFFERS] = equality.differs,
+					       [METRIC_DIFFERS] = equality.differs || objects_differ(database, node),
 					       [METRIC_TABLES_LEFT_OUT] = equality.tables_left_out,
 					       [METRIC_PAGES_CHECKED_AT] = equality.pages.checked_s,
 					       [METRIC_DAMAGED] = equality.pages.state == PAGES_DAMAGED,

@@ -22,6 +22,9 @@ static bool has_better_node(const struct compare_results *results, const struct 
 
 static bool may_be_intended(const struct table_difference *difference)
 {
+	/* A dump would compute such values anew, perhaps in the same way. */
+	if (difference->kind == COMPARE_GENERATED_DIFFERS)
+		return true;
 	return difference->kind != COMPARE_ROWS_DIFFER && difference->proved_at < difference->first_at + DEFINITION_GRACE_S;
 }
 

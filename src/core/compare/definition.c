@@ -8,6 +8,16 @@
 #define DIGITS "0123456789"
 #define INTEGER_TYPES "tinyint smallint mediumint int bigint"
 
+bool engine_is_compared(const char *engine)
+{
+	return engine && str_in_list("InnoDB MyISAM Aria ARCHIVE CSV", engine);
+}
+
+bool engine_keeps_no_rows(const char *engine)
+{
+	return engine && str_in_list("MEMORY BLACKHOLE FEDERATED MRG_MYISAM MRG_MyISAM", engine);
+}
+
 /* Removes `length` bytes at `at` from their text. */
 static void text_cut(char *at, size_t length)
 {

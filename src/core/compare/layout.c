@@ -47,14 +47,21 @@ static char *expression_for(const char *expression, const char *quoted_name)
 
 /* --- From the definition --- */
 
-/* The outer CRC reads the inner one as decimal text, so that like changes of two rows do not cancel. Generated columns are left out,
- * because each server computes them for itself, with its own time zone. */
-static char *checksum_of(const struct definition *definition)
+/* MariaDB calls the columns of system versioning stored too. They may have the server's own numbers of transactions. */
+static bool is_stored(const struct defined_column *column)
+{
+	bool is_version = str_equal(column->expression, "ROW START") || str_equal(column->expression, "ROW END");
+	return column->extra && strstr(column->extra, "STORED") && !is_version;
+}
+
+/* The outer CRC reads the inner one as decimal text, so that like changes of two rows do not cancel. Virtual columns are left out,
+ * because they follow from the others. */
+static char *checksum_of(const struct definition *definition, bool with_stored)
 {
 	_cleanup_strbuf_ struct strbuf values = {0};
 	for (size_t i = 0; i < definition->column_count; i++) {
 		const struct defined_column *column = &definition->columns[i];
-		if (!str_empty(column->expression))
+		if (!str_empty(column->expression) && !(with_stored && is_stored(column)))
 			continue;
 		_cleanup_free_ char *name = name_quoted(column->name), *value = expression_for(kinds[kind_of(column)].in_checksum, name);
 		if (column->is_nullable)
@@ -120,7 +127,9 @@ static void key_column_add(struct layout *layout, const struct defined_column *c
 void layout_make(const char *table, const struct definition *definition, struct layout *ret)
 {
 	size_t first = key_choose(definition);
-	*ret = (struct layout){.checksum = checksum_of(definition)};
+	*ret = (struct layout){.checksum = checksum_of(definition, true), .written = checksum_of(definition, false)};
+	if (str_equal(ret->written, ret->checksum))
+		str_set(&ret->written, NULL);
 	if (first == definition->part_count) {
 		ret->source = str_dup(table);
 		return;
@@ -145,6 +154,7 @@ void layout_clear(struct layout *layout)
 	free(layout->key);
 	free(layout->source);
 	free(layout->checksum);
+	free(layout->written);
 	*layout = (struct layout){0};
 }
 

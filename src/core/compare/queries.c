@@ -26,6 +26,10 @@ static const char *const common[QUERY_COUNT] = {
     [QUERY_ENGINE] = "SELECT engine AS engine, table_type AS type FROM information_schema.tables" OF_TABLE,
     [QUERY_HOLD] = "SELECT 1 FROM {table:raw} LIMIT 0",
     [QUERY_READ_ALL] = "CHECKSUM TABLE {table:raw} EXTENDED",
+    [QUERY_LOCK] = "LOCK TABLES {table:raw} READ, {table:raw} AS compared READ",
+    [QUERY_UNLOCK] = "UNLOCK TABLES",
+    [QUERY_ALL_LOGGED] = "SELECT @@GLOBAL.binlog_format = 'ROW' OR COUNT(*) = 0 AS found FROM information_schema.innodb_trx "
+			 "WHERE trx_rows_modified > 0",
     [QUERY_PRINT] = "SHOW CREATE TABLE {table:raw}",
     [QUERY_COLUMNS] = "SELECT column_name AS name, data_type AS data_type, column_type AS column_type, character_set_name AS charset, "
 		      "collation_name AS collation_name, extra AS extra, generation_expression AS expression, column_default AS "

@@ -143,7 +143,7 @@ char *results_table_name(const struct compare_place *table)
 
 bool finding_differs(const struct compare_finding *finding)
 {
-	return finding->outcome == COMPARE_ROWS_DIFFER || finding->outcome == COMPARE_DEFINITION_DIFFERS;
+	return finding->outcome != COMPARE_NOT_COMPARED && finding->outcome != COMPARE_EQUAL;
 }
 
 bool uncompared_concerns_node(enum uncompared_cause cause)
@@ -354,6 +354,7 @@ static bool finding_add(struct compare_results *results, struct compared_node *n
 		break;
 	case COMPARE_ROWS_DIFFER:
 	case COMPARE_DEFINITION_DIFFERS:
+	case COMPARE_GENERATED_DIFFERS:
 		seen.kind = finding->outcome;
 		return difference_note(results, node, &seen);
 	}

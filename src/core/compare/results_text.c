@@ -3,7 +3,7 @@
  *     serial=N since=TIME reference=NAME tried=TIME next=PLACE,PERMILLE,OMITTED
  *     last=BEGAN,ENDED,TABLES,OMITTED,EXAMPLE,CAUSE running=(the same)
  *     node0=NAME,DATA,COMPARED,UNLISTED,OFFERED,TAKES_PART,CAUSE,UNSURE
- *     differs0=NAME,TABLE,rows|definition,FIRST,PROVED,PASSED,NAME+NAME */
+ *     differs0=NAME,TABLE,rows|definition|generated,FIRST,PROVED,PASSED,NAME+NAME */
 #include "core/compare/results.h"
 
 #include <stdlib.h>
@@ -12,8 +12,8 @@
 #include "base/parse.h"
 #include "base/str.h"
 
-#define KIND_ROWS "rows"
-#define KIND_DEFINITION "definition"
+static const char *const kinds[] = {
+    [COMPARE_ROWS_DIFFER] = "rows", [COMPARE_DEFINITION_DIFFERS] = "definition", [COMPARE_GENERATED_DIFFERS] = "generated"};
 
 static void character_replace(char *text, char from, char to)
 {
@@ -56,8 +56,7 @@ static void difference_add(struct strbuf *out, size_t index, const struct table_
 	_cleanup_free_ char *table = compare_place_format(&difference->table, false);
 	_cleanup_free_ char *agreeing = str_dup(difference->agreeing ? difference->agreeing : "");
 	character_replace(agreeing, ' ', '+');
-	strbuf_addf(out, " differs%zu=%s,%s,%s", index, difference->node, table,
-		    difference->kind == COMPARE_ROWS_DIFFER ? KIND_ROWS : KIND_DEFINITION);
+	strbuf_addf(out, " differs%zu=%s,%s,%s", index, difference->node, table, kinds[difference->kind]);
 	number_add(out, difference->first_at);
 	number_add(out, difference->proved_at);
 	number_add(out, difference->passed_at);
@@ -186,7 +185,10 @@ static bool difference_parse(struct list list, struct compare_results *results)
 	struct table_difference difference = {.node = word_take(&list)};
 	difference.table = table_take(&list);
 	_cleanup_free_ char *kind = word_take(&list);
-	difference.kind = str_equal(kind, KIND_ROWS) ? COMPARE_ROWS_DIFFER : COMPARE_DEFINITION_DIFFERS;
+	difference.kind = COMPARE_DEFINITION_DIFFERS;
+	for (enum compare_outcome known = COMPARE_ROWS_DIFFER; known < ARRAY_LENGTH(kinds); known++)
+		if (str_equal(kind, kinds[known]))
+			difference.kind = known;
 	difference.first_at = amount_take(&list);
 	difference.proved_at = amount_take(&list);
 	difference.passed_at = amount_take(&list);

@@ -103,7 +103,8 @@ static const struct {
     [UNCOMPARED_OTHER_SOURCE] = {"other-source", "the node has transactions that the primary lacks", false},
     [UNCOMPARED_LOCKED] = {"locked", "the table is locked or being altered", false},
     [UNCOMPARED_CHANGING] = {"changing", "its rows change too often", false},
-    [UNCOMPARED_ENGINE] = {"engine", "it is not an InnoDB table", true},
+    [UNCOMPARED_ENGINE] = {"engine", "Systole does not know its engine", true},
+    [UNCOMPARED_NO_ROWS] = {"no-rows", "it keeps no rows of its own on a disk", true},
     [UNCOMPARED_NO_KEY] = {"no-key", "it has no primary key, and is too large to compare without one", true},
     [UNCOMPARED_TOO_SLOW] = {"too-slow", "reading it takes too long", true},
     [UNCOMPARED_UNREADABLE] = {"unreadable", "a server cannot read it", true},
@@ -143,13 +144,18 @@ const char *uncompared_text(enum uncompared_cause cause)
 
 /* --- Steps --- */
 
+void compare_finding_clear(struct compare_finding *finding)
+{
+	free(finding->detail);
+	for (size_t key = 0; key < finding->key_count; key++)
+		free(finding->keys[key]);
+	*finding = (struct compare_finding){0};
+}
+
 void compare_step_clear(struct compare_step *step)
 {
-	for (size_t i = 0; i < step->finding_count; i++) {
-		free(step->findings[i].detail);
-		for (size_t key = 0; key < step->findings[i].key_count; key++)
-			free(step->findings[i].keys[key]);
-	}
+	for (size_t i = 0; i < step->finding_count; i++)
+		compare_finding_clear(&step->findings[i]);
 	free(step->findings);
 	free(step->schema);
 	free(step->table);

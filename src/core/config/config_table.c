@@ -183,7 +183,8 @@ const struct param param_table[] = {
      .offset = FIELD(compare_data),
      .reloadable = true,
      .shortdesc = "Check pages and compare the nodes' rows in the background",
-     .longdesc = "At most once a day each node checks the pages of its files, and the replicas' rows are compared with the primary's. That "
+     .longdesc = "At most once a day each node checks the pages of its files, and the replicas' rows are compared with the primary's. "
+		 "Accounts, routines and definitions are compared twice an hour. That "
 		 "takes about 1 % of a processor, and writes nothing. false switches both off; systole compare still works."},
     {.name = "sandbox",
      .type = PARAM_BOOL,

@@ -42,18 +42,21 @@ static const char *const mariadb_administration[] = {
 };
 /* A dump needs EXECUTE for a view that calls a stored function. The comment keeps grants_missing() from demanding it of every older account. */
 #define FOR_VIEWS "/*! , EXECUTE */"
+/* The same for what the comparison needs: to be shown views, triggers and events, and to hold a MyISAM table still. */
+#define FOR_COMPARING "/*! , SHOW VIEW, TRIGGER, EVENT, LOCK TABLES */"
 /* PROCESS to say how large its data is, BACKUP_ADMIN for a donor of CLONE, and REFERENCES to be shown which tables that would leave empty; a
  * peer's position is read with no privilege at all. The other site asks for the marks. */
 static const char *const mysql_57_replication[] = {
     "CREATE USER {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
     "GRANT REPLICATION SLAVE, PROCESS ON *.* TO {user}@'%'",
-    "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT " FOR_VIEWS " ON *.* TO {user}@'%'", /* for a dump */
+    "GRANT SELECT, RELOAD, SHOW VIEW, TRIGGER, EVENT " FOR_VIEWS " /*! , LOCK TABLES */ ON *.* TO {user}@'%'", /* for a dump */
     "GRANT SELECT ON systole.* TO {user}@'%'",
     NULL,
 };
 static const char *const mysql_80_replication[] = {
     "CREATE USER {user}@'%' IDENTIFIED BY {password} {require:raw} PASSWORD EXPIRE NEVER",
-    "GRANT REPLICATION SLAVE, BACKUP_ADMIN, PROCESS, REFERENCES /*! , SELECT */ ON *.* TO {user}@'%'", /* SELECT: to warm a replica */
+    "GRANT REPLICATION SLAVE, BACKUP_ADMIN, PROCESS, REFERENCES /*! , SELECT */ " FOR_COMPARING
+    " ON *.* TO {user}@'%'", /* SELECT: to warm a replica */
     "GRANT SELECT ON systole.* TO {user}@'%'",
     NULL,
 };

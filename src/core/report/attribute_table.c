@@ -64,6 +64,8 @@ const struct attribute_row attribute_rows[] = {
     [ATTRIBUTE_COMPARED_BY_HAND] = {"systole-%:compared-by-hand", .meaning = "The same, as `systole compare` on this node has left it"},
     [ATTRIBUTE_COMPARED_READS] = {"systole-%:compared-reads", .meaning =
 	"How many rows the comparisons have read of each table, so that the replicas are not warmed with those"},
+    [ATTRIBUTE_COMPARED_OBJECTS] = {"systole-%:compared-objects", .meaning =
+	"Which nodes differ in accounts, routines or definitions, by the last comparison that this node has made"},
     [ATTRIBUTE_UNTRACKED] = {"systole-%:untracked", .copy = "tracker-said", .meaning =
 	"Why it could not reset the connections of an old primary"},
     [ATTRIBUTE_ARCHIVE] = {"systole-%:archive", .copy = "archive-said", .meaning =

@@ -19,6 +19,7 @@ const struct worker_row worker_rows[] = {
     [WORKER_WARMER] = {"warmer", "warms a replica's buffer pool", .marker = "warmer", .expendable = true},
     [WORKER_PAGES] = {"pages", "checks the pages of the data files", .marker = "page-checker", .expendable = true},
     [WORKER_COMPARER] = {"compare", "compares the replicas' rows with the primary's", .marker = "comparer", .expendable = true},
+    [WORKER_OBJECTS] = {"objects", "compares the replicas' accounts, routines and definitions with the primary's", .marker = "objects-comparer", .expendable = true},
     [WORKER_REHEARSAL] = {"trial", "rehearses a failover", .marker = "rehearsal"},
     [WORKER_HOOK] = {"hook", "calls on_role_change", .marker = "hook", .no_passwords = true},
     [WORKER_REHOOK] = {"rehook", "starts systole-hook again if that is killed", .marker = NULL},

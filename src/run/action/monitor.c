@@ -49,6 +49,7 @@
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
+#include "run/objects/objects_tend.h"
 #include "run/observe/amnesia.h"
 #include "run/observe/observe.h"
 #include "run/observe/position.h"
@@ -283,7 +284,7 @@ static void workers_tend(struct context *ctx, const struct facts *facts, bool op
 	power_safety_say(ctx, facts);
 	tracker_tend(ctx);
 	warmer_tend(ctx, facts);
-	compare_tend(ctx, facts, open);
+	compare_tend(ctx, facts, open, objects_tend);
 	page_checker_tend(ctx, facts);
 	if (ownership_of(facts) == OWNERSHIP_FOREIGN)
 		archiver_end(ctx);

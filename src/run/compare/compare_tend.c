@@ -57,7 +57,8 @@ static const struct peer_facts *reference_find(const struct context *ctx, const 
 	return follows_old_primary(facts) && leads_adoption(ctx, ready, count) ? &facts->site : NULL;
 }
 
-static void comparer_tend(struct context *ctx, const struct facts *facts, const struct roster *roster, struct compare_results *results)
+static void comparer_tend(struct context *ctx, const struct facts *facts, const struct roster *roster, struct compare_results *results,
+			  compare_also_function *also)
 {
 	const char *ready[RESULTS_NODES_MAX];
 	const struct peer_facts *reference = reference_find(ctx, facts, roster);
@@ -65,6 +66,9 @@ static void comparer_tend(struct context *ctx, const struct facts *facts, const 
 		comparer_end(ctx);
 		return;
 	}
+	bool has_settled = note_age_ms(ctx, NOTE_LOCAL) >= SETTLE_MS;
+	if (comparing_is_permitted(facts) && (has_settled || is_eager(ctx)))
+		also(ctx, reference, roster);
 	if (worker_runs(ctx, WORKER_COMPARER) || !comparing_is_permitted(facts))
 		return;
 	uint64_t now = clock_wall_s();
@@ -72,7 +76,6 @@ static void comparer_tend(struct context *ctx, const struct facts *facts, const 
 	results_reference_set(results, reference->name, now);
 	if (has_new_reference)
 		(void)results_publish(ctx, results, &ctx->last);
-	bool has_settled = note_age_ms(ctx, NOTE_LOCAL) >= SETTLE_MS;
 	size_t count = roster_replicas(roster, ready);
 	bool has_work = results->running.began_at || pass_is_due(results, ready, count, roster_checked_at(roster), now);
 	if (count && ((has_work && has_settled) || is_eager(ctx)))
@@ -137,7 +140,7 @@ static int results_keep(struct context *ctx, const struct facts *facts, struct c
 	return is_published ? 0 : results_republish(ctx, results, &ctx->last);
 }
 
-static void routine_run(struct context *ctx, const struct facts *facts)
+static void routine_run(struct context *ctx, const struct facts *facts, compare_also_function *also)
 {
 	_cleanup_(results_clear) struct compare_results results = {0};
 	_cleanup_(roster_clear) struct roster roster = {0};
@@ -149,12 +152,12 @@ static void routine_run(struct context *ctx, const struct facts *facts)
 		return;
 	roster_apply(&roster, &results);
 	if (may_compare)
-		comparer_tend(ctx, facts, &roster, &results);
+		comparer_tend(ctx, facts, &roster, &results, also);
 	else
 		drift_tend(ctx, facts, &roster, &results);
 }
 
-void compare_tend(struct context *ctx, const struct facts *facts, bool is_open)
+void compare_tend(struct context *ctx, const struct facts *facts, bool is_open, compare_also_function *also)
 {
 	if (!ctx->config.instance.clustered || ctx->config.instance.by_hand || facts->worker == TRI_YES)
 		return;
@@ -173,5 +176,5 @@ void compare_tend(struct context *ctx, const struct facts *facts, bool is_open)
 	bool is_routine = facts->published != TRI_YES;
 	bool is_hurried = may_compare && !runs && is_eager(ctx);
 	if ((is_settled_primary || is_following) && (is_routine || is_hurried))
-		routine_run(ctx, facts);
+		routine_run(ctx, facts, also);
 }

@@ -376,4 +376,5 @@ void comparer_start(struct context *ctx, const struct peer_facts *reference)
 void comparer_end(const struct context *ctx)
 {
 	worker_stop(ctx, WORKER_COMPARER);
+	worker_stop(ctx, WORKER_OBJECTS);
 }

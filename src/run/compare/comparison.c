@@ -212,6 +212,29 @@ static bool range_is_dense(const char *after, const char *last, uint64_t rows)
 	return high > low && (high - low) / DENSE_ONE_IN < rows;
 }
 
+/* Compares the chunk once more on the nodes whose rows differ, without the stored generated columns. If it is equal then, only those differ. */
+static void generated_tell(struct comparison *comparison, uint64_t nodes, const char *range, struct compare_step *step)
+{
+	struct compared_table written = comparison->table;
+	uint64_t differing = 0;
+	if (!written.layout.written)
+		return;
+	FOR_EACH_NODE (i, nodes) {
+		if (step->findings[i].outcome != COMPARE_ROWS_DIFFER)
+			continue;
+		differing |= NODE_BIT(i);
+		compare_finding_clear(&step->findings[i]);
+	}
+	if (!differing)
+		return;
+	written.layout.checksum = written.layout.written;
+	(void)chunk_prove(&comparison->sessions, differing, &written, range, comparison->chunk_rows, step);
+	FOR_EACH_NODE (i, differing)
+		if (step->findings[i].outcome == COMPARE_EQUAL)
+			step->findings[i] =
+			    (struct compare_finding){.outcome = COMPARE_GENERATED_DIFFERS, .detail = str_dup("stored generated values")};
+}
+
 /* Compares the chunk at the place's key, and sizes the next. Sets step->next.key, unless the chunk is the rest of the table. */
 static void chunk_compare(struct comparison *comparison, uint64_t nodes, const char *stamped_key, struct compare_step *step)
 {
@@ -223,6 +246,8 @@ static void chunk_compare(struct comparison *comparison, uint64_t nodes, const c
 		return;
 	_cleanup_free_ char *range = layout_range(layout, after, last);
 	uint64_t took_ms = chunk_prove(&comparison->sessions, nodes, &comparison->table, range, comparison->chunk_rows, step);
+	generated_tell(comparison, nodes, range, step);
+	table_confirm(&comparison->sessions, nodes, &comparison->table, step->findings);
 	if (!last) {
 		step->rows_read += layout->key_length ? step->rows : 0; /* the search for a bound has read them too */
 		return;

@@ -69,7 +69,7 @@ void differences_note(const struct context *ctx, const struct compare_step *step
 		finding_lines_add(&lines, heading, finding);
 		if (is_news)
 			log_warning("comparison: %s differs from %s in the %s of %s. See %s", names[i], reference,
-				    finding->outcome == COMPARE_ROWS_DIFFER ? "rows" : "definition", table,
+				    finding->outcome == COMPARE_DEFINITION_DIFFERS ? "definition" : "rows", table,
 				    note_path(ctx, NOTE_DIFFERING_KEYS));
 	}
 	if (lines.length)

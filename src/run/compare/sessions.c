@@ -24,7 +24,7 @@ static void session_close(struct session *session)
 {
 	sql_close(session->sql);
 	session->sql = NULL;
-	session->in_transaction = false;
+	session->in_transaction = session->has_table_lock = false;
 	sql_rows_clear(&session->answer);
 }
 
@@ -84,14 +84,26 @@ static bool session_query(struct session *session, enum compare_query query)
 	return session_send(session, statement, deadline_ms) && session_receive(session, deadline_ms);
 }
 
-bool session_list(struct session *session, enum compare_query query)
+bool session_read(struct session *session, const char *statement)
 {
 	if (!session->sql)
 		return false;
-	_cleanup_free_ char *statement = compare_query(&session->version, query, NULL, 0);
 	_cleanup_free_ char *limited = statement_limited(dialect_for(&session->version), statement, LIST_MS);
 	uint64_t deadline_ms = clock_now_ms() + LIST_MS + READ_MS;
 	return session_send(session, limited, deadline_ms) && session_receive(session, deadline_ms);
+}
+
+bool session_list(struct session *session, enum compare_query query)
+{
+	_cleanup_free_ char *statement = compare_query(&session->version, query, NULL, 0);
+	return session_read(session, statement);
+}
+
+struct sql_rows session_answer_take(struct session *session)
+{
+	struct sql_rows answer = session->answer;
+	session->answer = (struct sql_rows){0};
+	return answer;
 }
 
 const char *session_found(const struct session *session)
@@ -145,8 +157,7 @@ void sessions_drop(struct sessions *sessions, uint64_t nodes, enum uncompared_ca
 		session_blame(&sessions->nodes[i], cause, detail);
 }
 
-/* Lets the nodes drop out for what has happened to the reference. Returns the nodes that are left: none. */
-static uint64_t reference_failed(struct sessions *sessions, uint64_t nodes)
+uint64_t sessions_reference_failed(struct sessions *sessions, uint64_t nodes)
 {
 	enum uncompared_cause cause = sessions->reference.cause;
 	sessions_drop(sessions, nodes, cause == UNCOMPARED_NO_ANSWER ? UNCOMPARED_NO_REFERENCE : cause, sessions->reference.detail);
@@ -162,7 +173,7 @@ uint64_t sessions_connect(struct sessions *sessions, uint64_t nodes)
 {
 	uint64_t left = 0;
 	if (!session_connect(sessions, &sessions->reference))
-		return reference_failed(sessions, nodes);
+		return sessions_reference_failed(sessions, nodes);
 	FOR_EACH_NODE (i, nodes) {
 		struct session *node = &sessions->nodes[i];
 		if (!session_connect(sessions, node))
@@ -225,7 +236,7 @@ uint64_t sessions_ask(struct sessions *sessions, uint64_t nodes, enum asked aske
 	if (reference_is_broken)
 		sessions->better_off |= asked & ASK_NODES ? answered : exchange(sessions, &reference, nodes, statement);
 	if ((asked & ASK_REFERENCE) && !reference)
-		return reference_failed(sessions, nodes);
+		return sessions_reference_failed(sessions, nodes);
 	return asked & ASK_NODES ? answered : nodes;
 }
 
@@ -284,10 +295,12 @@ uint64_t sessions_end(struct sessions *sessions, uint64_t nodes)
 		if (sessions->nodes[i].in_transaction)
 			began |= NODE_BIT(i);
 	uint64_t ended = exchange(sessions, &reference_ended, began, end);
+	if (reference_ended && sessions->reference.has_table_lock)
+		reference_ended = session_query(&sessions->reference, QUERY_UNLOCK);
 	ended = exchange(sessions, &reference_ended, ended, limit);
 
 	/* A transaction that could not be ended goes with its session. */
-	sessions->reference.in_transaction = false;
+	sessions->reference.in_transaction = sessions->reference.has_table_lock = false;
 	if (reference_began && !reference_ended)
 		session_close(&sessions->reference);
 	FOR_EACH_NODE (i, began | nodes) {
@@ -297,7 +310,7 @@ uint64_t sessions_end(struct sessions *sessions, uint64_t nodes)
 		if (sessions->nodes[i].sql)
 			connected |= NODE_BIT(i);
 	}
-	return sessions->reference.sql ? nodes & connected : reference_failed(sessions, nodes);
+	return sessions->reference.sql ? nodes & connected : sessions_reference_failed(sessions, nodes);
 }
 
 void sessions_pause(struct sessions *sessions, uint64_t ms)

@@ -1,10 +1,12 @@
 #include "run/compare/table.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/str.h"
 #include "core/compare/definition.h"
 #include "core/dialect/dialect_text.h"
+#include "core/objects/printed.h"
 #include "run/compare/positions.h"
 
 enum {
@@ -36,6 +38,7 @@ void compared_table_clear(struct compared_table *table)
 	free(table->schema);
 	free(table->name);
 	free(table->quoted);
+	free(table->engine);
 	*table = (struct compared_table){0};
 }
 
@@ -46,20 +49,25 @@ enum table_kind {
 	TABLE_UNLISTED,	   /* which does not prove that it is missing */
 	TABLE_NONE,	   /* a view or a sequence */
 	TABLE_OTHER_ENGINE,
-	TABLE_INNODB,
+	TABLE_COMPARED,
 };
+
+static const char *engine_answered(const struct session *session)
+{
+	return sql_value(&session->answer, 0, "engine");
+}
 
 /* Reads the answer to QUERY_ENGINE. */
 static enum table_kind kind_answered(const struct session *session)
 {
-	const char *engine = sql_value(&session->answer, 0, "engine"), *type = sql_value(&session->answer, 0, "type");
+	const char *engine = engine_answered(session), *type = sql_value(&session->answer, 0, "type");
 	if (session->answer.rows == 0)
 		return TABLE_UNLISTED;
 	if (str_equal(type, "VIEW") || str_equal(type, "SEQUENCE"))
 		return TABLE_NONE;
 	if (!engine || session->answer.rows > 1)
 		return TABLE_UNKNOWN;
-	return str_equal(engine, "InnoDB") ? TABLE_INNODB : TABLE_OTHER_ENGINE;
+	return engine_is_compared(engine) ? TABLE_COMPARED : TABLE_OTHER_ENGINE;
 }
 
 static uint64_t nodes_of_kind(const struct sessions *sessions, uint64_t nodes, enum table_kind kind)
@@ -101,13 +109,6 @@ static void description_clear(struct description *description)
 	free(description->parts);
 }
 
-static struct sql_rows answer_take(struct session *session)
-{
-	struct sql_rows answer = session->answer;
-	session->answer = (struct sql_rows){0};
-	return answer;
-}
-
 static const char *text_or_empty(const struct sql_rows *rows, size_t row, const char *column)
 {
 	const char *text = sql_value(rows, row, column);
@@ -145,7 +146,7 @@ static void description_parse(struct description *description, enum gtid_flavour
 						      .part_count = parts->rows};
 }
 
-/* Reads the definition on one server: the reference, or the only one of `nodes`. The printed text comes first, so that table_hold()
+/* Reads the definition on one server: the reference, or the only one of `nodes`. The printed text comes first, so that definition_hold()
  * notices DDL between the three answers. */
 static uint64_t describe(struct sessions *sessions, uint64_t nodes, struct session *server, const struct compared_table *table,
 			 struct description *ret)
@@ -154,9 +155,9 @@ static uint64_t describe(struct sessions *sessions, uint64_t nodes, struct sessi
 	nodes = sessions_query(sessions, nodes, asked, QUERY_PRINT, table->args);
 	ret->printed = printed_answered(server);
 	nodes = sessions_query(sessions, nodes, asked, QUERY_COLUMNS, table->args);
-	ret->column_rows = answer_take(server);
+	ret->column_rows = session_answer_take(server);
 	nodes = sessions_query(sessions, nodes, asked, QUERY_INDEXES, table->args);
-	ret->index_rows = answer_take(server);
+	ret->index_rows = session_answer_take(server);
 	description_parse(ret, server->version.flavour);
 	if (ret->printed && ret->column_rows.rows)
 		return nodes;
@@ -164,7 +165,7 @@ static uint64_t describe(struct sessions *sessions, uint64_t nodes, struct sessi
 	return 0;
 }
 
-uint64_t table_hold(struct sessions *sessions, uint64_t nodes, const struct compared_table *table)
+static uint64_t definition_hold(struct sessions *sessions, uint64_t nodes, const struct compared_table *table)
 {
 	nodes = sessions_query(sessions, nodes, ASK_REFERENCE, QUERY_HOLD, table->args);
 	nodes = sessions_query(sessions, nodes, ASK_REFERENCE, QUERY_PRINT, table->args);
@@ -173,6 +174,29 @@ uint64_t table_hold(struct sessions *sessions, uint64_t nodes, const struct comp
 		return nodes;
 	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, NULL);
 	return 0;
+}
+
+/* Locks the whole table on the reference, which stands in for the lock on a row. */
+static uint64_t table_lock(struct sessions *sessions, uint64_t nodes, const struct compared_table *table)
+{
+	struct session *reference = &sessions->reference;
+	uint64_t locked = sessions_query(sessions, nodes, ASK_REFERENCE, QUERY_LOCK, table->args);
+	if (nodes && !locked && reference->cause == UNCOMPARED_DENIED)
+		sessions_drop(sessions, nodes, UNCOMPARED_CHANGING,
+			      "the replication account lacks LOCK TABLES; `systole accounts` grants it");
+	reference->has_table_lock = locked;
+	locked = sessions_query(sessions, locked, ASK_REFERENCE, QUERY_ALL_LOGGED, NULL);
+	if (str_equal(session_found(reference), "1"))
+		return locked;
+	sessions_drop(sessions, locked, UNCOMPARED_CHANGING, NULL);
+	return 0;
+}
+
+uint64_t table_hold(struct sessions *sessions, uint64_t nodes, const struct compared_table *table)
+{
+	if (!str_equal(table->engine, "InnoDB"))
+		nodes = table_lock(sessions, nodes, table);
+	return definition_hold(sessions, nodes, table);
 }
 
 /* --- Proofs --- */
@@ -185,8 +209,9 @@ static uint64_t difference_read(struct sessions *sessions, uint64_t node, struct
 	if (!sessions_query(sessions, node, ASK_NODES, QUERY_ENGINE, table->args))
 		return 0;
 	enum table_kind kind = kind_answered(server);
-	if (kind == TABLE_NONE || kind == TABLE_OTHER_ENGINE) {
-		*ret_difference = str_dup("it is not an InnoDB table");
+	bool has_engine = kind == TABLE_OTHER_ENGINE || kind == TABLE_COMPARED;
+	if (kind == TABLE_NONE || (has_engine && !str_equal(engine_answered(server), table->engine))) {
+		*ret_difference = str_printf("it is not %s %s table", strchr("AI", *table->engine) ? "an" : "a", table->engine);
 		return node;
 	}
 	/* information_schema answers with too few rows for a table that it could not lock. */
@@ -201,6 +226,8 @@ static uint64_t difference_read(struct sessions *sessions, uint64_t node, struct
 	if (!describe(sessions, node, server, table, &found))
 		return 0;
 	*ret_difference = definition_difference(&wanted->definition, &found.definition);
+	if (!*ret_difference && table->is_whole)
+		*ret_difference = printed_table_difference(wanted->printed, found.printed);
 	return node;
 }
 
@@ -210,12 +237,13 @@ static uint64_t definition_pin(struct sessions *sessions, size_t index, const st
 	_cleanup_(description_clear) struct description wanted = {0};
 	uint64_t node = positions_await(sessions, NODE_BIT(index));
 	node = sessions_begin(sessions, node, ASK_REFERENCE, QUERY_BEGIN, HOLD_IDLE_S);
-	node = table_hold(sessions, node, table);
+	node = definition_hold(sessions, node, table);
 	node = describe(sessions, node, &sessions->reference, table, &wanted);
 	node = positions_await_held(sessions, node);
 	node = difference_read(sessions, node, &sessions->nodes[index], table, &wanted, ret_difference);
+	/* The hold does not keep a foreign key's parent from being renamed, which changes the printed text. */
 	if (*ret_difference)
-		node = positions_await_contained(sessions, node);
+		node = definition_hold(sessions, positions_await_contained(sessions, node), table);
 	node = sessions_end(sessions, node);
 	return *ret_difference ? positions_trusted(sessions, node) : node;
 }
@@ -275,7 +303,7 @@ static bool unlisted_compare(struct sessions *sessions, uint64_t nodes, const st
 			     struct compare_finding *findings)
 {
 	uint64_t lacking = nodes_of_kind(sessions, nodes, TABLE_UNLISTED) | nodes_of_kind(sessions, nodes, TABLE_NONE);
-	uint64_t having = nodes_of_kind(sessions, nodes, TABLE_INNODB), closed = nodes_of_kind(sessions, nodes, TABLE_OTHER_ENGINE);
+	uint64_t having = nodes_of_kind(sessions, nodes, TABLE_COMPARED), closed = nodes_of_kind(sessions, nodes, TABLE_OTHER_ENGINE);
 	sessions_drop(sessions, nodes, UNCOMPARED_LOCKED, NULL);
 	if (sessions_query(sessions, nodes, ASK_REFERENCE, QUERY_HOLD, table->args) || !was_refused_as_missing(&sessions->reference))
 		return true;
@@ -331,15 +359,51 @@ uint64_t table_compare(struct sessions *sessions, uint64_t nodes, struct compare
 		*ret_is_table = false;
 		return 0;
 	case TABLE_OTHER_ENGINE:
-		sessions_drop(sessions, nodes, UNCOMPARED_ENGINE, NULL);
+		sessions_drop(sessions, nodes,
+			      engine_keeps_no_rows(engine_answered(&sessions->reference)) ? UNCOMPARED_NO_ROWS : UNCOMPARED_ENGINE, NULL);
 		return 0;
-	case TABLE_INNODB:
+	case TABLE_COMPARED:
 		break;
 	}
-	uint64_t innodb = nodes_of_kind(sessions, unseen, TABLE_INNODB);
+	uint64_t openable = nodes_of_kind(sessions, unseen, TABLE_COMPARED);
+	str_set(&table->engine, engine_answered(&sessions->reference));
 	if (!table->printed)
 		unseen = layout_read(sessions, unseen, table);
-	table->alike |= printed_alike(sessions, unseen & innodb, table);
+	table->alike |= printed_alike(sessions, unseen & openable, table);
 	table->alike |= differences_prove(sessions, unseen & ~table->alike, table, definition_pin, findings);
 	return nodes & table->alike;
+}
+
+uint64_t table_compare_whole(struct sessions *sessions, uint64_t nodes, struct compared_table *table, struct compare_finding *findings)
+{
+	uint64_t answered = sessions_query(sessions, nodes, ASK_ALL, QUERY_PRINT, table->args), alike = 0;
+	_cleanup_free_ char *wanted = printed_answered(&sessions->reference);
+	bool is_table;
+	FOR_EACH_NODE (i, answered) {
+		_cleanup_free_ char *printed = printed_answered(&sessions->nodes[i]);
+		if (wanted && str_equal(printed, wanted))
+			alike |= NODE_BIT(i);
+	}
+	table_forget(table);
+	table->is_whole = true;
+	alike |= table_compare(sessions, nodes & ~alike, table, findings, &is_table);
+	FOR_EACH_NODE (i, nodes)
+		if (!is_table || findings[i].outcome == COMPARE_EQUAL)
+			alike |= NODE_BIT(i);
+	return alike;
+}
+
+void table_confirm(struct sessions *sessions, uint64_t nodes, struct compared_table *table, struct compare_finding *findings)
+{
+	FOR_EACH_NODE (i, nodes) {
+		if (findings[i].outcome != COMPARE_ROWS_DIFFER && findings[i].outcome != COMPARE_GENERATED_DIFFERS)
+			continue;
+		struct compare_finding again[SESSION_NODES_MAX] = {0};
+		bool is_table;
+		table->alike &= ~NODE_BIT(i);
+		if (table_compare(sessions, NODE_BIT(i), table, again, &is_table))
+			continue;
+		compare_finding_clear(&findings[i]);
+		findings[i] = again[i];
+	}
 }

@@ -270,6 +270,7 @@ static const struct {
     [NOTE_SYSTEM_FILES] = {STORE_LASTING, "system-files", .meaning = "the files of InnoDB's system tablespace, as the server has named them"},
     [NOTE_MISMATCH] = {STORE_LASTING, "mismatch",
 	.meaning = "how this node's epoch markers differ from the primary's, until it is rebuilt"},
+    [NOTE_OBJECTS_COMPARED] = {STORE_BOOT, "objects-compared", .meaning = "when accounts, routines and definitions were last compared from here"},
     [NOTE_COMPARE_EAGER] = {STORE_LASTING, "compare-eager", .meaning = "made by tests: pages are checked and rows compared without rest"},
     [NOTE_COMPARE_PERMIT] = {STORE_BOOT, "compare-permit", .meaning = "when a monitor last saw that rows may be compared from here"},
     [NOTE_COMPARED_READS] = {STORE_BOOT, "compared-reads", .max = 64 << 10, .meaning = "how many rows the comparisons have read of each table"},

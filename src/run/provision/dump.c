@@ -179,8 +179,8 @@ static int script_run(struct load *load, struct error *err)
 				    begin,
 				    "--default-character-set=utf8mb4",
 				    "--max-allowed-packet=1G",
+				    "--comments", /* in the bodies of triggers, and of MySQL's other stored programs */
 				    is_mysql(ctx) ? "--binary-mode" : NULL,
-				    "--comments", /* behind NULL for MariaDB, whose stored programs come as rows of the schema mysql */
 				    NULL};
 	const struct proc_helper helper = {
 	    .argv = (char *const *)argv, .input = load->script, .secret = login, .watch = rows_load, .watch_ms = LOOK_MS, .data = load};

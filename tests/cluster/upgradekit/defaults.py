@@ -167,6 +167,8 @@ class Defaults:
             lab.wait_until(lambda node=node: lab.sql(node, "SELECT id FROM home.far ORDER BY id") == [["1"], ["2"]], 10, "the rows in /home")
             check_law(node.run(f"test -e {HOME}/home/far.ibd").ok, f"{node.name} has lost its table in /home")
         followers.wait_equal(lab, self.followers)
+        if lab.flavour.name == "mysql":     # as NEWS says
+            ends(lab, primary, 0, "", "accounts", "--yes")
         # On MariaDB it says that it has not checked the pages in /home.
         ends(lab, primary, 2 if lab.flavour.name == "mariadb" else 0, "All nodes have the same rows", "compare")
 

@@ -1,0 +1,229 @@
+#include "core/objects/object_findings.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/str.h"
+#include "core/dialect/dialect_text.h"
+
+enum {
+	EXAMPLE_BYTES_MAX = 200
+};
+
+static bool is_kind(const struct object *object, const char *kinds)
+{
+	return str_in_list(kinds, object->kind);
+}
+
+/* Returns an object's name for a statement. The caller frees. */
+static char *name_of(const struct object *object)
+{
+	_cleanup_free_ char *home = name_quoted(object->home), *name = name_quoted(object->name);
+	if (is_kind(object, "USER"))
+		return str_printf("%s@%s", name, home);
+	if (is_kind(object, "ROLE DATABASE"))
+		return str_dup(is_kind(object, "ROLE") ? name : home);
+	return str_printf("%s.%s", home, name);
+}
+
+static char *title_of(const struct object *object, const char *name)
+{
+	if (is_kind(object, "USER DATABASE"))
+		return str_printf("the %s %s", is_kind(object, "USER") ? "account" : "schema", name);
+	_cleanup_free_ char *noun = str_dup(object->kind);
+	for (char *at = noun; *at; at++)
+		*at = (char)tolower((unsigned char)*at);
+	return str_printf("the %s %s", noun, name);
+}
+
+static bool is_surplus(const struct object *mismatch)
+{
+	return mismatch->part == PART_DEFINITION && !mismatch->wanted;
+}
+
+static const char *why_of(const struct object *mismatch)
+{
+	switch (mismatch->part) {
+	case PART_PASSWORD:
+		return "its password differs";
+	case PART_PRIVILEGES:
+		return "its privileges differ";
+	case PART_ROLES:
+		return "its roles differ";
+	case PART_PARAMETERS:
+		return "its parameters differ";
+	case PART_NEXT_VALUE:
+		return "its next value differs";
+	case PART_DEFINITION:
+		break;
+	}
+	if (is_surplus(mismatch))
+		return "the primary lacks it";
+	if (!mismatch->digest)
+		return "it is missing";
+	if (is_kind(mismatch, "USER ROLE"))
+		return "its global privileges or its settings differ";
+	if (is_kind(mismatch, "TABLE DATABASE"))
+		return is_kind(mismatch, "TABLE") ? "its engine differs" : "its default collation differs";
+	return "its definition differs";
+}
+
+/* Each statement that changes something succeeds on all nodes, whatever they have, so that it stops no applier. None drops rows.
+ * is_alone: no other part of the object differs. */
+static char *statements_of(const struct object *mismatch, const char *name, bool is_alone)
+{
+	const char *kind = mismatch->kind;
+	if (is_kind(mismatch, "TABLE"))
+		return str_printf(
+		    "SHOW CREATE TABLE %s;\n-- then change the table on the other node, with sql_log_bin=0, or rebuild that node", name);
+	if (is_kind(mismatch, "DATABASE"))
+		return str_printf("CREATE DATABASE IF NOT EXISTS %s;\nSHOW CREATE DATABASE %s;\nALTER DATABASE %s COLLATE ...;", name, name,
+				  name);
+	if (is_surplus(mismatch))
+		return str_printf("DROP %s IF EXISTS %s;", kind, name);
+	if (mismatch->part == PART_PASSWORD && is_alone)
+		return str_printf("ALTER USER %s IDENTIFIED BY '...';", name);
+	if (mismatch->part == PART_NEXT_VALUE)
+		return str_printf("SELECT next_not_cached_value FROM %s;\nALTER SEQUENCE %s RESTART WITH ...;", name, name);
+	struct strbuf out = {0};
+	if (is_kind(mismatch, "ROLE"))
+		strbuf_addf(&out, "SELECT * FROM mysql.roles_mapping;\n");
+	else
+		strbuf_addf(&out, "SHOW CREATE %s %s;\n", kind, name);
+	if (is_kind(mismatch, "USER ROLE"))
+		strbuf_addf(&out, "SHOW GRANTS FOR %s;\n", name);
+	if (is_kind(mismatch, "SEQUENCE"))
+		strbuf_addf(&out, "SELECT next_not_cached_value FROM %s;\n", name);
+	strbuf_addf(&out, "DROP %s IF EXISTS %s;\n-- then create it again, as it was shown", kind, name);
+	return strbuf_take(&out);
+}
+
+static void difference_add(struct object_findings *findings, const struct object *mismatch, const char *why, bool is_alone)
+{
+	_cleanup_free_ char *name = name_of(mismatch);
+	findings->differences = mem_grow(findings->differences, findings->count + 1, sizeof(*findings->differences));
+	struct object_difference *added = &findings->differences[findings->count++];
+	*added = (struct object_difference){
+	    .title = title_of(mismatch, name), .why = str_dup(why), .statements = statements_of(mismatch, name, is_alone)};
+	if (is_kind(mismatch, "TABLE")) {
+		added->schema = str_dup(mismatch->home);
+		added->table = str_dup(mismatch->name);
+	}
+}
+
+void object_findings_add(struct object_findings *findings, const struct object_list *mismatches)
+{
+	for (size_t i = 0; i < mismatches->count; i++) {
+		const struct object *mismatch = &mismatches->items[i];
+		bool is_alone = i + 1 == mismatches->count || !object_is_same(mismatch, mismatch + 1);
+		if (i == 0 || !object_is_same(mismatch - 1, mismatch))
+			difference_add(findings, mismatch, why_of(mismatch), is_alone);
+	}
+}
+
+void object_findings_add_table(struct object_findings *findings, const struct object *table, const char *why)
+{
+	difference_add(findings, table, why, true);
+}
+
+void object_findings_add_gap(struct object_findings *findings, enum object_group group, enum uncompared_cause cause)
+{
+	const char *name = object_group_name(group);
+	if (findings->gaps && strstr(findings->gaps, name))
+		return;
+	_cleanup_free_ char *before = findings->gaps;
+	findings->gaps = before ? str_printf("%s, %s", before, name) : str_dup(name);
+	if (!before)
+		findings->cause = cause;
+}
+
+void object_findings_clear(struct object_findings *findings)
+{
+	for (size_t i = 0; i < findings->count; i++) {
+		struct object_difference *difference = &findings->differences[i];
+		free(difference->title);
+		free(difference->why);
+		free(difference->statements);
+		free(difference->schema);
+		free(difference->table);
+	}
+	free(findings->differences);
+	free(findings->gaps);
+	*findings = (struct object_findings){0};
+}
+
+/* --- The summary: at=TIME reference=NAME differing=NAME,NAME partial=NAME,NAME count=N example=WORD,WORD --- */
+
+static void name_append(struct strbuf *list, const char *name)
+{
+	strbuf_addf(list, "%s%s", list->length ? "," : "", name);
+}
+
+char *objects_summary_format(uint64_t at, const char *reference, const struct object_findings *findings, size_t count,
+			     const struct objects_summary *before)
+{
+	_cleanup_strbuf_ struct strbuf differing = {0}, partial = {0};
+	const char *title = "";
+	uint64_t most = 0;
+	for (const struct object_findings *node = findings; node < findings + count; node++) {
+		bool has_differed = str_equal(before->reference, reference) && str_in_list(before->differing, node->node);
+		uint64_t own = !node->count && node->gaps && has_differed ? before->count : node->count;
+		if (node->gaps)
+			name_append(&partial, node->node);
+		if (own)
+			name_append(&differing, node->node);
+		if (own > most) {
+			most = own;
+			title = node->count ? node->differences[0].title : before->example;
+		}
+	}
+	_cleanup_free_ char *example = str_printf("%.*s", EXAMPLE_BYTES_MAX, title);
+	str_plain(example, '?');
+	for (char *c = example; *c; c++)
+		if (strchr(" \"<>&", *c))
+			*c = *c == ' ' ? ',' : '?';
+	return str_printf("at=%llu reference=%s differing=%s partial=%s count=%llu example=%s", (unsigned long long)at, reference,
+			  differing.text ? differing.text : "", partial.text ? partial.text : "", (unsigned long long)most, example);
+}
+
+/* Returns a field with blanks for its commas, or NULL if it is empty. The caller frees. */
+static char *words_of(const struct fields *fields, const char *key)
+{
+	const char *value = fields_get(fields, key);
+	char *words = str_empty(value) ? NULL : str_dup(value);
+	for (char *c = words; c && *c; c++)
+		if (*c == ',')
+			*c = ' ';
+	return words;
+}
+
+void objects_summary_take_newer(struct objects_summary *newest, const char *text)
+{
+	_cleanup_(fields_clear) struct fields fields = {0};
+	if (!text || !fields_parse(text, &fields))
+		return;
+	struct objects_summary summary = {.at = number_or(fields_get(&fields, "at"), 0),
+					  .reference = words_of(&fields, "reference"),
+					  .differing = words_of(&fields, "differing"),
+					  .example = words_of(&fields, "example"),
+					  .count = number_or(fields_get(&fields, "count"), 0),
+					  .partial = words_of(&fields, "partial")};
+	bool is_valid = summary.at && summary.reference && (!summary.differing || (summary.example && summary.count));
+	if (!is_valid || summary.at < newest->at) {
+		objects_summary_clear(&summary);
+		return;
+	}
+	objects_summary_clear(newest);
+	*newest = summary;
+}
+
+void objects_summary_clear(struct objects_summary *summary)
+{
+	free(summary->reference);
+	free(summary->differing);
+	free(summary->example);
+	free(summary->partial);
+	*summary = (struct objects_summary){0};
+}
