@@ -101,6 +101,7 @@ libcore_a_SOURCES = \
 	include/core/health/throttle.h \
 	include/core/health/totem.h \
 	include/core/join/lanes.h \
+	include/core/join/net_changes.h \
 	include/core/join/round.h \
 	include/core/join/table_groups.h \
 	include/core/objects/object_findings.h \
@@ -246,6 +247,7 @@ libcore_a_SOURCES = \
 	src/core/health/throttle.c \
 	src/core/health/totem.c \
 	src/core/join/lanes.c \
+	src/core/join/net_changes.c \
 	src/core/join/round.c \
 	src/core/join/table_groups.c \
 	src/core/objects/object_findings.c \

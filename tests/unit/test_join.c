@@ -6,12 +6,14 @@
 #include "core/binlog/event_writing.h"
 #include "core/binlog/rows.h"
 #include "core/join/lanes.h"
+#include "core/join/net_changes.h"
 #include "unit.h"
 
 enum {
 	SEEDS = 300,
 	TABLES = 6,
 	ROWS_MAX = 4096,
+	KEYS = 8,
 	NO_FOREIGN_KEY_CHECKS = 0x2,
 };
 
@@ -267,6 +269,120 @@ static void the_lanes_of_mysql_wait_for_all_before_them_and_leave_a_gap(void **s
 	}
 }
 
+/* The table d, as a server has it: (id INT PRIMARY KEY, n INT). An n of 0 stands for a row that is not there. */
+struct model {
+	uint32_t n[KEYS];
+	bool was_inserted[KEYS], has_failed;
+	size_t writes;
+};
+
+static void model_change(struct model *model, enum rows_kind kind, uint32_t id, uint32_t new_id, uint32_t n)
+{
+	model->has_failed |= (model->n[id] == 0) != (kind == ROWS_INSERTED) || (new_id != id && model->n[new_id]);
+	model->was_inserted[id] |= kind == ROWS_INSERTED;
+	model->n[id] = 0;
+	model->n[new_id] = kind == ROWS_DELETED ? 0 : n;
+	model->writes++;
+}
+
+static void image_add(struct strbuf *body, uint32_t id, uint32_t n)
+{
+	number_add(body, 0, 1);
+	number_add(body, id, 4);
+	number_add(body, n, 4);
+}
+
+/* Offers a random change of d that the model can apply. With `is_wild`, it may also be one that fails, or that changes a key. */
+static void keyed_change(struct model *model, bool is_wild)
+{
+	struct strbuf body = {0};
+	const uint32_t id = draw(KEYS), n = 1 + draw(1000);
+	const enum rows_kind kind = is_wild ? draw(3) : !model->n[id] ? ROWS_INSERTED : draw(3) ? ROWS_UPDATED : ROWS_DELETED;
+	const uint32_t new_id = is_wild && kind == ROWS_UPDATED ? draw(KEYS) : id;
+	number_add(&body, 1, ROWS_HEAD_BYTES);
+	strbuf_addn(&body, (char[]){1, 's', 0, 1, 'd', 0, 2, 3, 3, 0, 0}, 11);
+	event_offer(EVENT_TABLE, &body, false);
+	number_add(&body, 1, ROWS_HEAD_BYTES);
+	strbuf_addn(&body, (char[]){2, 3, 3}, kind == ROWS_UPDATED ? 3 : 2);
+	if (kind != ROWS_INSERTED)
+		image_add(&body, id, model->n[id]);
+	if (kind != ROWS_DELETED)
+		image_add(&body, new_id, n);
+	event_offer(EVENT_ROWS_V1 + kind, &body, false);
+	model_change(model, kind, id, new_id, n);
+}
+
+static void model_apply(struct model *model, const struct lane *lane)
+{
+	const uint8_t *bytes = (const uint8_t *)lane->events.text - MAGIC_BYTES;
+	const size_t size = lane->events.length + MAGIC_BYTES;
+	struct binlog reader = {0};
+	struct binlog_event event = {0};
+	for (size_t at = MAGIC_BYTES; at < size;) {
+		struct rows rows;
+		assert_int_equal(binlog_next(&reader, bytes, size, &at, &event), BINLOG_WHOLE);
+		if (!rows_read(&event, &rows))
+			continue;
+		for (const uint8_t *row = rows.images; row < rows.end;) {
+			const uint8_t *last = rows.kind == ROWS_UPDATED ? row + 9 : row;
+			model_change(model, rows.kind, (uint32_t)number(row + 1, 4), (uint32_t)number(last + 1, 4),
+				     (uint32_t)number(last + 5, 4));
+			row = last + 9;
+		}
+	}
+}
+
+/* Fills a round with changes of d, and makes its lanes. One of the changes is wild if the seed is odd. */
+static struct lanes keyed_lanes(unsigned int first_seed, struct model *logged)
+{
+	seed = first_seed;
+	table("d")->key_columns = 1;
+	for (unsigned int sequence = 1, count = 1 + draw(200), wild = first_seed % 2 * (1 + draw(count)); sequence <= count; sequence++) {
+		begin(sequence, GTID_TRANSACTIONAL);
+		keyed_change(logged, sequence == wild);
+		assert_true(commit() || spoils);
+	}
+	round_net_changes(&tested);
+	const struct lanes lanes = lanes_make(&tested, LANES_MAX, 0);
+	round_clear(&tested);
+	return lanes;
+}
+
+static void net_changes_give_the_same_rows_or_fail_too(void **state)
+{
+	(void)state;
+	for (unsigned int i = 1; i <= 10 * SEEDS; i++) {
+		struct model logged = {.n = {5, 6, 7, 8}}, netted = logged;
+		_cleanup_(lanes_clear) struct lanes lanes = keyed_lanes(i, &logged);
+		for (size_t lane = 0; lane < lanes.count; lane++)
+			model_apply(&netted, &lanes.items[lane]);
+		assert_int_equal(netted.has_failed, logged.has_failed);
+		if (logged.has_failed)
+			continue;
+		assert_memory_equal(netted.n, logged.n, sizeof(logged.n));
+		assert_memory_equal(netted.was_inserted, logged.was_inserted, sizeof(logged.was_inserted));
+		assert_true(i % 2 || netted.writes <= 3 * KEYS);
+	}
+}
+
+static void damaged_rows_give_whole_lanes_of_net_changes(void **state)
+{
+	(void)state;
+	spoils = true;
+	for (unsigned int i = 1; i <= 10 * SEEDS; i++) {
+		_cleanup_(lanes_clear) struct lanes lanes = keyed_lanes(i, &(struct model){0});
+		for (size_t lane = 0; lane < lanes.count; lane++)
+			lane_read(&lanes.items[lane], NULL);
+	}
+}
+
+static void a_foreign_key_or_a_missing_primary_key_ties_rows_together(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < TABLES; i++)
+		assert_int_equal(table(names[i])->has_independent_rows, strchr("df", *names[i]) != NULL);
+}
+
 static void what_is_not_understood_is_refused(void **state)
 {
 	(void)state;
@@ -311,6 +427,7 @@ static void a_key_to_a_missing_table_leaves_one_group(void **state)
 	table_groups_settle(&groups);
 	assert_int_equal(table("a")->group, table("f")->group);
 	assert_true(table("a")->is_plain);
+	assert_false(table("f")->has_independent_rows);
 }
 
 int main(void)
@@ -320,6 +437,9 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(damaged_events_give_whole_lanes_or_none, prepare, forget),
 	    cmocka_unit_test_setup_teardown(independent_tables_get_a_lane_each, prepare, forget),
 	    cmocka_unit_test_setup_teardown(the_lanes_of_mysql_wait_for_all_before_them_and_leave_a_gap, prepare, forget),
+	    cmocka_unit_test_setup_teardown(net_changes_give_the_same_rows_or_fail_too, prepare, forget),
+	    cmocka_unit_test_setup_teardown(damaged_rows_give_whole_lanes_of_net_changes, prepare, forget),
+	    cmocka_unit_test_setup_teardown(a_foreign_key_or_a_missing_primary_key_ties_rows_together, prepare, forget),
 	    cmocka_unit_test_setup_teardown(what_is_not_understood_is_refused, prepare, forget),
 	    cmocka_unit_test_teardown(a_table_is_plain_only_if_its_whole_group_is, forget),
 	    cmocka_unit_test_teardown(a_key_to_a_missing_table_leaves_one_group, forget),

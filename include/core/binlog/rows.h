@@ -1,4 +1,4 @@
-/* rows.h - reads the table maps and row events of a binary log, far enough to count rows. Pure. Input is untrusted. */
+/* rows.h - reads the table maps and row events of a binary log, far enough to count rows and to read keys. Pure. Input is untrusted. */
 #ifndef SYSTOLE_CORE_BINLOG_ROWS_H
 #define SYSTOLE_CORE_BINLOG_ROWS_H
 
@@ -35,6 +35,19 @@ struct rows {
 bool rows_read(const struct binlog_event *event, struct rows *ret);
 /* Returns how many rows the event changes; 0 if its images are not understood. */
 uint64_t rows_count(const struct rows *rows, const struct table_map *table);
+/* Tells whether each image of the event has all columns of the table, with their whole values. */
+bool rows_are_whole(const struct rows *rows, const struct table_map *table);
+
+enum {
+	KEY_COLUMNS_MAX = 4
+};
+struct row_key {
+	uint64_t values[KEY_COLUMNS_MAX];
+};
+/* Advances *at past one image of a row, and reads the columns that have a bit in `key_columns`. Fails unless there are such, and all are
+ * integers: other values can be equal although their bytes differ. */
+bool row_key_read(const struct table_map *table, const uint8_t *present, uint64_t key_columns, const uint8_t **at, const uint8_t *end,
+		  struct row_key *ret);
 /* Reads a length-encoded integer of the servers' protocol, and advances *at. */
 bool packed_read(const uint8_t **at, const uint8_t *end, uint64_t *ret);
 

@@ -23,15 +23,16 @@ struct slice {
 
 struct round_table {
 	const struct grouped_table *table;
-	struct slice map; /* the body of its table map, without the id */
+	struct slice map; /* the body of its table map, after the id */
 };
 
-/* One row event. */
+/* One row event. As it was logged, its whole body is in round->bytes. */
 struct round_change {
 	size_t table; /* an index of round->tables */
 	unsigned int type;
 	struct slice shape; /* all between the flags and the rows: which columns they have, and their partition */
 	struct slice rows;
+	struct slice new_row; /* follows the rows: the second image of an update that net_changes.h has made */
 };
 
 /* What a lane needs of the transaction whose GTID it carries: the bodies of these events. Only MySQL has a BEGIN. */
@@ -75,6 +76,8 @@ void round_offer_event(struct round_offer *offer, const struct binlog_event *eve
 /* Tells whether the round has taken the transaction. If not, the round is as it was before. */
 bool round_offer_end(struct round_offer *offer);
 
+/* Appends a change, which the caller fills. */
+struct round_change *round_change_add(struct round *round);
 bool round_is_full(const struct round *round);
 /* Forgets all transactions. The round can be used again. */
 void round_clear(struct round *round);

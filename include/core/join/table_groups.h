@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "core/archive/sql_words.h"
 
@@ -12,6 +13,9 @@ struct grouped_table {
 	bool is_plain; /* an InnoDB table whose rows do not depend on when, or in which transaction, they are written */
 	bool has_primary_key;
 	bool has_virtual_column;
+	/* Only the primary key orders its rows: it has no foreign or second unique key, and no AUTO_INCREMENT outside of the primary key. */
+	bool has_independent_rows;
+	uint64_t key_columns; /* a bit for each column of the primary key */
 	size_t group;
 };
 
@@ -28,7 +32,7 @@ void table_groups_sort(struct table_groups *groups);
 struct grouped_table *table_groups_find(const struct table_groups *groups, const char *schema, const char *name);
 /* Unites the groups of two tables that a foreign key connects. Either may be NULL, if it was not found. A child with a virtual column is not
  * plain: MariaDB opens children only for the kind of a statement's first change, and crashes if a later one cascades to such a child. */
-void table_groups_link(struct table_groups *groups, struct grouped_table *child, const struct grouped_table *parent);
+void table_groups_link(struct table_groups *groups, struct grouped_table *child, struct grouped_table *parent);
 /* Gives the tables of a group one number. They stay plain only if all of them are, because a cascade may reach any. After a loose key, all
  * tables are one group: the server may know the missing table by another spelling. */
 void table_groups_settle(struct table_groups *groups);

@@ -71,6 +71,7 @@ bool rows_read(const struct binlog_event *event, struct rows *ret)
 
 enum encoding {
 	ENCODING_UNKNOWN = 0,
+	ENCODING_INTEGER,
 	ENCODING_FIXED,
 	ENCODING_TIME,
 	ENCODING_DECIMAL,
@@ -85,13 +86,13 @@ static const struct column_type {
 	enum encoding encoding;
 	uint8_t metadata_bytes, bytes;
 } column_types[256] = {
-    [1] = {ENCODING_FIXED, 0, 1},  [2] = {ENCODING_FIXED, 0, 2},    [3] = {ENCODING_FIXED, 0, 4},     [4] = {ENCODING_FIXED, 1, 4},
-    [5] = {ENCODING_FIXED, 1, 8},  [7] = {ENCODING_FIXED, 0, 4},    [8] = {ENCODING_FIXED, 0, 8},     [9] = {ENCODING_FIXED, 0, 3},
-    [10] = {ENCODING_FIXED, 0, 3}, [11] = {ENCODING_FIXED, 0, 3},   [12] = {ENCODING_FIXED, 0, 8},    [13] = {ENCODING_FIXED, 0, 1},
-    [14] = {ENCODING_FIXED, 0, 3}, [15] = {ENCODING_VARCHAR, 2, 0}, [16] = {ENCODING_BIT, 2, 0},      [17] = {ENCODING_TIME, 1, 4},
-    [18] = {ENCODING_TIME, 1, 5},  [19] = {ENCODING_TIME, 1, 3},    [140] = {ENCODING_BLOB, 1, 0},    [141] = {ENCODING_VARCHAR, 2, 0},
-    [242] = {ENCODING_BLOB, 1, 0}, [245] = {ENCODING_BLOB, 1, 0},   [246] = {ENCODING_DECIMAL, 2, 0}, [252] = {ENCODING_BLOB, 1, 0},
-    [254] = {ENCODING_CHAR, 2, 0}, [255] = {ENCODING_BLOB, 1, 0},
+    [1] = {ENCODING_INTEGER, 0, 1}, [2] = {ENCODING_INTEGER, 0, 2},  [3] = {ENCODING_INTEGER, 0, 4},   [4] = {ENCODING_FIXED, 1, 4},
+    [5] = {ENCODING_FIXED, 1, 8},   [7] = {ENCODING_FIXED, 0, 4},    [8] = {ENCODING_INTEGER, 0, 8},   [9] = {ENCODING_INTEGER, 0, 3},
+    [10] = {ENCODING_FIXED, 0, 3},  [11] = {ENCODING_FIXED, 0, 3},   [12] = {ENCODING_FIXED, 0, 8},    [13] = {ENCODING_FIXED, 0, 1},
+    [14] = {ENCODING_FIXED, 0, 3},  [15] = {ENCODING_VARCHAR, 2, 0}, [16] = {ENCODING_BIT, 2, 0},      [17] = {ENCODING_TIME, 1, 4},
+    [18] = {ENCODING_TIME, 1, 5},   [19] = {ENCODING_TIME, 1, 3},    [140] = {ENCODING_BLOB, 1, 0},    [141] = {ENCODING_VARCHAR, 2, 0},
+    [242] = {ENCODING_BLOB, 1, 0},  [245] = {ENCODING_BLOB, 1, 0},   [246] = {ENCODING_DECIMAL, 2, 0}, [252] = {ENCODING_BLOB, 1, 0},
+    [254] = {ENCODING_CHAR, 2, 0},  [255] = {ENCODING_BLOB, 1, 0},
 };
 
 static unsigned int digits_bytes(unsigned int digits)
@@ -113,6 +114,7 @@ static bool value_skip(const struct column_type *type, const uint8_t *metadata, 
 		TYPE_SHORT_CHAR = 254
 	};
 	switch (type->encoding) {
+	case ENCODING_INTEGER:
 	case ENCODING_FIXED:
 		return take(at, end, type->bytes);
 	case ENCODING_TIME:
@@ -140,22 +142,52 @@ static bool bit_is_set(const uint8_t *bitmap, size_t bit)
 	return bitmap[bit / 8] >> bit % 8 & 1;
 }
 
-/* Advances *at past one image of a row: a bitmap of the present columns that are NULL, and the values of the others. */
-static bool image_skip(const struct table_map *table, const uint8_t *present, const uint8_t **at, const uint8_t *end)
+/* Advances *at past one image of a row: a bitmap of the present columns that are NULL, and the values of the others. Takes the bit of each
+ * column that it has put into the key out of *key_columns. */
+static bool image_read(const struct table_map *table, const uint8_t *present, const uint8_t **at, const uint8_t *end, uint64_t *key_columns,
+		       struct row_key *key)
 {
 	const uint8_t *next = table->metadata;
 	size_t count = 0;
 	for (size_t i = 0; i < table->columns; i++)
 		count += bit_is_set(present, i);
 	const uint8_t *nulls = count ? take(at, end, (count + 7) / 8) : NULL;
-	for (size_t i = 0, seen = 0; nulls && i < table->columns; i++) {
+	for (size_t i = 0, seen = 0, keyed = 0; nulls && i < table->columns; i++) {
 		const struct column_type *type = &column_types[table->types[i]];
-		const uint8_t *metadata = take(&next, table->metadata + table->metadata_length, type->metadata_bytes);
-		if (!metadata || !type->encoding ||
-		    (bit_is_set(present, i) && !bit_is_set(nulls, seen++) && !value_skip(type, metadata, at, end)))
+		const uint8_t *metadata = take(&next, table->metadata + table->metadata_length, type->metadata_bytes), *value = *at;
+		const uint64_t bit = i < 64 ? UINT64_C(1) << i : 0;
+		if (!metadata || !type->encoding)
 			return false;
+		if (!bit_is_set(present, i) || bit_is_set(nulls, seen++))
+			continue;
+		if (!value_skip(type, metadata, at, end))
+			return false;
+		if ((*key_columns & bit) && type->encoding == ENCODING_INTEGER && keyed < KEY_COLUMNS_MAX) {
+			key->values[keyed++] = number(value, type->bytes);
+			*key_columns &= ~bit;
+		}
 	}
 	return nulls != NULL;
+}
+
+static bool image_skip(const struct table_map *table, const uint8_t *present, const uint8_t **at, const uint8_t *end)
+{
+	return image_read(table, present, at, end, &(uint64_t){0}, &(struct row_key){0});
+}
+
+bool row_key_read(const struct table_map *table, const uint8_t *present, uint64_t key_columns, const uint8_t **at, const uint8_t *end,
+		  struct row_key *ret)
+{
+	*ret = (struct row_key){0};
+	return key_columns && image_read(table, present, at, end, &key_columns, ret) && !key_columns;
+}
+
+bool rows_are_whole(const struct rows *rows, const struct table_map *table)
+{
+	for (size_t i = 0; i < rows->columns; i++)
+		if (!bit_is_set(rows->present[0], i) || (rows->present[1] && !bit_is_set(rows->present[1], i)))
+			return false;
+	return !rows->partial && rows->columns == table->columns;
 }
 
 uint64_t rows_count(const struct rows *rows, const struct table_map *table)

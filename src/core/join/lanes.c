@@ -184,6 +184,7 @@ static void change_write(struct writer *writer, const struct round_change *chang
 		slice_add(writer, change->shape);
 	}
 	slice_add(writer, change->rows);
+	slice_add(writer, change->new_row);
 }
 
 static void statement_write(struct writer *writer, const struct layout *layout, size_t lane)

@@ -13,16 +13,20 @@ enum {
 };
 #define OMITTED SIZE_MAX
 
-static struct slice bytes_keep(struct round *round, const uint8_t *from, const uint8_t *to)
+static struct slice body_keep(struct round *round, const struct binlog_event *event)
 {
-	const struct slice slice = {round->bytes.length, (size_t)(to - from)};
-	strbuf_addn(&round->bytes, (const char *)from, slice.length);
+	const struct slice slice = {round->bytes.length, event->body_length};
+	strbuf_addn(&round->bytes, (const char *)event->body, slice.length);
 	return slice;
 }
 
-static struct slice body_keep(struct round *round, const struct binlog_event *event)
+struct round_change *round_change_add(struct round *round)
 {
-	return bytes_keep(round, event->body, event->body + event->body_length);
+	if (round->change_count == round->change_room) {
+		round->change_room = 2 * round->change_room + 64;
+		round->changes = mem_grow(round->changes, round->change_room, sizeof(*round->changes));
+	}
+	return &round->changes[round->change_count++];
 }
 
 struct round_offer round_offer_begin(struct round *round, const struct binlog *binlog)
@@ -82,7 +86,7 @@ static bool table_place(struct round *round, const struct grouped_table *table, 
 		return known->map.length == (size_t)(end - map) && memcmp(round->bytes.text + known->map.at, map, known->map.length) == 0;
 	}
 	round->tables = mem_grow(round->tables, round->table_count + 1, sizeof(*round->tables));
-	round->tables[round->table_count] = (struct round_table){table, bytes_keep(round, map, end)};
+	round->tables[round->table_count] = (struct round_table){table, {body_keep(round, event).at + TABLE_ID_BYTES, (size_t)(end - map)}};
 	*ret = round->table_count++;
 	return true;
 }
@@ -129,14 +133,11 @@ static bool rows_take(struct round_offer *offer, const struct binlog_event *even
 		return true;
 	if (round->bytes.length - offer->bytes_before + event->body_length > MEMBER_BYTES_MAX)
 		return false;
-	if (round->change_count == round->change_room) {
-		round->change_room = 2 * round->change_room + 64;
-		round->changes = mem_grow(round->changes, round->change_room, sizeof(*round->changes));
-	}
-	struct round_change *change = &round->changes[round->change_count++];
-	*change = (struct round_change){.table = known->table, .type = event->type};
-	change->shape = bytes_keep(round, event->body + ROWS_HEAD_BYTES, rows.images);
-	change->rows = bytes_keep(round, rows.images, rows.end);
+	const size_t at = body_keep(round, event).at, images_at = (size_t)(rows.images - event->body);
+	*round_change_add(round) = (struct round_change){.table = known->table,
+							 .type = event->type,
+							 .shape = {at + ROWS_HEAD_BYTES, images_at - ROWS_HEAD_BYTES},
+							 .rows = {at + images_at, event->body_length - images_at}};
 	return true;
 }
 

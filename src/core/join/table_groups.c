@@ -17,7 +17,8 @@ void table_groups_add(struct table_groups *groups, const char *schema, const cha
 	if (!schema || !name)
 		return;
 	groups->tables = mem_grow(groups->tables, groups->count + 1, sizeof(*groups->tables));
-	groups->tables[groups->count++] = (struct grouped_table){.table = {str_dup(schema), str_dup(name)}, .is_plain = is_plain};
+	groups->tables[groups->count++] =
+	    (struct grouped_table){.table = {str_dup(schema), str_dup(name)}, .is_plain = is_plain, .has_independent_rows = true};
 }
 
 void table_groups_sort(struct table_groups *groups)
@@ -47,7 +48,7 @@ static size_t root_find(struct table_groups *groups, size_t index)
 	return index;
 }
 
-void table_groups_link(struct table_groups *groups, struct grouped_table *child, const struct grouped_table *parent)
+void table_groups_link(struct table_groups *groups, struct grouped_table *child, struct grouped_table *parent)
 {
 	if (child && child->has_virtual_column)
 		child->is_plain = false;
@@ -55,6 +56,7 @@ void table_groups_link(struct table_groups *groups, struct grouped_table *child,
 		groups->has_loose_key = true;
 		return;
 	}
+	child->has_independent_rows = parent->has_independent_rows = false;
 	const size_t root = root_find(groups, parent->group);
 	groups->tables[root_find(groups, child->group)].group = root;
 }
@@ -66,8 +68,10 @@ void table_groups_settle(struct table_groups *groups)
 		tables[i].group = root_find(groups, i);
 		tables[tables[i].group].is_plain &= tables[i].is_plain;
 	}
-	for (size_t i = 0; i < groups->count; i++)
+	for (size_t i = 0; i < groups->count; i++) {
 		tables[i].is_plain = tables[tables[i].group].is_plain;
+		tables[i].has_independent_rows &= tables[i].has_primary_key && !tables[i].has_virtual_column && !groups->has_loose_key;
+	}
 	for (size_t i = 0; groups->has_loose_key && i < groups->count; i++)
 		tables[i].group = 0;
 }

@@ -1,5 +1,6 @@
 #include "run/restore/joining.h"
 
+#include "base/parse.h"
 #include "core/dialect/dialect.h"
 #include "io/spare.h"
 #include "io/sql.h"
@@ -46,7 +47,7 @@ static struct grouped_table *table_of_row(const struct table_groups *groups, con
 	return table_groups_find(groups, sql_value(rows, row, "db"), sql_value(rows, row, "name"));
 }
 
-/* Notes primary keys, and MariaDB's long unique keys, which have a hidden virtual column. With any other special index a table is not plain.
+/* Notes unique keys. MariaDB's long ones have a hidden virtual column. With any other special index a table is not plain.
  * A FULLTEXT index, for one, loses a row that one statement changes several times. */
 static void indexes_note(struct table_groups *groups, const struct sql_rows *indexes)
 {
@@ -57,6 +58,8 @@ static void indexes_note(struct table_groups *groups, const struct sql_rows *ind
 			continue;
 		if (str_equal(kind, "PRIMARY"))
 			table->has_primary_key = true;
+		else if (str_equal(kind, "UNIQUE"))
+			table->has_independent_rows = false;
 		else if (str_equal(kind, "HASH"))
 			table->has_virtual_column = true;
 		else
@@ -64,12 +67,20 @@ static void indexes_note(struct table_groups *groups, const struct sql_rows *ind
 	}
 }
 
-static void virtual_columns_note(struct table_groups *groups, const struct sql_rows *columns)
+static void columns_note(struct table_groups *groups, const struct sql_rows *columns)
 {
 	for (size_t i = 0; i < columns->rows; i++) {
 		struct grouped_table *table = table_of_row(groups, columns, i);
-		if (table)
+		const char *kind = sql_value(columns, i, "kind");
+		uint64_t place;
+		if (!table)
+			continue;
+		if (str_equal(kind, "VIRTUAL"))
 			table->has_virtual_column = true;
+		else if (str_equal(kind, "PRIMARY") && parse_u64(sql_value(columns, i, "place"), 1, 64, &place))
+			table->key_columns |= UINT64_C(1) << (place - 1);
+		else
+			table->has_independent_rows = false;
 	}
 }
 
@@ -79,7 +90,7 @@ int joining_read_tables(struct joining *joining, struct context *session, struct
 	struct table_groups *groups = &joining->groups;
 	if (context_query(session, session->sql, STATEMENT_REPLAY_PLAIN, &tables, err, NULL) != SQL_OK ||
 	    context_query(session, session->sql, STATEMENT_REPLAY_INDEXES, &indexes, err, NULL) != SQL_OK ||
-	    context_query(session, session->sql, STATEMENT_REPLAY_VIRTUAL, &columns, err, NULL) != SQL_OK ||
+	    context_query(session, session->sql, STATEMENT_REPLAY_COLUMNS, &columns, err, NULL) != SQL_OK ||
 	    context_query(session, session->sql, STATEMENT_REPLAY_REFERENCES, &keys, err, NULL) != SQL_OK)
 		return -1;
 	table_groups_clear(groups);
@@ -88,7 +99,7 @@ int joining_read_tables(struct joining *joining, struct context *session, struct
 				 str_equal(sql_value(&tables, i, "plain"), "1"));
 	table_groups_sort(groups);
 	indexes_note(groups, &indexes);
-	virtual_columns_note(groups, &columns);
+	columns_note(groups, &columns);
 	for (size_t i = 0; i < keys.rows; i++)
 		table_groups_link(groups, table_of_row(groups, &keys, i),
 				  table_groups_find(groups, sql_value(&keys, i, "parent_db"), sql_value(&keys, i, "parent")));

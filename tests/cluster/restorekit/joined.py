@@ -19,7 +19,7 @@ from upkeepkit.command import ends
 
 from . import bad_hour
 from .look import BESIDE, back_up, beside, beside_sql, outside
-from .workload import Workload
+from .workload import HotRows, Workload
 
 AS_LOGGED, SHARED = "168f8761", "/run/systole-lab/as-logged"
 BINDS = "for new in $(cd /opt/as-logged; find usr -type f -perm -u+x -path '*systole*'); do mount --bind /opt/as-logged/$new /$new; done"
@@ -164,6 +164,28 @@ def random_workload(seed: int):
     return test
 
 
+def hot_rows(seed: int):
+    def test(lab):
+        redo = []
+
+        def redo_noted(_) -> dict:
+            redo.append(int(re.search(r"Log sequence number +(\d+)", str(beside_sql(lab, 1, "SHOW ENGINE INNODB STATUS")))[1]))
+            return {}
+        workload = HotRows(lab, seed)
+        workload.create()
+        back_up(lab)
+        with beside(lab, 1, "--latest"):
+            redo_noted(lab)
+        before = len(gtids_logged(lab))
+        workload.run(TRANSACTIONS)
+        compare(lab, [workload.schema], "--latest", more=redo_noted)
+        compare(lab, [workload.schema], "--before", random.Random(seed).choice(gtids_logged(lab)[before:]))
+        netted, logged = redo[1] - redo[0], redo[2] - redo[0]
+        check(netted < logged / 4, f"hot rows were written again and again: {netted} bytes of redo log, and {logged} as logged")
+        return f"seed {seed}: {netted / logged:.2f} of the redo log"
+    return test
+
+
 def checksums_change(lab):
     """After each DDL statement the first transactions are applied as they were logged, and conflict. Later ones are joined."""
     for number, (checksum, count) in enumerate([("NONE", 200), ("CRC32", 200), ("NONE", 1500), ("CRC32", 1500)]):
@@ -257,5 +279,6 @@ def tests(server: str, seed: int):
     return [("a failure among joined transactions names its transaction", failure_named),
             ("cascades to tables with virtual columns do not fail", cascades_to_virtual_columns),
             ("a restore goes on exactly after kills within rounds", killed_in_rounds),
+            ("hot rows are written once in a round, with the same result", hot_rows(seed)),
             (RANDOM, random_workload(seed)),
             (CHECKSUMS, checksums_change), *of_mariadb]

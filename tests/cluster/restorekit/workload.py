@@ -122,3 +122,39 @@ class Workload:
             self.phase(count // (len(DDL) + 1))
             self.lab.sql(1, "USE w;" + statements)
         self.phase(count // (len(DDL) + 1))
+
+
+class HotRows:
+    """Changes a few rows again and again, with whole images. Only the wide tables have rows that are independent of each other."""
+    schema = "few"
+    WIDE = {"simple": "(id INT PRIMARY KEY, n INT, KEY (n), {pad})",
+            "numbered": "(n INT, {pad}, id BIGINT AUTO_INCREMENT PRIMARY KEY, kept INT AS (n * 2) STORED)",
+            "paired": "({pad}, n INT, id TINYINT, part MEDIUMINT DEFAULT -1, PRIMARY KEY (part, id DESC))",
+            "parted": "(id SMALLINT PRIMARY KEY, n INT, {pad}) PARTITION BY HASH (id) PARTITIONS 3"}
+    TIED = {"swapped": "(id INT PRIMARY KEY, n INT UNIQUE)", "counted": "(id INT PRIMARY KEY, n INT, serial INT AUTO_INCREMENT, KEY (serial))",
+            "moved": "(id INT PRIMARY KEY, n INT)", "named": "(id VARCHAR(9) PRIMARY KEY, n INT)",
+            "tree": "(id INT PRIMARY KEY, n INT, FOREIGN KEY (n) REFERENCES tree (id) ON DELETE CASCADE)"}
+    OF_ALL = (REPLACE, "INSERT INTO {table} (id, n) VALUES ({a}, {b}), ({c}, NULL)", "UPDATE {table} SET n = {b} WHERE id = {a}", "DELETE FROM {table} WHERE id = {a}")
+    OF_WIDE = ("UPDATE {table} SET pad = REPEAT(MD5({b}), {c}) WHERE id < {a}",) * 2
+    SPECIAL = ("UPDATE moved SET id = {b} WHERE id = {a}", "REPLACE INTO named VALUES (ELT(1 + {a} % 3, 'a', 'A', 'a '), {b})",
+               "DELETE FROM named WHERE id = 'a'", "INSERT INTO numbered (n) VALUES (-1)", "DELETE FROM numbered WHERE id >= 40")
+
+    def __init__(self, lab, seed: int) -> None:
+        self.lab, self.random = lab, random.Random(seed)
+
+    def create(self) -> None:
+        tables = [f"CREATE TABLE {name} {text.format(pad='pad TEXT')}" for name, text in (self.WIDE | self.TIED).items()]
+        self.lab.sql(1, ";".join([f"CREATE DATABASE {self.schema}", f"USE {self.schema}", *tables]))
+
+    def statement(self) -> str:
+        draw = self.random
+        table = draw.choice([*self.WIDE, *self.TIED])
+        text = draw.choice(self.SPECIAL if draw.random() < 0.1 else self.OF_ALL + self.OF_WIDE * (table in self.WIDE))
+        return text.format(table=table, a=draw.randrange(IDS), b=draw.randrange(IDS), c=draw.randrange(IDS))
+
+    def run(self, count: int) -> None:
+        with contextlib.closing(self.lab.session(1)) as connection, connection.cursor() as cursor:
+            cursor.execute(f"USE {self.schema}")
+            for _ in range(count):
+                with contextlib.suppress(connection.IntegrityError):
+                    cursor.execute(self.statement())
