@@ -12,9 +12,8 @@
 #define LARGEST_PACKET 1073741824
 #define CONNECTIONS_PER_SESSION 8 /* with two pools, a dump takes at most a quarter of max_connections */
 
-/* innodb_flush_log_at_trx_commit stays as it is. A server that a monitor has once seen without synced commits does not count as power-safe
- * until its restart. A statement of 512 KB is one commit, and the sessions share their syncs. */
-static const char *const sync_variables[] = {"sync_frm"};
+/* They are 0 while a dump is loaded, because a failure throws it away. */
+static const char *const sync_variables[] = {"sync_frm", "innodb_flush_log_at_trx_commit"};
 
 /* --- One session as a target --- */
 

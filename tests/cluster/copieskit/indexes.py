@@ -109,6 +109,7 @@ def synced_at_the_end(lab):
         lab.wait_until(lambda: node.run("test -e /tmp/dumps").ok, 60, "the dump to begin")
         during = lab.sql(name, settings)
         node.run("sleep 12")
+        screen = lab.node(primary).run("systole; crm_mon -1A").stdout
         node.run(f"rm /tmp/wait; while test -e {lab.datadir}/.systole-filling; do sleep 0.01; done", timeout=120, check=True)
         after, log = lab.sql(name, settings), worker_log(lab, name)
         tainted = node.run("test -e /var/lib/systole/db/not-power-safe").ok
@@ -116,7 +117,8 @@ def synced_at_the_end(lab):
         node.power_off(powercut=True)
         node.power_on()
         wait_refilled(lab, name, schema)
-    check(during[0][:2] == ["1", "0"] and after == before, f"the settings were {before}, then {during}, and at the end {after}")
+    check(during[0][:2] == ["0", "0"] and after == before, f"the settings were {before}, then {during}, and at the end {after}")
+    check("innodb_flush_log" not in screen, f"the dump's setting is blamed: {screen}")
     check(not tainted, f"after the dump, {name} does not count as power-safe")
     check(worker_log(lab, name).count("copies from") == log.count("copies from"), "the copy was made again after the power cut")
     found, wanted = (lab.sql(each, "CHECKSUM TABLE lab.zz; SHOW CREATE TABLE lab.zz") for each in (name, primary))
