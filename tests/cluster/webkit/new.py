@@ -126,23 +126,12 @@ def restored(lab):
             check_law(earlier <= shown and not later & shown, f"{site.name} lacks {earlier - shown}, and has the later {later & shown}")
 
 
-def with_zabbix(lab):
+def work_replayed(lab):
     monitoring.data_load(lab)
     lab.wait_in_sync(300)
     look.back_up(lab)
     with monitoring.running(lab), editing(lab.sites):
         monitoring.wait_for_values(lab, 6000)
-    return work_compare(lab)
-
-
-def without_zabbix(lab):
-    look.back_up(lab)
-    with editing(lab.sites):
-        lab.wait_until(lambda: min(len(site.confirmed) for site in lab.sites) >= 250, 300, "250 edits of each site")
-    return work_compare(lab)
-
-
-def work_compare(lab):
     joined.release_install(lab)
     lab.wait_in_sync()
     joined.compare(lab, ["wiki", "blog", "zabbix"], "--latest")
@@ -164,8 +153,5 @@ TESTS = [("setup names MyISAM tables", setup_names_myisam, "mysql"),
          ("a restore serves the pages of its second", restored)]
 
 
-def work_tests(server):
-    """Zabbix's server refuses a MySQL before 5.7.28, and the lab has 5.7.20."""
-    who, work = ("MediaWiki's and WordPress's", without_zabbix) if server == "mysql57" else ("their", with_zabbix)
-    return [*(test for test in TESTS if test[1] in (set_up, installed, myisam_converted, zabbix)),
-            (f"the logs of {who} work give the same joined and as logged", work)]
+WORK_TESTS = [*(test for test in TESTS if test[1] in (set_up, installed, myisam_converted, zabbix)),
+              ("the logs of their work give the same joined and as logged", work_replayed)]
