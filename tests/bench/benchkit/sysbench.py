@@ -25,13 +25,13 @@ class Sysbench:
     """One load: start, then end."""
     schema = "sbtest"
 
-    def __init__(self, lab, clients: int, node=None, tables=TABLES) -> None:
-        """node: the one that is written to, where there is no virtual IP."""
+    def __init__(self, lab, clients: int, node=None, tables=TABLES, more=()) -> None:
+        """node: the one that is written to, where there is no virtual IP. more: further options, which override these."""
         self.lab, self.node, self.process = lab, node, None
         self.host = node.address if node else lab.vip
         self.command = ["sysbench", "oltp_write_only", "--db-driver=mysql", f"--mysql-host={self.host}", "--mysql-user=sbtest",
                         "--mysql-password=sbtest-password", f"--tables={tables}", f"--table-size={ROWS}", f"--threads={clients}", "--time=0", "--events=0",
-                        "--mysql-ignore-errors=all"]
+                        "--mysql-ignore-errors=all", *more]
 
     def log_in(self) -> None:
         """sysbench speaks TLS only with certificates of its own: MySQL lets it in without when it has seen the password once, over TLS."""

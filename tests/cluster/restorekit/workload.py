@@ -134,7 +134,8 @@ class HotRows:
     TIED = {"swapped": "(id INT PRIMARY KEY, n INT UNIQUE)", "counted": "(id INT PRIMARY KEY, n INT, serial INT AUTO_INCREMENT, KEY (serial))",
             "moved": "(id INT PRIMARY KEY, n INT)", "named": "(id VARCHAR(9) PRIMARY KEY, n INT)",
             "tree": "(id INT PRIMARY KEY, n INT, FOREIGN KEY (n) REFERENCES tree (id) ON DELETE CASCADE)"}
-    OF_ALL = (REPLACE, "INSERT INTO {table} (id, n) VALUES ({a}, {b}), ({c}, NULL)", "UPDATE {table} SET n = {b} WHERE id = {a}", "DELETE FROM {table} WHERE id = {a}")
+    OF_ALL = (REPLACE, "INSERT INTO {table} (id, n) VALUES ({a}, {b}), ({c}, NULL)", "UPDATE {table} SET n = {b} WHERE id = '{a}'",
+              "DELETE FROM {table} WHERE id = '{a}'")
     OF_WIDE = ("UPDATE {table} SET pad = REPEAT(MD5({b}), {c}) WHERE id < {a}",) * 2
     SPECIAL = ("UPDATE moved SET id = {b} WHERE id = {a}", "REPLACE INTO named VALUES (ELT(1 + {a} % 3, 'a', 'A', 'a '), {b})",
                "DELETE FROM named WHERE id = 'a'", "INSERT INTO numbered (n) VALUES (-1)", "DELETE FROM numbered WHERE id >= 40")
