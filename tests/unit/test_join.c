@@ -273,6 +273,7 @@ static void the_lanes_of_mysql_wait_for_all_before_them_and_leave_a_gap(void **s
 struct model {
 	uint32_t n[KEYS];
 	bool was_inserted[KEYS], has_failed;
+	const struct lane *lane[KEYS];
 	size_t writes;
 };
 
@@ -325,8 +326,10 @@ static void model_apply(struct model *model, const struct lane *lane)
 			continue;
 		for (const uint8_t *row = rows.images; row < rows.end;) {
 			const uint8_t *last = rows.kind == ROWS_UPDATED ? row + 9 : row;
-			model_change(model, rows.kind, (uint32_t)number(row + 1, 4), (uint32_t)number(last + 1, 4),
-				     (uint32_t)number(last + 5, 4));
+			const uint32_t id = (uint32_t)number(row + 1, 4);
+			assert_true(!model->lane[id] || model->lane[id] == lane);
+			model->lane[id] = lane;
+			model_change(model, rows.kind, id, (uint32_t)number(last + 1, 4), (uint32_t)number(last + 5, 4));
 			row = last + 9;
 		}
 	}
@@ -337,12 +340,12 @@ static struct lanes keyed_lanes(unsigned int first_seed, struct model *logged)
 {
 	seed = first_seed;
 	table("d")->key_columns = 1;
-	for (unsigned int sequence = 1, count = 1 + draw(200), wild = first_seed % 2 * (1 + draw(count)); sequence <= count; sequence++) {
+	for (unsigned int sequence = 1, count = 1 + draw(400), wild = first_seed % 2 * (1 + draw(count)); sequence <= count; sequence++) {
 		begin(sequence, GTID_TRANSACTIONAL);
 		keyed_change(logged, sequence == wild);
 		assert_true(commit() || spoils);
 	}
-	round_net_changes(&tested);
+	round_net_changes(&tested, LANES_MAX);
 	const struct lanes lanes = lanes_make(&tested, LANES_MAX, 0);
 	round_clear(&tested);
 	return lanes;
@@ -356,6 +359,7 @@ static void net_changes_give_the_same_rows_or_fail_too(void **state)
 		_cleanup_(lanes_clear) struct lanes lanes = keyed_lanes(i, &logged);
 		for (size_t lane = 0; lane < lanes.count; lane++)
 			model_apply(&netted, &lanes.items[lane]);
+		assert_true(i % 2 || logged.writes < 200 || lanes.count > 1);
 		assert_int_equal(netted.has_failed, logged.has_failed);
 		if (logged.has_failed)
 			continue;

@@ -1,5 +1,5 @@
-/* lanes.h - writes a round as a few transactions for a relay log. Each is a lane: one statement with all rows of some groups of tables.
- * Within a group the rows keep their order. Lanes share no group, so a server's appliers take them at once and never conflict. They carry
+/* lanes.h - writes a round as a few transactions for a relay log. Each is a lane: one statement with all rows of some groups of tables,
+ * or parts of tables. Within those the rows keep their order. Lanes share no row, so a server's appliers take them at once. They carry
  * the GTIDs of the round's last transactions. Pure. */
 #ifndef SYSTOLE_CORE_JOIN_LANES_H
 #define SYSTOLE_CORE_JOIN_LANES_H

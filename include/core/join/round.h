@@ -29,6 +29,7 @@ struct round_table {
 /* One row event. As it was logged, its whole body is in round->bytes. */
 struct round_change {
 	size_t table; /* an index of round->tables */
+	size_t part;  /* changes of different parts of a table share no row: see net_changes.h */
 	unsigned int type;
 	struct slice shape; /* all between the flags and the rows: which columns they have, and their partition */
 	struct slice rows;

@@ -12,9 +12,9 @@ enum {
 };
 #define NONE SIZE_MAX
 
-/* The changes of one group of tables. */
+/* The changes of one group of tables, or of one part of a table. */
 struct chain {
-	size_t group;
+	size_t group, part;
 	size_t first, last; /* indexes of round->changes */
 	size_t weight, lane;
 };
@@ -32,35 +32,37 @@ static void layout_clear(struct layout *layout)
 	free(layout->next);
 }
 
-/* Returns the index of a group's chain, which it begins if there is none. */
-static size_t chain_find(struct layout *layout, size_t group)
+/* Returns the index of a chain, which it begins if there is none. */
+static size_t chain_find(struct layout *layout, size_t group, size_t part)
 {
 	for (size_t i = 0; i < layout->chain_count; i++)
-		if (layout->chains[i].group == group)
+		if (layout->chains[i].group == group && layout->chains[i].part == part)
 			return i;
-	layout->chains[layout->chain_count] = (struct chain){.group = group, .first = NONE};
+	layout->chains[layout->chain_count] = (struct chain){.group = group, .part = part, .first = NONE};
 	return layout->chain_count++;
 }
 
 static struct layout layout_make(const struct round *round)
 {
+	const size_t part_count = round->table_count * LANES_MAX;
 	struct layout layout = {.round = round,
-				.chains = mem_grow(NULL, round->table_count, sizeof(*layout.chains)),
+				.chains = mem_grow(NULL, part_count, sizeof(*layout.chains)),
 				.next = mem_grow(NULL, round->change_count, sizeof(*layout.next))};
-	_cleanup_free_ size_t *chain_of_table = mem_grow(NULL, round->table_count, sizeof(*chain_of_table));
-	for (size_t i = 0; i < round->table_count; i++)
-		chain_of_table[i] = NONE;
+	_cleanup_free_ size_t *chain_of_part = mem_grow(NULL, part_count, sizeof(*chain_of_part));
+	for (size_t i = 0; i < part_count; i++)
+		chain_of_part[i] = NONE;
 	for (size_t i = 0; i < round->change_count; i++) {
-		const size_t table = round->changes[i].table;
-		if (chain_of_table[table] == NONE)
-			chain_of_table[table] = chain_find(&layout, round->tables[table].table->group);
-		struct chain *chain = &layout.chains[chain_of_table[table]];
+		const struct round_change *change = &round->changes[i];
+		size_t *index = &chain_of_part[change->table * LANES_MAX + change->part];
+		if (*index == NONE)
+			*index = chain_find(&layout, round->tables[change->table].table->group, change->part);
+		struct chain *chain = &layout.chains[*index];
 		if (chain->first == NONE)
 			chain->first = i;
 		else
 			layout.next[chain->last] = i;
 		chain->last = i;
-		chain->weight += CHANGE_WEIGHT + round->changes[i].rows.length;
+		chain->weight += CHANGE_WEIGHT + change->rows.length;
 		layout.next[i] = NONE;
 	}
 	return layout;
@@ -147,10 +149,18 @@ static void mysql_gtid_write(struct writer *writer, size_t lane)
 	event_write(writer, EVENT_QUERY, writer->member->begin);
 }
 
-static void maps_write(struct writer *writer, size_t group)
+static bool lane_has_group(const struct layout *layout, size_t lane, size_t group)
+{
+	for (const struct chain *chain = layout->chains; chain < layout->chains + layout->chain_count; chain++)
+		if (chain->lane == lane && chain->group == group)
+			return true;
+	return false;
+}
+
+static void maps_write(struct writer *writer, const struct layout *layout, size_t lane)
 {
 	for (size_t i = 0; i < writer->round->table_count; i++) {
-		if (writer->round->tables[i].table->group != group)
+		if (!lane_has_group(layout, lane, writer->round->tables[i].table->group))
 			continue;
 		event_open(writer, EVENT_TABLE);
 		number_add(writer->out, i + 1, TABLE_ID_BYTES);
@@ -190,9 +200,7 @@ static void change_write(struct writer *writer, const struct round_change *chang
 static void statement_write(struct writer *writer, const struct layout *layout, size_t lane)
 {
 	const struct chain *end = layout->chains + layout->chain_count;
-	for (const struct chain *chain = layout->chains; chain < end; chain++)
-		if (chain->lane == lane)
-			maps_write(writer, chain->group);
+	maps_write(writer, layout, lane);
 	for (const struct chain *chain = layout->chains; chain < end; chain++)
 		for (size_t i = chain->first; chain->lane == lane && i != NONE; i = layout->next[i])
 			change_write(writer, &layout->round->changes[i]);

@@ -5,6 +5,10 @@
 #include "core/binlog/binlog_bytes.h"
 #include "core/binlog/rows.h"
 
+enum {
+	PART_CHANGES_MIN = 100, /* fewer are not worth a lane */
+};
+
 /* The change of one row. Its images are parts of round->bytes, and one that it lacks is empty. */
 struct row_change {
 	struct row_key key;
@@ -164,14 +168,18 @@ static void row_result_add(struct round *round, enum phase phase, const struct r
 		result_add(round, last, last->before, none);
 }
 
-static void table_result_add(struct round *round, const struct row_changes *list)
+static void table_result_add(struct round *round, const struct row_changes *list, size_t parts)
 {
+	const size_t part_size = list->count / parts + 1 > PART_CHANGES_MIN ? list->count / parts + 1 : PART_CHANGES_MIN;
 	const struct row_change *end = list->items + list->count;
 	for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
 		for (const struct row_change *first = list->items, *row = first; row < end; row++) {
 			if (row + 1 < end && key_order(&row->key, &row[1].key) == 0)
 				continue;
+			size_t added = round->change_count;
 			row_result_add(round, phase, first, row);
+			if (added < round->change_count)
+				round->changes[added].part = (size_t)(first - list->items) / part_size;
 			first = row + 1;
 		}
 	}
@@ -187,14 +195,14 @@ static void logged_changes_remove(struct round *round, size_t table, size_t coun
 	round->change_count = kept;
 }
 
-void round_net_changes(struct round *round)
+void round_net_changes(struct round *round, size_t parts)
 {
 	for (size_t table = 0; table < round->table_count; table++) {
 		_cleanup_(row_changes_clear) struct row_changes list = {0};
 		const size_t logged = round->change_count;
 		if (!table_read(round, table, &list) || !list.count)
 			continue;
-		table_result_add(round, &list);
+		table_result_add(round, &list, parts < LANES_MAX ? parts : LANES_MAX);
 		logged_changes_remove(round, table, logged);
 	}
 }

@@ -175,7 +175,7 @@ static int staged_extend(struct feed *feed, const struct binlog_gtid *gtid, stru
 /* Ends the round, if there is one, and stages its lanes. */
 static int round_stage(struct feed *feed, struct error *err)
 {
-	round_net_changes(&feed->joining.round);
+	round_net_changes(&feed->joining.round, feed->joining.lanes);
 	_cleanup_(lanes_clear) struct lanes lanes = lanes_make(&feed->joining.round, feed->joining.lanes, (uint32_t)feed->staged.count);
 	if (!lanes.count)
 		return 0;
