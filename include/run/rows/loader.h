@@ -1,6 +1,7 @@
 /* loader.h - the recipient's side of a dump: root's sessions on the empty server. Some store the rows that one reader brings. Others finish
  * the tables that have their rows, so that the reader never waits for an index.
- * While a loader is open the server syncs no table's definition. Its data must count as incomplete until loader_sync() has succeeded. */
+ * While a loader is open the server syncs no commit and no table's definition. Its data must count as incomplete until loader_sync()
+ * has succeeded. */
 #ifndef SYSTOLE_RUN_ROWS_LOADER_H
 #define SYSTOLE_RUN_ROWS_LOADER_H
 

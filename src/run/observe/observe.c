@@ -72,19 +72,6 @@ static enum tri is_copy_due(const struct context *ctx, uint64_t failed)
 	return file_age_ms(ctx->failures_file, &age_ms) ? tri_of(age_ms >= pause_ms) : TRI_UNKNOWN;
 }
 
-/* Passes over the setting by which a dump is loaded without syncs. A server that is being filled acknowledges nothing. The dump may have
- * begun or ended since observe_copy(). */
-static void dump_excuse(struct context *ctx, struct facts *facts)
-{
-	if (facts->server.syncs_commits != TRI_NO || !ctx->filling_marker)
-		return;
-	if (facts->filling != TRI_YES && path_exists(ctx->filling_marker) != PRESENCE_YES)
-		return;
-	facts->server.syncs_commits = TRI_YES;
-	if (!ctx->shut_out)
-		str_set(&ctx->contradiction, NULL);
-}
-
 static void observe_copy(struct context *ctx, struct facts *facts)
 {
 	_cleanup_free_ char *text = NULL, *failures = NULL, *replaced = NULL;
@@ -232,7 +219,6 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		_cleanup_free_ char *noted = position_noted(ctx);
 		/* A worker tells by the data epoch whether errant transactions were acknowledged. */
 		server_observe(ctx, ctx->detached && facts.filling == TRI_NO ? look | LOOK_MARK : look, &facts);
-		dump_excuse(ctx, &facts);
 		if (facts.server.state == SERVER_UP && ctx->sql)
 			position_compare(ctx, noted, &facts);
 	}

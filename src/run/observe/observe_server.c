@@ -31,6 +31,7 @@
 #include "run/observe/grey.h"
 #include "run/observe/stall.h"
 #include "run/observe/watch.h"
+#include "run/server/datadir.h"
 #include "run/server/disk.h"
 #include "run/server/idle.h"
 #include "run/server/server_options.h"
@@ -52,13 +53,22 @@ struct gtid_set *executed_now(struct context *ctx, struct error *err)
 	return executed;
 }
 
+/* Tells whether a dump may be being loaded. That happens without syncs of commits, and the server acknowledges nothing meanwhile. */
+static bool is_half_filled(const struct context *ctx)
+{
+	_cleanup_free_ char *text = ctx->filling_marker ? store_read(ctx->filling_marker, 64) : NULL;
+	return str_equal(text, FILLING_HALF);
+}
+
 /* The options are refused at start; these variables can be set on a running server, too. */
-static void observe_laws(struct context *ctx, const struct sql_rows *rows, struct server_facts *server)
+static void observe_laws(struct context *ctx, const struct sql_rows *rows, bool is_loading, struct server_facts *server)
 {
 	str_set(&ctx->contradiction, NULL);
 	ctx->shut_out = false;
 	for (size_t i = 0; i < rows->columns; i++) {
 		const char *name = rows->names[i], *value = rows->values[i];
+		if (is_loading && str_equal(name, "innodb_flush_log_at_trx_commit"))
+			continue;
 		bool address = str_equal(name, "bind_address");
 		_cleanup_free_ char *found = !value    ? NULL
 					     : address ? address_contradiction(&ctx->config, value)
@@ -77,7 +87,9 @@ static void observe_laws(struct context *ctx, const struct sql_rows *rows, struc
 static enum sql_outcome observe_variables(struct context *ctx, struct server_facts *server)
 {
 	struct sql_rows rows = {0};
+	const bool was_loading = is_half_filled(ctx);
 	enum sql_outcome outcome = context_query(ctx, ctx->sql, STATEMENT_OBSERVE, &rows, &ctx->last, NULL);
+	const bool is_loading = was_loading || is_half_filled(ctx);
 	if (outcome != SQL_OK || rows.rows != 1) {
 		sql_rows_clear(&rows);
 		return outcome == SQL_OK ? SQL_UNKNOWN : outcome;
@@ -93,7 +105,7 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 	server->series = ctx->series;
 	server->flavour = ctx->dialect->from.flavour;
 	server->scheduler = tri_on(sql_value(&rows, 0, "scheduler"));
-	server->syncs_commits = tri_on(sql_value(&rows, 0, "syncs_commits"));
+	server->syncs_commits = tri_on(sql_value(&rows, 0, is_loading ? "sync_binlog" : "syncs_commits"));
 	server->syncs_each_event = tri_on(sql_value(&rows, 0, "syncs_each_event"));
 	server->executed = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "executed"));
 	server->purged = gtid_set_parse(ctx->dialect->from.flavour, sql_value(&rows, 0, "purged"));
@@ -101,7 +113,7 @@ static enum sql_outcome observe_variables(struct context *ctx, struct server_fac
 	server->copy_wanted = tri_of(sql_value(&rows, 0, "copy_wanted") != NULL);
 	server->drill_wanted = sql_value(&rows, 0, "drill_wanted") ? TRI_YES : TRI_UNKNOWN;
 	server->pages_wanted = number_or(sql_value(&rows, 0, "pages_wanted"), 0);
-	observe_laws(ctx, &rows, server);
+	observe_laws(ctx, &rows, is_loading, server);
 	sql_rows_clear(&rows);
 	return SQL_OK;
 }
