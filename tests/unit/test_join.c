@@ -142,6 +142,8 @@ static void rows_check(const struct rows *rows, char name, const struct lane *la
 	assert_true(name != 'e' || rows->end - rows->images == 5);
 	assert_true(!found->lane_of_group[group] || found->lane_of_group[group] == lane);
 	found->lane_of_group[group] = lane;
+	for (size_t later = group + 1; later < TABLES; later++)
+		assert_ptr_not_equal(found->lane_of_group[later], lane);
 	for (const uint8_t *row = rows->images; row < rows->end; row += 5) {
 		const uint32_t value = (uint32_t)number(row + 1, 4);
 		assert_in_range(value, found->last_of_group[group] + 1, ROWS_MAX - 1);

@@ -290,7 +290,7 @@ enum statement {
 	STATEMENT_REPLAY_SKIPPABLE,   /* rows: db, name, of the users' InnoDB tables */
 	STATEMENT_REPLAY_REFERENCES,  /* rows: db, name, parent_db, parent, of each foreign key */
 	STATEMENT_REPLAY_PLAIN,	      /* rows: db, name, plain: 1 for a user's InnoDB table that is not versioned, nor a sequence */
-	STATEMENT_REPLAY_INDEXES,     /* rows: db, name, kind: PRIMARY, UNIQUE, or the type of an index that is no B-tree */
+	STATEMENT_REPLAY_INDEXES,     /* rows: db, name, kind: PRIMARY, or the type. Of B-trees, unique ones and long prefixes */
 	STATEMENT_REPLAY_COLUMNS,     /* rows: db, name, place, kind: VIRTUAL, PRIMARY, or else AUTO_INCREMENT */
 	STATEMENT_REPLAY_UNUSUAL,     /* rows: the settings by which an applier treats a large statement otherwise than small ones */
 	STATEMENT_REPLAY_MODE,	      /* {value}: optimistic or conservative; NULL where appliers never speculate */

@@ -39,32 +39,32 @@
 
 #define OF_STORED_SCHEMAS "table_schema NOT IN ('information_schema', 'performance_schema')"
 
-#define BATCHES_COMMON                                                                                                                    \
-	[STATEMENT_REPLAY_SKIPPABLE] =                                                                                                    \
-	    "SELECT table_schema AS db, table_name AS name FROM information_schema.tables WHERE "                                         \
-	    "engine = 'InnoDB' AND table_type <> 'SEQUENCE' AND table_schema NOT IN ('mysql', 'sys', 'systole')",                         \
-	[STATEMENT_REPLAY_REFERENCES] = "SELECT table_schema AS db, table_name AS name, referenced_table_schema AS parent_db, "           \
-					"referenced_table_name AS parent FROM information_schema.key_column_usage "                       \
-					"WHERE referenced_table_name IS NOT NULL AND ordinal_position = 1",                               \
-	[STATEMENT_REPLAY_PLAIN] = "SELECT table_schema AS db, table_name AS name, engine = 'InnoDB' AND table_type = 'BASE TABLE' AND "  \
-				   "table_schema <> 'mysql' AS plain FROM information_schema.tables WHERE " OF_STORED_SCHEMAS,            \
-	[STATEMENT_REPLAY_INDEXES] =                                                                                                      \
-	    "SELECT table_schema AS db, table_name AS name, IF(index_type <> 'BTREE', index_type, IF(index_name = 'PRIMARY', 'PRIMARY', " \
-	    "'UNIQUE')) AS kind FROM information_schema.statistics WHERE seq_in_index = 1 AND " OF_STORED_SCHEMAS                         \
-	    " AND (non_unique = 0 OR index_type <> 'BTREE')",                                                                             \
-	[STATEMENT_REPLAY_COLUMNS] =                                                                                                      \
-	    "SELECT table_schema AS db, table_name AS name, ordinal_position AS place, IF(extra LIKE '%VIRTUAL%', 'VIRTUAL', "            \
-	    "IF(column_key = 'PRI', 'PRIMARY', 'AUTO_INCREMENT')) AS kind FROM information_schema.columns WHERE " OF_STORED_SCHEMAS       \
-	    " AND (extra LIKE '%VIRTUAL%' OR extra LIKE '%auto_increment%' OR column_key = 'PRI')",                                       \
-	[STATEMENT_REPLAY_UNUSUAL] = "SHOW GLOBAL VARIABLES WHERE (variable_name, value) NOT IN (('slave_exec_mode', 'STRICT'), "         \
-				     "('slave_skip_errors', 'OFF'), ('slave_run_triggers_for_rbr', 'NO')) AND variable_name IN "          \
-				     "('slave_exec_mode', 'slave_skip_errors', 'slave_run_triggers_for_rbr') OR "                         \
-				     "(variable_name = 'slave_rows_search_algorithms' AND value NOT LIKE '%INDEX%')",                     \
-	[STATEMENT_REPLAY_EMPTY] = "TRUNCATE TABLE {table:raw}",                                                                          \
-	[STATEMENT_REPLAY_RECOVERS] = "SELECT 1 AS found FROM information_schema.tables WHERE table_schema = 'mysql' AND "                \
-				      "table_name IN ('gtid_slave_pos', 'gtid_executed') AND engine = 'InnoDB' AND "                      \
-				      "(SELECT COUNT(*) FROM information_schema.engines WHERE xa = 'YES') = 1",                           \
-	[STATEMENT_REPLAY_SYNCING] = "SET GLOBAL innodb_flush_log_at_trx_commit = {value:raw}",                                           \
+#define BATCHES_COMMON                                                                                                                   \
+	[STATEMENT_REPLAY_SKIPPABLE] =                                                                                                   \
+	    "SELECT table_schema AS db, table_name AS name FROM information_schema.tables WHERE "                                        \
+	    "engine = 'InnoDB' AND table_type <> 'SEQUENCE' AND table_schema NOT IN ('mysql', 'sys', 'systole')",                        \
+	[STATEMENT_REPLAY_REFERENCES] = "SELECT table_schema AS db, table_name AS name, referenced_table_schema AS parent_db, "          \
+					"referenced_table_name AS parent FROM information_schema.key_column_usage "                      \
+					"WHERE referenced_table_name IS NOT NULL AND ordinal_position = 1",                              \
+	[STATEMENT_REPLAY_PLAIN] = "SELECT table_schema AS db, table_name AS name, engine = 'InnoDB' AND table_type = 'BASE TABLE' AND " \
+				   "table_schema <> 'mysql' AS plain FROM information_schema.tables WHERE " OF_STORED_SCHEMAS,           \
+	[STATEMENT_REPLAY_INDEXES] =                                                                                                     \
+	    "SELECT table_schema AS db, table_name AS name, IF(index_name = 'PRIMARY', 'PRIMARY', index_type) AS kind "                  \
+	    "FROM information_schema.statistics WHERE " OF_STORED_SCHEMAS                                                                \
+	    " AND (seq_in_index = 1 AND (non_unique = 0 OR index_type <> 'BTREE') OR sub_part > 255)",                                   \
+	[STATEMENT_REPLAY_COLUMNS] =                                                                                                     \
+	    "SELECT table_schema AS db, table_name AS name, ordinal_position AS place, IF(extra LIKE '%VIRTUAL%', 'VIRTUAL', "           \
+	    "IF(column_key = 'PRI', 'PRIMARY', 'AUTO_INCREMENT')) AS kind FROM information_schema.columns WHERE " OF_STORED_SCHEMAS      \
+	    " AND (extra LIKE '%VIRTUAL%' OR extra LIKE '%auto_increment%' OR column_key = 'PRI')",                                      \
+	[STATEMENT_REPLAY_UNUSUAL] = "SHOW GLOBAL VARIABLES WHERE (variable_name, value) NOT IN (('slave_exec_mode', 'STRICT'), "        \
+				     "('slave_skip_errors', 'OFF'), ('slave_run_triggers_for_rbr', 'NO')) AND variable_name IN "         \
+				     "('slave_exec_mode', 'slave_skip_errors', 'slave_run_triggers_for_rbr') OR "                        \
+				     "(variable_name = 'slave_rows_search_algorithms' AND value NOT LIKE '%INDEX%')",                    \
+	[STATEMENT_REPLAY_EMPTY] = "TRUNCATE TABLE {table:raw}",                                                                         \
+	[STATEMENT_REPLAY_RECOVERS] = "SELECT 1 AS found FROM information_schema.tables WHERE table_schema = 'mysql' AND "               \
+				      "table_name IN ('gtid_slave_pos', 'gtid_executed') AND engine = 'InnoDB' AND "                     \
+				      "(SELECT COUNT(*) FROM information_schema.engines WHERE xa = 'YES') = 1",                          \
+	[STATEMENT_REPLAY_SYNCING] = "SET GLOBAL innodb_flush_log_at_trx_commit = {value:raw}",                                          \
 	[STATEMENT_REPLAY_FLUSH] = "FLUSH LOCAL {name:raw}"
 
 #define ARCHIVE_COMMON                                                                                                             \

@@ -74,7 +74,14 @@ static int weight_order(const void *a, const void *b)
 	return (first->weight < second->weight) - (first->weight > second->weight);
 }
 
-/* Gives each chain, the heaviest first, to the lane that has least so far. */
+static int group_order(const void *a, const void *b)
+{
+	const struct chain *first = a, *second = b;
+	return (first->group > second->group) - (first->group < second->group);
+}
+
+/* Gives each chain, the heaviest first, to the lane that has least so far. All lanes then take their groups in one order, because with
+ * innodb_autoinc_lock_mode=0 the parts of a table share a lock. */
 static void chains_deal(struct layout *layout, size_t lane_count)
 {
 	size_t weights[LANES_MAX] = {0};
@@ -85,6 +92,7 @@ static void chains_deal(struct layout *layout, size_t lane_count)
 				chain->lane = lane;
 		weights[chain->lane] += chain->weight;
 	}
+	qsort(layout->chains, layout->chain_count, sizeof(*layout->chains), group_order);
 }
 
 /* --- The events of one lane --- */

@@ -47,7 +47,8 @@ static struct grouped_table *table_of_row(const struct table_groups *groups, con
 	return table_groups_find(groups, sql_value(rows, row, "db"), sql_value(rows, row, "name"));
 }
 
-/* Notes unique keys. MariaDB's long ones have a hidden virtual column. With any other special index a table is not plain.
+/* Notes unique keys, of which MariaDB's long ones have a hidden virtual column. An index of long prefixes forbids net changes too, because
+ * the result of several updates may not fit an undo page. With any other special index a table is not plain.
  * A FULLTEXT index, for one, loses a row that one statement changes several times. */
 static void indexes_note(struct table_groups *groups, const struct sql_rows *indexes)
 {
@@ -58,7 +59,7 @@ static void indexes_note(struct table_groups *groups, const struct sql_rows *ind
 			continue;
 		if (str_equal(kind, "PRIMARY"))
 			table->has_primary_key = true;
-		else if (str_equal(kind, "UNIQUE"))
+		else if (str_equal(kind, "BTREE"))
 			table->has_independent_rows = false;
 		else if (str_equal(kind, "HASH"))
 			table->has_virtual_column = true;

@@ -235,6 +235,20 @@ def cascades_to_virtual_columns(lab):
         expect_same(values(lab, list(children), socket=BESIDE + "/socket"), values(lab, list(children)), "the restore and the primary differ")
 
 
+def large_undo(lab):
+    """Each logged update fits an undo page. Their result would not."""
+    short = [f"s{number}" for number in range(28)]
+    lab.sql(1, f"CREATE DATABASE wide; USE wide; CREATE TABLE t (id INT PRIMARY KEY, a TEXT, b TEXT, c TEXT, {' VARCHAR(250), '.join(short)} VARCHAR(250), "
+               "KEY (a(3072)), KEY (b(3072)), KEY (c(3072))) CHARSET latin1; CREATE TABLE w (id INT PRIMARY KEY, n INT); INSERT INTO w VALUES (1, 0);"
+               "INSERT INTO t VALUES (1" + 3 * ", REPEAT('x', 9000)" + 28 * ", REPEAT('x', 250)" + ")")
+    back_up(lab)
+    updates = [*(f"{name} = REPEAT('y', 9000)" for name in "abc"), ", ".join(f"{name} = REPEAT('y', 250)" for name in short)]
+    lab.sql(1, "USE wide;" + 1500 * "UPDATE w SET n = n + 1;" + "".join(f"UPDATE t SET {update};" for update in updates), timeout=120)
+    with beside(lab, 1, "--latest") as said:
+        check("Beginning again" not in said, said)
+        expect_same(values(lab, ["wide"], socket=BESIDE + "/socket"), values(lab, ["wide"]), "the restore and the primary differ")
+
+
 def killed_in_rounds(lab):
     """The lane of the small table commits long before the other, or waits for it, so many kills leave half a round."""
     two_tables(lab, "killed")
@@ -278,6 +292,7 @@ def tests(server: str, seed: int):
     of_mariadb = [("a busy purge does not end a restore", busy_purge)] if server.startswith("mariadb") else []
     return [("a failure among joined transactions names its transaction", failure_named),
             ("cascades to tables with virtual columns do not fail", cascades_to_virtual_columns),
+            ("updates whose result would overfill an undo page do not fail", large_undo),
             ("a restore goes on exactly after kills within rounds", killed_in_rounds),
             ("hot rows are written once in a round, with the same result", hot_rows(seed)),
             (RANDOM, random_workload(seed)),
