@@ -98,6 +98,8 @@ static inline void cluster_clone_clear(struct cluster_clone *clone)
 /* The local node's attribute; value NULL deletes it. Success: a query on this node has seen the new value. Failure does not mean that
  * nothing happened: what a hanging cluster was told before the deadline it may do when it wakes up. */
 int cluster_attr_set(const char *name, const char *value, enum attr_kind kind, uint64_t deadline_ms, struct error *err);
+/* Sets a private attribute of any node, and does not wait to see it. It then outlives the local node. */
+int cluster_attr_give(const char *node, const char *name, const char *value, uint64_t deadline_ms, struct error *err);
 /* The local node's promotion score of the resource (attribute master-<resource>); NULL text deletes. Reads first, writes only a change. */
 int cluster_score_set(const char *resource, const char *score, uint64_t deadline_ms, struct error *err);
 int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_ms, struct error *err); /* *ret_score NULL: no score */

@@ -10,7 +10,7 @@
 /* The one symbol that the module exports: a const struct cluster_module. */
 #define CLUSTER_MODULE_SYMBOL "systole_cluster_module"
 #define CLUSTER_MODULE_VERSION                                                                                    \
-	MODULE_VERSION(18, sizeof(struct attr_value) + sizeof(struct attr_values) + sizeof(struct cluster_node) + \
+	MODULE_VERSION(19, sizeof(struct attr_value) + sizeof(struct attr_values) + sizeof(struct cluster_node) + \
 			       sizeof(struct cluster_nodes) + sizeof(struct cluster_clone))
 
 /* Results as in cluster.h; every call may block for ever. Pacemaker has it that an attribute without a value and one that was never
@@ -24,6 +24,8 @@ struct cluster_module {
 	int (*attr_local)(const char *name, char **ret_value, struct error *err);
 	/* Returns when the request was accepted, which is earlier than its effect can be seen. */
 	int (*attr_update)(const char *name, const char *value, enum attr_kind kind, struct error *err);
+	/* The same for a private attribute of any node. */
+	int (*attr_give)(const char *node, const char *name, const char *value, struct error *err);
 	/* The value that the CIB has of this node's transient attribute; *ret_value NULL: none. */
 	int (*attr_stored)(const char *name, const char *node, char **ret_value, struct error *err);
 	/* The attribute manager writes all that it knows into the CIB again. */

@@ -26,7 +26,7 @@ TABLE = {
     "src/run/cache/ src/core/cache/": "clients-mariadb/caches clients-mysql80/caches",
     "src/run/pages/ src/core/pages/": "damage-mariadb/found damage-mariadb/files damage-mariadb/formats damage-mysql84/reported",
     "src/run/objects/ src/core/objects/": "differences-mariadb/objects differences-mysql84/objects",
-    "src/run/compare/ src/core/compare/": "differences-mariadb comparison-mariadb/verdicts comparison-mariadb/pace differences-mysql84",
+    "src/run/compare/ src/core/compare/": "differences-mariadb comparison-mariadb/verdicts comparison-mariadb/disputes comparison-mariadb/lasting comparison-mariadb/pace differences-mysql84",
     "src/run/clients/ src/core/clients/ src/io/net/": "clients-mariadb/resets clients-mariadb/pools address filter hiccups-mariadb/silences",
     "src/run/cluster/ src/core/election/ src/core/facts/": "enumerations amnesia-mariadb witness-mariadb durability-mariadb survivor-mariadb",
     "src/run/contents/": "database-mariadb database-mysql80",

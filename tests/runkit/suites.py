@@ -148,7 +148,7 @@ IN_LABS = [
     *on("mysql", "grey", "what MySQL does differently then",
         suite("cluster/grey", "--with-fencing", *only("the primary's", "a replica's disk", "engine", "lock", "one write", "commit")), 13),
     *on("mariadb mysql80", "stalls", "writes, clients and replicas that stand still are named, and have a way back", suite("cluster/stalls"), 24),
-    *on("mariadb mysql84", "comparison", "a difference is found in the background, and costs no data and no failover", suite("cluster/comparison"), 18),
+    *on("mariadb mysql84", "comparison", "a difference is found in the background, and costs no data and no failover", suite("cluster/comparison"), 25),
     *on("mariadb mysql mysql57 mysql84", "differences", "planted differences are found, and equal nodes raise no alarm", suite("cluster/differences"), 10),
     *on("mariadb mysql84", "standing", "what a node is taken for rests on evidence, and no word is older than that", suite("cluster/standing"), 8),
     *on("mariadb mysql84", "damage", "a damaged page is found, and its node is rebuilt", suite("cluster/damage"), 12),

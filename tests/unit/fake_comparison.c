@@ -65,10 +65,10 @@ void __wrap_comparison_step(struct comparison *comparison, const struct compare_
 /* Returns the results of a pass three hours ago. */
 static char *results_text(void)
 {
-	static const char *const names[] = {"node1", "node3", "node2"};
+	const char *const names[] = {"node1", "node3", fake_is("four") ? "node4" : "node2", "node2"};
 	_cleanup_(results_clear) struct compare_results results = {.serial = 1};
 	const char *reference = fake_is("adopting") ? OLD_PRIMARY_NAME : "node2";
-	struct comparison comparison = {reference, {names[0], names[1], names[2]}, .count = fake_is("adopting") ? 3 : 2};
+	struct comparison comparison = {reference, {names[0], names[1], names[2]}, .count = fake_is("adopting") || fake_is("four") ? 3 : 2};
 	struct compare_step step = {0};
 	uint64_t then = hours_ago(3);
 	for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
@@ -84,6 +84,7 @@ static char *results_text(void)
 	}
 	if (step.pass_ended)
 		results_pass_end(&results, then);
+	results.serial = then * 1000;
 	return results_format(&results);
 }
 
@@ -98,6 +99,16 @@ int __wrap_attribute_set(const struct context *ctx, enum attribute attribute, co
 		const char *name = results.nodes[i].name, *word = results_equal_at(&results, name) ? "equal" : "not compared";
 		printf("(published: %s %s)\n", name, results_differs(&results, name) ? "differs" : word);
 	}
+	return 0;
+}
+
+int __wrap_cluster_attr_give(const char *node, const char *name, const char *value, uint64_t deadline_ms, struct error *err)
+{
+	return 0;
+}
+
+int __wrap_store_write_durably(const struct context *ctx, const char *path, const char *text, struct error *err)
+{
 	return 0;
 }
 

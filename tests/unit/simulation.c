@@ -115,6 +115,7 @@ void world_begin(uint64_t seed, int count, enum durability durability)
 	world.faults = 2 + below(10);
 	world.fault_at = 10 * SECOND;
 	world.settled = NEVER;
+	disputes_reset();
 	/* All have the same data, and nobody was ever promoted. */
 	world.transactions[world.written++] = (struct transaction){.author = world.nodes, .run = -1, .sequence = 1};
 	for (struct node *node = world.nodes; node < world.end; node++) {
@@ -136,7 +137,7 @@ static bool needs_no_fencing(const char *also)
 	char kind[32];
 	for (int length; also && sscanf(also, "%31s%n", kind, &length) == 1; also += length)
 		if (!str_in_list("answers mariadb power away rejoin restore reads guard acks links storage late broken standing run-alone "
-				 "copy-waits synced",
+				 "copy-waits synced disputes",
 				 kind))
 			return false;
 	return true;
@@ -169,7 +170,9 @@ bool simulate(uint64_t seed, int count, enum durability durability, const char *
 	world.flavour = str_in_list(also, "mariadb") ? GTID_FLAVOUR_MARIADB : GTID_FLAVOUR_MYSQL;
 	world.loses_cache = str_in_list(also, "power");
 	world.power_safe = !world.loses_cache || str_in_list(also, "synced");
-	world.provision_manual = str_in_list(also, "standing") && seed % 2;
+	world.provision_manual = str_in_list(also, "standing") ? seed % 2 : str_in_list(also, "disputes") && seed % 3 == 0;
+	world.disputes = str_in_list(also, "disputes");
+	world.faults += world.disputes ? 4 : 0;
 	world.guarded = str_in_list(also, "guard");
 	world.read = str_in_list(also, "reads");
 	/* Where two vote, or one, fencing stands for the others. */

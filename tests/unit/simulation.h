@@ -204,6 +204,7 @@ extern struct world {
 	bool diverged;		/* somebody has written by hand */
 	bool resized, restored;
 	bool provision_manual;
+	bool disputes;	     /* nodes are compared, and may differ */
 	int unmanaged_until; /* Pacemaker only monitors */
 	int mounted_at; /* all data disks; 0: they are */
 	enum phase phase;
@@ -342,6 +343,22 @@ void resource_is_unmanaged(struct node *node);
 void probes_are_sent(struct node *node);
 void logins_are_refused(struct node *node);
 
+/* simulation_dispute.c: "disputes" among the kinds of faults adds writes with sql_log_bin=0, and the comparison */
+extern struct dispute_rules {
+	bool trusts_any_primary;      /* the results forget that the primary has changed */
+	bool newest_wins;	      /* only the primary publishes them, and the newest replace all others */
+	int rebuilt, refused, chosen; /* in all runs so far: nodes that differed, and switchovers to such nodes */
+} dispute_rules;
+void disputes_reset(void);
+void rows_are_written_unlogged(struct node *node);
+void rows_are_replaced(const struct node *node, const struct node *donor); /* NULL: by none */
+void attributes_are_lost(const struct node *node);
+void results_are_fetched(const struct node *node);
+void comparison_is_tended(const struct node *node); /* by a monitor */
+void dispute_is_observed(const struct node *node, struct facts *facts);
+void judge_rebuild(const struct node *node, const struct node *primary, const struct facts *facts);
+bool switchover_goes_on(struct node *target, const struct node *primary);
+
 /* simulation_guard.c */
 void guard_looks(struct node *node);
 
@@ -350,6 +367,7 @@ extern struct facts usual; /* of a node with a server that has just been launche
 void action_begin(struct node *node, enum kind kind, struct node *candidate);
 void action_step(struct node *node, struct action *action);
 void action_kill(struct node *node);
+bool switchover_is_refused(struct node *target, const struct node *primary, bool is_chosen); /* at the target's first look */
 
 /* simulation_cluster.c: Corosync and Pacemaker */
 uint64_t instances(void);					 /* that there should be: clone-max, or the nodes that may run one */

@@ -7,6 +7,7 @@
 #include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
 #include "core/election/decide_score.h"
+#include "core/election/decide_switchover.h"
 #include "core/election/decide_witness.h"
 #include "core/facts/facts.h"
 #include "core/facts/generation.h"
@@ -60,6 +61,8 @@ void action_begin(struct node *node, enum kind kind, struct node *candidate)
 		action->look = LOOK_PEERS;
 	if (kind != MONITOR)
 		trace("%s: %s%s%s", node->name, actions[kind].name, candidate ? " of " : "", candidate ? candidate->name : "");
+	if (kind == WORKER && world.disputes)
+		results_are_fetched(node);
 	if (kind == WORKER)
 		return;
 	if (kind == START && record_newer(&world.property, &facts->record))
@@ -290,6 +293,8 @@ static struct facts observe(struct node *node, const struct action *action)
 		observe_primary(node, &facts);
 	if (world.far)
 		site_is_observed(node, action->look, &facts);
+	if (world.disputes)
+		dispute_is_observed(node, &facts);
 	majority_is_observed(node, action, &facts);
 	amnesia_is_observed(node, &facts);
 	if (action->look & LOOK_QUORUM)
@@ -301,6 +306,20 @@ static struct facts observe(struct node *node, const struct action *action)
 	if (world.lie)
 		world.lie(action->kind, &facts);
 	return facts;
+}
+
+bool switchover_is_refused(struct node *target, const struct node *primary, bool is_chosen)
+{
+	const struct action action = {
+	    .kind = ROUND, .durability = world.durability, .clone_max = target->clone_max, .look = SWITCHOVER_LOOK, .begun = world.now};
+	struct config config = config_of(target, &action);
+	config.instance.notify_demote = primary->name;
+	results_are_fetched(target);
+	struct facts facts = observe(target, &action);
+	facts.chosen = tri_of(is_chosen);
+	const struct verdict verdict = decide_switchover(&config, &facts);
+	trace("  %s before a switchover: %s", target->name, verdict.reason);
+	return verdict.step == STEP_DONE && verdict.code != OCF_SUCCESS;
 }
 
 /* --- Apply --- */
@@ -354,6 +373,7 @@ static void copy_begin(struct node *node, struct action *action, struct node *do
 	}
 	source_set(node, NULL);
 	log_cut(node, 1);
+	rows_are_replaced(node, NULL);
 	node->facts.filling = TRI_YES;
 	node->facts.generation = 0;
 	node->facts.divergence_noted = TRI_NO;
@@ -371,6 +391,7 @@ static void copy_end(struct node *node, const struct node *donor)
 		return;
 	}
 	node->logged = node->executed = donor->executed;
+	rows_are_replaced(node, donor);
 	node->facts.filling = TRI_NO;
 	node->facts.copies_failed = 0;
 }
@@ -564,6 +585,8 @@ static void apply(struct node *node, struct action *action, const struct facts *
 		action_begin(node, WORKER, NULL);
 		break;
 	case STEP_PROVISION:
+		if (action->kind == WORKER && target && world.disputes)
+			judge_rebuild(node, target, facts);
 		if (action->kind != WORKER)
 			action_begin(node, WORKER, NULL);
 		else if (target)
@@ -739,6 +762,8 @@ static void action_end(struct node *node, struct action *action, const struct co
 		publish(node, facts);
 	if (kind == MONITOR)
 		property_renew(node);
+	if (kind == MONITOR && world.disputes)
+		comparison_is_tended(node);
 	if (kind == MONITOR && facts->alone_asked != TRI_UNKNOWN)
 		node->asked_under = (struct record){0};
 	if (kind == WORKER && well) {

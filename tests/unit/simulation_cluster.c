@@ -132,7 +132,11 @@ static void switch_over(struct node *primary)
 	struct node *wanted = world.wanted;
 	if (wanted == primary)
 		world.wanted = NULL;
-	else if (wanted && wanted->resource == UNPROMOTED && is_member(wanted) && wanted->score > 0 && !primary->action.kind)
+	else if (!wanted || wanted->resource != UNPROMOTED || !is_member(wanted) || wanted->score <= 0 || primary->action.kind)
+		return;
+	else if (world.disputes && !switchover_goes_on(wanted, primary))
+		world.wanted = NULL;
+	else
 		action_begin(primary, DEMOTE, NULL);
 }
 

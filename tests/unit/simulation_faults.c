@@ -27,6 +27,7 @@ void power_fails(struct node *node)
 		node->memory.booted = true;
 	}
 	server_die(node);
+	attributes_are_lost(node);
 	node->facts.synced = TRI_NO;
 	node->facts.promotions_failed = 0;
 	node->facts.reads_before = TRI_UNKNOWN;
@@ -82,6 +83,7 @@ static bool may_lose_disk(const struct node *node)
 
 void data_is_lost(struct node *node)
 {
+	rows_are_replaced(node, NULL);
 	node->facts.datadir_empty = TRI_YES;
 	node->facts.filling = node->facts.aside = TRI_NO;
 	node->logged = node->executed = node->received = node->aside = 0;
@@ -598,6 +600,13 @@ static const struct {
     {"somebody runs `systole run-alone`", alone_is_asked_for, "run-alone"},
     {"somebody runs `systole run-alone`", alone_is_asked_for, "run-alone"},
     {"all other nodes lose their data", replicas_lose_their_data, "copy-waits"},
+    {"somebody writes with sql_log_bin=0", rows_are_written_unlogged, "disputes"},
+    {"somebody writes with sql_log_bin=0", rows_are_written_unlogged, "disputes"},
+    {"somebody writes with sql_log_bin=0", rows_are_written_unlogged, "disputes"},
+    {"somebody writes with sql_log_bin=0", rows_are_written_unlogged, "disputes"},
+    {"somebody wants it to be the primary", switchover_is_wanted, "disputes"},
+    {"somebody wants it to be the primary", switchover_is_wanted, "disputes"},
+    {"somebody wants it to be the primary", switchover_is_wanted, "disputes"},
 };
 
 /* "all" are those that there were when the first seeds were noted with it. */
@@ -605,7 +614,8 @@ static bool is_among(const char *also, const char *kind)
 {
 	return !kind ||
 	       (str_in_list(also, "all") &&
-		!str_in_list("give-up full power away restore rejoin reads acks links storage late broken standing run-alone copy-waits",
+		!str_in_list("give-up full power away restore rejoin reads acks links storage late broken standing run-alone copy-waits "
+			     "disputes",
 			     kind) &&
 		!str_starts(kind, "witness")) ||
 	       str_in_list(also, kind);

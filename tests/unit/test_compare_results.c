@@ -222,9 +222,51 @@ TEST(when_a_node_that_differs_is_promoted_the_former_primary_differs_and_nobody_
 	results_reference_set(&results, "b", NOW + 12);
 	assert_true(results_differs(&results, "a"));
 	assert_false(results_differs(&results, "b"));
-	assert_int_equal(results_equal_at(&results, "c"), 0);
+	assert_true(results_differs(&results, "c"));
 	assert_null(drift_find(&results, "a", "a c"));
 	assert_true(pass_is_due(&results, replicas + 1, 1, CHECKED, NOW + 13));
+}
+
+/* Makes b the reference, and runs a pass over a and c with these letters for the table t. */
+static void pass_under_b(struct compare_results *results, const char *letters, uint64_t at)
+{
+	static const char *const others[] = {"a", "c"};
+	results_reference_set(results, "b", at);
+	results_pass_begin(results, others, 2, at);
+	chunk_of(results, others, "t", letters, true, at);
+	results_pass_end(results, at + 1);
+}
+
+TEST(a_former_primary_is_barred_only_after_it_has_once_matched_the_new_one)
+{
+	/* What was known before the change: a dispute; a dispute of which the successor was left out; nothing. */
+	static const char *const cases[] = {"rr", "lr", "=="};
+	for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+		_cleanup_results_ struct compare_results results = once_equal();
+		table(&results, "t", cases[i], NOW + 11);
+		pass_under_b(&results, "r=", NOW + 20);
+		pass_under_b(&results, "r=", NOW + 30);
+		assert_null(drift_find(&results, "a", "a c"));
+		assert_true(results_are_contested(&results));
+		assert_int_equal(results_node(&results, "a")->is_disputed, i < 2);
+		assert_false(results_node(&results, "c")->is_disputed);
+		pass_under_b(&results, "==", NOW + 40);
+		pass_under_b(&results, "r=", NOW + 50);
+		assert_non_null(drift_find(&results, "a", "a c"));
+	}
+}
+
+TEST(a_node_knows_from_its_old_copy_that_a_failover_has_turned_its_dispute)
+{
+	_cleanup_results_ struct compare_results results = once_equal();
+	struct peer_facts primary = {.name = (char *)"b", .role = ROLE_PRIMARY};
+	struct facts facts = {.peers = &primary, .peer_count = 1};
+	table(&results, "t", "rr", NOW + 11);
+	results_facts_set(&results, "a", 1, &facts);
+	assert_true(facts.differs == TRI_YES && facts.dispute_turned == TRI_YES);
+	assert_true(results_differs(&results, "c"));
+	results_facts_set(&results, "a", 99, &facts);
+	assert_true(facts.differs == TRI_NO && facts.dispute_turned == TRI_NO);
 }
 
 static struct compare_results copy_of(const struct compare_results *results)
@@ -272,6 +314,51 @@ TEST(the_newer_results_win_and_keep_the_running_pass)
 	results_running_take(&newest, &own);
 	_cleanup_free_ char *wanted = results_format(&own), *taken = results_format(&newest);
 	assert_string_equal(taken, wanted);
+}
+
+/* Tells whether a node differs by two copies of the results, and expects that their order does not matter. */
+static bool differs_by_both(struct compare_results *older, struct compare_results *newer, const char *name)
+{
+	_cleanup_results_ struct compare_results one = {0}, other = {0};
+	older->serial = 5;
+	newer->serial = 9;
+	_cleanup_free_ char *old_text = results_format(older), *new_text = results_format(newer);
+	results_take_newer(&one, old_text);
+	results_take_newer(&one, new_text);
+	results_take_newer(&other, new_text);
+	results_take_newer(&other, old_text);
+	assert_int_equal(results_differs(&one, name), results_differs(&other, name));
+	return results_differs(&one, name);
+}
+
+TEST(newer_results_end_a_difference_only_by_a_match_or_with_other_data)
+{
+	_cleanup_results_ struct compare_results found = once_equal(), unaware = once_equal(), turned = once_equal();
+	table(&found, "t", "=r", NOW + 11);
+	assert_true(differs_by_both(&found, &unaware, "c"));
+	results_reference_set(&turned, "c", NOW + 12);
+	assert_true(differs_by_both(&found, &turned, "a"));
+	assert_false(differs_by_both(&found, &turned, "c"));
+
+	_cleanup_results_ struct compare_results mended = copy_of(&found), rebuilt = copy_of(&unaware);
+	table(&mended, "t", "==", NOW + 12);
+	assert_false(differs_by_both(&found, &mended, "c"));
+	results_data_set(&rebuilt, "c", 99);
+	assert_false(differs_by_both(&found, &rebuilt, "c"));
+	pass_under_b(&unaware, "==", NOW + 20);
+	assert_false(differs_by_both(&found, &unaware, "c"));
+}
+
+TEST(results_of_the_last_release_are_read_and_bring_no_ended_difference_back)
+{
+#define OF_0_6_0 " since=1 reference=a tried=0 next=-,0,0 last=0,0,0,0,-,x running=0,0,0,0,-,x node0=b,2,0,0,1,0,x,0"
+	_cleanup_results_ struct compare_results results = {0};
+	_cleanup_free_ char *place = compare_place_format(&(struct compare_place){(char *)"shop", (char *)"t", NULL}, false),
+			    *found = str_printf("serial=100000" OF_0_6_0 " differs0=b,%s,rows,90,90,90,", place);
+	results_take_newer(&results, found);
+	assert_true(results_differs(&results, "b"));
+	results_take_newer(&results, "serial=200000" OF_0_6_0);
+	assert_false(results_differs(&results, "b"));
 }
 
 /* Changes a few bytes of a valid text, many times. `read` must survive each. */
@@ -433,6 +520,10 @@ int main(void)
 	    cmocka_unit_test(when_a_node_that_differs_is_promoted_the_former_primary_differs_and_nobody_is_equal),
 	    cmocka_unit_test(the_command_adds_and_ends_differences_and_leaves_those_found_meanwhile),
 	    cmocka_unit_test(the_newer_results_win_and_keep_the_running_pass),
+	    cmocka_unit_test(a_former_primary_is_barred_only_after_it_has_once_matched_the_new_one),
+	    cmocka_unit_test(a_node_knows_from_its_old_copy_that_a_failover_has_turned_its_dispute),
+	    cmocka_unit_test(newer_results_end_a_difference_only_by_a_match_or_with_other_data),
+	    cmocka_unit_test(results_of_the_last_release_are_read_and_bring_no_ended_difference_back),
 	    cmocka_unit_test(results_survive_their_text_and_any_change_of_it),
 	    cmocka_unit_test(a_pass_waits_long_for_a_lagging_voter_and_not_for_a_delayed_replica),
 	    cmocka_unit_test(nothing_is_compared_while_writes_are_held_up_or_the_resource_is_unmanaged),

@@ -6,7 +6,8 @@
  *   tests/unit/test_simulation 17 2 adaptive "hang leaves"   also with these kinds of faults, or "all" (simulation_faults.c)
  *   tests/unit/test_simulation 17 5 adaptive "answers mariadb"   what `systole` allows is done, too; the servers are MariaDB
  *   tests/unit/test_simulation 17 3 majority "power reads guard"   relay logs are not synced; what was read must stay; guards run
- *   tests/unit/test_simulation 17 3 majority "power synced"        they are synced before each acknowledgement */
+ *   tests/unit/test_simulation 17 3 majority "power synced"        they are synced before each acknowledgement
+ *   tests/unit/test_simulation 17 3 majority disputes              writes bypass the binary log, and the nodes are compared */
 #include "base/parse.h"
 #include "core/binlog/gtid.h"
 #include "core/config/config.h"
@@ -581,6 +582,52 @@ TEST(what_systole_allows_can_be_done_and_no_screen_contradicts_itself)
 	answers.boast = false;
 }
 
+static void no_result_is_a_fact(enum kind kind, struct facts *facts)
+{
+	(void)kind;
+	facts->differs = TRI_NO;
+}
+
+static void no_dispute_has_turned(enum kind kind, struct facts *facts)
+{
+	no_result_is_a_fact(kind, facts);
+	facts->dispute_turned = TRI_NO;
+}
+
+TEST(a_dispute_stays_a_persons_through_failovers_and_switchovers)
+{
+	dispute_rules = (struct dispute_rules){0};
+	for (int nodes = 2; nodes <= NODES_MAX; nodes++) {
+		laws_hold_with(DURABILITY_UNSET, nodes, 200, "disputes");
+		laws_hold_with(DURABILITY_UNSET, nodes, 100, "disputes optimise mariadb");
+	}
+	assert_true(dispute_rules.rebuilt > 20 && dispute_rules.refused > 20 && dispute_rules.chosen > 10);
+}
+
+/* Expects that some run with disputes breaks a law in these words. */
+static void dispute_is_lost(const char *also, const char *words)
+{
+	uint64_t seed = 1;
+	while (seed <= 3000 && (simulate(seed, 3, DURABILITY_UNSET, also) || !strstr(world.violation, words)))
+		seed++;
+	world.lie = NULL;
+	dispute_rules = (struct dispute_rules){0};
+	if (seed > 3000)
+		fail_msg("in no run: %s", words);
+}
+
+TEST(without_any_one_rule_for_disputes_a_node_loses_its_rows_or_its_bar)
+{
+	dispute_rules.trusts_any_primary = true;
+	dispute_is_lost("disputes", "rows that clients have read");
+	dispute_rules.newest_wins = true;
+	dispute_is_lost("disputes", "no longer barred");
+	world.lie = no_result_is_a_fact;
+	dispute_is_lost("disputes", "a switchover goes to");
+	world.lie = no_dispute_has_turned;
+	dispute_is_lost("disputes optimise mariadb", "is rebuilt unasked");
+}
+
 static void no_node_rejoins(enum kind kind, struct facts *facts)
 {
 	(void)kind;
@@ -692,6 +739,8 @@ int main(int argc, char **argv)
 	    cmocka_unit_test(a_diverged_node_gets_no_right_back_without_evidence_and_writes_go_on),
 	    cmocka_unit_test(limit_a_write_by_hand_can_take_a_gtid_that_mariadb_has_cut_off),
 	    cmocka_unit_test(what_systole_allows_can_be_done_and_no_screen_contradicts_itself),
+	    cmocka_unit_test(a_dispute_stays_a_persons_through_failovers_and_switchovers),
+	    cmocka_unit_test(without_any_one_rule_for_disputes_a_node_loses_its_rows_or_its_bar),
 	    cmocka_unit_test(a_hiccup_changes_nothing_because_nodes_wait_for_each_other),
 	    cmocka_unit_test(sites_are_switched_there_and_back_and_lose_nothing),
 	    cmocka_unit_test(sites_lose_nothing_of_production_when_a_takeover_is_undone),

@@ -368,6 +368,19 @@ TEST(a_replica_whose_rows_differ_is_rebuilt_with_its_data_kept_and_follows_a_new
 	facts_clear(&facts);
 }
 
+TEST(a_node_in_a_dispute_comes_after_the_others_and_is_rebuilt_only_by_a_person)
+{
+#define ERRANT NOTED " server.executed=0-2-20,7-1-1 node3.record=5.1:majority:3:node2 "
+	const char *monitor = "monitor mariadb interval=2000";
+	expect_standing("differs=yes", DATA_DISPUTED, DIVERGENCE_NOTE_STAYS);
+	expect_damage(monitor, "differs=yes", STEP_DONE, SCORE_BEHIND, "");
+	expect_damage(monitor, ERRANT, STEP_PROVISION, SCORE_NONE, "rebuilt");
+	expect_damage(monitor, ERRANT "differs=yes", STEP_DONE, SCORE_NONE, "To rebuild this node");
+	expect_damage(monitor, ERRANT "differs=yes fill_asked=yes", STEP_PROVISION, SCORE_NONE, "rebuilt");
+	expect_damage(monitor, DRIFTED NOTED " differs=yes", STEP_PROVISION, SCORE_NONE, "rebuilt");
+	expect_damage(monitor, DRIFTED NOTED " dispute_turned=yes", STEP_DONE, SCORE_NONE, "To rebuild this node");
+}
+
 TEST(a_diverged_node_keeps_its_data_while_the_primary_is_damaged)
 {
 	expect_damage("monitor mariadb interval=2000",
@@ -533,6 +546,7 @@ int main(void)
 	    cmocka_unit_test(a_damaged_replica_is_not_rebuilt_unasked_if_commits_need_it_or_its_rows_are_disputed),
 	    cmocka_unit_test(a_damaged_replica_that_has_crashed_is_not_launched_again),
 	    cmocka_unit_test(a_replica_whose_rows_differ_is_rebuilt_with_its_data_kept_and_follows_a_new_primary_until_then),
+	    cmocka_unit_test(a_node_in_a_dispute_comes_after_the_others_and_is_rebuilt_only_by_a_person),
 	    cmocka_unit_test(a_diverged_node_keeps_its_data_while_the_primary_is_damaged),
 	    cmocka_unit_test(without_a_primary_a_damaged_replica_is_the_last_choice_and_reports_all_that_it_has),
 	    cmocka_unit_test(a_damaged_primary_hands_over_only_to_a_replica_that_was_checked),

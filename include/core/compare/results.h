@@ -1,6 +1,7 @@
 /* results.h - what the comparisons of a cluster's rows have shown, and how far the pass under way is. Pure.
  *
- * The results travel in a node attribute, and each node keeps a copy, so that a new primary goes on with them. They name tables, and never
+ * The results travel in a node attribute, and each node keeps a copy on its disk. A difference is a fact about a node's data: it ends only
+ * with a later match, or with that data, and not because a copy is newer that never had it. The results name tables, and never
  * a key. All times are seconds since 1970, and 0 means never. */
 #ifndef SYSTOLE_CORE_COMPARE_RESULTS_H
 #define SYSTOLE_CORE_COMPARE_RESULTS_H
@@ -32,6 +33,10 @@ struct compared_node {
 	uint64_t data_id;	       /* changes when the node's data is replaced: see core/pages. All that follows is about this data */
 	uint64_t compared_at;	       /* the end of the last pass in which it took part throughout */
 	uint64_t unlisted_at;	       /* when it last differed in a table for which the list had no room */
+	/* When it ceased to be the reference, or a dispute was turned round; 0: a whole pass has matched it since. Clients may have read
+	 * rows that only this node has, so replicas that agree with the new reference prove nothing against it. */
+	uint64_t unmatched_since;
+	bool is_disputed; /* at that time a difference was open, and the new reference was not known to be on the side of the former */
 	bool was_offered;	       /* a pass has begun since it got this data */
 	bool takes_part;	       /* in the pass under way, and has from its beginning */
 	enum uncompared_cause why_not; /* it was left out of the pass under way, or else of the last one */
@@ -48,6 +53,7 @@ struct compare_pass {
 struct compare_results {
 	uint64_t serial;	     /* of two results, that with the higher one is the newer */
 	uint64_t since;		     /* when these results were begun: no pass could end before */
+	uint64_t found_at;	     /* when the latest difference was first found, also if it has ended */
 	char *reference;	     /* the primary's node, SITE_NAME or OLD_PRIMARY_NAME; NULL: there are no results */
 	struct compare_pass last;    /* the last that has ended */
 	struct compare_pass running; /* began_at 0: none is under way */
@@ -83,7 +89,8 @@ char *results_table_name(const struct compare_place *table);
 /* Says what data a node has now. If that is other data than the results knew, all that they say of the node is forgotten. Whoever reads
  * results calls this first, for each node that publishes a data_id. */
 void results_data_set(struct compare_results *results, const char *name, uint64_t data_id);
-/* Says which server the others are compared with. After a failover the pass goes on if the new primary has equalled the old one so far. */
+/* Says which server the others are compared with. After a failover the pass goes on if the new primary has equalled the old one so far.
+ * If it differs from the old one, or may, the dispute is turned round: see `is_disputed`. */
 void results_reference_set(struct compare_results *results, const char *reference, uint64_t now);
 /* Begins a pass, in which the reference and these nodes take part. results_data_set() must have named them. */
 void results_pass_begin(struct compare_results *results, const char *const *names, size_t count, uint64_t now);
@@ -100,6 +107,10 @@ void results_pass_end(struct compare_results *results, uint64_t now);
  * and made the calls above on them; results_pass_end() only if it has compared all tables. */
 void results_merge(struct compare_results *results, const struct compare_results *by_hand, uint64_t read_at);
 
+/* Gives newer results the differences that only the older ones have heard of, unless a later pass has been there. That happens when a
+ * new primary goes on from an old copy. The serial then grows. `older` is good only to be cleared afterwards. */
+void results_inherit(struct compare_results *newer, struct compare_results *older);
+
 /* Gives newer results the running pass of `own`, which has gone on since those were made from it. */
 void results_running_take(struct compare_results *newer, const struct compare_results *own);
 
@@ -114,8 +125,8 @@ bool uncompared_concerns_node(enum uncompared_cause cause);
 char *results_format(const struct compare_results *results);
 /* Returns false, and leaves *ret alone, for a text that is not such a line. Fields of later releases are ignored. The caller clears. */
 bool results_parse(const char *text, struct compare_results *ret);
-/* Replaces *newest by the results in `text`, if those are valid and newer. `text` may be NULL. Call it for each node's
- * ATTRIBUTE_COMPARED and ATTRIBUTE_COMPARED_BY_HAND. */
+/* Replaces *newest by the results in `text`, if those are valid and newer, and applies results_inherit() to the two. `text` may be NULL.
+ * Call it for each node's ATTRIBUTE_COMPARED and ATTRIBUTE_COMPARED_BY_HAND. */
 void results_take_newer(struct compare_results *newest, const char *text);
 
 #endif

@@ -11,6 +11,8 @@
 #define SWITCHOVER_BEHIND_MS 2000
 #define SWITCHOVER_LOOK (LOOK_SERVER | LOOK_PEERS | LOOK_PRIMARY | LOOK_OBSTACLE | LOOK_LOCK)
 struct verdict decide_switchover(const struct config *config, const struct facts *facts);
+/* Returns the value of ATTRIBUTE_CHOSEN, which holds only while the primary has this epoch. The caller frees. */
+char *switchover_choice(const char *target, uint64_t epoch);
 /* Returns why the target of a switchover leaves the role to the others after its election, or NULL. */
 const char *why_target_gives_back(const struct config *config, const struct facts *facts);
 

@@ -296,6 +296,8 @@ struct facts {
 	char *mismatch;		  /* how its epoch markers differ from the primary's; NULL: no difference was seen */
 	char *gap;		  /* says which GTIDs or rows replication has passed over; NULL: none were seen */
 	char *drift; /* says which table is proved to differ from the primary's, while another replica's does not; NULL: none */
+	enum tri differs;	   /* a comparison has proved that its data differs from the primary's, and none has matched it since */
+	enum tri dispute_turned;   /* the primary has changed to a node that differed, or may have, and this one has not matched it since */
 	enum tri divergence_noted; /* an earlier comparison has found it diverged, and nothing has ended that since: see standing.h */
 	char *divergence;	   /* the evidence in that note; NULL: none */
 	/* By that note, its applier has stopped at a row that differs, and is past it when it has executed this many transactions; 0: it has
@@ -376,6 +378,7 @@ struct facts {
 	char *address_fault;	  /* why the virtual IP cannot run on this node; NULL: nothing is known against it */
 	enum tri synced;	  /* two nodes: this one has stored its peer's record since it joined the cluster */
 	char *switchover_refused; /* not long ago, why; NULL: it was not */
+	enum tri chosen;	  /* a person has named this node in `systole switchover`, although it differs */
 	enum tri refused_before;  /* not long ago this node has refused this switchover, and it is wanted all the same */
 	uint64_t delay_s;	  /* its node attribute: what the delay of its server is to be; for leaves */
 	char *source;		  /* its node attribute: it is to be a leaf of that node, or of SOURCE_PRIMARY; NULL: it votes */

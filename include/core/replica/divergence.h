@@ -8,6 +8,9 @@
 
 /* Tells whether the applier of a diverged replica has stopped, now or before a restart, at what may be a row that differs. */
 bool divergence_is_in_rows(const struct facts *facts);
+/* Tells whether this node may have the right rows and the primary the wrong ones. Only a person has it rebuilt then, whatever else is
+ * wrong with it: rows that differ soon stop its applier, and a former primary often has errant transactions. */
+bool divergence_is_disputed(const struct facts *facts);
 /* Returns how many transactions such a replica has executed when it is past that row; 0 for any other replica. */
 uint64_t differing_row_until(const struct facts *facts);
 /* Tells whether a replica that is to be rebuilt may have rows which the primary lacks, and which are in no errant transaction. Its files are

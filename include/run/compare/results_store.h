@@ -8,7 +8,7 @@
 #include "core/compare/results.h"
 #include "run/node/context.h"
 
-/* Reads the newest results that a node publishes, or else this node's copy. *ret begins empty, and stays so if there are none. Fails if
+/* Reads the newest results of those that the nodes publish and this node's copy. *ret begins empty, and stays so if there are none. Fails if
  * the attributes cannot be read. The caller clears. */
 int results_read(const struct context *ctx, struct compare_results *ret, struct error *err);
 /* Replaces *newest by the newest results that a node publishes, if those are newer. */
@@ -17,11 +17,13 @@ int results_published_take(const struct context *ctx, struct compare_results *ne
 void results_stored_take(const struct context *ctx, struct compare_results *newest);
 /* Stores this node's copy. */
 void results_store(const struct context *ctx, const struct compare_results *results);
+/* Brings this node's copy up to date, for a decision that cannot wait for the next routine monitor. */
+void results_fetch(const struct context *ctx);
 /* Gives the results of the background comparison a new serial, and stores and publishes them. */
 int results_publish(const struct context *ctx, struct compare_results *results, struct error *err);
-/* Publishes results as they are. */
+/* Publishes results as they are, under this node's name. */
 int results_republish(const struct context *ctx, const struct compare_results *results, struct error *err);
-/* Adds what `systole compare` has found to the newest results, as results_merge() does, and publishes those. *ret begins empty, and gets
+/* Adds what `systole compare` has found to the newest results, as results_merge() does, and stores and publishes those. *ret begins empty, and gets
  * them. The caller clears. */
 int results_publish_by_hand(const struct context *ctx, const struct compare_results *by_hand, uint64_t read_at, struct compare_results *ret,
 			    struct error *err);

@@ -23,6 +23,9 @@ void dropped_rows_observe(const struct context *ctx, struct facts *facts);
 int generation_store(const struct context *ctx, uint64_t generation, struct error *err);
 /* Notes that the comparison of rows makes this replica a diverged one. The note counts as long as the node has the data of this number. */
 void drift_store(const struct context *ctx, uint64_t data, const char *evidence);
+/* Sets what this node's copy of the results of comparisons says of this node: see results_facts_set().
+ * Call it once the peers are observed. */
+void results_observe(const struct context *ctx, struct facts *facts);
 /* Reads that note, and the one that this node has diverged. */
 void divergence_observe(const struct context *ctx, struct facts *facts);
 /* After each observation: times a difference from the primary, and writes or removes the note as the standing says. */

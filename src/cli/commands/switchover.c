@@ -6,6 +6,7 @@
 #include "base/parse.h"
 #include "cli/commands/history.h"
 #include "cli/commands/switchover_address.h"
+#include "cli/compare/equality.h"
 #include "cli/compare/objects.h"
 #include "cli/job/local_node.h"
 #include "cli/job/pacemaker.h"
@@ -17,6 +18,7 @@
 #include "cli/view/refusals.h"
 #include "cli/view/virtual_ip.h"
 #include "core/cache/warmth.h"
+#include "core/election/decide_switchover.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "io/proc_program.h"
@@ -43,7 +45,8 @@ static uint64_t node_rank(const struct job *job, const struct node_view *node)
 	return 2 * number_or(score, 0) + !(job->request->reboot && node_is_here(node->name));
 }
 
-const struct node_view *switchover_target(const struct job *job)
+/* Returns the best replica that may be promoted, of those that are known to differ from the primary, or of the others. */
+static const struct node_view *best_replica(const struct job *job, bool differs)
 {
 	const struct node_view *primary = database_primary(job->database), *best = NULL;
 	uint64_t least = UINT64_MAX, highest = 0;
@@ -52,13 +55,30 @@ const struct node_view *switchover_target(const struct job *job)
 		_cleanup_free_ char *unfit = why_not_promotable(job->database, node);
 		uint64_t behind = gtid_set_missing_count(primary->published.position, node->published.position),
 			 rank = node_rank(job, node);
-		if (node == primary || unfit || (best && (rank < highest || (rank == highest && behind >= least))))
+		if (node == primary || unfit || node_differs(job->database, node) != differs)
+			continue;
+		if (best && (rank < highest || (rank == highest && behind >= least)))
 			continue;
 		best = node;
 		least = behind;
 		highest = rank;
 	}
 	return best;
+}
+
+const struct node_view *switchover_target(const struct job *job)
+{
+	return best_replica(job, false);
+}
+
+int undisputed_target_require(struct job *job)
+{
+	const struct node_view *differing = switchover_target(job) ? NULL : best_replica(job, true);
+	if (!differing)
+		return 0;
+	job_advise(job, "To see the differences, and how to end them:\n    systole compare\nIf %s is right:\n    systole switchover %s",
+		   differing->name, differing->name);
+	return job_fail(job, "each replica that could take over differs from the primary %s", database_primary(job->database)->name);
 }
 
 struct switchover {
@@ -340,7 +360,7 @@ int primary_hand_over(const struct job_step *step)
 	if (database_node(job->database, step->node) != primary)
 		return 0;
 	_cleanup_free_ char *why = why_not_switch(job->database, planned);
-	if (why || planned == primary)
+	if (why || planned == primary || node_differs(job->database, planned))
 		planned = switchover_target(job);
 	if (objects_switchover_check(job, planned, false) || switchover_run(job, planned))
 		return -1;
@@ -356,6 +376,22 @@ static int switchover_step(const struct job_step *step)
 	else if (str_equal(target->warmth, WARMTH_UNKNOWN))
 		job_say("%s may be cold: its buffer pool has not been checked yet.", target->name);
 	return switchover_run(step->job, target);
+}
+
+/* Switches over to a node that differs, and tells its agent that a person wants that. The agent refuses any other such move. */
+static int chosen_step(const struct job_step *step)
+{
+	struct job *job = step->job;
+	const struct node_view *primary = database_primary(job->database), *target = database_node(job->database, step->node);
+	if (!primary || primary == target)
+		return job_fail(job, "the primary has changed meanwhile: systole why");
+	_cleanup_free_ char *name = attribute_name(job->database->name, ATTRIBUTE_CHOSEN),
+			    *choice = switchover_choice(step->node, primary->published.epoch);
+	if (cluster_attr_set(name, choice, ATTR_PRIVATE, clock_now_ms() + WAIT_ANSWER_MS, &job->err))
+		return -1;
+	int rc = switchover_step(step);
+	(void)cluster_attr_set(name, NULL, ATTR_PRIVATE, clock_now_ms() + WAIT_ANSWER_MS, &(struct error){0});
+	return rc;
 }
 
 /* Tells whether a replica without a trouble is refused only for what it reported before it had rejoined. */
@@ -406,11 +442,18 @@ int switchover_command(struct job *job)
 		return job_fail(job, "%s: there is no such node", name);
 	if (target == primary)
 		return job_say("%s is the primary already", name);
-	if (job_require(job, JOB_NEEDS_REPLICA) || job_refuse(job, why_not_switch(job->database, target)))
+	if (job_require(job, JOB_NEEDS_REPLICA) || (!name && undisputed_target_require(job)) ||
+	    job_refuse(job, why_not_switch(job->database, target)))
 		return -1;
 	if (objects_switchover_check(job, target, name))
 		return -1;
+	bool differs = node_differs(job->database, target);
+	if (differs) {
+		job->rules |= JOB_ASKS;
+		job_say("%s differs from %s, and clients will see its data. %s keeps its own until you rebuild it.", target->name,
+			primary->name, primary->name);
+	}
 	job_leaves(job, "Pacemaker finishes what it has begun. `systole` shows which node is the primary.");
-	job_add(job, switchover_step, NULL, target->name, "Switch over from %s to %s", primary->name, target->name);
+	job_add(job, differs ? chosen_step : switchover_step, NULL, target->name, "Switch over from %s to %s", primary->name, target->name);
 	return job_run(job);
 }

@@ -11,6 +11,7 @@
 #include "cli/job/local_node.h"
 #include "cli/job/signals.h"
 #include "cli/query/gather.h"
+#include "core/compare/decide_drift.h"
 #include "io/clock.h"
 #include "io/cluster.h"
 #include "run/node/parameters.h"
@@ -41,6 +42,7 @@ static int database_compare(struct context *ctx, const struct request *request, 
 	if (signals_cancelled())
 		raise(SIGINT);
 	result.is_rebuilt_automatically = draft_publish(ctx, database, &draft, !request->table);
+	result.is_contested = results_are_contested(&draft.results);
 	cluster_close();
 	_cleanup_free_ char *text = request->json ? screen_json(database->name, &parties, &result) : screen_text(&parties, &result);
 	fputs(text, stdout);

@@ -5,6 +5,7 @@
 
 #include "cli/compare/remedy.h"
 #include "cli/view/judge.h"
+#include "core/compare/decide_drift.h"
 
 void results_update(struct compare_results *results, const struct database *database, uint64_t now)
 {
@@ -24,9 +25,8 @@ static struct compare_results results_gather(const struct database *database)
 		results_take_newer(&results, node->compared_by_hand);
 	for (const struct node_view *node = database->nodes; node < database->nodes + database->count; node++)
 		results_take_newer(&results, node->compared);
-	if (!results.reference)
-		results_take_newer(&results, database->compared_stored);
-	results_update(&results, database, 0);
+	results_take_newer(&results, database->compared_stored);
+	results_update(&results, database, results.serial / 1000);
 	return results;
 }
 
@@ -56,6 +56,12 @@ struct node_equality node_equality(const struct database *database, const struct
 	if (node_should_have_copy(database, node) && was_left_out(&results, compared))
 		equality.left_out = uncompared_word(cause_of(compared));
 	return equality;
+}
+
+bool node_differs(const struct database *database, const struct node_view *node)
+{
+	_cleanup_(results_clear) struct compare_results results = results_gather(database);
+	return results_differs(&results, node->name);
 }
 
 void node_equality_clear(struct node_equality *equality)
@@ -247,7 +253,8 @@ char *equality_problem(const struct database *database, const struct node_view *
 {
 	_cleanup_(results_clear) struct compare_results results = results_gather(database);
 	struct reference reference = reference_find(database);
-	struct disagreement disagreement = {.reference = reference, .agreeing = agreeing_find(database, &results)};
+	struct disagreement disagreement = {
+	    .reference = reference, .agreeing = agreeing_find(database, &results), .is_turned = results_are_contested(&results)};
 	_cleanup_(words_clear) struct words tables = {0};
 	struct strbuf out = {0};
 	if (reference.kind == REFERENCE_NONE || (only && only != reference.node && !results_differs(&results, only->name)))

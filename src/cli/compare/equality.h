@@ -21,6 +21,8 @@ void results_update(struct compare_results *results, const struct database *data
 /* The caller clears. */
 struct node_equality node_equality(const struct database *database, const struct node_view *node);
 void node_equality_clear(struct node_equality *equality);
+/* Tells whether a node is known to differ from the server that takes the writes. */
+bool node_differs(const struct database *database, const struct node_view *node);
 /* Returns since when a page check or a whole pass is awaited for the node that has waited longest. 0: the background owes none. */
 uint64_t equality_awaited_since(const struct database *database);
 /* Returns the line that says when the nodes were last shown equal, and what was left out, or NULL. The caller frees. */

@@ -56,7 +56,13 @@ char *remedy_text(const struct disagreement *disagreement)
 	struct strbuf out = {0};
 	const char *reference = disagreement->reference.kind == REFERENCE_ACTIVE_SITE ? "the active site" : disagreement->reference.shown;
 	_cleanup_free_ char *names = names_text(&disagreement->differing);
-	if (disagreement->agreeing && disagreement->is_automatic)
+	if (disagreement->is_turned)
+		sentence_add(
+		    &out,
+		    "The difference may be older than the promotion of %s, so you must decide which side is right. A rebuild keeps the "
+		    "old data.\nIf %s is right:",
+		    reference, reference);
+	else if (disagreement->agreeing && disagreement->is_automatic)
 		sentence_add(&out, "%s agrees with %s, so Systole will rebuild %s within a minute. The old data is kept. To do it now:",
 			     disagreement->agreeing, reference, names);
 	else if (disagreement->agreeing)
@@ -68,7 +74,7 @@ char *remedy_text(const struct disagreement *disagreement)
 			     reference, reference);
 	for (size_t i = 0; i < disagreement->differing.count; i++)
 		rebuild_add(&out, disagreement->differing.items[i]);
-	if (disagreement->agreeing)
+	if (disagreement->agreeing && !disagreement->is_turned)
 		return strbuf_take(&out);
 	if (disagreement->reference.node && disagreement->successor) {
 		sentence_add(&out, "If %s is right:", disagreement->successor);

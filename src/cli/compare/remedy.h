@@ -10,6 +10,7 @@ struct disagreement {
 	struct words differing; /* the nodes' names */
 	const char *agreeing;	/* a node that has matched the reference; NULL: none has */
 	const char *successor;	/* a differing node that could be promoted; NULL: none */
+	bool is_turned;		/* see results_are_contested() */
 	bool is_automatic;	/* the agents will rebuild the differing nodes by themselves */
 };
 

@@ -35,6 +35,7 @@ struct result {
 	struct words clean_nodes;      /* that have just checked their pages, and found no damage */
 	uint64_t tables, rows;	       /* of the reference, that were compared on all nodes that are not left out */
 	bool has_compared_objects;     /* all of them, on the nodes that are not left out */
+	bool is_contested;	       /* see results_are_contested() */
 	bool is_rebuilt_automatically; /* each node that differs */
 };
 

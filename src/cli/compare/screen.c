@@ -219,7 +219,8 @@ static void differences_add(struct strbuf *out, const struct parties *parties, c
 
 static void remedy_add(struct strbuf *out, const struct parties *parties, const struct result *result)
 {
-	struct disagreement disagreement = {.reference = parties->reference, .is_automatic = result->is_rebuilt_automatically};
+	struct disagreement disagreement = {
+	    .reference = parties->reference, .is_automatic = result->is_rebuilt_automatically, .is_turned = result->is_contested};
 	for (size_t i = 0; i < parties->count; i++) {
 		const struct node_view *node = parties->nodes[i];
 		if (result_node_differs(result, node->name))

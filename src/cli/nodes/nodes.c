@@ -253,9 +253,11 @@ static int remove_check(struct job *job, const struct membership_change *change)
 		return job_fail(
 		    job, "%s has voted for this site's last primary, and only a primary can record that it leaves. " JOB_ACTIVATE_SITE,
 		    change->name);
-	if (database_node(job->database, change->name) == database_primary(job->database) && job->database->pinned_to)
+	if (database_node(job->database, change->name) != database_primary(job->database))
+		return 0;
+	if (job->database->pinned_to)
 		return job_fail(job, "a location constraint pins the primary: systole check");
-	return 0;
+	return undisputed_target_require(job);
 }
 
 /* Calls node_vacate(), bans the database from the node, waits for its stop, and only then lowers clone-max, or the primary might stop. The

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/parse.h"
+#include "cli/compare/equality.h"
 #include "cli/job/local_node.h"
 #include "cli/job/lock.h"
 #include "cli/job/pacemaker.h"
@@ -256,6 +257,9 @@ int site_switch(struct job *job)
 		active_say(job);
 		return job_say("To switch to the other site, run this command there.");
 	}
+	_cleanup_free_ char *problem = equality_problem(job->database, NULL);
+	if (problem)
+		printf("%sIf you go on instead, a node that differs may become the primary.\n", problem);
 	work.granting = own.granted;
 	work.other_had_ticket = work.other.granted;
 	work.other_had_forgotten = work.other.forgotten;

@@ -91,6 +91,8 @@ static int hand_over_check(struct job *job, const struct restart *restart, const
 {
 	if (job_require(job, JOB_NEEDS_REPLICA))
 		return outage_advise(job, &restart->parameters);
+	if (undisputed_target_require(job))
+		return -1;
 	return job->database->pinned_to || primary->published.channels ? job_fail(job, "the primary could not hand over: systole check")
 								       : 0;
 }

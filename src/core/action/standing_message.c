@@ -14,6 +14,7 @@
 #include "core/replica/decide_join.h"
 #include "core/replica/decide_site.h"
 #include "core/replica/difference.h"
+#include "core/replica/divergence.h"
 
 static struct verdict all_is_well(void)
 {
@@ -29,7 +30,7 @@ static struct verdict say_diverged(const struct config *config, const struct fac
 		return verdict_remedy(
 		    verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: %.300s; kept while the resource is unmanaged", evidence),
 		    "To rebuild this node, manage the resource");
-	if (config->provision == PROVISION_MANUAL || facts_on_site(facts))
+	if (config->provision == PROVISION_MANUAL || facts_on_site(facts) || divergence_is_disputed(facts))
 		return say_rebuild_by_hand(config, evidence);
 	return verdict_remedy(verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: %.300s", evidence),
 			      "It is rebuilt once a primary has confirmed that");

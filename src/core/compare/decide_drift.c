@@ -1,6 +1,7 @@
 #include "core/compare/decide_drift.h"
 
 #include "base/str.h"
+#include "core/facts/topology.h"
 
 /* Tells whether a failover has a better node than the one with this difference. All three must hold for one replica:
  *
@@ -28,14 +29,37 @@ static bool may_be_intended(const struct table_difference *difference)
 	return difference->kind != COMPARE_ROWS_DIFFER && difference->proved_at < difference->first_at + DEFINITION_GRACE_S;
 }
 
+/* Tells whether a former primary, or a party to a dispute, differs in the same table. Its rows may be the right ones. */
+static bool is_for_a_person(const struct compare_results *results, const struct table_difference *difference)
+{
+	for (const struct table_difference *other = results->differences; other < results->differences + results->difference_count;
+	     other++) {
+		bool is_same_table =
+		    str_equal(other->table.schema, difference->table.schema) && str_equal(other->table.table, difference->table.table);
+		if (is_same_table && results_node(results, other->node)->unmatched_since)
+			return true;
+	}
+	return false;
+}
+
 const struct table_difference *drift_find(const struct compare_results *results, const char *name, const char *candidates)
 {
 	for (size_t i = 0; i < results->difference_count; i++) {
 		const struct table_difference *difference = &results->differences[i];
-		if (str_equal(difference->node, name) && !may_be_intended(difference) && has_better_node(results, difference, candidates))
+		if (!str_equal(difference->node, name) || may_be_intended(difference) || is_for_a_person(results, difference))
+			continue;
+		if (has_better_node(results, difference, candidates))
 			return difference;
 	}
 	return NULL;
+}
+
+bool results_are_contested(const struct compare_results *results)
+{
+	for (size_t i = 0; i < results->difference_count; i++)
+		if (is_for_a_person(results, &results->differences[i]))
+			return true;
+	return false;
 }
 
 char *drift_evidence(const struct compare_results *results, const struct table_difference *difference)
@@ -44,6 +68,19 @@ char *drift_evidence(const struct compare_results *results, const struct table_d
 	if (difference->kind == COMPARE_ROWS_DIFFER)
 		return str_printf("its rows of %s differ from those on %s", table, results->reference);
 	return str_printf("its definition of %s differs from that on %s", table, results->reference);
+}
+
+void results_facts_set(struct compare_results *results, const char *name, uint64_t data_id, struct facts *facts)
+{
+	const struct peer_facts *primary = facts_primary(facts);
+	if (!results->reference)
+		return;
+	results_data_set(results, name, data_id);
+	if (primary)
+		results_reference_set(results, primary->name, results->serial / 1000);
+	const struct compared_node *node = results_node(results, name);
+	facts->differs = tri_of(results_differs(results, name));
+	facts->dispute_turned = tri_of(node && node->is_disputed);
 }
 
 bool results_admit_donor(const struct compare_results *results, const char *name)

@@ -29,12 +29,17 @@ static void pass_set(struct compare_pass *pass, const struct compare_pass *from)
 	pass->example = table_copy(from->example.schema, from->example.table);
 }
 
-static void difference_remove(struct compare_results *results, size_t index)
+static void difference_clear(struct table_difference *difference)
 {
-	struct table_difference *difference = &results->differences[index];
 	free(difference->node);
 	free(difference->agreeing);
 	compare_place_clear(&difference->table);
+}
+
+static void difference_remove(struct compare_results *results, size_t index)
+{
+	struct table_difference *difference = &results->differences[index];
+	difference_clear(difference);
 	results->difference_count--;
 	memmove(difference, difference + 1, (results->difference_count - index) * sizeof(*difference));
 }
@@ -159,6 +164,45 @@ bool uncompared_concerns_node(enum uncompared_cause cause)
 
 /* --- Nodes and the reference --- */
 
+static bool has_room(const struct compare_results *results, const char *name)
+{
+	size_t own = 0;
+	for (size_t i = 0; i < results->difference_count; i++)
+		own += str_equal(results->differences[i].node, name);
+	return own < NODE_DIFFERENCES_MAX && results->difference_count < RESULTS_DIFFERENCES_MAX;
+}
+
+/* Notes a proof. `proof` keeps its strings. Returns true if the difference is new, or if other nodes agree with the reference now. */
+static bool difference_note(struct compare_results *results, struct compared_node *node, const struct table_difference *proof)
+{
+	struct table_difference *difference = difference_find(results, node->name, &proof->table);
+	if (!difference && !has_room(results, node->name)) {
+		node->unlisted_at = proof->proved_at;
+		return false;
+	}
+	bool is_news = !difference || !str_equal(difference->agreeing, proof->agreeing);
+	if (!difference) {
+		results->differences = mem_grow(results->differences, results->difference_count + 1, sizeof(*difference));
+		difference = &results->differences[results->difference_count++];
+		*difference = (struct table_difference){.node = str_dup(node->name),
+							.table = table_copy(proof->table.schema, proof->table.table),
+							.first_at = proof->proved_at};
+	}
+	if (difference->first_at > results->found_at)
+		results->found_at = difference->first_at;
+	difference->kind = proof->kind;
+	difference->proved_at = difference->passed_at = proof->proved_at;
+	str_set(&difference->agreeing, proof->agreeing);
+	return is_news;
+}
+
+/* Notes that a node has the reference's rows, whatever it had before. */
+static void node_match(struct compared_node *node)
+{
+	node->unmatched_since = 0;
+	node->is_disputed = false;
+}
+
 static void running_pass_drop(struct compare_results *results)
 {
 	pass_clear(&results->running);
@@ -209,21 +253,45 @@ void results_absent_forget(struct compare_results *results, uint64_t now)
 	}
 }
 
-/* A node that differs has become the reference. So it is the former reference that differs now, in the same tables. Whether the other
- * nodes do is not known, because two nodes may differ in the same way. */
+/* Tells whether a node is known to have the reference's rows in the table of a difference. */
+static bool sides_with_reference(const struct compare_results *results, const struct table_difference *difference, const char *name)
+{
+	const struct compare_pass *last = &results->last;
+	bool has_matched_since = last->began_at >= difference->first_at && results_equal_at(results, name) >= last->ended_at;
+	return has_matched_since || str_in_list(difference->agreeing, name);
+}
+
+/* Tells whether a node would take the other side of a dispute with it if it became the reference. One that was not compared may. */
+static bool turns_dispute(const struct compare_results *results, const char *name)
+{
+	const struct compared_node *node = node_find(results, name);
+	if (results_differs(results, name) || (node && node->is_disputed))
+		return true;
+	for (size_t i = 0; i < results->difference_count; i++)
+		if (!sides_with_reference(results, &results->differences[i], name))
+			return true;
+	return false;
+}
+
+/* Where the new reference differed, it is the former one that differs now, and so do the nodes that agreed with that. The differences of
+ * other nodes stay until they have matched the new reference. */
 static void differences_turn(struct compare_results *results, const char *reference)
 {
-	bool former_is_node = node_find(results, results->reference);
+	struct compared_node *successor = node_find(results, reference), *former = node_find(results, results->reference);
 	for (size_t i = results->difference_count; i--;) {
-		struct table_difference *difference = &results->differences[i];
-		if (former_is_node && str_equal(difference->node, reference))
-			str_set(&difference->node, results->reference);
-		else
-			difference_remove(results, i);
+		if (!str_equal(results->differences[i].node, reference))
+			continue;
+		struct table_difference turned = results->differences[i];
+		results->differences[i] = (struct table_difference){0};
+		difference_remove(results, i);
+		for (struct compared_node *node = results->nodes; node < results->nodes + results->node_count; node++)
+			if (node == former || str_in_list(turned.agreeing, node->name))
+				(void)difference_note(results, node, &turned);
+		difference_clear(&turned);
 	}
-	for (size_t i = 0; i < results->node_count; i++)
-		results->nodes[i].unlisted_at = 0;
-	comparisons_forget(results);
+	if (former && successor->unlisted_at)
+		former->unlisted_at = successor->unlisted_at;
+	successor->unlisted_at = 0;
 }
 
 void results_reference_set(struct compare_results *results, const char *reference, uint64_t now)
@@ -232,11 +300,22 @@ void results_reference_set(struct compare_results *results, const char *referenc
 		results->since = now;
 	if (str_equal(results->reference, reference))
 		return;
-	const struct compared_node *node = node_find(results, reference);
+	const struct compared_node *successor = node_find(results, reference);
+	bool is_turned = turns_dispute(results, reference);
 	if (results_differs(results, reference))
 		differences_turn(results, reference);
-	else if (!node || !node->takes_part)
+	if (is_turned)
+		comparisons_forget(results);
+	else if (!successor || !successor->takes_part)
 		running_pass_drop(results);
+	for (struct compared_node *node = results->nodes; node < results->nodes + results->node_count; node++) {
+		if (node == successor) {
+			node_match(node);
+		} else if (is_turned || str_equal(node->name, results->reference)) {
+			node->unmatched_since = now;
+			node->is_disputed = is_turned;
+		}
+	}
 	/* A difference bars nobody until it is proved against this reference, too. */
 	for (size_t i = 0; i < results->difference_count; i++)
 		str_set(&results->differences[i].agreeing, NULL);
@@ -271,36 +350,6 @@ void results_leave_out(struct compare_results *results, const char *name, enum u
 		return;
 	node->takes_part = false;
 	node->why_not = cause;
-}
-
-static bool has_room(const struct compare_results *results, const char *name)
-{
-	size_t own = 0;
-	for (size_t i = 0; i < results->difference_count; i++)
-		own += str_equal(results->differences[i].node, name);
-	return own < NODE_DIFFERENCES_MAX && results->difference_count < RESULTS_DIFFERENCES_MAX;
-}
-
-/* Notes a proof. `proof` keeps its strings. Returns true if the difference is new, or if other nodes agree with the reference now. */
-static bool difference_note(struct compare_results *results, struct compared_node *node, const struct table_difference *proof)
-{
-	struct table_difference *difference = difference_find(results, node->name, &proof->table);
-	if (!difference && !has_room(results, node->name)) {
-		node->unlisted_at = proof->proved_at;
-		return false;
-	}
-	bool is_news = !difference || !str_equal(difference->agreeing, proof->agreeing);
-	if (!difference) {
-		results->differences = mem_grow(results->differences, results->difference_count + 1, sizeof(*difference));
-		difference = &results->differences[results->difference_count++];
-		*difference = (struct table_difference){.node = str_dup(node->name),
-							.table = table_copy(proof->table.schema, proof->table.table),
-							.first_at = proof->proved_at};
-	}
-	difference->kind = proof->kind;
-	difference->proved_at = difference->passed_at = proof->proved_at;
-	str_set(&difference->agreeing, proof->agreeing);
-	return is_news;
 }
 
 /* Removes a difference of a table that is equal now. Returns false if there was none. */
@@ -405,13 +454,15 @@ void results_pass_end(struct compare_results *results, uint64_t now)
 		differences_remove(results, node->name, began_at);
 		if (node->unlisted_at < began_at)
 			node->unlisted_at = 0;
+		if (node->unmatched_since <= began_at && !results_differs(results, node->name))
+			node_match(node);
 	}
 	results->running.ended_at = now;
 	pass_set(&results->last, &results->running);
 	running_pass_drop(results);
 }
 
-/* --- What `systole compare` has found --- */
+/* --- Two copies of the results --- */
 
 /* Removes the differences that the command has read, and no longer has. */
 static void ended_differences_remove(struct compare_results *results, const struct compare_results *by_hand, uint64_t read_at)
@@ -437,6 +488,8 @@ void results_merge(struct compare_results *results, const struct compare_results
 		node->compared_at = theirs->compared_at;
 		node->unlisted_at = theirs->unlisted_at;
 		node->was_offered = true;
+		if (!theirs->unmatched_since)
+			node_match(node);
 	}
 	ended_differences_remove(results, by_hand, read_at);
 	for (size_t i = 0; i < by_hand->difference_count; i++) {
@@ -445,6 +498,45 @@ void results_merge(struct compare_results *results, const struct compare_results
 		if (node && theirs->proved_at >= read_at)
 			(void)difference_note(results, node, theirs);
 	}
+}
+
+/* Returns the node of `newer` for a node of `older`, or NULL if it has other data there, or a whole pass has begun with it after `at`. */
+static struct compared_node *heir_find(struct compare_results *newer, const struct compared_node *node, uint64_t at)
+{
+	if (!node_find(newer, node->name))
+		results_data_set(newer, node->name, node->data_id);
+	struct compared_node *heir = node_find(newer, node->name);
+	if (!heir || heir->data_id != node->data_id || str_equal(heir->name, newer->reference))
+		return NULL;
+	bool is_compared_since = newer->last.began_at > at && heir->compared_at >= newer->last.ended_at;
+	return is_compared_since ? NULL : heir;
+}
+
+void results_inherit(struct compare_results *newer, struct compare_results *older)
+{
+	if (older->found_at <= newer->found_at)
+		return;
+	for (size_t i = older->difference_count; i--;)
+		if (older->differences[i].first_at <= newer->found_at)
+			difference_remove(older, i);
+	uint64_t found_at = older->found_at;
+	results_reference_set(older, newer->reference, found_at);
+	for (size_t i = 0; i < older->difference_count; i++) {
+		const struct table_difference *difference = &older->differences[i];
+		struct compared_node *heir = heir_find(newer, node_find(older, difference->node), difference->proved_at);
+		if (heir && !difference_find(newer, heir->name, &difference->table))
+			(void)difference_note(newer, heir, difference);
+	}
+	for (const struct compared_node *node = older->nodes; node < older->nodes + older->node_count; node++) {
+		struct compared_node *heir = node->is_disputed ? heir_find(newer, node, node->unmatched_since) : NULL;
+		if (heir) {
+			heir->unmatched_since = node->unmatched_since;
+			heir->is_disputed = true;
+			heir->was_offered = false;
+		}
+	}
+	newer->found_at = found_at;
+	newer->serial++;
 }
 
 void results_running_take(struct compare_results *newer, const struct compare_results *own)

@@ -1,8 +1,8 @@
 /* results_text.c - the results of comparisons as a line of fields. A field's value is a list with commas, to which later releases may add:
  *
- *     serial=N since=TIME reference=NAME tried=TIME next=PLACE,PERMILLE,OMITTED
+ *     serial=N since=TIME reference=NAME tried=TIME found=TIME next=PLACE,PERMILLE,OMITTED
  *     last=BEGAN,ENDED,TABLES,OMITTED,EXAMPLE,CAUSE running=(the same)
- *     node0=NAME,DATA,COMPARED,UNLISTED,OFFERED,TAKES_PART,CAUSE,UNSURE
+ *     node0=NAME,DATA,COMPARED,UNLISTED,OFFERED,TAKES_PART,CAUSE,UNSURE,UNMATCHED,DISPUTED
  *     differs0=NAME,TABLE,rows|definition|generated,FIRST,PROVED,PASSED,NAME+NAME */
 #include "core/compare/results.h"
 
@@ -49,6 +49,8 @@ static void node_add(struct strbuf *out, size_t index, const struct compared_nod
 	number_add(out, node->takes_part);
 	strbuf_addf(out, ",%s", uncompared_word(node->why_not));
 	number_add(out, node->table_is_unsure);
+	number_add(out, node->unmatched_since);
+	number_add(out, node->is_disputed);
 }
 
 static void difference_add(struct strbuf *out, size_t index, const struct table_difference *difference)
@@ -72,6 +74,7 @@ char *results_format(const struct compare_results *results)
 		    next);
 	number_add(&out, results->permille);
 	number_add(&out, results->table_is_omitted);
+	strbuf_addf(&out, " found=%llu", (unsigned long long)results->found_at);
 	pass_add(&out, "last", &results->last);
 	pass_add(&out, "running", &results->running);
 	for (size_t i = 0; i < results->node_count; i++)
@@ -174,6 +177,10 @@ static bool node_parse(struct list list, struct compare_results *results)
 	node.takes_part = number_take(&list, 1);
 	node.why_not = cause_take(&list);
 	node.table_is_unsure = number_take(&list, 1);
+	if (list.rest) { /* 0.6.0 ends here */
+		node.unmatched_since = amount_take(&list);
+		node.is_disputed = number_take(&list, 1);
+	}
 	bool is_new = *node.name && !results_node(results, node.name);
 	results->nodes = mem_grow(results->nodes, results->node_count + 1, sizeof(node));
 	results->nodes[results->node_count++] = node;
@@ -223,6 +230,8 @@ static bool fields_read(const struct fields *fields, struct compare_results *res
 	if (!amount_parse(list_of(fields, "serial"), &results->serial) || !amount_parse(list_of(fields, "since"), &results->since) ||
 	    !amount_parse(list_of(fields, "tried"), &results->tried_at))
 		return false;
+	/* 0.6.0 has no such field. Its results are taken to know of all that was found before they were written. */
+	results->found_at = number_or(fields_get(fields, "found"), results->serial / 1000);
 	if (!next_parse(list_of(fields, "next"), results) || !pass_parse(list_of(fields, "last"), &results->last) ||
 	    !pass_parse(list_of(fields, "running"), &results->running))
 		return false;
@@ -248,10 +257,11 @@ void results_take_newer(struct compare_results *newest, const char *text)
 	struct compare_results other = {0};
 	if (!results_parse(text, &other))
 		return;
-	if (newest->reference && other.serial <= newest->serial) {
-		results_clear(&other);
-		return;
+	if (!newest->reference || other.serial > newest->serial) {
+		struct compare_results older = *newest;
+		*newest = other;
+		other = older;
 	}
-	results_clear(newest);
-	*newest = other;
+	results_inherit(newest, &other);
+	results_clear(&other);
 }

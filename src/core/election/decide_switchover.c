@@ -75,6 +75,15 @@ static struct verdict try_disk(const struct facts *facts, const struct peer_fact
 			       disk->directory, BEHIND_S);
 }
 
+/* Tells whether this switchover would settle a difference that is a person's to settle. A primary that is ill or does not answer fails
+ * over in the shape of a switchover, and any node is better than none. */
+static bool switchover_is_disputed(const struct facts *facts)
+{
+	const struct peer_facts *primary = facts_primary(facts);
+	bool primary_can_stay = primary && primary->asked == TRI_YES && primary->ill != TRI_YES;
+	return primary_can_stay && facts->differs == TRI_YES && facts->chosen != TRI_YES;
+}
+
 struct verdict decide_switchover(const struct config *config, const struct facts *facts)
 {
 	const struct server_facts *server = &facts->server;
@@ -89,6 +98,10 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 	/* What lasts is named before what passes. */
 	if (decide_score(config, facts, &unfit) == SCORE_NONE)
 		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "%s", unfit.text);
+	if (switchover_is_disputed(facts))
+		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC,
+				       "its data differs from that of %.64s. If this node is right: systole switchover %.64s",
+				       primary->name, config->instance.node);
 	if (facts->address_fault)
 		return verdict_because(REASON_SWITCHOVER_REFUSED, OCF_ERR_GENERIC, "%s", facts->address_fault);
 	if (older)
@@ -122,6 +135,11 @@ struct verdict decide_switchover(const struct config *config, const struct facts
 					     primary->name, BEHIND_S)
 			   : verdict_step(STEP_WAIT, "receives what %.128s has", primary->name);
 	return verdict_done(OCF_SUCCESS, "%s", "");
+}
+
+char *switchover_choice(const char *target, uint64_t epoch)
+{
+	return str_printf("%llu %s", (unsigned long long)epoch, target);
 }
 
 const char *why_target_gives_back(const struct config *config, const struct facts *facts)

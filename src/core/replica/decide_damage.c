@@ -6,6 +6,7 @@
 #include "core/facts/votes.h"
 #include "core/health/durability.h"
 #include "core/replica/decide_join.h"
+#include "core/replica/divergence.h"
 
 #define SEE_RUNBOOK "See \"A page is damaged\" in the guide"
 
@@ -48,7 +49,8 @@ bool damage_awaits_check(const struct facts *facts)
  * on the list if it was promoted since. */
 static bool rows_are_disputed(const struct config *config, const struct facts *facts, const struct peer_facts *primary)
 {
-	return !facts->drift && (str_in_list(facts->differing, config->instance.node) || str_in_list(facts->differing, primary->name));
+	bool is_listed = str_in_list(facts->differing, config->instance.node) || str_in_list(facts->differing, primary->name);
+	return divergence_is_disputed(facts) || (is_listed && !facts->drift);
 }
 
 /* Tells whether the primary's commits would wait for as long as this replica is rebuilt. */

@@ -21,6 +21,7 @@
 #include "core/health/decide_drain.h"
 #include "core/health/durability.h"
 #include "core/replica/difference.h"
+#include "core/replica/divergence.h"
 
 static char *fill_command(const struct config *config)
 {
@@ -218,7 +219,8 @@ static struct verdict give_up(const struct config *config, const struct facts *f
 	/* What this node holds may be the second copy of something, as long as too few others have everything. */
 	if (!elsewhere && !facts_may_replace(config, facts, primary))
 		return verdict_because(REASON_DIVERGED_KEPT, OCF_DEGRADED, "diverged: %.300s; kept until others are in sync", what);
-	if ((config->provision == PROVISION_AUTO && !elsewhere) || facts->fill_asked == TRI_YES)
+	bool is_automatic = config->provision == PROVISION_AUTO && !elsewhere && !divergence_is_disputed(facts);
+	if (is_automatic || facts->fill_asked == TRI_YES)
 		return decide_replace(config, facts, primary, STATE_DIVERGED, what);
 	return say_rebuild_by_hand(config, what);
 }

@@ -48,12 +48,18 @@ uint64_t differing_row_until(const struct facts *facts)
 	return received > next ? received : next;
 }
 
+bool divergence_is_disputed(const struct facts *facts)
+{
+	bool is_unsettled = facts->differs == TRI_YES && !facts->drift;
+	return facts->filling != TRI_YES && (is_unsettled || facts->dispute_turned == TRI_YES);
+}
+
 bool divergence_may_hide_rows(const struct facts *facts, bool has_errant)
 {
 	const struct server_facts *server = &facts->server;
 	if (facts->filling == TRI_YES)
 		return false;
-	if (facts->drift || facts->differing || divergence_is_in_rows(facts))
+	if (facts->drift || facts->differing || divergence_is_disputed(facts) || divergence_is_in_rows(facts))
 		return true;
 	/* A dump that has bypassed the binary log may have replaced any table. A gap only means that transactions were passed over. */
 	if (facts_outdated(facts))

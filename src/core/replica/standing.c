@@ -56,6 +56,8 @@ static const struct row data_rows[] = {
 			   {YES, AFTER, READS_NO,        false, true},  {0}},
     [DATA_SUSPECT]      = {"suspect", "It may differ from the primary, and no comparison has settled that yet",
 			   {AFTER, AFTER, READS_AS_BEFORE, false, true},  {0}},
+    [DATA_DISPUTED]     = {"disputed", "It differs from the primary, and a person has yet to say which is right",
+			   {AFTER, AFTER, READS_YES,     true,  true},  {0}},
     [DATA_UNSYNCED]     = {"unsynced", "It may have lost the end of its relay log, and has not caught up",
 			   {YES, YES,   READS_YES,       false, true},  {0}},
     [DATA_SOUND]        = {"sound", "Nothing is known against it",
@@ -223,6 +225,8 @@ static enum data_state replica_data(const struct config *config, const struct fa
 		return because(standing, DATA_SUSPECT, difference.evidence);
 	if (write_is_unexplained(config, facts, &difference))
 		return because(standing, DATA_SUSPECT, "it has executed a transaction that it has not received");
+	if (facts->differs == TRI_YES)
+		return facts->amnesia ? DATA_SUSPECT : DATA_DISPUTED; /* with amnesia it must not count */
 	return facts->amnesia ? DATA_UNSYNCED : DATA_SOUND;
 }
 

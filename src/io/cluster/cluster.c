@@ -39,6 +39,7 @@ static const struct {
     [OPERATION_CLONE] = {"Pacemaker's CIB manager (pacemaker-based)", "counting the instances of"},
     [OPERATION_ATTR_LOCAL] = {"Pacemaker's attribute manager (pacemaker-attrd)", "reading this node's attribute"},
     [OPERATION_ATTR_SET] = {"Pacemaker's attribute manager (pacemaker-attrd)", "setting attribute"},
+    [OPERATION_ATTR_GIVE] = {"Pacemaker's attribute manager (pacemaker-attrd)", "setting attribute"},
     [OPERATION_ATTR_MEND] = {"Pacemaker's CIB manager (pacemaker-based)", "comparing attribute"},
     [OPERATION_MANAGED] = {"Pacemaker's CIB manager (pacemaker-based)", "reading the meta attributes of"},
     [OPERATION_NODE_LOCAL] = {"Pacemaker's controller (pacemaker-controld)", "asking which node this is"},
@@ -133,8 +134,8 @@ static int give_up(enum operation operation, const char *name, int reason, struc
 			 reason == EPIPE || reason == ECONNRESET ? "its library ended the asking process" : strerror(reason));
 }
 
-static int call(enum operation operation, int detail, const char *name, const char *value, struct message *ret_reply, uint64_t deadline_ms,
-		struct error *err)
+static int call_for(const char *node, enum operation operation, int detail, const char *name, const char *value, struct message *ret_reply,
+		    uint64_t deadline_ms, struct error *err)
 {
 	_cleanup_message_ struct message request = {.header = {.verb = (int32_t)operation, .detail = detail}};
 	uint64_t begin_ms = clock_now_ms();
@@ -146,6 +147,7 @@ static int call(enum operation operation, int detail, const char *name, const ch
 		return -1;
 	message_put(&request, name);
 	message_put(&request, value);
+	message_put(&request, node);
 	if (message_send(speaker.fd, &request, deadline_ms) < 0 || message_receive(speaker.fd, ret_reply, deadline_ms) < 0)
 		return give_up(operation, name, errno, err);
 	log_trace("%s %s: %s after %" PRIu64 " ms", operations[operation].what, name != NULL ? name : "",
@@ -154,6 +156,12 @@ static int call(enum operation operation, int detail, const char *name, const ch
 		return 0;
 	message_get(ret_reply, &sentence);
 	return error_set(err, (enum ocf_code)ret_reply->header.detail, "%s", sentence != NULL ? sentence : "the cluster module failed");
+}
+
+static int call(enum operation operation, int detail, const char *name, const char *value, struct message *ret_reply, uint64_t deadline_ms,
+		struct error *err)
+{
+	return call_for(NULL, operation, detail, name, value, ret_reply, deadline_ms, err);
 }
 
 static int values_ask(enum operation operation, const char *name, struct attr_values *ret_values, uint64_t deadline_ms, struct error *err)
@@ -239,6 +247,13 @@ int cluster_attr_set(const char *name, const char *value, enum attr_kind kind, u
 	_cleanup_message_ struct message reply = {0};
 
 	return call(OPERATION_ATTR_SET, (int)kind, name, value, &reply, deadline_ms, err);
+}
+
+int cluster_attr_give(const char *node, const char *name, const char *value, uint64_t deadline_ms, struct error *err)
+{
+	_cleanup_message_ struct message reply = {0};
+
+	return call_for(node, OPERATION_ATTR_GIVE, 0, name, value, &reply, deadline_ms, err);
 }
 
 int cluster_score_get(const char *resource, char **ret_score, uint64_t deadline_ms, struct error *err)

@@ -183,6 +183,12 @@ int pacemaker_attr_update(const char *name, const char *value, enum attr_kind ki
 	return ask(&(struct ask){.send = send_update, .name = name, .value = value, .options = options}, err);
 }
 
+int pacemaker_attr_give(const char *node, const char *name, const char *value, struct error *err)
+{
+	return ask(&(struct ask){.send = send_update, .name = name, .value = value, .node = node, .options = ATTRD_VALUE | ATTRD_PRIVATE},
+		   err);
+}
+
 int pacemaker_attr_refresh(struct error *err)
 {
 	return ask(&(struct ask){.send = send_refresh}, err);

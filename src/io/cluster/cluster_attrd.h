@@ -10,6 +10,7 @@
 int pacemaker_attr_query(const char *name, struct attr_values *ret_values, struct error *err);
 int pacemaker_attr_local(const char *name, char **ret_value, struct error *err);
 int pacemaker_attr_update(const char *name, const char *value, enum attr_kind kind, struct error *err);
+int pacemaker_attr_give(const char *node, const char *name, const char *value, struct error *err);
 int pacemaker_attr_refresh(struct error *err);
 void attrd_close(void);
 

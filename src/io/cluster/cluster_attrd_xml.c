@@ -105,14 +105,26 @@ int pacemaker_attr_local(const char *name, char **ret_value, struct error *err)
 	return 0;
 }
 
-int pacemaker_attr_update(const char *name, const char *value, enum attr_kind kind, struct error *err)
+/* node NULL: the local one. */
+static int update(const char *node, const char *name, const char *value, enum attr_kind kind, struct error *err)
 {
 	_cleanup_message_ xmlNode *request = request_new("update", name);
 
+	crm_xml_add(request, "attr_host", node);
 	crm_xml_add(request, "attr_value", value);
 	crm_xml_add_int(request, "attr_is_remote", 0);
 	crm_xml_add_int(request, "attr_is_private", kind == ATTR_PRIVATE);
 	return ask(request, NULL, err);
+}
+
+int pacemaker_attr_update(const char *name, const char *value, enum attr_kind kind, struct error *err)
+{
+	return update(NULL, name, value, kind, err);
+}
+
+int pacemaker_attr_give(const char *node, const char *name, const char *value, struct error *err)
+{
+	return update(node, name, value, ATTR_PRIVATE, err);
 }
 
 int pacemaker_attr_refresh(struct error *err)

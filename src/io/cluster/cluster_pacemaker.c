@@ -381,6 +381,7 @@ __attribute__((visibility("default"))) const struct cluster_module systole_clust
     .clone_query = pacemaker_clone,
     .attr_local = pacemaker_attr_local,
     .attr_update = pacemaker_attr_update,
+    .attr_give = pacemaker_attr_give,
     .attr_stored = pacemaker_attr_stored,
     .attr_refresh = pacemaker_attr_refresh,
     .managed = pacemaker_managed,

@@ -80,13 +80,14 @@ static int answer_nodes(const struct cluster_module *module, const char *resourc
 static int answer(const struct cluster_module *module, struct message *request, struct message *reply, struct error *err)
 {
 	_cleanup_free_ char *text = NULL;
-	const char *name = NULL, *value = NULL;
+	const char *name = NULL, *value = NULL, *node = NULL;
 	uint64_t number = 0;
 	struct cluster_clone clone = {0};
 	bool managed;
 
 	message_get(request, &name);
 	message_get(request, &value);
+	message_get(request, &node);
 	switch ((enum operation)request->header.verb) {
 	case OPERATION_ATTR_QUERY:
 		return answer_values(module->attr_query, name, reply, err);
@@ -116,6 +117,8 @@ static int answer(const struct cluster_module *module, struct message *request, 
 		return 0;
 	case OPERATION_ATTR_SET:
 		return set_and_see(module, name, value, (enum attr_kind)request->header.detail, err);
+	case OPERATION_ATTR_GIVE:
+		return module->attr_give(node, name, value, err);
 	case OPERATION_ATTR_MEND:
 		return mend(module, name, value, err);
 	case OPERATION_MANAGED:

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/str.h"
 #include "core/action/decide.h"
+#include "core/compare/decide_drift.h"
 #include "core/config/instance.h"
 #include "core/election/decide_record.h"
 #include "core/election/decide_round.h"
@@ -30,12 +31,15 @@
 #include "run/cluster/permanent.h"
 #include "run/cluster/publish.h"
 #include "run/compare/comparer.h"
+#include "run/compare/results_store.h"
 #include "run/contents/events.h"
+#include "run/node/attributes.h"
 #include "run/node/context.h"
 #include "run/node/local.h"
 #include "run/node/store.h"
 #include "run/observe/grey.h"
 #include "run/observe/observe.h"
+#include "run/pages/page_notes.h"
 #include "run/replication/replication.h"
 #include "run/server/disk.h"
 #include "run/shown/shown.h"
@@ -245,6 +249,27 @@ static struct verdict notify_follow(struct context *ctx)
 /* Each looks at the primary, too, which works. */
 #define CATCHES_UP_MS 250
 
+static bool is_chosen(const struct context *ctx, const struct peer_facts *primary)
+{
+	_cleanup_(attr_values_clear) struct attr_values values = {0};
+	_cleanup_free_ char *choice = switchover_choice(ctx->config.instance.node, primary->epoch);
+	(void)attribute_query(ctx->config.instance.resource, ATTRIBUTE_CHOSEN, attributes_deadline_ms(ctx), &values);
+	for (size_t i = 0; i < values.count; i++)
+		if (str_equal(values.items[i].value, choice))
+			return true;
+	return false;
+}
+
+/* Asks the cluster whether this node differs, because its own copy of the results may be half a minute old. */
+static void dispute_observe(const struct context *ctx, struct facts *facts)
+{
+	_cleanup_(results_clear) struct compare_results results = {0};
+	if (results_read(ctx, &results, &(struct error){0}) == 0)
+		results_facts_set(&results, ctx->config.instance.node, pages_data(ctx), facts);
+	if (facts->differs == TRI_YES && facts_primary(facts))
+		facts->chosen = tri_of(is_chosen(ctx, facts_primary(facts)));
+}
+
 static void look_anew(struct context *ctx, struct facts *facts)
 {
 	uint64_t age_ms;
@@ -252,6 +277,7 @@ static void look_anew(struct context *ctx, struct facts *facts)
 	ctx->patience_ms = clock_now_ms() + SWITCHOVER_BEHIND_MS;
 	observe(ctx, SWITCHOVER_LOOK, facts);
 	facts->refused_before = tri_of(file_age_ms(ctx->refused_file, &age_ms) && age_ms < REFUSED_MS);
+	dispute_observe(ctx, facts);
 }
 
 /* What the others and the primary have said stays. */

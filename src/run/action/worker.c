@@ -18,6 +18,7 @@
 #include "run/binlog/syncer.h"
 #include "run/cluster/publish.h"
 #include "run/cluster/trouble.h"
+#include "run/compare/results_store.h"
 #include "run/node/context.h"
 #include "run/node/store.h"
 #include "run/node/workers.h"
@@ -41,6 +42,7 @@ static int worker_run(struct context *ctx)
 	if (note_exists(ctx, NOTE_RESERVE) == PRESENCE_YES)
 		clock_pause_ms(RESERVE_MS);
 	note_remove(ctx, NOTE_RESERVE);
+	results_fetch(ctx); /* whether this node may be rebuilt depends on them */
 	struct verdict verdict = run_loop(ctx, decide_start, LOOK_SERVER, &facts);
 	log_info("worker: %s%s%s", verdict.code == OCF_SUCCESS ? "done" : "ends", *verdict.reason ? ": " : "", verdict.reason);
 	if (verdict.code == OCF_SUCCESS) {

@@ -7,6 +7,7 @@
 #include "core/compare/decide_drift.h"
 #include "core/compare/decide_pace.h"
 #include "core/facts/topology.h"
+#include "core/health/decide_grey.h"
 #include "io/clock.h"
 #include "io/log.h"
 #include "run/compare/comparer.h"
@@ -126,31 +127,37 @@ static void drift_tend(struct context *ctx, const struct facts *facts, const str
 
 /* --- Both --- */
 
-/* Reads the newest results, and keeps a copy. Results that no node publishes any more are published again from that copy. */
-static int results_keep(struct context *ctx, const struct facts *facts, struct compare_results *results)
+/* Reads the newest results, and keeps a copy. What only that copy has is published again. */
+static int results_keep(struct context *ctx, struct compare_results *results)
 {
 	if (results_published_take(ctx, results, &ctx->last))
 		return -1;
-	bool is_published = results->reference;
-	if (!is_published || facts->local_role == ROLE_PRIMARY)
-		results_stored_take(ctx, results);
+	uint64_t published = results->serial;
+	results_stored_take(ctx, results);
 	if (!results->reference || worker_runs(ctx, WORKER_COMPARER))
 		return 0;
 	results_store(ctx, results);
-	return is_published ? 0 : results_republish(ctx, results, &ctx->last);
+	return results->serial == published ? 0 : results_republish(ctx, results, &ctx->last);
 }
 
 static void routine_run(struct context *ctx, const struct facts *facts, compare_also_function *also)
 {
 	_cleanup_(results_clear) struct compare_results results = {0};
 	_cleanup_(roster_clear) struct roster roster = {0};
-	if (results_keep(ctx, facts, &results))
+	const char *own = ctx->config.instance.node;
+	if (results_keep(ctx, &results))
 		return;
 	bool may_compare = ctx->config.compare_data && (facts->local_role == ROLE_PRIMARY || follows_old_primary(facts));
-	bool may_drift = facts->drift || results_differs(&results, ctx->config.instance.node);
-	if ((!may_compare && !may_drift) || roster_read(ctx, &roster))
+	bool may_drift = facts->drift || results_differs(&results, own);
+	bool is_successor = facts->local_role == ROLE_PRIMARY && results.reference && !str_equal(results.reference, own);
+	if ((!may_compare && !may_drift && !is_successor) || roster_read(ctx, &roster))
 		return;
 	roster_apply(&roster, &results);
+	/* Also a primary that compares nothing says so, because the nodes' standings depend on it. */
+	if (is_successor) {
+		results_reference_set(&results, own, clock_wall_s());
+		(void)results_publish(ctx, &results, &ctx->last);
+	}
 	if (may_compare)
 		comparer_tend(ctx, facts, &roster, &results, also);
 	else
@@ -172,9 +179,9 @@ void compare_tend(struct context *ctx, const struct facts *facts, bool is_open, 
 
 	/* Nothing here is urgent, so it stays out of a failover. */
 	bool is_settled_primary = is_open && note_age_ms(ctx, NOTE_LOCAL) >= EAGER_SETTLE_MS;
-	bool is_following = facts->local_role == ROLE_REPLICA && facts_receives(facts);
+	bool is_following = facts->local_role == ROLE_REPLICA && (facts_receives(facts) || facts_primary(facts));
 	bool is_routine = facts->published != TRI_YES;
 	bool is_hurried = may_compare && !runs && is_eager(ctx);
-	if ((is_settled_primary || is_following) && (is_routine || is_hurried))
+	if ((is_settled_primary || is_following) && (is_routine || is_hurried) && !facts_disk_ill(facts))
 		routine_run(ctx, facts, also);
 }

@@ -40,8 +40,7 @@ int results_read(const struct context *ctx, struct compare_results *ret, struct 
 {
 	if (results_published_take(ctx, ret, err))
 		return -1;
-	if (!ret->reference)
-		results_stored_take(ctx, ret);
+	results_stored_take(ctx, ret);
 	return 0;
 }
 
@@ -49,7 +48,14 @@ void results_store(const struct context *ctx, const struct compare_results *resu
 {
 	_cleanup_free_ char *text = results_format(results), *before = note_get(ctx, NOTE_COMPARED);
 	if (!str_equal(text, before))
-		(void)note_set(ctx, NOTE_COMPARED, text, NULL);
+		(void)store_write_durably(ctx, note_path(ctx, NOTE_COMPARED), text, NULL);
+}
+
+void results_fetch(const struct context *ctx)
+{
+	_cleanup_(results_clear) struct compare_results results = {0};
+	if (ctx->config.instance.clustered && results_read(ctx, &results, &(struct error){0}) == 0 && results.reference)
+		results_store(ctx, &results);
 }
 
 uint64_t serial_after(uint64_t serial)
@@ -58,9 +64,15 @@ uint64_t serial_after(uint64_t serial)
 	return by_clock > serial ? by_clock : serial + 1;
 }
 
+/* Publishes results under the name of every node that runs the agent, because a node's attributes die with it. */
 static int publish_as(const struct context *ctx, enum attribute attribute, const struct compare_results *results, struct error *err)
 {
-	_cleanup_free_ char *text = results_format(results);
+	_cleanup_free_ char *text = results_format(results), *name = attribute_name(ctx->config.instance.resource, attribute);
+	_cleanup_(attr_values_clear) struct attr_values nodes = {0};
+	uint64_t deadline_ms = attributes_deadline_ms(ctx);
+	(void)attribute_query(ctx->config.instance.resource, ATTRIBUTE_PAGES, deadline_ms, &nodes);
+	for (size_t i = 0; i < nodes.count; i++)
+		(void)cluster_attr_give(nodes.items[i].node, name, text, deadline_ms, err);
 	return attribute_set(ctx, attribute, text, attributes_deadline_ms(ctx), err);
 }
 
@@ -73,7 +85,8 @@ int results_publish(const struct context *ctx, struct compare_results *results, 
 
 int results_republish(const struct context *ctx, const struct compare_results *results, struct error *err)
 {
-	return publish_as(ctx, ATTRIBUTE_COMPARED, results, err);
+	_cleanup_free_ char *text = results_format(results);
+	return attribute_set(ctx, ATTRIBUTE_COMPARED, text, attributes_deadline_ms(ctx), err);
 }
 
 int results_publish_by_hand(const struct context *ctx, const struct compare_results *by_hand, uint64_t read_at, struct compare_results *ret,
@@ -83,5 +96,6 @@ int results_publish_by_hand(const struct context *ctx, const struct compare_resu
 		return -1;
 	results_merge(ret, by_hand, read_at);
 	ret->serial = serial_after(ret->serial);
+	results_store(ctx, ret);
 	return publish_as(ctx, ATTRIBUTE_COMPARED_BY_HAND, ret, err);
 }

@@ -237,6 +237,7 @@ static struct facts look_at(struct context *ctx, unsigned int look, struct serve
 		sources_observe(ctx, look & LOOK_PEERS, &facts);
 	if (ctx->config.instance.clustered && (look & LOOK_PEERS))
 		peers_observe(ctx, &facts);
+	results_observe(ctx, &facts);
 	tls_observe(ctx, &facts);
 	bool is_monitor = ctx->config.instance.interval_ms && !ctx->detached;
 	if (is_monitor && facts.peers_known == TRI_YES && !facts_primary(&facts))

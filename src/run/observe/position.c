@@ -6,6 +6,7 @@
 #include "base/parse.h"
 #include "base/str.h"
 #include "core/binlog/gtid.h"
+#include "core/compare/decide_drift.h"
 #include "core/config/instance.h"
 #include "core/dialect/dialect.h"
 #include "core/facts/facts.h"
@@ -180,6 +181,14 @@ void drift_store(const struct context *ctx, uint64_t data, const char *evidence)
 {
 	_cleanup_free_ char *text = str_printf("%llu %.300s", (unsigned long long)data, evidence);
 	(void)store_write_durably(ctx, note_path(ctx, NOTE_DRIFT), text, NULL);
+}
+
+void results_observe(const struct context *ctx, struct facts *facts)
+{
+	_cleanup_(results_clear) struct compare_results results = {0};
+	_cleanup_free_ char *text = note_get(ctx, NOTE_COMPARED);
+	if (results_parse(text, &results) && results.found_at)
+		results_facts_set(&results, ctx->config.instance.node, pages_data(ctx), facts);
 }
 
 void divergence_observe(const struct context *ctx, struct facts *facts)
