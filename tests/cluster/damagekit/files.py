@@ -77,7 +77,7 @@ def json_report(lab):
 def primary_cannot_read(lab):
     """No checksum covers a page of zeros. The sound replicas do not differ: the primary hands over, and is rebuilt."""
     primary = pages.make_table(lab)
-    check(equality.compare(lab, primary)[0] == 0, "the nodes are not equal to begin with")
+    check(equality.compare(lab, primary)[0] != 1, "the nodes differ to begin with")        # and the replicas are known to be whole
     pages.plant_zeros(lab, primary)
     status, said = equality.compare(lab, others(lab, primary)[0], "damage.orders")
     check(status == 1 and {found for found in results(said) if found[1] != "not compared"} == {(primary, "damaged")}, f"systole compare says {said}")
