@@ -30,7 +30,5 @@ int results_publish_by_hand(const struct context *ctx, const struct compare_resu
 /* Returns the next serial. It follows the clock, so that what a former primary has stored, and could not publish, does not outrank the
  * results of its successor. */
 uint64_t serial_after(uint64_t serial);
-/* Returns a deadline for one call about attributes, in a monitor, a worker or a command. */
-uint64_t attributes_deadline_ms(const struct context *ctx);
 
 #endif

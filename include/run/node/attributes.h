@@ -7,6 +7,8 @@
 #include "io/cluster.h"
 #include "run/node/context.h"
 
+/* Returns a deadline for one call about attributes, in a monitor, a worker or a command. */
+uint64_t attributes_deadline_ms(const struct context *ctx);
 /* Sets this node's attribute; NULL or "" removes it. */
 int attribute_set(const struct context *ctx, enum attribute attribute, const char *value, uint64_t deadline_ms, struct error *err);
 /* Reads the attribute of all nodes that have it. */

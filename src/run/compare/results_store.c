@@ -6,16 +6,6 @@
 #include "run/node/attributes.h"
 #include "run/node/store.h"
 
-#define ATTRIBUTES_MS 3000
-#define MONITOR_ATTRIBUTES_MS 500 /* an election waits for the end of a monitor */
-
-uint64_t attributes_deadline_ms(const struct context *ctx)
-{
-	bool is_monitor = ctx->config.instance.interval_ms && ctx->deadline_ms != UINT64_MAX;
-	uint64_t soon_ms = clock_now_ms() + (is_monitor ? MONITOR_ATTRIBUTES_MS : ATTRIBUTES_MS);
-	return is_monitor && ctx->deadline_ms < soon_ms ? ctx->deadline_ms : soon_ms;
-}
-
 int results_published_take(const struct context *ctx, struct compare_results *newest, struct error *err)
 {
 	static const enum attribute attributes[] = {ATTRIBUTE_COMPARED_BY_HAND, ATTRIBUTE_COMPARED};

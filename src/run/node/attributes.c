@@ -6,6 +6,7 @@
 #include "core/facts/facts.h"
 #include "core/facts/verdict.h"
 #include "core/report/evidence.h"
+#include "io/clock.h"
 #include "io/files.h"
 #include "io/log.h"
 #include "run/node/store.h"
@@ -38,6 +39,16 @@ void attribute_update_failed(const struct context *ctx, const char *name, const 
 {
 	log_warning("node attribute %s: %s", name, why->sentence);
 	(void)store_write(ctx, file, ATTRIBUTE_UNSURE, NULL);
+}
+
+#define ATTRIBUTES_MS 3000
+#define MONITOR_ATTRIBUTES_MS 500 /* an election waits for the end of a monitor */
+
+uint64_t attributes_deadline_ms(const struct context *ctx)
+{
+	bool is_monitor = ctx->config.instance.interval_ms && ctx->deadline_ms != UINT64_MAX;
+	uint64_t soon_ms = clock_now_ms() + (is_monitor ? MONITOR_ATTRIBUTES_MS : ATTRIBUTES_MS);
+	return is_monitor && ctx->deadline_ms < soon_ms ? ctx->deadline_ms : soon_ms;
 }
 
 int attribute_set(const struct context *ctx, enum attribute attribute, const char *value, uint64_t deadline_ms, struct error *err)

@@ -6,7 +6,6 @@
 #include "core/compare/queries.h"
 #include "core/dialect/dialect_text.h"
 #include "io/clock.h"
-#include "run/compare/results_store.h"
 #include "run/node/attributes.h"
 #include "run/node/store.h"
 #include "run/pages/page_notes.h"
