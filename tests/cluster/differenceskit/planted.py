@@ -204,6 +204,7 @@ def awkward_tables_are_equal(lab):
                           *(f"CREATE TABLE {quoted[name]} {text.replace('{t}', quoted[name])}" for name, text in tables.items())])
     behind_the_back(lab, odd, PRINTED_OTHERWISE)
     with lab.session(odd) as session, session.cursor() as cursor:
+        cursor.execute("SET sql_log_bin = 0")       # else a MariaDB replica takes the rights of root away
         cursor.execute("SET " + ", ".join(f"@old_{name} = @@GLOBAL.{name}, GLOBAL {name} = {text}" for name, text in SETTINGS.items()))
         try:
             found = engine.passes(lab, "awkward")
