@@ -10,7 +10,8 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects dist-xz no-dist-gzip tar-pax -Wall
 AM_SILENT_RULES([yes])
 AC_REQUIRE_AUX_FILE([tap-driver.sh])
 
-AC_PROG_CC
+AC_PROG_CC([gcc-16 gcc cc])
+SYSTOLE_C23([WARN_CFLAGS])
 AC_USE_SYSTEM_EXTENSIONS
 AC_SYS_LARGEFILE
 AM_PROG_AR
@@ -108,10 +109,8 @@ AC_ARG_ENABLE([werror], [AS_HELP_STRING([--enable-werror], [warnings are errors]
 AC_ARG_WITH([sanitizers],
 	[AS_HELP_STRING([--with-sanitizers@<:@=LIST@:>@], [build with sanitizers (default list: address,undefined)])],
 	[], [with_sanitizers=no])
-AC_ARG_ENABLE([fuzzers], [AS_HELP_STRING([--enable-fuzzers], [build the libFuzzer targets; needs CC=clang])], [], [enable_fuzzers=no])
+AC_ARG_ENABLE([fuzzers], [AS_HELP_STRING([--enable-fuzzers], [build the libFuzzer targets; needs CC=clang-22])], [], [enable_fuzzers=no])
 
-# Systole is developed with GCC 16. Packages are built with each distribution's own compiler, so that version is not required.
-SYSTOLE_C23([WARN_CFLAGS])
 SYSTOLE_ADD_FLAGS([WARN_CFLAGS], [-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wold-style-definition
 	-Wmissing-declarations -Wredundant-decls -Wpointer-arith -Wwrite-strings -Wundef -Wformat=2 -Wformat-signedness -Wvla
 	-Wswitch -Wimplicit-fallthrough -Wnull-dereference -Wlogical-op -Wduplicated-cond -Wduplicated-branches -Walloca -Wdouble-promotion])
@@ -132,7 +131,7 @@ AS_IF([test "x$with_sanitizers" != xno], [
 	SYSTOLE_ADD_FLAGS([SANITIZE_USED], [$SANITIZE_CFLAGS])
 	AS_IF([test "x$SANITIZE_USED" = x], [AC_MSG_ERROR([$CC does not take $SANITIZE_CFLAGS])])
 ], [AS_CASE([" $CFLAGS "],
-	[*" -O"@<:@123sgz@:>@*], [HARDEN_CPPFLAGS="-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2"])])
+	[*" -O"@<:@123sgz@:>@*], [HARDEN_CPPFLAGS="-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3"])])
 AS_IF([test "x$enable_fuzzers" = xyes], [
 	SANITIZE_CFLAGS="$SANITIZE_CFLAGS -fsanitize=fuzzer-no-link"
 	AC_MSG_CHECKING([for libFuzzer])
@@ -141,7 +140,7 @@ AS_IF([test "x$enable_fuzzers" = xyes], [
 	AC_LINK_IFELSE([AC_LANG_SOURCE([[#include <stddef.h>
 		int LLVMFuzzerTestOneInput(const unsigned char *data, size_t size);
 		int LLVMFuzzerTestOneInput(const unsigned char *data, size_t size) { return data && size ? 0 : 0; }]])],
-		[AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no]); AC_MSG_ERROR([--enable-fuzzers needs clang with libFuzzer: CC=clang])])
+		[AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no]); AC_MSG_ERROR([--enable-fuzzers needs clang with libFuzzer: CC=clang-22])])
 	CFLAGS=$systole_saved_cflags
 ])
 AM_CONDITIONAL([FUZZERS], [test "x$enable_fuzzers" = xyes])

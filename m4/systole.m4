@@ -10,20 +10,16 @@ AC_DEFUN([SYSTOLE_ADD_FLAGS], [
 	])
 ])
 
-# SYSTOLE_C23(VARIABLE): appends to VARIABLE the flag for C23, which is -std=gnu2x before GCC 14, or ends with an error.
+# SYSTOLE_C23(VARIABLE): appends to VARIABLE the flag for C23, or ends with an error. Of the GCCs, only 16 and newer have countof.
 AC_DEFUN([SYSTOLE_C23], [
-	AC_MSG_CHECKING([for the flag with which $CC takes C23])
+	AC_MSG_CHECKING([whether $CC has the C23 of GCC 16])
 	systole_saved_cflags=$CFLAGS
-	systole_c23=none
-	for systole_flag in -std=gnu23 -std=gnu2x; do
-		CFLAGS="$systole_saved_cflags $systole_flag"
-		AC_COMPILE_IFELSE([AC_LANG_SOURCE([[[[nodiscard]] int zero(int) { int none[1] = {}; return none[0]; }]])],
-			[systole_c23=$systole_flag; break])
-	done
+	CFLAGS="$CFLAGS -std=gnu23"
+	AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#include <stdcountof.h>
+		constexpr int none[1] = {}; static_assert(countof(none) == 1);]])], [AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no])
+		AC_MSG_ERROR([Systole needs GCC 16, and $CC is older. Install your distribution's gcc-16, or run $srcdir/src/packages/install-gcc as root])])
 	CFLAGS=$systole_saved_cflags
-	AC_MSG_RESULT([$systole_c23])
-	AS_IF([test $systole_c23 = none], [AC_MSG_ERROR([$CC does not take C23: set CC to GCC 11 or newer. On RHEL 8, a gcc-toolset has one])])
-	$1="$$1 $systole_c23"
+	$1="$$1 -std=gnu23"
 ])
 
 # SYSTOLE_DEFINE_DIR(NAME, DIRECTORY, DESCRIPTION): a directory with its ${prefix} and so on resolved, as a string in config.h.

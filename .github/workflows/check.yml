@@ -23,6 +23,9 @@ jobs:
         with:
           fetch-depth: 0 # the dates in NEWS are compared with those of the releases' commits
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2 # Debian 12 has no GCC 16
+        with:
+          init-shell: none
       - name: Install the compiler and the libraries
         run: .ci/first-steps install
       - name: Build and test a clone, as the user nobody

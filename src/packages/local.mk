@@ -2,6 +2,7 @@ EXTRA_DIST += \
 	src/packages/deb \
 	src/packages/debian \
 	src/packages/describe \
+	src/packages/install-gcc \
 	src/packages/resource-agents-systole.spec.in \
 	src/packages/rpmlint.toml \
 	src/packages/stamp

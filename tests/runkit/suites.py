@@ -105,7 +105,7 @@ WITHOUT_LAB = [
                 program("check", "--server", "mysql", "$(QUICK_TESTS)"), 9, one_test=True),
     without_lab("simulation-sanitized", "the simulation with the sanitizers", program("check", "tests/unit/test_simulation"), 6, one_test=True, build="sanitizers"),
     without_lab("model", "the durability protocol, visited state by state, and what each of its rules prevents", program("model/check"), 5, inputs=("tests/model/",)),
-    without_lab("portable", "every source compiles with GCC 11, against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 3, Tier.CHECKS),
+    without_lab("portable", "every source compiles against glibc 2.28 and 2.34, and an old Pacemaker", program("portable"), 3, Tier.CHECKS),
     without_lab("address", "the agent of the address beside IPaddr2, in a network of namespaces", suite("address/run"), 1),
     without_lab("filter", "the guard's packet filter, on this kernel and on Linux 5.10", suite("filter/run"), 3),
     without_lab("queue", "the queue for acknowledgements, on this kernel and on Linux 6.1 and 5.10", suite("queue/run"), 2),

@@ -38,6 +38,7 @@ def package(debian, commit=None):
         with tempfile.TemporaryDirectory(dir=CACHE) as shared, Machine(debian, shared) as builder:
             build.synchronise(files, shared, top)
             write_text(shared + "/src/src/packages/commit", build.git("log", "-1", "--format=%ct git%ct.%h", commit or "HEAD").stdout)
+            builder.micromamba_give()
             builder.sh("echo 'APT::Get::Assume-Yes \"true\";' > /etc/apt/apt.conf.d/91yes; cd /mnt/src\n" + commands("README", "1. Make the package", top))
             shutil.rmtree(shared + "/src/packages/deb")
             shutil.move(shared + "/src/packages", kept)

@@ -4,6 +4,7 @@ import hashlib
 import os
 import shutil
 
+from . import compiler
 from .install import install
 from .paths import CACHE, COVERAGE, LOGS, NODE_FILES, PROJECT, STATE, lock_of
 from .shell import LabError, locked, read_text, run, run_logged, say, write_text
@@ -12,7 +13,7 @@ CONFIGURE = ["--prefix=/usr", "--sysconfdir=/etc", "--localstatedir=/var", "--wi
 # What SYSTOLE_BUILD chooses. Clang keeps its counters in a mapped file, so that a process counts which the lab kills.
 KINDS = {"ordinary": ["CFLAGS=-O2"],
          "sanitizers": ["--with-sanitizers", "CFLAGS=-O1 -g1"],
-         "coverage": ["CC=clang", f"CFLAGS=-O0 -fprofile-instr-generate={COVERAGE}/%c%m.profraw",
+         "coverage": ["CC=clang-22", f"CFLAGS=-O0 -fprofile-instr-generate={COVERAGE}/%c%m.profraw",
                       "CPPFLAGS=-fcoverage-mapping -mllvm -runtime-counter-relocation"]}
 PRODUCT = ("configure.ac", "Makefile.am", "m4/", "agents/", "include/", "src/", "doc/local.mk", "doc/examples/")      # a page or a commit makes no new build
 NOT_BUILT = ("tests/lab/", "tests/bench/", "tests/cluster/", "tests/runkit/")
@@ -32,9 +33,11 @@ make -j2
 """
 INSTALL = 'make install DESTDIR="$destination"\n'
 
+CC = "$(sed -n 's/^CC = //p' Makefile)"       # among the objects, the compiler that configure has chosen
+
 # Follows INSTALL: links the agent again, with failpoint.c. It is moved away, so that no later build installs it.
 FAILPOINT = NODE_FILES + "/failpoint.c"
-RELINK = """gcc -O2 -Wall -Wextra -Werror -fPIE -I. -I../src/include -I../src/src -c ../failpoint.c
+RELINK = CC + """ -O2 -Wall -Wextra -Werror -fPIE -I. -I../src/include -I../src/src -c ../failpoint.c
 rm -f agents/mysql
 make agents/mysql LDFLAGS="failpoint.o -Wl,--wrap=apply,--wrap=log_open"
 mv agents/mysql "$destination/usr/lib/ocf/resource.d/systole/mysql"
@@ -60,23 +63,24 @@ class Tree:
 
     def command(self, then: str) -> list[str]:
         """Returns the command line that builds, and then runs this script among the objects."""
+        compiler.ensure(self.base)
         script = ["sh", "-c", RECIPE + then, "sh"]
         if self.base == "/":
             # All private copies look alike to a compiler's cache: what another checkout has compiled already is there.
-            cached = ["CC=ccache gcc", "CCACHE_NOHASHDIR=1"] if shutil.which("ccache") and "CC" not in os.environ else []
+            cached = [f"CC=ccache {compiler.command()}", "CCACHE_NOHASHDIR=1"] if shutil.which("ccache") and "CC" not in os.environ else []
             return ["env", *cached, *script, self.work, *self.arguments]
         # The root is made a mount point, because a unit test makes the mounts below "/" private.
         enter = ('mount --bind "$0" "$0" && mount --bind "$1" "$0/mnt" && mount --rbind /dev "$0/dev" && mount -t proc proc "$0/proc" && '
                  'shift && exec chroot "$0" "$@"')
         return ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--", "sh", "-c", enter, self.base, self.work,
-                "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8", *script, "/mnt", *self.arguments]
+                "env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8", *script, "/mnt", *self.arguments]
 
 
 def prepare_coverage(base: str) -> None:
     """Installs clang, and makes the directory in which root's processes and the server's share their counters."""
     if base != "/":
         raise LabError("coverage is measured with the servers of this machine's own root: mariadb, mysql57, mysql80 and mysql84")
-    install(["acl", "clang", "libclang-rt-dev", "llvm"])
+    install(["acl", "clang-22", "libclang-rt-22-dev", "llvm-22"])
     os.makedirs(COVERAGE, exist_ok=True)
     run(["setfacl", "--modify", "user:mysql:rwx,default:user:mysql:rw,default:other::rw", COVERAGE])
 

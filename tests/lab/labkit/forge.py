@@ -13,6 +13,12 @@ def available():
     return bool(shutil.which("micromamba"))
 
 
+def program():
+    if not available():
+        raise LabError(f"this needs micromamba. {HOW_TO_GET}")
+    return shutil.which("micromamba")
+
+
 def ensure(directory, packages):
     """Installs the packages into that directory, once."""
     if os.path.exists(directory + "/whole"):

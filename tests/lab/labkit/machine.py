@@ -3,7 +3,7 @@ import os
 import shutil
 import tempfile
 
-from . import otherroot
+from . import forge, otherroot
 from .paths import CACHE
 from .shell import LabError, run, write_text
 
@@ -18,6 +18,7 @@ exec chroot "$top/root" "$@"
 """
 # Whoever asks whether a service may be started, stopped or restarted is noted, and told that it may not.
 POLICY = "#!/bin/sh\necho \"$@\" >> /services\nexit 101\n"
+TRUSTED = "/etc/ssl/certs/ca-certificates.crt"
 
 
 class Machine:
@@ -30,7 +31,7 @@ class Machine:
             os.mkdir(f"{self.directory}/{name}")
         os.chmod(f"{self.directory}/upper", 0o755)
         proxies = {name: value for name, value in otherroot.proxy_environment().items() if name.endswith("_proxy")}
-        self.environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive",
+        self.environment = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive",
                             **proxies}
 
     def __enter__(self):
@@ -51,6 +52,14 @@ class Machine:
         if check and not done.ok:
             raise LabError(f"`{script.strip()[:100]}` failed ({done.returncode}): {(done.stdout + done.stderr)[-3000:]}")
         return done.stdout
+
+    def micromamba_give(self):
+        """Copies this machine's, which README leaves to the user, and the certificates that this machine trusts."""
+        target = self.directory + "/upper/usr/local/bin"
+        os.makedirs(target, exist_ok=True)
+        shutil.copy(forge.program(), target)
+        shutil.copy(TRUSTED, self.directory + "/upper/trusted.crt")
+        self.environment["MAMBA_SSL_VERIFY"] = "/trusted.crt"
 
     def install(self, *packages):
         self.sh(f"apt-get -q -y --no-install-recommends install {' '.join(packages)}")
