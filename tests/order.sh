@@ -14,7 +14,7 @@ rings='core/binlog/gtid,gtid_mariadb,gtid_mysql core/config/config,options run/a
 rings="$rings io/proc/proc,proc_child,proc_diag,proc_help,proc_isolation,proc_net,proc_unit"
 
 symbols() { # a line for each: FILE U NAME, or another letter where the file defines it
-	(cd "$src/src" && find core io run cli -name '*.c' ! -name metadata_text.c ! -name scripts_text.c) | sort | while read -r file; do
+	(cd "$src/src" && find core io run cli -name '*.c' ! -name metadata_text.c) | sort | while read -r file; do
 		file=${file%.c}
 		object=src/${file%/*}/libsystole_a-${file##*/}.o
 		[ -e "$object" ] || object=src/$file.o

@@ -108,6 +108,7 @@ libsystole_a_SOURCES = \
 	src/cli/job/pacemaker.h \
 	src/cli/job/remote.c \
 	src/cli/job/remote.h \
+	src/cli/job/scripts.c \
 	src/cli/job/request.c \
 	src/cli/job/request.h \
 	src/cli/job/secret.c \
@@ -328,11 +329,6 @@ CLI_SHELL = \
 	src/cli/job/scripts/units.sh \
 	src/cli/job/scripts/upkeep.sh
 EXTRA_DIST += $(CLI_SHELL)
-nodist_libsystole_a_SOURCES = src/cli/scripts_text.c
-CLEANFILES += src/cli/scripts_text.c
-src/cli/scripts_text.c: $(CLI_SHELL)
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && { echo 'extern const char remote_scripts[]; const char remote_scripts[] ='; \
-		(cd $(srcdir) && sed -e '/^#/d' -e 's/[\\"?]/\\&/g' -e 's/.*/"&\\n"/' $(CLI_SHELL)) && echo ';'; } >$@.tmp && mv $@.tmp $@
 CLI_LIBS = libsystole.a librun.a libio.a libcore.a libbase.a $(MNL_LIBS) $(ZLIB_LIBS) $(ZSTD_LIBS) $(XML_LIBS) $(SMARTCOLS_LIBS) $(CPG_LIBS)
 if HAVE_SMARTCOLS
 libsystole_a_SOURCES += \

@@ -18,7 +18,7 @@
 #define KEY_ADVICE "If root may not log in, add --ssh-user USER, an account with sudo. To install a key: ssh-copy-id "
 #define PORT_ADVICE "If the machine is up, and sshd listens on another port, set Port in ~/.ssh/config"
 
-extern const char remote_scripts[]; /* made of scripts/ by the build */
+extern const char remote_scripts[]; /* in scripts.c */
 
 /* The ways to log in, in the order in which they are tried. */
 enum login {
