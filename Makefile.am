@@ -3,7 +3,7 @@
 ACLOCAL_AMFLAGS = -I m4
 # Quiet: "ar cr", without the "u" that deterministic archives ignore.
 ARFLAGS = cr
-EXTRA_DIST = README.md NEWS CONTRIBUTING.md autogen.sh .clang-format
+EXTRA_DIST = README.md NEWS CONTRIBUTING.md autogen.sh .clang-format .clang-tidy
 BUILT_SOURCES =
 CLEANFILES =
 

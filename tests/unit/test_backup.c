@@ -108,7 +108,7 @@ static struct bytes backup_made(size_t size)
 	_cleanup_strbuf_ struct strbuf last = {0};
 	backup_line_add(&last, end, compressed);
 	struct bytes all = take(packed);
-	all.at = realloc(all.at, all.size + last.length);
+	all.at = mem_grow(all.at, all.size + last.length, 1);
 	memcpy(all.at + all.size, last.text, last.length);
 	all.size += last.length;
 	return all;
@@ -211,7 +211,7 @@ TEST(an_altered_backup_is_refused)
 TEST(a_hostile_length_and_what_stands_behind_the_end_are_refused)
 {
 	_cleanup_bytes_ struct bytes all = backup_made(300);
-	all.at = realloc(all.at, 2 * all.size);
+	all.at = mem_grow(all.at, 2, all.size);
 	memcpy(all.at + all.size, all.at, all.size);
 	assert_false(taken(all.at, all.size + 1));
 	assert_false(taken(all.at, 2 * all.size));

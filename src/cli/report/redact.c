@@ -60,7 +60,7 @@ static size_t prefix_length(const char *text, const char *const *prefixes)
 static bool has_shape(const char *text, const char *shape)
 {
 	for (const unsigned char *at = (const unsigned char *)text; *shape; shape++, at++)
-		if (!(*shape == '9' ? isdigit(*at) : *shape == 'A' ? isupper(*at) : *shape == 'a' ? islower(*at) : *at == *shape))
+		if (!(*shape == '9' ? isdigit(*at) : *shape == 'A' ? isupper(*at) : *shape == 'a' ? islower(*at) : *at == (unsigned char)*shape))
 			return false;
 	return true;
 }

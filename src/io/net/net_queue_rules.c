@@ -253,7 +253,7 @@ static int rules_send(int owner, const struct queue_rules *rules, enum queue_way
 	packet_queue(&batch, rules->queue, way);
 
 	/* A segment has data if a byte follows its header. The flag PSH does not tell: the first part of a split segment lacks it. */
-	for (uint8_t words = TCP_WORDS_MIN; words <= TCP_WORDS_MAX; words++) {
+	for (unsigned int words = TCP_WORDS_MIN; words <= TCP_WORDS_MAX; words++) {
 		rule_begin(&batch, rules->table);
 		bits_require(&batch, TCP_WORDS_AT, 0xf0, (uint8_t)(words << 4));
 		segment_load(&batch, words * 4u, 1);

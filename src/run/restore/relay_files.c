@@ -101,7 +101,7 @@ static int index_write(struct relay_files *relay, struct error *err)
 	if (!index)
 		return error_wrap(err, "the list of the relay log");
 	size_t length = fread(own, 1, sizeof(own), index);
-	rewind(index);
+	(void)fseek(index, 0, SEEK_SET); /* unlike rewind(), it keeps an error of the read */
 	while (relay->listed < relay->made)
 		fprintf(index, "./" RELAY "\n", ++relay->listed);
 	fwrite(own, 1, length, index);
